@@ -47,6 +47,7 @@ export {
   type ConversationPart,
   type TokenIds,
   type Tokenizer,
+  type ToolCall,
   type Turn,
 } from './tokenizer.ts';
 export { unitValueOf } from './unit-value.ts';

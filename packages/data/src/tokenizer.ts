@@ -26,6 +26,24 @@ export interface Turn {
   /** `system`, `user`, `assistant`, or what a file calls them. */
   readonly role: string;
   readonly content: string;
+  /** What an assistant thought before it answered; templates get it as `reasoning_content`. */
+  readonly reasoning?: string;
+  readonly toolCalls?: readonly ToolCall[];
+  /** Of a tool's result: the call that it answers, and the tool. */
+  readonly toolCallId?: string;
+  readonly name?: string;
+  /** JSON schemas of the tools that the whole conversation offers; on its first turn. */
+  readonly tools?: readonly unknown[];
+  /** An answer that the data mark as bad: later turns see it, and it is never learned. */
+  readonly isMasked?: boolean;
+}
+
+/** A function that an assistant calls. */
+export interface ToolCall {
+  readonly id?: string;
+  readonly name: string;
+  /** Parsed where the data have them as a string of JSON. */
+  readonly arguments: unknown;
 }
 
 /** A stretch of a conversation as the model reads it, signs of the template included. */
