@@ -19,6 +19,11 @@ export interface Tokenizer {
    * the caller puts around each document; absent where the tokenizer has no form for conversations.
    */
   readonly arrange?: ((turns: readonly Turn[]) => readonly ConversationPart[]) | undefined;
+  /**
+   * Exactly the tokens of `apply_chat_template` in `transformers`, cut where answers begin and end. Unlike `arrange`,
+   * it keeps a BOS or EOS token that the template writes. Absent without a chat template.
+   */
+  readonly applyChatTemplate?: ((turns: readonly Turn[]) => readonly ConversationPart[]) | undefined;
 }
 
 /** What one speaker says. */

@@ -1,5 +1,5 @@
 import type { TokenIds, Tokenizer } from '@murmuration/data';
-import { createArranger } from './conversations/arrange.ts';
+import { createArranger, withoutMarks } from './conversations/arrange.ts';
 import { readDecoder } from './decoders.ts';
 import { anySpecial, createEncoder } from './encoder.ts';
 import { TokenizerError } from './errors.ts';
@@ -59,6 +59,9 @@ function createTokenizer(json: TokenizerJson, { begin, end, chat }: TokenizerIni
   const toIds = (tokens: Uint32Array): TokenIds =>
     vocabulary > 0x1_0000 ? tokens.slice() : Uint16Array.from(tokens);
   const decode = json.decoder ? readDecoder(json.decoder) : (tokens: readonly string[]) => [tokens.join(' ')];
+  const applyChatTemplate = chat
+    ? arrangerOf({ chat, encoder, toIds, texts, special, begin, end })
+    : undefined;
   return {
     vocabulary,
     begin,
@@ -72,6 +75,7 @@ function createTokenizer(json: TokenizerJson, { begin, end, chat }: TokenizerIni
       return decode(known.map((id) => (encoder.normalizedTokens.get(id) ?? texts[id]) as string)).join('');
     },
     isText: (token) => texts[token] !== undefined && !special.has(token),
-    arrange: chat ? arrangerOf({ chat, encoder, toIds, texts, special, begin, end }) : undefined,
+    applyChatTemplate,
+    arrange: applyChatTemplate && ((turns) => withoutMarks(applyChatTemplate(turns), { begin, end })),
   };
 }

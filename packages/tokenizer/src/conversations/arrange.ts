@@ -59,17 +59,24 @@ export function createArranger(init: ArrangerInit): (turns: readonly Turn[]) => 
     const sections = encoder.split(text, mayBeSpecial);
     const tokens = toIds(encoder.encode(text, sections));
     const cuts = findTokens(encoder, text, sections, places);
-    const first = tokens[0] === begin && begin !== undefined ? 1 : 0;
-    const last = tokens.at(-1) === end && end !== undefined ? tokens.length - 1 : tokens.length;
-
-    const parts: ConversationPart[] = [];
-    for (const [at, to] of [...cuts, tokens.length].entries()) {
-      const from = Math.max(first, cuts[at - 1] ?? 0);
-      if (Math.min(to, last) > from)
-        parts.push({ tokens: tokens.subarray(from, Math.min(to, last)), isLearned: at % 2 === 1 });
-    }
-    return parts;
+    return [...cuts, tokens.length]
+      .map((to, at) => ({ tokens: tokens.subarray(cuts[at - 1] ?? 0, to), isLearned: at % 2 === 1 }))
+      .filter((part) => part.tokens.length > 0);
   };
+}
+
+/** Drops `begin` from the start of a conversation, and `end` from its end. */
+export function withoutMarks(
+  parts: readonly ConversationPart[],
+  { begin, end }: Pick<ArrangerInit, 'begin' | 'end'>,
+): readonly ConversationPart[] {
+  return parts
+    .map(({ tokens, isLearned }, at) => {
+      const from = at === 0 && tokens[0] === begin ? 1 : 0;
+      const to = at === parts.length - 1 && tokens.at(-1) === end ? -1 : undefined;
+      return { tokens: tokens.subarray(from, to), isLearned };
+    })
+    .filter(({ tokens }) => tokens.length > 0);
 }
 
 /** How many tokens stand before each place in a text. A token that a place cuts stands after it. */
