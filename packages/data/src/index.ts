@@ -24,10 +24,19 @@ export {
   splitRows,
 } from './rows.ts';
 export {
+  type ConversationFit,
+  fittingLength,
+  lastAtMost,
+  learnedLength,
+  planSamples,
+  type SamplePlan,
+} from './sample-plan.ts';
+export {
   createSampler,
   type Sampler,
   type SamplerOptions,
   type TokenArray,
+  writeRows,
   writeWindow,
 } from './sampler.ts';
 export { createSegmentCutter, type SegmentCutter } from './segments.ts';
@@ -41,7 +50,7 @@ export {
 } from './shard.ts';
 export { createDraw, type Draw, type DrawnSegments, forEachLineKey, isKnown, thresholdOf } from './split.ts';
 export type { FileMark, ReadFile, SkippedRows, TextPiece, TextTaker } from './text-taker.ts';
-export { streamOfTokens, type TokenStream, unlearned } from './token-stream.ts';
+export { type Span, streamOfTokens, type TokenStream, unlearned } from './token-stream.ts';
 export {
   byteTokenizer,
   type ConversationPart,

@@ -1,6 +1,7 @@
 import { createRandom } from '@murmuration/base';
 import { DataError } from './errors.ts';
 import { createPermutation } from './permutation.ts';
+import { learnedLength, planSamples, type SamplePlan } from './sample-plan.ts';
 import { type TokenStream, unlearned } from './token-stream.ts';
 
 /** ONNX int64 or int32 values. */
@@ -8,7 +9,7 @@ export type TokenArray = BigInt64Array | Int32Array;
 
 /** Shape and order of the samples. */
 export interface SamplerOptions {
-  /** Tokens per sample. */
+  /** Tokens per sample, at most. */
   readonly context: number;
   /** Samples per `fill`. */
   readonly batch: number;
@@ -17,6 +18,8 @@ export interface SamplerOptions {
   readonly position?: number;
   /** Stands among the targets for a token that is never predicted; unless given, all are. */
   readonly ignored?: number | undefined;
+  /** `planSamples` of the same stream and options, if the caller has it already. */
+  readonly plan?: SamplePlan | undefined;
 }
 
 /** Gives samples without end, in the order that its seed decides. */
@@ -25,7 +28,11 @@ export interface Sampler {
   readonly position: number;
   /** Samples in one pass over the stream. */
   readonly windows: number;
-  /** Writes the next samples, row by row, into arrays of batch × context; `targets` are the tokens that follow. */
+  /** Their input tokens, without padding. */
+  readonly tokens: number;
+  /** The next `batch` samples, each at its own length: at most context + 1 tokens, of which the last is predicted. */
+  sequences(): Uint32Array[];
+  /** Writes them instead, one per row, into arrays of batch × context; `targets` are the tokens that follow. */
   fill(tokens: TokenArray, targets: TokenArray): void;
 }
 
@@ -76,6 +83,32 @@ export function writeWindow(
   return predicted;
 }
 
+function fillFrom(array: TokenArray, value: number): void {
+  if (array instanceof BigInt64Array) array.fill(BigInt(value));
+  else array.fill(value);
+}
+
+/** Writes one sequence per row of `columns`, and pads the rest with `ignored` targets. Returns how many are predicted. */
+export function writeRows(
+  sequences: readonly Uint32Array[],
+  {
+    columns,
+    ...into
+  }: {
+    readonly tokens: TokenArray;
+    readonly targets: TokenArray;
+    readonly columns: number;
+    readonly ignored: number | undefined;
+  },
+): number {
+  fillFrom(into.tokens, 0);
+  fillFrom(into.targets, into.ignored ?? 0);
+  return sequences.reduce(
+    (sum, sequence, row) => sum + writeWindow(sequence, { ...into, at: row * columns }),
+    0,
+  );
+}
+
 /** Throws `DataError` `bad-input` unless each of `values` is an integer ≥ 1. */
 export function checkShape(values: Readonly<Record<string, number>>): void {
   for (const [name, value] of Object.entries(values))
@@ -87,11 +120,19 @@ export function checkShape(values: Readonly<Record<string, number>>): void {
       });
 }
 
+/** Text of at most `context` tokens as one sample; repeated until it fills a row, where rows cannot be padded. */
+function shortText(text: SamplePlan['text'], { context, ignored }: SamplerOptions): Uint32Array {
+  const tokens = new Uint32Array(text.length);
+  text.read(0, tokens);
+  if (ignored !== undefined) return tokens;
+  return Uint32Array.from({ length: context + 1 }, (_, at) => tokens[at % tokens.length] as number);
+}
+
 /**
- * Windows of `context` tokens in an order that the seed decides. Each pass over the stream starts at another offset and
- * shuffles its windows, so that a pass shows no token twice and leaves out less than two windows at the ends, and two
- * passes cut the text differently. A window without a token to predict is passed over. Where the sampler stands is one
- * number. Throws `DataError` `too-little-text` when the stream has not one window, `bad-input`.
+ * Samples in an order that the seed decides, shuffled anew for each pass: each span of the stream alone, and its running
+ * text in windows of `context` tokens. Each pass starts these at another offset, so that it shows no token twice and
+ * leaves out less than two windows at the ends. A window without a token to predict is passed over. Where the sampler
+ * stands is one number. Throws `DataError` `too-little-text` when the stream makes no sample, `bad-input`.
  */
 export function createSampler(stream: TokenStream, options: SamplerOptions): Sampler {
   const { context, batch, seed, ignored } = options;
@@ -102,51 +143,69 @@ export function createSampler(stream: TokenStream, options: SamplerOptions): Sam
       code: 'bad-input',
       position,
     });
-  const spare = Math.min(context, stream.length - context);
-  if (spare < 1)
-    throw new DataError(
-      `expected more than ${context} tokens (one window of the context) to train on, got ${stream.length}`,
-      { code: 'too-little-text', tokens: stream.length, context },
-    );
-  const windows = Math.floor((stream.length - spare) / context);
+  const { starts, lengths, text } = options.plan ?? planSamples(stream, options);
+  const spare = Math.min(context, text.length - context);
+  const textWindows = spare < 1 ? Number(text.length > 1) : Math.floor((text.length - spare) / context);
+  const windows = textWindows + starts.length;
+  if (windows === 0)
+    throw new DataError(`expected a sample of at most ${context} tokens to train on, got none`, {
+      code: 'too-little-text',
+      tokens: stream.length,
+      context,
+    });
   const random = createRandom(seed);
-  const window = new Uint32Array(context + 1);
   let pass = -1;
   let offset = 0;
   let placeOf = (index: number): number => index;
 
-  function readNext(): void {
+  function readNext(): Uint32Array {
     const wanted = Math.floor(position / windows);
     if (wanted !== pass) {
       pass = wanted;
-      offset = random.fork(`pass ${pass}`).below(spare);
+      offset = random.fork(`pass ${pass}`).below(Math.max(1, spare));
       placeOf = createPermutation(windows, `${seed}/pass ${pass}`);
     }
-    stream.read(offset + placeOf(position % windows) * context, window);
-    position++;
+    const place = placeOf(position++ % windows);
+    if (place < textWindows && spare < 1) return shortText(text, options);
+    const sample = new Uint32Array(
+      place < textWindows ? context + 1 : (lengths[place - textWindows] as number),
+    );
+    if (place < textWindows) text.read(offset + place * context, sample);
+    else stream.read(starts[place - textWindows] as number, sample);
+    return sample;
   }
 
+  function next(): Uint32Array {
+    for (let tries = 0; tries <= windows; tries++) {
+      const sample = readNext();
+      if (ignored === undefined) return sample.map((token) => token & tokenBits);
+      const length = learnedLength(sample);
+      if (length > 0) return sample.subarray(0, length);
+    }
+    throw new DataError('expected text with something to learn, found only what is read', {
+      code: 'too-little-text',
+      tokens: stream.length,
+    });
+  }
+
+  const sequences = (): Uint32Array[] => Array.from({ length: batch }, next);
   return {
     get position() {
       return position;
     },
     windows,
+    tokens: lengths.reduce(
+      (sum, length) => sum + length - 1,
+      textWindows * Math.min(context, text.length - 1),
+    ),
+    sequences,
     fill(tokens, targets) {
       if (tokens.length !== batch * context || targets.length !== batch * context)
         throw new DataError(
           `fill: expected arrays of ${batch} × ${context} tokens, got ${tokens.length} and ${targets.length}`,
           { code: 'bad-input', tokens: tokens.length, targets: targets.length },
         );
-      for (let at = 0; at < batch * context; at += context)
-        for (let tries = 0; ; tries++) {
-          readNext();
-          if (writeWindow(window, { tokens, targets, at, ignored }) > 0) break;
-          if (tries >= windows)
-            throw new DataError('expected text with something to learn, found only what is read', {
-              code: 'too-little-text',
-              tokens: stream.length,
-            });
-        }
+      writeRows(sequences(), { tokens, targets, columns: context, ignored });
     },
   };
 }

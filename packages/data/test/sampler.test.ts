@@ -1,7 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fc } from '../../../test/properties.ts';
-import { createSampler, createShard, createTokenStream, streamOfTokens, unlearned } from '../src/index.ts';
+import {
+  createSampler,
+  createShard,
+  createTokenStream,
+  planSamples,
+  streamOfTokens,
+  type TokenStream,
+  unlearned,
+} from '../src/index.ts';
 import type { Sampler } from '../src/sampler.ts';
 import { errorCode } from './error-code.ts';
 import { documentOf, textOf } from './texts.ts';
@@ -114,7 +122,7 @@ test('createSampler refuses too little text, bad shapes and positions, arrays of
   const options = { context: 8, batch: 1, seed: 'x' };
   const short = createTokenStream([documentOf('a', '123456')]);
   assert.equal(
-    errorCode(() => createSampler(short, options)),
+    errorCode(() => createSampler(streamOfTokens(Uint16Array.of(1)), options)),
     'too-little-text',
   );
   assert.equal(
@@ -163,4 +171,73 @@ test('createSampler puts the ignored class where a token is only read, and passe
     errorCode(() => draw(createSampler(onlyRead, { ...options, ignored: -100 }), context)),
     'too-little-text',
   );
+});
+
+const read = (...tokens: number[]): number[] => tokens.map((token) => token + unlearned);
+const short = [...read(1, 2), 3, 4];
+const twoExchanges = [...read(5), 6, ...read(7, 8), 9, 10, 11];
+const longQuestion = [...read(12, 13, 14, 15, 16), 17, 18];
+const prose = Array.from({ length: 30 }, (_, at) => 100 + at);
+
+/** Text, three conversations, and text. */
+const mixed: TokenStream = {
+  ...streamOfTokens(
+    Uint32Array.from([...prose.slice(0, 12), ...short, ...twoExchanges, ...longQuestion, ...prose.slice(12)]),
+  ),
+  spans: () => [
+    { kind: 'conversation', start: 12, length: 4 },
+    { kind: 'conversation', start: 16, length: 7 },
+    { kind: 'conversation', start: 23, length: 7 },
+  ],
+};
+
+test('Sampler sequences gives each conversation alone once per pass, cut only after a whole answer', () => {
+  const options = { context: 5, batch: 1, seed: 'x', ignored: -100 };
+  const sampler = createSampler(mixed, options);
+  const passes = Array.from({ length: 6 }, () =>
+    Array.from({ length: sampler.windows }, () => [...(sampler.sequences()[0] as Uint32Array)]),
+  );
+  for (const pass of passes) {
+    const conversations = pass.filter(([first = 0]) => first >= unlearned).sort();
+    assert.deepEqual(conversations, [short, twoExchanges.slice(0, 2)]);
+    for (const window of pass.filter(([first = 0]) => first < unlearned))
+      assert.deepEqual(window, prose.slice((window[0] as number) - 100).slice(0, 6));
+  }
+  assert.ok(new Set(passes.map((pass) => pass.findIndex(({ length }) => length === 4))).size > 1);
+  assert.deepEqual([sampler.windows, sampler.tokens], [5 + 2, 5 * 5 + 3 + 1]);
+  const fit = (context: number) => planSamples(mixed, { ...options, context }).conversations;
+  assert.deepEqual(fit(5), { count: 3, truncated: 1, skipped: 1, contextNeeded: 6 });
+  assert.deepEqual(fit(6), { count: 3, truncated: 0, skipped: 0, contextNeeded: 6 });
+});
+
+test('Sampler fill writes the samples of sequences, padded with ignored targets, from any position', () => {
+  const options = { context: 5, batch: 2, seed: 'x', ignored: -100 };
+  const sampler = createSampler(mixed, options);
+  for (let step = 0; step < 10; step++) {
+    const resumed = createSampler(mixed, { ...options, position: sampler.position });
+    const rows = sampler.sequences().map((sequence) => [...sequence]);
+    const padded = (values: number[], pad: number) => [0, 1, 2, 3, 4].map((at) => BigInt(values[at] ?? pad));
+    assert.deepEqual(draw(resumed, 10), {
+      tokens: rows.flatMap((row) =>
+        padded(
+          row.slice(0, -1).map((token) => token % unlearned),
+          0,
+        ),
+      ),
+      targets: rows.flatMap((row) =>
+        padded(
+          row.slice(1).map((token) => (token < unlearned ? token : -100)),
+          -100,
+        ),
+      ),
+    });
+    assert.equal(resumed.position, sampler.position);
+  }
+});
+
+test('createSampler trains on text shorter than the context: padded, or repeated where no target is ignored', () => {
+  const text = streamOfTokens(Uint16Array.of(1, 2, 3));
+  const options = { context: 4, batch: 1, seed: 'x' };
+  assert.deepEqual(draw(createSampler(text, { ...options, ignored: -1 }), 4).targets, [2n, 3n, -1n, -1n]);
+  assert.deepEqual(draw(createSampler(text, options), 4).targets, [2n, 3n, 1n, 2n]);
 });

@@ -1,6 +1,15 @@
+import { unlearned } from '@murmuration/data';
 import { badBatchesMax } from '../defaults.ts';
 import { EngineError } from '../errors.ts';
-import type { EvaluationBatch, EvaluationBatches, Inputs, RunData, SkippedSamples } from './samples.ts';
+import type {
+  EvaluationBatch,
+  EvaluationBatches,
+  Inputs,
+  InputValues,
+  RunData,
+  SampleSource,
+  SkippedSamples,
+} from './samples.ts';
 import type { UnitData } from './unit-samples.ts';
 import type { ValueRules } from './value-rules.ts';
 
@@ -18,6 +27,60 @@ function problemOf(inputs: Inputs, rules: ValueRules, place?: number): EngineErr
       });
   }
   return undefined;
+}
+
+const rowOf = (tokens: Uint32Array): InputValues => ({
+  type: 'int32',
+  shape: [1, tokens.length],
+  data: Int32Array.from(tokens, (token) => token % unlearned),
+});
+
+function problemOfSequences(sequences: readonly Uint32Array[], rules: ValueRules): EngineError | undefined {
+  for (const sequence of sequences) {
+    const targets = sequence.subarray(1).filter((token) => token < unlearned);
+    const problem = problemOf({ tokens: rowOf(sequence.subarray(0, -1)), targets: rowOf(targets) }, rules);
+    if (problem) return problem;
+  }
+  return undefined;
+}
+
+function checkedSource(
+  source: SampleSource,
+  rules: ValueRules,
+  onSkipped?: (skipped: SkippedSamples) => void,
+): SampleSource {
+  let count = 0;
+  const skip = (problem: EngineError, tries: number, before: number): void => {
+    if (tries >= badBatchesMax) throw problem;
+    count += source.position - before;
+    onSkipped?.({ count, first: problem.message });
+  };
+  const next = source.sequences?.bind(source);
+  return {
+    get position() {
+      return source.position;
+    },
+    async fill(inputs) {
+      for (let tries = 0; ; tries++) {
+        const before = source.position;
+        await source.fill(inputs);
+        const problem = problemOf(inputs, rules);
+        if (!problem) return;
+        skip(problem, tries, before);
+      }
+    },
+    ...(next && {
+      sequences() {
+        for (let tries = 0; ; tries++) {
+          const before = source.position;
+          const sequences = next();
+          const problem = problemOfSequences(sequences, rules);
+          if (!problem) return sequences;
+          skip(problem, tries, before);
+        }
+      },
+    }),
+  };
 }
 
 async function* checkedBatches(
@@ -61,26 +124,7 @@ export const withCheckedSamples = (
   tokensPerByte: data.tokensPerByte,
   tokenFile: () => data.tokenFile?.(),
   close: () => data.close?.(),
-  source(order) {
-    const source = data.source(order);
-    let count = 0;
-    return {
-      get position() {
-        return source.position;
-      },
-      async fill(inputs) {
-        for (let tries = 0; ; tries++) {
-          const before = source.position;
-          await source.fill(inputs);
-          const problem = problemOf(inputs, rules);
-          if (!problem) return;
-          if (tries >= badBatchesMax) throw problem;
-          count += source.position - before;
-          onSkipped?.({ count, first: problem.message });
-        }
-      },
-    };
-  },
+  source: (order) => checkedSource(data.source(order), rules, onSkipped),
   ...unitsOf(data, rules),
   batches: async (request) => checkedBatches(await data.batches(request), rules),
 });

@@ -32,6 +32,11 @@ export interface SampleSource {
   readonly isStepWhole?: boolean;
   /** Overwrites the values of a program's inputs with the next samples; it may have to wait for them. */
   fill(inputs: Inputs): void | Promise<void>;
+  /**
+   * Of text, in place of `fill`: the same samples without padding, each of at most context + 1 tokens. Inputs are all but
+   * the last, targets all but the first. `unlearned` is added to tokens that are not predicted; the last one is.
+   */
+  sequences?(): readonly Uint32Array[];
 }
 
 /** Samples to measure the loss on. */

@@ -112,6 +112,7 @@ export async function readTextData(init: TextDataInit): Promise<RunData> {
         get position() {
           return sampler.position;
         },
+        sequences: sampler.sequences,
         fill({ tokens, targets }) {
           sampler.fill((tokens?.data ?? spare) as TokenArray, (targets?.data ?? spare) as TokenArray);
         },
