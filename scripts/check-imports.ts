@@ -44,6 +44,7 @@ const rules: Readonly<Record<string, Rule>> = {
   images: { layer: 2, doors: ['node:fs', 'node:zlib'] },
   trainer: { layer: 2, doors: ['node:child_process', 'node:net', 'node:fs', 'node:os'] },
   checkpoints: { layer: 3, doors: ['node:fs'] },
+  hub: { layer: 4, doors: ['node:fs', 'node:crypto', 'node:os'] },
   evaluations: { layer: 3, doors: [] },
   engine: {
     layer: 4,

@@ -28,7 +28,7 @@ export {
 export { differentiate } from './differentiate.ts';
 export { AutodiffError } from './errors.ts';
 export { estimateMemory, fixDimensions, type MemoryEstimate } from './estimate-memory.ts';
-export type { FrozenBits } from './frozen/choose-width.ts';
+export { type FrozenBits, frozenBytesOf } from './frozen/choose-width.ts';
 export {
   type FrozenValues,
   type FrozenWeight,

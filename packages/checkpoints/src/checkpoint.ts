@@ -13,6 +13,9 @@ export interface Checkpoint {
   readonly origin?: Origin;
 }
 
+/** What a model's config and file headers contain: enough to know its architecture and size. */
+export type ModelHeader = Pick<Checkpoint, 'config' | 'tensors'>;
+
 /** Where a model comes from. Nobody has checked these texts. */
 export interface Origin {
   /** As people call it. */

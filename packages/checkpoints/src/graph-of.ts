@@ -21,7 +21,7 @@ export function architectureOf({ model_type: type }: Config): Architecture {
 export const ofDecoder = ({ text_config: text, ...config }: Config): Config =>
   isConfig(text) ? { ...config, ...text } : config;
 
-export function decoderIn({ config }: Checkpoint): Decoder {
+export function decoderIn({ config }: Pick<Checkpoint, 'config'>): Decoder {
   const architecture = architectureOf(config);
   return decoderOf(architecture, createSettings(ofDecoder(config), architecture.settings));
 }

@@ -6,9 +6,22 @@
  * const checkpoint = openCheckpoint('smollm2');
  * const model = graphOf(checkpoint);
  */
-export type { Checkpoint, CheckpointAdapter, CheckpointTensor, Origin, Values } from './checkpoint.ts';
+
+export { checkArchitecture, weightShapes } from './check-header.ts';
+export type {
+  Checkpoint,
+  CheckpointAdapter,
+  CheckpointTensor,
+  ModelHeader,
+  Origin,
+  Values,
+} from './checkpoint.ts';
 export { CheckpointError, type CheckpointErrorCode } from './errors.ts';
+export { shardNames } from './files/folder/read-shards.ts';
+export { ggufHeaderIn, readConfig, readModelHeader, safetensorsIn } from './files/model-header.ts';
+export { modelNameOf } from './files/model-name.ts';
 export { isCheckpoint, openCheckpoint } from './files/open-checkpoint.ts';
+export type { FileBytes } from './files/storage/file-bytes.ts';
 export {
   type ContinuingOptions,
   contextOf,

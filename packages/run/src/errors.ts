@@ -9,6 +9,7 @@ export class RunError extends FactError<
   | 'bad-tokenizer'
   | 'no-checkpoint'
   | 'no-best'
+  | 'model-too-large'
   | 'held'
   | 'not-evaluated'
   | 'no-data'

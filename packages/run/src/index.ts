@@ -90,6 +90,7 @@ export {
   type FileModelOptions,
   modelFromFile,
 } from './model/model-from-file.ts';
+export { checkModelSize, type ModelUse } from './model/model-size.ts';
 export type { ChosenSet, SetLimit } from './model/named-sets.ts';
 export type { NewestModel, NewestModelOptions, ReadyModel } from './model/newest-model.ts';
 export { openCommonModel, openNewestModel } from './model/open-model.ts';

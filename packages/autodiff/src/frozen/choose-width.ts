@@ -1,7 +1,13 @@
 import { halfMax } from '@murmuration/base';
 import type { Tensor } from '@murmuration/onnx';
 import { sampledValues, unchangedMax } from '../defaults.ts';
-import { canStore, type FrozenWeight, type StoredWidth, storedWidths } from './frozen-weights.ts';
+import {
+  canStore,
+  type FrozenWeight,
+  type StoredWidth,
+  storedLayout,
+  storedWidths,
+} from './frozen-weights.ts';
 import { changeBy } from './store-weights.ts';
 
 /** Bits of the frozen matrices; `auto`: 8, or 4 where a file holds no more than those say. */
@@ -28,4 +34,13 @@ export function withWidth({ name, shape, data }: Tensor, wish: FrozenBits): Froz
   const least = wish !== 'auto' ? wish : allowed.includes(4) && fitsFour(weight, values) ? 4 : 8;
   const bits = allowed.findLast((each) => each >= least);
   return bits === undefined ? weight : { ...weight, bits };
+}
+
+/** Length of the blob for weights of these shapes, where their values allow that many bits. */
+export function frozenBytesOf(shapes: readonly (readonly number[])[], wish: 32 | StoredWidth): number {
+  const weights = shapes.map((shape, index): FrozenWeight => {
+    const bits = storedWidths.findLast((each) => each >= wish && canStore(shape, each));
+    return { name: `${index}`, shape, ...(bits && { bits }) };
+  });
+  return storedLayout(weights).bytes;
 }

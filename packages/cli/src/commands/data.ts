@@ -6,6 +6,7 @@ import { sayWrapped } from '../terminal/say-wrapped.ts';
 import { formatTable } from '../terminal/table.ts';
 import { formatBytes, formatCount } from '../words/format.ts';
 import { badRowsOption, fieldOption, withJson } from './options.ts';
+import { resolveModelOptions } from './resolve-model.ts';
 
 interface DataOptions {
   readonly json: boolean;
@@ -24,7 +25,7 @@ export function addData(program: Command): void {
     .addOption(
       new Option(
         '--tokenizer <path>',
-        'count those of a tokenizer.json, or of the folder that has it',
+        'count those of a tokenizer.json, a model folder or a Hugging Face name',
       ).conflicts('store'),
     )
     .addOption(fieldOption())
@@ -44,11 +45,12 @@ Exit code 1: there is no text.`,
 
 async function showData(paths: string[], { json, store, badRows, ...how }: DataOptions): Promise<void> {
   const { describeTexts } = await import('@murmuration/run');
+  const resolved = await resolveModelOptions(how);
   const view = createReadingView();
   const report = await describeTexts({
     paths,
     directory: store,
-    ...how,
+    ...resolved,
     badRowsMax: badRows && badRows / 100,
     onProgress: view.show,
   }).finally(view.close);

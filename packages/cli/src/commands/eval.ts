@@ -15,6 +15,7 @@ import { printable } from '../terminal/text-width.ts';
 import { createTimedLine } from '../terminal/timed-line.ts';
 import { counted } from '../words/format.ts';
 import { collect, fieldOption, wholeNumber, withBest, withJson, withStore } from './options.ts';
+import { resolveModel } from './resolve-model.ts';
 
 interface EvalOptions {
   readonly store: string;
@@ -72,7 +73,7 @@ export function addEval(program: Command): void {
     )
     .option(
       '--model <file>',
-      'a model of text instead of the folder of a peer: a folder from Hugging Face, a GGUF file, an exported ONNX file',
+      'a model of text instead of the folder of a peer: a Hugging Face name or folder, a GGUF file, an exported ONNX file',
     )
     .option(
       '-d, --data <path>',
@@ -108,7 +109,9 @@ To compare models, measure them on data that none of them was trained on.`,
         if (model && !data && !evaluation)
           throw new CliError('expected --data or --evaluation beside --model', { code: 'bad-option' });
         const part: EvaluateOptions['part'] = all ? 'all' : heldOut ? 'held-out' : undefined;
-        const place = model ? { file: model } : { directory: store, best, threads };
+        const place = model
+          ? { file: (await resolveModel(model, { kind: 'evaluation' })).path }
+          : { directory: store, best, threads };
         const line = createTimedLine('measuring');
         const tell = (result: unknown): void => line.giveWay(() => console.log(JSON.stringify(result)));
         try {

@@ -3,6 +3,7 @@ import type { Command } from 'commander';
 import { whileSaying } from '../terminal/timed-line.ts';
 import { type ModelOptions, withModel } from './newest-model.ts';
 import { decimalNumber, wholeNumber, withJson } from './options.ts';
+import { resolveModelOptions } from './resolve-model.ts';
 
 interface GenerateOptions extends ModelOptions {
   readonly json: boolean;
@@ -19,7 +20,8 @@ export function addGenerate(program: Command): void {
     .option('--bytes <count>', 'bytes to write', wholeNumber(1, 65_536), 200)
     .option('--temperature <value>', '0 takes the likeliest byte', decimalNumber(0, 10), 0.8)
     .option('--seed <text>', 'same seed, same text', 'murmuration')
-    .action(async ({ store, json, model, ...options }: GenerateOptions) => {
+    .action(async (typed: GenerateOptions) => {
+      const { store, json, model, ...options } = await resolveModelOptions(typed, { kind: 'generation' });
       const text = await whileSaying('writing', () =>
         generate({ ...(model ? { file: model } : { directory: store }), ...options }),
       );

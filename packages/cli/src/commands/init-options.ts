@@ -137,7 +137,7 @@ const withModel = (command: Command): Command =>
       .optionsGroup('Model, from a file:')
       .option(
         '--model <file>',
-        'train this model (see `murmur model show`) instead: a folder of Hugging Face, a GGUF file, or an ONNX file',
+        'train this model (see `murmur model show`) instead: a Hugging Face name or folder, a GGUF file, or an ONNX file',
       )
       .addOption(
         new Option(

@@ -20,6 +20,7 @@ import { rulesInWords } from '../words/rules-in-words.ts';
 import type { ChosenModel } from './choose-model.ts';
 import { foundOptions, withAdapterOptions } from './found-options.ts';
 import { frozenBitsOf, type InitOptions, withInitOptions } from './init-options.ts';
+import { resolveModelOptions, trainingUse } from './resolve-model.ts';
 import { withStrangersDefaults } from './strangers-options.ts';
 import { adapterOptions, knownOf, tieText } from './training-options.ts';
 
@@ -207,7 +208,8 @@ ends, and the other has to found a new one. With a key in a drawer it could go o
   ${commandLine(again)}`);
 }
 
-async function initRun(given: InitOptions, command: Command): Promise<void> {
+async function initRun(typed: InitOptions, command: Command): Promise<void> {
+  const given = await resolveModelOptions(typed, trainingUse(typed));
   const isGiven = (option: string): boolean => command.getOptionValueSource(option) === 'cli';
   const known = given.model === undefined ? given : await knownOf(given.model, given);
   const options = withStrangersDefaults(withAdapterOptions(known, isGiven), isGiven);

@@ -9,6 +9,7 @@ import { gradientReport } from '../words/gradient-report.ts';
 import { settledDataPaths } from './data-paths.ts';
 import { operatorRows } from './model-operators.ts';
 import type { ShowOptions } from './model-show.ts';
+import { resolveModelOptions } from './resolve-model.ts';
 import { knownOf, trainingRequest } from './training-options.ts';
 
 /** Options of `model check`. */
@@ -62,7 +63,11 @@ async function inspect(file: string, options: CheckOptions) {
 }
 
 /** Tries a file's training step: gradients, memory, time. */
-export async function checkModel(file: string, given: CheckOptions): Promise<void> {
+export async function checkModel(name: string, typed: CheckOptions): Promise<void> {
+  const { model: file, ...given } = await resolveModelOptions(
+    { ...typed, model: name },
+    { kind: 'evaluation' },
+  );
   const options = await knownOf(file, given);
   const { readModelFile } = await import('@murmuration/engine');
   const found = await inspect(file, options);

@@ -6,6 +6,7 @@ import { formatTable } from '../terminal/table.ts';
 import { printable, printableLines } from '../terminal/text-width.ts';
 import { formatCount } from '../words/format.ts';
 import { operatorRows } from './model-operators.ts';
+import { resolveModelOptions } from './resolve-model.ts';
 import { knownOf, type TrainingOptions, tieText, trainingRequest } from './training-options.ts';
 
 /** Options of `model show`, which `model check` has too. */
@@ -89,7 +90,11 @@ const operatorTable = (operators: Awaited<ReturnType<typeof operatorRows>>): str
   );
 
 /** Inputs, outputs and operators of a file, and what would train. */
-export async function showModel(file: string, given: ShowOptions): Promise<void> {
+export async function showModel(name: string, typed: ShowOptions): Promise<void> {
+  const { model: file, ...given } = await resolveModelOptions(
+    { ...typed, model: name },
+    { kind: 'evaluation' },
+  );
   const options = await knownOf(file, given);
   const { model, parametersOf, ...attempt } = await prepare(file, options);
   const operators = await operatorRows(model);

@@ -13,13 +13,13 @@ function collectSize(text: string, earlier: Readonly<Record<string, number>> = {
 }
 
 export function addModel(program: Command): void {
-  const model = program.command('model').description('look into an ONNX file before it is trained or shared');
+  const model = program.command('model').description('inspect a model before it is trained or shared');
   withJson(withTrainingOptions(model.command('show')))
-    .argument('<file>', 'ONNX model')
+    .argument('<file>', 'a Hugging Face name or folder, a GGUF file, or an ONNX file')
     .description('inputs, outputs, operators, and what would train')
     .action(showModel);
   withJson(withTrainingOptions(model.command('check')))
-    .argument('<file>', 'ONNX model')
+    .argument('<file>', 'a Hugging Face name or folder, a GGUF file, or an ONNX file')
     .description('gradients against finite differences, operators without a rule, memory and time of a step')
     .option('--batch <count>', 'samples of the step', wholeNumber(1, 65_536), 2)
     .option(

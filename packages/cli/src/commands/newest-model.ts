@@ -3,13 +3,14 @@ import type { NewestModel } from '@murmuration/run';
 import { type Command, Option } from 'commander';
 import { whileSaying } from '../terminal/timed-line.ts';
 import { wholeNumber, withBest, withStore } from './options.ts';
+import { resolveModelOptions } from './resolve-model.ts';
 
 /** Which model writes: that of a folder, or of a file. */
 export const withModel = (command: Command): Command =>
   withBest(withStore(command))
     .option(
       '--model <file>',
-      'a model from a file instead: a folder from Hugging Face, a GGUF file, or what murmur export wrote',
+      'another model instead: a Hugging Face name (owner/name) or folder, a GGUF file, or what murmur export wrote',
     )
     .option(
       '--exact',
@@ -36,8 +37,9 @@ export interface NewestModelOptions extends ModelOptions {
 }
 
 /** Large models take a while, in which a terminal shows what is going on. */
-export const openModel = ({ store, model, best, exact, threads }: NewestModelOptions): Promise<NewestModel> =>
-  whileSaying('reading the model', async () => {
+export async function openModel(options: NewestModelOptions): Promise<NewestModel> {
+  const { store, model, best, exact, threads } = await resolveModelOptions(options, { kind: 'generation' });
+  return whileSaying('reading the model', async () => {
     const { openNewestModel } = await import('@murmuration/run');
     return openNewestModel(model === undefined ? { directory: store } : { file: model }, {
       best,
@@ -45,3 +47,4 @@ export const openModel = ({ store, model, best, exact, threads }: NewestModelOpt
       threads: threads ?? Math.max(1, Math.floor(availableParallelism() / 2)),
     });
   });
+}

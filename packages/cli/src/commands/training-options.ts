@@ -43,7 +43,7 @@ export const withTrainingOptions = (command: Command): Command =>
     )
     .option(
       '--tokenizer <path>',
-      "with --samples text: the model's tokenizer.json, or the folder that has it; or bytes",
+      "with --samples text: the model's tokenizer.json, its folder or Hugging Face name; or bytes",
     )
     .option('--tokens <input>', 'with --samples text: the input that takes the tokens')
     .option('--targets <input>', 'with --samples text: the input that takes the next tokens, if there is one')

@@ -11,7 +11,13 @@ const keptByRule = { adamw: 2, sgd: 1, muon: 1 } as const satisfies Readonly<
 /** Throws `EngineError` `too-many-parameters` where no peer could hold them, their gradient and what a rule keeps. */
 export function checkParameterCount(
   count: number,
-  { optimizer, accumulate }: Pick<RunConfig['inner'], 'optimizer' | 'accumulate'>,
+  {
+    optimizer,
+    accumulate,
+  }: {
+    readonly optimizer: { readonly kind: keyof typeof keptByRule; readonly [setting: string]: unknown };
+    readonly accumulate: number;
+  },
 ): void {
   const vectors = 2 + (accumulate > 1 ? 1 : 0) + keptByRule[optimizer.kind];
   const countMax = Math.floor(memoryBytesMax / valueBytes / vectors);

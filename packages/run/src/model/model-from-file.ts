@@ -1,8 +1,10 @@
 /** A run around an ONNX file: its graph made ready to train, and the sizes of a step that go with it. */
 import type { LossSettings, Tie, TrainingRequest } from '@murmuration/autodiff';
 import { createLayout, runDefaults, type SampleKind, sampleKinds } from '@murmuration/base';
+import { isCheckpoint, readModelHeader } from '@murmuration/checkpoints';
 import type { RunModel } from '@murmuration/peer';
 import { checkTextSizes } from './check-text-sizes.ts';
+import { checkModelSize } from './model-size.ts';
 
 /** How the model trains. */
 export interface FileModelOptions extends Partial<TrainingRequest> {
@@ -36,7 +38,7 @@ const withUnlearned = (loss: LossSettings): LossSettings =>
 
 /**
  * Throws `RunError` `bad-option` for sizes that the file does not take, `bad-tokenizer` for another model's tokenizer,
- * and what reading and preparing the file throws.
+ * `model-too-large` before any weight is read, and what reading and preparing the file throws.
  */
 export async function modelFromFile({
   file,
@@ -51,6 +53,12 @@ export async function modelFromFile({
   const { frozenOf, prepareTraining, storeWeights } = await import('@murmuration/autodiff');
   const { checkTokenizer, readModelWithTokenizer } = await import('@murmuration/engine');
   const { nameTokenizer } = await import('@murmuration/peer');
+  if (isCheckpoint(file))
+    await checkModelSize(file, readModelHeader(file), {
+      kind: 'training',
+      trains,
+      frozenBits: request.frozenBits ?? 32,
+    });
   const { model: forward, tokenizer: source } = readModelWithTokenizer(
     file,
     request.text ? tokenizer : undefined,

@@ -1,10 +1,12 @@
 /** A model that somebody talks to while it may still learn. */
+import { statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { mergeAdapters } from '@murmuration/autodiff';
 import {
   type Checkpoint,
   checkpointIn,
   isCheckpoint,
+  modelNameOf,
   openCheckpoint,
   type Values,
 } from '@murmuration/checkpoints';
@@ -93,7 +95,8 @@ async function openFile(file: string, { threads, exact }: Computing): Promise<Ne
     return { tokenizer, writer: createWriter(model, tokenizer) };
   };
   const model = await ready();
-  return { name: basename(file), newest: async () => model, close: () => model.writer.close() };
+  const name = statSync(file).isDirectory() ? modelNameOf(file) : basename(file);
+  return { name, newest: async () => model, close: () => model.writer.close() };
 }
 
 /** Follows the folder of a peer. */

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { readTokenizerFiles, TokenizerError, type TokenizerSource } from '@murmuration/tokenizer';
-import type { Checkpoint, CheckpointTensor } from '../../checkpoint.ts';
+import type { Checkpoint, CheckpointTensor, ModelHeader } from '../../checkpoint.ts';
 import { CheckpointError } from '../../errors.ts';
 import { isObject, readJsonObject } from '../storage/read-json.ts';
 import { missingError } from './missing-error.ts';
@@ -19,14 +19,20 @@ const shardsName = 'model.safetensors.index.json';
  * @throws CheckpointError
  * @throws TokenizerError where the folder has a tokenizer that cannot be read
  */
-export function openFolder(folder: string): Checkpoint {
+export const openFolder = (folder: string): Checkpoint => ({
+  ...folderHeader(folder),
+  tokenizer: readTokenizer(folder),
+  ...readOrigin(folder),
+});
+
+export function folderHeader(folder: string): ModelHeader {
   const names = readdirSync(folder);
   if (!names.includes(configName)) throw missingError(folder, names, configName);
   const readWeights = weightsOf(folder, names);
   if (!readWeights) throw missingError(folder, names, `${weightsName} or ${shardsName}`);
   const config = readJsonObject(join(folder, configName));
   checkNotQuantized(folder, config);
-  return { config, tensors: readWeights(), tokenizer: readTokenizer(folder), ...readOrigin(folder) };
+  return { config, tensors: readWeights() };
 }
 
 function weightsOf(
@@ -38,7 +44,7 @@ function weightsOf(
   return undefined;
 }
 
-function checkNotQuantized(folder: string, config: Checkpoint['config']): void {
+export function checkNotQuantized(folder: string, config: Checkpoint['config']): void {
   const settings = config.quantization_config;
   if (!isObject(settings)) return;
   const method = String(settings.quant_method ?? 'a way that is not named');

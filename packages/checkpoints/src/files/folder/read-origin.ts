@@ -35,7 +35,7 @@ const licenses: readonly (readonly [pattern: RegExp, name: string])[] = [
 ];
 
 /** Hugging Face's own folder for downloads has the model's name in its path. */
-const downloadPattern = /[\\/]models--([\w.-]+?)--([\w.-]+)[\\/]snapshots[\\/]/;
+export const downloadPattern: RegExp = /[\\/]models--([\w.-]+?)--([\w.-]+)[\\/]snapshots[\\/]/;
 
 function repositoryOf(folder: string, card: string): string | undefined {
   const path = realpathSync(folder);

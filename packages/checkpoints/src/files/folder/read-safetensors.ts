@@ -2,7 +2,7 @@ import type { CheckpointTensor } from '../../checkpoint.ts';
 import { headerBytesMax } from '../../defaults.ts';
 import { CheckpointError } from '../../errors.ts';
 import { checkPointer } from '../storage/check-pointer.ts';
-import { cutError, damagedError, withFile } from '../storage/file-bytes.ts';
+import { cutError, damagedError, type FileBytes, withFile } from '../storage/file-bytes.ts';
 import { isObject, parseJsonObject } from '../storage/read-json.ts';
 import { bfloat16, float16, float32, type Storage } from '../storage/storage.ts';
 import { storedTensor } from '../storage/stored-tensor.ts';
@@ -20,35 +20,38 @@ const lengthBytes = 8;
  *
  * @throws CheckpointError `bad-checkpoint`, `unknown-architecture`
  */
-export function readSafetensors(path: string): ReadonlyMap<string, CheckpointTensor> {
-  return withFile(path, (file) => {
-    checkPointer(file);
-    const start = new Uint8Array(lengthBytes);
-    file.read(0, start);
-    const length = Number(new DataView(start.buffer).getBigUint64(0, true));
-    if (length > headerBytesMax)
-      throw damagedError(path, 'expected a safetensors file, this one begins like something else');
-    if (lengthBytes + length > file.size) throw cutError(path, lengthBytes + length, file.size);
-    const header = new Uint8Array(length);
-    file.read(lengthBytes, header);
-    const tensors = new Map<string, CheckpointTensor>();
-    for (const [name, entry] of Object.entries(parseJsonObject(path, header))) {
-      if (name === '__metadata__') continue;
-      const { type, shape, start, end } = readEntry(path, name, entry);
-      if (countTypes.includes(type)) continue;
-      const storage = Object.hasOwn(storages, type) ? storages[type] : undefined;
-      if (!storage) throw unknownType(path, name, type);
-      const tensor = storedTensor(file, { name, shape, storage, from: lengthBytes + length + start });
-      const bytes = shape.reduce((product, size) => product * size, storage.blockBytes);
-      if (end - start !== bytes)
-        throw damagedError(
-          path,
-          `${name} has ${end - start} bytes, expected ${bytes} for [${shape}] of ${type}`,
-        );
-      tensors.set(name, tensor);
-    }
-    return tensors;
-  });
+export const readSafetensors = (path: string): ReadonlyMap<string, CheckpointTensor> =>
+  withFile(path, safetensorsIn);
+
+/** The same from a file's header; no other bytes are read. */
+export function safetensorsIn(file: FileBytes): ReadonlyMap<string, CheckpointTensor> {
+  const { path } = file;
+  checkPointer(file);
+  const start = new Uint8Array(lengthBytes);
+  file.read(0, start);
+  const length = Number(new DataView(start.buffer).getBigUint64(0, true));
+  if (length > headerBytesMax)
+    throw damagedError(path, 'expected a safetensors file, this one begins like something else');
+  if (lengthBytes + length > file.size) throw cutError(path, lengthBytes + length, file.size);
+  const header = new Uint8Array(length);
+  file.read(lengthBytes, header);
+  const tensors = new Map<string, CheckpointTensor>();
+  for (const [name, entry] of Object.entries(parseJsonObject(path, header))) {
+    if (name === '__metadata__') continue;
+    const { type, shape, start, end } = readEntry(path, name, entry);
+    if (countTypes.includes(type)) continue;
+    const storage = Object.hasOwn(storages, type) ? storages[type] : undefined;
+    if (!storage) throw unknownType(path, name, type);
+    const tensor = storedTensor(file, { name, shape, storage, from: lengthBytes + length + start });
+    const bytes = shape.reduce((product, size) => product * size, storage.blockBytes);
+    if (end - start !== bytes)
+      throw damagedError(
+        path,
+        `${name} has ${end - start} bytes, expected ${bytes} for [${shape}] of ${type}`,
+      );
+    tensors.set(name, tensor);
+  }
+  return tensors;
 }
 
 interface Entry {

@@ -7,19 +7,28 @@ import { isObject, readJsonObject } from '../storage/read-json.ts';
 import { readSafetensors } from './read-safetensors.ts';
 
 /**
+ * The files that a `model.safetensors.index.json` lists.
+ *
+ * @throws CheckpointError `bad-checkpoint`
+ */
+export function shardNames(path: string): readonly string[] {
+  const { weight_map: fileOfWeight } = readJsonObject(path);
+  const names = isObject(fileOfWeight) ? [...new Set(Object.values(fileOfWeight))] : [];
+  if (names.length === 0) throw damagedError(path, 'expected a "weight_map"');
+  return names.map((name) => {
+    if (typeof name === 'string' && basename(name) === name && !name.includes('\\')) return name;
+    throw damagedError(path, `expected names of files beside it, got ${JSON.stringify(name)}`);
+  });
+}
+
+/**
  * The weights of several safetensors files beside their list.
  *
  * @throws CheckpointError `bad-checkpoint`, `unknown-architecture`
  */
 export function readShards(folder: string, list: string): ReadonlyMap<string, CheckpointTensor> {
-  const path = join(folder, list);
-  const { weight_map: fileOfWeight } = readJsonObject(path);
-  const names = isObject(fileOfWeight) ? [...new Set(Object.values(fileOfWeight))] : [];
-  if (names.length === 0) throw damagedError(path, 'expected a "weight_map"');
   const tensors = new Map<string, CheckpointTensor>();
-  for (const name of names) {
-    if (typeof name !== 'string' || basename(name) !== name || name.includes('\\'))
-      throw damagedError(path, `expected names of files beside it, got ${JSON.stringify(name)}`);
+  for (const name of shardNames(join(folder, list))) {
     const shard = join(folder, name);
     if (!existsSync(shard))
       throw new CheckpointError(`${shard} is missing, which ${list} names: download it, too`, {

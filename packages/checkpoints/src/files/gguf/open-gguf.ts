@@ -1,7 +1,7 @@
-import type { Checkpoint, CheckpointTensor } from '../../checkpoint.ts';
+import type { Checkpoint, CheckpointTensor, ModelHeader } from '../../checkpoint.ts';
 import { CheckpointError } from '../../errors.ts';
 import { type Architecture, architectures } from './architectures.ts';
-import { readGguf } from './read-gguf.ts';
+import { type Gguf, readGguf } from './read-gguf.ts';
 import { readOrigin } from './read-origin.ts';
 import { readTokenizer } from './tokenizer/read-tokenizer.ts';
 
@@ -12,6 +12,11 @@ import { readTokenizer } from './tokenizer/read-tokenizer.ts';
  */
 export function openGguf(path: string): Checkpoint {
   const gguf = readGguf(path);
+  return { ...ggufHeader(gguf), tokenizer: readTokenizer(gguf.metadata), ...readOrigin(gguf.metadata) };
+}
+
+export function ggufHeader(gguf: Gguf): ModelHeader {
+  const { path } = gguf.metadata;
   const name = gguf.metadata.text('general.architecture');
   const architecture = Object.hasOwn(architectures, name) ? architectures[name] : undefined;
   if (!architecture)
@@ -42,7 +47,7 @@ export function openGguf(path: string): Checkpoint {
         : tensor,
     );
   }
-  return { config, tensors, tokenizer: readTokenizer(gguf.metadata), ...readOrigin(gguf.metadata) };
+  return { config, tensors };
 }
 
 /** What the config says in its own way. */

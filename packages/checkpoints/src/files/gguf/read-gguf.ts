@@ -33,33 +33,35 @@ const defaultAlignment = 32;
  *
  * @throws CheckpointError
  */
-export function readGguf(path: string): Gguf {
-  return withFile(path, (file) => {
-    checkPointer(file);
-    const cursor = new HeaderCursor(file);
-    checkVersion(file, cursor);
-    const tensorCount = cursor.size();
-    const valueCount = cursor.size();
-    const values = new Map<string, MetadataValue>();
-    for (let index = 0; index < valueCount; index++) {
-      const key = cursor.string();
-      values.set(key, readValue(path, key, cursor));
-    }
-    const metadata = createMetadata(path, values);
-    checkWhole(metadata);
-    const places: Place[] = [];
-    for (let index = 0; index < tensorCount; index++) places.push(readPlace(path, cursor));
-    const alignment = metadata.optionalNumber('general.alignment') ?? defaultAlignment;
-    if (!Number.isSafeInteger(alignment) || alignment < 1)
-      throw damagedError(path, `expected an alignment in bytes, got ${alignment}`);
-    const start = Math.ceil(cursor.position / alignment) * alignment;
-    return {
-      metadata,
-      tensors: new Map(
-        places.map((place) => [place.name, storedTensor(file, { ...place, from: start + place.from })]),
-      ),
-    };
-  });
+export const readGguf = (path: string): Gguf => withFile(path, ggufIn);
+
+/** The same from an open file. */
+export function ggufIn(file: FileBytes): Gguf {
+  const { path } = file;
+  checkPointer(file);
+  const cursor = new HeaderCursor(file);
+  checkVersion(file, cursor);
+  const tensorCount = cursor.size();
+  const valueCount = cursor.size();
+  const values = new Map<string, MetadataValue>();
+  for (let index = 0; index < valueCount; index++) {
+    const key = cursor.string();
+    values.set(key, readValue(path, key, cursor));
+  }
+  const metadata = createMetadata(path, values);
+  checkWhole(metadata);
+  const places: Place[] = [];
+  for (let index = 0; index < tensorCount; index++) places.push(readPlace(path, cursor));
+  const alignment = metadata.optionalNumber('general.alignment') ?? defaultAlignment;
+  if (!Number.isSafeInteger(alignment) || alignment < 1)
+    throw damagedError(path, `expected an alignment in bytes, got ${alignment}`);
+  const start = Math.ceil(cursor.position / alignment) * alignment;
+  return {
+    metadata,
+    tensors: new Map(
+      places.map((place) => [place.name, storedTensor(file, { ...place, from: start + place.from })]),
+    ),
+  };
 }
 
 function checkVersion({ path, size }: FileBytes, cursor: HeaderCursor): void {

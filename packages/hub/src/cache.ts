@@ -1,0 +1,86 @@
+/** One repository in the cache: https://huggingface.co/docs/huggingface_hub/guides/manage-cache */
+import { randomUUID } from 'node:crypto';
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { dirname, join, relative } from 'node:path';
+import { getRepoFolderName, REGEX_COMMIT_HASH } from '@huggingface/hub';
+import { whenFreeSync, writeWholeFile } from '@murmuration/files';
+import { HubError } from './errors.ts';
+import type { RemoteFile } from './remote.ts';
+
+function withFolder(path: string): string {
+  mkdirSync(dirname(path), { recursive: true });
+  return path;
+}
+
+export class RepositoryCache {
+  readonly #folder: string;
+
+  constructor(cache: string, repository: string) {
+    this.#folder = join(cache, getRepoFolderName({ type: 'model', name: repository }));
+  }
+
+  /** The commit that a revision had when it was last downloaded. */
+  commitOf(revision: string): string | undefined {
+    const ref = join(this.#folder, 'refs', revision);
+    const commit = existsSync(ref) ? readFileSync(ref, 'utf8').trim() : revision;
+    return REGEX_COMMIT_HASH.test(commit) ? commit : undefined;
+  }
+
+  setCommit(revision: string, commit: string): void {
+    if (this.commitOf(revision) === commit) return;
+    const ref = withFolder(join(this.#folder, 'refs', revision));
+    writeWholeFile(ref, commit, { temporary: join(this.#folder, `${randomUUID()}.tmp`) });
+  }
+
+  snapshot(commit: string): string {
+    return join(this.#folder, 'snapshots', commit);
+  }
+
+  /** Files of a snapshot, without links whose blobs were deleted. */
+  names(commit: string): readonly string[] {
+    const folder = this.snapshot(commit);
+    return existsSync(folder) ? readdirSync(folder).filter((name) => existsSync(join(folder, name))) : [];
+  }
+
+  /** Whether the repository is known to lack a file. */
+  lacks(commit: string, name: string): boolean {
+    return existsSync(join(this.#folder, '.no_exist', commit, name));
+  }
+
+  setLacking(commit: string, name: string): void {
+    writeFileSync(withFolder(join(this.#folder, '.no_exist', commit, name)), '');
+  }
+
+  pathOf({ commit, name }: RemoteFile): string {
+    return join(this.snapshot(commit), name);
+  }
+
+  /** Where a file's bytes belong; makes the folder. */
+  blobOf({ name, hash }: RemoteFile): string {
+    if (/^([0-9a-f]{40}|[0-9a-f]{64})$/.test(hash)) return withFolder(join(this.#folder, 'blobs', hash));
+    throw new HubError(`Cannot download ${name}: the hub sent no hash of it. Check HF_ENDPOINT`, {
+      code: 'bad-answer',
+    });
+  }
+
+  /** Puts a blob into its snapshot: as a link, or as a copy where links are not allowed, as on Windows. */
+  link(file: RemoteFile): void {
+    const [blob, path] = [this.blobOf(file), withFolder(this.pathOf(file))];
+    const temporary = `${blob}.${randomUUID()}.tmp`;
+    try {
+      symlinkSync(relative(dirname(path), blob), temporary, 'file');
+    } catch {
+      copyFileSync(blob, temporary);
+    }
+    whenFreeSync(() => renameSync(temporary, path), process.platform);
+  }
+}

@@ -1,0 +1,223 @@
+/**
+ * A model that is complete in the cache needs no request. Otherwise the steps go from cheap to costly, and each can
+ * refuse: the list of files, config.json, the headers of the weights, the disk's room, and only then the weights.
+ */
+import { existsSync, statfsSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { REGEX_COMMIT_HASH } from '@huggingface/hub';
+import {
+  CheckpointError,
+  checkArchitecture,
+  ggufHeaderIn,
+  type ModelHeader,
+  readConfig,
+  safetensorsIn,
+  shardNames,
+  weightShapes,
+} from '@murmuration/checkpoints';
+import { RepositoryCache } from './cache.ts';
+import { cachedTimeoutMs, parallelFiles, triesMax } from './defaults.ts';
+import { downloadBlob, presentBytes } from './download-blob.ts';
+import { HubError } from './errors.ts';
+import type { HubName } from './hub-name.ts';
+import { configName, isGguf, mainFileOf, noModelError, shardsName, smallNames } from './model-files.ts';
+import { openRemote, type Remote, type RemoteFile } from './remote.ts';
+import { parseRemote } from './remote-header.ts';
+import { type HubSettings, hubSettings } from './settings.ts';
+
+/** Of all files that the cache lacked; `bytes` begins with what earlier tries left. */
+export interface DownloadProgress {
+  readonly bytes: number;
+  readonly totalBytes: number;
+}
+
+export interface DownloadInit {
+  /** By the environment unless given. */
+  readonly settings?: HubSettings;
+  /** Only the tokenizer's files are needed. */
+  readonly isTokenizer?: boolean;
+  /** May throw to refuse a model before its weights are downloaded. */
+  check?(header: ModelHeader): void | Promise<void>;
+  onProgress?(progress: DownloadProgress): void;
+}
+
+interface Job extends DownloadInit {
+  readonly name: HubName;
+  readonly cache: RepositoryCache;
+  readonly remote: Remote;
+  readonly tries: number;
+  readonly signal: AbortSignal;
+}
+
+/** A model in the cache. Python leaves out small files that it does not need: then it is not complete. */
+interface Cached {
+  readonly commit: string;
+  readonly path: string;
+  readonly isComplete: boolean;
+}
+
+function findCached(cache: RepositoryCache, name: HubName, isTokenizer: boolean): Cached | undefined {
+  const commit = cache.commitOf(name.revision ?? 'main');
+  if (commit === undefined) return undefined;
+  const [folder, names] = [cache.snapshot(commit), cache.names(commit)];
+  const main = mainFileOf(names, name, isTokenizer);
+  if (main === undefined) return undefined;
+  if (isGguf(main)) return { commit, path: join(folder, main), isComplete: true };
+  if (main === shardsName && !shardNames(join(folder, main)).every((shard) => names.includes(shard)))
+    return undefined;
+  const isComplete = smallNames.every((small) => names.includes(small) || cache.lacks(commit, small));
+  return { commit, path: folder, isComplete };
+}
+
+async function mapInParallel<Item, Result>(
+  items: readonly Item[],
+  map: (item: Item) => Promise<Result>,
+): Promise<Result[]> {
+  const results: Result[] = [];
+  const queue = items.entries();
+  const work = async (): Promise<void> => {
+    for (const [index, item] of queue) results[index] = await map(item);
+  };
+  await Promise.all(Array.from({ length: parallelFiles }, work));
+  return results;
+}
+
+const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
+
+function checkRoom({ repository }: HubName, folder: string, bytes: number): void {
+  const { bavail, bsize, blocks } = statfsSync(folder);
+  const megabytes = (count: number): string => `${Math.ceil(count / 1e6).toLocaleString('en')} MB`;
+  if (blocks === 0 || bytes <= bavail * bsize) return;
+  throw new HubError(
+    `Cannot download ${repository}: it needs ${megabytes(bytes)}, and ${megabytes(bavail * bsize)} are free in ${folder}. Free some space, or set HF_HUB_CACHE to a folder on another disk`,
+    { code: 'disk-full', bytes },
+  );
+}
+
+async function fetchFiles(
+  job: Job,
+  files: readonly RemoteFile[],
+  onProgress?: Job['onProgress'],
+): Promise<void> {
+  const { cache, remote, tries, signal } = job;
+  const missing = files
+    .filter((file) => !existsSync(cache.pathOf(file)))
+    .map((file) => ({ file, blob: cache.blobOf(file), bytes: presentBytes(cache.blobOf(file)) }));
+  if (!missing[0]) return;
+  const totalBytes = sum(missing.map(({ file }) => file.size));
+  const progress = (): DownloadProgress => ({ bytes: sum(missing.map(({ bytes }) => bytes)), totalBytes });
+  checkRoom(job.name, dirname(missing[0].blob), totalBytes - progress().bytes);
+  onProgress?.(progress());
+  await mapInParallel(missing, (each) => {
+    const onBytes = (bytes: number): void => {
+      each.bytes = bytes;
+      onProgress?.(progress());
+    };
+    return downloadBlob({ remote, file: each.file, blob: each.blob, tries, signal, onBytes });
+  });
+  // In order, with the weights last: whoever finds them finds the rest.
+  for (const { file } of missing) cache.link(file);
+}
+
+/** The files of weights, after their headers have passed all checks. */
+async function checkedWeights(
+  job: Job,
+  main: RemoteFile,
+  config: ModelHeader['config'],
+  find: (name: string) => RemoteFile,
+): Promise<readonly RemoteFile[]> {
+  const { cache, remote } = job;
+  if (main.name === shardsName) await fetchFiles(job, [main]);
+  const weights = main.name === shardsName ? shardNames(cache.pathOf(main)).map(find) : [main];
+  if (weights.every((file) => existsSync(cache.pathOf(file)))) return weights;
+  const shards = (): Promise<ModelHeader['tensors'][]> =>
+    mapInParallel(weights, (file) => parseRemote(remote, file, safetensorsIn));
+  const header = isGguf(main.name)
+    ? await parseRemote(remote, main, ggufHeaderIn)
+    : { config, tensors: new Map((await shards()).flatMap((tensors) => [...tensors])) };
+  weightShapes(header);
+  await job.check?.(header);
+  return weights;
+}
+
+async function download(job: Job, commit: string): Promise<string> {
+  const { name, cache, remote, isTokenizer = false } = job;
+  const files = await remote.list(commit);
+  const find = (wanted: string): RemoteFile => {
+    const file = files.get(wanted);
+    if (file) return file;
+    throw new HubError(`${name.repository} is incomplete: it has no ${wanted}. Choose another model`, {
+      code: 'unsupported',
+    });
+  };
+  const names = [...files.keys()];
+  const main = mainFileOf(names, name, isTokenizer);
+  const isFile = main !== undefined && isGguf(main);
+  let config: ModelHeader['config'] = {};
+  // An unsupported architecture comes first: converting that model's files would not help.
+  if (
+    !isTokenizer &&
+    !isFile &&
+    name.quantization === undefined &&
+    files.has(configName) &&
+    (main || !names.some(isGguf))
+  ) {
+    await fetchFiles(job, [find(configName)]);
+    config = readConfig(cache.pathOf(find(configName)), name.repository);
+    checkArchitecture(config);
+  }
+  if (main === undefined) throw noModelError(names, name, isTokenizer);
+  const weights = isTokenizer && !isFile ? [] : await checkedWeights(job, find(main), config, find);
+  const small = isFile ? [] : smallNames;
+  await fetchFiles(job, [...small.flatMap((each) => files.get(each) ?? []), ...weights], job.onProgress);
+  for (const each of small) if (!files.has(each)) cache.setLacking(commit, each);
+  cache.setCommit(name.revision ?? 'main', commit);
+  return isFile ? cache.pathOf(find(main)) : cache.snapshot(commit);
+}
+
+function withName(error: unknown, { repository }: HubName): unknown {
+  if (!(error instanceof CheckpointError) || error.message.startsWith(repository)) return error;
+  const remedy = /\. [A-Z]/.test(error.message) ? '' : '. Choose another text generation model';
+  return new CheckpointError(`${repository} is not supported: ${error.message}${remedy}`, error.facts, {
+    cause: error,
+  });
+}
+
+/**
+ * The path of a model's folder or GGUF file in the cache, downloaded if it is not there. A name with a branch or tag
+ * is checked for a newer commit; the cached one is used if the hub cannot be reached.
+ *
+ * @throws HubError, CheckpointError, and what `check` throws
+ */
+export async function downloadModel(name: HubName, init: DownloadInit = {}): Promise<string> {
+  const { settings = hubSettings(), isTokenizer = false } = init;
+  const { repository, revision = 'main' } = name;
+  const cache = new RepositoryCache(settings.cache, repository);
+  const cached = findCached(cache, name, isTokenizer);
+  const isPinned = REGEX_COMMIT_HASH.test(revision);
+  const asksForNewest = name.revision !== undefined && !isPinned;
+  if (cached && (settings.isOffline || (cached.isComplete && !asksForNewest))) return cached.path;
+  if (settings.isOffline)
+    throw new HubError(
+      `${repository} is not in the cache ${settings.cache}, and offline mode is on. Unset HF_HUB_OFFLINE (or TRANSFORMERS_OFFLINE) to download it`,
+      { code: 'offline', repository },
+    );
+  const controller = new AbortController();
+  const { signal } = controller;
+  const jobOf = (hasCopy: boolean): Job => {
+    const timeoutMs = hasCopy ? Math.min(cachedTimeoutMs, settings.timeoutMs) : settings.timeoutMs;
+    const remote = openRemote(name, { ...settings, timeoutMs }, signal);
+    return { ...init, name, cache, remote, signal, tries: hasCopy ? 1 : triesMax };
+  };
+  let commit = isPinned ? revision : asksForNewest ? undefined : cached?.commit;
+  try {
+    commit ??= await jobOf(cached !== undefined).remote.commitOf(revision);
+    if (cached?.isComplete && cached.commit === commit) return cached.path;
+    return await download(jobOf(cached?.commit === commit), commit);
+  } catch (error) {
+    if (cached && (commit ?? cached.commit) === cached.commit) return cached.path;
+    throw withName(error, name);
+  } finally {
+    controller.abort();
+  }
+}
