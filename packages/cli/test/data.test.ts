@@ -46,3 +46,16 @@ test("murmur data show counts the tokens of a run's own vocabulary, in the colum
   const other = await runMurmur('data', 'show', table, '--field', 'anser');
   assert.match(other.stdout, /no field "anser"; there are: question, answer/);
 });
+
+test('murmur data show names the speakers of a chat export, and --speaker chooses one', async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'murmuration-data-'));
+  t.after(() => rmSync(folder, { recursive: true, force: true }));
+  const chat = join(folder, 'chat.txt');
+  const said = ['Ada: Where?', 'Ben: In the loft above the wheel.', 'Ada: Thanks!'];
+  writeFileSync(chat, said.map((message, minute) => `01.05.25, 10:0${minute} - ${message}\n`).join(''));
+  const shown = async (...more: string[]): Promise<string> =>
+    (await runMurmur('data', 'show', chat, ...more)).stdout.replace(/\s+/g, ' ');
+  assert.match(await shown(), /assistant: In the loft.* learning "Ben"; speakers: "Ben", "Ada"/);
+  assert.match(await shown('--speaker', 'ada'), /assistant: Thanks!.* learning "Ada"/);
+  assert.match(await shown('--speaker', 'Eve'), /no speaker "Eve"; there are: "Ben", "Ada"/);
+});

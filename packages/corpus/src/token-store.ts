@@ -76,7 +76,8 @@ const isSame = (stored: FileMark, mark: FileMark): boolean =>
   resolve(stored.path) === resolve(mark.path) &&
   stored.size === mark.size &&
   stored.modifiedMs === mark.modifiedMs &&
-  stored.field === mark.field;
+  stored.field === mark.field &&
+  stored.speaker === mark.speaker;
 
 const sizeOf = (path: string): number => statSync(path, { throwIfNoEntry: false })?.size ?? 0;
 

@@ -49,7 +49,15 @@ export {
   type TokensInMemory,
 } from './shard.ts';
 export { createDraw, type Draw, type DrawnSegments, forEachLineKey, isKnown, thresholdOf } from './split.ts';
-export type { FileMark, ReadFile, SkippedRows, TextPiece, TextTaker } from './text-taker.ts';
+export type {
+  ChatSpeakers,
+  DroppedRows,
+  FileMark,
+  ReadFile,
+  SkippedRows,
+  TextPiece,
+  TextTaker,
+} from './text-taker.ts';
 export { type Span, streamOfTokens, type TokenStream, unlearned } from './token-stream.ts';
 export {
   byteTokenizer,

@@ -20,6 +20,8 @@ export interface FileMark {
   readonly modifiedMs: number;
   /** The field that people named for the texts in records; another one makes another text of the same file. */
   readonly field?: string;
+  /** The same for the speaker whose replies are learned from a chat export. */
+  readonly speaker?: string;
 }
 
 /** Rows of a file that were skipped because they are broken. */
@@ -29,6 +31,25 @@ export interface SkippedRows {
   readonly of: number;
   /** Where the first one is, and what is wrong with it. */
   readonly first: string;
+}
+
+/** Rows of a file that are whole and are not learned, such as answers that are marked as bad. */
+export interface DroppedRows {
+  /** In words, as a plural. */
+  readonly what: string;
+  readonly count: number;
+  /** Of all rows. */
+  readonly of: number;
+}
+
+/** Who writes in a chat export. */
+export interface ChatSpeakers {
+  /** Whose replies are learned. */
+  readonly learned: string;
+  /** Those who wrote most, in that order. */
+  readonly names: readonly string[];
+  /** Of all. */
+  readonly count: number;
 }
 
 /** What a file's texts were, all together: plain data, to be kept as JSON. */
@@ -41,6 +62,8 @@ export interface ReadFile extends FileMark {
   /** The code page that it was read in, where that is not sure. */
   readonly guess?: string;
   readonly skipped?: SkippedRows;
+  readonly dropped?: readonly DroppedRows[];
+  readonly speakers?: ChatSpeakers;
   /** How its first text begins. */
   readonly beginning: string;
   /** Equal for files with the same text. */

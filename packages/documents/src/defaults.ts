@@ -1,4 +1,4 @@
-import { GiB, KiB, MiB, second } from '@murmuration/base';
+import { GiB, KiB, MiB, minute, second } from '@murmuration/base';
 
 export const filesMax = 200_000;
 export const folderDepthMax = 32;
@@ -77,6 +77,10 @@ export const shownNamesMax = 200;
 export const nestedFieldsMax = 3;
 /** Letters in a field on average, from which on it is taken for text though its name says nothing. */
 export const textLettersMin = 20;
+/** That field has so many times the letters of any other one. An abstract has 8 to 15 times those of its title. */
+export const textLeadMin = 4;
+/** Spellings of names and flags that are remembered; a data set has some dozens. */
+export const knownNamesMax = 10_000;
 /** Rows among which the names of a table's columns are looked for. */
 export const headerRowMax = 10;
 /** A text with fewer rows below names is no table, unless its name says so. */
@@ -85,6 +89,15 @@ export const tableRowsMin = 5;
 export const tablePieceBytes: number = MiB;
 /** One row. A quotation mark that nobody closes would make one of the whole file. */
 export const rowCharactersMax: number = 64 * MiB;
+
+/** A longer pause ends a conversation in a chat export: people often reply after a meeting or a meal. */
+export const chatPauseMs: number = 180 * minute;
+/** Of a conversation from a chat export: 200 to 400 tokens, so that it fits a context of 512. */
+export const chatBytesMax = 800;
+/** What a chat template adds to a turn, 4 or 5 tokens, as bytes of text. */
+export const chatTurnBytes = 16;
+/** Speakers of a chat export that are named in its report. */
+export const shownSpeakersMax = 20;
 
 /** Of XML, what must be sentences in a book or an article: those with notes for linguists have few. */
 export const proseShareMin = 0.2;

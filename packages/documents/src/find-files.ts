@@ -7,12 +7,13 @@ import { sep } from 'node:path';
 import { filesMax, folderDepthMax } from './defaults.ts';
 import { DocumentsError } from './errors.ts';
 import type { LeftFile } from './report.ts';
+import { isOfExport, type SlackFolder, slackFolderAt } from './source/slack-folder.ts';
 
 /** A path is text where its bytes are that, which takes less memory. */
 export type FilePath = string | Buffer;
 
 export interface FoundFiles {
-  readonly files: readonly FilePath[];
+  readonly files: readonly (FilePath | SlackFolder)[];
   /** Of all files together, on disk. */
   readonly bytes: number;
   readonly left: readonly LeftFile[];
@@ -39,7 +40,7 @@ const reasonOf = (error: unknown): string => {
 const identityOf = ({ dev, ino }: BigIntStats): string => `${dev}/${ino}`;
 
 class Search {
-  readonly files: FilePath[] = [];
+  readonly files: (FilePath | SlackFolder)[] = [];
   bytes = 0;
   readonly left: LeftFile[] = [];
   readonly #links: { readonly path: Buffer; readonly depth: number }[] = [];
@@ -50,7 +51,7 @@ class Search {
   }
 
   /** Takes a path that is there, once. */
-  take(path: Buffer, depth = 0): void {
+  take(path: Buffer, depth = 0, isInExport = false): void {
     try {
       const stats = statSync(path, { bigint: true });
       const name = path.toString();
@@ -61,7 +62,7 @@ class Search {
         return;
       }
       this.#known.set(identityOf(stats), name);
-      if (stats.isDirectory()) this.#takeFolder(path, depth);
+      if (stats.isDirectory()) this.#takeFolder(path, depth, isInExport);
       else if (stats.isFile()) this.#takeFile(Buffer.from(name).equals(path) ? name : path, stats.size);
       else this.leave(path, 'neither a file nor a folder');
     } catch (error) {
@@ -70,7 +71,7 @@ class Search {
     }
   }
 
-  #takeFile(path: FilePath, size: bigint): void {
+  #takeFile(path: FilePath | SlackFolder, size: bigint | number): void {
     this.bytes += Number(size);
     if (this.files.push(path) > filesMax)
       throw new DocumentsError(`expected at most ${filesMax} files, got more; give fewer folders`, {
@@ -78,18 +79,21 @@ class Search {
       });
   }
 
-  #takeFolder(folder: Buffer, depth: number): void {
+  #takeFolder(folder: Buffer, depth: number, isInExport: boolean): void {
     if (depth > folderDepthMax) {
       this.leave(folder, `more than ${folderDepthMax} folders within each other`);
       return;
     }
+    const slack = slackFolderAt(folder.toString(), depth === 0);
+    if (slack) this.#takeFile(slack, slack.size);
     for (const entry of listFolder(folder)) {
       const path = join(folder, entry.name);
       const name = entry.name.toString();
+      if ((slack || isInExport) && isOfExport(name)) continue;
       const reason = passedOver.find(([pattern]) => pattern.test(name))?.[1];
       if (reason !== undefined) this.leave(path, reason);
       else if (entry.isSymbolicLink()) this.#links.push({ path, depth: depth + 1 });
-      else this.take(path, depth + 1);
+      else this.take(path, depth + 1, slack !== undefined);
     }
   }
 

@@ -6,6 +6,7 @@
  * const report = await readTexts(['texts'], taker); // a `TextTaker` of `@murmuration/data`
  * console.log(report.documents, report.left);
  */
+export { speakersInWords } from './chats/speakers.ts';
 export { DocumentsError, type DocumentsErrorCode } from './errors.ts';
 export { type FileRecords, type PlacedRecord, readRecords } from './read-records.ts';
 export { readTexts } from './read-texts.ts';

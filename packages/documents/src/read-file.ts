@@ -1,10 +1,13 @@
 import { createHash } from 'node:crypto';
 import type { FileMark, ReadFile, TextPiece, TextTaker } from '@murmuration/data';
+import { slackIn } from './chats/slack.ts';
 import { beginningCharacters, packedRatioMax, unpackedBytesMaxOf } from './defaults.ts';
 import { LeftOut, TakerFailed, WithoutUnit } from './errors.ts';
+import { slack, textsOfChats } from './formats/chat-exports.ts';
 import type { Format, FormatOptions } from './formats/format.ts';
 import { formats } from './formats/formats.ts';
 import type { ReadingOptions } from './reading.ts';
+import { readSlackFolder, type SlackFolder } from './source/slack-folder.ts';
 import type { SourceFile } from './source/source-file.ts';
 import type { Texts } from './texts.ts';
 import { PieceCutter } from './texts-to-pieces.ts';
@@ -37,15 +40,44 @@ async function handOn(pieces: Iterable<TextPiece>, taker: TextTaker): Promise<vo
   }
 }
 
+type FileOptions = FormatOptions & Pick<ReadingOptions, 'signal'>;
+
 /** Hands all texts of a file to the taker. Throws `LeftOut`, the signal's reason, and anything for a damaged file. */
 export async function readFile(
   file: SourceFile,
   mark: FileMark,
   taker: TextTaker,
-  options: FormatOptions & Pick<ReadingOptions, 'signal'>,
+  options: FileOptions,
 ): Promise<ReadFile> {
   if (file.head.length === 0) throw new LeftOut('empty');
   const format = await formatOf(file, options);
+  const read = await takeTexts(
+    textsIn(file, format, options),
+    { ...mark, format: format.name },
+    taker,
+    options,
+  );
+  const guess = file.text?.guess;
+  return guess === undefined ? read : { ...read, guess };
+}
+
+/** The same for the folder of a Slack export. */
+export async function readFolder(
+  folder: SlackFolder,
+  mark: FileMark,
+  taker: TextTaker,
+  options: FileOptions,
+): Promise<ReadFile> {
+  const chats = slackIn(await readSlackFolder(folder, options.signal));
+  return await takeTexts(textsOfChats(chats, options), { ...mark, format: slack.name }, taker, options);
+}
+
+async function takeTexts(
+  all: AsyncIterable<Texts> | Iterable<Texts>,
+  mark: FileMark & Pick<ReadFile, 'format'>,
+  taker: TextTaker,
+  options: FileOptions,
+): Promise<ReadFile> {
   const cutter = new PieceCutter();
   const digest = createHash('sha256');
   const bytesMax = unpackedBytesMaxOf(mark.size);
@@ -53,10 +85,12 @@ export async function readFile(
   let bytes = 0;
   let beginning = '';
   let goesOn = false;
-  for await (const texts of textsIn(file, format, options)) {
+  let speakers: Texts['speakers'];
+  for await (const texts of all) {
+    speakers ??= texts.speakers;
     if (options.units?.field !== undefined && !texts.units)
       throw new WithoutUnit(
-        `it is ${format.name}, which has no field "${options.units.field}": give only tables and records, ` +
+        `it is ${mark.format}, which has no field "${options.units.field}": give only tables and records, ` +
           'or count each document for itself',
       );
     if (bytes > 0 && !goesOn) {
@@ -74,15 +108,15 @@ export async function readFile(
   }
   await handOn(cutter.end(), taker);
   if (bytes === 0) throw new LeftOut('no text in it');
-  const guess = file.text?.guess;
   const skipped = options.rows.end();
+  const { dropped } = options.rows;
   return {
     ...mark,
-    format: format.name,
     documents,
     bytes,
-    ...(guess === undefined ? {} : { guess }),
+    ...(speakers && { speakers }),
     ...(skipped && { skipped }),
+    ...(dropped.length > 0 && { dropped }),
     beginning,
     digest: digest.digest('hex'),
   };

@@ -4,42 +4,41 @@ import { DocumentsError, reasonOf, TakerFailed, WithoutUnit } from './errors.ts'
 import { type FilePath, type FoundFiles, findFiles } from './find-files.ts';
 import { isTooMany, RowCheck } from './formats/row-check.ts';
 import { Progress } from './progress.ts';
-import { readFile } from './read-file.ts';
+import { readFile, readFolder } from './read-file.ts';
 import type { ReadingOptions } from './reading.ts';
 import type { DocumentsReport } from './report.ts';
 import { ReportWriter } from './report-writer.ts';
 import { DiskFile } from './source/disk-file.ts';
+import type { SlackFolder } from './source/slack-folder.ts';
 import { sourceOf } from './source/source-file.ts';
 import { unpack } from './source/unpack.ts';
 
-function markOf(name: string, { size, modifiedMs }: DiskFile, field: string | undefined): FileMark {
-  const mark = { path: name, size, modifiedMs };
-  return field === undefined ? mark : { ...mark, field };
-}
-
 /** Gives what the taker recalls of a file, or else hands it all texts of the file. */
 async function recallOrRead(
-  file: DiskFile,
+  file: DiskFile | SlackFolder,
   name: string,
   taker: TextTaker,
-  { field, units, badRowsMax: shareMax, signal }: ReadingOptions,
+  { field, speaker, units, badRowsMax: shareMax, signal }: ReadingOptions,
 ): Promise<ReadFile> {
   const badRowsMax = units ? 1 : shareMax;
-  const mark = markOf(name, file, field);
+  const mark: FileMark = {
+    path: name,
+    size: file.size,
+    modifiedMs: file.modifiedMs,
+    ...(field !== undefined && { field }),
+    ...(speaker !== undefined && { speaker }),
+  };
   const recalled = taker.recall(mark);
   if (recalled && !(recalled.skipped && isTooMany(recalled.skipped, badRowsMax))) return recalled;
+  const options = { field, speaker, units, signal, rows: new RowCheck(badRowsMax) };
+  if (!(file instanceof DiskFile)) return await readFolder(file, mark, taker, options);
   const source = await sourceOf({
     name: basename(name),
     head: file.head,
     parts: file,
     chunks: (start = 0) => file.chunks(start, signal),
   });
-  return await readFile(await unpack(source, file.size), mark, taker, {
-    field,
-    units,
-    signal,
-    rows: new RowCheck(badRowsMax),
-  });
+  return await readFile(await unpack(source, file.size), mark, taker, options);
 }
 
 /** Reads file after file, and knows what texts there were. */
@@ -59,11 +58,12 @@ class Reading {
   }
 
   /** Throws the signal's reason, and what the taker throws. */
-  async add(path: FilePath): Promise<void> {
-    const name = path.toString();
-    let file: DiskFile | undefined;
+  async add(path: FilePath | SlackFolder): Promise<void> {
+    const isFile = typeof path === 'string' || Buffer.isBuffer(path);
+    const name = isFile ? path.toString() : path.path;
+    let file: DiskFile | SlackFolder | undefined;
     try {
-      file = new DiskFile(path, (bytes) => this.#progress.reach(bytes));
+      file = isFile ? new DiskFile(path, (bytes) => this.#progress.reach(bytes)) : path;
       this.#keep(await recallOrRead(file, name, this.#taker, this.#options), name);
     } catch (error) {
       const { signal } = this.#options;
@@ -74,7 +74,7 @@ class Reading {
       signal?.throwIfAborted();
       this.report.leave(name, reasonOf(error));
     } finally {
-      await file?.close();
+      if (file instanceof DiskFile) await file.close();
     }
     await this.#progress.finish(file?.size ?? 0);
   }

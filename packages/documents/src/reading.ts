@@ -9,6 +9,8 @@ export interface UnitOptions {
 export interface ReadingOptions {
   /** The column or field with the text, in tables and records. Without it, it is found by its name and content. */
   readonly field?: string | undefined;
+  /** Whose replies are learned from chat exports. By default the owner of each export, or else whoever wrote most. */
+  readonly speaker?: string | undefined;
   /** Share of a file's rows that may be broken: they are skipped. 1 % by default, and one in any case. */
   readonly badRowsMax?: number | undefined;
   /**

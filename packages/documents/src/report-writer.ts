@@ -1,5 +1,5 @@
-import type { ReadFile } from '@murmuration/data';
-import { skippedInWords } from './formats/row-check.ts';
+import type { ChatSpeakers, ReadFile } from '@murmuration/data';
+import { droppedInWords, skippedInWords } from './formats/row-check.ts';
 import type { Amount, DocumentsReport, LeftFile } from './report.ts';
 
 const nothing: Amount = { files: 0, documents: 0, bytes: 0, tokens: 0 };
@@ -15,6 +15,7 @@ const sum = (amount: Amount, { documents, bytes }: ReadFile, tokens: number): Am
 export class ReportWriter {
   readonly #left: LeftFile[];
   readonly #guesses: { readonly path: string; readonly guess: string }[] = [];
+  readonly #speakers: (ChatSpeakers & { readonly path: string })[] = [];
   readonly #formats = new Map<string, Amount>();
   #total = nothing;
   #beginning = '';
@@ -28,6 +29,8 @@ export class ReportWriter {
     this.#total = sum(this.#total, file, tokens);
     this.#formats.set(file.format, sum(this.#formats.get(file.format) ?? nothing, file, tokens));
     if (file.skipped) this.leave(file.path, skippedInWords(file.skipped));
+    for (const dropped of file.dropped ?? []) this.leave(file.path, droppedInWords(dropped));
+    if (file.speakers) this.#speakers.push({ path: file.path, ...file.speakers });
     if (file.guess !== undefined) this.#guesses.push({ path: file.path, guess: file.guess });
   }
 
@@ -41,6 +44,7 @@ export class ReportWriter {
       formats: Object.fromEntries(this.#formats),
       left: this.#left,
       guesses: this.#guesses,
+      ...(this.#speakers.length > 0 && { speakers: this.#speakers }),
       beginning: this.#beginning,
     };
   }

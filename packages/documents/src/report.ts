@@ -1,4 +1,5 @@
 /** What was read, what was left out and why: for people, and for programs as JSON. */
+import type { ChatSpeakers } from '@murmuration/data';
 
 /** A file that nothing is learned from, or rows of one. */
 export interface LeftFile {
@@ -21,6 +22,8 @@ export interface DocumentsReport extends Amount {
   readonly left: readonly LeftFile[];
   /** Files in a code page that is not sure, and what they were read as. */
   readonly guesses: readonly { readonly path: string; readonly guess: string }[];
+  /** For each chat export; absent where there is none. */
+  readonly speakers?: readonly (ChatSpeakers & { readonly path: string })[];
   /** How the first text begins. */
   readonly beginning: string;
 }

@@ -1,4 +1,4 @@
-import type { Turn } from '@murmuration/data';
+import type { ChatSpeakers, Turn } from '@murmuration/data';
 import { batchBytes } from './defaults.ts';
 
 /** Texts of a file, one after another in one piece of memory. */
@@ -13,6 +13,8 @@ export interface Texts {
   readonly turns?: ReadonlyMap<number, readonly Turn[]>;
   /** Whose each text is, where people named a field for that. */
   readonly units?: readonly string[];
+  /** Of a chat export. */
+  readonly speakers?: ChatSpeakers;
 }
 
 const lineFeed = 10;

@@ -13,9 +13,14 @@ export class MemoryTaker implements TextTaker {
     this.#known = new Map(known.map((file) => [file.path, file]));
   }
 
-  recall({ path, size, modifiedMs, field }: FileMark): ReadFile | undefined {
+  recall({ path, size, modifiedMs, field, speaker }: FileMark): ReadFile | undefined {
     const file = this.#known.get(path);
-    return file?.size === size && file.modifiedMs === modifiedMs && file.field === field ? file : undefined;
+    return file?.size === size &&
+      file.modifiedMs === modifiedMs &&
+      file.field === field &&
+      file.speaker === speaker
+      ? file
+      : undefined;
   }
 
   take(piece: TextPiece): void {

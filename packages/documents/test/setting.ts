@@ -1,10 +1,11 @@
 /** Folders and short texts that the tests share. The texts are model-made. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
+import type { Turn } from '@murmuration/data';
 import { strToU8, zipSync } from 'fflate';
-import { type DocumentsReport, readTexts } from '../src/index.ts';
+import { type DocumentsReport, type ReadingOptions, readTexts } from '../src/index.ts';
 import { MemoryTaker } from './memory-taker.ts';
 
 export const mill = {
@@ -64,3 +65,30 @@ export async function reasonFor(t: TestContext, name: string, content: string | 
 /** A zip with these files, in this order. */
 export const zipOf = (files: Readonly<Record<string, string>>): Uint8Array =>
   zipSync(Object.fromEntries(Object.entries(files).map(([name, text]) => [name, strToU8(text)])));
+
+export const jsonLinesOf = (records: readonly unknown[]): string =>
+  records.map((each) => `${JSON.stringify(each)}\n`).join('');
+
+export interface ReadTurns {
+  readonly texts: readonly string[];
+  readonly turns: readonly (readonly Turn[] | undefined)[];
+  readonly reasons: readonly string[];
+  readonly report: DocumentsReport;
+}
+
+/** What is read of a folder with these files, by their paths within it. */
+export async function readFiles(
+  t: TestContext,
+  files: Readonly<Record<string, string | Uint8Array>>,
+  options: ReadingOptions = {},
+): Promise<ReadTurns> {
+  const folder = temporaryFolder(t);
+  for (const [name, content] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), content);
+  }
+  const taker = new MemoryTaker();
+  const report = await readTexts([folder], taker, options);
+  const reasons = report.left.map(({ reason }) => reason);
+  return { texts: taker.texts, turns: taker.pieces.map(({ turns }) => turns), reasons, report };
+}

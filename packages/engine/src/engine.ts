@@ -42,6 +42,8 @@ export interface EngineInit {
   readonly data: readonly string[];
   /** The column or field with the text, in tables and JSON; found by its name and content unless given. */
   readonly field?: string | undefined;
+  /** Whose replies are learned from chat exports. */
+  readonly speaker?: string | undefined;
   /**
    * What the peer of this folder trains on, where this engine does not: `evaluate` measures the held-out part of it.
    * Unless given, `data`.
@@ -392,6 +394,8 @@ export interface Engine {
     readonly data?: readonly string[];
     /** The column or field with the text; that of the engine for what the peer trains on. */
     readonly field?: string;
+    /** The same for the speaker in chat exports. */
+    readonly speaker?: string;
     readonly part?: MeasuredPart;
     readonly parameters?: 'common' | 'local';
     readonly bytesMax?: number;

@@ -83,6 +83,7 @@ export async function openOffline(options: OfflineOptions): Promise<OfflineRun> 
       isReader: isRunning || options.best || options.release,
       data: options.data ?? [],
       field: saved.field ?? undefined,
+      speaker: saved.speaker ?? undefined,
       trainedOn: [...(options.data ?? []), ...(saved.data ?? [])],
       unit: saved.privacy?.unit,
       threads: options.threads ?? 1,

@@ -35,6 +35,8 @@ const peerConfigSchema = z.strictObject({
   data: z.array(z.string().min(1)).default([]),
   /** The column or field with the text, in tables and JSON; `null`: found by its name and content. */
   field: z.string().min(1).nullable().default(null),
+  /** Whose replies are learned from chat exports; absent or `null`: the owner of each, or whoever wrote most. */
+  speaker: z.string().min(1).nullish(),
   /** What the common model is measured on besides, and this peer does not train on: paths as `data` has them. */
   evaluate: z.array(z.string().min(1)).max(evaluationSetsMax).default([]),
   /** `guest` becomes a member once its invitation is certified; founders are members whatever they say here. */

@@ -5,7 +5,7 @@ import { createReadingView } from '../terminal/reading-view.ts';
 import { sayWrapped } from '../terminal/say-wrapped.ts';
 import { formatTable } from '../terminal/table.ts';
 import { formatBytes, formatCount } from '../words/format.ts';
-import { badRowsOption, fieldOption, withJson } from './options.ts';
+import { badRowsOption, fieldOption, speakerOption, withJson } from './options.ts';
 import { resolveModelOptions } from './resolve-model.ts';
 
 interface DataOptions {
@@ -13,6 +13,7 @@ interface DataOptions {
   readonly store?: string;
   readonly tokenizer?: string;
   readonly field?: string;
+  readonly speaker?: string;
   readonly badRows?: number;
 }
 
@@ -29,6 +30,7 @@ export function addData(program: Command): void {
       ).conflicts('store'),
     )
     .addOption(fieldOption())
+    .addOption(speakerOption())
     .addOption(badRowsOption())
     .addHelpText(
       'after',
@@ -37,6 +39,7 @@ Example:
   murmur data show ~/texts
   murmur data show ~/texts --store my-run
   murmur data show answers.csv --field answer
+  murmur data show result.json --speaker 'Ada Miller'
 
 Exit code 1: there is no text.`,
     )
@@ -90,6 +93,14 @@ async function print({ formats, left, guesses, beginning, ...total }: DocumentsR
   await printFiles(
     'Perhaps with wrong letters (then save it as UTF-8)',
     guesses.map(({ path, guess }) => ({ path, reason: guess })),
+  );
+  const { speakersInWords } = await import('@murmuration/documents');
+  await printFiles(
+    'Chat exports (--speaker chooses whose replies are learned)',
+    (total.speakers ?? []).map((chat) => ({
+      path: chat.path,
+      reason: `learning "${chat.learned}"; speakers: ${speakersInWords(chat)}`,
+    })),
   );
   await printFiles('Left out', left);
 }

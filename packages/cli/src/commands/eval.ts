@@ -14,7 +14,15 @@ import { formatTable } from '../terminal/table.ts';
 import { printable } from '../terminal/text-width.ts';
 import { createTimedLine } from '../terminal/timed-line.ts';
 import { counted } from '../words/format.ts';
-import { collect, fieldOption, wholeNumber, withBest, withJson, withStore } from './options.ts';
+import {
+  collect,
+  fieldOption,
+  speakerOption,
+  wholeNumber,
+  withBest,
+  withJson,
+  withStore,
+} from './options.ts';
 import { resolveModel } from './resolve-model.ts';
 
 interface EvalOptions {
@@ -25,6 +33,7 @@ interface EvalOptions {
   readonly data?: string[];
   readonly evaluation?: string[];
   readonly field?: string;
+  readonly speaker?: string;
   readonly all?: boolean;
   readonly heldOut?: boolean;
   readonly threads: number;
@@ -87,6 +96,7 @@ export function addEval(program: Command): void {
       collect,
     )
     .addOption(fieldOption())
+    .addOption(speakerOption())
     .option('--all', 'all of the data (the default, but for what this peer trains on)')
     .addOption(
       new Option(
@@ -105,7 +115,11 @@ Example:
 To compare models, measure them on data that none of them was trained on.`,
     )
     .action(
-      async ({ store, json, model, best, data, evaluation, field, all, heldOut, threads }: EvalOptions) => {
+      async ({ store, json, model, best, data, evaluation, all, heldOut, threads, ...how }: EvalOptions) => {
+        const reading = {
+          ...(how.field && { field: how.field }),
+          ...(how.speaker && { speaker: how.speaker }),
+        };
         if (model && !data && !evaluation)
           throw new CliError('expected --data or --evaluation beside --model', { code: 'bad-option' });
         const part: EvaluateOptions['part'] = all ? 'all' : heldOut ? 'held-out' : undefined;
@@ -116,7 +130,7 @@ To compare models, measure them on data that none of them was trained on.`,
         const tell = (result: unknown): void => line.giveWay(() => console.log(JSON.stringify(result)));
         try {
           if (data)
-            await evaluate({ ...place, data, ...(field && { field }), ...(part && { part }) }, (result) => {
+            await evaluate({ ...place, data, ...reading, ...(part && { part }) }, (result) => {
               if (json) tell(result);
               else line.giveWay(() => console.log(inWords(result)));
             });

@@ -114,6 +114,13 @@ export const fieldOption = (): Option =>
     'the column or field with the text, in tables and JSON (default: found by its name and content)',
   );
 
+export const speakerOption = (): Option =>
+  new Option(
+    '--speaker <name>',
+    'whose replies are learned from exports of Telegram, WhatsApp, Discord and Slack (default: the owner of the ' +
+      'export, or else whoever wrote most)',
+  );
+
 export const badRowsOption = (): Option =>
   new Option(
     '--bad-rows <percent>',
@@ -129,6 +136,7 @@ export const withPeerOptions = (command: Command): Command =>
       collect,
     )
     .addOption(fieldOption())
+    .addOption(speakerOption())
     .option(
       '--evaluate <path>',
       'measure the common model on this, too, which you do not train on; may be repeated: one curve each (remembered)',
@@ -225,6 +233,7 @@ export interface PeerOptions extends LimitOptions {
   readonly json: boolean;
   readonly data?: string[];
   readonly field?: string;
+  readonly speaker?: string;
   /** `false`: none; absent: those of the last time. */
   readonly evaluate?: string[] | false;
   readonly listen?: string[];

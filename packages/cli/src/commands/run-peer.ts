@@ -72,6 +72,7 @@ const configOf = (options: PeerOptions): PeerConfigInput => ({
   data: options.data && settledDataPaths(options.data),
   // It is said of these data, and not of those of the last time.
   field: options.field ?? (options.data && null),
+  speaker: options.speaker ?? (options.data && null),
   evaluate:
     options.evaluate === false ? [] : options.evaluate && settledDataPaths(options.evaluate, '--evaluate'),
   listen: options.listen,

@@ -1,4 +1,4 @@
-import { type Amount, countReasons, type DocumentsReport } from '@murmuration/documents';
+import { type Amount, countReasons, type DocumentsReport, speakersInWords } from '@murmuration/documents';
 import { counted, formatBytes, formatCount } from './format.ts';
 
 /** What is shown of a text's beginning in one line. */
@@ -18,6 +18,23 @@ function shortened(text: string): string {
     : characters.join('');
 }
 
+/** Speakers that are named in one line. */
+const speakersShown = 5;
+
+function chatsInWords({ speakers: chats = [] }: DocumentsReport): readonly string[] {
+  if (chats.length === 0) return [];
+  const inWords = (all: readonly string[], count = 0): string => {
+    const names = [...new Set(all)];
+    return speakersInWords({ names: names.slice(0, speakersShown), count: Math.max(count, names.length) });
+  };
+  const learned = inWords(chats.map((chat) => chat.learned));
+  const found = inWords(
+    chats.flatMap((chat) => chat.names),
+    chats[0]?.count,
+  );
+  return [`learning the replies of ${learned}; --speaker chooses among ${found}`];
+}
+
 /** What a peer that starts tells of its texts: what was read, what not and why, and what they look like. */
 export function documentsInWords(report: DocumentsReport): string {
   const { files, documents, formats, left, guesses, beginning } = report;
@@ -26,6 +43,7 @@ export function documentsInWords(report: DocumentsReport): string {
   return [
     `read ${counted(files, 'file')} with ${counted(documents, 'text')}: ${kinds.join(', ')}${together}`,
     ...(beginning === '' ? [] : [`they begin: ${shortened(beginning)}`]),
+    ...chatsInWords(report),
     ...(left.length > 0
       ? [`left out ${left.length}: ${countReasons(left).map(withoutRemedy).join(', ')}`]
       : []),

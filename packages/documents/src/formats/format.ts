@@ -7,6 +7,8 @@ import type { RowCheck } from './row-check.ts';
 export interface FormatOptions {
   /** The field or column that has the text. */
   readonly field?: string | undefined;
+  /** Whose replies are learned from a chat export. */
+  readonly speaker?: string | undefined;
   readonly units?: UnitOptions | undefined;
   /** Is told of broken rows. */
   readonly rows: RowCheck;

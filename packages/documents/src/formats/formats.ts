@@ -1,4 +1,5 @@
 /** All formats that text is read from. The first one that matches a file reads it. */
+import { discord, slack, telegram, whatsApp } from './chat-exports.ts';
 import { docx } from './docx.ts';
 import { epub } from './epub.ts';
 import type { Format } from './format.ts';
@@ -26,6 +27,10 @@ export const formats: readonly Format[] = [
   xml,
   mail,
   notebook,
+  telegram,
+  discord,
+  slack,
+  whatsApp,
   jsonLines,
   json,
   table,

@@ -1,8 +1,9 @@
+import { isMessages } from '../conversations/messages.ts';
 import { rowCharactersMax } from '../defaults.ts';
 import { inOneLine, LeftOut } from '../errors.ts';
 import type { TextContent } from '../source/source-file.ts';
 import type { Format } from './format.ts';
-import { type FileRecord, textsOfRecords } from './records.ts';
+import { asRecord, type FileRecord, textsOfRecords } from './records.ts';
 import type { RowCheck } from './row-check.ts';
 import { wholeLines } from './whole-lines.ts';
 
@@ -11,7 +12,9 @@ const lineFeed = 10;
 /** The object in a line, or a text as one. Throws where it is no JSON. */
 function recordIn(line: string): FileRecord {
   const value: unknown = JSON.parse(line.endsWith(',') ? line.slice(0, -1) : line);
-  return typeof value === 'object' && value !== null ? (value as FileRecord) : { text: value };
+  return Array.isArray(value) && !isMessages(value)
+    ? Object.fromEntries(value.entries())
+    : asRecord(value, 'text');
 }
 
 function isRecord(line: string): boolean {
@@ -69,7 +72,8 @@ export const jsonLines: Format = {
   async matches({ text, extension }) {
     if (!text) return false;
     // Some call a list of JSON so.
-    if (/^\.(jsonl|ndjson|jsonlines)$/.test(extension)) return !/^\s*\[\s*\{/.test(text.beginning);
+    if (/^\.(jsonl|ndjson|jsonlines)$/.test(extension))
+      return !/^\s*\[\s*\{/.test(text.beginning) || /^\s*\[.*\]\n\s*\[/.test(text.beginning);
     if (!/^\s*\{\s*"/.test(text.beginning)) return false;
     const [first, second] = (await firstLines(text)) ?? [];
     return second?.trimStart().startsWith('{') === true && isRecord(first ?? '');

@@ -1,32 +1,48 @@
+import { conversationIn, impliesAnswer } from '../conversations/conversation.ts';
+import { isFields, UnknownShape } from '../conversations/fields.ts';
 import { jsonBytesMax } from '../defaults.ts';
 import { inOneLine, LeftOut } from '../errors.ts';
 import type { TextContent } from '../source/source-file.ts';
-import { conversationIn } from './conversation.ts';
 import type { Format } from './format.ts';
 import { elementsIn } from './json-list.ts';
-import { type FileRecord, flattened, isTextName, textsOfList, textsOfRecords, valueIn } from './records.ts';
+import {
+  asRecord,
+  type FileRecord,
+  flattened,
+  isTextName,
+  textsOfList,
+  textsOfRecords,
+  valueIn,
+} from './records.ts';
 import { RowCheck } from './row-check.ts';
 
-const isRecord = (value: unknown): value is FileRecord =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
-
 const recordsOfList = (values: readonly unknown[]): readonly FileRecord[] =>
-  values.map((value) => (isRecord(value) ? value : { value }));
+  values.map((value) => asRecord(value, 'value'));
 
 const hasText = (record: FileRecord): boolean =>
   Object.entries(record).some(([name, value]) => typeof value === 'string' && isTextName(name));
 
+/** One whose shape is not understood is reported as a record. */
+function isConversation(record: FileRecord): boolean {
+  try {
+    return conversationIn(record) !== undefined;
+  } catch (error) {
+    if (error instanceof UnknownShape) return Object.keys(record).some(impliesAnswer) || 'messages' in record;
+    throw error;
+  }
+}
+
 /** An object is one text, one conversation, or has a list of them in one of its fields, or one in each. */
 function recordsOfObject(record: FileRecord, field: string | undefined): readonly FileRecord[] {
   const hasField = field !== undefined && valueIn(record, field) !== undefined;
-  if (hasField || conversationIn(record) !== undefined || hasText(record)) return [record];
+  if (hasField || hasText(record) || isConversation(record)) return [record];
   const values = Object.values(record);
   const [longest = []] = values
     .filter((value) => Array.isArray(value))
     .sort((left, right) => right.length - left.length);
   const [only] = values;
-  if (values.length === 1 && isRecord(only)) return recordsOfObject(only, field);
-  if (values.every(isRecord)) return values;
+  if (values.length === 1 && isFields(only)) return recordsOfObject(only, field);
+  if (values.every(isFields)) return values;
   return longest.length === 0 && hasText(flattened(record)) ? [record] : recordsOfList(longest);
 }
 
@@ -99,7 +115,7 @@ export const json: Format = {
     }
     const value = await parsed(text);
     yield* textsOfList(
-      isRecord(value) ? recordsOfObject(value, options.field) : recordsOfList([value]),
+      isFields(value) ? recordsOfObject(value, options.field) : recordsOfList([value]),
       options,
     );
   },

@@ -1,17 +1,19 @@
 import { brotliDecompressSync, gunzipSync, zstdDecompressSync } from 'node:zlib';
 import type { Compressors, SchemaTree } from 'hyparquet';
+import { impliesAnswer, isConversationField } from '../conversations/conversation.ts';
+import { isMarkField } from '../conversations/marks.ts';
+import { isPreferenceField } from '../conversations/preferences.ts';
 import { documentBytesMax, sampledRecords } from '../defaults.ts';
 import { LeftOut, WithoutUnit } from '../errors.ts';
 import type { Parts, SourceFile } from '../source/source-file.ts';
 import type { Texts } from '../texts.ts';
-import { isConversationField } from './conversation.ts';
 import type { Format } from './format.ts';
 import type { ParquetFile } from './parquet-rows.ts';
 import {
   type FileRecord,
   fieldMissing,
   isTextName,
-  textFieldOf,
+  textFieldsOf,
   textsOfRecords,
   withoutText,
 } from './records.ts';
@@ -99,22 +101,28 @@ export const parquet: Format = {
     const { field, units, rows } = options;
     const owner = units?.field === undefined ? undefined : columnOf(units.field);
     if (units?.field !== undefined && !owner) throw new WithoutUnit(missing(units.field));
+    const marks = children.filter(({ element: { name } }) => isMarkField(name) || name === 'role');
     const textsIn = (columns: readonly SchemaTree[]): AsyncGenerator<Texts> =>
       textsOfRecords(
-        counted(recordsOf(file, [...new Set([...columns, ...(owner ? [owner] : [])])]), rows),
+        counted(recordsOf(file, [...new Set([...columns, ...marks, ...(owner ? [owner] : [])])]), rows),
         options,
       );
     if (field !== undefined) {
       const column = columnOf(field);
       if (!column) throw new LeftOut(missing(field));
-      yield* textsIn([column]);
+      const isRelated = (name: string): boolean =>
+        impliesAnswer(name) || name === 'tools' || (isPreferenceField(field) && isPreferenceField(name));
+      yield* textsIn([column, ...children.filter(({ element }) => isRelated(element.name))]);
       return;
     }
     const candidates = children.filter(mayHaveText);
     if (candidates.length === 0) throw new LeftOut('numbers, no text');
-    const found = textFieldOf(await firstOf(recordsOf(file, candidates)));
-    const columns = candidates.filter(
-      ({ element: { name } }) => name === found || isConversationField(name) || (units && isTextName(name)),
+    const found = textFieldsOf(await firstOf(recordsOf(file, candidates)));
+    const columns = children.filter(
+      ({ element: { name } }) =>
+        found.includes(name) ||
+        isConversationField(name) ||
+        (units && isTextName(name) && candidates.some((each) => each.element.name === name)),
     );
     if (columns.length === 0) throw new LeftOut(withoutText);
     yield* textsIn(columns);

@@ -1,17 +1,28 @@
 /** Where the text of a record is: rows of tables, and objects of JSON, with the same fields in each. */
 import { type TextPiece, unitValueOf } from '@murmuration/data';
 import {
+  conversationIn,
+  impliesAnswer,
+  isConversationColumn,
+  isConversationField,
+} from '../conversations/conversation.ts';
+import { givenIn, isFields, isGiven, snakeCase, UnknownShape, unquoted } from '../conversations/fields.ts';
+import { isMarkedBad } from '../conversations/marks.ts';
+import { isMessages } from '../conversations/messages.ts';
+import { isPreferenceField, isRejectedField, preferenceIn } from '../conversations/preferences.ts';
+import type { Conversation, Dropped } from '../conversations/turns.ts';
+import {
   nestedFieldsMax,
   sampledBytesMax,
   sampledRecords,
   shownNamesMax,
+  textLeadMin,
   textLettersMin,
 } from '../defaults.ts';
 import { LeftOut, WithoutUnit } from '../errors.ts';
 import { TextBatch, type Texts } from '../texts.ts';
-import { type Conversation, conversationIn, isConversationField } from './conversation.ts';
 import type { FormatOptions } from './format.ts';
-import type { RowCheck } from './row-check.ts';
+import { nothingLeftInWords, type RowCheck } from './row-check.ts';
 
 export type FileRecord = Readonly<Record<string, unknown>>;
 
@@ -37,27 +48,34 @@ const namesIn = (records: readonly FileRecord[]): readonly string[] => [
   ...new Set(records.flatMap((record) => Object.keys(record))),
 ];
 
-/** The field with the text: by its name, or else the one with the most words. */
-export function textFieldOf(records: readonly FileRecord[]): string | undefined {
+/** The fields that may have the text: the one that is called so, or else those with about the most words. */
+export function textFieldsOf(records: readonly FileRecord[]): readonly string[] {
   const fields = namesIn(records)
     .map((name) => ({
       name,
       rank: rankOf(name),
       letters: records.reduce((sum, record) => sum + lettersIn(record[name]), 0) / records.length,
     }))
-    .filter(({ letters }) => letters > 0);
+    .filter(({ name, letters }) => letters > 0 && !name.split('.').some(isRejectedField));
   const [named] = fields.filter(({ rank }) => rank >= 0).sort((left, right) => left.rank - right.rank);
-  const [longest] = fields
+  if (named) return [named.name];
+  const wordy = fields
     .filter(
       ({ name, letters }) =>
         letters >= textLettersMin && records.some((record) => words.test(String(record[name]))),
     )
     .sort((left, right) => right.letters - left.letters);
-  return (named ?? longest)?.name;
+  return wordy
+    .filter(({ letters }) => letters * textLeadMin > (wordy[0]?.letters ?? 0))
+    .map(({ name }) => name);
 }
 
-const isFields = (value: unknown): value is FileRecord =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
+/** The likeliest of them. */
+export const textFieldOf = (records: readonly FileRecord[]): string | undefined => textFieldsOf(records)[0];
+
+/** A value of JSON as a record: a list of messages is a conversation. */
+export const asRecord = (value: unknown, name: string): FileRecord =>
+  isFields(value) ? value : { [Array.isArray(value) && isMessages(value) ? 'messages' : name]: value };
 
 /** With the fields of those within it beside its own: `data.text`. */
 export const flattened = (record: FileRecord, depth = 0): FileRecord =>
@@ -106,10 +124,25 @@ const sizeOf = (record: FileRecord): number =>
 export const fieldMissing = (field: string, names: readonly string[]): string =>
   `no field "${field}"; there are: ${names.join(', ').slice(0, shownNamesMax)}`;
 
-type TextOf = (record: FileRecord) => Conversation | undefined;
+type Found = Conversation | Dropped | undefined;
+/** Throws `UnknownShape`. */
+type TextOf = (record: FileRecord) => Found;
 
-const textIn = (value: unknown): Conversation | undefined =>
-  typeof value === 'string' ? { text: value } : conversationIn({ messages: value });
+/** A text that was taken from a record counts only if the record is not marked as bad. */
+const unlessBad = (record: FileRecord, found: Found): Found =>
+  found && isMarkedBad(record, Object.keys(record).some(impliesAnswer)) ? { dropped: 'bad' } : found;
+
+/** What the field contains that people named. Of several answers it counts where it is the preferred one. */
+function namedFieldIn(record: FileRecord, field: string): Found {
+  const value = valueIn(record, field);
+  const isListed = Array.isArray(value) || (/^\s*\[/.test(String(value)) && isMessages(unquoted(value)));
+  const { tools, functions } = record;
+  const text = typeof value === 'string' ? { text: value } : undefined;
+  const found = isListed ? conversationIn({ messages: value, tools, functions }) : text;
+  const preference = isPreferenceField(field) ? preferenceIn(givenIn(record), false) : undefined;
+  if (preference) return preference.field === snakeCase(field) ? found : { dropped: 'bad' };
+  return isListed && isMarkedBad(record, true) ? { dropped: 'bad' } : unlessBad(record, found);
+}
 
 /** The text of a record in the field that has the surest name for it. */
 function namedTextIn(record: FileRecord): Conversation | undefined {
@@ -123,26 +156,67 @@ function namedTextIn(record: FileRecord): Conversation | undefined {
 }
 
 /** What a record says by itself. Others may have their text elsewhere, and change nothing. */
-const ownText = (record: FileRecord): Conversation | undefined =>
-  conversationIn(record) ?? namedTextIn(record) ?? namedTextIn(flattened(record));
+function ownText(record: FileRecord): Found {
+  const named = namedTextIn(record);
+  const others = (): FileRecord =>
+    Object.fromEntries(Object.entries(record).filter(([name]) => !isRejectedField(name)));
+  return (
+    conversationIn(record, named !== undefined) ??
+    unlessBad(record, named ?? namedTextIn(flattened(others())))
+  );
+}
 
-/** Finds out by the first records where the text is. Throws `LeftOut` if none has the field that people named. */
+/** Finds out by the first records where the text is. Throws `LeftOut` where that is not clear. */
 function chooseText(first: readonly FileRecord[], field: string | undefined): TextOf {
   const names = namesIn(first);
   if (field !== undefined) {
     if (first.length > 0 && first.every((record) => valueIn(record, field) === undefined))
       throw new LeftOut(fieldMissing(field, names));
-    return (record) => textIn(valueIn(record, field));
+    if (field.split('.').some((name) => isRejectedField(name) && /reject|preferred/i.test(name)))
+      throw new LeftOut(
+        `the field "${field}" has rejected answers, which are never learned: omit \`--field\``,
+      );
+    return (record) => namedFieldIn(record, field);
   }
   const isChat = names.some(isConversationField);
-  const found =
-    first.length === 0 ? undefined : (textFieldOf(first) ?? (isChat ? undefined : nestedTextFieldOf(first)));
+  const fields = textFieldsOf(first);
+  const found = fields[0] ?? (names.some(isConversationColumn) ? undefined : nestedTextFieldOf(first));
+  const isNamed = found !== undefined && isTextName(found);
   const text: TextOf = (record) => {
     const value = found === undefined ? undefined : valueIn(record, found);
-    return typeof value === 'string' ? { text: value } : undefined;
+    return unlessBad(record, typeof value === 'string' ? { text: value } : undefined);
   };
-  return isChat ? (record) => conversationIn(record) ?? text(record) : text;
+  const conversation: TextOf = (record) =>
+    isChat ? conversationIn(record, isNamed && isGiven(valueIn(record, found))) : undefined;
+  if (isNamed) return (record) => conversation(record) ?? text(record);
+  // Among conversations, the longest field of another record is a prompt or an answer that lacks its other half.
+  if (first.some((record) => orUnknown(conversation, record) !== undefined))
+    return (record) => conversation(record) ?? namedOrUnanswered(record);
+  if (fields.length > 1)
+    throw new LeftOut(
+      `several fields with text: ${fields.join(', ').slice(0, shownNamesMax)}. Choose one with \`--field\`, ` +
+        'or name a pair "prompt" and "completion"',
+    );
+  return text;
 }
+
+const namedOrUnanswered: TextOf = (record) =>
+  unlessBad(record, namedTextIn(record)) ?? { dropped: 'unanswered' };
+
+function orUnknown(textOf: TextOf, record: FileRecord): Found | UnknownShape {
+  try {
+    return textOf(record);
+  } catch (error) {
+    if (error instanceof UnknownShape) return error;
+    throw error;
+  }
+}
+
+const droppedInWords: Readonly<Record<Dropped['dropped'], string>> = {
+  bad: 'records that are marked as bad',
+  undecided: 'records without a preferred answer',
+  unanswered: 'records without an answer',
+};
 
 /** Whose records are, by the field that people named. */
 class Owners {
@@ -188,10 +262,22 @@ export async function* textsOfRecords(
   let firstBytes = 0;
   let textOf: TextOf | undefined;
   let hasTexts = false;
+  let count = 0;
   const add = (record: FileRecord): void => {
+    count++;
     const owner = owners.next(record);
-    const found = owner && textOf?.(record);
-    if (found) batch.add(found.text, { ...owner, turns: found.turns });
+    const found = owner && textOf && orUnknown(textOf, record);
+    if (!found) return;
+    if (found instanceof UnknownShape) {
+      // The first records show what the file is, unless each one counts for itself.
+      if (!units && count <= sampledRecords)
+        throw new LeftOut(`a shape that is not understood: record ${count} has ${found.message}`);
+      rows.drop('records of a shape that is not understood');
+    } else if ('dropped' in found) rows.drop(droppedInWords[found.dropped]);
+    else {
+      if (found.hasBadAnswer) rows.drop('bad answers, in conversations that are learned otherwise');
+      batch.add(found.text, { ...owner, turns: found.turns });
+    }
   };
   let maybeText: string | undefined;
   const choose = (): void => {
@@ -215,7 +301,9 @@ export async function* textsOfRecords(
   if (!textOf && first.length === 0) throw new LeftOut('no records in it');
   if (!textOf) choose();
   if (!batch.isEmpty) yield batch.take();
-  else if (!hasTexts) throw maybeText === undefined ? new LeftOut(withoutText) : textMaybeIn(maybeText);
+  else if (hasTexts) return;
+  else if (rows.dropped.length > 0) throw new LeftOut(nothingLeftInWords(rows.dropped));
+  else throw maybeText === undefined ? new LeftOut(withoutText) : textMaybeIn(maybeText);
 }
 
 /** The same for records that are in memory. */

@@ -1,9 +1,15 @@
-import type { SkippedRows } from '@murmuration/data';
+import type { DroppedRows, SkippedRows } from '@murmuration/data';
 import { badRowsShareMax } from '../defaults.ts';
 import { LeftOut } from '../errors.ts';
 
 export const skippedInWords = ({ count, of, first }: SkippedRows): string =>
   `only its broken rows: ${count} of ${of}; ${first}`;
+
+export const droppedInWords = ({ what, count, of }: DroppedRows): string =>
+  `only its ${what}: ${count} of ${of}`;
+
+export const nothingLeftInWords = (dropped: readonly DroppedRows[]): string =>
+  `nothing to learn: it has only ${dropped.map(({ what, count }) => `${what} (${count})`).join(' and ')}`;
 
 const refusedInWords = ({ count, of, first }: SkippedRows): string =>
   `all of it, since too many rows are broken: ${count} of ${of}; ${first}. ` +
@@ -18,6 +24,7 @@ export class RowCheck {
   #good = 0;
   #bad = 0;
   #first = '';
+  readonly #dropped = new Map<string, number>();
   readonly #shareMax: number | undefined;
 
   constructor(shareMax?: number) {
@@ -26,6 +33,15 @@ export class RowCheck {
 
   good(count = 1): void {
     this.#good += count;
+  }
+
+  /** Counts good rows that are not learned, or not wholly. `what` is a plural, such as `records without an answer`. */
+  drop(what: string, count = 1): void {
+    if (count > 0) this.#dropped.set(what, (this.#dropped.get(what) ?? 0) + count);
+  }
+
+  get dropped(): readonly DroppedRows[] {
+    return Array.from(this.#dropped, ([what, count]) => ({ what, count, of: this.#good + this.#bad }));
   }
 
   /** Throws `LeftOut` where most rows are like that, unless all may be: the file is something else. */

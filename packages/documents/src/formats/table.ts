@@ -1,8 +1,8 @@
 import Papa from 'papaparse';
+import { isConversationColumn } from '../conversations/conversation.ts';
 import { headerRowMax, sampledRecords, tableRowsMin } from '../defaults.ts';
 import { LeftOut } from '../errors.ts';
 import type { TextContent } from '../source/source-file.ts';
-import { isConversationField } from './conversation.ts';
 import { type Format, type FormatOptions, namedFields } from './format.ts';
 import { type FileRecord, isTextName, textFieldOf, textsOfRecords } from './records.ts';
 import { delimiters, type Row, rowsIn, unclosed } from './table-rows.ts';
@@ -13,10 +13,10 @@ const trimmed = (row: Row): Row => row.slice(0, widthOf(row)).map((cell) => cell
 
 /** Fields of conversations have small letters, unlike some columns. */
 const nameOf = (cell: string): string =>
-  isConversationField(cell.trim().toLowerCase()) ? cell.trim().toLowerCase() : cell.trim();
+  isConversationColumn(cell.trim().toLowerCase()) ? cell.trim().toLowerCase() : cell.trim();
 
 const isNamed = (row: Row): boolean =>
-  row.some((cell) => isTextName(cell) || isConversationField(nameOf(cell)));
+  row.some((cell) => isTextName(cell) || isConversationColumn(nameOf(cell)));
 
 /** People write the name of a column with other capitals than the table, which may have both. */
 const isColumn = (row: Row, field: string, cell: string): boolean =>

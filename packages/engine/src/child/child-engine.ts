@@ -453,7 +453,8 @@ export class ChildEngine implements ServedEngine {
       // A folder to train on may have got new files.
       (shareFiles(data, init.trainedOn ?? init.data) && shareFiles(data, own.filesRead?.() ?? data));
     const { part = isTrainedOn ? 'held-out' : 'all', field = isTrainedOn ? init.field : undefined } = options;
-    return this.#parts.inference.evaluate(this.#copyOf(parameters), { data, field, part, bytesMax });
+    const { speaker = isTrainedOn ? init.speaker : undefined } = options;
+    return this.#parts.inference.evaluate(this.#copyOf(parameters), { data, field, speaker, part, bytesMax });
   }
 
   /** A copy of the parameters, running statistics as this engine has them: θ has none that anybody averaged. */

@@ -106,6 +106,7 @@ export async function createChildEngine(
     {
       paths: init.data,
       field: init.field,
+      speaker: init.speaker,
       splitSeed: runId,
       batch,
       inputs,

@@ -29,6 +29,8 @@ export interface TextFiles {
   readonly paths: readonly string[];
   /** The column or field with the text, where people named it. */
   readonly field?: string | undefined;
+  /** Whose replies are learned from chat exports. */
+  readonly speaker?: string | undefined;
   /** What counts as one where training is private: as in a guarantee of `@murmuration/privacy`. */
   readonly unit?: string | undefined;
   /** Share of a file's rows that may be broken; 1 % unless given. */
@@ -64,12 +66,12 @@ function engineError(error: unknown, paths: readonly string[]): unknown {
 }
 
 const readerOf =
-  ({ paths, field, unit, badRowsMax, bytesMax }: TextFiles): ReadInto<DocumentsReport | undefined> =>
+  ({ paths, field, speaker, unit, badRowsMax, bytesMax }: TextFiles): ReadInto<DocumentsReport | undefined> =>
   async (taker, options) => {
     const units = unit === undefined ? undefined : { field: unitFieldOf(unit) };
     const report = await (bytesMax === undefined
-      ? readTexts(paths, taker, { ...options, field, units, badRowsMax })
-      : readBeginning(paths, taker, { field, units, bytesMax }));
+      ? readTexts(paths, taker, { ...options, field, speaker, units, badRowsMax })
+      : readBeginning(paths, taker, { field, speaker, units, bytesMax }));
     if (report?.documents === 0) throw noText(paths, report.left);
     return report;
   };

@@ -16,7 +16,10 @@ const unknown: ReadFile = {
 export async function readBeginning(
   paths: readonly string[],
   taker: TextTaker,
-  { bytesMax, ...options }: Pick<ReadingOptions, 'field' | 'units'> & { readonly bytesMax: number },
+  {
+    bytesMax,
+    ...options
+  }: Pick<ReadingOptions, 'field' | 'speaker' | 'units'> & { readonly bytesMax: number },
 ): Promise<DocumentsReport | undefined> {
   const enough = new AbortController();
   let bytes = 0;

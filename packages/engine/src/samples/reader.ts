@@ -9,6 +9,8 @@ export interface SampleFiles {
   readonly paths: readonly string[];
   /** The column or field with the text, where people named it. */
   readonly field?: string | undefined;
+  /** Whose replies are learned from chat exports. */
+  readonly speaker?: string | undefined;
   /**
    * What counts as one where training is private: `document`, `conversation` or `row` for each record by itself, or the
    * name of a field whose value says whose a record is.

@@ -63,6 +63,8 @@ export interface EvaluationRequest {
   readonly data: readonly string[] | undefined;
   /** The column or field with the text, where people named it. */
   readonly field?: string | undefined;
+  /** Whose replies are learned from chat exports. */
+  readonly speaker?: string | undefined;
   readonly part: MeasuredPart;
   readonly batch: number;
   readonly bytesMax: number | undefined;

@@ -68,6 +68,7 @@ export async function readTextData(init: TextDataInit): Promise<RunData> {
           ...reading,
           paths,
           field: init.field,
+          speaker: init.speaker,
           bytesMax: init.bytesMax,
           onReading: init.onReading,
         })
@@ -80,18 +81,18 @@ export async function readTextData(init: TextDataInit): Promise<RunData> {
   if (corpus && corpus.missing.length > 0) init.onMissing?.(corpus.missing);
 
   async function measured(request: EvaluationRequest): Promise<MeasuredText> {
-    const { data, field, part, bytesMax } = request;
+    const { data, field, speaker, part, bytesMax } = request;
     const from = data ?? paths;
     if (from.length === 0)
       throw new EngineError('expected data to evaluate on, got none', { code: 'no-data' });
     if (corpus && !data && part === 'held-out') return { stream: corpus.heldOut };
     if (part === 'held-out') {
-      const files = { ...reading, paths: from, field };
+      const files = { ...reading, paths: from, field, speaker };
       const { heldOut, close } = (await recallText(texts, files)) ?? (await readCorpusOnce(directory, files));
       return { stream: heldOut, close };
     }
     const beginning = bytesMax && bytesMax + beyondTokenBytes * request.batch * context;
-    const all = { ...reading, unit: undefined, paths: from, field, bytesMax: beginning };
+    const all = { ...reading, unit: undefined, paths: from, field, speaker, bytesMax: beginning };
     const { training, close } = await readCorpusOnce(directory, all, 0);
     return { stream: training, close };
   }

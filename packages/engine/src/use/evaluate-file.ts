@@ -34,9 +34,10 @@ export async function evaluateText(
   model: ExportedModel,
   data: readonly string[],
   field?: string,
+  speaker?: string,
 ): Promise<Evaluation> {
   const { tokenizer, context } = model;
-  const files = { paths: data, field, seed: '', tokenizer, learnsAll: false };
+  const files = { paths: data, field, speaker, seed: '', tokenizer, learnsAll: false };
   const text = await readCorpusOnce(tmpdir(), files, 0);
   let [nats, measured, bytes] = [0, 0, 0];
   try {

@@ -19,7 +19,7 @@ import type { RestingEngine } from './resting-engine.ts';
 import { endWithoutProgress, OwnersEnd, saveEnd, type WantedEnd } from './run-end.ts';
 
 interface EndWatchInit {
-  readonly config: Pick<PeerConfig, 'data' | 'field' | 'evaluate' | 'role' | 'patience'>;
+  readonly config: Pick<PeerConfig, 'data' | 'field' | 'speaker' | 'evaluate' | 'role' | 'patience'>;
   /** Whether the common model is measured now and then. */
   readonly measures: boolean;
   readonly run: Pick<RunConfig, 'quorum'>;

@@ -43,13 +43,13 @@ export const setStatuses = (
  */
 export async function checkSets(
   engine: Pick<Engine, 'evaluate'>,
-  { evaluate, field }: Pick<PeerConfig, 'evaluate' | 'field'>,
+  { evaluate, field, speaker }: Pick<PeerConfig, 'evaluate' | 'field' | 'speaker'>,
 ): Promise<void> {
   for (const path of evaluate) {
     const bad = (problem: string, cause?: unknown): PeerError =>
       new PeerError(`evaluation set ${path}: ${problem}`, { code: 'bad-evaluation-set', path }, { cause });
     const { part } = await engine
-      .evaluate({ data: [path], bytesMax: 1, ...(field !== null && { field }) })
+      .evaluate({ data: [path], bytesMax: 1, ...(field !== null && { field }), ...(speaker && { speaker }) })
       .catch((error: Error & { readonly code?: string }) => {
         throw error.code === 'engine-died' ? error : bad(error.message, error);
       });

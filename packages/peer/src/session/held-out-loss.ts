@@ -54,7 +54,7 @@ interface HeldOutLossComponents {
     Store,
     'metrics' | 'bestState' | 'keepBestState' | 'putMetric' | 'getSetting' | 'putSetting' | 'atomically'
   >;
-  readonly config: Pick<PeerConfig, 'data' | 'field' | 'evaluate' | 'role'>;
+  readonly config: Pick<PeerConfig, 'data' | 'field' | 'speaker' | 'evaluate' | 'role'>;
   onEvent(event: PeerEvent): void;
 }
 

@@ -6,7 +6,7 @@ import type { PeerConfig } from '../peer-config.ts';
 /** What a model is measured on, and how much of it. */
 export interface MeasuredSamples {
   /** What the peer trains on, and the column or field of its text. */
-  readonly config: Pick<PeerConfig, 'data' | 'field'>;
+  readonly config: Pick<PeerConfig, 'data' | 'field' | 'speaker'>;
   /** Path of an evaluation set; `undefined`: the held-out part of the peer's own data. */
   readonly set: string | undefined;
   readonly bytesMax: number;
@@ -27,13 +27,13 @@ const nameOfSample = (facts: readonly (string | number | undefined)[]): number =
 /** Measures the certified parameters, or the local ones. Throws as `Engine.evaluate`. */
 export async function measureLoss(
   engine: Pick<Engine, 'evaluate'>,
-  { config: { data, field }, set, bytesMax }: MeasuredSamples,
+  { config: { data, field, speaker }, set, bytesMax }: MeasuredSamples,
   parameters: 'common' | 'local' = 'common',
 ): Promise<MeasuredLoss> {
   const found = await engine.evaluate({
     ...(set === undefined
       ? { part: 'held-out' }
-      : { data: [set], part: 'all', ...(field !== null && { field }) }),
+      : { data: [set], part: 'all', ...(field !== null && { field }), ...(speaker && { speaker }) }),
     parameters,
     bytesMax,
   });

@@ -150,6 +150,7 @@ export class Session {
       directory: `${components.store.directory}/engine`,
       data: config.data,
       field: config.field ?? undefined,
+      speaker: config.speaker ?? undefined,
       privacy: config.privacy ? { guarantee: config.privacy, ledger: privacyLedger() } : undefined,
       threads: config.threads,
       device: config.device,

@@ -191,6 +191,7 @@ async function openEngine(
     directory: join(aloneFolder(directory), 'engine'),
     data: config.data,
     field: config.field ?? undefined,
+    speaker: config.speaker ?? undefined,
     badRowsMax: config.badRowsMax,
     unit: config.privacy?.unit,
     checkpointActivations: config.checkpointActivations,

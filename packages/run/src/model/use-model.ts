@@ -14,6 +14,8 @@ export interface EvaluateOptions {
   readonly data: readonly string[];
   /** The column or field with the text, in tables and JSON; found by its name and content unless given. */
   readonly field?: string;
+  /** Whose replies are learned from chat exports. */
+  readonly speaker?: string;
   /**
    * Unless given, `held-out` for what the folder's peer trains on, so that the model has not seen it, and `all` for
    * anything else, so that models of different runs are measured on the same.
@@ -28,7 +30,7 @@ export interface EvaluateOptions {
  * A model of text in a file that `exportModel` wrote, or an open one on disk. All of the text is measured: the file tells
  * no run.
  */
-export interface EvaluateFileOptions extends Pick<EvaluateOptions, 'data' | 'field'> {
+export interface EvaluateFileOptions extends Pick<EvaluateOptions, 'data' | 'field' | 'speaker'> {
   readonly file: string;
 }
 
@@ -105,12 +107,19 @@ export async function evaluate(
     const { withFile } = await import('./evaluate-file.ts');
     const { evaluateText } = await import('@murmuration/engine');
     return withFile(options.file, (model) =>
-      measureEach((path) => evaluateText(model, [path], options.field)),
+      measureEach((path) => evaluateText(model, [path], options.field, options.speaker)),
     );
   }
-  const { directory, field, part, best, threads } = options;
+  const { directory, field, speaker, part, best, threads } = options;
   return withOffline({ directory, best, ...(threads && { threads }) }, ({ engine }) =>
-    measureEach((path) => engine.evaluate({ data: [path], ...(field && { field }), ...(part && { part }) })),
+    measureEach((path) =>
+      engine.evaluate({
+        data: [path],
+        ...(field && { field }),
+        ...(speaker && { speaker }),
+        ...(part && { part }),
+      }),
+    ),
   );
 }
 

@@ -15,6 +15,8 @@ export interface TextsOptions {
   readonly tokenizer?: string | undefined;
   /** The column or field with the text, in tables and JSON. */
   readonly field?: string | undefined;
+  /** Whose replies are learned from chat exports. */
+  readonly speaker?: string | undefined;
   /** Share of a file's rows that may be broken; 1 % unless given. */
   readonly badRowsMax?: number | undefined;
   /** Told often enough for a progress bar. */
@@ -55,7 +57,7 @@ async function chooseTokenizer({ directory, tokenizer }: TextsOptions): Promise<
 export async function describeTexts(options: TextsOptions): Promise<DocumentsReport> {
   const { countTokens, createPace } = await import('@murmuration/corpus');
   const { readTexts } = await import('@murmuration/documents');
-  const { paths, field, badRowsMax, onProgress } = options;
+  const { paths, field, speaker, badRowsMax, onProgress } = options;
   const secondsLeft = createPace();
   const tokenizer = await chooseTokenizer(options);
   const counter = countTokens(tokenizer);
@@ -69,6 +71,7 @@ export async function describeTexts(options: TextsOptions): Promise<DocumentsRep
   };
   const report = await readTexts(paths, taker, {
     field,
+    speaker,
     badRowsMax,
     onProgress: (read) => onProgress?.({ ...read, secondsLeft: secondsLeft(read) }),
   });
