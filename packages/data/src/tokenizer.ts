@@ -24,6 +24,8 @@ export interface Tokenizer {
    * it keeps a BOS or EOS token that the template writes. Absent without a chat template.
    */
   readonly applyChatTemplate?: ((turns: readonly Turn[]) => readonly ConversationPart[]) | undefined;
+  /** The tokens of `apply_chat_template` with `add_generation_prompt`: the model continues them with its answer. */
+  readonly generationPrompt?: ((turns: readonly Turn[]) => TokenIds) | undefined;
 }
 
 /** What one speaker says. */
@@ -49,6 +51,8 @@ export interface ToolCall {
   readonly name: string;
   /** Parsed where the data have them as a string of JSON. */
   readonly arguments: unknown;
+  /** That string, unchanged: a template that prints strings as they are gets it, as in `transformers`. */
+  readonly argumentsJson?: string;
 }
 
 /** A stretch of a conversation as the model reads it, signs of the template included. */

@@ -1,5 +1,5 @@
 import type { TokenIds, Tokenizer } from '@murmuration/data';
-import { createArranger, withoutMarks } from './conversations/arrange.ts';
+import { type Arranger, createArranger, withoutMarks } from './conversations/arrange.ts';
 import { readDecoder } from './decoders.ts';
 import { anySpecial, createEncoder } from './encoder.ts';
 import { TokenizerError } from './errors.ts';
@@ -35,7 +35,7 @@ export function openTokenizer(init: TokenizerInit): Tokenizer {
 }
 
 /** A template comes from another file than the tokens. */
-function arrangerOf(init: Parameters<typeof createArranger>[0]): Tokenizer['arrange'] {
+function arrangerOf(init: Parameters<typeof createArranger>[0]): Arranger {
   try {
     return createArranger(init);
   } catch (cause) {
@@ -59,9 +59,7 @@ function createTokenizer(json: TokenizerJson, { begin, end, chat }: TokenizerIni
   const toIds = (tokens: Uint32Array): TokenIds =>
     vocabulary > 0x1_0000 ? tokens.slice() : Uint16Array.from(tokens);
   const decode = json.decoder ? readDecoder(json.decoder) : (tokens: readonly string[]) => [tokens.join(' ')];
-  const applyChatTemplate = chat
-    ? arrangerOf({ chat, encoder, toIds, texts, special, begin, end })
-    : undefined;
+  const arranger = chat ? arrangerOf({ chat, encoder, toIds, texts, special, begin, end }) : undefined;
   return {
     vocabulary,
     begin,
@@ -75,7 +73,7 @@ function createTokenizer(json: TokenizerJson, { begin, end, chat }: TokenizerIni
       return decode(known.map((id) => (encoder.normalizedTokens.get(id) ?? texts[id]) as string)).join('');
     },
     isText: (token) => texts[token] !== undefined && !special.has(token),
-    applyChatTemplate,
-    arrange: applyChatTemplate && ((turns) => withoutMarks(applyChatTemplate(turns), { begin, end })),
+    ...arranger,
+    arrange: arranger && ((turns) => withoutMarks(arranger.applyChatTemplate(turns), { begin, end })),
   };
 }

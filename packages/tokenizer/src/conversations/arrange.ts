@@ -2,10 +2,12 @@ import type { ConversationPart, TokenIds, Turn } from '@murmuration/data';
 import type { Encoder, Section } from '../encoder.ts';
 import { TokenizerError } from '../errors.ts';
 import type { TokenTexts } from '../models/read-model.ts';
-import { findAnswers } from './answers.ts';
-import { guardSpecial, readGuarded } from './guard.ts';
+import { generationEnd, generationStart, guardSpecial, readGuarded } from './guard.ts';
+import { TemplateLimit } from './interpreter.ts';
+import { findLearned } from './learned.ts';
+import { plainForm, probeToolSupport, type RenderTurns, renderTurns, type ToolSupport } from './messages.ts';
 import { acceptableForms } from './roles.ts';
-import { readTemplate, TemplateLimit } from './template.ts';
+import { readTemplate } from './template.ts';
 
 interface ArrangerInit {
   /** The template, in Jinja. */
@@ -19,25 +21,47 @@ interface ArrangerInit {
   readonly end: number | undefined;
 }
 
+export interface Arranger {
+  applyChatTemplate(turns: readonly Turn[]): readonly ConversationPart[];
+  generationPrompt(turns: readonly Turn[]): TokenIds;
+}
+
+const withoutTags = (text: string): string =>
+  text.replaceAll(generationStart, '').replaceAll(generationEnd, '');
+const usesTools = ({ role, toolCalls }: Turn): boolean => role === 'tool' || toolCalls !== undefined;
+const noTools: ToolSupport = { ...plainForm, writesCalls: false, writesResults: false };
+
 /**
  * Makes what arranges conversations. The template writes all turns, and what people wrote carries signs that keep it
  * from becoming special tokens; the text without these signs is encoded as a whole, so that all tokens are those that
  * `transformers` gives; then it is cut where answers begin and end.
  */
-export function createArranger(init: ArrangerInit): (turns: readonly Turn[]) => readonly ConversationPart[] {
+export function createArranger(init: ArrangerInit): Arranger {
   const { encoder, toIds, texts, begin, end } = init;
   const special = [...init.special.values()].filter((text) => text !== '');
-  const render = readTemplate(init.chat, {
+  const template = readTemplate(init.chat, {
     bos_token: texts[begin ?? -1] ?? '',
     eos_token: texts[end ?? -1] ?? '',
   });
+  let probed: ToolSupport | undefined;
   let broken: TokenizerError | undefined;
 
-  function write(turns: readonly Turn[]): { readonly turns: readonly Turn[]; readonly text: string } {
+  function supportFor(turns: readonly Turn[]): ToolSupport {
+    if (!turns.some(usesTools)) return noTools;
+    probed ??= probeToolSupport(template);
+    return probed;
+  }
+
+  function write(
+    given: readonly Turn[],
+    render: RenderTurns,
+    asksForAnswer: boolean,
+  ): { readonly turns: readonly Turn[]; readonly marked: string } {
+    if (broken) throw broken;
     let refusal: unknown;
-    for (const form of acceptableForms(turns))
+    for (const turns of acceptableForms(guardSpecial(given, special)))
       try {
-        return { turns: form, text: render(form, false) };
+        return { turns, marked: render(turns, asksForAnswer) };
       } catch (error) {
         refusal ??= error;
         if (error instanceof TemplateLimit) break;
@@ -51,17 +75,30 @@ export function createArranger(init: ArrangerInit): (turns: readonly Turn[]) => 
     throw error;
   }
 
-  return (given) => {
-    if (broken) throw broken;
-    const written = write(given.map((turn) => ({ ...turn, content: guardSpecial(turn.content, special) })));
-    const answers = findAnswers({ ...written, render, special });
-    const { text, places, mayBeSpecial } = readGuarded(written.text, answers.flat());
-    const sections = encoder.split(text, mayBeSpecial);
-    const tokens = toIds(encoder.encode(text, sections));
-    const cuts = findTokens(encoder, text, sections, places);
-    return [...cuts, tokens.length]
-      .map((to, at) => ({ tokens: tokens.subarray(cuts[at - 1] ?? 0, to), isLearned: at % 2 === 1 }))
-      .filter((part) => part.tokens.length > 0);
+  return {
+    applyChatTemplate(given) {
+      const support = supportFor(given);
+      const renderMarked = renderTurns(template, support);
+      const { turns, marked } = write(given, renderMarked, false);
+      const render: RenderTurns = (some, asksForAnswer) => withoutTags(renderMarked(some, asksForAnswer));
+      const guarded = withoutTags(marked);
+      const learned = findLearned({ turns, text: guarded, render, special }, marked, support);
+      const { text, places, mayBeSpecial } = readGuarded(
+        guarded,
+        learned.flatMap(({ from, to }) => [from, to]),
+      );
+      const sections = encoder.split(text, mayBeSpecial);
+      const tokens = toIds(encoder.encode(text, sections));
+      const cuts = findTokens(encoder, text, sections, places);
+      return [...cuts, tokens.length]
+        .map((to, at) => ({ tokens: tokens.subarray(cuts[at - 1] ?? 0, to), isLearned: at % 2 === 1 }))
+        .filter((part) => part.tokens.length > 0);
+    },
+    generationPrompt(given) {
+      const { marked } = write(given, renderTurns(template, supportFor(given)), true);
+      const { text, mayBeSpecial } = readGuarded(withoutTags(marked), []);
+      return toIds(encoder.encode(text, encoder.split(text, mayBeSpecial)));
+    },
   };
 }
 
@@ -90,11 +127,17 @@ function findTokens(
   let before = 0;
   for (const section of sections) {
     const whole = encoder.encode(text, [section]).slice();
+    // White space at the end of a text may be one token where it is several before a word.
+    const tokensBefore = (rest: Section): number | undefined => {
+      const tail = encoder.encode(text, [rest]);
+      const count = whole.length - tail.length;
+      return tail.every((token, at) => token === whole[count + at]) ? count : undefined;
+    };
     while (found.length < places.length && (places[found.length] as number) < section.to) {
       const place = Math.max(section.from, places[found.length] as number);
       const start = section.token === undefined ? encoder.encode(text, [{ ...section, to: place }]) : [];
       const same = start.findIndex((token, at) => token !== whole[at]);
-      found.push(before + (same < 0 ? start.length : same));
+      found.push(before + (same < 0 ? start.length : (tokensBefore({ ...section, from: place }) ?? same)));
     }
     before += whole.length;
   }

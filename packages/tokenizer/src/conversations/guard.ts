@@ -1,11 +1,24 @@
 import type { MayBeSpecial } from '../added-tokens.ts';
 
-/** No character, and never one: Unicode keeps it for programs. Stands inside of what looks like a special token. */
+/** Unicode keeps these for programs, so no text needs them. This one stands inside of what looks like a special token. */
 const guard = '\ufdd0';
+/** Where a template has `{% generation %}` and `{% endgeneration %}`. */
+export const generationStart = '\ufdd1';
+export const generationEnd = '\ufdd2';
+/** Shows where a template writes a text. */
+export const probeMark = '\ufdd3';
+const reserved = /[\ufdd0-\ufdd3]/g;
 
-/** Marks what looks like a special token in a text that somebody wrote. */
-export function guardSpecial(text: string, special: readonly string[]): string {
-  let guarded = text.toWellFormed().replaceAll(guard, '\ufffd');
+/** Marks what looks like a special token in all texts of a value, its keys included. */
+export function guardSpecial<Value>(value: Value, special: readonly string[]): Value {
+  if (typeof value === 'string') return guardText(value, special) as Value;
+  if (Array.isArray(value)) return value.map((each) => guardSpecial(each, special)) as Value;
+  if (typeof value !== 'object' || value === null) return value;
+  return Object.fromEntries(guardSpecial(Object.entries(value), special)) as Value;
+}
+
+function guardText(text: string, special: readonly string[]): string {
+  let guarded = text.toWellFormed().replace(reserved, '\ufffd');
   for (const token of special)
     if (guarded.includes(token)) guarded = guarded.replaceAll(token, () => token[0] + guard + token.slice(1));
   return guarded;

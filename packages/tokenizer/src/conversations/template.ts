@@ -1,59 +1,6 @@
-import * as jinja from '@huggingface/jinja';
-import type { Turn } from '@murmuration/data';
-import { renderedCharactersMax, renderStepsMax } from '../defaults.ts';
-
-/** Turns as the model reads them; then, if wanted, what stands before its answer. */
-export type RenderTurns = (turns: readonly Turn[], asksForAnswer: boolean) => string;
-
-/** A template has run for too long or written too much, and will again. */
-export class TemplateLimit extends Error {}
-
-interface Environment {
-  set(name: string, value: unknown): unknown;
-}
-
-/** The library has these, but its types do not name them where Node resolves them. */
-const { Environment, Interpreter, parse, tokenize } = jinja as unknown as {
-  readonly Environment: new () => Environment;
-  readonly Interpreter: new (
-    environment: Environment,
-  ) => {
-    run(program: unknown): { readonly value: unknown };
-    evaluate(statement: unknown, environment: Environment): { readonly value: unknown };
-    renderBlock(statements: unknown, environment: Environment): string;
-  };
-  parse(tokens: unknown): unknown;
-  tokenize(text: string, options: object): unknown;
-};
-
-/** Templates come from strangers: each step is counted, and each text measured. */
-class LimitedInterpreter extends Interpreter {
-  private steps = 0;
-  private characters = 0;
-
-  override evaluate(statement: unknown, environment: Environment): { readonly value: unknown } {
-    this.countStep();
-    const result = super.evaluate(statement, environment);
-    const size = (result.value as { readonly length?: number } | null | undefined)?.length ?? 0;
-    if (size > renderedCharactersMax) throw new TemplateLimit(tooMuch);
-    return result;
-  }
-
-  override renderBlock(statements: unknown, environment: Environment): string {
-    this.countStep();
-    const text = super.renderBlock(statements, environment);
-    this.characters += text.length;
-    if (this.characters > renderedCharactersMax) throw new TemplateLimit(tooMuch);
-    return text;
-  }
-
-  private countStep(): void {
-    if (++this.steps > renderStepsMax)
-      throw new TemplateLimit(`expected a template of at most ${renderStepsMax} steps`);
-  }
-}
-
-const tooMuch = `expected a template that writes at most ${renderedCharactersMax} characters`;
+import { generationEnd, generationStart } from './guard.ts';
+import { compile, type RenderTemplate, TemplateLimit } from './interpreter.ts';
+import { strftime } from './python-text.ts';
 
 /** So many numbers `range` may give. */
 const rangeMax = 10_000;
@@ -66,9 +13,15 @@ function range(start: number, stop?: number, step = 1): readonly number[] {
   return Array.from({ length: count }, (_, at) => from + at * step);
 }
 
-/** Reads a template in Jinja, with the variables that `transformers` gives to it. */
-export function readTemplate(text: string, variables: Readonly<Record<string, string>>): RenderTurns {
-  const program = parse(tokenize(text, { lstrip_blocks: true, trim_blocks: true }));
+/** The library would drop these tags. Two nested `if`s keep what the tags do to the white space around them. */
+const markGeneration = (text: string): string =>
+  text
+    .replace(/{%(-?)\s*generation\s*(-?)%}/g, `{%$1 if true %}${generationStart}{% if true $2%}`)
+    .replace(/{%(-?)\s*endgeneration\s*(-?)%}/g, `{%$1 endif %}${generationEnd}{% endif $2%}`);
+
+/** Reads a template in Jinja, with the functions that `transformers` gives to it. Its `{% generation %}` tags leave marks. */
+export function readTemplate(text: string, tokens: Readonly<Record<string, string>>): RenderTemplate {
+  const render = compile(markGeneration(text));
   const globals = {
     true: true,
     false: false,
@@ -80,12 +33,8 @@ export function readTemplate(text: string, variables: Readonly<Record<string, st
     raise_exception(message: string): never {
       throw new Error(message);
     },
-    ...variables,
+    strftime_now: (format: string): string => strftime(format, new Date()),
+    ...tokens,
   };
-  return (turns, asksForAnswer) => {
-    const environment = new Environment();
-    const all = { ...globals, messages: turns, add_generation_prompt: asksForAnswer };
-    for (const [name, value] of Object.entries(all)) environment.set(name, value);
-    return new LimitedInterpreter(environment).run(program).value as string;
-  };
+  return (variables) => render({ ...globals, ...variables });
 }
