@@ -14,6 +14,7 @@ export { DataError, type DataErrorCode } from './errors.ts';
 export { type EvaluationOptions, type EvaluationWindow, evaluationWindows } from './evaluation.ts';
 export { type ArrayType, type NpyHeader, parseNpyHeader, type StoredType, valueBytes } from './npy.ts';
 export { type NpyNames, parseNpyNames } from './npy-names.ts';
+export { encodePrompt, stopTokensOf } from './prompt-tokens.ts';
 export { risingOnce } from './rising-once.ts';
 export { risingOrder } from './rising-order.ts';
 export {

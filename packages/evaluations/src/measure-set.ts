@@ -1,4 +1,5 @@
 /** Measures a model on a set: always the same passes in the same order, with nothing drawn. */
+import { encodePrompt } from '@murmuration/data';
 import { bitsPerByteMax } from './defaults.ts';
 import type { EvaluationSet, PromptItem, Question, TextItem } from './evaluation-set.ts';
 import { beginningOf, type MeasuredModel } from './measured-model.ts';
@@ -85,7 +86,7 @@ function likeliest(logits: Float32Array, tokenizer: MeasuredModel['tokenizer']):
 /** A model that gives no numbers keeps to nothing. */
 async function* keepsTo(model: MeasuredModel, { prompt, must, mustNot, bytes }: PromptItem): Passes<boolean> {
   const { tokenizer, context } = model;
-  const tokens = [...beginningOf(tokenizer), ...tokenizer.encode(prompt)];
+  const tokens = encodePrompt(tokenizer, prompt);
   const promptLength = tokens.length;
   let written = '';
   while (tokens.length - promptLength < bytes && bytesOf(written) < bytes) {

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { graphOf } from '@murmuration/checkpoints';
+import { byteTokenizerSource, graphOf } from '@murmuration/checkpoints';
 import { byteTokenizer } from '@murmuration/data';
 import { createExportedModel } from '@murmuration/engine';
+import { openTokenizer } from '@murmuration/tokenizer';
 import {
   createRememberingModel,
   createRereadingModel,
@@ -120,4 +121,15 @@ test('a tokenizer without a chat template has no conversations', () => {
   assert.throws(() => promptOfTurns(byteTokenizer, [{ role: 'user', content: 'hello' }]), {
     code: 'no-conversations',
   });
+});
+
+test('prompts have no token in front where the tokenizer adds none', () => {
+  const chat =
+    '{% for m in messages %}{{ m.content }};{% endfor %}{% if add_generation_prompt %}>{% endif %}';
+  const tokenizer = openTokenizer({ ...byteTokenizerSource(), begin: undefined, chat });
+  assert.deepEqual(promptOfText(tokenizer, 'a').tokens, [97]);
+  assert.deepEqual(promptOfTurns(tokenizer, [{ role: 'user', content: 'a' }]).tokens, [
+    ...Buffer.from('a;>'),
+  ]);
+  assert.deepEqual(promptOfText(byteTokenizer, 'a').tokens, [byteTokenizer.begin, 97]);
 });

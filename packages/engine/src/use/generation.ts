@@ -1,5 +1,5 @@
 import { createRandom } from '@murmuration/base';
-import type { Tokenizer } from '@murmuration/data';
+import { encodePrompt, type Tokenizer } from '@murmuration/data';
 import { generateBytesMax } from '../defaults.ts';
 import { EngineError } from '../errors.ts';
 import type { Job } from '../process/schedule.ts';
@@ -54,10 +54,8 @@ function checkOptions(prompt: string, { bytes, temperature }: GenerationOptions)
 /** Bytes of text; what is no UTF-8, and shown as U+FFFD, is at least one. */
 const sizeOf = (text: string): number => Buffer.byteLength(text.replaceAll('\ufffd', '?'));
 
-/** The tokens of a prompt as training has them: after what stands between two texts. */
 function tokensOf(prompt: string, tokenizer: Tokenizer): number[] {
-  const before = tokenizer.begin ?? tokenizer.end;
-  const tokens = [...(before === undefined ? [] : [before]), ...tokenizer.encode(prompt)];
+  const tokens = encodePrompt(tokenizer, prompt);
   if (tokens.length === 0) throw badPrompt('prompt: expected text, got none to begin with');
   return tokens;
 }
