@@ -36,3 +36,5 @@ export { type SaveGgufOptions, saveGguf } from './saving/gguf/save-gguf.ts';
 export { type SaveOnnxOptions, saveOnnx } from './saving/onnx/save-onnx.ts';
 export { type SaveAdaptersOptions, saveAdapters } from './saving/save-adapters.ts';
 export { type SaveFolderOptions, saveFolder } from './saving/save-folder.ts';
+export { tokenizerFiles } from './saving/tokenizer-files.ts';
+export { withSpecialTokens } from './special-tokens.ts';

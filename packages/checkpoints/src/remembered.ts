@@ -40,7 +40,8 @@ const isRemembered = (value: unknown): value is Remembered => {
   return isConfig(config) && hasNames && isConfig(origin);
 };
 
-function parse(json: string): unknown {
+/** Nothing for a text that is no JSON. */
+export function parse(json: string): unknown {
   try {
     return JSON.parse(json);
   } catch {
@@ -49,7 +50,7 @@ function parse(json: string): unknown {
 }
 
 /** What the graph remembers, if it was made of a checkpoint. Throws `OnnxError` `malformed` for anything else there. */
-function rememberedIn({ metadata }: Model): Remembered | undefined {
+export function rememberedIn({ metadata }: Model): Remembered | undefined {
   const json = metadata[checkpointKey];
   if (json === undefined) return undefined;
   const remembered = parse(json);

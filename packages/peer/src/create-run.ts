@@ -29,7 +29,7 @@ import {
   writeModel,
 } from '@murmuration/onnx';
 import type { Store } from '@murmuration/store';
-import type { TokenizerSource } from '@murmuration/tokenizer';
+import { specialTokensMetadata, type TokenizerSource } from '@murmuration/tokenizer';
 import { toString as toText } from 'uint8arrays/to-string';
 
 /** What a run trains. */
@@ -63,11 +63,17 @@ export const nameTokenizer = ({ file, vocabulary, begin, end, chat }: TokenizerS
 });
 
 /** A fresh transformer over bytes, or over the tokens of a tokenizer. */
-export const textModel = ({ tokenizer, vocabulary, ...sizes }: TextModelConfig): RunModel => ({
-  graph: gpt({ vocabulary: vocabulary ?? tokenizer?.vocabulary ?? byteTokenizer.vocabulary, ...sizes }),
-  data: sampleKinds.text.choose({ ...sizes, tokenizer: tokenizer && nameTokenizer(tokenizer) }),
-  ...(tokenizer && { tokenizer: tokenizer.file }),
-});
+export function textModel({ tokenizer, vocabulary, ...sizes }: TextModelConfig): RunModel {
+  const graph = gpt({
+    vocabulary: vocabulary ?? tokenizer?.vocabulary ?? byteTokenizer.vocabulary,
+    ...sizes,
+  });
+  return {
+    graph: { ...graph, metadata: { ...graph.metadata, ...specialTokensMetadata(tokenizer) } },
+    data: sampleKinds.text.choose({ ...sizes, tokenizer: tokenizer && nameTokenizer(tokenizer) }),
+    ...(tokenizer && { tokenizer: tokenizer.file }),
+  };
+}
 
 /** An evaluation set, with the bytes that the run's settings name. */
 export interface EvaluationSetFile extends Pick<NamedSet, 'name' | 'kind' | 'limit'> {

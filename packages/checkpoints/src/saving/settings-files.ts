@@ -41,7 +41,10 @@ export async function writeSettings(
 ): Promise<void> {
   const marks = marksOf({ config, tokenizer });
   await writeJson(join(folder, 'config.json'), { ...config, ...marks, ...more });
-  await writeJson(join(folder, 'generation_config.json'), { ...marks });
+  await writeJson(join(folder, 'generation_config.json'), {
+    ...marks,
+    pad_token_id: config.pad_token_id ?? undefined,
+  });
   if (tokenizer) await writeTokenizer(folder, tokenizer);
 }
 

@@ -1,3 +1,4 @@
+import { stopTokensOf } from '@murmuration/data';
 import { filesOfTokenizer, openTokenizer, type TokenizerSource } from '@murmuration/tokenizer';
 
 type Json = Readonly<Record<string, unknown>>;
@@ -41,13 +42,9 @@ export function tokenizerFiles(source: TokenizerSource): Readonly<Record<string,
 }
 
 /** Tokens by which a model ends what it writes: a text, and an answer. */
-export function endsOf(source: TokenizerSource): readonly number[] {
-  const tokenizer = openTokenizer(source);
-  const turns = [
-    { role: 'user', content: 'hello' },
-    { role: 'assistant', content: 'hello' },
-  ];
-  const answer = tokenizer.arrange?.(turns).findLast(({ isLearned }) => isLearned);
-  const signs = Array.from(answer?.tokens ?? []).filter((token) => !tokenizer.isText(token));
-  return [...new Set([...signs, ...(source.end === undefined ? [] : [source.end])])];
-}
+export const endsOf = (source: TokenizerSource): readonly number[] =>
+  stopTokensOf(openTokenizer(source), [{ role: 'user', content: 'hello' }]);
+
+/** The settings that `tokenizerFiles` writes into `tokenizer_config.json`. */
+export const tokenizerSettings = (source: TokenizerSource): Json =>
+  toJson(filesOfTokenizer(source)['tokenizer_config.json']);

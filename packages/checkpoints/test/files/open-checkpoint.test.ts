@@ -45,9 +45,10 @@ describe('openCheckpoint finds in a GGUF file what its folder of Hugging Face ha
       for (const key of shared) assert.deepEqual(gguf.config[key], folder.config[key], key);
       assert.deepEqual(positionsOf(gguf.config), folder.config.rope_parameters);
 
-      const { file: _, ...marks } = gguf.tokenizer as TokenizerSource;
-      const { file, ...expected } = folder.tokenizer as TokenizerSource;
+      const { file: _, specialTokens: named, ...marks } = gguf.tokenizer as TokenizerSource;
+      const { file, specialTokens, ...expected } = folder.tokenizer as TokenizerSource;
       assert.deepEqual(marks, expected);
+      assert.equal(named?.eos_token, specialTokens?.eos_token);
       assert.deepEqual(Buffer.from(file), files.get('tokenizer.json'));
       const tokenizer = openTokenizer(gguf.tokenizer as TokenizerSource);
       const reference = JSON.parse(String(files.get('tokens.json'))) as readonly [

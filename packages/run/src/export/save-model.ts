@@ -40,11 +40,11 @@ const refused = (expected: string): RunError =>
 
 /** A model with the tokenizer that its run has. */
 async function checkpointOf(
-  { run }: CommonModel,
+  { run, stored }: CommonModel,
   state: CertifiedModel,
   kind: SaveModelOptions['kind'],
 ): Promise<Checkpoint> {
-  const { byteTokenizerSource } = await import('@murmuration/checkpoints');
+  const { byteTokenizerSource, withSpecialTokens } = await import('@murmuration/checkpoints');
   const beside = state.checkpoint({ adapters: 'beside' });
   if (!beside)
     throw refused(
@@ -58,7 +58,8 @@ async function checkpointOf(
     );
   const found = kind === 'peft' ? beside : (state.checkpoint({ adapters: 'merged' }) ?? beside);
   const hasBytes = run.data.kind === 'text' && run.data.tokenizer === 'bytes';
-  return hasBytes ? { ...found, tokenizer: byteTokenizerSource() } : found;
+  if (hasBytes) return { ...found, tokenizer: byteTokenizerSource() };
+  return { ...found, tokenizer: found.tokenizer && withSpecialTokens(found.tokenizer, stored.model) };
 }
 
 type FolderStorage = Exclude<SaveModelOptions['storage'], 'q8_0'>;

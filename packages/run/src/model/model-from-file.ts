@@ -59,6 +59,7 @@ export async function modelFromFile({
       trains,
       frozenBits: request.frozenBits ?? 32,
     });
+  const { specialTokensMetadata } = await import('@murmuration/tokenizer');
   const { model: forward, tokenizer: source } = readModelWithTokenizer(
     file,
     request.text ? tokenizer : undefined,
@@ -79,7 +80,7 @@ export async function modelFromFile({
   if (request.text) await checkTextSizes(prepared.model, sizes);
   const weights = frozenOf(prepared.model);
   const model: RunModel = {
-    graph: prepared.model,
+    graph: { ...prepared.model, metadata: { ...prepared.model.metadata, ...specialTokensMetadata(source) } },
     ...(prepared.parameters.length > 0 && { parameters: prepared.parameters }),
     ...(weights.length > 0 && {
       frozen: { values: createLayout(weights).length, blob: storeWeights(weights, prepared.frozen) },

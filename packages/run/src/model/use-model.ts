@@ -141,16 +141,18 @@ export async function generate(options: GenerateOptions): Promise<string> {
 
 /** Writes the run's tokenizer into a folder, if it has one. */
 async function exportTokenizer(
-  { run: { data }, store }: Pick<OfflineRun, 'run' | 'store'>,
+  { run: { data, model }, store }: Pick<OfflineRun, 'run' | 'store'>,
   folder: string,
 ): Promise<Pick<ExportedFiles, 'tokenizer'>> {
   if (data.kind !== 'text' || data.tokenizer === 'bytes') return {};
-  const { file, bytes: _, vocabulary: __, ...marks } = data.tokenizer;
-  const bytes = await store.getBlob(file);
-  if (!bytes) return {};
-  const { filesOfTokenizer } = await import('@murmuration/tokenizer');
+  const { file, bytes: _, ...marks } = data.tokenizer;
+  const [bytes, graph] = await Promise.all([store.getBlob(file), store.getBlob(model.graph)]);
+  if (!bytes || !graph) return {};
+  const { tokenizerFiles, withSpecialTokens } = await import('@murmuration/checkpoints');
+  const { readModel } = await import('@murmuration/onnx');
+  const source = withSpecialTokens({ file: bytes, ...marks }, readModel(graph));
   mkdirSync(folder, { recursive: true });
-  for (const [name, content] of Object.entries(filesOfTokenizer({ file: bytes, ...marks }))) {
+  for (const [name, content] of Object.entries(tokenizerFiles(source))) {
     const path = join(folder, name);
     writeWholeFile(path, content, { temporary: `${path}.new` });
   }

@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
 import { graphOf, openCheckpoint } from '@murmuration/checkpoints';
 import { createPeer, textModel } from '@murmuration/peer';
+import { createTokenizerSource, readTokenizerFiles, trainVocabulary } from '@murmuration/tokenizer';
 import { exportModel, found, generate, modelFromFile, saveModel } from '../../src/index.ts';
 
 describe('saveModel', () => {
@@ -55,6 +56,28 @@ describe('saveModel', () => {
     assert.equal(openCheckpoint(at('model.gguf')).config.model_type, 'gpt2');
     assert.ok(existsSync(at('for-js', 'onnx', 'model.onnx')));
     assert.ok((await generate({ file: at('model.onnx'), bytes: 5 })).length > 0);
+  });
+
+  test('keeps the special tokens of the tokenizer that the run was founded with', async () => {
+    const directory = at('special');
+    const named = {
+      bos_token: '<|begin_of_text|>',
+      eos_token: '<|im_end|>',
+      pad_token: '<|end_of_text|>',
+      additional_special_tokens: ['<|im_start|>'],
+    };
+    const texts = [readFileSync(new URL('../../README.md', import.meta.url))];
+    const { file } = trainVocabulary({ vocabulary: 300, groups: [{ name: 'en', texts }] });
+    const tokenizer = createTokenizerSource(file, named);
+    await found({
+      directory,
+      name: 'ours',
+      model: textModel({ context: 32, width: 32, layers: 1, heads: 2, tokenizer }),
+    });
+    await saveModel({ directory, path: at('special-model'), kind: 'transformers' });
+    await exportModel({ directory, file: at('special.onnx') });
+    assert.deepEqual(openCheckpoint(at('special-model')).tokenizer?.specialTokens, named);
+    assert.deepEqual(readTokenizerFiles(at('special.tokenizer')).specialTokens, named);
   });
 
   test('writes nothing once it is told to stop', async () => {

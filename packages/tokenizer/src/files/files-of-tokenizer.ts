@@ -1,6 +1,8 @@
 import { listTokens } from '../models/read-model.ts';
 import type { TokenizerInit } from '../open-tokenizer.ts';
 import { parseTokenizerJson } from '../tokenizer-json.ts';
+import { splitChat } from './model-files.ts';
+import { readSpecialTokens, type SpecialTokens } from './special-tokens.ts';
 
 /** The files of a folder that `readTokenizerFiles` and `transformers` read the same tokenizer from, by their names. */
 export function filesOfTokenizer({
@@ -8,14 +10,21 @@ export function filesOfTokenizer({
   begin,
   end,
   chat,
-}: TokenizerInit): Readonly<Record<string, Uint8Array>> {
+  specialTokens,
+}: TokenizerInit & { readonly specialTokens?: SpecialTokens }): Readonly<Record<string, Uint8Array>> {
   const tokens = listTokens(parseTokenizerJson(file));
+  const { template, tokens: used } = splitChat(chat ?? '');
+  const named: Readonly<Record<string, unknown>> = {
+    ...(end !== undefined && { eos_token: tokens[end] }),
+    ...readSpecialTokens({ ...specialTokens, ...used }, tokens),
+    ...(begin !== undefined && { bos_token: tokens[begin] }),
+  };
+  const namesAll = Object.entries(used).every(([name, text]) => (named[name] ?? '') === text);
   const settings = {
     tokenizer_class: 'PreTrainedTokenizerFast',
     add_bos_token: begin !== undefined,
-    ...(begin !== undefined && { bos_token: tokens[begin] }),
-    ...(end !== undefined && { eos_token: tokens[end] }),
-    ...(chat !== undefined && { chat_template: chat }),
+    ...named,
+    ...(chat !== undefined && { chat_template: namesAll ? template : chat }),
   };
   return {
     'tokenizer.json': file,

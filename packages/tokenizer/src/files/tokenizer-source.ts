@@ -2,6 +2,7 @@ import { listTokens } from '../models/read-model.ts';
 import { parseTokenizerJson, toUtf8 } from '../tokenizer-json.ts';
 import { findMarks } from './marks.ts';
 import { type ModelFiles, readChat } from './model-files.ts';
+import { readSpecialTokens, type SpecialTokens } from './special-tokens.ts';
 
 /** A tokenizer as a run's settings have it, and what `openTokenizer` needs. */
 export interface TokenizerSource {
@@ -14,6 +15,8 @@ export interface TokenizerSource {
   readonly end?: number;
   /** The template of conversations, in Jinja. */
   readonly chat?: string;
+  /** Absent where the model's files name none. */
+  readonly specialTokens?: SpecialTokens;
 }
 
 /**
@@ -24,10 +27,13 @@ export interface TokenizerSource {
 export function createTokenizerSource(file: Uint8Array, settings: ModelFiles): TokenizerSource {
   const json = parseTokenizerJson(file);
   const chat = readChat(settings);
+  const tokens = listTokens(json);
+  const specialTokens = readSpecialTokens(settings, tokens);
   return {
     file: toUtf8(file),
-    vocabulary: listTokens(json).length,
+    vocabulary: tokens.length,
     ...findMarks(json, settings),
     ...(chat !== undefined && { chat }),
+    ...(Object.keys(specialTokens).length > 0 && { specialTokens }),
   };
 }

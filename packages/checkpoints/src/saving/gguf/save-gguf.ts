@@ -174,9 +174,8 @@ export async function saveGguf(
   ]);
   checkSettings(plain, values, tensors);
   const rows = tensors.get('token_embd.weight')?.shape[0] ?? 0;
-  const tokenizer = checkpoint.tokenizer && {
-    ...tokenizerValues(checkpoint.tokenizer, rows),
-    'tokenizer.ggml.bos_token_id': marksOf(plain).bos_token_id ?? undefined,
-  };
+  const tokenizer =
+    checkpoint.tokenizer &&
+    tokenizerValues(checkpoint.tokenizer, rows, marksOf(plain).bos_token_id ?? undefined);
   await writeGguf(path, { ...values, ...tokenizer }, tensors, signal);
 }

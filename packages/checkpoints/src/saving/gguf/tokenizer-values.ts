@@ -2,7 +2,7 @@
 import type { TokenizerSource } from '@murmuration/tokenizer';
 import { CheckpointError } from '../../errors.ts';
 import { wordSplits } from '../../files/gguf/tokenizer/word-splits.ts';
-import { endsOf } from '../tokenizer-files.ts';
+import { endsOf, tokenizerSettings } from '../tokenizer-files.ts';
 import { Decimal, type GgufValue } from './write-gguf.ts';
 
 type Json = Readonly<Record<string, unknown>>;
@@ -105,23 +105,31 @@ const beginsWithSpace = (json: TokenizerJson): boolean =>
  * The values of a tokenizer, by llama.cpp's keys. Throws `CheckpointError` `unfit` for one that it does not know.
  *
  * @param rows Of the embedding.
+ * @param begin The BOS token, where the tokenizer names none.
  */
 export function tokenizerValues(
   source: TokenizerSource,
   rows: number,
+  begin: number | undefined,
 ): Readonly<Record<string, GgufValue | undefined>> {
   const json = JSON.parse(new TextDecoder().decode(source.file)) as TokenizerJson;
   const { model } = json;
   if (model.type !== 'BPE') throw unfit(`a model of the type ${model.type}`);
   const { texts, types, unknown } = tokensOf(json, rows);
-  const ends = endsOf(source);
+  const [answerEnd] = endsOf(source);
+  const settings = tokenizerSettings(source);
+  const idOf = (name: string): number | undefined => {
+    const id = texts.indexOf(settings[name] as string);
+    return id < 0 ? undefined : id;
+  };
+  // Without a named EOS token, the end of an answer is what must stop generation.
+  const end = source.specialTokens?.eos_token === undefined ? answerEnd : idOf('eos_token');
   const kind = model.byte_fallback
     ? {
         'tokenizer.ggml.model': 'llama',
         'tokenizer.ggml.pre': 'default',
         'tokenizer.ggml.scores': scoresOf(json, rows),
         'tokenizer.ggml.add_space_prefix': beginsWithSpace(json),
-        'tokenizer.ggml.unknown_token_id': unknown,
       }
     : {
         'tokenizer.ggml.model': 'gpt2',
@@ -132,7 +140,11 @@ export function tokenizerValues(
     ...kind,
     'tokenizer.ggml.tokens': texts,
     'tokenizer.ggml.token_type': types,
-    'tokenizer.ggml.eos_token_id': ends[0],
+    'tokenizer.ggml.bos_token_id': idOf('bos_token') ?? begin,
+    'tokenizer.ggml.eos_token_id': end,
+    'tokenizer.ggml.eot_token_id': answerEnd === end ? undefined : answerEnd,
+    'tokenizer.ggml.unknown_token_id': idOf('unk_token') ?? (model.byte_fallback ? unknown : undefined),
+    'tokenizer.ggml.padding_token_id': idOf('pad_token'),
     'tokenizer.ggml.add_bos_token': source.begin !== undefined,
     'tokenizer.ggml.add_eos_token': false,
     'tokenizer.chat_template': source.chat,
