@@ -63,7 +63,14 @@ function callsIn(value: unknown): readonly ToolCall[] {
       throw new UnknownShape('a tool call that is no JSON with "name" and "arguments": correct or remove it');
     const id = stringIn(call.id);
     const given = called.arguments ?? called.input ?? called.parameters ?? called.args ?? {};
-    return [{ ...(id && { id }), name: called.name, arguments: asJson(unquoted(given)) }];
+    return [
+      {
+        ...(id && { id }),
+        name: called.name,
+        arguments: asJson(unquoted(given)),
+        ...(typeof given === 'string' && { argumentsJson: given }),
+      },
+    ];
   });
 }
 

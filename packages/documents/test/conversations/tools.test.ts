@@ -9,9 +9,13 @@ const call = { name: 'find', arguments: { thing: 'flour' } };
 const user = { role: 'user', content: 'Where?' };
 const final = { role: 'assistant', content: 'In the loft.' };
 
-const turnsWith = (id?: string) => [
+const turnsWith = (id?: string, argumentsJson?: string) => [
   { ...user, tools },
-  { role: 'assistant', content: '', toolCalls: [{ ...(id && { id }), ...call }] },
+  {
+    role: 'assistant',
+    content: '',
+    toolCalls: [{ ...(id && { id }), ...call, ...(argumentsJson && { argumentsJson }) }],
+  },
   { role: 'tool', content: 'loft', ...(id && { toolCallId: id }) },
   final,
 ];
@@ -69,7 +73,10 @@ test('tools, calls and results become the same turns, whoever wrote them', async
     },
   ];
   const { turns, texts } = await readFiles(t, { 'a.jsonl': jsonLinesOf([...withIds, ...withoutIds]) });
-  assert.deepEqual(turns, [...withIds.map(() => turnsWith('c0')), ...withoutIds.map(() => turnsWith())]);
+  assert.deepEqual(turns, [
+    ...[quoted.arguments, quoted.arguments, undefined].map((json) => turnsWith('c0', json)),
+    ...[quoted.arguments, undefined, undefined].map((json) => turnsWith(undefined, json)),
+  ]);
   const text = `tools: ${JSON.stringify(tools)}\n\nuser: Where?\n\nassistant: ${JSON.stringify(call)}\n\ntool: loft\n\nassistant: In the loft.\n`;
   assert.deepEqual(new Set(texts), new Set([text]));
 });
