@@ -5,7 +5,7 @@ import { type Architecture, architectures } from './graphs/architectures.ts';
 import { buildDecoder } from './graphs/build-decoder.ts';
 import { type Decoder, decoderOf } from './graphs/decoder.ts';
 import { type Config, createSettings, isConfig } from './graphs/settings.ts';
-import { rememberSettings } from './remembered.ts';
+import { rememberedIn, rememberSettings } from './remembered.ts';
 
 export function architectureOf({ model_type: type }: Config): Architecture {
   if (typeof type === 'string' && Object.hasOwn(architectures, type))
@@ -27,9 +27,15 @@ export function decoderIn({ config }: Pick<Checkpoint, 'config'>): Decoder {
 }
 
 /** How many tokens a model can look back: as many as it has positions for. */
-export function contextOf({ config }: Checkpoint): number {
+export function contextOf({ config }: Pick<Checkpoint, 'config'>): number {
   const { settings } = architectureOf(config);
   return createSettings(ofDecoder(config), settings).count('max_position_embeddings');
+}
+
+/** The same of a graph that was made of a checkpoint; absent for any other. */
+export function contextIn(model: Model): number | undefined {
+  const remembered = rememberedIn(model);
+  return remembered && contextOf(remembered);
 }
 
 /**

@@ -24,6 +24,7 @@ export { isCheckpoint, openCheckpoint } from './files/open-checkpoint.ts';
 export type { FileBytes } from './files/storage/file-bytes.ts';
 export {
   type ContinuingOptions,
+  contextIn,
   contextOf,
   continuingGraphOf,
   graphOf,

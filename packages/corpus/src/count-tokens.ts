@@ -1,12 +1,10 @@
 import type { TextTaker, Tokenizer } from '@murmuration/data';
-import { TextWriter } from './text-writer.ts';
-
-const nowhere = { append() {} };
+import { noColumns, TextWriter } from './text-writer.ts';
 
 /** Tells of each file how many tokens a peer would train on, and keeps none of them. */
 export function countTokens(tokenizer: Tokenizer): TextTaker {
   const writer = new TextWriter({
-    columns: { training: nowhere, lines: nowhere, 'held-out': nowhere },
+    columns: noColumns,
     tokenizer,
     seed: '',
     threshold: 0,

@@ -1,12 +1,14 @@
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { DataError, heldOutShare, type Tokenizer, thresholdOf } from '@murmuration/data';
+import { heldOutShare, type Tokenizer, thresholdOf } from '@murmuration/data';
+import type { CorpusTaker } from './corpus-taker.ts';
 import { attemptsMax } from './defaults.ts';
 import { diskError } from './errors.ts';
 import { followProgress } from './follow-progress.ts';
 import type { Corpus, CorpusInit, ReadInto } from './index.ts';
-import { measuredName, noteReading, type Reading, sameReading } from './last-reading.ts';
+import { measuredName, noteMissing, noteReading, type Reading, sameReading } from './last-reading.ts';
 import { readKnown } from './read-known.ts';
+import { chooseSmallSplit, isSmall } from './small-split.ts';
+import { spansOf } from './spans.ts';
 import { openStoredStream, partsOf } from './stored-stream.ts';
 import { type SplitMaking, takeSplit } from './take-split.ts';
 import { extentsOf, type StoredFile, splitColumns, TokenStore } from './token-store.ts';
@@ -34,51 +36,70 @@ function openStreams(
     training.close();
     heldOut.close();
   };
-  return { training, trainingFile: () => training.file(), heldOut, close };
+  return {
+    training: { ...training, spans: () => spansOf(join(directory, 'spans'), files, tokenizer) },
+    trainingFile: () => training.file(),
+    heldOut: { ...heldOut, spans: () => reading.spans },
+    close,
+  };
 }
 
-/** Little text is split by a rule of its own, and must not push out what was read before. */
-const folderOf = ({ directory, heldOut = heldOutShare }: CorpusInit, threshold: number): string =>
-  join(directory, threshold === heldOut ? 'tokens' : 'few-tokens');
+type Split = Pick<SplitMaking, 'threshold' | 'small'>;
 
-const makingOf = ({ tokenizer, seed, learnsAll = false }: CorpusInit, threshold: number): SplitMaking => {
+const usualSplit = ({ heldOut = heldOutShare }: CorpusInit): Split => ({ threshold: heldOut });
+
+const isUsual = (init: CorpusInit, { threshold, small }: Split): boolean =>
+  !small && threshold === usualSplit(init).threshold;
+
+/** Little text is split by a rule of its own, and must not push out what was read before. */
+const folderOf = (init: CorpusInit, split: Split): string =>
+  join(init.directory, isUsual(init, split) ? 'tokens' : 'few-tokens');
+
+const makingOf = ({ tokenizer, seed, learnsAll = false }: CorpusInit, split: Split): SplitMaking => {
   const { vocabulary, begin, end } = tokenizer;
-  return { seed, vocabulary, begin, end, learnsAll, threshold };
+  return { seed, vocabulary, begin, end, learnsAll, ...split };
 };
 
 /** The whole text decides the split of little text: then this is how to read it again. */
-interface OtherThreshold {
-  readonly threshold: number;
+interface OtherSplit {
+  readonly split: Split;
+  readonly missing: readonly string[];
+}
+
+/** Absent where the text has been read with the split that it needs. */
+async function otherSplit(
+  init: CorpusInit,
+  { split, taker }: { readonly split: Split; readonly taker: CorpusTaker },
+  read: ReadInto<unknown>,
+): Promise<Split | undefined> {
+  const { threshold: share } = usualSplit(init);
+  if (share === 0 || split.small) return undefined;
+  const { kept: files, drawn } = taker;
+  if (isSmall(files)) return { threshold: 0, small: await chooseSmallSplit(init, { files, share }, read) };
+  const threshold = drawn.lowest < drawn.highest ? thresholdOf(share, drawn) : 0;
+  return threshold === split.threshold ? undefined : { threshold };
 }
 
 async function readOnce<Report>(
   init: CorpusInit,
-  threshold: number,
+  split: Split,
   read: ReadInto<Report>,
-): Promise<Corpus<Report> | OtherThreshold> {
-  const { tokenizer, heldOut: share = heldOutShare } = init;
-  const making = makingOf(init, threshold);
-  let store = TokenStore.open(folderOf(init, threshold), making, splitColumns);
+): Promise<Corpus<Report> | OtherSplit> {
+  const { tokenizer } = init;
+  const making = makingOf(init, split);
+  let store = TokenStore.open(folderOf(init, split), making, splitColumns);
   try {
     const taker = takeSplit(store, { tokenizer, ...making });
     const { signal } = taker;
     const report = await read(taker, { signal, onProgress: followProgress(init.onProgress, taker) });
     signal.throwIfAborted();
-    const { drawn } = taker;
-    const wanted = thresholdOf(share, drawn);
-    if (wanted !== threshold) {
-      store.commit();
-      return { threshold: wanted };
-    }
     store.flush();
+    const missing = isUsual(init, split) ? noteMissing(store, taker.kept) : [];
+    const other = await otherSplit(init, { split, taker }, read);
+    if (other) return { split: other, missing };
     store = withoutStale(store, taker.kept, making);
     const files = taker.kept.map(({ file }) => store.find(file) as StoredFile);
-    const { reading, missing } = noteReading(store, files, tokenizer);
-    if (share > 0 && reading.segments === 0)
-      throw new DataError(
-        `expected held-out text that training lacks; all ${drawn.segments} segments repeat each other's lines: add texts that differ`,
-        { code: 'too-little-text', segments: drawn.segments },
-      );
+    const reading = noteReading(store, files, tokenizer);
     return { report, missing, ...openStreams(store.directory, tokenizer, { files, reading }) };
   } finally {
     store.close();
@@ -87,20 +108,21 @@ async function readOnce<Report>(
 
 async function recallOnce<Report>(
   init: CorpusInit,
-  threshold: number,
+  split: Split,
   read: ReadInto<Report>,
-): Promise<Corpus<Report> | OtherThreshold | undefined> {
-  const { tokenizer, heldOut: share = heldOutShare } = init;
-  const making = makingOf(init, threshold);
-  const folder = folderOf(init, threshold);
-  if (!existsSync(folder)) return undefined;
+): Promise<Corpus<Report> | OtherSplit | undefined> {
+  const { tokenizer } = init;
+  const making = makingOf(init, split);
+  const folder = folderOf(init, split);
+  // Opening it for another split would remove what a peer trains on.
+  if (!TokenStore.isMadeBy(folder, making)) return undefined;
   const store = TokenStore.open(folder, making, splitColumns);
   try {
     const taker = takeSplit(store, { tokenizer, ...making });
     const known = await readKnown(taker, read);
     if (!known) return undefined;
-    const wanted = thresholdOf(share, taker.drawn);
-    if (wanted !== threshold) return { threshold: wanted };
+    const other = await otherSplit(init, { split, taker }, read);
+    if (other) return { split: other, missing: [] };
     const reading = sameReading(store, taker.kept);
     if (!reading) return undefined;
     const streams = openStreams(store.directory, tokenizer, { files: taker.kept, reading });
@@ -111,29 +133,31 @@ async function recallOnce<Report>(
 }
 
 /** Tries once more where the text is so little that all of it decides what is held out. */
-async function withThreshold<Result extends object | undefined>(
-  { directory, heldOut = heldOutShare }: CorpusInit,
-  once: (threshold: number) => Promise<Result | OtherThreshold>,
+async function withSplit<Result extends Corpus<unknown> | undefined>(
+  init: CorpusInit,
+  once: (split: Split) => Promise<Result | OtherSplit>,
 ): Promise<Result> {
-  let threshold = heldOut;
+  let split = usualSplit(init);
+  const missing: string[] = [];
   for (let attempts = 0; attempts < attemptsMax; attempts++) {
-    const result = await once(threshold);
-    if (!result || !('threshold' in result)) return result as Result;
-    threshold = result.threshold;
+    const result = await once(split);
+    if (!result) return result;
+    for (const path of result.missing) missing.push(path);
+    if (!('split' in result)) return { ...result, missing };
+    split = result.split;
   }
-  throw diskError(new Error('the texts change all the time'), 'read', directory);
+  throw diskError(new Error('the texts change all the time'), 'read', init.directory);
 }
 
 /**
- * Makes tokens of what `read` gives, and splits them. `read` is called twice for little text. Throws `CorpusError`,
- * `DataError` `too-little-text`, and what `read` throws.
+ * Makes tokens of what `read` gives, and splits them. `read` is called three times for little text. Throws
+ * `CorpusError`, and what `read` throws.
  */
 export const createCorpus = <Report>(init: CorpusInit, read: ReadInto<Report>): Promise<Corpus<Report>> =>
-  withThreshold(init, (threshold) => readOnce(init, threshold, read));
+  withSplit(init, (split) => readOnce(init, split, read));
 
-/** The corpus that a folder has, if `read` gives exactly the files that it was made of last. Reads no text. */
+/** The corpus that a folder has, if `read` gives exactly the files that it was made of last. Reads only little text. */
 export const recallCorpus = <Report>(
   init: CorpusInit,
   read: ReadInto<Report>,
-): Promise<Corpus<Report> | undefined> =>
-  withThreshold(init, (threshold) => recallOnce(init, threshold, read));
+): Promise<Corpus<Report> | undefined> => withSplit(init, (split) => recallOnce(init, split, read));

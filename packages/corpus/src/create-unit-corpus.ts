@@ -1,6 +1,13 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { createDraw, DataError, heldOutShare } from '@murmuration/data';
+import {
+  createDraw,
+  DataError,
+  heldOutShare,
+  type Span,
+  type TokenStream,
+  unlearned,
+} from '@murmuration/data';
 import { type ChosenUnits, chooseUnits } from './choose-units.ts';
 import { measuredBytesMax, unitFormatVersion } from './defaults.ts';
 import { followProgress } from './follow-progress.ts';
@@ -28,6 +35,17 @@ function makingOf({ tokenizer, learnsAll = false, unitField }: UnitCorpusInit): 
   return { vocabulary, begin, end, learnsAll, unitFormat: unitFormatVersion, unitField: unitField ?? null };
 }
 
+/** Texts begin at `begins`; `UnitWriter` marks the first token of a conversation. */
+function* conversationsIn(stream: TokenStream, begins: Float64Array): Generator<Span> {
+  const first = new Uint32Array(1);
+  for (let text = 0; text + 1 < begins.length; text++) {
+    const start = begins[text] as number;
+    stream.read(start, first);
+    if ((first[0] as number) >= unlearned)
+      yield { kind: 'conversation', start, length: (begins[text + 1] as number) - start };
+  }
+}
+
 /** Each unit is on the side that its own mark draws, whatever others there are. */
 function openUnits(
   { directory, columns }: UnitStore,
@@ -46,15 +64,17 @@ function openUnits(
   const measuredShare = share * Math.min(1, measuredBytesMax / Math.max(1, heldOutBytes));
   const chosen = [choose((draw) => draw >= share), choose((draw) => draw < measuredShare)] as const;
   const [{ units }, measured] = chosen;
-  if (units.marks.length === 0 || (share > 0 && measured.units.marks.length === 0))
+  if (units.marks.length === 0 || (share > 0 && units.marks.length + measured.units.marks.length < 2))
     throw new DataError(
-      `expected units of text to train on and to hold out, got ${units.marks.length} and ` +
+      `expected several units of text to train on and to hold out, got ${units.marks.length} and ` +
         `${measured.units.marks.length}; of 10 about one is held out: give more of them`,
       { code: 'too-little-text', units: units.marks.length },
     );
-  const [training, heldOut] = chosen.map((side) =>
-    openStoredStream(join(directory, 'tokens'), { tokenizer, ...side }),
-  ) as [StoredStream, StoredStream];
+  const hasConversations = files.some(({ conversations }) => conversations > 0);
+  const [training, heldOut] = chosen.map((side): StoredStream => {
+    const stream = openStoredStream(join(directory, 'tokens'), { tokenizer, ...side });
+    return hasConversations ? { ...stream, spans: () => conversationsIn(stream, side.parts.begins) } : stream;
+  }) as [StoredStream, StoredStream];
   const close = (): void => {
     training.close();
     heldOut.close();

@@ -1,7 +1,7 @@
 import { GiB, KiB, MiB, second } from '@murmuration/base';
 
 /** Raised when what is in the files changes: those of another version are read again. */
-export const formatVersion = 1;
+export const formatVersion = 2;
 
 /** The same for text by units alone. */
 export const unitFormatVersion = 2;
@@ -20,6 +20,15 @@ export const stretchBytes: number = 64 * KiB;
  * many tokens is known to a thousandth of a bit. Text up to ten times as long is measured as a whole.
  */
 export const measuredBytesMax: number = 16 * MiB;
+
+/** Less plain text than this is split by sentences: it has a dozen segments at most, each a tenth of it or more. */
+export const smallTextBytesMax: number = 32 * KiB;
+
+/** Of fewer conversations an exact share is held out. Of 200, chance holds out 20 ± 4. */
+export const smallConversationsMax = 200;
+
+/** A small data set is read at each start, so it must also be small in bytes. */
+export const smallBytesMax: number = 4 * MiB;
 
 /** So many times that is kept of the rest, to choose from when files come and go. */
 export const keptHeldOut = 4;

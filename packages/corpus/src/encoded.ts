@@ -1,5 +1,5 @@
-import type { ConversationPart, TokenIds, Tokenizer } from '@murmuration/data';
-import { unlearned } from '@murmuration/data';
+import type { ConversationPart, TokenIds, Tokenizer, Turn } from '@murmuration/data';
+import { learnedLength, unlearned } from '@murmuration/data';
 
 /** Tokens of a text, and how much of it they predict. */
 export interface Encoded {
@@ -13,11 +13,42 @@ export function encodeText(text: Uint8Array, tokenizer: Tokenizer): Encoded {
   return { tokens, bytes: text.length, textTokens: tokens.length };
 }
 
-/** `learnsAll`: as a whole, not its answers alone. */
+/** A passage as a sample of its own: the tokens of a prompt that begins with it. */
+export function encodePassage(text: Uint8Array, tokenizer: Tokenizer): Encoded {
+  const { tokens, ...counts } = encodeText(
+    text.subarray(0, text.findLastIndex((byte) => byte !== 0x20) + 1),
+    tokenizer,
+  );
+  const before = tokenizer.begin ?? tokenizer.end;
+  return { ...counts, tokens: before === undefined ? tokens : Uint32Array.from([before, ...tokens]) };
+}
+
+function partsOf(turns: readonly Turn[], tokenizer: Tokenizer): readonly ConversationPart[] | undefined {
+  if (tokenizer.applyChatTemplate) return tokenizer.applyChatTemplate(turns);
+  const mark = (token: number | undefined, isLearned: boolean): ConversationPart[] =>
+    token === undefined ? [] : [{ tokens: Uint32Array.of(token), isLearned }];
+  const parts = tokenizer.arrange?.(turns);
+  return parts && [...mark(tokenizer.begin, false), ...parts, ...mark(tokenizer.end, true)];
+}
+
+/** The turns up to the last answer before one that must not be learned. */
+function beforeMasked(turns: readonly Turn[]): readonly Turn[] {
+  const masked = turns.findIndex(({ isMasked }) => isMasked);
+  if (masked < 0) return turns;
+  return turns.slice(0, turns.slice(0, masked).findLastIndex(({ role }) => role === 'assistant') + 1);
+}
+
+/**
+ * The tokens of the chat template up to the end of the last answer, or none if nothing is learned; `undefined` where the
+ * tokenizer has no template. `learnsAll`: as a whole, not its answers alone.
+ */
 export function encodeConversation(
-  parts: readonly ConversationPart[],
+  turns: readonly Turn[],
   { tokenizer, learnsAll }: { readonly tokenizer: Tokenizer; readonly learnsAll: boolean },
-): Encoded {
+): Encoded | undefined {
+  if (!tokenizer.applyChatTemplate && !tokenizer.arrange) return undefined;
+  const shown = learnsAll ? beforeMasked(turns) : turns;
+  const parts = (shown.length > 0 && partsOf(shown, tokenizer)) || [];
   const tokens = new Uint32Array(parts.reduce((sum, part) => sum + part.tokens.length, 0));
   let [at, bytes, textTokens] = [0, 0, 0];
   for (const part of parts) {
@@ -28,5 +59,5 @@ export function encodeConversation(
     } else for (let i = at; i < at + part.tokens.length; i++) tokens[i] = (tokens[i] as number) + unlearned;
     at += part.tokens.length;
   }
-  return { tokens, bytes, textTokens };
+  return { tokens: tokens.subarray(0, learnedLength(tokens)), bytes, textTokens };
 }

@@ -2,7 +2,9 @@
  * Held-out segments one after another, each as it is on disk: six uint32 (below), pairs of float64 for its lines, its
  * tokens as uint32, and zeros up to a multiple of eight bytes.
  */
+import type { Span } from '@murmuration/data';
 import type { Column, Extent } from './column.ts';
+import { spanKinds } from './spans.ts';
 
 export interface SegmentHeader {
   /** In [0, 2³²): the hash of its content. */
@@ -11,6 +13,8 @@ export interface SegmentHeader {
   readonly textTokens: number;
   /** Whether it goes on where the segment before it in the file ends. */
   readonly follows: boolean;
+  /** Of a sample of its own. On disk with `follows`: 0 or 1 is running text, and the kinds count from 2. */
+  readonly kind: Span['kind'] | undefined;
 }
 
 export interface HeldOutSegment extends SegmentHeader {
@@ -30,8 +34,9 @@ export interface FoundSegment extends SegmentHeader {
 const headerBytes = 24;
 
 export function appendSegment(column: Pick<Column, 'append'>, segment: HeldOutSegment): void {
-  const { draw, bytes, textTokens, follows, tokens, lines } = segment;
-  column.append(Uint32Array.of(draw, bytes, textTokens, Number(follows), lines.length / 2, tokens.length));
+  const { draw, bytes, textTokens, follows, kind, tokens, lines } = segment;
+  const place = kind ? 2 + spanKinds.indexOf(kind) : Number(follows);
+  column.append(Uint32Array.of(draw, bytes, textTokens, place, lines.length / 2, tokens.length));
   column.append(lines);
   column.append(tokens);
   if (tokens.length % 2 === 1) column.append(new Uint32Array(1));
@@ -41,7 +46,7 @@ export function* segmentsIn(column: Column, { start, end }: Extent): Generator<F
   const header = new Uint32Array(headerBytes / 4);
   for (let at = start; at < end; ) {
     column.read(header, at);
-    const [draw, bytes, textTokens, follows, lineCount, tokenCount] = header as unknown as [
+    const [draw, bytes, textTokens, place, lineCount, tokenCount] = header as unknown as [
       number,
       number,
       number,
@@ -51,7 +56,17 @@ export function* segmentsIn(column: Column, { start, end }: Extent): Generator<F
     ];
     const linesAt = at + headerBytes;
     const tokensAt = linesAt + 16 * lineCount;
-    yield { draw, bytes, textTokens, follows: follows === 1, linesAt, lineCount, tokensAt, tokenCount };
+    yield {
+      draw,
+      bytes,
+      textTokens,
+      follows: place === 1,
+      kind: spanKinds[place - 2],
+      linesAt,
+      lineCount,
+      tokensAt,
+      tokenCount,
+    };
     at = tokensAt + 8 * Math.ceil(tokenCount / 2);
   }
 }

@@ -38,6 +38,11 @@ export interface CorpusInit {
   readonly heldOut?: number | undefined;
   /** Whether all of a conversation is predicted, not its answers alone. */
   readonly learnsAll?: boolean | undefined;
+  /**
+   * Whether each sentence or record of a small text is a sample of its own, beside the windows. A pretrained model then
+   * also learns a fact where a prompt begins with it.
+   */
+  readonly hasPassages?: boolean | undefined;
   /** Told every second, and at the end; never where all is done by then. */
   readonly onProgress?: ((progress: CorpusProgress) => void) | undefined;
 }
@@ -52,7 +57,7 @@ export interface Corpus<Report> {
   readonly training: TokenStream;
   /** Where the tokens to train on lie. */
   trainingFile(): TokenFile;
-  /** What is measured of the text that is never trained on. */
+  /** What is measured of the text that is never trained on; empty where there is too little, or all repeats itself. */
   readonly heldOut: TokenStream;
   /** What `read` gave. */
   readonly report: Report;

@@ -18,12 +18,10 @@ export interface Reading extends Measured {
   readonly digest: string;
   /** Bytes of the file with the tokens. */
   readonly size: number;
-  /** Of the names of files that were gone. */
-  readonly missing: string;
 }
 
 /** Files that are in a store, do not count, and are nowhere. */
-export function goneSince<Name extends string>(
+function goneSince<Name extends string>(
   store: TokenStore<Name>,
   files: readonly StoredFile<Name>[],
 ): string[] {
@@ -81,26 +79,18 @@ export function sameReading({ directory }: TokenStore, files: readonly StoredFil
   return last?.digest === digestOfFiles(files) ? last : undefined;
 }
 
-/** Measures anew where other files count than the last time. `missing`: those that are gone since then. */
-export function noteReading(
-  store: TokenStore,
-  files: readonly StoredFile[],
-  tokenizer: Tokenizer,
-): { readonly reading: Reading; readonly missing: readonly string[] } {
-  const gone = goneSince(store, files);
-  const missing = digestOf(gone);
-  const last = readNote(store.directory);
-  const isNews = gone.length > 0 && last?.missing !== missing;
+/** Measures anew where other files count than the last time. */
+export function noteReading(store: TokenStore, files: readonly StoredFile[], tokenizer: Tokenizer): Reading {
   const same = sameReading(store, files);
-  if (same?.missing === missing) return { reading: same, missing: [] };
-  const reading = { ...(same ?? measure(store, files, tokenizer)), digest: digestOfFiles(files), missing };
+  if (same) return same;
+  const reading = { ...measure(store, files, tokenizer), digest: digestOfFiles(files) };
   writeNoted(join(store.directory, noteName), JSON.stringify(reading));
-  return { reading, missing: isNews ? gone : [] };
+  return reading;
 }
 
 const missingName = 'missing';
 
-/** Files that are gone, where that is news since the last reading of a store without a measure of its own. */
+/** Files that are gone, where that is news since the last reading. */
 export function noteMissing<Name extends string>(
   store: TokenStore<Name>,
   files: readonly StoredFile<Name>[],

@@ -2,7 +2,7 @@
  * What of the held-out text is measured: all of it if that is little, else the segments that drew lowest. Those that
  * stand in the training text, line for line, are dropped.
  */
-import { isKnown, type Tokenizer } from '@murmuration/data';
+import { isKnown, type Span, type Tokenizer } from '@murmuration/data';
 import type { Extent } from './column.ts';
 import { measuredBytesMax, writtenPieceBytes } from './defaults.ts';
 import { type FoundSegment, linesOf, segmentsIn, tokensOf } from './held-out-segment.ts';
@@ -80,9 +80,10 @@ export interface Measured {
   readonly textTokens: number;
   readonly segments: number;
   readonly dropped: number;
+  readonly spans: readonly Span[];
 }
 
-/** Chooses what is measured, and gives `write` its tokens, each run between `begin` and `end`. */
+/** Chooses what is measured, and gives `write` its tokens, each run of text between `begin` and `end`. */
 export function chooseMeasured(
   from: HeldOutFrom,
   { begin, end }: Pick<Tokenizer, 'begin' | 'end'>,
@@ -97,8 +98,14 @@ export function chooseMeasured(
   );
   noteTraining(from, set);
 
+  const spans: Span[] = [];
+  let written = 0;
+  const append = (tokens: Uint32Array): void => {
+    write(tokens);
+    written += tokens.length;
+  };
   const writeSpecial = (token: number | undefined): void => {
-    if (token !== undefined) write(Uint32Array.of(token));
+    if (token !== undefined) append(Uint32Array.of(token));
   };
   let [bytes, textTokens, segments] = [0, 0, 0];
   let isOpen = false;
@@ -116,13 +123,14 @@ export function chooseMeasured(
       isOpen = false;
     }
     if (isDropped) continue;
-    if (!isOpen) writeSpecial(begin);
-    isOpen = true;
-    write(tokensOf(column, segment));
+    if (segment.kind) spans.push({ kind: segment.kind, start: written, length: segment.tokenCount });
+    else if (!isOpen) writeSpecial(begin);
+    isOpen = !segment.kind;
+    append(tokensOf(column, segment));
     bytes += segment.bytes;
     textTokens += segment.textTokens;
     segments++;
   }
   if (isOpen) writeSpecial(end);
-  return { bytes, textTokens, segments, dropped: candidates.length - segments };
+  return { bytes, textTokens, segments, dropped: candidates.length - segments, spans };
 }

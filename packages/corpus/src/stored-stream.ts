@@ -1,5 +1,5 @@
 import { closeSync, openSync } from 'node:fs';
-import type { Tokenizer, TokenStream } from '@murmuration/data';
+import { lastAtMost, type Tokenizer, type TokenStream } from '@murmuration/data';
 import { type Extent, readWhole } from './column.ts';
 import { diskError } from './errors.ts';
 import { tokenBytesOf, unpackTokens } from './stored-tokens.ts';
@@ -68,15 +68,7 @@ export function openStoredStream(
   }
   let stored = new Uint8Array();
 
-  function partAt(position: number): number {
-    let [low, high] = [0, starts.length];
-    while (high - low > 1) {
-      const middle = (low + high) >>> 1;
-      if ((begins[middle] as number) <= position) low = middle;
-      else high = middle;
-    }
-    return low;
-  }
+  const partBegins = begins.subarray(0, starts.length);
 
   return {
     length: begins[starts.length] as number,
@@ -85,7 +77,7 @@ export function openStoredStream(
     isText: (token) => tokenizer.isText(token),
     read(start, target) {
       if (stored.length < size * target.length) stored = new Uint8Array(size * target.length);
-      let part = partAt(start);
+      let part = lastAtMost(partBegins, start);
       for (let at = 0; at < target.length; part++) {
         const place = start + at - (begins[part] as number);
         const count = Math.min(

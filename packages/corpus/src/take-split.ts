@@ -1,11 +1,12 @@
 import { CorpusTaker } from './corpus-taker.ts';
-import { TextWriter, type TextWriterInit } from './text-writer.ts';
+import { type SmallSplit, TextWriter, type TextWriterInit } from './text-writer.ts';
 import type { Making, TokenStore } from './token-store.ts';
 
 /** What decides what becomes of text that is split while it is read. */
 export interface SplitMaking extends Making {
   readonly seed: string;
   readonly threshold: number;
+  readonly small?: SmallSplit | undefined;
 }
 
 /** Takes texts, and puts each segment on its side. */

@@ -1,19 +1,47 @@
 import {
-  type ConversationPart,
   createDraw,
   createSegmentCutter,
+  cutSentences,
   type Draw,
-  forEachLineKey,
+  type Span,
   type TextPiece,
   type Tokenizer,
+  type Turn,
 } from '@murmuration/data';
 import type { Column } from './column.ts';
 import { keptHeldOut, measuredBytesMax } from './defaults.ts';
-import { type Encoded, encodeConversation, encodeText } from './encoded.ts';
+import { type Encoded, encodeConversation, encodePassage, encodeText } from './encoded.ts';
 import type { FileWriter, Side, WriterState } from './file-writer.ts';
-import { appendSegment } from './held-out-segment.ts';
+import { appendSegment, type SegmentHeader } from './held-out-segment.ts';
+import { type Line, linesOfConversation, linesOfText } from './segment-lines.ts';
+import { appendSpan } from './spans.ts';
 import { type Columns, noText, type TextCounts } from './token-store.ts';
 import { TokenWriter } from './token-writer.ts';
+
+/** How a small data set is split. */
+export interface SmallSplit {
+  /** The draws of the segments that are held out. */
+  readonly heldOut: readonly number[];
+  /** Whether each sentence is a segment. */
+  readonly bySentence: boolean;
+  /** Whether each segment of plain text is a sample of its own, too. */
+  readonly hasPassages: boolean;
+}
+
+export interface SeenSegment {
+  readonly draw: number;
+  readonly lines: readonly Line[];
+}
+
+const nowhere = { append() {} };
+
+/** For a writer that only counts. */
+export const noColumns: TextWriterInit['columns'] = {
+  training: nowhere,
+  spans: nowhere,
+  lines: nowhere,
+  'held-out': nowhere,
+};
 
 export interface TextWriterInit {
   readonly columns: Readonly<Record<keyof Columns, Pick<Column, 'append'>>>;
@@ -21,10 +49,13 @@ export interface TextWriterInit {
   readonly seed: string;
   /** Segments that draw less are held out. */
   readonly threshold: number;
+  /** Decides in place of the threshold. */
+  readonly small?: SmallSplit | undefined;
   /** Whether a conversation is learned as a whole, not its answers alone. */
   readonly learnsAll: boolean;
   /** Bytes held out in other files. */
   heldOutBytes(): number;
+  onSegment?(segment: SeenSegment): void;
 }
 
 type Mutable<T> = { -readonly [Field in keyof T]: T[Field] };
@@ -39,6 +70,8 @@ export class TextWriter implements FileWriter {
   /** Segments still to come that an earlier process has written. */
   #known = 0;
   #counts: Mutable<TextCounts> = { ...noText };
+  /** Written after the running text that they are a part of. */
+  #passages: Encoded[] = [];
 
   constructor(init: TextWriterInit) {
     this.#init = init;
@@ -47,12 +80,15 @@ export class TextWriter implements FileWriter {
   }
 
   take({ bytes, isContinued = false, turns }: TextPiece): void {
-    const parts = turns && this.#init.tokenizer.arrange?.(turns);
-    if (parts) {
-      if (bytes.length > 0) this.#takeConversation(bytes, parts);
+    if (turns) {
+      if (bytes.length > 0) this.#takeConversation(bytes, turns);
       return;
     }
-    this.#cutter.take(bytes, !isContinued, (all, start, end) => this.#takeSegment(all, start, end));
+    this.#cutter.take(bytes, !isContinued, (all, start, end) => {
+      const segment = all.subarray(start, end);
+      const ends = this.#init.small?.bySentence ? cutSentences(segment) : [segment.length];
+      for (const [index, to] of ends.entries()) this.#takeSegment(segment.subarray(ends[index - 1] ?? 0, to));
+    });
     if (!isContinued) this.#endText();
   }
 
@@ -73,12 +109,14 @@ export class TextWriter implements FileWriter {
     return {
       ...this.#counts,
       tokens: this.#counts.tokens + tokens,
+      trainingTokens: this.#counts.trainingTokens + tokens,
       bytes: this.#counts.bytes + bytes,
       textTokens: this.#counts.textTokens + textTokens,
     };
   }
 
-  get state(): WriterState {
+  get state(): WriterState | undefined {
+    if (this.#passages.length > 0) return undefined;
     return { counts: this.#allCounts(), last: this.#last, stretch: this.#training.waiting };
   }
 
@@ -95,85 +133,108 @@ export class TextWriter implements FileWriter {
 
   reset(): void {
     this.#cutter.reset();
+    this.#passages = [];
     this.#known = 0;
     this.#last = 'none';
     this.finish();
   }
 
-  #draw(bytes: Uint8Array, start: number, end: number): number {
-    const draw = this.#drawOf(bytes, start, end);
+  /** Counts a segment, and draws its side. Held-out text that has the lines of one to train on is not measured. */
+  #draw(text: Uint8Array, linesOf: () => readonly Line[]): SeenSegment & { readonly isHeldOut: boolean } {
+    const { threshold, small, columns, onSegment } = this.#init;
+    const draw = this.#drawOf(text, 0, text.length);
     this.#counts.segments++;
     this.#counts.lowest = Math.min(this.#counts.lowest, draw);
     this.#counts.highest = Math.max(this.#counts.highest, draw);
-    return draw;
+    const isHeldOut = small ? small.heldOut.includes(draw) : draw < threshold;
+    const lines = small || threshold > 0 ? linesOf() : [];
+    onSegment?.({ draw, lines });
+    if (!isHeldOut) columns.lines.append(Float64Array.from(lines.map(({ key }) => key)));
+    return { draw, lines, isHeldOut };
   }
 
-  #takeSegment(bytes: Uint8Array, start: number, end: number): void {
+  #takeSegment(text: Uint8Array): void {
     if (this.#known > 0) {
       this.#known--;
       return;
     }
-    const draw = this.#draw(bytes, start, end);
-    if (draw < this.#init.threshold) {
+    this.#counts.plainBytes += text.length;
+    this.#takeText(text, () => linesOfText(text));
+  }
+
+  #takeText(text: Uint8Array, linesOf: () => readonly Line[]): void {
+    const { tokenizer, small } = this.#init;
+    const drawn = this.#draw(text, linesOf);
+    const passage = small?.hasPassages ? encodePassage(text, tokenizer) : undefined;
+    if (drawn.isHeldOut) {
       this.#endRun();
-      const segment = bytes.subarray(start, end);
-      const isKept = this.#holdOut(segment, draw, this.#last === 'held-out', () =>
-        encodeText(segment, this.#init.tokenizer),
+      const place = { kind: passage && ('passage' as const), follows: this.#last === 'held-out' };
+      const isKept = this.#holdOut(
+        text,
+        { ...drawn, ...place },
+        () => passage ?? encodeText(text, tokenizer),
       );
       this.#last = isKept ? 'held-out' : 'none';
       return;
     }
-    if (this.#last !== 'training') this.#training.mark(this.#init.tokenizer.begin);
+    if (this.#last !== 'training') this.#training.mark(tokenizer.begin);
     this.#last = 'training';
-    this.#noteLines(bytes, start, end);
-    this.#training.add(bytes.subarray(start, end));
+    this.#training.add(text);
+    if (passage) this.#passages.push(passage);
   }
 
-  /** A conversation is on one side as a whole: half of one says nothing. */
-  #takeConversation(bytes: Uint8Array, parts: readonly ConversationPart[]): void {
+  /** A conversation is on one side as a whole: half of one says nothing. Without a chat template it is plain text. */
+  #takeConversation(text: Uint8Array, turns: readonly Turn[]): void {
     if (this.#known > 0) {
       this.#known--;
       return;
     }
-    const draw = this.#draw(bytes, 0, bytes.length);
-    const arranged = encodeConversation(parts, this.#init);
-    if (draw < this.#init.threshold) {
-      this.#holdOut(bytes, draw, false, () => arranged);
+    this.#counts.conversations++;
+    const encoded = encodeConversation(turns, this.#init);
+    if (!encoded) {
+      this.#takeText(text, () => linesOfConversation(turns));
+      this.#endText();
       return;
     }
-    this.#training.mark(this.#init.tokenizer.begin);
-    this.#noteLines(bytes, 0, bytes.length);
-    this.#training.write(arranged);
-    this.#training.mark(this.#init.tokenizer.end);
+    if (encoded.tokens.length === 0) {
+      // It counts for a later process, which passes over as many.
+      this.#counts.segments++;
+      return;
+    }
+    const drawn = this.#draw(text, () => linesOfConversation(turns));
+    if (drawn.isHeldOut)
+      this.#holdOut(text, { ...drawn, kind: 'conversation', follows: false }, () => encoded);
+    else this.#writeSpan('conversation', encoded);
+  }
+
+  #writeSpan(kind: Span['kind'], encoded: Encoded): void {
+    const start = this.#counts.trainingTokens + this.#training.counts.tokens;
+    appendSpan(this.#init.columns.spans, { kind, start, length: encoded.tokens.length });
+    this.#training.write(encoded);
   }
 
   /** Keeps a held-out segment, if it may ever be measured. */
-  #holdOut(text: Uint8Array, draw: number, follows: boolean, encode: () => Encoded): boolean {
-    const { columns, threshold, heldOutBytes } = this.#init;
+  #holdOut(
+    text: Uint8Array,
+    { draw, lines, kind, follows }: SeenSegment & Pick<SegmentHeader, 'kind' | 'follows'>,
+    encode: () => Encoded,
+  ): boolean {
+    const { columns, threshold, small, heldOutBytes } = this.#init;
     this.#counts.heldOutBytes += text.length;
     const all = heldOutBytes() + this.#counts.heldOutBytes;
-    if (draw >= threshold * Math.min(1, (keptHeldOut * measuredBytesMax) / all)) return false;
-    const lines: number[] = [];
-    forEachLineKey(text, 0, text.length, (key, length) => lines.push(key, length));
+    if (!small && draw >= threshold * Math.min(1, (keptHeldOut * measuredBytesMax) / all)) return false;
     const { tokens, bytes, textTokens } = encode();
     appendSegment(columns['held-out'], {
       draw: draw * 2 ** 32,
       bytes,
       textTokens,
+      kind,
       follows,
       tokens: Uint32Array.from(tokens),
-      lines: Float64Array.from(lines),
+      lines: Float64Array.from(lines.flatMap((line) => [line.key, line.bytes])),
     });
     this.#counts.tokens += tokens.length;
     return true;
-  }
-
-  /** Held-out text that has the same lines is not measured. */
-  #noteLines(bytes: Uint8Array, start: number, end: number): void {
-    if (this.#init.threshold === 0) return;
-    const keys: number[] = [];
-    forEachLineKey(bytes, start, end, (key) => keys.push(key));
-    this.#init.columns.lines.append(Float64Array.from(keys));
   }
 
   #endText(): void {
@@ -186,5 +247,10 @@ export class TextWriter implements FileWriter {
     if (this.#last !== 'training') return;
     this.#training.end();
     this.#training.mark(this.#init.tokenizer.end);
+    for (const passage of this.#passages.splice(0)) {
+      this.#writeSpan('passage', passage);
+      // The file's tokens are counted once.
+      this.#counts.tokens -= passage.tokens.length;
+    }
   }
 }

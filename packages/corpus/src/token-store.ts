@@ -11,10 +11,11 @@ import { removeTree, whenFreeSync } from '@murmuration/files';
 import { Column, type Extent } from './column.ts';
 import { commitEveryMs, formatVersion, writtenPieceBytes } from './defaults.ts';
 import { diskError } from './errors.ts';
+import { keepFilesRead } from './files-read.ts';
 import { type HalfRead, readHalfRead, removeHalfRead, writeHalfRead } from './half-read.ts';
 
-/** Of text that is split while it is read: the tokens to train on, the keys of their lines, and what is held out. */
-export const splitColumns = ['training', 'lines', 'held-out'] as const;
+/** Of text that is split while it is read: the tokens to train on, the samples among them, the keys of their lines, and what is held out. */
+export const splitColumns = ['training', 'spans', 'lines', 'held-out'] as const;
 export type SplitColumn = (typeof splitColumns)[number];
 
 /** What decides what text becomes, as JSON; files that were made otherwise are read again. */
@@ -32,7 +33,11 @@ export interface TextCounts {
   readonly highest: number;
   /** Tokens of all of its texts that are kept. */
   readonly tokens: number;
+  readonly conversations: number;
+  /** Of all other texts. */
+  readonly plainBytes: number;
   /** Of what is trained on. */
+  readonly trainingTokens: number;
   readonly bytes: number;
   readonly textTokens: number;
   /** Held out, kept or not. */
@@ -44,6 +49,9 @@ export const noText: TextCounts = {
   lowest: 1,
   highest: 0,
   tokens: 0,
+  conversations: 0,
+  plainBytes: 0,
+  trainingTokens: 0,
   bytes: 0,
   textTokens: 0,
   heldOutBytes: 0,
@@ -78,6 +86,8 @@ const isSame = (stored: FileMark, mark: FileMark): boolean =>
   stored.modifiedMs === mark.modifiedMs &&
   stored.field === mark.field &&
   stored.speaker === mark.speaker;
+
+const firstLineOf = (making: Making): string => JSON.stringify({ version: formatVersion, ...making });
 
 const sizeOf = (path: string): number => statSync(path, { throwIfNoEntry: false })?.size ?? 0;
 
@@ -137,7 +147,10 @@ export class TokenStore<Name extends string = SplitColumn> {
     this.#names = names;
     const found = readIndexOrNone(directory, making, names);
     try {
-      if (!found) removeTree(directory);
+      if (!found) {
+        keepFilesRead(directory);
+        removeTree(directory);
+      }
       mkdirSync(directory, { recursive: true });
     } catch (error) {
       throw diskError(error, 'make', directory);
@@ -168,7 +181,12 @@ export class TokenStore<Name extends string = SplitColumn> {
     // A copy takes the place once it is whole; the old one goes out of the way before.
     if (!existsSync(directory) && existsSync(old) && existsSync(copy)) renameSync(copy, directory);
     for (const left of [copy, old]) removeTree(left);
-    return new TokenStore(directory, JSON.stringify({ version: formatVersion, ...making }), names);
+    return new TokenStore(directory, firstLineOf(making), names);
+  }
+
+  /** Whether `open` would keep what a folder has. */
+  static isMadeBy(directory: string, making: Making): boolean {
+    return readIndexOrNone(directory, firstLineOf(making), []) !== undefined;
   }
 
   /** The file as it was read, unless it has changed. */

@@ -1,7 +1,7 @@
 import { createHash, type Hash, hash } from 'node:crypto';
-import { DataError, type TextPiece, type Tokenizer } from '@murmuration/data';
+import { DataError, type TextPiece, type Tokenizer, unlearned } from '@murmuration/data';
 import type { Column } from './column.ts';
-import { encodeConversation } from './encoded.ts';
+import { type Encoded, encodeConversation } from './encoded.ts';
 import type { FileWriter, WriterState } from './file-writer.ts';
 import { noText, type TextCounts } from './token-store.ts';
 import { TokenWriter } from './token-writer.ts';
@@ -48,14 +48,25 @@ export class UnitWriter implements FileWriter {
       throw new DataError(`expected a text with ${unitField ?? 'no unit'}, got ${unit}`, {
         code: 'bad-input',
       });
-    if (!this.#isOpen) this.#tokens.mark(tokenizer.begin);
+    const conversation = turns && encodeConversation(turns, this.#init);
+    if (!this.#isOpen && !conversation) this.#tokens.mark(tokenizer.begin);
     this.#isOpen = true;
-    const parts = turns && tokenizer.arrange?.(turns);
-    if (parts) this.#tokens.write(encodeConversation(parts, this.#init));
+    if (conversation) this.#writeConversation(conversation);
     else if (this.#tokens.counts.tokens < unitTokensMax) this.#tokens.add(bytes);
     const content = this.#digest(piece);
     if (!content) return;
+    this.#tokens.end();
+    if (!conversation) this.#tokens.mark(tokenizer.end);
     this.#endText(content, unit === undefined ? content : hash('sha256', `${unitField}=${unit}`, 'buffer'));
+  }
+
+  /** Its first token, which nothing predicts, is always marked so: that tells it from plain text. */
+  #writeConversation(conversation: Encoded): void {
+    const tokens = Uint32Array.from(conversation.tokens, (token, at) =>
+      at === 0 ? token | unlearned : token,
+    );
+    this.#tokens.write({ ...conversation, tokens });
+    this.#counts = { ...this.#counts, conversations: this.#counts.conversations + 1 };
   }
 
   /** What tells the text from others, at its end. */
@@ -69,9 +80,7 @@ export class UnitWriter implements FileWriter {
   }
 
   #endText(content: Buffer, unit: Buffer): void {
-    const { tokenizer, columns } = this.#init;
-    this.#tokens.end();
-    this.#tokens.mark(tokenizer.end);
+    const { columns } = this.#init;
     const { tokens, bytes, textTokens } = this.#tokens.counts;
     appendUnitText(columns.texts, { unit, content }, { tokens, bytes, textTokens });
     this.#counts = {

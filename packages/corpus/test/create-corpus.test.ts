@@ -2,14 +2,7 @@ import assert from 'node:assert/strict';
 import { appendFileSync, readdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import {
-  byteTokenizer,
-  createShard,
-  type DataError,
-  type Document,
-  type Tokenizer,
-  unlearned,
-} from '@murmuration/data';
+import { byteTokenizer, createShard, type Document, type Tokenizer, unlearned } from '@murmuration/data';
 import { fc } from '../../../test/properties.ts';
 import { runsOf } from '../../../test/thorough.ts';
 import { createCorpus, type ReadInto, recallCorpus } from '../src/index.ts';
@@ -41,37 +34,24 @@ function documentOf({ path, texts }: TestFile): Document {
   return { name: path, bytes, ends };
 }
 
-test('createCorpus splits text in pieces as createShard splits it in memory, to the token', async (t) => {
-  let compared = 0;
+test('createCorpus splits text of ordinary size, in pieces, as createShard splits it in memory, to the token', async (t) => {
   await fc.assert(
     fc.asyncProperty(
       anyFiles,
       fc.string(),
       fc.integer({ min: 1, max: 20_000 }),
-      async (files, runId, pieceBytes) => {
+      async (some, runId, pieceBytes) => {
+        const files = [...some, { path: 'more.txt', texts: [textOf('more', 260)] }];
         const directory = temporaryFolder(t);
-        const made = corpusOf(t, directory, files, { seed: runId, pieceBytes });
-        let shard: ReturnType<typeof createShard>;
-        try {
-          shard = createShard(files.map(documentOf), { seed: runId });
-        } catch (error) {
-          await assert.rejects(made, {
-            code: (error as DataError).code,
-            message: (error as DataError).message,
-          });
-          return;
-        }
-        const { training, heldOut } = await made;
+        const shard = createShard(files.map(documentOf), { seed: runId });
+        const { training, heldOut } = await corpusOf(t, directory, files, { seed: runId, pieceBytes });
         assert.deepEqual(tokensOf(training), [...shard.training.tokens]);
         assert.deepEqual(tokensOf(heldOut), [...shard.heldOut.tokens]);
         assert.deepEqual([training.bytes, heldOut.bytes], [shard.training.bytes, shard.heldOut.bytes]);
-        compared++;
       },
     ),
     { numRuns: runsOf(200) },
   );
-  // The others have too little text to hold some out.
-  assert.ok(compared >= runsOf(200) / 5, `${compared}`);
 });
 
 const fileOf = (name: string, lines = 600): TestFile => ({ path: name, texts: [textOf(name, lines)] });

@@ -185,12 +185,18 @@ test('createUnitCorpus puts together what belongs to one, whatever files it is i
   );
 });
 
-test('createUnitCorpus refuses too few units, and holds nothing out if asked', async (t) => {
-  const few = [{ path: 'few', texts: ['one', 'two'] }];
-  await assert.rejects(unitsOf(t, temporaryFolder(t), few), {
+test('createUnitCorpus refuses a single unit, and trains on few of which none is held out', async (t) => {
+  await assert.rejects(unitsOf(t, temporaryFolder(t), [{ path: 'one', texts: ['one'] }]), {
     code: 'too-little-text',
-    message: /to hold out, got 2 and 0/,
+    message: /to hold out, got 1 and 0/,
   });
-  const { units, heldOut } = await unitsOf(t, temporaryFolder(t), few, { heldOut: 0 });
-  assert.deepEqual([units.marks.length, heldOut.length], [2, 0]);
+  for (const changes of [{}, { heldOut: 0 }]) {
+    const { units, heldOut } = await unitsOf(
+      t,
+      temporaryFolder(t),
+      [{ path: 'few', texts: ['one', 'two'] }],
+      changes,
+    );
+    assert.deepEqual([units.marks.length, heldOut.length], [2, 0]);
+  }
 });

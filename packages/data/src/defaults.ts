@@ -12,6 +12,12 @@ export const segmentBytesMax: number = 4 * KiB;
 /** One line in so many ends a segment. */
 export const segmentLinesMean = 16;
 
+/** A shorter sentence, such as a heading or a list's number, joins the next one. */
+export const sentenceBytesMin = 16;
+
+/** From this many bytes on, a sentence ends with its line: code and verse may have no full stop. */
+export const sentenceBytesMax = 256;
+
 /** Share of the segments, or rows, that is held out of training. */
 export const heldOutShare = 0.1;
 

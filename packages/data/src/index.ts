@@ -41,6 +41,7 @@ export {
   writeWindow,
 } from './sampler.ts';
 export { createSegmentCutter, type SegmentCutter } from './segments.ts';
+export { cutSentences } from './sentences.ts';
 export {
   createShard,
   createTokenStream,

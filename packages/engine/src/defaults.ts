@@ -224,3 +224,6 @@ export const givenBytesMax: number = 256 * MiB;
 
 /** A trainer may take so long to keep what it needs when an engine closes. */
 export const trainerCloseMs: number = 3 * minute;
+
+/** Tokens of a conversation that is evaluated whole, beyond a run's context: their logits take 0.8 GB at 50,000 classes. */
+export const evaluationContextMax = 4_096;

@@ -1,5 +1,6 @@
 /** What an engine is asked and what it answers. */
 import type { Cid, FactError, PeerId, RunConfig } from '@murmuration/base';
+import type { ConversationFit } from '@murmuration/data';
 import type { DocumentsReport } from '@murmuration/documents';
 import type { EvaluationSet, SetResult } from '@murmuration/evaluations';
 import type { PictureClass } from '@murmuration/images';
@@ -116,6 +117,25 @@ export interface TrainProgress {
   readonly time: TimeUse;
 }
 
+/** What text comes to as samples, at the run's context. */
+export interface TextSamplesReport {
+  /** Training samples in one epoch: conversations, passages and windows. */
+  readonly samples: number;
+  /** Their tokens, without padding. */
+  readonly tokens: number;
+  /** Of the training and the validation split together. */
+  readonly conversations: ConversationFit;
+  /** Without a validation split there is no validation loss. */
+  readonly hasValidation: boolean;
+  /** Each with its cause and remedy. */
+  readonly warnings: readonly string[];
+}
+
+/** What was read of text files, and what is trained on. */
+export interface TextsReport extends DocumentsReport {
+  readonly training?: TextSamplesReport;
+}
+
 /** What keeps an engine from some of its steps. It trains on. */
 export type TrainingTrouble =
   /** So many files that were read at an earlier start are gone, with what they taught; `first` is one of them. */
@@ -215,7 +235,7 @@ export interface EngineState {
   /** How steps are made; absent where there is nothing to train on, and with a trainer. */
   readonly stepParts: StepParts | undefined;
   /** What was read and left out of text files; absent where there are none to train on. */
-  readonly documents: DocumentsReport | undefined;
+  readonly documents: TextsReport | undefined;
   /** What else there is to train on; absent for text. */
   readonly samples: SamplesReport | undefined;
   /** Absent where nothing was promised. */
@@ -275,7 +295,7 @@ export interface Evaluation {
   readonly unit: 'tokens' | 'samples';
   /** Of all values that the model got: the same samples have the same. Absent of a model in a file. */
   readonly digest?: string;
-  /** Samples that were not measured, since a value in them is none; `first` says what is wrong with one. */
+  /** Samples that were not measured, or not whole: a value is invalid, or they are too long; `first` says why. */
   readonly skipped?: { readonly count: number; readonly first: string };
 }
 

@@ -26,6 +26,8 @@ export type {
   ReadingProgress,
   SamplesReport,
   ScoredDelta,
+  TextSamplesReport,
+  TextsReport,
   TimeUse,
   TrainingTrouble,
   TrainProgress,

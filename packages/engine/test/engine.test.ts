@@ -333,8 +333,6 @@ test('createEngine refuses bad data and bad graphs', async (t) => {
     assert.rejects(start(t, setting, changes), { code, name: 'EngineError' });
   await rejects({ data: [join(folder, 'missing')] }, 'bad-data-path', startEngine);
   await rejects({ data: [folder] }, 'bad-data-path');
-  writeFileSync(join(folder, 'short.txt'), 'hello');
-  await rejects({ data: [folder] }, 'too-little-text');
   await rejects({ graph: new Uint8Array(100).fill(7) }, 'bad-graph');
   await rejects({ graph: createSetting({ model: { width: 64 } }).graph }, 'bad-graph');
   assert.ok(gpt({ vocabulary: 260, context: 8, width: 8, layers: 1, heads: 1 }));

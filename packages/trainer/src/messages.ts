@@ -34,6 +34,8 @@ export interface TextPlace {
   readonly parts: readonly { readonly start: number; readonly tokens: number }[];
   /** The target of a token that is read and not predicted; absent where all are predicted. */
   readonly ignored?: number;
+  /** Present where windows of the file are not the run's samples, as with conversations: a trainer should ask for them. */
+  readonly samples?: 'given';
 }
 
 /** What a trainer is told first. */

@@ -1,4 +1,5 @@
 import { type Amount, countReasons, type DocumentsReport, speakersInWords } from '@murmuration/documents';
+import type { TextsReport } from '@murmuration/engine';
 import { counted, formatBytes, formatCount } from './format.ts';
 
 /** What is shown of a text's beginning in one line. */
@@ -36,7 +37,7 @@ function chatsInWords({ speakers: chats = [] }: DocumentsReport): readonly strin
 }
 
 /** What a peer that starts tells of its texts: what was read, what not and why, and what they look like. */
-export function documentsInWords(report: DocumentsReport): string {
+export function documentsInWords(report: TextsReport): string {
   const { files, documents, formats, left, guesses, beginning } = report;
   const kinds = Object.entries(formats).map(([name, amount]) => `${name} ${sizeOf(amount)}`);
   const together = kinds.length > 1 ? `, together ${sizeOf(report)}` : '';
@@ -49,5 +50,6 @@ export function documentsInWords(report: DocumentsReport): string {
       : []),
     ...(guesses.length > 0 ? [`guessed the code page of ${counted(guesses.length, 'file')}`] : []),
     ...(left.length + guesses.length > 0 ? ['`murmur data show` with the same paths names them'] : []),
+    ...(report.training?.warnings ?? []),
   ].join('\n');
 }

@@ -10,6 +10,8 @@ export function levelOf(event: PeerEvent): Level {
       return 'error';
     case 'diverged':
       return event.again ? 'error' : 'warning';
+    case 'documents':
+      return event.training?.warnings.length ? 'warning' : 'info';
     case 'reachable':
       return event.reachable ? 'info' : 'warning';
     case 'excluded':

@@ -1,5 +1,6 @@
 import { classesOf } from '@murmuration/autodiff';
 import { MiB } from '@murmuration/base';
+import { contextIn } from '@murmuration/checkpoints';
 import { deltaRules } from '@murmuration/delta';
 import { foreignCheckpoints, openCheckpoints } from '../disk/checkpoint.ts';
 import type { ReadingProgress, TrainingTrouble, TrainProgress } from '../engine.ts';
@@ -114,6 +115,7 @@ export async function createChildEngine(
       tokenizer,
       directory: init.directory,
       ignored: classesOf(runModel.model)?.ignore,
+      modelContext: contextIn(read.model),
       onReading,
       onMissing: (files) => tell({ kind: 'files-missing', count: files.length, first: files[0] ?? '' }),
       badRowsMax: init.badRowsMax,

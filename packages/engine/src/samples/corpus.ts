@@ -40,6 +40,8 @@ export interface TextFiles {
   readonly tokenizer: Tokenizer;
   /** Whether all of a conversation is learned, not its answers alone. */
   readonly learnsAll: boolean;
+  /** As `CorpusInit.hasPassages`. */
+  readonly hasPassages?: boolean | undefined;
   /** Only so much is read, for a look at its beginning. */
   readonly bytesMax?: number | undefined;
   readonly onReading?: ((progress: ReadingProgress) => void) | undefined;
@@ -81,8 +83,8 @@ const readerOf =
  * `too-little-text`, `too-much-text`, `disk-full`, `disk`.
  */
 export async function readCorpus(directory: string, files: TextFiles, heldOut?: 0): Promise<TextCorpus> {
-  const { seed, tokenizer, learnsAll, unit, onReading: onProgress } = files;
-  const init: CorpusInit = { directory, seed, tokenizer, learnsAll, heldOut, onProgress };
+  const { seed, tokenizer, learnsAll, hasPassages, unit, onReading: onProgress } = files;
+  const init: CorpusInit = { directory, seed, tokenizer, learnsAll, hasPassages, heldOut, onProgress };
   try {
     return unit === undefined
       ? await createCorpus(init, readerOf(files))
@@ -94,8 +96,8 @@ export async function readCorpus(directory: string, files: TextFiles, heldOut?: 
 
 /** What `readCorpus` gave of these texts, if it read them last into this folder, and none has changed. */
 export async function recallText(directory: string, files: TextFiles): Promise<TextCorpus | undefined> {
-  const { seed, tokenizer, learnsAll, unit } = files;
-  const init: CorpusInit = { directory, seed, tokenizer, learnsAll };
+  const { seed, tokenizer, learnsAll, hasPassages, unit } = files;
+  const init: CorpusInit = { directory, seed, tokenizer, learnsAll, hasPassages };
   try {
     return unit === undefined
       ? await recallCorpus(init, readerOf(files))

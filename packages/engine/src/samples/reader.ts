@@ -27,6 +27,8 @@ export interface SampleFiles {
   readonly directory: string;
   /** The target that does not count, if the model has one. */
   readonly ignored: number | undefined;
+  /** Of a pretrained model: the longest context that it has positions for. */
+  readonly modelContext?: number | undefined;
   /** Only so much text is read, for a look at its beginning. */
   readonly bytesMax?: number | undefined;
   /** Hears how far text is read. */

@@ -4,10 +4,9 @@
  */
 import type { TokenFile } from '@murmuration/corpus';
 import type { ArrayType } from '@murmuration/data';
-import type { DocumentsReport } from '@murmuration/documents';
 import type { ValueInfo } from '@murmuration/onnx';
 import { inputValuesMax } from '../defaults.ts';
-import type { MeasuredPart, SamplesReport } from '../engine.ts';
+import type { MeasuredPart, SamplesReport, TextsReport } from '../engine.ts';
 import { EngineError } from '../errors.ts';
 import type { UnitData } from './unit-samples.ts';
 
@@ -68,6 +67,8 @@ export interface EvaluationRequest {
   readonly part: MeasuredPart;
   readonly batch: number;
   readonly bytesMax: number | undefined;
+  /** Of text: conversations are padded to [batch, context], for inputs of a fixed size. */
+  readonly isPadded?: boolean | undefined;
   /** Hears how many samples have been left out so far. */
   readonly onSkipped?: ((skipped: SkippedSamples) => void) | undefined;
 }
@@ -80,8 +81,8 @@ export interface RunData {
   filesRead?(): readonly string[] | undefined;
   /** Of text to train on: makes a loss per token one per byte. */
   readonly tokensPerByte?: number | undefined;
-  /** Of text to train on: where its tokens lie, for a program that reads them by itself. */
-  tokenFile?(): TokenFile | undefined;
+  /** Of text to train on: where its tokens lie, for a program that reads them by itself; `given` where windows would be wrong. */
+  tokenFile?(): (TokenFile & { readonly samples?: 'given' }) | undefined;
   /** Where the training samples come from, in the order that the seed decides. */
   source(order: { readonly seed: string; readonly position: number }): SampleSource;
   /** What there is to train on, by units; present where the reader was asked for them. */
@@ -91,7 +92,7 @@ export interface RunData {
   /** What rows there are; absent for text, and when there is nothing to train on. */
   readonly samples?: SamplesReport | undefined;
   /** What was found in text files; absent for other samples, and when there is nothing to train on. */
-  readonly report?: DocumentsReport | undefined;
+  readonly report?: TextsReport | undefined;
   /** Nothing can be read afterwards; absent where nothing is open. */
   close?(): void;
 }

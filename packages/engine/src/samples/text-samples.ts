@@ -1,19 +1,15 @@
 import { join } from 'node:path';
 import type { SettingsOf } from '@murmuration/base';
 import { filesRead } from '@murmuration/corpus';
-import {
-  createSampler,
-  type EvaluationOptions,
-  evaluationWindows,
-  type TokenArray,
-  type TokenStream,
-} from '@murmuration/data';
-import { beyondTokenBytes } from '../defaults.ts';
+import { createSampler, type TokenArray, type TokenStream } from '@murmuration/data';
+import { beyondTokenBytes, evaluationContextMax } from '../defaults.ts';
 import { EngineError } from '../errors.ts';
 import { withCheckedSamples } from './checked-samples.ts';
 import { readCorpus, readCorpusOnce, recallText, removeOnceRead, type TextFiles } from './corpus.ts';
 import type { SampleReader } from './reader.ts';
 import type { EvaluationBatch, EvaluationRequest, InputValues, RunData } from './samples.ts';
+import { evaluationBatches } from './text-evaluation.ts';
+import { type PlannedText, planText } from './text-report.ts';
 import { textUnits } from './text-units.ts';
 
 const tensor = (data: BigInt64Array, shape: readonly number[]): InputValues => ({
@@ -23,9 +19,12 @@ const tensor = (data: BigInt64Array, shape: readonly number[]): InputValues => (
 });
 
 /** Batches of a corpus that is closed after the last one, unless it stays. */
-function* batchesOf({ stream, close }: MeasuredText, options: EvaluationOptions): Generator<EvaluationBatch> {
+function* batchesOf(
+  { stream, close }: MeasuredText,
+  options: Parameters<typeof evaluationBatches>[1],
+): Generator<EvaluationBatch> {
   try {
-    for (const { tokens, targets, rows, columns, predicted, bytes } of evaluationWindows(stream, options)) {
+    for (const { tokens, targets, rows, columns, predicted, bytes } of evaluationBatches(stream, options)) {
       const shape = [rows, columns];
       const inputs = { tokens: tensor(tokens, shape), targets: tensor(targets, shape) };
       yield { inputs, weight: predicted, bytes };
@@ -40,7 +39,7 @@ interface MeasuredText {
   readonly close?: () => void;
 }
 
-export interface TextDataInit extends Omit<TextFiles, 'seed' | 'learnsAll'> {
+export interface TextDataInit extends Omit<TextFiles, 'seed' | 'learnsAll' | 'hasPassages'> {
   /** Where the tokens stay, for the next start. */
   readonly directory: string;
   readonly splitSeed: string;
@@ -48,18 +47,22 @@ export interface TextDataInit extends Omit<TextFiles, 'seed' | 'learnsAll'> {
   readonly batch: number;
   /** Target of a token that is read and never predicted; unless given, all are predicted. */
   readonly ignored: number | undefined;
+  /** Of a pretrained model: the longest context that it has positions for. */
+  readonly modelContext?: number | undefined;
   /** Hears of files that were read earlier and are gone. */
   readonly onMissing?: ((files: readonly string[]) => void) | undefined;
 }
 
 /**
- * Windows of `context` tokens of text, as inputs `tokens` and `targets`, the tokens that follow. The split's seed is
- * the run's. Throws as `readCorpus`.
+ * Conversations one by one and windows of `context` tokens of other text, as inputs `tokens` and `targets`, the tokens
+ * that follow. The split's seed is the run's. Throws as `readCorpus` and `planText`.
  */
 export async function readTextData(init: TextDataInit): Promise<RunData> {
   const { paths, directory, splitSeed, tokenizer, context, batch, ignored } = init;
-  const { badRowsMax, unit } = init;
-  const reading = { seed: splitSeed, tokenizer, learnsAll: ignored === undefined, badRowsMax, unit };
+  const { badRowsMax, unit, modelContext } = init;
+  const learnsAll = ignored === undefined;
+  const hasPassages = !learnsAll && modelContext !== undefined;
+  const reading = { seed: splitSeed, tokenizer, learnsAll, hasPassages, badRowsMax, unit };
   const texts = join(directory, 'texts');
   removeOnceRead(directory);
   const corpus =
@@ -73,11 +76,14 @@ export async function readTextData(init: TextDataInit): Promise<RunData> {
           onReading: init.onReading,
         })
       : undefined;
-  if (corpus && !corpus.units && corpus.training.length <= context)
-    throw new EngineError(
-      `data ${paths.join(', ')}: expected more than ${context} tokens to train on, got ${corpus.training.length}`,
-      { code: 'too-little-text', paths, tokens: corpus.training.length },
-    );
+  let planned: PlannedText | undefined;
+  try {
+    planned = corpus && planText(corpus, init);
+  } catch (error) {
+    corpus?.close();
+    throw error;
+  }
+  const plan = planned?.plan;
   if (corpus && corpus.missing.length > 0) init.onMissing?.(corpus.missing);
 
   async function measured(request: EvaluationRequest): Promise<MeasuredText> {
@@ -103,12 +109,16 @@ export async function readTextData(init: TextDataInit): Promise<RunData> {
     ...(units && { units: () => units }),
     sampleShapes: corpus && { tokens: [context], targets: [context] },
     tokensPerByte: corpus && corpus.training.textTokens / corpus.training.bytes,
-    tokenFile: () => corpus?.trainingFile(),
+    tokenFile() {
+      const hasOnlyWindows =
+        plan && plan.text.length === corpus?.training.length && plan.text.length > context;
+      return corpus && { ...corpus.trainingFile(), ...(!hasOnlyWindows && { samples: 'given' }) };
+    },
     filesRead: () => filesRead(texts)?.map(({ path }) => path),
     source({ seed, position }) {
       if (!corpus) throw new EngineError('expected data to train on, got none', { code: 'no-data' });
       const spare = new BigInt64Array(batch * context);
-      const sampler = createSampler(corpus.training, { context, batch, seed, position, ignored });
+      const sampler = createSampler(corpus.training, { context, batch, seed, position, ignored, plan });
       return {
         get position() {
           return sampler.position;
@@ -119,14 +129,14 @@ export async function readTextData(init: TextDataInit): Promise<RunData> {
         },
       };
     },
-    batches: async (request) =>
-      batchesOf(await measured(request), {
-        context,
-        batch: request.batch,
-        bytesMax: request.bytesMax,
-        ignored,
-      }),
-    report: corpus?.report,
+    async batches(request) {
+      // The validation loss is measured beside training, in its memory.
+      const isWhole = request.part === 'all' && !request.isPadded;
+      const longest = isWhole ? Math.min(modelContext ?? 0, evaluationContextMax) : 0;
+      const conversationContext = Math.max(context, longest);
+      return batchesOf(await measured(request), { ...request, context, conversationContext, ignored });
+    },
+    report: corpus?.report && planned && { ...corpus.report, training: planned.report },
     close: () => corpus?.close(),
   };
 }

@@ -1,5 +1,5 @@
 import type { Units } from '@murmuration/corpus';
-import { type TokenArray, type TokenStream, writeWindow } from '@murmuration/data';
+import { fittingLength, lastAtMost, type TokenArray, type TokenStream, writeRows } from '@murmuration/data';
 import { EngineError } from '../errors.ts';
 import { fillerTarget, type UnitData } from './unit-samples.ts';
 
@@ -12,47 +12,76 @@ function randomStart(predictable: number, context: number, random: () => number)
   return Math.max(0, Math.min(place, predictable - context));
 }
 
-/** Windows of `context` tokens, each within one unit. What a short one leaves of a window predicts nothing. */
+/** A conversation, or plain text between two. */
+interface Stretch {
+  readonly start: number;
+  readonly length: number;
+  readonly isConversation: boolean;
+}
+
+/** Cuts the range of a unit at its conversations. */
+function createStretches(stream: TokenStream): (start: number, end: number) => Stretch[] {
+  const [starts, ends]: [number[], number[]] = [[], []];
+  for (const { start, length } of stream.spans?.() ?? []) {
+    starts.push(start);
+    ends.push(start + length);
+  }
+  return (start, end) => {
+    const stretches: Stretch[] = [];
+    let next = lastAtMost(starts, start);
+    if ((starts[next] ?? start) < start) next++;
+    for (let at = start; at < end; ) {
+      const isConversation = starts[next] === at;
+      const to = isConversation ? (ends[next++] as number) : Math.min(end, starts[next] ?? end);
+      stretches.push({ start: at, length: to - at, isConversation });
+      at = to;
+    }
+    return stretches;
+  };
+}
+
+/**
+ * Samples within one unit: one of its conversations, or a window of `context` tokens of its text. What a short one
+ * leaves of a row predicts nothing.
+ */
 export function textUnits(
   stream: TokenStream,
   { marks, contents, begins }: Units,
   { context, ignored = fillerTarget }: { readonly context: number; readonly ignored: number | undefined },
 ): UnitData {
-  const window = new Uint32Array(context + 1);
   const spare = new BigInt64Array(context);
+  const stretchesOf = createStretches(stream);
+
+  function sampleOf(stretch: Stretch, random: () => number): Uint32Array {
+    const { start, length, isConversation } = stretch;
+    const sample = new Uint32Array(
+      isConversation ? fittingLength(stream, stretch, context) : Math.min(context + 1, length),
+    );
+    stream.read(isConversation ? start : start + randomStart(length - 1, context, random), sample);
+    return sample;
+  }
 
   return {
     count: marks.length,
     marks,
     contents,
     fill(unit, inputs, place, random) {
-      const begin = begins[unit] as number;
-      const predictable = (begins[unit + 1] as number) - begin - 1;
-      const length = Math.min(context, predictable);
-      const part = window.subarray(0, length + 1);
+      const stretches = stretchesOf(begins[unit] as number, begins[unit + 1] as number);
       const [tokens, targets] = [inputs.tokens, inputs.targets].map((input) =>
         input ? input.data.subarray(place * context, (place + 1) * context) : spare,
       ) as [TokenArray, TokenArray];
-      let start = randomStart(predictable, context, random);
-      for (let read = 0; read < predictable + 2 * context; read += context) {
-        stream.read(begin + start, part);
-        if (writeWindow(part, { tokens, targets, at: 0, ignored }) > 0) {
-          fillRest(tokens, length, 0);
-          fillRest(targets, length, ignored);
-          return;
-        }
-        // Nothing but what somebody asks: then the next window counts, and the first one after the last.
-        start = start + length === predictable ? 0 : Math.min(start + context, predictable - length);
+      while (stretches.length > 0) {
+        const chosen = stretches.length > 1 ? Math.floor(random() * stretches.length) : 0;
+        const sample = sampleOf(stretches.splice(chosen, 1)[0] as Stretch, random);
+        if (writeRows([sample], { tokens, targets, columns: context, ignored }) > 0) return;
       }
-      throw new EngineError('expected text with something to learn, found only what is read', {
-        code: 'bad-samples',
-        unit,
-      });
+      throw new EngineError(
+        `expected a conversation whose first answer fits the context of ${context} tokens`,
+        {
+          code: 'bad-samples',
+          unit,
+        },
+      );
     },
   };
-}
-
-function fillRest(array: TokenArray, from: number, value: number): void {
-  if (array instanceof BigInt64Array) array.fill(BigInt(value), from);
-  else array.fill(value, from);
 }

@@ -1,10 +1,11 @@
 import { tmpdir } from 'node:os';
-import { evaluationWindows } from '@murmuration/data';
 import { surprise } from '@murmuration/evaluations';
+import { evaluationContextMax } from '../defaults.ts';
 import type { Evaluation } from '../engine.ts';
 import { EngineError } from '../errors.ts';
 import { checkGrows } from '../graph/text-model.ts';
 import { readCorpusOnce } from '../samples/corpus.ts';
+import { evaluationBatches } from '../samples/text-evaluation.ts';
 import { type ExportedModel, openExportedModel } from './exported-model.ts';
 
 /** No token: the target of one that is read and never predicted. */
@@ -36,12 +37,23 @@ export async function evaluateText(
   field?: string,
   speaker?: string,
 ): Promise<Evaluation> {
-  const { tokenizer, context } = model;
+  const { tokenizer, context, modelContext = 0 } = model;
   const files = { paths: data, field, speaker, seed: '', tokenizer, learnsAll: false };
   const text = await readCorpusOnce(tmpdir(), files, 0);
   let [nats, measured, bytes] = [0, 0, 0];
+  let skipped: Evaluation['skipped'];
   try {
-    for (const window of evaluationWindows(text.training, { context, batch: 1, ignored })) {
+    const windows = evaluationBatches(text.training, {
+      context,
+      conversationContext: Math.max(context, Math.min(modelContext, evaluationContextMax)),
+      batch: 1,
+      ignored,
+      part: 'all',
+      onSkipped: (all) => {
+        skipped = all;
+      },
+    });
+    for (const window of windows) {
       const { tokens, targets, columns, predicted } = window;
       const logits = await model.logits(tokens);
       const vocabulary = logits.length / columns;
@@ -55,5 +67,13 @@ export async function evaluateText(
     text.close();
   }
   const loss = nats / measured;
-  return { loss, bitsPerByte: nats / Math.LN2 / bytes, bytes, part: 'all', measured, unit: 'tokens' };
+  return {
+    loss,
+    bitsPerByte: nats / Math.LN2 / bytes,
+    bytes,
+    part: 'all',
+    measured,
+    unit: 'tokens',
+    ...(skipped && { skipped }),
+  };
 }

@@ -1,5 +1,6 @@
 /** Models of text that `exportOnnx` wrote, as stock onnxruntime runs them in this process. */
 import { readFileSync } from 'node:fs';
+import { contextIn } from '@murmuration/checkpoints';
 import type { Tokenizer } from '@murmuration/data';
 import { type Model, readModel, type ValueInfo, writeModel } from '@murmuration/onnx';
 import type { Tensor } from 'onnxruntime-node';
@@ -13,6 +14,8 @@ export const contextKey = 'murmuration.context';
 export interface ExportedModel {
   /** How many tokens it can look back. */
   readonly context: number;
+  /** Of a pretrained model: the longest context that it has positions for. */
+  readonly modelContext?: number | undefined;
   readonly tokenizer: Tokenizer;
   readonly inputs: readonly ValueInfo[];
   /** Logits [tokens, vocabulary] of some tokens, row by row. */
@@ -71,6 +74,7 @@ export async function createExportedModel(
       throw new Error(`its inputs are [${session.inputNames}], its outputs [${session.outputNames}]`);
     return {
       context,
+      modelContext: contextIn(model),
       tokenizer,
       inputs: model.graph.inputs,
       async logits(tokens) {

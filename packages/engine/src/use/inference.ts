@@ -29,7 +29,7 @@ export interface Inference {
   /** `parameters` must not change until it resolves. */
   evaluate(
     parameters: Float32Array,
-    request: Omit<EvaluationRequest, 'batch' | 'onSkipped'>,
+    request: Omit<EvaluationRequest, 'batch' | 'isPadded' | 'onSkipped'>,
   ): Promise<Evaluation>;
   /** As `evaluate`. Throws `EngineError` `not-a-text-model`. */
   evaluateSets(parameters: Float32Array, sets: readonly EvaluationSet[]): Promise<readonly SetResult[]>;
@@ -112,7 +112,11 @@ export function createInference(init: {
         skipped = all;
       };
       const program = await programFor('loss');
-      const batches = fitting(await data.batches({ ...request, batch, onSkipped }), runModel.inputs);
+      const isPadded = runModel.inputs.some(({ shape }) => shape?.some((size) => typeof size === 'number'));
+      const batches = fitting(
+        await data.batches({ ...request, batch, isPadded, onSkipped }),
+        runModel.inputs,
+      );
       const job = createEvaluation({
         program,
         parameters,

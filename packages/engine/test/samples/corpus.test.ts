@@ -24,11 +24,12 @@ test('readCorpus passes on why there is no text, with the codes of the engine', 
   await assert.rejects(read(t, [folder]), { name: 'EngineError', code: 'bad-data-path' });
 });
 
-test('readCorpus refuses too little text', async (t) => {
+test('readCorpus trains on all of a text that is too short, or too repetitive, to hold some out', async (t) => {
   const path = join(temporaryFolder(t), 'short.txt');
   for (const text of ['hello', 'one line\n'.repeat(2_000)]) {
     writeFileSync(path, text);
-    await assert.rejects(read(t, [path]), { code: 'too-little-text' });
+    const { training, heldOut } = await read(t, [path]);
+    assert.deepEqual([training.bytes, heldOut.length], [text.length, 0]);
   }
 });
 

@@ -2,8 +2,13 @@
  * What a peer tells while it runs. `murmur start --json` prints these events, one a line: their fields are for ever.
  */
 import type { Cid, PeerId } from '@murmuration/base';
-import type { DocumentsReport } from '@murmuration/documents';
-import type { DeviceChoice, ReadingProgress, SamplesReport, TrainingTrouble } from '@murmuration/engine';
+import type {
+  DeviceChoice,
+  ReadingProgress,
+  SamplesReport,
+  TextsReport,
+  TrainingTrouble,
+} from '@murmuration/engine';
 import type { DialReport } from '@murmuration/network';
 import type { Guarantee } from '@murmuration/privacy';
 import type { NamedResult, Report } from '@murmuration/protocol';
@@ -58,7 +63,7 @@ export type PeerEvent =
   /** How far a peer is that makes tokens of its text; not told where that takes no time. */
   | ({ readonly kind: 'reading' } & ReadingProgress)
   /** What a peer that trains on text has read, told before `opened`. */
-  | ({ readonly kind: 'documents' } & DocumentsReport)
+  | ({ readonly kind: 'documents' } & TextsReport)
   /** The same of a peer that trains on arrays or pictures. */
   | ({ readonly kind: 'samples' } & SamplesReport)
   | { readonly kind: 'status'; readonly status: PeerStatus }

@@ -62,7 +62,7 @@ export class HeldOutLoss {
   readonly #components: HeldOutLossComponents;
   readonly #sets: readonly EvaluationSet[];
   /** What is measured: the peer's own data, where it trains, and each set. */
-  readonly #all: readonly (EvaluationSet | undefined)[];
+  #all: readonly (EvaluationSet | undefined)[];
   /** What of it is still to come this time: one after a round, so that none waits for long. */
   #waiting: (EvaluationSet | undefined)[] = [];
   readonly #unreadable = new Set<EvaluationSet>();
@@ -129,6 +129,11 @@ export class HeldOutLoss {
       if (set) this.#unreadable.delete(set);
       return true;
     } catch (error) {
+      if (!set && codeOf(error) === 'too-little-text') {
+        // There is no validation split.
+        this.#all = this.#sets;
+        return false;
+      }
       // A set may come back. What keeps the peer from measuring its own data stays.
       if (!set || hasDied(error)) this.#isOff = true;
       else if (!this.#unreadable.has(set)) {
@@ -193,5 +198,6 @@ export class HeldOutLoss {
   }
 }
 
-const hasDied = (error: unknown): boolean =>
-  ['engine-died', 'closed'].includes((error as { readonly code?: string }).code ?? '');
+const codeOf = (error: unknown): string => (error as { readonly code?: string }).code ?? '';
+
+const hasDied = (error: unknown): boolean => ['engine-died', 'closed'].includes(codeOf(error));

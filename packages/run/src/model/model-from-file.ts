@@ -52,6 +52,7 @@ export async function modelFromFile({
 }: FileModelOptions): Promise<FileModel> {
   const { frozenOf, prepareTraining, storeWeights } = await import('@murmuration/autodiff');
   const { checkTokenizer, readModelWithTokenizer } = await import('@murmuration/engine');
+  const { contextIn } = await import('@murmuration/checkpoints');
   const { nameTokenizer } = await import('@murmuration/peer');
   if (isCheckpoint(file))
     await checkModelSize(file, readModelHeader(file), {
@@ -66,7 +67,8 @@ export async function modelFromFile({
   );
   const prepared = prepareTraining(forward, {
     ...request,
-    loss: source?.chat === undefined ? loss : withUnlearned(loss),
+    // Samples of their own length need a target that pads them.
+    loss: source?.chat === undefined && contextIn(forward) === undefined ? loss : withUnlearned(loss),
     trains,
   });
   if (request.text) checkTokenizer(prepared.model, file, tokenizer, source);

@@ -74,6 +74,8 @@ class Text:
     parts: tuple[TextPart, ...]
     ignored: int | None
     """The target of a token that is read and not predicted; none where all are predicted."""
+    is_given: bool = False
+    """Whether the samples come from the peer, since they are not windows of the file, as with conversations."""
 
 
 @dataclass(frozen=True)
@@ -163,7 +165,7 @@ def _text(fields: Fields) -> Text:
         raise TrainerError(f"{fields.path}.bits: expected 16 or 32, got {bits}")
     parts = tuple(TextPart(part.integer("start"), part.integer("tokens")) for part in fields.objects("parts"))
     ignored = fields.integer("ignored") if fields.has("ignored") else None
-    return Text(_path(fields, "file"), bits, parts, ignored)
+    return Text(_path(fields, "file"), bits, parts, ignored, is_given=fields.has("samples"))
 
 
 def _adamw(fields: Fields) -> AdamW:

@@ -26,7 +26,7 @@ from .optimizer import Optimizer
 from .options import Options
 from .orders import Gradient, Train
 from .ranks import Ranks
-from .run import Run, TensorSlot
+from .run import Run, Text, TensorSlot
 from .samples import Distributor, Feed, MicroBatch, Step, TextReader, read_given
 
 SKIPPED_MAX = 3
@@ -63,14 +63,19 @@ Hear = Callable[[Progress], bool]
 """Called after each step in the first process: whether another one may follow."""
 
 
+def _own_text(run: Run) -> Text | None:
+    """The text that the trainer reads by itself."""
+    return run.text if run.text and not run.text.is_given else None
+
+
 def _samples_of(run: Run, options: Options, processes: int) -> int:
     """Of a step, over all processes."""
     usual = run.batch * run.accumulate
-    if options.samples and not run.text:
+    if options.samples and not _own_text(run):
         raise TrainerError(f"--samples: the samples of this run come from the peer, {usual} for each step")
     samples = options.samples or usual
     if samples < processes:
-        remedy = f"say --samples {processes * run.batch}, or start" if run.text else "start"
+        remedy = f"say --samples {processes * run.batch}, or start" if _own_text(run) else "start"
         raise TrainerError(
             f"expected a sample of each step for each of {processes} processes, got {samples} samples: "
             f"{remedy} fewer processes"
@@ -95,8 +100,9 @@ class Trainer:
         self._kept = KeptState(run, ranks)
         self._position = self._kept.restore(self._optimizer)
         self._distributor = Distributor(run, ranks, micro_batch)
-        reader = TextReader(run, run.text, samples, self._position) if run.text and ranks.is_first else None
-        self._text = Feed(self._distributor, reader) if run.text else None
+        text = _own_text(run)
+        reader = TextReader(run, text, samples, self._position) if text and ranks.is_first else None
+        self._text = Feed(self._distributor, reader) if text else None
         self._has_new_moments = False
         self._answer_seconds = 0.0
         self.units_per_step = samples * (prod(run.inputs[0].shape) if run.text else 1)
