@@ -15,12 +15,12 @@ const keyOf = (name: string): string =>
 const isCalled = ({ name, aliases = [] }: Author, wanted: string): boolean =>
   [name, ...aliases].some((each) => keyOf(each) === keyOf(wanted));
 
-/** Whoever wrote most comes first. */
+/** Whoever wrote most comes first. Questions do not count: the assistant is to be the one who answers. */
 function authorsOf({ chats }: ChatExport): readonly Author[] {
   const byName = new Map<string, { readonly author: Author; letters: number }>();
   for (const { author, text } of chats.flat()) {
     const known = byName.get(author.name) ?? { author, letters: 0 };
-    known.letters += text.length;
+    if (!/[?？؟]$/.test(text)) known.letters += text.length;
     byName.set(author.name, known);
   }
   return [...byName.values()].sort((one, other) => other.letters - one.letters).map(({ author }) => author);

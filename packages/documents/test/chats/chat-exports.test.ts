@@ -215,6 +215,11 @@ test('the default speaker is the owner of the export, where it shows one', async
   );
 });
 
+test('the default speaker is otherwise the one who answers, however long the questions are', async (t) => {
+  const chat = '1/5/25, 10:00 - Ada: Where does the miller keep his flour?\n1/5/25, 10:01 - Ben: Loft.\n';
+  assert.equal((await readFiles(t, { 'a.txt': chat })).report.speakers?.[0]?.learned, 'Ben');
+});
+
 test('a channel of Slack is read with the names of its export, and again for another speaker or day', async (t) => {
   const folder = temporaryFolder(t);
   mkdirSync(join(folder, 'general'));
