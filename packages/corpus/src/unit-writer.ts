@@ -70,8 +70,8 @@ export class UnitWriter implements FileWriter {
   }
 
   /** What tells the text from others, at its end. */
-  #digest({ bytes, isContinued = false }: TextPiece): Buffer | undefined {
-    const letters = lettersOf(this.#decoder.decode(bytes, { stream: isContinued }));
+  #digest({ bytes, identity, isContinued = false }: TextPiece): Buffer | undefined {
+    const letters = lettersOf(identity ?? this.#decoder.decode(bytes, { stream: isContinued }));
     // Most texts are one piece, for which this takes a third of the time.
     if (!isContinued && !this.#hash) return hash('sha256', letters, 'buffer');
     this.#hash ??= createHash('sha256');

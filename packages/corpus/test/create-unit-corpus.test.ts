@@ -200,3 +200,20 @@ test('createUnitCorpus refuses a single unit, and trains on few of which none is
     assert.deepEqual([units.marks.length, heldOut.length], [2, 0]);
   }
 });
+
+test('createUnitCorpus marks a text by its identity, where it has one', async (t) => {
+  const { units } = await unitsOf(t, temporaryFolder(t));
+  const init = { directory: temporaryFolder(t), seed, tokenizer: byteTokenizer };
+  const changed = await createUnitCorpus(init, (taker) => {
+    const renaming: TextTaker = {
+      recall: (mark) => taker.recall(mark),
+      take: ({ bytes }) =>
+        taker.take({ bytes: Buffer.from('other'), identity: Buffer.from(bytes).toString() }),
+      keep: (file) => taker.keep(file),
+      drop: () => taker.drop(),
+    };
+    return readInto(renaming, files);
+  });
+  t.after(() => changed.close());
+  assert.deepEqual(changed.units.marks, units.marks);
+});

@@ -9,6 +9,8 @@ export interface TextPiece {
   readonly isContinued?: boolean;
   /** Who says what, if the text is a conversation, which is always in one piece; `bytes` is it in readable form. */
   readonly turns?: readonly Turn[];
+  /** By what privacy budgets recognize a conversation, where that is not `bytes`. */
+  readonly identity?: string;
   /** Whose it is, where people named a field for that: texts with the same value belong together. */
   readonly unit?: string;
 }

@@ -25,7 +25,7 @@ export class PieceCutter {
       const unit = units?.[index];
       const whose = unit === undefined ? {} : { unit };
       start = end + 1;
-      if (said) yield { ...whose, bytes: text, turns: said };
+      if (said) yield { ...whose, bytes: text, ...said };
       else
         for (const piece of this.#cutText(text, isContinued === true && index === ends.length - 1))
           yield { ...whose, ...piece };

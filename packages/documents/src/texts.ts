@@ -1,5 +1,7 @@
-import type { ChatSpeakers, Turn } from '@murmuration/data';
+import type { ChatSpeakers, TextPiece, Turn } from '@murmuration/data';
 import { batchBytes } from './defaults.ts';
+
+type Conversed = Pick<TextPiece, 'turns' | 'identity'>;
 
 /** Texts of a file, one after another in one piece of memory. */
 export interface Texts {
@@ -10,7 +12,7 @@ export interface Texts {
   /** The last one goes on with the next bytes. */
   readonly isContinued?: boolean;
   /** Who says what, for each text that is a conversation. */
-  readonly turns?: ReadonlyMap<number, readonly Turn[]>;
+  readonly turns?: ReadonlyMap<number, Conversed>;
   /** Whose each text is, where people named a field for that. */
   readonly units?: readonly string[];
   /** Of a chat export. */
@@ -28,13 +30,21 @@ export class TextBatch {
   /** The next batch will be as long. */
   #lastSize = 0;
   #ends: number[] = [];
-  #turns = new Map<number, readonly Turn[]>();
+  #turns = new Map<number, Conversed>();
   #units: string[] = [];
 
   /** Text without anything but white space is none. */
   add(
     text: string,
-    { turns, unit }: { readonly turns?: readonly Turn[] | undefined; readonly unit?: string } = {},
+    {
+      turns,
+      identity,
+      unit,
+    }: {
+      readonly turns?: readonly Turn[] | undefined;
+      readonly identity?: string | undefined;
+      readonly unit?: string;
+    } = {},
   ): void {
     if (!/\S/.test(text)) return;
     const normal = text.includes('\r') ? text.replace(/\r\n?/g, '\n') : text;
@@ -42,7 +52,7 @@ export class TextBatch {
     this.#reserve(start + unitBytesMax * normal.length);
     if (start > 0) this.#bytes[this.#size] = lineFeed;
     this.#size = start + this.#bytes.write(normal, start);
-    if (turns) this.#turns.set(this.#ends.length, turns);
+    if (turns) this.#turns.set(this.#ends.length, identity === undefined ? { turns } : { turns, identity });
     if (unit !== undefined) this.#units.push(unit);
     this.#ends.push(this.#size);
   }

@@ -8,8 +8,8 @@ const time = `(${digit}{1,2})[:.](${digit}{2})([:.]${digit}{2})?`;
 /** Such as `, `, ` klo `, `. 오후 ` and ` p. m.`. */
 const words = '[^\\p{Nd}\\[\\]\\n:-]';
 const stamp = `${date}(${words}{1,12})${time}(${words}{0,14}?)`;
-const android = new RegExp(`^${marks}${stamp} [-–] `, 'u');
-const ios = new RegExp(`^${marks}\\[${stamp}\\] `, 'u');
+const android = new RegExp(`^${marks}${stamp}\\s[-–]\\s`, 'u');
+const ios = new RegExp(`^${marks}\\[${stamp}\\]\\s`, 'u');
 
 const afternoon =
   /p\.?\s?m|nachm|abends|下午|晚上|傍晚|中午|午後|오후|م|ös|\bch\b|μ\.?μ|\bem\b|\bip\b|tarde|noche|noite/i;

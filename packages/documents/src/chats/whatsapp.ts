@@ -3,7 +3,7 @@ import { type ChatExport, type ChatMessage, ownerOf } from './chat.ts';
 import { type Stamp, stampOf, timesOf } from './whatsapp-stamps.ts';
 
 /** Service messages of Android have no sender; a colon in one stands behind a quotation mark or a long sentence. */
-const sent = /^([^:"“”„«»\n]{1,60}):(?: |$)(.*)/s;
+const sent = /^([^:"“”„«»\n]{1,60}):(?:\s|$)(.*)/s;
 const directionMarks = /[\u200e\u200f\u202a-\u202e\u2066-\u2069]/g;
 
 /** What Android writes in place of a message, without a sign of that. */

@@ -3,6 +3,7 @@ import { type Fields, givenIn, isFields, snakeCase, UnknownShape, unquoted, word
 import { isLossFlag, isMarkedBad, truthOf } from './marks.ts';
 import {
   isEmpty,
+  isKnownRole,
   isMessages,
   type Said,
   saidBy,
@@ -48,9 +49,13 @@ export const isConversationColumn = (name: string): boolean => columnNames.has(n
 export const isConversationField = (name: string): boolean =>
   fieldNames.has(snakeCase(name)) || isPreferenceField(name);
 
-/** Whether a record with a field of this name contains an answer, which its labels then judge. */
-export const impliesAnswer = (name: string): boolean =>
-  name === 'role' || taskNames.includes(snakeCase(name)) || answerNames.includes(snakeCase(name));
+export const isTaskField = (name: string): boolean => taskNames.includes(snakeCase(name));
+
+/** Whether the text in this field of a record is an answer, which the record's labels then judge. */
+export const isAnswerIn = (record: Fields, field = ''): boolean =>
+  answerNames.includes(snakeCase(field)) ||
+  Object.keys(record).some((name) => name !== field && isTaskField(name)) ||
+  isKnownRole(String(record.role));
 
 /** Earlier tasks with their answers. */
 function saidInHistory(value: unknown): Said[] {

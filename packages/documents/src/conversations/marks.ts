@@ -12,6 +12,8 @@ const lossFlags = new Set(
 const excludingFlags = new Set(
   wordsOf('masked mask ignore ignored skip exclude excluded no_loss do_not_train rejected'),
 );
+/** Of those two kinds, the names that mean the same beside an ordinary text, unlike a column `loss` or `mask`. */
+const textFlags = new Set(wordsOf('weight sample_weight loss_weight loss_mask train kto_tag rejected'));
 /** These judge an answer. Beside an ordinary text they are its class, such as the sentiment of a review. */
 const verdicts = new Set(
   wordsOf(
@@ -60,14 +62,14 @@ export const isMarkField = (name: string): boolean =>
 /** Whether a list of this name has one flag for each message. */
 export const isLossFlag = (name: string): boolean => lossFlags.has(flagOf(name)) || flagOf(name) === 'labels';
 
-function isBadMark(flag: string, value: unknown, isAnswer: boolean): boolean {
-  if (lossFlags.has(flag) || (isAnswer && verdicts.has(flag)))
+function isBadMark(flag: string, value: unknown): boolean {
+  if (lossFlags.has(flag) || verdicts.has(flag))
     return [unquoted(value)].flat().some((each) => truthOf(each) === false);
-  if (flag === 'mask' && isAnswer && /^[01](,[01])*$/.test(String(value)))
+  if (flag === 'mask' && /^[01](,[01])*$/.test(String(value)))
     throw new UnknownShape(
       'a "mask" of 0 or 1, which data sets use in both senses: rename it to "loss_mask" (0 is not learned) or "masked" (1 is not learned)',
     );
-  return (excludingFlags.has(flag) || (isAnswer && complaints.has(flag))) && truthOf(value) === true;
+  return (excludingFlags.has(flag) || complaints.has(flag)) && truthOf(value) === true;
 }
 
 /**
@@ -79,8 +81,9 @@ export function isMarkedBad(fields: Fields, isAnswer: boolean, depth = 0): boole
   if (fields.message_id !== undefined && Number(fields.rank) > 0) return true;
   for (const name in fields) {
     const [flag, value] = [flagOf(name), fields[name]];
-    if (isBadMark(flag, value, isAnswer)) return true;
-    if (depth > 0 || !isAnswer || !holders.has(flag)) continue;
+    if (!isAnswer && !textFlags.has(flag)) continue;
+    if (isBadMark(flag, value)) return true;
+    if (depth > 0 || !holders.has(flag)) continue;
     if ([unquoted(value)].flat().some((inner) => isFields(inner) && isMarkedBad(inner, true, 1))) return true;
   }
   return false;

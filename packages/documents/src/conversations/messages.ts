@@ -10,6 +10,8 @@ export interface Said extends Omit<Turn, 'role' | 'isMasked'> {
   readonly isBad?: boolean;
   /** An answer within the prompt of a completion: TRL computes no loss on it, though it is not bad. */
   readonly isPrompt?: boolean;
+  /** Of an answer with calls: its part of `Conversation.identity`. */
+  readonly identity?: string;
 }
 
 /** The role of messages whose content is a call as JSON. */
@@ -125,6 +127,14 @@ const resultsIn = (parts: readonly Fields[]): Said[] =>
       ...(typeof id === 'string' && { toolCallId: id }),
     }));
 
+/** With the calls as the data spell them. */
+function identityOf({ tool_calls: calls }: Fields, speaker: string, content: unknown): string {
+  const written = Array.isArray(calls)
+    ? calls.map((call: unknown) => JSON.stringify(asJson((isFields(call) && call.function) || call)))
+    : [];
+  return `${speaker}: ${[textIn(content), ...written].join('\n')}`;
+}
+
 /** Content stays as it is, white space included, since `transformers` passes it to the template so. */
 export function saidInMessage(message: unknown): Said[] {
   if (!isFields(message)) return saidBy(undefined, typeof message === 'string' ? message : '');
@@ -139,10 +149,12 @@ export function saidInMessage(message: unknown): Said[] {
     const [results, said] = [resultsIn(parts), { role, content: textIn(content), ...named }];
     return results.length > 0 && isEmpty(said) ? results : [...results, said];
   }
+  const answer = role === caller ? saidInCall(content) : saidInAnswer(message, content, parts);
   const said: Said = {
     role: role === caller ? 'assistant' : role,
-    ...(role === caller ? saidInCall(content) : saidInAnswer(message, content, parts)),
+    ...answer,
     ...named,
+    ...(answer.toolCalls && { identity: identityOf(message, role ?? '', content) }),
   };
   if (isEmpty(said)) return [];
   // A turn is learned as a whole or not at all, so one bad part excludes it.
@@ -158,7 +170,11 @@ export function saidInMessages(messages: readonly unknown[]): Said[] {
     for (const said of saidInMessage(message)) {
       const last = all.at(-1);
       if (isCall && last?.role === 'assistant' && last.isBad === said.isBad && !said.reasoning)
-        all[all.length - 1] = { ...last, toolCalls: (last.toolCalls ?? []).concat(said.toolCalls ?? []) };
+        all[all.length - 1] = {
+          ...last,
+          toolCalls: (last.toolCalls ?? []).concat(said.toolCalls ?? []),
+          identity: `${last.identity ?? `assistant: ${last.content}`}\n${said.identity}`,
+        };
       else all.push(said);
     }
   }

@@ -6,6 +6,8 @@ export interface Conversation {
   readonly text: string;
   /** Absent where no speaker is the assistant: then all of the text is learned. */
   readonly turns?: readonly Turn[];
+  /** As in `TextPiece`: all messages, bad ones too, without the tools and the reasoning. */
+  readonly identity?: string | undefined;
   /** Whether it has a bad answer, which is masked or cut off. */
   readonly hasBadAnswer?: boolean;
 }
@@ -26,15 +28,22 @@ function readable({ role, content, reasoning, toolCalls = [] }: Said): string {
   return role === undefined ? said : `${role}: ${said}`;
 }
 
-const turnOf = ({ isBad, isPrompt, role = '', ...said }: Said): Turn => ({
+const turnOf = ({ isBad, isPrompt, identity: _, role = '', ...said }: Said): Turn => ({
   role,
   ...said,
   ...((isBad || isPrompt) && { isMasked: true }),
 });
 
+/** Budgets on disk have the hashes of these letters: with others, a record would get a new budget. */
+const identityOf = (all: readonly Said[]): string =>
+  all
+    .filter(({ content, toolCalls }) => toolCalls || /\S/.test(content))
+    .map(({ role, content, identity }) => identity ?? readable({ role, content }))
+    .join('\n\n');
+
 /**
  * The text is who speaks, a colon, what is said, and an empty line. All of it may be learned, so it lacks the bad
- * answers. Privacy budgets recognize records by its letters: a change of it makes them count as new data.
+ * answers.
  */
 export function conversationOf(all: readonly Said[], tools: readonly unknown[] = []): Conversation | Dropped {
   const hasBadAnswer = all.some(({ isBad }) => isBad);
@@ -48,7 +57,10 @@ export function conversationOf(all: readonly Said[], tools: readonly unknown[] =
   const paragraphs = said.filter((each) => !each.isBad && !isEmpty(each)).map(readable);
   if (tools.length > 0) paragraphs.unshift(`tools: ${JSON.stringify(tools)}`);
   const text = `${paragraphs.join('\n\n')}\n`;
+  const isPlain =
+    !hasBadAnswer && tools.length === 0 && !all.some((each) => each.reasoning ?? each.toolCalls);
+  const identity = isPlain ? undefined : identityOf(all);
   if (isAmongPeople || said.some(({ role }) => role === undefined)) return { text, hasBadAnswer };
   const turns = said.map((each, at) => turnOf(at === 0 && tools.length > 0 ? { ...each, tools } : each));
-  return { text, turns, hasBadAnswer };
+  return { text, turns, identity, hasBadAnswer };
 }

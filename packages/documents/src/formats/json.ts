@@ -1,4 +1,4 @@
-import { conversationIn, impliesAnswer } from '../conversations/conversation.ts';
+import { conversationIn, isTaskField } from '../conversations/conversation.ts';
 import { isFields, UnknownShape } from '../conversations/fields.ts';
 import { jsonBytesMax } from '../defaults.ts';
 import { inOneLine, LeftOut } from '../errors.ts';
@@ -27,7 +27,7 @@ function isConversation(record: FileRecord): boolean {
   try {
     return conversationIn(record) !== undefined;
   } catch (error) {
-    if (error instanceof UnknownShape) return Object.keys(record).some(impliesAnswer) || 'messages' in record;
+    if (error instanceof UnknownShape) return Object.keys(record).some(isTaskField) || 'messages' in record;
     throw error;
   }
 }

@@ -1,6 +1,6 @@
 import { brotliDecompressSync, gunzipSync, zstdDecompressSync } from 'node:zlib';
 import type { Compressors, SchemaTree } from 'hyparquet';
-import { impliesAnswer, isConversationField } from '../conversations/conversation.ts';
+import { isConversationField, isTaskField } from '../conversations/conversation.ts';
 import { isMarkField } from '../conversations/marks.ts';
 import { isPreferenceField } from '../conversations/preferences.ts';
 import { documentBytesMax, sampledRecords } from '../defaults.ts';
@@ -111,7 +111,7 @@ export const parquet: Format = {
       const column = columnOf(field);
       if (!column) throw new LeftOut(missing(field));
       const isRelated = (name: string): boolean =>
-        impliesAnswer(name) || name === 'tools' || (isPreferenceField(field) && isPreferenceField(name));
+        isTaskField(name) || name === 'tools' || (isPreferenceField(field) && isPreferenceField(name));
       yield* textsIn([column, ...children.filter(({ element }) => isRelated(element.name))]);
       return;
     }

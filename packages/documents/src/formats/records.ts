@@ -2,7 +2,7 @@
 import { type TextPiece, unitValueOf } from '@murmuration/data';
 import {
   conversationIn,
-  impliesAnswer,
+  isAnswerIn,
   isConversationColumn,
   isConversationField,
 } from '../conversations/conversation.ts';
@@ -129,8 +129,8 @@ type Found = Conversation | Dropped | undefined;
 type TextOf = (record: FileRecord) => Found;
 
 /** A text that was taken from a record counts only if the record is not marked as bad. */
-const unlessBad = (record: FileRecord, found: Found): Found =>
-  found && isMarkedBad(record, Object.keys(record).some(impliesAnswer)) ? { dropped: 'bad' } : found;
+const unlessBad = (record: FileRecord, found: Found, field?: string): Found =>
+  found && isMarkedBad(record, isAnswerIn(record, field)) ? { dropped: 'bad' } : found;
 
 /** What the field contains that people named. Of several answers it counts where it is the preferred one. */
 function namedFieldIn(record: FileRecord, field: string): Found {
@@ -139,9 +139,10 @@ function namedFieldIn(record: FileRecord, field: string): Found {
   const { tools, functions } = record;
   const text = typeof value === 'string' ? { text: value } : undefined;
   const found = isListed ? conversationIn({ messages: value, tools, functions }) : text;
-  const preference = isPreferenceField(field) ? preferenceIn(givenIn(record), false) : undefined;
+  const preference =
+    isPreferenceField(field) && isAnswerIn(record) ? preferenceIn(givenIn(record), false) : undefined;
   if (preference) return preference.field === snakeCase(field) ? found : { dropped: 'bad' };
-  return isListed && isMarkedBad(record, true) ? { dropped: 'bad' } : unlessBad(record, found);
+  return isListed && isMarkedBad(record, true) ? { dropped: 'bad' } : unlessBad(record, found, field);
 }
 
 /** The text of a record in the field that has the surest name for it. */
@@ -184,7 +185,7 @@ function chooseText(first: readonly FileRecord[], field: string | undefined): Te
   const isNamed = found !== undefined && isTextName(found);
   const text: TextOf = (record) => {
     const value = found === undefined ? undefined : valueIn(record, found);
-    return unlessBad(record, typeof value === 'string' ? { text: value } : undefined);
+    return unlessBad(record, typeof value === 'string' ? { text: value } : undefined, found);
   };
   const conversation: TextOf = (record) =>
     isChat ? conversationIn(record, isNamed && isGiven(valueIn(record, found))) : undefined;
@@ -276,7 +277,7 @@ export async function* textsOfRecords(
     } else if ('dropped' in found) rows.drop(droppedInWords[found.dropped]);
     else {
       if (found.hasBadAnswer) rows.drop('bad answers, in conversations that are learned otherwise');
-      batch.add(found.text, { ...owner, turns: found.turns });
+      batch.add(found.text, { ...owner, turns: found.turns, identity: found.identity });
     }
   };
   let maybeText: string | undefined;

@@ -262,8 +262,19 @@ test('a file whose shape is not understood is left out with the reason', async (
 });
 
 test('the label of an ordinary text is its class, and marks nothing', async (t) => {
-  for (const name of ['text', 'review'])
-    for (const files of filesOf([{ title: 'Flour', [name]: bad, label: 0, score: -1, spam: true }]))
+  for (const name of ['text', 'review', 'prompt'])
+    for (const files of filesOf([
+      {
+        title: 'Flour',
+        [name]: bad,
+        label: 0,
+        score: -1,
+        spam: true,
+        loss: 0,
+        mask: 'yes',
+        target: name === 'prompt' ? '' : 'all',
+      },
+    ]))
       assert.deepEqual((await readFiles(t, files)).texts, [bad]);
   const classified = { instruction: ask, output: 'negative', label: 'negative' };
   assert.deepEqual((await readRecords(t, [classified])).turns, [[user, answer('negative')]]);

@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'node:test';
-import { jsonLinesOf, readFiles } from '../setting.ts';
+import { readTexts } from '../../src/index.ts';
+import { MemoryTaker } from '../memory-taker.ts';
+import { jsonLinesOf, readFiles, temporaryFolder } from '../setting.ts';
 
 const parameters = { type: 'object', properties: { thing: { type: 'string' } } };
 const schema = { name: 'find', parameters };
@@ -118,6 +122,34 @@ test('messages reach the template as they are, while their text is trimmed', asy
     const { turns, texts } = await readFiles(t, { 'a.jsonl': jsonLinesOf(records) });
     assert.deepEqual([turns[0], texts[0]], [messages, 'user: Where?\n\nassistant: loft()\n']);
   }
+});
+
+test('the identity of a conversation is the text by which the privacy budgets of 0.5 know it', async (t) => {
+  const calling = { role: 'assistant', tool_calls: [{ function: { name: 'find', arguments: '{"a":1}' } }] };
+  const records = [
+    { tools, messages: [user, calling] },
+    {
+      conversations: [
+        { from: 'human', value: 'Where?' },
+        { from: 'function_call', value: '{"name":"find"}' },
+      ],
+    },
+    { messages: [user, { ...final, reasoning: 'It must be dry.' }, user, { ...final, weight: 0 }] },
+    { messages: [user, final] },
+  ];
+  const path = join(temporaryFolder(t), 'a.jsonl');
+  writeFileSync(path, jsonLinesOf(records));
+  const taker = new MemoryTaker();
+  await readTexts([path], taker, { units: {} });
+  assert.deepEqual(
+    taker.pieces.map(({ identity }) => identity?.replace(/\s/g, '')),
+    [
+      'user:Where?assistant:{"name":"find","arguments":"{\\"a\\":1}"}',
+      'user:Where?function_call:{"name":"find"}',
+      'user:Where?assistant:Intheloft.'.repeat(2),
+      undefined,
+    ],
+  );
 });
 
 test('a dialogue without an assistant is learned as a text', async (t) => {
