@@ -79,3 +79,4 @@ export interface GptConfig {
   readonly layers: number;
   readonly heads: number;
 }
+export { countOf } from './tensor-data.ts';

@@ -62,7 +62,10 @@ function renameInside(graph: Graph, rename: (name: string) => string): Graph {
     nodes: graph.nodes.map((node) => renameValues(node, rename)),
     inputs: graph.inputs.map((input) => ({ ...input, name: rename(input.name) })),
     outputs: graph.outputs.map((output) => ({ ...output, name: rename(output.name) })),
-    initializers: graph.initializers.map((tensor) => ({ ...tensor, name: rename(tensor.name) })),
+    initializers: graph.initializers.map((tensor) => {
+      const name = rename(tensor.name);
+      return name === tensor.name ? tensor : { ...tensor, name };
+    }),
   };
 }
 

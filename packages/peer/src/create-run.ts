@@ -28,7 +28,7 @@ import {
   parametersOf,
   writeModel,
 } from '@murmuration/onnx';
-import type { Store } from '@murmuration/store';
+import { hashBytes, type Store } from '@murmuration/store';
 import { specialTokensMetadata, type TokenizerSource } from '@murmuration/tokenizer';
 import { toString as toText } from 'uint8arrays/to-string';
 
@@ -54,7 +54,7 @@ export type TextModelConfig = Omit<GptConfig, 'vocabulary'> &
 
 /** A run's settings name a tokenizer by its file. */
 export const nameTokenizer = ({ file, vocabulary, begin, end, chat }: TokenizerSource): TokenizerFile => ({
-  file: nameBlob(file).cid,
+  file: nameBlob(file, hashBytes).cid,
   bytes: file.length,
   vocabulary,
   ...(begin !== undefined && { begin }),
@@ -84,7 +84,7 @@ type NamedSet = NonNullable<RunConfigInput['evaluation']>['sets'][number];
 
 const nameSet = ({ file, ...set }: EvaluationSetFile): NamedSet => ({
   ...set,
-  file: nameBlob(file).cid,
+  file: nameBlob(file, hashBytes).cid,
   bytes: file.length,
 });
 
@@ -159,7 +159,7 @@ function nameFrozen({
   values,
   blob,
 }: NonNullable<RunModel['frozen']>): RunConfig['model']['frozen'] & object {
-  const named = { tensors: nameBlob(blob).cid, values };
+  const named = { tensors: nameBlob(blob, hashBytes).cid, values };
   return blob.length === frozenBytes(named) ? named : { ...named, bytes: blob.length };
 }
 
@@ -176,8 +176,8 @@ export function createRun(options: RunOptions): CreatedRun {
     values: chosen.momentsEvery > 0 ? momentCount(declarations, inner.optimizer.kind) : 0,
     every: chosen.momentsEvery,
   };
-  const initial = nameVector(theta).cid;
-  const graphId = nameBlob(graph).cid;
+  const initial = nameVector(theta, hashBytes).cid;
+  const graphId = nameBlob(graph, hashBytes).cid;
   const frozen = model.frozen && nameFrozen(model.frozen);
   const aggregation = {
     rule: chosen.aggregation,
@@ -240,9 +240,9 @@ export function createRun(options: RunOptions): CreatedRun {
   const blobs = new Map<Cid, Uint8Array>([
     [runId, encodeRunConfig(run)],
     [graphId, graph],
-    ...(model.tokenizer ? [[nameBlob(model.tokenizer).cid, model.tokenizer] as const] : []),
+    ...(model.tokenizer ? [[nameBlob(model.tokenizer, hashBytes).cid, model.tokenizer] as const] : []),
     ...(model.parameters ? [[initial, vectorBytes(theta)] as const] : []),
-    ...(evaluation?.sets.map(({ file }) => [nameBlob(file).cid, file] as const) ?? []),
+    ...(evaluation?.sets.map(({ file }) => [nameBlob(file, hashBytes).cid, file] as const) ?? []),
     ...(frozen && model.frozen ? [[frozen.tensors, model.frozen.blob] as const] : []),
   ]);
   return { run, runId, blobs };

@@ -23,20 +23,41 @@ export interface NibbleBlocks {
 
 const clamp = (value: number, min: number, max: number): number => Math.min(max, Math.max(min, value));
 
+const bitsOf = (values: Float32Array): Int32Array =>
+  new Int32Array(values.buffer, values.byteOffset, values.length);
+const magnitude = new Float32Array(1);
+const magnitudeBits = bitsOf(magnitude);
+
+/** Magnitudes are ordered as their bits are, with NaN above all: integers are compared without a branch. */
+function largestIn(bits: Int32Array, start: number, end: number): number {
+  let largest = 0;
+  for (let i = start; i < end; i++) {
+    const excess = (((bits[i] as number) & 0x7fff_ffff) - largest) | 0;
+    largest = (largest + (excess & ~(excess >> 31))) | 0;
+  }
+  magnitudeBits[0] = largest;
+  return magnitude[0] as number;
+}
+
+/** The largest absolute value; NaN if there is one. */
+export const largestMagnitude = (values: Float32Array): number => largestIn(bitsOf(values), 0, values.length);
+
 export function toBytes(values: Float32Array): ByteBlocks {
+  const bits = bitsOf(values);
   const numbers = new Int8Array(values.length);
   const scales = new Uint16Array(values.length / blockLength);
   for (let block = 0; block < scales.length; block++) {
     const start = block * blockLength;
-    let largest = 0;
-    for (let i = start; i < start + blockLength; i++)
-      largest = Math.max(largest, Math.abs(values[i] as number));
-    const half = toHalf(largest / 127);
+    const end = start + blockLength;
+    const half = toHalf(largestIn(bits, start, end) / 127);
     const scale = fromHalf(half);
-    if (scale === 0) continue;
     scales[block] = half;
-    for (let i = start; i < start + blockLength; i++)
-      numbers[i] = clamp(Math.round((values[i] as number) / scale), -127, 127);
+    if (scale === 0 || !Number.isFinite(scale)) continue;
+    for (let i = start; i < end; i++) {
+      // As `Math.round`, at a fraction of its time: a quotient lies within ±191, and is a tie or far from one.
+      const number = (((values[i] as number) / scale + 256.5) | 0) - 256;
+      numbers[i] = clamp(number, -127, 127);
+    }
   }
   return { numbers, scales };
 }

@@ -1,6 +1,7 @@
 import { halfMax } from '@murmuration/base';
 import type { Tensor } from '@murmuration/onnx';
 import { sampledValues, unchangedMax } from '../defaults.ts';
+import { largestMagnitude } from './block-values.ts';
 import {
   canStore,
   type FrozenWeight,
@@ -13,16 +14,21 @@ import { changeBy } from './store-weights.ts';
 /** Bits of the frozen matrices; `auto`: 8, or 4 where a file holds no more than those say. */
 export type FrozenBits = 32 | StoredWidth | 'auto';
 
-function isWithin(values: Float32Array, most: number): boolean {
-  for (let i = 0; i < values.length; i++) if (!(Math.abs(values[i] as number) <= most)) return false;
-  return true;
+function normOf(values: Float32Array): number {
+  let sum = 0;
+  for (let i = 0; i < values.length; i++) sum += (values[i] as number) * (values[i] as number);
+  return Math.sqrt(sum);
 }
 
 /** Whether 4 bits say all that there is: a file that has no more is like that everywhere, so that some rows tell. */
 function fitsFour(weight: FrozenWeight, values: Float32Array): boolean {
   const row = weight.shape.at(-1) ?? 1;
   const some = values.subarray(0, Math.ceil(sampledValues / row) * row);
-  return changeBy({ ...weight, bits: 4 }, some) < unchangedMax;
+  const rounded = { ...weight, bits: 4 } as const;
+  const first = some.subarray(0, Math.ceil(some.length / row / 8) * row);
+  // Mostly the error in an eighth of the rows is too large for all of them, and rounding to 4 bits is slow.
+  if (changeBy(rounded, first) * normOf(first) > unchangedMax * normOf(some)) return false;
+  return changeBy(rounded, some) < unchangedMax;
 }
 
 /** A frozen weight as it is stored: on as many bits as asked for, or the next width that its shape and values allow. */
@@ -30,7 +36,7 @@ export function withWidth({ name, shape, data }: Tensor, wish: FrozenBits): Froz
   const weight = { name, shape };
   const values = data as Float32Array;
   const allowed = storedWidths.filter((bits) => canStore(shape, bits));
-  if (wish === 32 || !isWithin(values, halfMax)) return weight;
+  if (wish === 32 || !(largestMagnitude(values) <= halfMax)) return weight;
   const least = wish !== 'auto' ? wish : allowed.includes(4) && fitsFour(weight, values) ? 4 : 8;
   const bits = allowed.findLast((each) => each >= least);
   return bits === undefined ? weight : { ...weight, bits };

@@ -38,11 +38,11 @@ export const noSuchWeight = (name: string): AutodiffError =>
 
 /** The values of tensors where they lie. */
 export function frozenValues(tensors: readonly Pick<Tensor, 'name' | 'data'>[] = []): FrozenValues {
-  const known = new Map(tensors.map(({ name, data }) => [name, data as Float32Array]));
+  const known = new Map(tensors.map((tensor) => [tensor.name, tensor]));
   return {
     tensor(name) {
-      const values = known.get(name);
-      if (values) return values;
+      const tensor = known.get(name);
+      if (tensor) return tensor.data as Float32Array;
       throw noSuchWeight(name);
     },
   };

@@ -3,7 +3,7 @@
  * states as initializers where sizes are fixed. A constant is known by what reads it together with its values; names
  * say nothing. Where both leave a doubt it is a weight: a constant that trains costs less than a weight that does not.
  */
-import { type Model, type Node, type Tensor, usedValues } from '@murmuration/onnx';
+import { countOf, type Model, type Node, type Tensor, usedValues } from '@murmuration/onnx';
 
 /** Why an initializer is a constant. */
 export type ConstantKind =
@@ -110,7 +110,7 @@ function readersOf({ graph }: Model): ReadonlyMap<string, ReadonlySet<Place>> {
 }
 
 /** Whether a tensor has one number for each channel or feature, or for all. */
-const isVector = ({ shape, data }: Tensor): boolean => Math.max(1, ...shape) === data.length;
+const isVector = ({ shape }: Tensor): boolean => Math.max(1, ...shape) === countOf(shape);
 
 /** The means and deviations in (x − mean) / deviation, where x is an input as it comes, or times a number. */
 function normalizing({ graph }: Model): ReadonlySet<string> {

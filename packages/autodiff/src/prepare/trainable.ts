@@ -1,5 +1,5 @@
 /** Which of a graph's weights train. */
-import { intOf, type Model, type Node, type Tensor, usedValues } from '@murmuration/onnx';
+import { countOf, intOf, type Model, type Node, type Tensor, usedValues } from '@murmuration/onnx';
 import { AutodiffError } from '../errors.ts';
 import { withoutGradient } from '../rules/table.ts';
 import { type ConstantKind, constantsAmong } from './constants.ts';
@@ -101,11 +101,11 @@ export function candidatesOf(model: Model, loss: string, stored: ReadonlySet<str
   const reaching = reachesLoss(model, loss);
   const singles = singleWeightsOf(model);
   const all = model.graph.initializers.filter(
-    ({ name, type, shape, data }) =>
+    ({ name, type, shape }) =>
       stored.has(name) &&
       type === 'float32' &&
       shape.length > 0 &&
-      (data.length > 1 || singles.has(name)) &&
+      (countOf(shape) > 1 || singles.has(name)) &&
       reaching.has(name),
   );
   const named = all.filter(({ name }) => matchesPattern(name, frequencies));

@@ -1,6 +1,7 @@
 /** Weights leave the graph: what trains and what is large becomes an input, its values one flat vector. */
 import { createLayout } from '@murmuration/base';
 import {
+  countOf,
   type Model,
   type ParameterDeclaration,
   parametersKey,
@@ -9,6 +10,7 @@ import {
 } from '@murmuration/onnx';
 import { inlineWeightsMax } from '../defaults.ts';
 import { AutodiffError } from '../errors.ts';
+import { largestMagnitude } from '../frozen/block-values.ts';
 import { type FrozenValues, type FrozenWeight, frozenKey, frozenValues } from '../frozen/frozen-weights.ts';
 
 /** A graph without large weights, and their values; parameters in the order of the list in its metadata. */
@@ -20,11 +22,9 @@ export interface WithoutWeights {
 
 /** Where the first value is that is no number, or infinite unless `mayBeInfinite`; −1 if there is none. */
 function firstWrong(values: Float32Array, mayBeInfinite: boolean): number {
-  for (let i = 0; i < values.length; i++) {
-    const value = values[i] as number;
-    if (mayBeInfinite ? Number.isNaN(value) : !Number.isFinite(value)) return i;
-  }
-  return -1;
+  const largest = largestMagnitude(values);
+  const isRight = (value: number): boolean => (mayBeInfinite ? !Number.isNaN(value) : Number.isFinite(value));
+  return isRight(largest) ? -1 : values.findIndex((value) => !isRight(value));
 }
 
 /** Throws for the first value that is no number, or is infinite where infinities are no use: a mask may have them. */
@@ -66,17 +66,22 @@ export function takeWeightsOut(
   const { initializers } = model.graph;
   const trained = initializers.filter(({ name }) => declared.has(name));
   const frozen = initializers.filter(
-    ({ name, type, data }) => type === 'float32' && data.length > inlineWeightsMax && !declared.has(name),
+    ({ name, type, shape }) => type === 'float32' && countOf(shape) > inlineWeightsMax && !declared.has(name),
   );
   const leaving = new Set([...trained, ...frozen]);
-  for (const tensor of leaving) checkValues(tensor, declared.has(tensor.name));
+  for (const tensor of trained) checkValues(tensor, true);
+  // In one pass, since values may be read from disk each time.
+  const listed = frozen.map((tensor) => {
+    checkValues(tensor, false);
+    return list(tensor);
+  });
   return {
     model: {
       ...model,
       metadata: {
         ...model.metadata,
         [parametersKey]: JSON.stringify(declarations),
-        ...(frozen.length > 0 ? { [frozenKey]: JSON.stringify(frozen.map(list)) } : {}),
+        ...(frozen.length > 0 ? { [frozenKey]: JSON.stringify(listed) } : {}),
       },
       graph: {
         ...model.graph,

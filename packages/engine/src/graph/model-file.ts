@@ -1,6 +1,6 @@
 import { closeSync, fstatSync, openSync, readFileSync, readSync, realpathSync, statSync } from 'node:fs';
 import nodePath, { dirname, type PlatformPath, resolve } from 'node:path';
-import { graphOf, isCheckpoint, openCheckpoint } from '@murmuration/checkpoints';
+import { graphOf, isCheckpoint, lazyGraphOf, openCheckpoint } from '@murmuration/checkpoints';
 import {
   checkExternalLocation,
   type Model,
@@ -69,10 +69,12 @@ export interface ModelWithTokenizer {
 
 /** Reads both; a file or folder that has both is opened once. Throws as `readModelFile` and `readTokenizer`. */
 export function readModelWithTokenizer(path: string, choice: TokenizerChoice): ModelWithTokenizer {
-  if (choice !== path || !isCheckpoint(path))
-    return { tokenizer: readTokenizer(choice), model: readModelFile(path) };
+  if (!isCheckpoint(path)) return { tokenizer: readTokenizer(choice), model: readModelFile(path) };
   const checkpoint = openCheckpoint(path);
-  return { tokenizer: checkpoint.tokenizer, model: graphOf(checkpoint) };
+  return {
+    tokenizer: choice === path ? checkpoint.tokenizer : readTokenizer(choice),
+    model: lazyGraphOf(checkpoint),
+  };
 }
 
 /**

@@ -2,6 +2,7 @@ import { inferenceElementsMax, rankMax } from '../defaults.ts';
 import { unknown } from '../dimension.ts';
 import { OnnxError } from '../errors.ts';
 import { type Dimension, type ElementType, type Graph, intsOf, type Node, type Tensor } from '../model.ts';
+import { countOf } from '../tensor-data.ts';
 
 /** What is known of a value before the graph runs. */
 export interface KnownValue {
@@ -105,11 +106,12 @@ export function smallCount(shape: readonly Dimension[] | undefined): number | un
 }
 
 /** What is known of a constant. Half-precision elements are not followed. */
-export function knownTensor({ type, shape, data }: Tensor): KnownValue {
-  const readable = type !== 'float16' && type !== 'bfloat16' && data.length <= inferenceElementsMax;
+export function knownTensor(tensor: Tensor): KnownValue {
+  const { type, shape } = tensor;
+  const readable = type !== 'float16' && type !== 'bfloat16' && countOf(shape) <= inferenceElementsMax;
   return {
     type,
     shape,
-    elements: readable ? Array.from(data as ArrayLike<number | bigint>, Number) : undefined,
+    elements: readable ? Array.from(tensor.data as ArrayLike<number | bigint>, Number) : undefined,
   };
 }

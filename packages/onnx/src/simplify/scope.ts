@@ -92,8 +92,7 @@ export class Scope {
   /** Adds a constant under its name; small ones that cannot be weights become one with their equals. */
   add(constant: Constant): void {
     const { tensor, weight } = constant;
-    const single = !isFloat(tensor) || tensor.data.length <= 1;
-    if (!weight && single && tensor.data.length <= mergedElementsMax) {
+    if (!weight && tensor.data.length <= (isFloat(tensor) ? 1 : mergedElementsMax)) {
       const content = contentOf(tensor);
       const equal = this.equalConstant(content);
       if (equal !== undefined && equal !== tensor.name) {

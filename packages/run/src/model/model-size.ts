@@ -2,6 +2,7 @@
 import type { FrozenBits, Trainable } from '@murmuration/autodiff';
 import { blobChunkBytes, blobChunksMax, type RunConfig } from '@murmuration/base';
 import { type ModelHeader, weightShapes } from '@murmuration/checkpoints';
+import { countOf } from '@murmuration/onnx';
 import { RunError } from '../errors.ts';
 
 /** What a model is needed for. */
@@ -17,8 +18,9 @@ export type ModelUse =
   | { readonly kind: 'evaluation' | 'generation' };
 
 const blobBytesMax = blobChunksMax * blobChunkBytes;
+/** Parameters that patterns can choose to train: 12 bytes each with SGD, in the 4 GiB of the optimizer's memory. */
+const trainedMax = 2 ** 32 / 12;
 const gigabytes = (bytes: number): string => `${(bytes / 1e9).toFixed(2)} GB`;
-const countOf = (shape: readonly number[]): number => shape.reduce((product, size) => product * size, 1);
 
 /** `auto` keeps 4 bits where a GGUF file has no more. */
 function leastBits({ tensors }: ModelHeader, bits: FrozenBits): Exclude<FrozenBits, 'auto'> {
@@ -46,10 +48,12 @@ export async function checkModelSize(
       count,
     });
   let neededBytes = use.kind === 'generation' ? count : Float32Array.BYTES_PER_ELEMENT * count;
-  if (use.kind === 'training' && use.trains.kind === 'lora') {
+  if (use.kind === 'training' && use.trains.kind !== 'all') {
+    const frozenShare = use.trains.kind === 'lora' ? 1 : Math.max(0, 1 - trainedMax / count);
+    const bytesAt = (bits: Exclude<FrozenBits, 'auto'>): number => frozenShare * frozenBytesOf(shapes, bits);
     const bits = leastBits(header, use.frozenBits);
-    const bytes = frozenBytesOf(shapes, bits);
-    const fitting = ([16, 8, 4] as const).find((each) => frozenBytesOf(shapes, each) <= blobBytesMax);
+    const bytes = bytesAt(bits);
+    const fitting = ([16, 8, 4] as const).find((each) => bytesAt(each) <= blobBytesMax);
     if (bytes > blobBytesMax)
       throw tooLarge(
         `its frozen weights take ${gigabytes(bytes)} at ${bits} bits, and a run holds at most ${gigabytes(blobBytesMax)}. ` +
@@ -57,7 +61,7 @@ export async function checkModelSize(
             ? `Pass --frozen-bits ${fitting}, or choose a smaller model`
             : 'Choose a model of at most 1.9 billion parameters, or 3.4 billion with --frozen-bits 4'),
       );
-    neededBytes += bytes;
+    neededBytes = bytes + Float32Array.BYTES_PER_ELEMENT * Math.max(...shapes.map(countOf));
   }
   if (use.kind === 'training' && use.trains.kind === 'all')
     checkParameterCount(count, {
