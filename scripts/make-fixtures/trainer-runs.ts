@@ -39,8 +39,8 @@ import {
 } from '../../packages/autodiff/test/models/fixture.ts';
 import { drawn } from '../../packages/autodiff/test/models/third-party.ts';
 import { runModel } from '../../packages/autodiff/test/run-model.ts';
-import { readFixture } from '../../packages/checkpoints/test/graphs/fixture.ts';
 import { isThorough } from '../../test/thorough.ts';
+import { readFixture } from '../../test/tiny-checkpoints.ts';
 import { fetchHubModel } from '../fetch-hub-model.ts';
 
 interface Case {

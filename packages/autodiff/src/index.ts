@@ -48,6 +48,7 @@ export { attentionMasks, splitAttention } from './passes/split-attention.ts';
 export { classesOf, type TargetClasses } from './prepare/classes.ts';
 export type { Constant, ConstantKind } from './prepare/constants.ts';
 export { type ExportRequest, exportModel } from './prepare/export-model.ts';
+export { type Adapter, adaptersOf } from './prepare/lora.ts';
 export { attachLoss, type LossSettings, type WithLoss } from './prepare/losses.ts';
 export { mergeAdapters } from './prepare/merge-adapters.ts';
 export { type PreparedTraining, prepareTraining, type TrainingRequest } from './prepare/prepare-training.ts';

@@ -60,6 +60,9 @@ export function rememberedIn({ metadata }: Model): Remembered | undefined {
   });
 }
 
+/** Whether `graphOf` made the graph. Throws like `checkpointIn`. */
+export const isFromCheckpoint = (model: Model): boolean => rememberedIn(model) !== undefined;
+
 /** The licence of the checkpoint that a graph was made of, as its card has it. Throws like `checkpointIn`. */
 export const licenceOf = (model: Model): string | undefined => rememberedIn(model)?.origin?.license;
 

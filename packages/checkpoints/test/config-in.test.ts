@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { prepareTraining, type Trainable } from '@murmuration/autodiff';
 import { gpt, type Model } from '@murmuration/onnx';
+import { readFixture } from '../../../test/tiny-checkpoints.ts';
 import { configIn, graphOf } from '../src/index.ts';
-import { readFixture } from './graphs/fixture.ts';
 
 test('configIn gives the settings of a checkpoint whose own weights are trained, and of nothing else', () => {
   const { checkpoint } = readFixture('llama-llama3');

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { test } from 'node:test';
+import { readFixture } from '../../../test/tiny-checkpoints.ts';
 import { continuingGraphOf } from '../src/index.ts';
 import { createReader } from './graphs/continuing.ts';
-import { readFixture } from './graphs/fixture.ts';
 
 const names = readdirSync(new URL('graphs/fixtures', import.meta.url)).map((file) =>
   file.replace('.json.gz', ''),

@@ -1,8 +1,8 @@
 /** The same models as files have them that other versions of transformers wrote, and files that are refused. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { readFixture } from '../../../test/tiny-checkpoints.ts';
 import { type Checkpoint, CheckpointError, type CheckpointErrorCode, graphOf } from '../src/index.ts';
-import { readFixture } from './graphs/fixture.ts';
 import { runGraph, tokensTensor } from './graphs/run-graph.ts';
 
 type Config = Checkpoint['config'];

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { test } from 'node:test';
+import { readFixture } from '../../../test/tiny-checkpoints.ts';
 import { keepingGraphOf } from '../src/index.ts';
-import { readFixture } from './graphs/fixture.ts';
 import { readPieces } from './graphs/keeping.ts';
 
 const names = readdirSync(new URL('graphs/fixtures', import.meta.url)).map((file) =>

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { exportModel, prepareTraining, trainedWeights } from '@murmuration/autodiff';
 import { initializeParameters, parametersOf } from '@murmuration/onnx';
+import { readFixture } from '../../../test/tiny-checkpoints.ts';
 import { checkpointIn, graphOf } from '../src/index.ts';
-import { readFixture } from './graphs/fixture.ts';
 import { runGraph, tokensTensor } from './graphs/run-graph.ts';
 
 const embedding = 'model.embed_tokens.weight';

@@ -13,8 +13,8 @@ import {
 import { createLayout, tensorView } from '@murmuration/base';
 import { initializeParameters, parametersOf, simplifyModel } from '@murmuration/onnx';
 import { Tensor } from 'onnxruntime-node';
+import { readFixture } from '../../../test/tiny-checkpoints.ts';
 import { graphOf } from '../src/index.ts';
-import { readFixture } from './graphs/fixture.ts';
 import { runGraph, tokensTensor } from './graphs/run-graph.ts';
 
 interface Named {

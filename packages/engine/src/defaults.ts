@@ -227,3 +227,9 @@ export const trainerCloseMs: number = 3 * minute;
 
 /** Tokens of a conversation that is evaluated whole, beyond a run's context: their logits take 0.8 GB at 50,000 classes. */
 export const evaluationContextMax = 4_096;
+
+/**
+ * Tokens of one packed pass, unless a single sample has more. Attention's cost grows with their square, while each pass
+ * reads all weights once.
+ */
+export const passTokensMax = 256;

@@ -112,8 +112,13 @@ export interface TrainProgress {
   readonly stepsSinceEncode: number;
   /** Of text in nats per byte, so that it means the same with all tokens. */
   readonly loss: number;
-  /** As many as a trainer takes, which may be more in a step than the run says. Samples per second where the run's data is arrays. */
+  /**
+   * Without padding; as many as a trainer takes, which may be more in a step than the run says. Samples per second where
+   * the run's data is arrays.
+   */
   readonly tokensPerSecond: number;
+  /** Absent with a trainer, whose steps may have another size than the run's. */
+  readonly stepsPerSecond?: number;
   readonly time: TimeUse;
 }
 

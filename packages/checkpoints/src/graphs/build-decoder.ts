@@ -8,6 +8,7 @@ import type { Decoder } from './decoder.ts';
 import { createDecoderGraph, type DecoderGraph } from './decoder-graph.ts';
 import { keptTexts } from './kept-texts.ts';
 import { plainMatrices, withAdapters } from './matrices.ts';
+import { packedTexts } from './packed-texts.ts';
 import { perceptron } from './perceptron.ts';
 import type { Span, SpanInit } from './span.ts';
 import { createWeights, type Weights } from './weights.ts';
@@ -39,7 +40,7 @@ function checkLeft({ architecture }: Decoder, weights: Weights): void {
     });
 }
 
-/** The stream after one layer: both of its blocks add to it. */
+/** The stream after one layer: both of its blocks add to it. The last perceptron reads only the tokens that predict. */
 function withLayer(building: DecoderGraph, stream: string, name: string, index: number): string {
   const { graph, decoder, norm } = building;
   const { width, architecture, isParallel } = decoder;
@@ -47,9 +48,11 @@ function withLayer(building: DecoderGraph, stream: string, name: string, index: 
     norm(x, own === undefined ? undefined : `${name}${own}`, width);
   const { before, after } = architecture.weights.attention;
   const attended = normed(attention(building, normed(stream, before), name, index), after);
-  const between = graph.node('Add', [stream, attended]);
+  const predicting = index === decoder.layers.length - 1 ? building.span.predicting : undefined;
+  const wanted = (x: string): string => (predicting ? graph.node('Gather', [x, predicting]) : x);
+  const between = wanted(graph.node('Add', [stream, attended]));
   const { perceptron: names } = architecture.weights;
-  const read = normed(isParallel ? stream : between, names.before);
+  const read = normed(isParallel ? wanted(stream) : between, names.before);
   return graph.node('Add', [between, normed(perceptron(building, read, name), names.after)]);
 }
 
@@ -67,7 +70,9 @@ function embedded(building: DecoderGraph, table: string, positions: string | und
   return graph.node('Reshape', [sum, graph.int64s([-1, width])], {}, 'embedded');
 }
 
-const spans: Readonly<Record<DecoderUse['texts'], (init: SpanInit, decoder: Decoder) => Span>> = {
+const spans: Readonly<
+  Record<Extract<DecoderUse['texts'], string>, (init: SpanInit, decoder: Decoder) => Span>
+> = {
   whole: wholeTexts,
   continued: continuedTexts,
   kept: keptTexts,
@@ -77,9 +82,10 @@ const spans: Readonly<Record<DecoderUse['texts'], (init: SpanInit, decoder: Deco
 export interface DecoderUse {
   /**
    * `whole`: texts of one length. The others go on, and what was read of them before is not read again: `continued` as
-   * programs around `transformers` know it, `kept` in buffers of the caller.
+   * programs around `transformers` know it, `kept` in buffers of the caller. `packed`: sequences of up to so many
+   * tokens in one row.
    */
-  readonly texts: 'whole' | 'continued' | 'kept';
+  readonly texts: 'whole' | 'continued' | 'kept' | { readonly packed: number };
   /** Logits of the last token of each text alone. */
   readonly lastOnly: boolean;
   /** Bits of each value in matrices. */
@@ -111,7 +117,8 @@ export function buildDecoder(
     weights,
     matrices,
     decoder,
-    span: (init) => spans[texts](init, decoder),
+    span: (init) =>
+      typeof texts === 'string' ? spans[texts](init, decoder) : packedTexts(init, texts.packed),
   });
   const { root, table, head } = bordersOf(decoder, weights);
   const vocabulary = weights.shapeOf(table)[0] ?? 0;
@@ -123,14 +130,16 @@ export function buildDecoder(
   const read = lastOnly ? lastRows(building, last) : last;
   const normed = building.norm(read, `${root}${norm}`, width);
   const scores = matrices.product(normed, head, { from: width, to: vocabulary, inputsFirst: false }, {});
-  const byToken = lastOnly
-    ? graph.node('Unsqueeze', [scores, graph.int64s([1])])
-    : building.byText(scores, [vocabulary]);
+  const { predicting } = building.span;
+  const byToken =
+    lastOnly || predicting
+      ? graph.node('Unsqueeze', [scores, graph.int64s([lastOnly ? 1 : 0])])
+      : building.byText(scores, [vocabulary]);
   const logits = logitMax === undefined ? byToken : capped(building, byToken, logitMax);
   const [rows = 'batch', columns = 'context'] = graph.graph().inputs[0]?.shape ?? [];
   graph.output(graph.node('Identity', [logits], {}, 'logits'), 'float32', [
     rows,
-    lastOnly ? 1 : columns,
+    lastOnly ? 1 : predicting ? 'predictions' : columns,
     vocabulary,
   ]);
   checkLeft(decoder, weights);

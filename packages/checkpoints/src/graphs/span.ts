@@ -22,6 +22,8 @@ export interface Span {
   readonly placed: string;
   /** Rows of a table of learned positions, to be added to the tokens' vectors. */
   positionsIn(table: string): string;
+  /** Indices of the tokens whose logits are wanted, [predictions]; all unless given. */
+  readonly predicting?: string;
   /** What tells which tokens a query sees. */
   readonly sight: Sight | WholeAttention;
 }

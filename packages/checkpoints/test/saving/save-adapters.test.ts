@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { readFixture } from '../../../../test/tiny-checkpoints.ts';
 import { readSafetensors } from '../../src/files/folder/read-safetensors.ts';
 import { type CheckpointAdapter, saveAdapters } from '../../src/index.ts';
-import { readFixture } from '../graphs/fixture.ts';
 import { temporaryFolder } from '../setting.ts';
 
 const matrix = (rows: number, columns: number, first: number) => ({

@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { byteTokenizer } from '@murmuration/data';
 import { openTokenizer } from '@murmuration/tokenizer';
 import { fc } from '../../../../test/properties.ts';
+import { readFixture } from '../../../../test/tiny-checkpoints.ts';
 import {
   byteTokenizerSource,
   type Checkpoint,
@@ -12,7 +13,6 @@ import {
   openCheckpoint,
   saveFolder,
 } from '../../src/index.ts';
-import { readFixture } from '../graphs/fixture.ts';
 import { temporaryFolder } from '../setting.ts';
 
 const names = readdirSync(new URL('../graphs/fixtures', import.meta.url)).map((file) =>

@@ -3,9 +3,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, test } from 'node:test';
 import { openTokenizer, trainVocabulary } from '@murmuration/tokenizer';
+import { readFixture as readSmall } from '../../../../test/tiny-checkpoints.ts';
 import { readGguf } from '../../src/files/gguf/read-gguf.ts';
 import { byteTokenizerSource, graphOf, openCheckpoint, saveGguf } from '../../src/index.ts';
-import { readFixture as readSmall } from '../graphs/fixture.ts';
 import { folderOf, readFixture, temporaryFolder } from '../setting.ts';
 
 const architectures = 'llama llama3 qwen2 qwen3 gemma2 gemma3 phi3 gpt2 gptneox olmo2'.split(' ');

@@ -3,9 +3,9 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { readModel } from '@murmuration/onnx';
+import { readFixture } from '../../../../test/tiny-checkpoints.ts';
 import { continuingGraphOf, saveOnnx } from '../../src/index.ts';
 import { createReader } from '../graphs/continuing.ts';
-import { readFixture } from '../graphs/fixture.ts';
 import { temporaryFolder } from '../setting.ts';
 
 for (const [where, fileBytesMax] of [

@@ -1,3 +1,4 @@
+import { classesOf } from '@murmuration/autodiff';
 import { type Cid, nameBlob, runDigest } from '@murmuration/base';
 import { heardOf } from '@murmuration/delta';
 import type { EvaluationSet, SetResult } from '@murmuration/evaluations';
@@ -183,7 +184,8 @@ export class ChildEngine implements ServedEngine {
     if (source && trainer) training = createOrderedTraining({ ...context, trainer, source });
     else if (source && learner) {
       const parted = stepParts && !lots ? partedSource(source, learner.inputs, stepParts) : source;
-      training = createTraining({ ...context, learner, source: parted });
+      const ignored = run.data.kind === 'text' ? classesOf(runModel.model)?.ignore : undefined;
+      training = createTraining({ ...context, learner, source: parted, ignored });
     }
     const scores = new DeltaScores({
       // What is measured on the data of a peer with a promise to keep would tell of them.

@@ -6,6 +6,7 @@ import { foreignCheckpoints, openCheckpoints } from '../disk/checkpoint.ts';
 import type { ReadingProgress, TrainingTrouble, TrainProgress } from '../engine.ts';
 import { EngineError } from '../errors.ts';
 import { frozenWeights } from '../graph/first-weights.ts';
+import { packedModelOf } from '../graph/packed-model.ts';
 import { readRunModel } from '../graph/run-model.ts';
 import { createOptimizer, type OptimizerMemory } from '../optimizers/optimizer.ts';
 import { createExecutor } from '../parameters/execution.ts';
@@ -125,6 +126,7 @@ export async function createChildEngine(
     run.data,
   );
   const frozen = frozenWeights(init, runModel);
+  const packed = run.data.kind === 'text' ? packedModelOf(runModel, run.data.context) : undefined;
   const { sampleShapes } = data;
   const trainer =
     init.trainer && sampleShapes && (await openTrainer(init.trainer, { init, runModel, frozen, data, tell }));
@@ -152,6 +154,7 @@ export async function createChildEngine(
       ? await createLearnerByUnits({ ...parts, protection, batch, sampleShapes })
       : await createLearner({
           ...parts,
+          packed,
           sizes: sizeInputs(inputs, batch, sampleShapes),
         });
     return { ...placed, optimizer, stepParts };
@@ -181,6 +184,7 @@ export async function createChildEngine(
       run,
       runModel,
       exported: read,
+      packed,
       frozen,
       data,
       tokenizer,

@@ -36,19 +36,20 @@ export interface ForwardProgram {
 }
 
 /** What both kinds are made of. */
-interface ProgramInit {
+export interface ProgramInit {
   readonly runModel: RunModel;
   readonly frozen: FrozenWeights;
   readonly threads: number;
 }
 
-const viewTensors = (vector: Float32Array, layout: ParameterLayout): Record<string, Tensor> =>
+/** Tensors over the parts of a vector. */
+export const viewTensors = (vector: Float32Array, layout: ParameterLayout): Record<string, Tensor> =>
   Object.fromEntries(
     layout.slots.map((slot) => [slot.name, new Tensor('float32', tensorView(vector, slot), slot.shape)]),
   );
 
 /** Where gradients are written, each in the shape in which the graph gives it. */
-function gradientTensors(
+export function gradientTensors(
   gradient: Float32Array,
   layout: ParameterLayout,
   { graph }: Model,

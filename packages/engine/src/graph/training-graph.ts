@@ -90,7 +90,10 @@ const certainlyHuge = 2;
 const takenShare = { costly: 1.25, cuts: 0.75 } as const;
 
 /** Throws before a machine without the memory for one step is brought to a halt. */
-function refuseHuge(training: Model, { checkpointActivations, stepBytesMax }: TrainingGraphInit): void {
+export function refuseHuge(
+  training: Model,
+  { checkpointActivations, stepBytesMax }: TrainingGraphInit,
+): void {
   const { given, outputs, peak } = estimateMemory(training);
   if (stepBytesMax !== undefined) {
     const needed = outputs + takenShare[checkpointActivations ? 'cuts' : 'costly'] * peak;
@@ -120,12 +123,12 @@ export const graphShapes = ({ sizes, byUnit }: TrainingGraphInit): SizedInputs['
     ? Object.fromEntries(Object.entries(sizes.shapes).map(([name, [, ...sample]]) => [name, [1, ...sample]]))
     : sizes.shapes;
 
-/** Dropout by masks, and the backward pass. */
-function trainingModel(init: TrainingGraphInit): Model {
+/** Dropout by masks, and the backward pass. Throws `EngineError` `bad-graph`. */
+export function differentiateModel(model: Model, init: TrainingGraphInit): Model {
   const { runModel, checkpointActivations, heldBytesMax = 0, byUnit } = init;
-  const { model, layout } = runModel;
+  const { layout } = runModel;
   try {
-    const masked = maskDropout(withShapes(model, graphShapes(init)));
+    const masked = maskDropout(model);
     const parameters = layout.slots.map(({ name }) => name);
     const hold = checkpointActivations ? 'cuts' : 'costly';
     const request = { loss: 'loss', parameters, hold, heldBytesMax } as const;
@@ -153,7 +156,7 @@ function createMasks(model: Model, seed: string): Noise {
  */
 export function createTrainingGraph(init: TrainingGraphInit): TrainingGraph {
   const { runModel, sizes, noiseSeed, byUnit } = init;
-  const model = trainingModel(init);
+  const model = differentiateModel(withShapes(runModel.model, graphShapes(init)), init);
   refuseHuge(model, init);
   const noise = createMasks(model, noiseSeed);
   const inputs = Object.fromEntries(

@@ -18,7 +18,7 @@ async function loadSession(
   model: Model,
   threads: number,
   dimensions: Readonly<Record<string, number>>,
-  disabledOptimizers: readonly string[],
+  disabledOptimizers: readonly string[] | 'all',
 ): Promise<InferenceSession> {
   try {
     return await InferenceSession.create(writeModel(model), {
@@ -26,16 +26,25 @@ async function loadSession(
       intraOpNumThreads: threads,
       interOpNumThreads: 1,
       executionMode: 'sequential',
-      graphOptimizationLevel: 'all',
+      graphOptimizationLevel: disabledOptimizers === 'all' ? 'disabled' : 'all',
       // One block planned for a whole step costs 55 MB more at 0.9 M parameters, 250 MB at 5 M, and saves no time.
       enableMemPattern: false,
       freeDimensionOverrides: dimensions,
       logSeverityLevel: ownErrorsOnly,
-      extra: { optimization: { disable_specified_optimizers: disabledOptimizers.join(';') } },
+      extra: {
+        optimization: {
+          disable_specified_optimizers: disabledOptimizers === 'all' ? '' : disabledOptimizers.join(';'),
+        },
+      },
     });
   } catch (error) {
     throw badGraph('cannot run', error);
   }
+}
+
+/** Whether onnxruntime rewrites a graph before it runs it. For ten thousand nodes that takes ten seconds. */
+export interface SessionOptions {
+  readonly optimize?: boolean;
 }
 
 /** Loads a graph; `dimensions` fixes symbolic sizes. Throws `EngineError` `bad-graph`. */
@@ -43,7 +52,8 @@ export const createSession = (
   model: Model,
   threads: number,
   dimensions: Readonly<Record<string, number>> = {},
-): Promise<InferenceSession> => loadSession(model, threads, dimensions, []);
+  { optimize = true }: SessionOptions = {},
+): Promise<InferenceSession> => loadSession(model, threads, dimensions, optimize ? [] : 'all');
 
 /** What the graph makes of its inputs; a failing operator is the graph's fault. */
 export async function runSession(
@@ -79,6 +89,7 @@ export async function createInPlaceSession(
   model: Model,
   threads: number,
   dimensions: Readonly<Record<string, number>> = {},
+  { optimize = true }: SessionOptions = {},
 ): Promise<InPlaceSession> {
   const { graph } = model;
   const last = 'engine.noTensor';
@@ -99,7 +110,7 @@ export async function createInPlaceSession(
       outputs: [{ name: last, type: 'float32', untyped: true }, ...graph.outputs],
     },
   };
-  const session = await loadSession(guarded, threads, dimensions, optimizersAgainstMemory);
+  const session = await loadSession(guarded, threads, dimensions, optimize ? optimizersAgainstMemory : 'all');
   return {
     async run(feeds, fetches) {
       try {

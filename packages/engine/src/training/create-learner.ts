@@ -3,6 +3,8 @@ import { createRandom, type ParameterLayout, type RunConfig } from '@murmuration
 import { comparedSteps, deviceErrorMax } from '../defaults.ts';
 import { EngineError } from '../errors.ts';
 import type { FrozenWeights } from '../graph/frozen-weights.ts';
+import type { PackedModel } from '../graph/packed-model.ts';
+import { createPackedTraining } from '../graph/packed-program.ts';
 import { createTrainingProgram } from '../graph/program.ts';
 import type { RunModel } from '../graph/run-model.ts';
 import { createTrainingGraph, type TrainingGraphInit } from '../graph/training-graph.ts';
@@ -21,6 +23,8 @@ export interface PlacedLearner {
 export interface LearnerInit extends TrainingGraphInit {
   readonly inner: RunConfig['inner'];
   readonly frozen: FrozenWeights;
+  /** Used on the CPU where the run has one. */
+  readonly packed?: PackedModel | undefined;
   readonly optimizer: Optimizer;
   readonly threads: number;
   readonly device: DeviceChoice;
@@ -104,7 +108,10 @@ export async function compareLearners(
 
 async function createHost(init: LearnerInit, provider: DeviceName): Promise<Learner> {
   const { parameters, gradient } = init.optimizer;
-  const program = await createTrainingProgram({ ...init, parameters, gradient, provider });
+  const { packed } = init;
+  const program = await (packed && provider === 'cpu'
+    ? createPackedTraining({ ...init, packed, parameters, gradient })
+    : createTrainingProgram({ ...init, parameters, gradient, provider }));
   return createHostLearner(program, init.optimizer);
 }
 

@@ -6,6 +6,7 @@
 import { type RunConfig, tokensPerStep } from '@murmuration/base';
 import { progressMs, rateRise, skippedStepsMax } from '../defaults.ts';
 import type { TimeUse, TrainingTrouble, TrainProgress } from '../engine.ts';
+import { sequencesIn } from '../graph/passes.ts';
 import type { Job } from '../process/schedule.ts';
 import type { SampleSource } from '../samples/samples.ts';
 import { giveUp } from './give-up.ts';
@@ -90,7 +91,15 @@ export interface TrainingContext {
 interface TrainingInit extends TrainingContext {
   readonly learner: Learner;
   readonly source: SampleSource;
+  /** The target of padding, in a run on text that has one. */
+  readonly ignored?: number | undefined;
 }
+
+/** Tokens without padding in the latest micro-batch; nothing where samples have no padding. */
+const unpaddedTokens = ({ learner, ignored }: TrainingInit): number | undefined =>
+  ignored === undefined
+    ? undefined
+    : sequencesIn(learner.inputs, ignored).reduce((sum, { tokens }) => sum + tokens.length, 0);
 
 /** What became of a micro-batch: the mean loss of a step that it completed, or nothing yet, or no step. */
 type Outcome = number | 'collecting' | 'skipped' | 'stuck';
@@ -146,19 +155,25 @@ export function createTraining(init: TrainingInit): Training {
       let done = 0;
       let lossSum = 0;
       let stopped = false;
-      const result = (): TrainProgress => ({
-        step: counters.step,
-        stepsSinceEncode: counters.stepsSinceEncode,
-        loss: done > 0 ? lossSum / done : (lastLoss ?? 0),
-        tokensPerSecond: done > 0 ? (done * tokensPerStep(run) * 1_000) / (performance.now() - startedMs) : 0,
-        time: timeUse(),
-      });
+      let tokens = 0;
+      const result = (): TrainProgress => {
+        const perSecond = done > 0 ? 1_000 / (performance.now() - startedMs) : 0;
+        return {
+          step: counters.step,
+          stepsSinceEncode: counters.stepsSinceEncode,
+          loss: done > 0 ? lossSum / done : (lastLoss ?? 0),
+          tokensPerSecond: perSecond * (tokens || done * tokensPerStep(run)),
+          stepsPerSecond: perSecond * done,
+          time: timeUse(),
+        };
+      };
       return {
         activity: 'training',
         async slice() {
           if (stopped || done >= steps) return true;
           if (startedMs === 0) startedMs = reportedMs = performance.now();
           const outcome = await advance(init, learningRate);
+          tokens += unpaddedTokens(init) ?? 0;
           if (typeof outcome === 'number') {
             done++;
             lastLoss = outcome;

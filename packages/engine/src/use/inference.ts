@@ -7,6 +7,8 @@ import { evaluationBatchMax } from '../defaults.ts';
 import type { Evaluation, ExportOptions } from '../engine.ts';
 import { EngineError } from '../errors.ts';
 import type { FrozenWeights } from '../graph/frozen-weights.ts';
+import type { PackedModel } from '../graph/packed-model.ts';
+import { createPackedLoss } from '../graph/packed-program.ts';
 import { createForwardProgram, type ForwardProgram } from '../graph/program.ts';
 import type { RunModel } from '../graph/run-model.ts';
 import { textContextOf } from '../graph/text-model.ts';
@@ -75,6 +77,8 @@ export function createInference(init: {
   readonly runModel: RunModel;
   /** What is exported: the same for all peers of the run. */
   readonly exported: RunModel;
+  /** Measures the loss where the run has one. */
+  readonly packed?: PackedModel | undefined;
   readonly frozen: FrozenWeights;
   readonly data: RunData;
   readonly tokenizer: Tokenizer;
@@ -83,12 +87,16 @@ export function createInference(init: {
   readonly threads: number;
   readonly schedule: Schedule;
 }): Inference {
-  const { run, runModel, frozen, data, schedule } = init;
+  const { run, runModel, packed, frozen, data, schedule } = init;
   const programs = new Map<string, Promise<ForwardProgram>>();
 
   /** Made when first needed; evaluation and generation each have their part of the graph. */
   function programFor(output: string): Promise<ForwardProgram> {
-    const made = programs.get(output) ?? createForwardProgram({ ...init, output });
+    const made =
+      programs.get(output) ??
+      (packed && output === 'loss'
+        ? createPackedLoss({ ...init, packed })
+        : createForwardProgram({ ...init, output }));
     programs.set(output, made);
     return made;
   }

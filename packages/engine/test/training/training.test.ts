@@ -2,14 +2,15 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { exampleRun, parseRunConfig } from '@murmuration/base';
 import type { TrainingTrouble } from '../../src/engine.ts';
+import { createInput, type Inputs } from '../../src/samples/samples.ts';
 import type { Learner } from '../../src/training/learner.ts';
 import { createTraining, freshCounters } from '../../src/training/training.ts';
 
 /** A learner whose micro-batches have these losses, and whose gradient is 1; `rates` gets those of its steps. */
-function learnerOf(losses: readonly number[], rates: number[]): Learner {
+function learnerOf(losses: readonly number[], rates: number[], inputs: Inputs): Learner {
   let [given, collected] = [0, 0];
   return {
-    inputs: {},
+    inputs,
     get collected() {
       return collected;
     },
@@ -32,7 +33,7 @@ function learnerOf(losses: readonly number[], rates: number[]): Learner {
 }
 
 /** Training with these losses, and what it did beside its steps. */
-function trainingOf(losses: readonly number[], accumulate = 1) {
+function trainingOf(losses: readonly number[], accumulate = 1, inputs: Inputs = {}) {
   const rates: number[] = [];
   const troubles: TrainingTrouble[] = [];
   const resets: boolean[] = [];
@@ -40,7 +41,8 @@ function trainingOf(losses: readonly number[], accumulate = 1) {
   const run = parseRunConfig({ ...exampleRun, inner });
   const training = createTraining({
     run,
-    learner: learnerOf(losses, rates),
+    learner: learnerOf(losses, rates, inputs),
+    ignored: inputs.targets && -100,
     source: { position: 0, fill: () => undefined },
     counters: freshCounters(),
     report: () => undefined,
@@ -97,4 +99,13 @@ test('Training ends an order early where the certified parameters, too, give not
   ]);
   await train(2);
   assert.equal(rates.length, 2);
+});
+
+test('Training counts no padding in its speed', async () => {
+  const tokens = createInput('int64', [2, 4]);
+  const targets = { ...tokens, data: BigInt64Array.from([-100, 5, -100, -100, 1, 2, 3, -100], BigInt) };
+  const job = trainingOf([1, 1, 1, 1], 2, { tokens, targets }).plan({ steps: 2, round: 0 });
+  while (!(await job.slice()));
+  const { tokensPerSecond, stepsPerSecond = 0 } = job.result();
+  assert.equal(Math.round(tokensPerSecond / stepsPerSecond), 10);
 });

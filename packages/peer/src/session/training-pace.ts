@@ -189,7 +189,10 @@ export class TrainingPace {
       this.#step = progress.step;
       this.#noteEncoded(progress.step - progress.stepsSinceEncode);
       const roundTokens = this.#run.round.steps * this.#tokensPerStep;
-      if (progress.tokensPerSecond > 0) this.#trainingMs = (1_000 * roundTokens) / progress.tokensPerSecond;
+      if (progress.stepsPerSecond)
+        this.#trainingMs = (1_000 * this.#run.round.steps) / progress.stepsPerSecond;
+      else if (progress.tokensPerSecond > 0)
+        this.#trainingMs = (1_000 * roundTokens) / progress.tokensPerSecond;
       onProgress(progress);
       // An engine for which nothing is finite tries again now and then: the next blocks may help.
       if (progress.step === before && rests === this.#rests)

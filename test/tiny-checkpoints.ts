@@ -1,7 +1,7 @@
 /** Tiny checkpoints in memory, and the logits that transformers gives for them. */
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
-import type { Checkpoint, CheckpointTensor } from '../../src/index.ts';
+import type { Checkpoint, CheckpointTensor } from '@murmuration/checkpoints';
 
 interface Packed {
   readonly shape: readonly number[];
@@ -25,7 +25,7 @@ const valuesOf = ({ data }: Packed): Float32Array =>
   new Float32Array(Uint8Array.from(Buffer.from(data, 'base64')).buffer);
 
 export function readFixture(name: string): Fixture {
-  const file = new URL(`fixtures/${name}.json.gz`, import.meta.url);
+  const file = new URL(`../packages/checkpoints/test/graphs/fixtures/${name}.json.gz`, import.meta.url);
   const content = JSON.parse(gunzipSync(readFileSync(file)).toString()) as Content;
   const tensors = Object.entries(content.tensors).map(([key, packed]): [string, CheckpointTensor] => [
     key,

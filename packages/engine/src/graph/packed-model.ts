@@ -1,0 +1,60 @@
+/** A run's model for packed sequences: its decoder built again, followed by the run's own loss. */
+import { adaptersOf, classesOf } from '@murmuration/autodiff';
+import { adapterInputs, packedGraphOf } from '@murmuration/checkpoints';
+import { type Graph, type Model, pruneModel, renameGraph } from '@murmuration/onnx';
+import type { RunModel } from './run-model.ts';
+
+/** Inputs are the weights and those of a `Pass`; the output is `loss`. */
+export interface PackedModel {
+  readonly model: Model;
+  /** The target of padding and of tokens that are not learned. */
+  readonly ignored: number;
+}
+
+const borders: readonly string[] = ['logits', 'targets', 'loss'];
+
+/** The nodes from `logits` and `targets` to `loss`, under names that no decoder has; nothing if they read more. */
+function lossOf(model: Model): Graph | undefined {
+  const nodes = model.graph.nodes.filter(({ outputs }) => !outputs.includes('logits'));
+  const { graph } = pruneModel({ ...model, graph: { ...model.graph, nodes } }, ['loss']);
+  const read = new Set(graph.nodes.flatMap(({ inputs }) => inputs));
+  if (!read.has('logits') || graph.inputs.some(({ name }) => read.has(name) && name !== 'targets'))
+    return undefined;
+  const renamed = renameGraph(graph, (name) =>
+    name === '' || borders.includes(name) ? name : `loss/${name}`,
+  );
+  return { ...renamed, nodes: renamed.nodes.map((node) => ({ ...node, name: `loss/${node.name}` })) };
+}
+
+/** Returns nothing unless the run trains an open language model with a cross-entropy that can ignore targets. */
+export function packedModelOf(runModel: RunModel, context: number): PackedModel | undefined {
+  const { model, layout, frozen } = runModel;
+  const ignored = classesOf(model)?.ignore;
+  if (ignored === undefined) return undefined;
+  const adapters = adaptersOf(model);
+  const decoder = packedGraphOf(model, { context, adapters });
+  const loss = decoder && lossOf(model);
+  if (!decoder || !loss) return undefined;
+  const names = new Map(
+    adapters.flatMap(({ weight, a, b }) => [
+      [adapterInputs(weight).a, a],
+      [adapterInputs(weight).b, b],
+    ]),
+  );
+  const graph = renameGraph(decoder.graph, (name) => names.get(name) ?? name);
+  const inputs = new Set(graph.inputs.map(({ name }) => name));
+  if (![...layout.slots, ...frozen.slots].every(({ name }) => inputs.has(name))) return undefined;
+  return {
+    ignored,
+    model: {
+      ...decoder,
+      graph: {
+        ...graph,
+        inputs: [...graph.inputs, { name: 'targets', type: 'int64', shape: [1, 'predictions'] }],
+        initializers: [...graph.initializers, ...loss.initializers],
+        nodes: [...graph.nodes, ...loss.nodes],
+        outputs: loss.outputs,
+      },
+    },
+  };
+}

@@ -1,0 +1,90 @@
+/** Tiny open models as programs take them, and padded rows of samples. */
+import assert from 'node:assert/strict';
+import { frozenOf, prepareTraining, storeWeights, type TrainingRequest } from '@murmuration/autodiff';
+import { createLayout, createRandom } from '@murmuration/base';
+import { type Checkpoint, graphOf } from '@murmuration/checkpoints';
+import { parametersOf } from '@murmuration/onnx';
+import fc from 'fast-check';
+import { openFrozenWeights } from '../../src/graph/frozen-weights.ts';
+import { packedModelOf } from '../../src/graph/packed-model.ts';
+import type { RunModel } from '../../src/graph/run-model.ts';
+import { type Inputs, type InputValues, sizeInputs } from '../../src/samples/samples.ts';
+
+export const ignored = -100;
+
+interface Size {
+  readonly batch: number;
+  readonly context: number;
+}
+
+/** Tokens with their targets. */
+export type Row = readonly (readonly [number, number])[];
+
+/** Adapters begin with arbitrary values, so that each has a gradient. */
+export function openModel(
+  checkpoint: Checkpoint,
+  { labelSmoothing = 0, ...request }: Omit<TrainingRequest, 'loss'> & { readonly labelSmoothing?: number },
+  { batch, context }: Size,
+) {
+  const loss = { kind: 'cross-entropy', ignoreIndex: ignored, labelSmoothing } as const;
+  const { model, ...values } = prepareTraining(graphOf(checkpoint), { ...request, loss, text: {} });
+  const declarations = parametersOf(model);
+  const runModel: RunModel = {
+    model,
+    declarations,
+    layout: createLayout(declarations),
+    frozen: createLayout(frozenOf(model)),
+    averages: [],
+    moments: [],
+    inputs: model.graph.inputs.filter(({ name }) => name === 'tokens' || name === 'targets'),
+  };
+  const packed = packedModelOf(runModel, context);
+  assert.ok(packed);
+  const random = createRandom('adapters');
+  return {
+    runModel,
+    packed,
+    frozen: openFrozenWeights(model, storeWeights(frozenOf(model), values.frozen)),
+    parameters:
+      request.trains.kind === 'lora'
+        ? Float32Array.from({ length: runModel.layout.length }, () => (random.unit() - 0.5) / 8)
+        : values.parameters,
+    sizes: sizeInputs(runModel.inputs, batch, { tokens: [context], targets: [context] }),
+    threads: 1,
+    noiseSeed: '',
+    checkpointActivations: false,
+  };
+}
+
+/** Rows of any length, which begin with a part of one prompt; some targets do not count. */
+export function rowsOf({ batch, context }: Size): fc.Arbitrary<readonly Row[]> {
+  const token = fc.nat(40);
+  const row = (maxLength: number): fc.Arbitrary<Row> =>
+    fc.array(fc.tuple(token, fc.oneof(token, fc.constant(ignored))), { maxLength, size: 'max' });
+  const rows = fc.array(fc.tuple(fc.nat(context / 2), row(context)), { minLength: batch, maxLength: batch });
+  return fc
+    .tuple(row(context / 2), rows)
+    .map(([prompt, all]) =>
+      all.map(([shared, own]) => [...prompt.slice(0, shared), ...own].slice(0, context)),
+    );
+}
+
+export function fillRows(inputs: Inputs, rows: readonly Row[]): Inputs {
+  const [tokens, targets] = [inputs.tokens as InputValues, inputs.targets as InputValues];
+  const context = tokens.shape[1] as number;
+  (tokens.data as BigInt64Array).fill(0n);
+  (targets.data as BigInt64Array).fill(BigInt(ignored));
+  for (const [index, row] of rows.entries())
+    for (const [position, [token, target]] of row.entries()) {
+      tokens.data[index * context + position] = BigInt(token);
+      targets.data[index * context + position] = BigInt(target);
+    }
+  return inputs;
+}
+
+const normOf = (values: Float32Array): number =>
+  Math.sqrt(values.reduce((sum, value) => sum + value * value, 0));
+
+/** As a share of the expected vector's norm. */
+export const differenceOf = (values: Float32Array, expected: Float32Array): number =>
+  normOf(values.map((value, index) => value - (expected[index] as number))) / (normOf(expected) || 1);
