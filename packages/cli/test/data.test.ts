@@ -59,3 +59,14 @@ test('murmur data show names the speakers of a chat export, and --speaker choose
   assert.match(await shown('--speaker', 'ada'), /assistant: Thanks!.* learning "Ada"/);
   assert.match(await shown('--speaker', 'Eve'), /no speaker "Eve"; there are: "Ben", "Ada"/);
 });
+
+test('murmur data show prints what a peer of the run would warn of, or refuse', async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'murmuration-data-'));
+  t.after(() => rmSync(folder, { recursive: true, force: true }));
+  const [text, store] = [join(folder, 'a.txt'), join(folder, 'run')];
+  writeFileSync(text, 'The key is in the shed.');
+  await runMurmur('init', '--store', store, '--width', '16', '--layers', '1', '--heads', '1');
+  const shown = await runMurmur('data', 'show', text, '--store', store);
+  assert.match(shown.stdout, /One epoch: 1 training sample, 24 tokens\n\nWarning: No validation split/);
+  assert.equal(shown.code, 0);
+});

@@ -10,7 +10,7 @@ import { readKnown } from './read-known.ts';
 import { chooseSmallSplit, isSmall } from './small-split.ts';
 import { spansOf } from './spans.ts';
 import { openStoredStream, partsOf } from './stored-stream.ts';
-import { type SplitMaking, takeSplit } from './take-split.ts';
+import { type Split, type SplitMaking, takeSplit } from './take-split.ts';
 import { extentsOf, type StoredFile, splitColumns, TokenStore } from './token-store.ts';
 import { withoutStale } from './without-stale.ts';
 
@@ -44,8 +44,6 @@ function openStreams(
   };
 }
 
-type Split = Pick<SplitMaking, 'threshold' | 'small'>;
-
 const usualSplit = ({ heldOut = heldOutShare }: CorpusInit): Split => ({ threshold: heldOut });
 
 const isUsual = (init: CorpusInit, { threshold, small }: Split): boolean =>
@@ -62,7 +60,7 @@ const makingOf = ({ tokenizer, seed, learnsAll = false }: CorpusInit, split: Spl
 
 /** The whole text decides the split of little text: then this is how to read it again. */
 interface OtherSplit {
-  readonly split: Split;
+  readonly other: Split;
   readonly missing: readonly string[];
 }
 
@@ -73,7 +71,7 @@ async function otherSplit(
   read: ReadInto<unknown>,
 ): Promise<Split | undefined> {
   const { threshold: share } = usualSplit(init);
-  if (share === 0 || split.small) return undefined;
+  if (share === 0 || split.small || init.split) return undefined;
   const { kept: files, drawn } = taker;
   if (isSmall(files)) return { threshold: 0, small: await chooseSmallSplit(init, { files, share }, read) };
   const threshold = drawn.lowest < drawn.highest ? thresholdOf(share, drawn) : 0;
@@ -96,11 +94,11 @@ async function readOnce<Report>(
     store.flush();
     const missing = isUsual(init, split) ? noteMissing(store, taker.kept) : [];
     const other = await otherSplit(init, { split, taker }, read);
-    if (other) return { split: other, missing };
+    if (other) return { other, missing };
     store = withoutStale(store, taker.kept, making);
     const files = taker.kept.map(({ file }) => store.find(file) as StoredFile);
     const reading = noteReading(store, files, tokenizer);
-    return { report, missing, ...openStreams(store.directory, tokenizer, { files, reading }) };
+    return { report, missing, split, ...openStreams(store.directory, tokenizer, { files, reading }) };
   } finally {
     store.close();
   }
@@ -122,11 +120,11 @@ async function recallOnce<Report>(
     const known = await readKnown(taker, read);
     if (!known) return undefined;
     const other = await otherSplit(init, { split, taker }, read);
-    if (other) return { split: other, missing: [] };
+    if (other) return { other, missing: [] };
     const reading = sameReading(store, taker.kept);
     if (!reading) return undefined;
     const streams = openStreams(store.directory, tokenizer, { files: taker.kept, reading });
-    return { ...known, missing: [], ...streams };
+    return { ...known, missing: [], split, ...streams };
   } finally {
     store.close();
   }
@@ -137,14 +135,14 @@ async function withSplit<Result extends Corpus<unknown> | undefined>(
   init: CorpusInit,
   once: (split: Split) => Promise<Result | OtherSplit>,
 ): Promise<Result> {
-  let split = usualSplit(init);
+  let split = init.split ?? usualSplit(init);
   const missing: string[] = [];
   for (let attempts = 0; attempts < attemptsMax; attempts++) {
     const result = await once(split);
     if (!result) return result;
     for (const path of result.missing) missing.push(path);
-    if (!('split' in result)) return { ...result, missing };
-    split = result.split;
+    if (!('other' in result)) return { ...result, missing };
+    split = result.other;
   }
   throw diskError(new Error('the texts change all the time'), 'read', init.directory);
 }

@@ -1,5 +1,5 @@
 import type { ConversationPart, TokenIds, Tokenizer, Turn } from '@murmuration/data';
-import { learnedLength, unlearned } from '@murmuration/data';
+import { encodePrompt, learnedLength, unlearned } from '@murmuration/data';
 
 /** Tokens of a text, and how much of it they predict. */
 export interface Encoded {
@@ -15,12 +15,8 @@ export function encodeText(text: Uint8Array, tokenizer: Tokenizer): Encoded {
 
 /** A passage as a sample of its own: the tokens of a prompt that begins with it. */
 export function encodePassage(text: Uint8Array, tokenizer: Tokenizer): Encoded {
-  const { tokens, ...counts } = encodeText(
-    text.subarray(0, text.findLastIndex((byte) => byte !== 0x20) + 1),
-    tokenizer,
-  );
-  const before = tokenizer.begin ?? tokenizer.end;
-  return { ...counts, tokens: before === undefined ? tokens : Uint32Array.from([before, ...tokens]) };
+  const tokens = Uint32Array.from(encodePrompt(tokenizer, new TextDecoder().decode(text).replace(/ +$/, '')));
+  return { tokens, bytes: text.length, textTokens: Math.max(0, tokens.length - 1) };
 }
 
 function partsOf(turns: readonly Turn[], tokenizer: Tokenizer): readonly ConversationPart[] | undefined {

@@ -12,15 +12,19 @@ import type { TextTaker, Tokenizer, TokenStream } from '@murmuration/data';
 import type { Units } from './choose-units.ts';
 import type { FilesRead } from './reading-pace.ts';
 import type { TokenFile } from './stored-stream.ts';
+import type { Split } from './take-split.ts';
 
 export type { Units } from './choose-units.ts';
 export { countTokens } from './count-tokens.ts';
 export { createCorpus, recallCorpus } from './create-corpus.ts';
 export { createUnitCorpus, recallUnitCorpus } from './create-unit-corpus.ts';
+export { smallBytesMax } from './defaults.ts';
+export { encodeConversation } from './encoded.ts';
 export { CorpusError, type CorpusErrorCode } from './errors.ts';
 export { filesRead } from './files-read.ts';
 export { createPace, type FilesRead } from './reading-pace.ts';
 export type { TokenFile } from './stored-stream.ts';
+export type { Split } from './take-split.ts';
 
 /** How far a reading is. */
 export interface CorpusProgress extends FilesRead {
@@ -36,6 +40,8 @@ export interface CorpusInit {
   readonly tokenizer: Tokenizer;
   /** Share of the text that is held out, in [0, 1); 0.1 by default. */
   readonly heldOut?: number | undefined;
+  /** That of another corpus, for some of its files: they are split as they are there. */
+  readonly split?: Split | undefined;
   /** Whether all of a conversation is predicted, not its answers alone. */
   readonly learnsAll?: boolean | undefined;
   /**
@@ -59,6 +65,8 @@ export interface Corpus<Report> {
   trainingFile(): TokenFile;
   /** What is measured of the text that is never trained on; empty where there is too little, or all repeats itself. */
   readonly heldOut: TokenStream;
+  /** What decided the sides; absent of units, where nothing but the seed does. */
+  readonly split?: Split;
   /** What `read` gave. */
   readonly report: Report;
   /** Files of earlier readings that are gone now; told once. */

@@ -47,6 +47,7 @@ export { type DeviceChoice, type DeviceName, type DeviceWish, deviceWishes } fro
 export { loadRuntime, ownErrorsOnly } from './runtime/load-runtime.ts';
 export { openInPlaceSession } from './runtime/open-session.ts';
 export type { InPlaceSession } from './runtime/session.ts';
+export { type CheckedRun, checkTexts } from './samples/check-texts.ts';
 export { openRunTokenizer } from './samples/run-tokenizer.ts';
 export { resolveDevice } from './training/device/resolve-device.ts';
 export type { StepParts } from './training/step-parts.ts';

@@ -1,10 +1,11 @@
 import type { DocumentsReport } from '@murmuration/documents';
+import type { DescribedTexts } from '@murmuration/run';
 import { type Command, Option } from 'commander';
 import { exitCodes } from '../exit-codes.ts';
 import { createReadingView } from '../terminal/reading-view.ts';
 import { sayWrapped } from '../terminal/say-wrapped.ts';
 import { formatTable } from '../terminal/table.ts';
-import { formatBytes, formatCount } from '../words/format.ts';
+import { counted, formatBytes, formatCount } from '../words/format.ts';
 import { badRowsOption, fieldOption, speakerOption, withJson } from './options.ts';
 import { resolveModelOptions } from './resolve-model.ts';
 
@@ -41,7 +42,7 @@ Example:
   murmur data show answers.csv --field answer
   murmur data show result.json --speaker 'Ada Miller'
 
-Exit code 1: there is no text.`,
+Exit code 1: there is no text, or a peer would refuse it.`,
     )
     .action(showData);
 }
@@ -57,9 +58,12 @@ async function showData(paths: string[], { json, store, badRows, ...how }: DataO
     badRowsMax: badRows && badRows / 100,
     onProgress: view.show,
   }).finally(view.close);
-  if (json) console.log(JSON.stringify(report));
-  else await print(report);
-  if (report.documents === 0) process.exitCode = exitCodes.failure;
+  const { warnings, ...facts } = report;
+  if (json) {
+    console.log(JSON.stringify(facts));
+    for (const warning of warnings) console.error(`Warning: ${warning}`);
+  } else await print(report);
+  if (report.documents === 0 || report.refusal !== undefined) process.exitCode = exitCodes.failure;
 }
 
 /** More files than this are counted by their reasons. */
@@ -75,7 +79,20 @@ async function printFiles(title: string, files: DocumentsReport['left']): Promis
   sayWrapped(`  and ${rest.length} more, which --json names: ${countReasons(rest).join(', ')}`);
 }
 
-async function print({ formats, left, guesses, beginning, ...total }: DocumentsReport): Promise<void> {
+function printTraining({
+  training,
+  warnings,
+  refusal,
+}: Pick<DescribedTexts, 'training' | 'warnings' | 'refusal'>): void {
+  if (training)
+    sayWrapped(
+      `\nOne epoch: ${counted(training.samples, 'training sample')}, ${formatCount(training.tokens)} tokens`,
+    );
+  for (const warning of warnings) sayWrapped(`\nWarning: ${warning}`);
+  if (refusal !== undefined) sayWrapped(`\nA peer would not start. ${refusal}`);
+}
+
+async function print({ formats, left, guesses, beginning, ...total }: DescribedTexts): Promise<void> {
   if (total.files === 0 && left.length === 0) {
     console.log('there are no files');
     return;
@@ -90,6 +107,7 @@ async function print({ formats, left, guesses, beginning, ...total }: DocumentsR
   console.log(formatTable(['format', 'files', 'texts', 'size', 'tokens'], rows));
   if (beginning !== '')
     sayWrapped(`\nThe first text begins:\n${beginning.trimEnd().replace(/^/gm, '  ')}`, 2, 2);
+  printTraining(total);
   await printFiles(
     'Perhaps with wrong letters (then save it as UTF-8)',
     guesses.map(({ path, guess }) => ({ path, reason: guess })),

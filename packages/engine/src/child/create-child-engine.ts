@@ -109,6 +109,7 @@ export async function createChildEngine(
       paths: init.data,
       field: init.field,
       speaker: init.speaker,
+      trainedOn: init.trainedOn,
       splitSeed: runId,
       batch,
       inputs,

@@ -42,6 +42,8 @@ export interface TextFiles {
   readonly learnsAll: boolean;
   /** As `CorpusInit.hasPassages`. */
   readonly hasPassages?: boolean | undefined;
+  /** As `CorpusInit.split`. */
+  readonly split?: CorpusInit['split'];
   /** Only so much is read, for a look at its beginning. */
   readonly bytesMax?: number | undefined;
   readonly onReading?: ((progress: ReadingProgress) => void) | undefined;
@@ -73,7 +75,7 @@ const readerOf =
     const units = unit === undefined ? undefined : { field: unitFieldOf(unit) };
     const report = await (bytesMax === undefined
       ? readTexts(paths, taker, { ...options, field, speaker, units, badRowsMax })
-      : readBeginning(paths, taker, { field, speaker, units, bytesMax }));
+      : readBeginning(paths, taker, { field, speaker, units, badRowsMax, bytesMax }));
     if (report?.documents === 0) throw noText(paths, report.left);
     return report;
   };
@@ -83,8 +85,8 @@ const readerOf =
  * `too-little-text`, `too-much-text`, `disk-full`, `disk`.
  */
 export async function readCorpus(directory: string, files: TextFiles, heldOut?: 0): Promise<TextCorpus> {
-  const { seed, tokenizer, learnsAll, hasPassages, unit, onReading: onProgress } = files;
-  const init: CorpusInit = { directory, seed, tokenizer, learnsAll, hasPassages, heldOut, onProgress };
+  const { seed, tokenizer, learnsAll, hasPassages, split, unit, onReading: onProgress } = files;
+  const init: CorpusInit = { directory, seed, tokenizer, learnsAll, hasPassages, split, heldOut, onProgress };
   try {
     return unit === undefined
       ? await createCorpus(init, readerOf(files))

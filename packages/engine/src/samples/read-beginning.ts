@@ -19,7 +19,7 @@ export async function readBeginning(
   {
     bytesMax,
     ...options
-  }: Pick<ReadingOptions, 'field' | 'speaker' | 'units'> & { readonly bytesMax: number },
+  }: Pick<ReadingOptions, 'field' | 'speaker' | 'units' | 'badRowsMax'> & { readonly bytesMax: number },
 ): Promise<DocumentsReport | undefined> {
   const enough = new AbortController();
   let bytes = 0;

@@ -16,6 +16,8 @@ export interface SampleFiles {
    * name of a field whose value says whose a record is.
    */
   readonly unit?: string | undefined;
+  /** What the peer trains on, where this engine has no `paths`. */
+  readonly trainedOn?: readonly string[] | undefined;
   /** Decides what is held out. */
   readonly splitSeed: string;
   readonly batch: number;

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import type { SettingsOf } from '@murmuration/base';
-import { filesRead } from '@murmuration/corpus';
+import { filesRead, smallBytesMax } from '@murmuration/corpus';
 import { createSampler, type TokenArray, type TokenStream } from '@murmuration/data';
 import { beyondTokenBytes, evaluationContextMax } from '../defaults.ts';
 import { EngineError } from '../errors.ts';
@@ -8,6 +9,7 @@ import { withCheckedSamples } from './checked-samples.ts';
 import { readCorpus, readCorpusOnce, recallText, removeOnceRead, type TextFiles } from './corpus.ts';
 import type { SampleReader } from './reader.ts';
 import type { EvaluationBatch, EvaluationRequest, InputValues, RunData } from './samples.ts';
+import { shareFiles } from './shared-files.ts';
 import { evaluationBatches } from './text-evaluation.ts';
 import { type PlannedText, planText } from './text-report.ts';
 import { textUnits } from './text-units.ts';
@@ -43,6 +45,8 @@ export interface TextDataInit extends Omit<TextFiles, 'seed' | 'learnsAll' | 'ha
   /** Where the tokens stay, for the next start. */
   readonly directory: string;
   readonly splitSeed: string;
+  /** What the peer trains on, where this engine has no `paths`. */
+  readonly trainedOn?: readonly string[] | undefined;
   readonly context: number;
   readonly batch: number;
   /** Target of a token that is read and never predicted; unless given, all are predicted. */
@@ -53,16 +57,28 @@ export interface TextDataInit extends Omit<TextFiles, 'seed' | 'learnsAll' | 'ha
   readonly onMissing?: ((files: readonly string[]) => void) | undefined;
 }
 
+/** How text is read for a model. */
+export const readingOf = ({
+  splitSeed,
+  ignored,
+  modelContext,
+}: Pick<TextDataInit, 'splitSeed' | 'ignored' | 'modelContext'>): Pick<
+  TextFiles,
+  'seed' | 'learnsAll' | 'hasPassages'
+> => ({
+  seed: splitSeed,
+  learnsAll: ignored === undefined,
+  hasPassages: ignored !== undefined && modelContext !== undefined,
+});
+
 /**
  * Conversations one by one and windows of `context` tokens of other text, as inputs `tokens` and `targets`, the tokens
  * that follow. The split's seed is the run's. Throws as `readCorpus` and `planText`.
  */
 export async function readTextData(init: TextDataInit): Promise<RunData> {
-  const { paths, directory, splitSeed, tokenizer, context, batch, ignored } = init;
+  const { paths, directory, tokenizer, context, batch, ignored } = init;
   const { badRowsMax, unit, modelContext } = init;
-  const learnsAll = ignored === undefined;
-  const hasPassages = !learnsAll && modelContext !== undefined;
-  const reading = { seed: splitSeed, tokenizer, learnsAll, hasPassages, badRowsMax, unit };
+  const reading = { ...readingOf(init), tokenizer, badRowsMax, unit };
   const texts = join(directory, 'texts');
   removeOnceRead(directory);
   const corpus =
@@ -86,6 +102,19 @@ export async function readTextData(init: TextDataInit): Promise<RunData> {
   const plan = planned?.plan;
   if (corpus && corpus.missing.length > 0) init.onMissing?.(corpus.missing);
 
+  /** All of a small data set decides its split: some of its files alone would hold out what the peer trains on. */
+  async function splitFor(from: readonly string[]): Promise<TextFiles['split']> {
+    const { trainedOn = paths, field, speaker } = init;
+    if (unit !== undefined || !shareFiles(from, trainedOn)) return undefined;
+    if (corpus) return corpus.split;
+    if (isDeepStrictEqual(from, trainedOn)) return undefined;
+    const files = { ...reading, paths: trainedOn, field, speaker, bytesMax: smallBytesMax };
+    // Files that are gone must not keep the others from being measured.
+    const whole = await readCorpusOnce(directory, files).catch(() => undefined);
+    whole?.close();
+    return whole?.split;
+  }
+
   async function measured(request: EvaluationRequest): Promise<MeasuredText> {
     const { data, field, speaker, part, bytesMax } = request;
     const from = data ?? paths;
@@ -94,7 +123,9 @@ export async function readTextData(init: TextDataInit): Promise<RunData> {
     if (corpus && !data && part === 'held-out') return { stream: corpus.heldOut };
     if (part === 'held-out') {
       const files = { ...reading, paths: from, field, speaker };
-      const { heldOut, close } = (await recallText(texts, files)) ?? (await readCorpusOnce(directory, files));
+      const { heldOut, close } =
+        (await recallText(texts, files)) ??
+        (await readCorpusOnce(directory, { ...files, split: await splitFor(from) }));
       return { stream: heldOut, close };
     }
     const beginning = bytesMax && bytesMax + beyondTokenBytes * request.batch * context;

@@ -1,6 +1,6 @@
+import { FactError, MiB } from '@murmuration/base';
 import { byteTokenizer, type TextTaker, type Tokenizer } from '@murmuration/data';
-import type { DocumentsReport } from '@murmuration/documents';
-import type { ReadingProgress } from '@murmuration/engine';
+import type { CheckedRun, ReadingProgress, TextsReport } from '@murmuration/engine';
 import { openStore } from '@murmuration/store';
 import { RunError } from '../errors.ts';
 import { runOf } from '../folder/run-of.ts';
@@ -23,43 +23,88 @@ export interface TextsOptions {
   onProgress?(progress: ReadingProgress): void;
 }
 
-async function tokenizerOf(directory: string): Promise<Tokenizer> {
+/** `training` is there for the folder of a run, whose context decides it. */
+export interface DescribedTexts extends TextsReport {
+  /** What a peer would warn of when it starts. */
+  readonly warnings: readonly string[];
+  /** Why it would not start. */
+  readonly refusal?: string;
+}
+
+/** So much text is split as a peer would, which takes room on the disk and as much time again. */
+const checkedBytesMax: number = 16 * MiB;
+
+interface Reader {
+  readonly tokenizer: Tokenizer;
+  readonly run?: CheckedRun;
+  /** Of a peer that trains with differential privacy. */
+  readonly unit?: string | undefined;
+}
+
+async function readerOf(directory: string): Promise<Reader> {
   const store = openStore({ directory, readOnly: true });
   try {
-    const { data } = (await runOf(store)).run;
+    const { run, runId } = await runOf(store);
+    const { data } = run;
     if (data.kind !== 'text')
       throw new RunError(`${directory}: expected a run that learns from text, got one of ${data.kind}`, {
         code: 'not-text',
         kind: data.kind,
       });
     const { openRunTokenizer } = await import('@murmuration/engine');
-    return openRunTokenizer(
+    const { savedConfig } = await import('@murmuration/peer');
+    const tokenizer = openRunTokenizer(
       data,
       data.tokenizer === 'bytes' ? undefined : store.blobPath(data.tokenizer.file),
     );
+    const graph = await store.getBlob(run.model.graph);
+    return { tokenizer, run: { runId, data, graph }, unit: savedConfig(store).privacy?.unit };
   } finally {
     store.close();
   }
 }
 
-async function chooseTokenizer({ directory, tokenizer }: TextsOptions): Promise<Tokenizer> {
-  if (directory !== undefined) return tokenizerOf(directory);
+/** That of a `tokenizer.json`, or of the folder that has it; bytes without a path. */
+export async function tokenizerAt(path: string | undefined): Promise<Tokenizer> {
   const { readTokenizer } = await import('@murmuration/engine');
   const { openTokenizer } = await import('@murmuration/tokenizer');
-  const source = readTokenizer(tokenizer);
+  const source = readTokenizer(path);
   return source ? openTokenizer(source) : byteTokenizer;
+}
+
+async function check(
+  { paths, field, speaker, badRowsMax }: TextsOptions,
+  { tokenizer, run, unit }: Reader,
+  bytes: number,
+): Promise<Pick<DescribedTexts, 'training' | 'warnings' | 'refusal'>> {
+  const { checkTexts } = await import('@murmuration/engine');
+  const isWhole = bytes <= checkedBytesMax;
+  const bytesMax = isWhole ? undefined : checkedBytesMax;
+  const ofPart = (text: string): string =>
+    isWhole ? text : `In the first ${checkedBytesMax / MiB} MiB: ${text}`;
+  try {
+    const training = await checkTexts({ paths, field, speaker, badRowsMax, tokenizer, unit, bytesMax }, run);
+    return { ...(run && isWhole && { training }), warnings: training.warnings.map(ofPart) };
+  } catch (error) {
+    if (!(error instanceof FactError) || !['too-little-text', 'bad-privacy'].includes(error.code))
+      throw error;
+    return isWhole ? { warnings: [], refusal: error.message } : { warnings: [ofPart(error.message)] };
+  }
 }
 
 /**
  * What a peer would learn from files, and what it would leave out and why. Throws `TokenizerError`, `DocumentsError`
  * for a path where nothing is, and `RunError` `no-store`, `not-text` for a folder without a run of text.
  */
-export async function describeTexts(options: TextsOptions): Promise<DocumentsReport> {
+export async function describeTexts(options: TextsOptions): Promise<DescribedTexts> {
   const { countTokens, createPace } = await import('@murmuration/corpus');
   const { readTexts } = await import('@murmuration/documents');
   const { paths, field, speaker, badRowsMax, onProgress } = options;
   const secondsLeft = createPace();
-  const tokenizer = await chooseTokenizer(options);
+  const { directory } = options;
+  const reader =
+    directory === undefined ? { tokenizer: await tokenizerAt(options.tokenizer) } : await readerOf(directory);
+  const { tokenizer } = reader;
   const counter = countTokens(tokenizer);
   const first = new FirstConversation(tokenizer);
   const taker: TextTaker = {
@@ -75,5 +120,6 @@ export async function describeTexts(options: TextsOptions): Promise<DocumentsRep
     badRowsMax,
     onProgress: (read) => onProgress?.({ ...read, secondsLeft: secondsLeft(read) }),
   });
-  return first.text === '' ? report : { ...report, beginning: first.text };
+  const checked = report.documents > 0 ? await check(options, reader, report.bytes) : { warnings: [] };
+  return { ...report, ...(first.text !== '' && { beginning: first.text }), ...checked };
 }
