@@ -27,3 +27,6 @@ export const renderStepsMax = 2_000_000;
 
 /** Characters that a template may write, or hold in one value. */
 export const renderedCharactersMax: number = 16 * MiB;
+
+/** Exchanges of a long conversation whose answers are searched together; each group also renders two neighbours. */
+export const exchangesAtOnce = 8;

@@ -47,7 +47,12 @@ export function findAnswers(written: Written): readonly Answer[] {
   return answers;
 }
 
-function attempt({ render }: Written, turns: readonly Turn[], asksForAnswer: boolean): string | undefined {
+/** Nothing where the template refuses. */
+export function attempt(
+  { render }: Written,
+  turns: readonly Turn[],
+  asksForAnswer: boolean,
+): string | undefined {
   try {
     return render(turns, asksForAnswer);
   } catch {

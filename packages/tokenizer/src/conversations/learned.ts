@@ -1,6 +1,7 @@
 /** Which characters of a conversation are learned. */
-import { findAnswers, type Span, type Written } from './answers.ts';
+import type { Span, Written } from './answers.ts';
 import { generationEnd, generationStart } from './guard.ts';
+import { findAnswersInGroups } from './long-conversations.ts';
 import type { ToolSupport } from './messages.ts';
 
 const tagged = new RegExp(`${generationStart}[^${generationEnd}]*${generationEnd}`, 'g');
@@ -24,7 +25,7 @@ export function findLearned(
     if (toolCalls?.length) return support.writesCalls;
     return content.trim() !== '' || !reasoning || text.includes(reasoning.trim());
   };
-  if (marked === text) return findAnswers(written).filter(({ turn }) => isLearned(turn));
+  if (marked === text) return findAnswersInGroups(written).filter(({ turn }) => isLearned(turn));
 
   const spans = Array.from(marked.matchAll(tagged), ({ index, 0: { length } }, before) => ({
     from: index - 2 * before,
@@ -34,7 +35,7 @@ export function findLearned(
   if (answerTurns.every(isLearned)) return spans;
   if (answerTurns.length === spans.length)
     return spans.filter((_, at) => isLearned(answerTurns[at] as number));
-  const answers = findAnswers(written);
+  const answers = findAnswersInGroups(written);
   return spans.filter(({ from, to }) => {
     const inside = answers.filter((answer) => answer.from < to && from < answer.to);
     return inside.length > 0 && inside.every(({ turn }) => isLearned(turn));
