@@ -72,8 +72,10 @@ export function takeWeightsOut(
   for (const tensor of trained) checkValues(tensor, true);
   // In one pass, since values may be read from disk each time.
   const listed = frozen.map((tensor) => {
-    checkValues(tensor, false);
-    return list(tensor);
+    const weight = list(tensor);
+    // Only finite values are given fewer bits.
+    if (weight.bits === undefined) checkValues(tensor, false);
+    return weight;
   });
   return {
     model: {
