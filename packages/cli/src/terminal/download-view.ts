@@ -7,6 +7,8 @@ import { fitWidth } from './text-width.ts';
 /** Time between two lines in a terminal, and in a log. */
 const redrawMs = 0.2 * second;
 const logMs = 10 * second;
+/** Earlier speeds are mostly the time to connect. */
+const settledMs = 3 * second;
 
 /** A download's progress: one steady line in a terminal, plain lines elsewhere. */
 export interface DownloadView {
@@ -33,7 +35,7 @@ export function createDownloadView(
         result = `downloaded ${name}: ${formatBytes(totalBytes)} in ${formatDuration(passedMs)}`;
       if (timeMs - shownMs < (view ? redrawMs : logMs)) return;
       shownMs = timeMs;
-      const perMs = passedMs >= second ? (bytes - first.bytes) / passedMs : 0;
+      const perMs = passedMs >= settledMs ? (bytes - first.bytes) / passedMs : 0;
       const speed =
         perMs > 0
           ? `, ${formatBytes(perMs * second)}/s, ${formatDuration(Math.max(second, (totalBytes - bytes) / perMs))} left`
