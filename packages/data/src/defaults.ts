@@ -24,6 +24,9 @@ export const heldOutShare = 0.1;
 /** A held-out segment of which more than this share, in bytes, stands in training line for line measures memory. */
 export const knownShareMax = 0.5;
 
+/** Conversations that are evaluated however little is asked for: the loss of one answer is mostly chance. */
+export const evaluatedSpansMin = 8;
+
 /** Most bytes of one token stream: token counts and positions stay far below 2³². */
 export const textBytesMax: number = 1 * GiB;
 

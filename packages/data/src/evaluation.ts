@@ -1,3 +1,4 @@
+import { evaluatedSpansMin } from './defaults.ts';
 import { DataError } from './errors.ts';
 import { planSamples, type SamplePlan } from './sample-plan.ts';
 import { checkShape, writeRows } from './sampler.ts';
@@ -85,7 +86,7 @@ function* interleaved(left: Generator<Rows, void>, right: Generator<Rows, void>)
  * Batches that predict every token but the first exactly once. Running text is in order: first batches of [batch,
  * context], then one of fewer rows, then one row that is shorter, as far as there are any. Between them stands each
  * conversation or passage alone, at its own length. With `bytesMax` it ends before the batch that would predict more text
- * bytes, but not before the first. Throws `DataError` `too-little-text`, `bad-input`.
+ * bytes, but not before the first, or the first few that have one row. Throws `DataError` `too-little-text`, `bad-input`.
  *
  * Bits per byte of a text: Σ meanLoss · predicted ÷ ln 2 ÷ Σ bytes.
  */
@@ -104,15 +105,16 @@ export function* evaluationWindows(
   const isLearned = (token: number): boolean => token < unlearned && stream.isText(token);
   const isWhole = plan.conversations.skipped + plan.conversations.truncated === 0;
   const all = interleaved(spanRows(stream, plan, options), textRows(plan, options));
+  const batchesMin = plan.starts.length > 0 && !options.isPadded ? evaluatedSpansMin : 1;
   let textTokens = 0;
   let covered = 0;
-  for (let next = all.next(), isFirst = true; !next.done; isFirst = false) {
+  for (let next = all.next(), given = 0; !next.done; given++) {
     const { sequences, rows, columns }: Rows = next.value;
     next = all.next();
     for (const sequence of sequences) textTokens += sequence.subarray(1).filter(isLearned).length;
     const reached =
       next.done && isWhole ? stream.bytes : Math.round(stream.bytes * (textTokens / stream.textTokens));
-    if (!isFirst && reached > bytesMax) return;
+    if (given >= batchesMin && reached > bytesMax) return;
     const tokens = new BigInt64Array(rows * columns);
     const targets = new BigInt64Array(rows * columns);
     const predicted = writeRows(sequences, { tokens, targets, columns, ignored });

@@ -1,7 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fc } from '../../../test/properties.ts';
-import { createTokenStream, DataError, evaluationWindows, streamOfTokens, unlearned } from '../src/index.ts';
+import {
+  createTokenStream,
+  DataError,
+  evaluationWindows,
+  streamOfTokens,
+  type TokenStream,
+  unlearned,
+} from '../src/index.ts';
 import { documentOf, textOf } from './texts.ts';
 
 test('evaluationWindows predicts every token but the first once, in order, and counts every byte', () => {
@@ -96,4 +103,17 @@ test('evaluationWindows leaves out of count what is only read', () => {
     Array(6).fill([10, 10, 0]),
   );
   assert.equal(windows[2]?.tokens[0], 60n);
+});
+
+test('evaluationWindows gives several conversations however few bytes are asked for, and text between them', () => {
+  const conversation = [1 + unlearned, 2, 3];
+  const stream: TokenStream = {
+    ...streamOfTokens(Uint32Array.from([...Array(20).fill(conversation).flat(), ...Array(41).fill(9)])),
+    spans: () => Array.from({ length: 20 }, (_, i) => ({ kind: 'conversation', start: 3 * i, length: 3 })),
+  };
+  const windows = evaluationWindows(stream, { context: 4, batch: 1, ignored: -1, bytesMax: 1 });
+  assert.deepEqual(
+    Array.from(windows, ({ columns }) => columns),
+    [2, 4, 2, 2, 4, 2, 2, 4],
+  );
 });

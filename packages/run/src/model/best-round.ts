@@ -29,7 +29,7 @@ export async function bestRound(directory: string): Promise<BestRound> {
     const best = bestOf(rounds);
     if (!best)
       throw new RunError(
-        `${directory}: no round was measured yet. A peer that trains measures the common model now and then, the first time after a few rounds`,
+        `${directory}: no round was measured yet. A peer that trains measures the common model now and then, the first time after a few rounds, unless its data set is too small for a validation split`,
         { code: 'no-best', directory },
       );
     return { run, unit: unitOf(run), best, rounds, state: store.bestState() };

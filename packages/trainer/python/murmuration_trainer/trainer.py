@@ -26,7 +26,7 @@ from .optimizer import Optimizer
 from .options import Options
 from .orders import Gradient, Train
 from .ranks import Ranks
-from .run import Run, Text, TensorSlot
+from .run import Run, TensorSlot, Text
 from .samples import Distributor, Feed, MicroBatch, Step, TextReader, read_given
 
 SKIPPED_MAX = 3

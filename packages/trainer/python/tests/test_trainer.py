@@ -104,6 +104,14 @@ def test_a_new_life_goes_on_where_the_last_one_was(peer: Peer, twelve_steps: Flo
     assert "is broken, so the optimizer begins anew" in peer.close()
 
 
+def test_it_asks_for_samples_that_are_no_windows_of_the_text(peer: Peer) -> None:
+    """As conversations are."""
+    peer.run["text"]["samples"] = "given"
+    assert peer.start()["samples"] == "given"
+    values = np.random.default_rng(2).integers(0, tiny_text.VOCABULARY, (3, 2, 4, CONTEXT))
+    assert peer.train(steps=3, samples=peer.give({"tokens": values, "targets": values}))["steps"] == 3
+
+
 def test_it_takes_given_samples_and_tells_their_gradient(peer: Peer) -> None:
     """Of a run without text."""
     del peer.run["text"]
