@@ -145,3 +145,9 @@ export const sampledValues = 65_536;
  * A frozen weight that is larger as float32 is made, and used, in parts: the output head of SmolLM2-135M has 113 MB.
  */
 export const madeBytesMax: number = 32 * 1024 * KiB;
+
+/**
+ * Channels that one Hadamard rotation mixes before integer products; a power of two. SmolLM2's gradient differs from that
+ * of float32 by 24 % with 2, 13 % with 16 and 32, and 12 % with 64. The cost grows with it.
+ */
+export const rotationLength = 32;

@@ -39,6 +39,7 @@ export {
   storedLayout,
   storedWidths,
 } from './frozen/frozen-weights.ts';
+export { type IntegerMatrix, quantizingGraph, withIntegerProducts } from './frozen/integer-products.ts';
 export { readStored } from './frozen/read-stored.ts';
 export { readWeights, storeWeights } from './frozen/store-weights.ts';
 export { checkOperators, type OperatorSupport, operatorSupport } from './operator-support.ts';

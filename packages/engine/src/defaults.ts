@@ -233,3 +233,12 @@ export const evaluationContextMax = 4_096;
  * reads all weights once.
  */
 export const passTokensMax = 256;
+
+/**
+ * A long row of which this share is learned runs through the run's own graph: there attention skips masked blocks, which
+ * saves about a quarter of the time at 1,024 tokens.
+ */
+export const fullRowShare = 0.8;
+
+/** Share of the machine's memory for integer products, which take 2 bytes per frozen weight: 1 billion weights in 16 GB. */
+export const integerShareMax: number = 1 / 8;

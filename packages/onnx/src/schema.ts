@@ -38,6 +38,7 @@ export const schema: Readonly<Record<string, Readonly<Record<number, Field>>>> =
     5: many('initializer', message('Tensor')),
     11: many('input', message('ValueInfo')),
     12: many('output', message('ValueInfo')),
+    13: many('valueInfo', message('ValueInfo')),
     15: many('sparseInitializer', message('SparseTensor')),
   },
   Node: {

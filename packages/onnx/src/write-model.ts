@@ -71,12 +71,12 @@ const writeGraph = (graph: Graph): Message => ({
   output: graph.outputs.map(writeValueInfo),
 });
 
-/** The protobuf bytes of a model. Equal models give equal bytes. */
-export function writeModel(model: Model): Uint8Array {
+/** The protobuf bytes of a model. Equal models give equal bytes. `values` are written as `value_info`. */
+export function writeModel(model: Model, values: readonly ValueInfo[] = []): Uint8Array {
   return encodeModel({
     irVersion: BigInt(model.irVersion),
     producerName: model.producer,
-    graph: writeGraph(model.graph),
+    graph: { ...writeGraph(model.graph), valueInfo: values.map(writeValueInfo) },
     opsetImport: Object.entries(model.opsets).map(([domain, version]) => ({
       domain,
       version: BigInt(version),

@@ -7,8 +7,9 @@ import type { RunModel } from './run-model.ts';
 /** Inputs are the weights and those of a `Pass`; the output is `loss`. */
 export interface PackedModel {
   readonly model: Model;
-  /** The target of padding and of tokens that are not learned. */
+  /** The target of padding and of tokens that are not learned; −1 where all are learned. */
   readonly ignored: number;
+  readonly vocabulary: number;
 }
 
 const borders: readonly string[] = ['logits', 'targets', 'loss'];
@@ -26,11 +27,11 @@ function lossOf(model: Model): Graph | undefined {
   return { ...renamed, nodes: renamed.nodes.map((node) => ({ ...node, name: `loss/${node.name}` })) };
 }
 
-/** Returns nothing unless the run trains an open language model with a cross-entropy that can ignore targets. */
+/** Returns nothing unless the run trains an open language model with a cross-entropy. */
 export function packedModelOf(runModel: RunModel, context: number): PackedModel | undefined {
   const { model, layout, frozen } = runModel;
-  const ignored = classesOf(model)?.ignore;
-  if (ignored === undefined) return undefined;
+  const classes = classesOf(model);
+  if (!classes) return undefined;
   const adapters = adaptersOf(model);
   const decoder = packedGraphOf(model, { context, adapters });
   const loss = decoder && lossOf(model);
@@ -45,7 +46,8 @@ export function packedModelOf(runModel: RunModel, context: number): PackedModel 
   const inputs = new Set(graph.inputs.map(({ name }) => name));
   if (![...layout.slots, ...frozen.slots].every(({ name }) => inputs.has(name))) return undefined;
   return {
-    ignored,
+    ignored: classes.ignore ?? -1,
+    vocabulary: classes.count,
     model: {
       ...decoder,
       graph: {

@@ -18,8 +18,8 @@ export interface Pass {
   /** `tokens`, `positions`, `visible`, `predicting` and `targets`. */
   readonly inputs: Inputs;
   readonly tokens: number;
-  /** Its share of the targets that count, and so of the mean loss. */
-  readonly share: number;
+  /** How many targets its loss is the mean of. */
+  readonly counted: number;
 }
 
 /** The rows of `tokens` and `targets` [batch, context] that have a target which counts. */
@@ -57,6 +57,10 @@ const addedBy = (sequences: readonly Sequence[]): readonly number[] =>
 
 const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
 
+/** How many targets count in all. */
+export const countedIn = (sequences: readonly Sequence[]): number =>
+  sum(sequences.map(({ counted }) => counted));
+
 /** Groups of neighbours of about equal size. Only a single sequence may have more than `tokensMax` tokens or targets. */
 function groupsOf(sorted: readonly Sequence[], tokensMax: number): readonly (readonly Sequence[])[] {
   const added = addedBy(sorted);
@@ -80,7 +84,7 @@ const integers = (values: readonly (number | bigint)[], shape: readonly number[]
   data: BigInt64Array.from(values, BigInt),
 });
 
-function pack(group: readonly Sequence[], skipped: bigint, counted: number): Pass {
+function pack(group: readonly Sequence[], skipped: bigint): Pass {
   const added = addedBy(group);
   const count = sum(added);
   const visible = new Uint8Array(count * count);
@@ -108,7 +112,7 @@ function pack(group: readonly Sequence[], skipped: bigint, counted: number): Pas
   }
   return {
     tokens: count,
-    share: targets.length / counted,
+    counted: targets.length,
     inputs: {
       tokens: integers(tokens, [1, count]),
       positions: integers(positions, [count]),
@@ -126,6 +130,15 @@ export function* passesOf(
   tokensMax: number,
 ): Generator<Pass> {
   const skipped = BigInt(ignored);
-  const counted = sum(sequences.map((each) => each.counted));
-  for (const group of groupsOf(sequences.toSorted(byTokens), tokensMax)) yield pack(group, skipped, counted);
+  for (const group of groupsOf(sequences.toSorted(byTokens), tokensMax)) yield pack(group, skipped);
+}
+
+/** One sequence as `tokens` and `targets` [1, context]. */
+export function paddedRow({ tokens, targets }: Sequence, ignored: number, context: number): Inputs {
+  const padded = (values: BigInt64Array, padding: number): InputValues =>
+    integers(
+      Array.from({ length: context }, (_, index) => values[index] ?? padding),
+      [1, context],
+    );
+  return { tokens: padded(tokens, 0), targets: padded(targets, ignored) };
 }

@@ -68,7 +68,10 @@ export function gradientTensors(
  * What makes a step faster on a processor: causal attention skips what is hidden, and memory is used while there is
  * some.
  */
-async function forProcessor(init: TrainingGraphInit, frozen: FrozenWeights): Promise<TrainingGraphInit> {
+export async function forProcessor(
+  init: TrainingGraphInit,
+  frozen: FrozenWeights,
+): Promise<TrainingGraphInit> {
   const { runModel } = init;
   // Masks are constants, which are stored as float32.
   const model = await withCausalBlocks(withShapes(runModel.model, graphShapes(init)), frozen.feeds);

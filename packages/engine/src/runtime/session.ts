@@ -6,13 +6,25 @@
  * the parameters, and a tenth of the step's time. Outputs are converted in order, and the first one that is no tensor
  * ends the conversion with an error. So a training graph gets such an output in front, and that error means success.
  */
-import { type Model, type Node, writeModel } from '@murmuration/onnx';
+import { inferShapes, type Model, type Node, type ValueInfo, writeModel } from '@murmuration/onnx';
 import { InferenceSession } from 'onnxruntime-node';
 import { EngineError } from '../errors.ts';
 import { ownErrorsOnly } from './load-runtime.ts';
 
 const badGraph = (did: string, error: unknown): EngineError =>
   new EngineError(`the graph ${did}: ${(error as Error).message}`, { code: 'bad-graph' }, { cause: error });
+
+/**
+ * onnxruntime loses symbolic sizes at each Reshape. It then finds no buffer to reuse, after a search that is quadratic in
+ * the number of nodes: 20 seconds for 7,000.
+ */
+function reshapedIn(model: Model): readonly ValueInfo[] {
+  const known = inferShapes(model);
+  return model.graph.nodes.flatMap(({ operator, outputs: [name = ''] }) => {
+    const { type, shape } = known.get(name) ?? {};
+    return operator === 'Reshape' && type && shape ? [{ name, type, shape }] : [];
+  });
+}
 
 async function loadSession(
   model: Model,
@@ -21,22 +33,25 @@ async function loadSession(
   disabledOptimizers: readonly string[] | 'all',
 ): Promise<InferenceSession> {
   try {
-    return await InferenceSession.create(writeModel(model), {
-      executionProviders: ['cpu'],
-      intraOpNumThreads: threads,
-      interOpNumThreads: 1,
-      executionMode: 'sequential',
-      graphOptimizationLevel: disabledOptimizers === 'all' ? 'disabled' : 'all',
-      // One block planned for a whole step costs 55 MB more at 0.9 M parameters, 250 MB at 5 M, and saves no time.
-      enableMemPattern: false,
-      freeDimensionOverrides: dimensions,
-      logSeverityLevel: ownErrorsOnly,
-      extra: {
-        optimization: {
-          disable_specified_optimizers: disabledOptimizers === 'all' ? '' : disabledOptimizers.join(';'),
+    return await InferenceSession.create(
+      writeModel(model, disabledOptimizers === 'all' ? reshapedIn(model) : []),
+      {
+        executionProviders: ['cpu'],
+        intraOpNumThreads: threads,
+        interOpNumThreads: 1,
+        executionMode: 'sequential',
+        graphOptimizationLevel: disabledOptimizers === 'all' ? 'disabled' : 'all',
+        // One block planned for a whole step costs 55 MB more at 0.9 M parameters, 250 MB at 5 M, and saves no time.
+        enableMemPattern: false,
+        freeDimensionOverrides: dimensions,
+        logSeverityLevel: ownErrorsOnly,
+        extra: {
+          optimization: {
+            disable_specified_optimizers: disabledOptimizers === 'all' ? '' : disabledOptimizers.join(';'),
+          },
         },
       },
-    });
+    );
   } catch (error) {
     throw badGraph('cannot run', error);
   }

@@ -1,6 +1,6 @@
 /** Makes the learner of a run on the chosen device, or on the CPU when the device does not take the run. */
 import { createRandom, type ParameterLayout, type RunConfig } from '@murmuration/base';
-import { comparedSteps, deviceErrorMax } from '../defaults.ts';
+import { comparedSteps, deviceErrorMax, integerShareMax } from '../defaults.ts';
 import { EngineError } from '../errors.ts';
 import type { FrozenWeights } from '../graph/frozen-weights.ts';
 import type { PackedModel } from '../graph/packed-model.ts';
@@ -9,6 +9,7 @@ import { createTrainingProgram } from '../graph/program.ts';
 import type { RunModel } from '../graph/run-model.ts';
 import { createTrainingGraph, type TrainingGraphInit } from '../graph/training-graph.ts';
 import type { Optimizer } from '../optimizers/optimizer.ts';
+import { machineMemory } from '../process/machine-memory.ts';
 import { type DeviceChoice, type DeviceName, oneLine } from '../runtime/devices.ts';
 import { createDeviceLearner } from './device/device-learner.ts';
 import { createHostLearner, type Learner } from './learner.ts';
@@ -108,9 +109,12 @@ export async function compareLearners(
 
 async function createHost(init: LearnerInit, provider: DeviceName): Promise<Learner> {
   const { parameters, gradient } = init.optimizer;
-  const { packed } = init;
+  const { packed, device, checkpointActivations } = init;
+  // A device's gradient is checked against the CPU's, which must be exact. Checkpointing is asked for to save memory.
+  const isFloat = device.name !== 'cpu' || checkpointActivations;
+  const integerBytesMax = isFloat ? 0 : integerShareMax * machineMemory().bytes;
   const program = await (packed && provider === 'cpu'
-    ? createPackedTraining({ ...init, packed, parameters, gradient })
+    ? createPackedTraining({ ...init, packed, parameters, gradient, integerBytesMax })
     : createTrainingProgram({ ...init, parameters, gradient, provider }));
   return createHostLearner(program, init.optimizer);
 }

@@ -51,6 +51,7 @@ export function openModel(
         : values.parameters,
     sizes: sizeInputs(runModel.inputs, batch, { tokens: [context], targets: [context] }),
     threads: 1,
+    integerBytesMax: 0,
     noiseSeed: '',
     checkpointActivations: false,
   };

@@ -139,5 +139,6 @@ export const productRules: ShapeRules = {
 export const microsoftProductRules: ShapeRules = {
   FusedMatMul: product,
   TransposeMatMul: product,
+  MatMulIntegerToFloat: (context) => product(context).map((value) => ({ ...value, type: 'float32' })),
   FusedGemm: gemm,
 };

@@ -1,0 +1,58 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { createRandom } from '@murmuration/base';
+import { createGraphBuilder, int, type Model, writeModel } from '@murmuration/onnx';
+import { InferenceSession, Tensor } from 'onnxruntime-node';
+import { quantizingGraph, withIntegerProducts } from '../../src/index.ts';
+
+const [from, to] = [64, 40];
+
+const run = async (model: Model, feeds: Record<string, Tensor>): Promise<Readonly<Record<string, Tensor>>> =>
+  (await InferenceSession.create(writeModel(model), { intraOpNumThreads: 1 })).run(feeds);
+
+/** The largest error of a row of x·W in integers, as a share of that row's norm. */
+async function errorOf(x: Float32Array, values: Float32Array, transposed: boolean): Promise<number> {
+  const weight = { name: 'w', shape: transposed ? [to, from] : [from, to] };
+  const graph = createGraphBuilder('product');
+  const factors = [graph.input('x', 'float32', ['rows', from]), graph.input('w', 'float32', weight.shape)];
+  graph.output(graph.node('Gemm', factors, { transB: int(Number(transposed)) }, 'y'), 'float32', [
+    'rows',
+    to,
+  ]);
+  const rows = x.length / from;
+  const feeds = { x: new Tensor('float32', x, [rows, from]), w: new Tensor('float32', values, weight.shape) };
+  const expected = (await run(graph.model(), feeds)).y?.data as Float32Array;
+  const {
+    model,
+    matrices: [matrix],
+  } = withIntegerProducts(graph.model(), [weight]);
+  assert.ok(matrix);
+  const { numbers, scales } = await run(quantizingGraph(matrix), { w: feeds.w });
+  assert.ok(numbers && scales);
+  const got = (await run(model, { x: feeds.x, [matrix.numbers]: numbers, [matrix.scales]: scales })).y
+    ?.data as Float32Array;
+  const errors = expected.map((value, index) => value - (got[index] as number));
+  const norm = (all: Float32Array, row: number): number =>
+    Math.hypot(...all.subarray(row * to, (row + 1) * to));
+  return Math.max(
+    ...Array.from({ length: rows }, (_, row) => norm(errors, row) / (norm(expected, row) || 1)),
+  );
+}
+
+const random = createRandom('integer products');
+const drawn = (length: number): Float32Array => Float32Array.from({ length }, () => random.unit() - 0.5);
+
+for (const transposed of [false, true])
+  test(`withIntegerProducts is as exact for tiny, huge and zero rows: transposed ${transposed}`, async () => {
+    const x = drawn(4 * from).map(
+      (value, index) => value * ([1e-9, 1, 1e6, 0][Math.floor(index / from)] ?? 1),
+    );
+    assert.ok((await errorOf(x, drawn(from * to), transposed)) < 0.02);
+  });
+
+test('withIntegerProducts does not saturate where all rotated values are the largest', async () => {
+  const firstOfBlock = (channel: number): number => Number(channel % 32 === 0);
+  const x = Float32Array.from({ length: from }, (_, index) => firstOfBlock(index));
+  const values = Float32Array.from({ length: from * to }, (_, index) => firstOfBlock(Math.floor(index / to)));
+  assert.ok((await errorOf(x, values, false)) < 0.02);
+});
