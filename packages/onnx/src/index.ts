@@ -39,7 +39,7 @@ export {
   usedValues,
 } from './subgraphs.ts';
 export { upgradeModel } from './upgrade/upgrade-model.ts';
-export { writeModel } from './write-model.ts';
+export { writeModel, writeModelWithShapes } from './write-model.ts';
 
 /** How a parameter's first values are drawn, exact on every platform; or `given`: they come from elsewhere. */
 export type InitialDistribution =

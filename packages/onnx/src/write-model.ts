@@ -71,8 +71,13 @@ const writeGraph = (graph: Graph): Message => ({
   output: graph.outputs.map(writeValueInfo),
 });
 
-/** The protobuf bytes of a model. Equal models give equal bytes. `values` are written as `value_info`. */
-export function writeModel(model: Model, values: readonly ValueInfo[] = []): Uint8Array {
+/** The protobuf bytes of a model. Equal models give equal bytes. */
+export function writeModel(model: Model): Uint8Array {
+  return writeModelWithShapes(model, []);
+}
+
+/** The same with shapes of inner values, as `value_info`. */
+export function writeModelWithShapes(model: Model, values: readonly ValueInfo[]): Uint8Array {
   return encodeModel({
     irVersion: BigInt(model.irVersion),
     producerName: model.producer,

@@ -6,7 +6,7 @@
  * the parameters, and a tenth of the step's time. Outputs are converted in order, and the first one that is no tensor
  * ends the conversion with an error. So a training graph gets such an output in front, and that error means success.
  */
-import { inferShapes, type Model, type Node, type ValueInfo, writeModel } from '@murmuration/onnx';
+import { inferShapes, type Model, type Node, type ValueInfo, writeModelWithShapes } from '@murmuration/onnx';
 import { InferenceSession } from 'onnxruntime-node';
 import { EngineError } from '../errors.ts';
 import { ownErrorsOnly } from './load-runtime.ts';
@@ -34,7 +34,7 @@ async function loadSession(
 ): Promise<InferenceSession> {
   try {
     return await InferenceSession.create(
-      writeModel(model, disabledOptimizers === 'all' ? reshapedIn(model) : []),
+      writeModelWithShapes(model, disabledOptimizers === 'all' ? reshapedIn(model) : []),
       {
         executionProviders: ['cpu'],
         intraOpNumThreads: threads,
