@@ -242,3 +242,21 @@ export const fullRowShare = 0.8;
 
 /** Share of the machine's memory for integer products, which take 2 bytes per frozen weight: 1 billion weights in 16 GB. */
 export const integerShareMax: number = 1 / 8;
+
+/** What fine-tuning took on one core of an AMD EPYC (Zen 3, AVX2); `estimateTraining` is made of it. */
+export const cost = {
+  /** Per token and weight, forward and backward. */
+  integerSeconds: 4e-11,
+  floatSeconds: 6.5e-11,
+  /** Per pair of tokens in a pass and per channel: a weight, divided by the model's width. */
+  attentionSeconds: 2.6e-11,
+  /** Node, onnxruntime and the graphs. */
+  processBytes: 200e6,
+  /** Per frozen weight: 8 bits and its block's scale. */
+  frozenBytes: 1.0625,
+  /** Per trainable parameter: ten float32 vectors. */
+  trainedBytes: 40,
+  /** Per token and channel, and per token and word of the vocabulary. */
+  activationBytes: 5,
+  logitBytes: 12,
+} as const;

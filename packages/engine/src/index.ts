@@ -50,6 +50,7 @@ export type { InPlaceSession } from './runtime/session.ts';
 export { type CheckedRun, checkTexts } from './samples/check-texts.ts';
 export { openRunTokenizer } from './samples/run-tokenizer.ts';
 export { resolveDevice } from './training/device/resolve-device.ts';
+export { estimateTraining, type TrainingEstimate, type TrainingSizes } from './training/estimate-training.ts';
 export type { StepParts } from './training/step-parts.ts';
 export { evaluateText, openTextModel } from './use/evaluate-file.ts';
 export {

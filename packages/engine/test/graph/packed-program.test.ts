@@ -73,6 +73,17 @@ test('createPackedTraining weighs long full rows and packed ones by their target
   assert.ok(loss < 1e-5 && gradient < 1e-4, `the loss differs by ${loss}, the gradient by ${gradient}`);
 });
 
+test('createPackedTraining gives the same with activation checkpointing, and refuses too little memory', async () => {
+  const init = openModel(readFixture('gemma3').checkpoint, { trains: lora }, { batch: 3, context: 50 });
+  const rows = [50, 20, 7].map(rowOf);
+  const { gradient } = await compared({ ...init, checkpointActivations: true }, rows);
+  assert.ok(gradient < 1e-4, `the gradient differs by ${gradient}`);
+  await assert.rejects(
+    createPackedTraining({ ...init, gradient: init.parameters.slice(), stepBytesMax: 1e5 }),
+    { code: 'too-much-memory' },
+  );
+});
+
 /** A fixture with random weights, four times as wide: its matrices have whole blocks. */
 function widened(name: string): Checkpoint {
   const { config, tensors } = readFixture(name).checkpoint;
