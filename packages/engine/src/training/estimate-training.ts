@@ -22,7 +22,7 @@ export interface TrainingEstimate {
   readonly memoryBytes: number;
 }
 
-/** Fitted to SmolLM2-135M and DistilGPT2 with LoRA; `npm run bench -- frozen` measures both figures. */
+/** Fitted to SmolLM2-135M and DistilGPT2 with LoRA (scripts/bench/frozen/README.md). */
 export function estimateTraining(sizes: TrainingSizes): TrainingEstimate {
   const { shapes, width, trained, sampleTokens, machineBytes = machineMemory().bytes } = sizes;
   const counts = shapes.map((shape) => shape.reduce((product, size) => product * size, 1));
