@@ -5,6 +5,7 @@ import {
   endingFixture,
   sparesFixture,
   strangersFixture,
+  trustedFixture,
   wireFixture,
 } from '../../packages/protocol/test/wire-fixture.ts';
 
@@ -14,6 +15,7 @@ for (const [name, fixture] of [
   ['wire-3.json', sparesFixture()],
   ['wire-4.json', claimsFixture()],
   ['wire-5.json', strangersFixture()],
+  ['wire-6.json', trustedFixture()],
 ] as const) {
   const target = new URL(`../../packages/protocol/test/fixtures/${name}`, import.meta.url);
   writeFileSync(target, `${JSON.stringify(fixture, null, 2)}\n`);

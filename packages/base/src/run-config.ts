@@ -15,6 +15,7 @@ import {
   sparesVersion,
   strangersVersion,
   thisRelease,
+  trustedVersion,
 } from './version.ts';
 
 /** The largest κ: of 256 equal contributions it makes the mean over all. */
@@ -114,7 +115,7 @@ const evaluationSetSchema = z.strictObject({
 
 const runConfigSchema = z.strictObject({
   /** The format of the run. A setting that is added, taken away or means something else makes a new one. */
-  protocol: z.literal([protocolVersion, sparesVersion, claimsVersion, strangersVersion]),
+  protocol: z.literal([protocolVersion, sparesVersion, claimsVersion, strangersVersion, trustedVersion]),
   /** 128 random bits in hex: two runs with the same settings are still two runs. */
   nonce: z.string().regex(/^[0-9a-f]{32}$/, 'expected 32 hex digits'),
   name: z.string().min(1).max(64),
@@ -248,6 +249,11 @@ const runConfigSchema = z.strictObject({
         .nullable(),
     })
     .exactOptional(),
+  /**
+   * All peers trust each other: a guest's delta counts as much as a member's, none is clipped, and the voters are chosen
+   * among those who train. `earlyStopping`: training pauses while no peer's validation loss improves.
+   */
+  trusted: z.strictObject({ earlyStopping: z.boolean() }).exactOptional(),
   /** How many founders must sign an invitation. */
   invitationSignatures: z.int().min(1).max(64),
   membership: z.strictObject({
@@ -347,7 +353,7 @@ function problemBetween(run: RunConfig): string | undefined {
 
 /** What decides about the format of a run. */
 type FormatSettings = {
-  readonly [Key in 'spares' | 'privacy' | 'scores' | 'evaluation']?: unknown;
+  readonly [Key in 'spares' | 'privacy' | 'scores' | 'evaluation' | 'trusted']?: unknown;
 } & {
   readonly aggregation?: {
     readonly [Key in 'rule' | 'before' | 'liars' | 'weights']?: unknown;
@@ -360,8 +366,10 @@ export function formatFor({
   privacy,
   scores,
   evaluation,
+  trusted,
   aggregation: { rule = 'mean', before, liars, weights } = {},
 }: FormatSettings): RunConfig['protocol'] {
+  if (trusted) return trustedVersion;
   const isForStrangers = rule !== 'mean' || [before, liars, weights, scores, evaluation].some(Boolean);
   if (isForStrangers) return strangersVersion;
   if (privacy) return claimsVersion;
@@ -390,8 +398,9 @@ function problemOfSpares({ quorum, founders, spares }: RunConfig): string | unde
 }
 
 /** What is safe only where nobody lies. */
-function problemOfMembership({ quorum, membership }: RunConfig): string | undefined {
+function problemOfMembership({ quorum, membership, trusted }: RunConfig): string | undefined {
   if (quorum === 'crash') return undefined;
+  if (trusted) return 'trusted: expected none in a byzantine run';
   const keys = ['earnedAfter', 'silentAfter', 'stallMs'] as const;
   const set = keys.find((key) => membership[key] !== 0);
   return set && `membership.${set}: expected 0 in a byzantine run, got ${membership[set]}`;

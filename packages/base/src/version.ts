@@ -12,7 +12,7 @@ export interface Release {
 }
 
 /** This program; `version` is that of the root's `package.json`. */
-export const thisRelease: Release = { version: '0.5.0', runFormat: 5 };
+export const thisRelease: Release = { version: '0.6.0', runFormat: 6 };
 
 /** The format of a peer's folder: ledger, records, settings, blobs, snapshots, the engine's checkpoints. */
 export const storeFormat = 1;
@@ -36,3 +36,6 @@ export const claimsVersion = 4;
  * evaluations.
  */
 export const strangersVersion = 5;
+
+/** The format of trusted runs, in which guests count as much as members, and which can stop early. */
+export const trustedVersion = 6;

@@ -330,3 +330,8 @@ export const idleShare = 0.8;
 
 /** Before anything that a peer remembers, ms. */
 export const longAgo: number = Number.NEGATIVE_INFINITY;
+
+/** A peer's `improving` holds for so many blocks: longer than a slow peer takes for its next delta. */
+export const improvingHeights = 8;
+/** Members of a trusted run: three of them may close their lids, and one block can replace them all. */
+export const trustedMembersMax = 7;

@@ -1,4 +1,5 @@
 import { endingFormat } from './defaults.ts';
+import { hasConverged } from './ledger/convergence.ts';
 import type { ReplicaView } from './machine/interface.ts';
 import {
   epochOf,
@@ -67,6 +68,7 @@ export function viewOf(machine: Machine): ReplicaView {
     behind: Math.max(0, witnessedFinal(machine) - tipOf(machine).block.height),
     tokens: machine.chain.settled.state.tokens,
     evaluations: machine.chain.settled.state.evaluations,
+    ...(hasConverged(headOf(machine).state) && { converged: true }),
     recovery: undefined,
   };
 }

@@ -3,6 +3,7 @@ import type { Cid, PeerId, RunConfig } from '@murmuration/base';
 import type { Contribution } from './block.ts';
 import { once } from './collections.ts';
 import { guestsKept } from './defaults.ts';
+import type { ImprovingPeer } from './ledger/convergence.ts';
 import type { Evaluations } from './ledger/evaluations.ts';
 import { type Standings, standingFactor } from './ledger/standings.ts';
 import type { KnownText } from './ledger/texts.ts';
@@ -85,6 +86,8 @@ export interface LedgerState {
   readonly standings?: Standings;
   /** What members found on the run's evaluation sets; only in runs that have some. */
   readonly evaluations?: Evaluations;
+  /** Whose validation loss still improves; only in runs with early stopping. */
+  readonly improving?: readonly ImprovingPeer[];
 }
 
 /** Height of the run's last block, the number of that change, and the height of the block that made it. */

@@ -98,16 +98,24 @@ function shareOf(
   return sum / Math.max(highest, sumOf(expected.map(of)));
 }
 
+/** R140: In a trusted run every author counts as a member. */
+function countedAsMembers(context: WeightContext, contributions: readonly Contribution[]): WeightContext {
+  if (!context.run.trusted) return context;
+  const authors = [...context.lately, ...contributions.map(({ author }) => author)];
+  return { ...context, members: [...new Set([...context.members, ...authors])] };
+}
+
 /**
  * R120 to R123: The execution of a block with these contributions, which are sorted by CID. With any there is at least
  * one by a member; the caller has checked that.
  */
 export function executionOf(
-  context: WeightContext,
+  given: WeightContext,
   parent: BlockId,
   height: number,
   contributions: readonly Contribution[],
 ): Execution {
+  const context = countedAsMembers(given, contributions);
   const { run, norms } = context;
   const members = new Set(context.members);
   const ofMembers = contributions.filter(({ author }) => members.has(author));
@@ -128,7 +136,7 @@ export function executionOf(
       blobBytes: contribution.blobBytes,
       base: contribution.base,
       norm: contribution.norm,
-      clip: Math.min(1, threshold / contribution.norm),
+      clip: run.trusted ? 1 : Math.min(1, threshold / contribution.norm),
       weight: weightOf(contribution) * (members.has(contribution.author) ? 1 : guestFactor),
     }),
   );

@@ -111,7 +111,7 @@ export interface BusPeer {
   checks: number;
   handle(event: ReplicaEvent): Effect[];
   /** A valid delta from the head. */
-  contribute(): void;
+  contribute(changes?: { readonly improving?: boolean; readonly norm?: number }): void;
   /** A new replica from what is kept: all, or what a backup has. The engine stands at the newest entry; all connect. */
   restart(kept?: Partial<Kept>): Effect[];
 }
@@ -293,10 +293,12 @@ class Member implements BusPeer {
     return effects;
   }
 
-  contribute(): void {
+  contribute({ improving = true, norm = 1.5 } = {}): void {
     const isOpen = this.#bus.run.protocol >= strangersVersion;
-    const testimony = isOpen ? { text: 1, scores: null, results: null } : undefined;
-    this.handle({ kind: 'contributed', draft: { ...draftOf(this, this.#deltas++), testimony } });
+    const testimony = isOpen
+      ? { text: 1, scores: null, results: null, ...(this.#bus.run.trusted?.earlyStopping && { improving }) }
+      : undefined;
+    this.handle({ kind: 'contributed', draft: { ...draftOf(this, this.#deltas++), norm, testimony } });
   }
 
   restart({

@@ -11,6 +11,7 @@ import {
   runIdOf,
   sparesVersion,
   strangersVersion,
+  trustedVersion,
 } from '@murmuration/base';
 import {
   createInvitation,
@@ -308,6 +309,21 @@ export function strangersFixture(): Record<string, string> {
     return hex(encodeSigned('contribution', body, key.components.sign));
   }) as [string, string];
   return { settings: hex(encodeRunConfig(run)), contribution: full, contributionThatSaysLittle: short };
+}
+
+/** What came with format 6: a trusted run with early stopping, and a contribution to it. */
+export function trustedFixture(): Record<string, string> {
+  const key = createKey(1);
+  const run = createRun([key.peer], { protocol: trustedVersion, trusted: { earlyStopping: true } });
+  const blob = cidOf(Uint8Array.of(1, 2, 3));
+  const base = genesisBlockId(runIdOf(run));
+  const draft = { base, baseHeight: 0, blob, blobBytes: 3, norm: 1.5, tokens: 640, steps: 5, loss: 2.25 };
+  const testimony = { text: 1, scores: null, results: null, improving: true };
+  const body = contributionBody(runDigest(runIdOf(run)), key.peer, 1, { ...draft, testimony });
+  return {
+    settings: hex(encodeRunConfig(run)),
+    contribution: hex(encodeSigned('contribution', body, key.components.sign)),
+  };
 }
 
 /** Every kind of bytes of format 1, in hex, by a name. */

@@ -151,7 +151,7 @@ function checkList(
     return 'block with a payload twice';
   if (new Set(contributions.map(slotOf)).size < contributions.length)
     return 'block with two contributions of one author on one base';
-  const members = contributions.filter(({ author }) => memberOf(parent.state, author)).length;
+  const members = contributions.filter(({ author }) => run.trusted || memberOf(parent.state, author)).length;
   if (contributions.length > 0 && members === 0) return 'block without a contribution of a member';
   if (contributions.length > members && run.aggregation.guestShare === 0)
     return 'block with guests in a run that gives them no weight';

@@ -7,6 +7,7 @@ import { normHistory } from '../defaults.ts';
 import type { Hash } from '../rules.ts';
 import { type Guest, keepGuests, type LedgerState, memberOf, openEpoch, type RecentBlock } from '../state.ts';
 import { medianNorm } from '../weights.ts';
+import { nextImproving } from './convergence.ts';
 import { nextEvaluations, noEvaluations } from './evaluations.ts';
 import { applyChange, type Change } from './roster-change.ts';
 import { nextStandings, noStandings } from './standings.ts';
@@ -36,6 +37,7 @@ export const genesisState = (run: RunConfig): LedgerState =>
     ...(run.scores && { standings: noStandings }),
     ...(run.evaluation && { evaluations: noEvaluations }),
     ...(run.aggregation.weights && { texts: [] }),
+    ...(run.trusted?.earlyStopping && { improving: [] }),
   });
 
 /** Counts a round and its tokens for the guests among its authors. */
@@ -91,6 +93,7 @@ export function nextState(
     ...(run.scores && { standings: nextStandings(run, state, height, contributions) }),
     ...(run.evaluation && { evaluations: nextEvaluations(run, state, contributions) }),
     ...(run.aggregation.weights && { texts: nextTexts(state, contributions) }),
+    ...(run.trusted?.earlyStopping && { improving: nextImproving(state, height, contributions) }),
   };
   if (changes.length === 0) return after;
   const changed = changes.reduce((current, change) => applyChange(current, change, height), after);
@@ -121,6 +124,7 @@ export const laterParts = [
   'standings',
   'evaluations',
   'texts',
+  'improving',
 ] as const satisfies readonly (keyof LedgerState)[];
 
 /** How many leaves a state may have: it depends on how many later parts there are. */

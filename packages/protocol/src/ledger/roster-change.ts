@@ -5,7 +5,7 @@
  *   admit   founders invited a peer, as a member or as a guest that is known from the start
  *   earned  a guest was in enough certified rounds, and is there (`crash` runs); together they make the roster odd
  *   leave   a member asked to go
- *   silent  a member was in none of the last rounds (`crash` runs)
+ *   silent  a member was in none of the last rounds (`crash` runs), or gives up its seat (trusted runs)
  *   rekey   a member that may have forgotten what it signed votes by a new key from now on
  *   convict a member signed what an honest one does not sign; it never comes back
  *   end     founders say that the run ends at another height
@@ -187,6 +187,7 @@ const silent: ChangeRule<'silent'> = {
     const { silentAfter } = run.membership;
     const member = memberOf(state, peer);
     if (!member) return 'block that retires somebody who is no member';
+    if (run.trusted) return undefined;
     return silentAfter === 0 || height - member.contributed <= silentAfter
       ? `block that retires a member of round ${member.contributed} for silence`
       : undefined;
@@ -333,6 +334,7 @@ export function checkChanges(
   const left = changes.reduce((current, change) => applyChange(current, change, height), state);
   const { length } = left.members;
   if (length === 0) return 'block that leaves no member';
+  if (rules.run.trusted) return undefined;
   return changes.some(({ kind }) => kind === 'earned') && !mayGrowTo(length, rules.run.membership.votersMax)
     ? `block with which guests earn a roster of ${length}`
     : undefined;

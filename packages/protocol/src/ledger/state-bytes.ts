@@ -61,6 +61,7 @@ const shape: Shape<Required<LedgerState>> = {
     agreed: { each: { height: 'number', values: { each: 'number' } } },
   },
   texts: { each: { peer: 'peer', text: 'number' } },
+  improving: { each: { peer: 'peer', height: 'number' } },
 };
 
 /** Of a state that has these parts only. */

@@ -231,6 +231,8 @@ export interface ReplicaView {
   readonly tokens: number;
   /** What members found on the run's evaluation sets up to the newest final block; only in runs that have some. */
   readonly evaluations: Evaluations | undefined;
+  /** Whether no peer's validation loss improves any more at `head`; only runs with early stopping converge. */
+  readonly converged?: boolean;
   /** The recovery that has the engine: where it began, who votes in it, and its newest final block. */
   readonly recovery:
     | {

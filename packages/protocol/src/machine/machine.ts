@@ -78,6 +78,10 @@ export const epochIdOf = (machine: Machine): EpochId => tipOf(machine).next;
 export const isMember = (machine: Machine): boolean =>
   machine.init.role !== 'observer' && memberOf(tipOf(machine).state, machine.init.self) !== undefined;
 
+/** R140: Whether a peer's deltas are waited for and proposed as those of a member. */
+export const countsAsMember = (machine: Machine, peer: PeerId): boolean =>
+  machine.rules.run.trusted !== undefined || membersOf(machine).includes(peer);
+
 /** The name of the opening whose recovery this machine is of. */
 export const openingOf = ({ provisional, genesis }: Machine): Cid | null =>
   provisional ? genesis.next.opened : null;

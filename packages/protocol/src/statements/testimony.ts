@@ -28,6 +28,8 @@ export interface Testimony {
   readonly text: number;
   readonly scores: Scores | null;
   readonly results: Results | null;
+  /** Whether the author's validation loss still improves; only in runs with early stopping. */
+  readonly improving?: boolean;
 }
 
 const heightMax = 2 ** 31;
@@ -62,25 +64,35 @@ function readResults(value: unknown, where: string): Results | null {
 /** The field `testimony` of a contribution; runs of earlier formats have no such field. */
 export function testimonyField({ where, values }: Fields): Testimony | undefined {
   if (values.testimony === undefined) return undefined;
-  const fields = readFields(values.testimony, `${where}.testimony`, ['text', 'scores', 'results']);
+  const { improving } = Object(values.testimony) as { readonly improving?: unknown };
+  const keys = ['text', 'scores', 'results', ...(typeof improving === 'boolean' ? ['improving'] : [])];
+  const fields = readFields(values.testimony, `${where}.testimony`, keys);
   const text = integerField(fields, 'text', 1);
   if (!Number.isInteger(Math.log2(text))) return bad(`${fields.where}.text`, 'a power of two');
   return {
     text,
     scores: readScores(fields.values.scores, `${fields.where}.scores`),
     results: readResults(fields.values.results, `${fields.where}.results`),
+    ...(typeof improving === 'boolean' && { improving }),
   };
 }
 
 /** R76: Why a contribution with this testimony does not count in a run, or `undefined` when it does. */
 export function problemOfTestimony(
-  { protocol, scores, evaluation }: Pick<RunConfig, 'protocol' | 'scores' | 'evaluation'>,
+  {
+    protocol,
+    scores,
+    evaluation,
+    trusted,
+  }: Pick<RunConfig, 'protocol' | 'scores' | 'evaluation' | 'trusted'>,
   testimony: Testimony | undefined,
 ): string | undefined {
   if (protocol < strangersVersion)
     return testimony === undefined ? undefined : 'contribution with a testimony in a run without them';
   if (testimony === undefined) return 'contribution without a testimony';
   if (testimony.scores && !scores) return 'contribution with scores in a run without them';
+  if ((testimony.improving !== undefined) !== (trusted?.earlyStopping ?? false))
+    return 'contribution that must have `improving` in a run with early stopping, and only there';
   const { results } = testimony;
   if (!results) return undefined;
   const isAsked =

@@ -8,6 +8,7 @@ import {
   endingFixture,
   sparesFixture,
   strangersFixture,
+  trustedFixture,
   wireFixture,
 } from '../wire-fixture.ts';
 
@@ -55,6 +56,14 @@ test('strangersFixture equals the bytes that came with format 5', () => {
     scores: { height: 15, values: Uint8Array.of(0, 3, 2, 253) },
     results: { height: 8, values: [512_000] },
   });
+});
+
+test('trustedFixture equals the bytes that came with format 6', () => {
+  const later = read('wire-6.json');
+  assert.deepEqual(trustedFixture(), later);
+  const statement = decodeStatement(new Uint8Array(Buffer.from(later.contribution ?? '', 'hex')), sha256);
+  assert.ok(statement.kind === 'contribution');
+  assert.equal(statement.contribution.testimony?.improving, true);
 });
 
 test('decodeStatement reads every statement of protocol version 1', () => {

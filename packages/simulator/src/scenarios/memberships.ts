@@ -50,6 +50,27 @@ export const memberships: readonly Plan[] = [
     exercises: ['apply', 'sync'],
   },
   {
+    name: 'friends',
+    about: 'a trusted run: one friend is slow, one comes late, and the founder closes the lid',
+    scenario: {
+      ...calm,
+      members: 1,
+      rounds: 30,
+      loss: 0.02,
+      guests: [0, 100, 9_000].map((atMs) => ({ atMs, uninvited: true })),
+      traits: { 2: { trainFactor: 5 } },
+      faults: [{ kind: 'pause', peer: 0, fromMs: 12_000, untilMs: 40_000 }],
+      settings: {
+        ...membership({ earnedAfter: 1, silentAfter: 4 }),
+        trusted: { earlyStopping: false },
+        round: { steps: 5, overlapSteps: 0, graceMs: 5_000, durationMaxMs: 5_000, viewTimeoutMs: 1_500 },
+      },
+    },
+    seeds: { sample: 5, nightly: 200 },
+    exercises: ['sync', 'report admitted', 'report retired'],
+    membersAtEnd: 3,
+  },
+  {
     name: 'late-guest',
     about: 'a guest replays the ledger and is admitted',
     scenario: { ...calm, loss: 0.02, rounds: 10, guests: [{ atMs: 1_500 }] },

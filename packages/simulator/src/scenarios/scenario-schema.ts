@@ -160,6 +160,7 @@ const settings = z.strictObject({
   lateHeights: z.int().exactOptional(),
   invitationSignatures: z.int().exactOptional(),
   privacy: part('privacy').exactOptional(),
+  trusted: part('trusted').exactOptional(),
 });
 
 const scenarioSchema: z.ZodType<Scenario> = z.strictObject({

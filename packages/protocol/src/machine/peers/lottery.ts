@@ -2,7 +2,8 @@
  * Identities are free, so whoever costs us work has a class, and the classes have shares:
  *
  *   member    of the ledger; always first
- *   guest     known to the ledger (invited, certified before, a member once), or invited and about to be admitted
+ *   guest     known to the ledger (invited, certified before, a member once), or invited and about to be admitted;
+ *             in a trusted run everybody
  *   stranger  anybody else
  *
  * Guests come in the order of what the ledger says of them, so that making new identities gains nothing against them.
@@ -43,7 +44,7 @@ const isInvited = (machine: Machine, peer: PeerId): boolean =>
 export function classOf(machine: Machine, peer: PeerId): PeerClass {
   const known = knownIn(tipOf(machine).state).get(peer);
   if (known === 'member') return known;
-  return known || isInvited(machine, peer) ? 'guest' : 'stranger';
+  return known || machine.rules.run.trusted || isInvited(machine, peer) ? 'guest' : 'stranger';
 }
 
 /** A peer's lot in the round after a block: 64 hex digits; the smallest wins. */

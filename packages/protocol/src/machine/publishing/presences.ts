@@ -5,7 +5,7 @@ import { derived } from '../../collections.ts';
 import { farewellMs, holdingsDelayMs, holdsMax, spareDelayMs, spareShare } from '../../defaults.ts';
 import type { Presence } from '../../statements/statement.ts';
 import type { DurableRecord } from '../interface.ts';
-import { epochOf, headOf, isMember, type Machine, membersOf, openingOf, votersOf } from '../machine.ts';
+import { countsAsMember, epochOf, headOf, isMember, type Machine, openingOf, votersOf } from '../machine.ts';
 import { isSilent } from '../rounds/readiness.ts';
 import { keepForever, signPresence } from '../votes/own-signatures.ts';
 import { quorum } from '../votes/views.ts';
@@ -58,8 +58,10 @@ const isOpenRound = ({ round: { readyAt }, votes: { view, views } }: Machine): b
  * after; guests' are only taken if they are known to be held by then, so that they are said at other times, too.
  */
 export function worthSaying(machine: Machine): readonly string[] {
-  const members = new Set(isOpenRound(machine) ? [] : membersOf(machine));
-  const chosen = unsaid(machine).filter(({ contribution }) => !members.has(contribution.author));
+  const isOpen = isOpenRound(machine);
+  const chosen = unsaid(machine).filter(
+    ({ contribution }) => isOpen || !countsAsMember(machine, contribution.author),
+  );
   return chosen.map(({ holding }) => holding);
 }
 

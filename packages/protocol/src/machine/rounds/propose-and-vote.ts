@@ -252,8 +252,8 @@ export function propose(machine: Machine): boolean {
   if (!mine || !tensors) return false;
   const list = encodeList(plan.announcements);
   const taken = proposalBytes + plan.announcements.length * digestBytes;
-  const changes = chooseChanges(machine, messageBytesMax - taken);
   const contributions = plan.announcements.map(({ contribution }) => contribution);
+  const changes = chooseChanges(machine, messageBytesMax - taken, contributions);
   const state = nextState(machine.rules.run, head.state, head.block.height + 1, contributions, changes);
   const header: Header = {
     run: machine.rules.runDigest,

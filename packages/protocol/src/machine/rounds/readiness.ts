@@ -7,6 +7,8 @@
  * since the round before closed is silent: it does not count among those of whom two thirds must be there, and gets no
  * time to propose. So who dies costs the round in which it dies, and not the next ones. Who is slow and votes still
  * counts.
+ *
+ * In a trusted run guests are waited for, too, and everybody for the whole grace: a slow peer sets the pace (R142).
  */
 
 import type { PeerId } from '@murmuration/base';
@@ -21,9 +23,10 @@ import {
   membersMax,
   recoveryBlocksMax,
 } from '../../defaults.ts';
+import { hasConverged } from '../../ledger/convergence.ts';
 import { recentAuthors } from '../../state.ts';
 import type { Opening } from '../../statements/opening.ts';
-import { epochOf, headOf, type Machine, membersOf, tipOf, votersOf } from '../machine.ts';
+import { countsAsMember, epochOf, headOf, type Machine, membersOf, tipOf, votersOf } from '../machine.ts';
 import { saysItHolds } from '../peers/peer-activity.ts';
 import { goneFrom, isGone } from '../votes/view-patience.ts';
 import { stopView } from '../votes/views.ts';
@@ -40,9 +43,11 @@ export const expectedMembers: (machine: Machine) => readonly PeerId[] = derived(
 
 function expectedNow(machine: Machine): readonly PeerId[] {
   const { state } = headOf(machine);
+  if (hasConverged(state)) return [];
   if (machine.provisional) return expectedInRecovery(machine, machine.provisional);
   const members = membersOf(machine);
   const lately = recentAuthors(state);
+  if (machine.rules.run.trusted && lately.size > 0) return [...lately];
   const expected = members.filter((member) => lately.has(member));
   return state.recent.length < machine.rules.run.lateHeights || expected.length === 0 ? members : expected;
 }
@@ -119,9 +124,8 @@ export function isSilent(machine: Machine, voter: PeerId): boolean {
 const arrivedMembers: (machine: Machine) => ReadonlySet<PeerId> = derived(
   (machine) => [includable(machine), membersOf(machine)],
   (machine) => {
-    const members = new Set(membersOf(machine));
     const authors = includable(machine).map(({ contribution }) => contribution.author);
-    return new Set(authors.filter((author) => members.has(author)));
+    return new Set(authors.filter((author) => countsAsMember(machine, author)));
   },
 );
 
@@ -148,9 +152,8 @@ const announcedNow = derived(
   (machine: Machine) => [machine.work.pool.revision, headOf(machine), membersOf(machine)],
   (machine) => {
     const { height } = headOf(machine).block;
-    const members = new Set(membersOf(machine));
     const entries = [...machine.work.pool.values()].filter(
-      ({ contribution: { author, baseHeight } }) => baseHeight === height && members.has(author),
+      ({ contribution: { author, baseHeight } }) => baseHeight === height && countsAsMember(machine, author),
     );
     return {
       authors: new Set(entries.map(({ contribution }) => contribution.author)),
@@ -176,10 +179,17 @@ function isResting(machine: Machine, member: PeerId): boolean {
   return holdings.some((holding) => saysItHolds(standing, holding));
 }
 
+/** R142: Whether a peer of a trusted run missed the last round, or is known to this peer only from the ledger. */
+function isAway(machine: Machine, peer: PeerId): boolean {
+  if (!machine.rules.run.trusted || peer === machine.init.self) return false;
+  const lateMs = machine.round.lateness.get(peer);
+  return lateMs === undefined ? !machine.peers.connected.has(peer) : lateMs === Number.POSITIVE_INFINITY;
+}
+
 /** Those of them that are waited for. */
 const awaitedMembers = (machine: Machine): readonly PeerId[] =>
   missingMembers(machine).filter(
-    (member) => !isSilent(machine, member) && !isGone(machine, member) && !isResting(machine, member),
+    (member) => ![isSilent, isGone, isResting, isAway].some((isExcused) => isExcused(machine, member)),
   );
 
 function hasEnough(machine: Machine): boolean {
@@ -191,7 +201,6 @@ function hasEnough(machine: Machine): boolean {
   const { now } = machine;
   const { twoThirdsAt, startedAt: roundStartedAt } = machine.round;
   return (
-    missing.length === 0 ||
     (awaited.length === 0 && arrived.size > 0) ||
     (twoThirdsAt !== undefined && now >= twoThirdsAt + graceFor(machine, awaited)) ||
     (arrived.size > 0 && now >= roundStartedAt + machine.rules.run.round.durationMaxMs)
@@ -207,7 +216,7 @@ function noteTwoThirds(machine: Machine): void {
 
 /** Measures how late a member's delta is, also when the round has closed without it. */
 export function noteArrival(machine: Machine, { author, baseHeight }: Contribution): void {
-  if (!membersOf(machine).includes(author)) return;
+  if (!countsAsMember(machine, author)) return;
   const since = machine.round.twoThirdsOf.get(baseHeight) ?? machine.now;
   noteLateness(machine, author, machine.now - since);
 }
@@ -224,6 +233,7 @@ function noteLateness(machine: Machine, member: PeerId, lateMs: number): void {
  */
 function graceFor(machine: Machine, awaited: readonly PeerId[]): number {
   const { graceMs } = machine.rules.run.round;
+  if (machine.rules.run.trusted) return graceMs;
   const graces = awaited.map((member) => {
     const late = machine.round.lateness.get(member);
     if (late === undefined) return graceMs;

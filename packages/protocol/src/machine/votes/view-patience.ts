@@ -43,7 +43,8 @@ export function goneFrom(machine: Machine, member: PeerId): number | undefined {
   if (parted === undefined || connected.has(member)) return undefined;
   const from = parted + goneAfterMs;
   const hasSpoken = (spokeAt.get(member) ?? longAgo) > from;
-  const isAlone = !votersOf(machine).some((voter) => connected.has(voter));
+  const others = votersOf(machine).filter((voter) => voter !== machine.init.self);
+  const isAlone = others.length > 0 && !others.some((voter) => connected.has(voter));
   return hasSpoken || isAlone ? undefined : from;
 }
 

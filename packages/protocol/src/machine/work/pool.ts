@@ -15,7 +15,7 @@ import {
 import { type Announcement, type BlockRecord, checkContribution } from '../../ledger/block-record.ts';
 import { recentNames, slotOf } from '../../state.ts';
 import { holdingOf } from '../../statements/statement.ts';
-import { headOf, type Machine, membersOf, report, tipOf, votersOf } from '../machine.ts';
+import { countsAsMember, headOf, type Machine, report, tipOf, votersOf } from '../machine.ts';
 import { chargeDelta, openBudget } from '../peers/budget.ts';
 import { classOf, inOrder, type PeerClass } from '../peers/lottery.ts';
 import { saysItHolds } from '../peers/peer-activity.ts';
@@ -236,14 +236,13 @@ export function isWidelyHeld(machine: Machine, entry: PoolEntry): boolean {
  */
 export function selectForBlock(machine: Machine): PoolEntry[] {
   const { aggregation } = machine.rules.run;
-  const roster = membersOf(machine);
   const byCid = (a: PoolEntry, b: PoolEntry): number => (a.contribution.cid < b.contribution.cid ? -1 : 1);
   const byBase = (a: PoolEntry, b: PoolEntry): number =>
     b.contribution.baseHeight - a.contribution.baseHeight || byCid(a, b);
   const held = includable(machine)
     .filter((entry) => isWidelyHeld(machine, entry))
     .sort(byBase);
-  const isMemberEntry = (entry: PoolEntry): boolean => roster.includes(entry.contribution.author);
+  const isMemberEntry = (entry: PoolEntry): boolean => countsAsMember(machine, entry.contribution.author);
   const members = held.filter(isMemberEntry);
   const others = aggregation.guestShare > 0 ? held.filter((entry) => !isMemberEntry(entry)) : [];
   const guests = inOrder(machine, others, ({ contribution }) => contribution.author);

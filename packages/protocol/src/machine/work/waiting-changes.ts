@@ -1,5 +1,7 @@
 /** Changes of the roster that somebody signed, or that the ledger itself calls for, until a block carries them. */
 
+import type { PeerId } from '@murmuration/base';
+import type { Contribution } from '../../block.ts';
 import { changesMax, keepUpBlocks, rekeyEvery, requestsMax } from '../../defaults.ts';
 import type { BlockRecord } from '../../ledger/block-record.ts';
 import {
@@ -17,6 +19,7 @@ import { convictions } from '../votes/accusations.ts';
 import { ownRekey } from '../votes/own-signatures.ts';
 import { agreedEnd, endNow } from './endings.ts';
 import { ownRequests } from './own-requests.ts';
+import { seatChanges } from './seats.ts';
 import { writable } from './state.ts';
 
 const keyOfChange = ({ kind, peer }: Change): string => `${kind}/${peer}`;
@@ -92,7 +95,11 @@ const isReadyFor = (machine: Machine, { kind, peer }: Change): boolean =>
   (machine.peers.standings.get(peer)?.final ?? -1) >= machine.chain.settled.block.height - keepUpBlocks;
 
 /** The changes that the next block on the head may carry in `bytesMax`: one per peer, sorted, only on a final head. */
-export function chooseChanges(machine: Machine, bytesMax: number): readonly Change[] {
+export function chooseChanges(
+  machine: Machine,
+  bytesMax: number,
+  contributions: readonly Contribution[],
+): readonly Change[] {
   const head = headOf(machine);
   const height = head.block.height + 1;
   if (machine.provisional || head !== tipOf(machine) || height === endNow(machine).rounds) return [];
@@ -107,18 +114,22 @@ export function chooseChanges(machine: Machine, bytesMax: number): readonly Chan
     return true;
   };
   const end = agreedEnd(machine);
-  for (const change of [
-    ...(end ? [end] : []),
-    ...convictions(machine),
-    ...ownChanges(machine),
-    ...signed,
-    ...silentIn(machine, head),
-  ])
+  for (const change of [...(end ? [end] : []), ...convictions(machine), ...ownChanges(machine), ...signed])
     if (isReadyFor(machine, change)) take([change]);
+  const silent = silentIn(machine, head);
   const earned = earnedIn(machine, head).slice(0, changesMax);
+  const { run } = machine.rules;
+  if (run.trusted) {
+    const block = { height, contributions, silent: peersOf(silent), earned: peersOf(earned) };
+    if (chosen.length === 0) take(seatChanges(run, head.state, block));
+    return chosen;
+  }
+  for (const change of silent) take([change]);
   for (let count = earned.length; count > 0 && !take(earned.slice(0, count)); count--);
   return chosen;
 }
+
+const peersOf = (changes: readonly Change[]): readonly PeerId[] => changes.map(({ peer }) => peer);
 
 const sorted = (changes: readonly Change[]): Change[] =>
   [...changes].sort((a, b) => (a.peer < b.peer ? -1 : 1));

@@ -1,0 +1,31 @@
+/** Early stopping: whose validation loss still improves, as the ledger knows it. */
+import type { PeerId } from '@murmuration/base';
+import type { Contribution } from '../block.ts';
+import { improvingHeights } from '../defaults.ts';
+import type { LedgerState } from '../state.ts';
+
+/** A peer whose newest contribution, in the block of this height, has `improving`. */
+export interface ImprovingPeer {
+  readonly peer: PeerId;
+  readonly height: number;
+}
+
+/** R141: Those who still improve after a block, sorted by peer. A peer that is gone keeps nobody training for long. */
+export function nextImproving(
+  { improving = [] }: Pick<LedgerState, 'improving'>,
+  height: number,
+  contributions: readonly Contribution[],
+): readonly ImprovingPeer[] {
+  const heights = new Map(improving.map((known) => [known.peer, known.height]));
+  for (const { author, testimony } of contributions.toSorted((a, b) => a.baseHeight - b.baseHeight))
+    if (testimony?.improving) heights.set(author, height);
+    else heights.delete(author);
+  return [...heights]
+    .filter(([, since]) => height - since < improvingHeights)
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([peer, since]) => ({ peer, height: since }));
+}
+
+/** R141: Whether the run has trained, and nobody improves any more. */
+export const hasConverged = ({ improving, tokens }: Pick<LedgerState, 'improving' | 'tokens'>): boolean =>
+  improving?.length === 0 && tokens > 0;

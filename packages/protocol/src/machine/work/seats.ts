@@ -1,0 +1,48 @@
+/** Who votes in a trusted run. Guests count as much as members there, so seats only serve to keep a quorum online. */
+import type { PeerId, RunConfig } from '@murmuration/base';
+import type { Contribution } from '../../block.ts';
+import { trustedMembersMax } from '../../defaults.ts';
+import { hasConverged, nextImproving } from '../../ledger/convergence.ts';
+import type { Change } from '../../ledger/roster-change.ts';
+import { type LedgerState, memberPeers } from '../../state.ts';
+
+/** The block that is being proposed. */
+interface NextBlock {
+  readonly height: number;
+  readonly contributions: readonly Contribution[];
+  /** Members that have been silent for too long, and guests that have earned a seat. */
+  readonly silent: readonly PeerId[];
+  readonly earned: readonly PeerId[];
+}
+
+const firstThose = (peers: readonly PeerId[], isFirst: (peer: PeerId) => boolean): readonly PeerId[] =>
+  peers.toSorted((a, b) => Number(isFirst(b)) - Number(isFirst(a)));
+
+/**
+ * R143: The changes that leave an odd number of members, since an even one survives no more failures. A run that converges
+ * keeps one, a founder if possible: people switch their laptops off then, and a latecomer needs a quorum.
+ */
+export function seatChanges(run: RunConfig, state: LedgerState, block: NextBlock): readonly Change[] {
+  const { height, contributions, silent, earned } = block;
+  const members = memberPeers(state);
+  const staying = members.filter((peer) => !silent.includes(peer));
+  const candidates = firstThose([...staying, ...earned], (peer) => run.founders.includes(peer));
+  const converges =
+    state.improving && hasConverged({ ...state, improving: nextImproving(state, height, contributions) });
+  const odd = candidates.length - 1 + (candidates.length % 2);
+  const size = converges ? 1 : Math.min(odd, trustedMembersMax);
+  const isAuthor = (peer: PeerId): boolean => contributions.some(({ author }) => author === peer);
+  const seats = (size < staying.length ? firstThose(candidates, isAuthor) : candidates).slice(0, size);
+  const changesOf = (kind: 'silent' | 'earned', peers: readonly PeerId[]): readonly Change[] =>
+    peers.map((peer) => ({ kind, peer, value: peer }));
+  return [
+    ...changesOf(
+      'silent',
+      members.filter((peer) => !seats.includes(peer)),
+    ),
+    ...changesOf(
+      'earned',
+      earned.filter((peer) => seats.includes(peer)),
+    ),
+  ];
+}

@@ -1,0 +1,152 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { trustedVersion } from '@murmuration/base';
+import { type Bus, type BusPeer, createBus } from '../harness.ts';
+
+const graceMs = 30_000;
+
+/** A founder and so many guests, connected to each other. */
+function friends(guests: number) {
+  const bus = createBus({
+    members: 1,
+    guests,
+    run: {
+      protocol: trustedVersion,
+      trusted: { earlyStopping: true },
+      rounds: 100,
+      round: { steps: 1, overlapSteps: 0, graceMs, durationMaxMs: graceMs, viewTimeoutMs: 1_500 },
+      membership: { votersMax: 64, earnedAfter: 1, silentAfter: 8, stallMs: 0 },
+    },
+  });
+  for (const peer of bus.peers) connect(bus, peer);
+  return { bus, peers: bus.peers as [BusPeer, BusPeer, BusPeer] };
+}
+
+function connect(bus: Bus, peer: BusPeer) {
+  for (const other of bus.peers.filter((each) => each !== peer)) {
+    peer.handle({ kind: 'connected', peer: other.key.peer });
+    other.handle({ kind: 'connected', peer: peer.key.peer });
+  }
+  bus.wait(2_000);
+}
+
+function rounds(bus: Bus, count: number, peers = bus.peers, improving = true) {
+  for (let round = 0; round < count; round++) {
+    for (const peer of peers) if (peer.replica.view.mayContribute) peer.contribute({ improving });
+    bus.flow();
+    bus.wait(2_000);
+  }
+}
+
+const heightOf = ({ replica }: BusPeer) => replica.view.final.height;
+const blocksOf = ({ effects }: BusPeer) =>
+  effects.flatMap((effect) => (effect.kind === 'settle' ? [effect.block] : []));
+const closeLid = (bus: Bus, ...asleep: BusPeer[]) => {
+  bus.drops = (from, to) => asleep.includes(from) || asleep.includes(to);
+};
+
+test('R140 guests count as much as the founder from their first round on, whatever their norms', () => {
+  const { bus, peers } = friends(2);
+  for (const [index, peer] of peers.toReversed().entries()) {
+    peer.contribute({ norm: 100 ** (2 - index) });
+    bus.flow();
+  }
+  bus.wait(2_000);
+  const [first] = blocksOf(peers[0]);
+  assert.deepEqual(
+    first?.execution.inputs.map(({ weight, clip }) => ({ weight, clip })),
+    Array(3).fill({ weight: 1, clip: 1 }),
+  );
+  assert.equal(first?.execution.outerStep, 1);
+});
+
+test('R142 every round waits for a slow guest', () => {
+  const { bus, peers } = friends(2);
+  const [founder, fast, slow] = peers;
+  rounds(bus, 3);
+  for (const lateMs of [1_000, 25_000, 2_000, 20_000]) {
+    const height = heightOf(founder);
+    rounds(bus, 1, [founder, fast]);
+    bus.wait(lateMs);
+    assert.equal(heightOf(founder), height);
+    rounds(bus, 1, [slow]);
+    assert.equal(blocksOf(founder).at(-1)?.contributions.length, 3);
+  }
+});
+
+for (const [guests, asleep] of [
+  [1, 1],
+  [2, 0],
+  [2, 1],
+  [2, 2],
+  [3, 3],
+] as const)
+  test(`R142 peer ${asleep} of ${guests + 1} closes its lid: that costs one grace, and it counts again later`, () => {
+    const { bus } = friends(guests);
+    rounds(bus, 4);
+    const sleeper = bus.peers[asleep] as BusPeer;
+    const awake = bus.peers.filter((peer) => peer !== sleeper);
+    const [witness] = awake as [BusPeer];
+    closeLid(bus, sleeper);
+    rounds(bus, 1, awake);
+    bus.wait(graceMs);
+    const height = heightOf(witness);
+    rounds(bus, 20, awake);
+    assert.ok(heightOf(witness) >= height + 18, `from ${height} to ${heightOf(witness)}`);
+    assert.equal(witness.replica.view.members.length % 2, 1);
+    assert.ok(!witness.replica.view.members.includes(sleeper.key.peer));
+
+    closeLid(bus);
+    bus.wait(60_000);
+    rounds(bus, 4);
+    assert.equal(blocksOf(witness).at(-1)?.contributions.length, guests + 1);
+  });
+
+test('R141 a run converges when the last peer stops improving', () => {
+  const { bus, peers } = friends(2);
+  const [founder, first, second] = peers;
+  assert.ok(!founder.replica.view.converged);
+  rounds(bus, 3);
+  rounds(bus, 1, [founder, first], false);
+  rounds(bus, 1, [second], true);
+  assert.ok(!founder.replica.view.converged);
+  rounds(bus, 1, peers, false);
+  assert.ok(peers.every(({ replica }) => replica.view.converged));
+  const { view } = founder.replica.view;
+  bus.wait(600_000);
+  assert.equal(founder.replica.view.view, view, 'an idle run skips no views');
+});
+
+test('R141 a peer that was improving when it left keeps the others training for a few rounds only', () => {
+  const { bus, peers } = friends(1);
+  const [founder, guest] = peers;
+  rounds(bus, 3);
+  closeLid(bus, guest);
+  rounds(bus, 1, [founder], false);
+  bus.wait(graceMs);
+  assert.ok(!founder.replica.view.converged);
+  rounds(bus, 8, [founder], false);
+  assert.ok(founder.replica.view.converged);
+});
+
+test('R143 a latecomer resumes a converged run of which only the founder is online', () => {
+  const { bus, peers } = friends(2);
+  const [founder, first, second] = peers;
+  rounds(bus, 4);
+  assert.equal(founder.replica.view.members.length, 3);
+  rounds(bus, 1, peers, false);
+  assert.deepEqual(founder.replica.view.members, [founder.key.peer]);
+  closeLid(bus, first, second);
+
+  const late = bus.join(9);
+  connect(bus, late);
+  bus.wait(20_000);
+  const height = heightOf(founder);
+  rounds(bus, 1, [late]);
+  assert.equal(heightOf(founder), height + 1);
+  assert.ok(!founder.replica.view.converged);
+  rounds(bus, 1, [founder, late]);
+  bus.wait(graceMs);
+  rounds(bus, 3, [founder, late]);
+  assert.equal(heightOf(founder), height + 5);
+});
