@@ -107,7 +107,12 @@ export interface Network {
    */
   fetchBlob(
     cid: Cid,
-    options: { readonly bytesMax: number; readonly from?: readonly PeerId[]; readonly signal?: AbortSignal },
+    options: {
+      readonly bytesMax: number;
+      readonly from?: readonly PeerId[];
+      readonly signal?: AbortSignal;
+      onProgress?(progress: DownloadProgress): void;
+    },
   ): Promise<Uint8Array>;
   /**
    * Pulls a long blob like `fetchBlob`, from several sources at once, but hands its chunks to `sink` as they come and

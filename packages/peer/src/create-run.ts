@@ -116,6 +116,8 @@ export interface RunOptions {
   /** What defends a run that is open to strangers. */
   readonly defence?: Pick<RunConfigInput['aggregation'], 'before' | 'liars' | 'weights'>;
   readonly scores?: RunConfigInput['scores'];
+  /** Among people who trust each other: guests count as much as members. */
+  readonly trusted?: RunConfigInput['trusted'];
   /** Sets that members measure the common model on, after so many rounds each. */
   readonly evaluation?: { readonly every: number; readonly sets: readonly EvaluationSetFile[] };
   readonly kappa?: number;
@@ -204,7 +206,9 @@ export function createRun(options: RunOptions): CreatedRun {
       steps: chosen.steps,
       overlapSteps: chosen.overlapSteps,
       graceMs: chosen.graceMs,
-      durationMaxMs: runDefaults.durationMaxMs,
+      durationMaxMs: options.trusted
+        ? Math.max(runDefaults.durationMaxMs, chosen.graceMs)
+        : runDefaults.durationMaxMs,
       viewTimeoutMs: chosen.viewTimeoutMs,
     },
     delta: {
@@ -221,6 +225,7 @@ export function createRun(options: RunOptions): CreatedRun {
     },
     aggregation,
     ...(options.scores && { scores: options.scores }),
+    ...(options.trusted && { trusted: options.trusted }),
     ...(evaluation && { evaluation: { every: evaluation.every, sets: evaluation.sets.map(nameSet) } }),
     outer: [{ fromRound: 0, step: chosen.outerStep }],
     quorum: chosen.quorum,

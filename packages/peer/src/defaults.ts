@@ -24,6 +24,8 @@ export const quotedLineMax = 100;
 /** Blobs of which it is remembered what they are while others pull their chunks. */
 export const blobKindsMax = 1_024;
 
+/** How often a download of the run's files reports its progress. */
+export const fetchProgressMs: number = 0.5 * second;
 export const statusEveryMs: number = 1 * second;
 /** How old the engine's memory in a status may be; asking takes the engine from training for a moment. */
 export const engineMemoryEveryMs: number = 5 * second;
@@ -132,6 +134,8 @@ export const densityRise = 1.5;
 export const eventsMax = 4_096;
 /** After the last round a peer stays this long for those who are behind. */
 export const lingerMs: number = 30 * second;
+/** A peer that has sent so much in that time is serving a latecomer, and stays as long again. */
+export const lingerBytesMin: number = 256 * KiB;
 /** After the run's end an engine that nobody has called for so long ends, and gives its memory back. */
 export const engineRestMs: number = 10 * second;
 /** What a founder wants of the run's end: two numbers. */
@@ -166,6 +170,14 @@ export const inUseMs: number = 3 * minute;
  * block must take it.
  */
 export const patienceRounds = 8;
+/** Early stopping: a validation loss improves when it falls by this share of the first one. */
+export const improvementShareMin = 0.01;
+/** It must do so within an epoch, and has at least so many steps for it. */
+export const patienceStepsMin = 4;
+/** It is measured so often, and at least every so many steps, on so much predicted text: a tenth of the time or so. */
+export const validationsPerEpoch = 2;
+export const validationStepsMax = 32;
+export const validationBytesMax: number = 4 * KiB;
 /** The common model is measured on held-out data and on evaluation sets for at most this share of the time. */
 export const heldOutTimeShare = 0.01;
 /** At first, when most is learned and somebody watches, for this share until it has taken so long in all. */

@@ -18,7 +18,13 @@ import { DialNews } from './connecting/dial-news.ts';
 import { openAtUsualPort } from './connecting/listen-addresses.ts';
 import { OtherReleases } from './connecting/other-releases.ts';
 import { knownAddresses, saveAddresses, savePort } from './connecting/saved-addresses.ts';
-import { lingerMs, saveAddressesEveryMs, saveStatusEveryMs, statusEveryMs } from './defaults.ts';
+import {
+  lingerBytesMin,
+  lingerMs,
+  saveAddressesEveryMs,
+  saveStatusEveryMs,
+  statusEveryMs,
+} from './defaults.ts';
 import { PeerError } from './errors.ts';
 import { Listeners, type PeerListener } from './events/listeners.ts';
 import { MetPeers } from './events/met-peers.ts';
@@ -105,6 +111,7 @@ export class RunningPeer implements Peer {
   #run: RunConfig | undefined;
   /** As the last status told it. */
   #view: Session['view'] | undefined;
+  #contributors = 0;
   #statusSavedMs = Number.NEGATIVE_INFINITY;
   #intervals: NodeJS.Timeout[] = [];
   #stopping: Promise<void> | undefined;
@@ -125,7 +132,9 @@ export class RunningPeer implements Peer {
     this.on((event) => {
       // Whoever stops it now wants to go on with the same.
       if (event.kind === 'reading') init.remember();
-      if (event.kind === 'ended' && !init.serves) void this.#linger();
+      if (event.kind === 'certified') this.#contributors = event.authors.length;
+      if (event.kind === 'converged') this.#statusSavedMs = Number.NEGATIVE_INFINITY;
+      if ((event.kind === 'ended' || event.kind === 'converged') && !init.serves) void this.#linger(event);
     });
     this.#releases = new OtherReleases(this.#onEvent);
     this.#dials = new DialNews(this.#onEvent);
@@ -233,12 +242,15 @@ export class RunningPeer implements Peer {
     const progress = this.#session?.progress;
     const connected = this.#network?.connected() ?? [];
     const members = view?.members ?? [];
+    const trusted = this.#run?.trusted;
+    const converged = this.#session?.hasConverged ?? false;
     return {
       peer: this.id,
       run: this.#run?.name ?? '',
       role: view?.role ?? this.#config.role,
       trains: trainsWith(this.#config),
       phase: this.#session?.view.phase ?? 'starting',
+      ...(trusted && { trusted: { ...trusted, converged, contributors: this.#contributors } }),
       epoch: view?.epoch ?? 0,
       view: view?.view ?? 0,
       round: view?.final.height ?? 0,
@@ -252,7 +264,7 @@ export class RunningPeer implements Peer {
       connected: connected.length,
       step: progress?.step ?? 0,
       loss: progress?.loss,
-      tokensPerSecond: view?.phase === 'ended' ? 0 : (progress?.tokensPerSecond ?? 0),
+      tokensPerSecond: view?.phase === 'ended' || converged ? 0 : (progress?.tokensPerSecond ?? 0),
       heldOut: this.#session?.measured.status,
       sets: this.#session?.measured.setStatuses ?? [],
       unit: this.#run ? unitOf(this.#run) : 'tokens',
@@ -311,7 +323,12 @@ export class RunningPeer implements Peer {
     const network = this.#network as Network;
     const { run, graph } = await fetchRun(
       this.#runId,
-      { store: this.#store, network, onWait: (what) => this.#onEvent({ kind: 'waiting', for: what }) },
+      {
+        store: this.#store,
+        network,
+        onWait: (what) => this.#onEvent({ kind: 'waiting', for: what }),
+        onProgress: (progress) => this.#onEvent({ kind: 'fetching', ...progress }),
+      },
       this.#abort.signal,
     ).catch((error: unknown) => {
       throw this.#releases.explain(error);
@@ -448,10 +465,15 @@ export class RunningPeer implements Peer {
     }
   }
 
-  async #linger(): Promise<void> {
+  /** Stays for those who are behind, and in a converged run while a latecomer downloads the model. */
+  async #linger({ round }: { readonly round: number }): Promise<void> {
+    const sent = (): number => this.#network?.traffic().sent ?? 0;
+    const before = sent();
     await sleep(lingerMs, this.#abort.signal).catch(() => undefined);
-    const goesOn = !this.#abort.signal.aborted && this.#session && this.#session.view.phase !== 'ended';
-    if (!goesOn) this.#finish.resolve();
+    const session = this.#abort.signal.aborted ? undefined : this.#session;
+    if (!session || session.view.phase === 'ended') return this.#finish.resolve();
+    if (!session.hasConverged || session.view.head.height !== round) return;
+    return sent() - before < lingerBytesMin ? this.#finish.resolve() : this.#linger({ round });
   }
 
   async #stop(): Promise<void> {

@@ -53,6 +53,7 @@ export { type LimitsReport, limitsOf } from './folder/limits.ts';
 export { peerOf } from './folder/peer-of.ts';
 export { type PolicyReport, policyOf } from './folder/policy.ts';
 export { removeFolder } from './folder/remove-folder.ts';
+export { settingsOf } from './folder/run-of.ts';
 export { type RunRules, type RunStatus, statusOf } from './folder/status.ts';
 export { stopPeer } from './folder/stop-peer.ts';
 export { type ExcludeOptions, type ExclusionState, exclude } from './founders/exclude.ts';

@@ -4,7 +4,7 @@ import { NetworkError } from '../errors.ts';
 import type { ByteRate } from '../node/byte-rate.ts';
 import type { AskComponents } from '../streams/ask.ts';
 import { AnswerSize } from './answer-size.ts';
-import { type DownloadProgress, type FetchInit, fetchBlob } from './blob-client.ts';
+import { type DownloadProgress, fetchBlob } from './blob-client.ts';
 import { type Entry, fetchEntries, fetchState } from './ledger-exchange.ts';
 import { exchangeNotices, type Notices } from './notice-exchange.ts';
 import type { ChunkSink } from './pieces.ts';
@@ -15,6 +15,7 @@ interface BlobOptions {
   readonly bytesMax: number;
   readonly from?: readonly PeerId[];
   readonly signal?: AbortSignal;
+  onProgress?(progress: DownloadProgress): void;
 }
 
 export interface PullsInit {
@@ -56,25 +57,21 @@ export class Pulls {
     return this.#pull(cid, options);
   }
 
-  async downloadBlob(
-    cid: Cid,
-    sink: ChunkSink,
-    { onProgress, ...options }: BlobOptions & { onProgress?(progress: DownloadProgress): void },
-  ): Promise<void> {
-    await this.#pull(cid, options, { sink, onProgress });
+  async downloadBlob(cid: Cid, sink: ChunkSink, options: BlobOptions): Promise<void> {
+    await this.#pull(cid, options, sink);
   }
 
   async #pull(
     cid: Cid,
-    { bytesMax, from = [], signal }: BlobOptions,
-    into: Pick<FetchInit, 'sink' | 'onProgress'> = {},
+    { bytesMax, from = [], signal, onProgress }: BlobOptions,
+    sink?: ChunkSink,
   ): Promise<Uint8Array> {
     this.#assertRunning();
     digestOfCid(cid);
     const sources = sourcesOf(from, this.#components.connected(), this.#random).filter(
       (peer) => peer !== this.#self,
     );
-    const init = { cid, bytesMax, sources, signal: this.#signal(signal), ...into };
+    const init = { cid, bytesMax, sources, signal: this.#signal(signal), sink, onProgress };
     return fetchBlob(init, { ...this.#components, turns: this.#turns });
   }
 

@@ -19,6 +19,7 @@ export const en = {
   findings: {
     well: 'All is well: rounds are certified and this peer takes part.',
     wellPublic: 'All is well: rounds are certified.',
+    converged: 'Training has converged. The model is ready to use, and friends can still join.',
     ended: 'The run is over. Its model is ready to use.',
     starting: 'This peer is starting.',
     'catching-up': 'This peer catches up with the others; it has round {round}.',

@@ -13,6 +13,7 @@ export const fr: Texts = {
   findings: {
     well: 'Tout va bien : les tours sont certifiés et ce pair y participe.',
     wellPublic: 'Tout va bien : les tours sont certifiés.',
+    converged: "L'entraînement a convergé. Le modèle est prêt, et des amis peuvent encore le rejoindre.",
     ended: "L'entraînement est terminé. Le modèle est prêt.",
     starting: 'Ce pair démarre.',
     'catching-up': 'Ce pair rattrape les autres ; il en est au tour {round}.',

@@ -46,11 +46,15 @@ export type PeerEvent =
       readonly addresses: readonly string[];
     }
   | { readonly kind: 'waiting'; readonly for: RunPart }
+  /** How much of it has come. */
+  | { readonly kind: 'fetching'; readonly what: RunPart; readonly bytes: number; readonly size: number }
   | {
       readonly kind: 'opened';
       readonly head: number;
       readonly parameters: number;
       readonly restored: boolean;
+      /** Of a run that fine-tunes beside frozen weights: its name, and how many those are. */
+      readonly pretrained?: { readonly name: string; readonly frozen: number };
       /** Where inner steps run, and why there. */
       readonly device: DeviceChoice;
       /** What the program calls itself that makes the steps; absent where the peer does. */
@@ -110,6 +114,8 @@ export type PeerEvent =
       readonly stateRoot: string;
       readonly own: boolean;
     }
+  /** Early stopping: no peer's validation loss improves any more; or one does again, such as a latecomer's. */
+  | { readonly kind: 'converged' | 'resumed'; readonly round: number }
   | Reported<
       | 'skipped'
       | 'admitted'

@@ -24,6 +24,12 @@ export interface PeerStatus {
   /** Whether this peer trains: a founder or another member may observe. Older releases did not note it. */
   readonly trains?: boolean;
   readonly phase: 'starting' | 'syncing' | 'running' | 'diverged' | 'conflict' | 'ended';
+  /** Of a trusted run: whether it stops early, whether it has done so, and how many peers' work the newest round has. */
+  readonly trusted?: {
+    readonly earlyStopping: boolean;
+    readonly converged: boolean;
+    readonly contributors: number;
+  };
   readonly epoch: number;
   readonly view: number;
   /** Height of the newest final block, and of the newest applied one. */

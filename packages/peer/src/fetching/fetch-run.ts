@@ -11,7 +11,13 @@ import {
 import { setBytesMax } from '@murmuration/evaluations';
 import type { Network } from '@murmuration/network';
 import type { Store } from '@murmuration/store';
-import { graphBytesMax, runConfigBytesMax, tokenizerBytesMax, weightsBytesMax } from '../defaults.ts';
+import {
+  fetchProgressMs,
+  graphBytesMax,
+  runConfigBytesMax,
+  tokenizerBytesMax,
+  weightsBytesMax,
+} from '../defaults.ts';
 import { PeerError } from '../errors.ts';
 import type { RunPart } from '../events/peer-event.ts';
 import { fetchUntilServed } from './fetch-until-served.ts';
@@ -20,6 +26,8 @@ interface FetchComponents {
   readonly store: Pick<Store, 'getBlob' | 'openBlob' | 'putBlob' | 'pinBlob'>;
   readonly network: Pick<Network, 'fetchBlob'>;
   onWait(what: RunPart): void;
+  /** Now and then, of a part that takes a while. */
+  onProgress?(progress: { readonly what: RunPart; readonly bytes: number; readonly size: number }): void;
 }
 
 /** A blob that a run has beside its settings and its graph. */
@@ -67,14 +75,23 @@ async function haveBlob(
   cid: Cid,
   bytesMax: number,
   what: RunPart,
-  { store, network, onWait }: FetchComponents,
+  { store, network, onWait, onProgress }: FetchComponents,
   signal: AbortSignal,
 ): Promise<Uint8Array> {
   store.pinBlob(cid);
   const stored = await store.getBlob(cid);
   if (stored) return stored;
   onWait(what);
-  const bytes = await fetchUntilServed(network, cid, { bytesMax, signal });
+  let reportedMs = performance.now();
+  const bytes = await fetchUntilServed(network, cid, {
+    bytesMax,
+    signal,
+    onProgress({ bytesHere, size }) {
+      if (performance.now() - reportedMs < fetchProgressMs) return;
+      reportedMs = performance.now();
+      onProgress?.({ what, bytes: bytesHere, size });
+    },
+  });
   await store.putBlob(cid, bytes);
   return bytes;
 }

@@ -1,5 +1,5 @@
 import type { Cid, PeerId } from '@murmuration/base';
-import { type Network, NetworkError } from '@murmuration/network';
+import { type DownloadProgress, type Network, NetworkError } from '@murmuration/network';
 import { fetchRetryMaxMs, fetchRetryMs } from '../defaults.ts';
 import { sleep } from '../sleep.ts';
 
@@ -18,6 +18,7 @@ export function fetchUntilServed(
     readonly from?: readonly PeerId[];
     readonly signal: AbortSignal;
     readonly asksMax?: number;
+    onProgress?(progress: DownloadProgress): void;
   },
 ): Promise<Uint8Array> {
   return retryUntilServed(() => network.fetchBlob(cid, options), options.signal, asksMax);

@@ -7,8 +7,18 @@ import { type PeerConfig, trainsWith } from '../peer-config.ts';
 
 /**
  * Throws `PeerError` `privacy-asked` where the run would not count this peer's work: before it trains for nothing.
+ * `bad-settings` where the run would need what differential privacy does not cover.
  */
-export function checkAskedPrivacy({ privacy }: Pick<RunConfig, 'privacy'>, config: PeerConfig): void {
+export function checkAskedPrivacy(
+  { privacy, trusted }: Pick<RunConfig, 'privacy' | 'trusted'>,
+  config: PeerConfig,
+): void {
+  if (trusted?.earlyStopping && config.privacy && trainsWith(config))
+    throw new PeerError(
+      '--privacy needs a run of fixed length, and this one stops by validation losses, which would leak your data. ' +
+        'Ask its founder for a run made by `murmur train --rounds N`',
+      { code: 'bad-settings' },
+    );
   const asked = privacy?.asked;
   if (!asked || !trainsWith(config) || (config.privacy && isAtLeast(config.privacy, asked))) return;
   const got = config.privacy ? askedInWords(config.privacy) : 'none';

@@ -1,8 +1,9 @@
 /**
  * What a session does about the run's end: measures whether the common model still gets better, says where a founder
- * wants the end, and lets the engine rest once the run is over.
+ * wants the end, and lets the engine rest once the run is over or has converged.
  */
 import type { PeerId, RunConfig } from '@murmuration/base';
+import type { EncodedDelta } from '@murmuration/engine';
 import {
   type Block,
   endingFormat,
@@ -14,6 +15,7 @@ import type { Store } from '@murmuration/store';
 import { engineRestMs } from '../defaults.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
 import type { PeerConfig } from '../peer-config.ts';
+import type { EarlyStopping } from './early-stopping.ts';
 import { HeldOutLoss } from './held-out-loss.ts';
 import type { RestingEngine } from './resting-engine.ts';
 import { endWithoutProgress, OwnersEnd, saveEnd, type WantedEnd } from './run-end.ts';
@@ -28,7 +30,11 @@ interface EndWatchInit {
 interface EndWatchComponents {
   readonly store: Store;
   readonly resting: RestingEngine;
+  /** Of a peer that trains in a run with early stopping. */
+  readonly stopping?: EarlyStopping | undefined;
   view(): ReplicaView;
+  /** Whether calls to the engine are still to come. */
+  isBusy?(): boolean;
   post(event: ReplicaEvent): void;
   /** The newest format that a connected peer knows. */
   formatOf(peer: PeerId): number | undefined;
@@ -43,18 +49,41 @@ export class EndWatch {
   #wanted: WantedEnd | undefined;
   /** The wish of which the others were told, or that they could not follow so far. */
   #asked: WantedEnd | undefined;
+  #hasConverged = false;
 
   constructor(init: EndWatchInit, components: EndWatchComponents) {
-    const { store, resting, onEvent } = components;
+    const { store, resting, stopping, onEvent } = components;
     this.#init = init;
     this.#components = components;
-    this.#heldOut = new HeldOutLoss({ engine: resting.engine, store, config: init.config, onEvent });
+    this.#heldOut = new HeldOutLoss({
+      engine: resting.engine,
+      store,
+      config: init.config,
+      stopping,
+      onEvent,
+    });
     this.#ownersEnd = new OwnersEnd(store.directory);
   }
 
   /** What was measured last, on held-out data and on evaluation sets. */
   get measured(): Pick<HeldOutLoss, 'status' | 'setStatuses'> {
     return this.#heldOut;
+  }
+
+  /** Whether the run has converged, and this peer has nothing to add. */
+  get isIdle(): boolean {
+    const { view, stopping } = this.#components;
+    return view().converged === true && !stopping?.isUnfinished;
+  }
+
+  /** Whether it is idle, and the model is on the disk. */
+  get hasConverged(): boolean {
+    return this.#hasConverged;
+  }
+
+  /** `improving` for the contribution of this delta; `undefined` in runs without early stopping. */
+  announce(delta: Pick<EncodedDelta, 'steps' | 'loss'>): boolean | undefined {
+    return this.#components.stopping?.announce(delta, this.#init.measures && !this.#heldOut.isOff);
   }
 
   /** To be called now and then. */
@@ -71,13 +100,28 @@ export class EndWatch {
       this.#wanted = undefined;
     }
     if (now.phase === 'ended') await resting.restAfter(engineRestMs);
+    else await this.#lookAtConvergence(now);
+  }
+
+  /** An engine that rests has saved the model, so `murmur chat` finds the last round. */
+  async #lookAtConvergence({ phase, head, final, waiting }: ReplicaView): Promise<void> {
+    const { resting, isBusy, onEvent } = this.#components;
+    const isDone = phase === 'running' && head.height === final.height && waiting.length === 0;
+    if (this.isIdle && isDone && !isBusy?.()) await resting.restAfter(0);
+    const hasConverged = this.isIdle && (this.#hasConverged || resting.engine.pid === 0);
+    if (hasConverged === this.#hasConverged) return;
+    this.#hasConverged = hasConverged;
+    onEvent({ kind: hasConverged ? 'converged' : 'resumed', round: head.height });
   }
 
   /** The engine stands at this final block until the promise resolves. Who catches up measures later. */
   async settled({ id, height }: Block): Promise<void> {
     const { known, end } = this.#components.view();
     if (!this.#init.measures || known > height + 1) return;
-    if (await this.#heldOut.settled(id, height, height === end.rounds)) this.#judge(height);
+    if (!(await this.#heldOut.settled(id, height, height === end.rounds))) return;
+    const { status } = this.#heldOut;
+    if (status) this.#components.stopping?.noteLoss(status.loss);
+    this.#judge(height);
   }
 
   /**

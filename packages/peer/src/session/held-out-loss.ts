@@ -14,10 +14,12 @@ import {
   heldOutRoundShare,
   heldOutTimeShare,
   heldOutTrialsMax,
+  validationBytesMax,
 } from '../defaults.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
 import { getJson, putJson } from '../json-settings.ts';
 import { type PeerConfig, trainsWith } from '../peer-config.ts';
+import type { EarlyStopping } from './early-stopping.ts';
 import { type EvaluationSet, evaluationSets, type SetStatus, setStatuses } from './evaluation-sets.ts';
 import { type MeasuredLoss, measureLoss } from './measure-loss.ts';
 import { bestOf, type MeasuredRound, measuredRounds, putMeasured } from './measured-rounds.ts';
@@ -55,6 +57,8 @@ interface HeldOutLossComponents {
     'metrics' | 'bestState' | 'keepBestState' | 'putMetric' | 'getSetting' | 'putSetting' | 'atomically'
   >;
   readonly config: Pick<PeerConfig, 'data' | 'field' | 'speaker' | 'evaluate' | 'role'>;
+  /** In runs with early stopping it decides when to measure, in place of the clock. */
+  readonly stopping?: Pick<EarlyStopping, 'isValidationDue'> | undefined;
   onEvent(event: PeerEvent): void;
 }
 
@@ -88,6 +92,11 @@ export class HeldOutLoss {
     return this.#status;
   }
 
+  /** Whether it has given up, for want of held-out data or of memory. */
+  get isOff(): boolean {
+    return this.#isOff;
+  }
+
   get setStatuses(): readonly SetStatus[] {
     return this.#setStatuses;
   }
@@ -100,8 +109,9 @@ export class HeldOutLoss {
     const nowMs = performance.now();
     const roundMs = this.#settledMs === undefined ? undefined : nowMs - this.#settledMs;
     this.#settledMs = nowMs;
-    const isDue = this.#waiting.length === 0 && roundMs !== undefined && nowMs >= this.#notBeforeMs;
-    if (isLast || isDue) {
+    const isDue =
+      this.#components.stopping?.isValidationDue ?? (roundMs !== undefined && nowMs >= this.#notBeforeMs);
+    if (isLast || (isDue && this.#waiting.length === 0)) {
       this.#waiting = [...this.#all];
       this.#spentMs = 0;
     }
@@ -161,7 +171,8 @@ export class HeldOutLoss {
 
   /** How much is measured each time: chosen once for a folder, by how long one batch takes. */
   async #sampleBytes({ set, roundMs }: Measured): Promise<number> {
-    const { store } = this.#components;
+    const { store, stopping } = this.#components;
+    if (stopping && measuredBytes(store) === 0) putJson(store, sizeSetting, validationBytesMax);
     const known = getJson<number>(store, sizeSetting) ?? 0;
     if (known > 0) return known;
     // An engine that this takes too much memory from dies. It is not tried for ever.

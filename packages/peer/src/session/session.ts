@@ -43,6 +43,7 @@ import { type PeerConfig, trainsWith } from '../peer-config.ts';
 import { privacyLedger } from '../privacy/ledger-folder.ts';
 import { PrivacyWatch } from '../privacy/privacy-watch.ts';
 import { DeltaScores } from './delta-scores.ts';
+import { earlyStoppingOf } from './early-stopping.ts';
 import { EndWatch } from './end-watch.ts';
 import { EngineDriver } from './engine-driver.ts';
 import { EngineLane } from './engine-lane.ts';
@@ -207,7 +208,9 @@ export class Session {
       {
         store: components.store,
         resting,
+        stopping: earlyStoppingOf(init, state, components.store),
         view: () => this.#replica.view,
+        isBusy: () => !this.#lane.isEmpty,
         post: (event) => this.#pump.post({ event }),
         formatOf: (peer) => components.formatOf?.(peer),
         onEvent: components.onEvent,
@@ -296,7 +299,7 @@ export class Session {
       {
         run: init.run,
         step: state.step,
-        isFrugal: state.privacy !== undefined,
+        isFrugal: state.privacy !== undefined || init.run.trusted !== undefined,
         stepsPerOrder:
           state.trainer === undefined ? undefined : Math.ceil(trainerOrderShare * init.run.round.steps),
       },
@@ -304,6 +307,7 @@ export class Session {
         engine,
         lane: this.#lane,
         rests: () => components.rests?.() ?? false,
+        isIdle: () => this.#end.isIdle,
         line: () => ({ uplink: network.uplink(), peers: network.connected().length }),
         view: () => this.#replica.view,
         laneFollowsView: () => !this.#pump.isPerforming,
@@ -343,6 +347,10 @@ export class Session {
   /** What the peer promises to the people in its data; absent where it trains without noise. */
   get privacy(): PrivacyWatch['status'] {
     return this.#privacy.status;
+  }
+
+  get hasConverged(): boolean {
+    return this.#end.hasConverged;
   }
 
   get progress(): TrainProgress | undefined {
@@ -390,7 +398,9 @@ export class Session {
   }
 
   noteProgress(progress: TrainProgress): void {
-    this.#progress = progress;
+    // An order that was cut short has measured no speed.
+    const tokensPerSecond = progress.tokensPerSecond || (this.#progress?.tokensPerSecond ?? 0);
+    this.#progress = { ...progress, tokensPerSecond };
     this.#privacy.noteProgress(progress);
   }
 
@@ -430,12 +440,17 @@ export class Session {
   async #start(state: EngineState): Promise<void> {
     const { store, network, onEvent } = this.#components;
     for (const { blob, bytes } of state.sent) await store.putBlob(blob, bytes);
+    const {
+      name,
+      model: { frozen },
+    } = this.#init.run;
     if (state.documents) onEvent({ kind: 'documents', ...state.documents });
     if (state.samples) onEvent({ kind: 'samples', ...state.samples });
     onEvent({
       kind: 'opened',
       head: state.head.height,
       parameters: state.parameters,
+      ...(frozen && { pretrained: { name, frozen: frozen.values } }),
       restored: state.step > 0 || state.head.height > 0,
       device: state.device,
       ...(state.trainer !== undefined && { trainer: state.trainer }),
@@ -487,7 +502,7 @@ export class Session {
     store.noteSpent(delta.blob, delta.spent);
     const { base, baseHeight, blob, norm, tokens, steps, loss } = delta;
     const said = { loss: saidLoss(delta) };
-    const testimony = this.#testimony.next(this.#evaluation.unsaid());
+    const testimony = this.#testimony.next(this.#evaluation.unsaid(), this.#end.announce(delta));
     onEvent({ kind: 'contributed', round: baseHeight + 1, bytes: delta.bytes.length, steps, ...said });
     await new Promise<void>((done) => {
       this.#pump.post({

@@ -28,9 +28,14 @@ export class TestimonyNotes {
   /**
    * Scores are said once, results as often as they are given; `undefined` in runs where contributions say nothing of this.
    */
-  next(results: Results | null): Testimony | undefined {
+  next(results: Results | null, improving?: boolean): Testimony | undefined {
     if (!this.#isAsked) return undefined;
-    const testimony = { text: this.#text, scores: this.#scores, results };
+    const testimony = {
+      text: this.#text,
+      scores: this.#scores,
+      results,
+      ...(improving !== undefined && { improving }),
+    };
     this.#scores = null;
     return testimony;
   }

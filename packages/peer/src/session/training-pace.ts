@@ -17,7 +17,7 @@ interface TrainingPaceInit {
   readonly run: RunConfig;
   /** Steps done in this engine's earlier lives. */
   readonly step: number;
-  /** Whether steps use up a privacy budget: it is made for the run's steps of each round, and no others. */
+  /** Whether a round has the run's steps and no more: a privacy budget is made for those, and so are equal shares. */
   readonly isFrugal?: boolean;
   /** Steps of one order while a delta is being certified; unless given, those that suit the engine's own steps. */
   readonly stepsPerOrder?: number | undefined;
@@ -26,9 +26,11 @@ interface TrainingPaceInit {
 interface TrainingPaceComponents {
   readonly engine: Pick<Engine, 'train' | 'pause' | 'encode'>;
   readonly lane: EngineLane;
-  /** What our line carries, and to how many. */
   /** Whether nothing is to be trained now; what is due is sent all the same. Never, unless given. */
   rests?(): boolean;
+  /** Whether nothing is to be trained or sent, since the run has converged. Never, unless given. */
+  isIdle?(): boolean;
+  /** What our line carries, and to how many. */
   line(): { readonly uplink: Uplink; readonly peers: number };
   view(): ReplicaView;
   /** Whether the lane has been given all that led to the current view: only then is its head the engine's next one. */
@@ -46,7 +48,7 @@ const isBudgetSpent = (error: unknown): boolean => (error as EngineError).code =
 
 export class TrainingPace {
   readonly #run: RunConfig;
-  readonly #isFresh: boolean;
+  readonly #needsWarmup: boolean;
   readonly #isFrugal: boolean;
   readonly #stepsPerOrder: number;
   readonly #components: TrainingPaceComponents;
@@ -79,7 +81,7 @@ export class TrainingPace {
   ) {
     this.#run = run;
     this.#components = components;
-    this.#isFresh = step === 0;
+    this.#needsWarmup = step === 0 && !run.trusted;
     this.#isFrugal = isFrugal;
     this.#stepsPerOrder = stepsPerOrder;
     this.#step = step;
@@ -128,6 +130,7 @@ export class TrainingPace {
     const stepsDue = this.#isSpent ? 1 : this.#run.round.steps;
     return (
       !this.#encoding &&
+      !this.#components.isIdle?.() &&
       this.#warmupLeft === 0 &&
       this.#stepsSinceEncode >= stepsDue &&
       this.#components.laneFollowsView() &&
@@ -141,8 +144,9 @@ export class TrainingPace {
     const { calls, steps: ordered } = this.#ordered;
     if (phase !== 'running' || calls >= trainCallsMax || this.#isSpent || this.#components.rests?.())
       return 0;
+    if (this.#components.isIdle?.()) return 0;
     const { steps, overlapSteps, viewTimeoutMs } = this.#run.round;
-    this.#warmupLeft ??= this.#isFresh && head.height > 0 ? newcomerWarmupRounds * steps : 0;
+    this.#warmupLeft ??= this.#needsWarmup && head.height > 0 ? newcomerWarmupRounds * steps : 0;
     if (this.#warmupLeft > 0) return Math.max(0, this.#warmupLeft - ordered);
     const isWaiting = this.#encoding || waiting.some(({ baseHeight }) => baseHeight >= head.height);
     const overlap = this.#isFrugal ? Math.min(steps, overlapSteps) : overlapSteps;

@@ -9,7 +9,7 @@ export type Report =
       readonly contributions: readonly Contribution[];
       readonly stateRoot: Uint8Array;
     }
-  | { readonly kind: 'skipped'; readonly view: number }
+  | { readonly kind: 'skipped'; readonly view: number; readonly proposer?: PeerId }
   | { readonly kind: 'contribution'; readonly contribution: Contribution }
   | { readonly kind: 'admitted'; readonly peer: PeerId; readonly epoch: number }
   | {

@@ -1,5 +1,5 @@
 import { type Cid, decodeRunConfig, type RunConfig } from '@murmuration/base';
-import type { Store } from '@murmuration/store';
+import { openStore, type Store } from '@murmuration/store';
 import { RunError } from '../errors.ts';
 
 /** The run of a folder, and its settings. Throws `RunError` `no-store` for a folder that has none. */
@@ -8,4 +8,14 @@ export async function runOf(store: Store): Promise<{ readonly run: RunConfig; re
   const settings = runId && (await store.getBlob(runId));
   if (!settings) throw new RunError(`${directory} belongs to no run`, { code: 'no-store', path: directory });
   return { run: decodeRunConfig(settings), runId };
+}
+
+/** The settings of the run in a data directory, whose peer may be running. Throws as `runOf`, and `StoreError`. */
+export async function settingsOf(directory: string): Promise<RunConfig> {
+  const store = openStore({ directory, readOnly: true });
+  try {
+    return (await runOf(store)).run;
+  } finally {
+    store.close();
+  }
 }

@@ -35,6 +35,8 @@ interface Kinds {
   /** Nobody from outside of its network can connect to it. */
   readonly unreachable: { readonly port?: number };
   readonly ended: object;
+  /** No peer's validation loss improves; a latecomer or new data resume the run. */
+  readonly converged: object;
   readonly well: object;
 }
 
@@ -133,6 +135,7 @@ function findingsOfRunning(facts: Facts, saved: SavedStatus): readonly Finding[]
         : [{ kind: 'catching-up', weight: 'notice', round: status.round }];
     case 'running':
   }
+  if (status.trusted?.converged) return [...heldBy(facts), { kind: 'converged', weight: 'good' }];
   const missing = missingOf(saved, facts);
   const sinceMs = stalledSince(facts);
   const isHidden = status.surroundings?.reachable === false;

@@ -124,7 +124,7 @@ class FolderWatch implements RunWatch {
     const beganMs = performance.now();
     while (this.#participants.follow(store) && performance.now() - beganMs < followMs);
     const seconds = secondsOf(rounds);
-    const isLearning = isRunning && saved?.status.phase !== 'ended';
+    const isLearning = isRunning && saved?.status.phase !== 'ended' && !saved?.status.trusted?.converged;
     const met = new Map(saved?.met?.map((one) => [one.peer, one]));
     const port = lastPort(store);
     const certifiedMs = rounds.at(-1)?.timeMs;

@@ -91,7 +91,11 @@ export function addCertificate(machine: Machine, certificate: Certificate): bool
   if (slot[key]) return false;
   slot[key] = certificate;
   if (key === 'skipped' && certificate.view >= machine.votes.view)
-    report(machine, { kind: 'skipped', view: certificate.view });
+    report(machine, {
+      kind: 'skipped',
+      view: certificate.view,
+      proposer: proposerOf(votersOf(machine), certificate.view),
+    });
   return true;
 }
 

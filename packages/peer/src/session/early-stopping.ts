@@ -1,0 +1,99 @@
+/**
+ * Whether this peer still gains from training (R141): its validation loss must fall by a share of the first one within an
+ * epoch of its own steps. A peer with too little data for a validation split goes by its training loss.
+ */
+import type { RunConfig } from '@murmuration/base';
+import type { EngineState } from '@murmuration/engine';
+import type { Store } from '@murmuration/store';
+import {
+  improvementShareMin,
+  patienceStepsMin,
+  validationStepsMax,
+  validationsPerEpoch,
+} from '../defaults.ts';
+import { getJson, putJson } from '../json-settings.ts';
+import { type PeerConfig, trainsWith } from '../peer-config.ts';
+
+const setting = 'early-stopping';
+
+/** What outlives a process. Steps are those of this peer's deltas since it got these data. */
+interface Progress {
+  readonly data: string;
+  readonly steps: number;
+  /** The first loss; the one that counted as an improvement last, and when; when the newest was measured. */
+  readonly losses?: {
+    readonly first: number;
+    readonly best: number;
+    readonly bestSteps: number;
+    readonly newestSteps: number;
+  };
+  /** `improving` of the newest contribution. */
+  readonly announced: boolean;
+}
+
+export interface EarlyStoppingInit {
+  /** Changes when the training data do: then everything begins anew. */
+  readonly data: string;
+  /** Inner steps of one pass over them. */
+  readonly epochSteps: number;
+}
+
+export class EarlyStopping {
+  readonly #init: EarlyStoppingInit;
+  readonly #store: Pick<Store, 'getSetting' | 'putSetting'>;
+  #progress: Progress;
+
+  constructor(init: EarlyStoppingInit, store: Pick<Store, 'getSetting' | 'putSetting'>) {
+    const saved = getJson<Progress>(store, setting);
+    this.#init = init;
+    this.#store = store;
+    this.#progress = saved?.data === init.data ? saved : { data: init.data, steps: 0, announced: true };
+  }
+
+  /** Whether the others may think that it still improves: then it trains also where the run has converged. */
+  get isUnfinished(): boolean {
+    return this.#progress.announced;
+  }
+
+  get isValidationDue(): boolean {
+    const { steps, losses } = this.#progress;
+    const every = Math.min(validationStepsMax, Math.round(this.#init.epochSteps / validationsPerEpoch));
+    return steps - (losses?.newestSteps ?? 0) >= Math.max(1, every);
+  }
+
+  noteLoss(loss: number): void {
+    const { steps, losses = { first: loss, best: loss, bestSteps: steps } } = this.#progress;
+    const isBetter = loss < losses.best - improvementShareMin * losses.first;
+    this.#save({
+      losses: { ...losses, ...(isBetter && { best: loss, bestSteps: steps }), newestSteps: steps },
+    });
+  }
+
+  /** Counts a delta, and returns `improving` for its contribution. */
+  announce(delta: { readonly steps: number; readonly loss: number }, validates: boolean): boolean {
+    this.#progress = { ...this.#progress, steps: this.#progress.steps + delta.steps };
+    if (!validates) this.noteLoss(delta.loss);
+    const { losses } = this.#progress;
+    const patience = Math.max(patienceStepsMin, Math.round(this.#init.epochSteps));
+    const announced = !losses || losses.newestSteps - losses.bestSteps < patience;
+    this.#save({ announced });
+    return announced;
+  }
+
+  #save(change: Partial<Progress>): void {
+    this.#progress = { ...this.#progress, ...change };
+    putJson(this.#store, setting, this.#progress);
+  }
+}
+
+/** Of a peer that trains in a run with early stopping. */
+export function earlyStoppingOf(
+  { run, config }: { readonly run: RunConfig; readonly config: PeerConfig },
+  { documents, samples }: Pick<EngineState, 'documents' | 'samples'>,
+  store: Pick<Store, 'getSetting' | 'putSetting'>,
+): EarlyStopping | undefined {
+  if (!run.trusted?.earlyStopping || !trainsWith(config)) return undefined;
+  const count = documents?.documents ?? samples?.count ?? 1;
+  const data = JSON.stringify([config.data, count, documents?.bytes, documents?.tokens]);
+  return new EarlyStopping({ data, epochSteps: count / (run.batch * run.inner.accumulate) }, store);
+}
