@@ -8,7 +8,7 @@ import { type Listening, parseListening } from './listening.ts';
 /** As the engine names them, which is loaded only when it is needed. */
 const devices = ['auto', 'cpu', 'cuda', 'webgpu', 'dml', 'coreml'] as const satisfies readonly DeviceWish[];
 
-const defaultStore = 'murmuration-peer';
+export const defaultStore = 'murmuration-peer';
 
 /** For commander: a whole number in [min, max]; its error names what was expected. */
 export const wholeNumber =

@@ -5,6 +5,7 @@ import type { Page } from '@murmuration/page';
 import { createPeer, type Peer, type PeerConfigInput, type PeerEvent } from '@murmuration/peer';
 import { currentLink, formatRunWord, type RunLink, watchRun } from '@murmuration/run';
 import { exitCodes } from '../exit-codes.ts';
+import { tellNextSteps } from '../terminal/next-steps.ts';
 import { createPeerView, type PeerView } from '../terminal/peer-view.ts';
 import { stopOnSignals } from '../terminal/signals.ts';
 import { commandLine } from '../words/command-line.ts';
@@ -21,7 +22,11 @@ const endsWithRun = ({ untilEnd, json }: PeerOptions): boolean =>
   untilEnd ?? (json || process.stdout.isTTY !== true);
 
 /** Runs the peer that the options tell of: in the run of a link, or in that of its folder. */
-export async function runPeer(options: PeerOptions, link?: RunLink): Promise<void> {
+export async function runPeer(
+  options: PeerOptions,
+  link?: RunLink,
+  onStart?: (peer: Peer) => void,
+): Promise<void> {
   const view = options.json ? undefined : createPeerView();
   const onEvent = (event: PeerEvent): void => {
     if (view) view.show(event);
@@ -47,11 +52,12 @@ export async function runPeer(options: PeerOptions, link?: RunLink): Promise<voi
   const signals = stopOnSignals(stop, view?.tell, () => running?.status().trainer !== undefined);
   const peer = await opening;
   running = peer;
+  onStart?.(peer);
   const excess = excessInWords(limitsChangeOf(options));
   if (excess) view?.tell(excess, 'warning');
   if (view) tellLinkOnce(peer, options.store, view);
   if (view) tellMissing(peer, options.store, view);
-  if (view && !endsWithRun(options)) tellServing(peer, view);
+  if (view) tellNextSteps(peer, view, { store: options.store, serves: !endsWithRun(options) });
   const page = view && options.page !== false ? showPage(peer, options, view) : undefined;
   if (options.whileStdinOpen) process.stdin.resume().once('end', () => void peer.stop());
   try {
@@ -149,14 +155,6 @@ function tellMissing(peer: Peer, store: string, view: PeerView): void {
     const missing = missingIn(watch.look().findings);
     watch.close();
     for (const line of missing ? missingInWords(missing, store) : []) view.tell(line, 'warning');
-  });
-}
-
-/** After the run's end, why the command does not end. */
-function tellServing(peer: Peer, view: PeerView): void {
-  peer.on(({ kind }) => {
-    if (kind === 'ended')
-      view.tell('this peer serves the model to those who slept or come late, until you stop it (Ctrl-C)');
   });
 }
 

@@ -15,8 +15,11 @@ export type Step = readonly [words: readonly string[], purpose: string];
 function headlineOf({ isRunning, round, saved, problem }: RunGlance, nowMs: number): string {
   if (problem !== undefined) return problem;
   if (!saved) return isRunning ? 'its peer starts' : 'founded; its peer has not been started yet';
-  const { run, phase, rounds, rests } = saved.status;
-  const where = phase === 'ended' ? `the run is over, after round ${round}` : `round ${round} of ${rounds}`;
+  const { run, phase, rounds, rests, trusted } = saved.status;
+  const end = phase === 'ended' ? 'the run is over,' : trusted?.converged && 'converged';
+  const where = end
+    ? `${end} after round ${round}`
+    : `round ${round}${trusted?.earlyStopping ? '' : ` of ${rounds}`}`;
   const passedMs = nowMs - saved.timeMs;
   if (!isRunning) return `${run}, ${where}; its peer stopped ${formatDuration(passedMs)} ago`;
   const isSilent = passedMs > noteMs;
@@ -55,7 +58,7 @@ export function runInWords(run: RunGlance, nowMs: number): RunWords {
   const status = statusNow(run, nowMs);
   const problem = status && problemOf(status);
   if (run.problem !== undefined) return { headline: run.problem, problem, steps: [] };
-  const isOver = saved?.status.phase === 'ended';
+  const isOver = saved?.status.phase === 'ended' || saved?.status.trusted?.converged;
   const steps: Step[] = [
     ...(problem ? [[['doctor', ...at], 'what is wrong, and what helps'] as const] : []),
     ...(status?.rests?.reason === 'paused' ? [[['resume', ...at], 'let its peer train again'] as const] : []),

@@ -1,6 +1,7 @@
 /** A peer without a terminal: a line a minute about rounds and work, and one for each event that matters. */
 import { minute } from '@murmuration/base';
 import type { PeerEvent, PeerStatus } from '@murmuration/peer';
+import { downloadInWords } from '../words/download-in-words.ts';
 import { EventWords } from '../words/event-words.ts';
 import { lacksMembers, statusLine } from '../words/status-rows.ts';
 import type { LiveOutput } from './live-view.ts';
@@ -33,7 +34,11 @@ export function createPeerLog({
     const rounds = words.takeRounds();
     const isAlone = status !== undefined && lacksMembers(status);
     const parts = [
-      ...(rounds ? [rounds] : status?.phase === 'running' ? ['no round certified in this minute'] : []),
+      ...(rounds
+        ? [rounds]
+        : status?.phase === 'running' && !status.trusted?.converged
+          ? ['no round certified in this minute']
+          : []),
       ...(isAlone ? ['too few members are connected to certify rounds'] : []),
       ...(reading ? [reading] : []),
       ...(status ? [statusLine(status)] : []),
@@ -45,11 +50,13 @@ export function createPeerLog({
     show(event: PeerEvent) {
       if (event.kind === 'status') status = event.status;
       if (event.kind === 'reading') reading = readingLine(event);
-      if (event.kind === 'documents') reading = undefined;
+      if (event.kind === 'fetching') reading = `fetching the ${event.what}: ${downloadInWords(event)}`;
+      if (event.kind === 'documents' || event.kind === 'opened') reading = undefined;
       // Logs are passed on: they hold no text of the owner's.
       const news = words.of(event.kind === 'documents' ? { ...event, beginning: '' } : event);
       const isFirst = event.kind === 'certified' && !hasRounds;
-      if (isFirst || event.kind === 'ended' || now() - toldMs >= minute) tellMinute();
+      if (isFirst || event.kind === 'ended' || event.kind === 'converged' || now() - toldMs >= minute)
+        tellMinute();
       hasRounds ||= isFirst;
       for (const { level, text } of news) lines.write(level, text);
     },

@@ -3,8 +3,8 @@
  * which grow in place, and where the peer is.
  */
 import type { PeerEvent, PeerStatus } from '@murmuration/peer';
+import { downloadInWords } from '../words/download-in-words.ts';
 import { EventWords } from '../words/event-words.ts';
-import { formatBytes } from '../words/format.ts';
 import { peersInWords, shortName } from '../words/peer-names.ts';
 import { type StatusRow, statusRows } from '../words/status-rows.ts';
 import { layRows } from './lay-rows.ts';
@@ -14,7 +14,7 @@ import { readingParts } from './reading-view.ts';
 import { wrapLine } from './wrap-line.ts';
 
 /** Events that only change the lines below. */
-const moving: ReadonlySet<PeerEvent['kind']> = new Set(['status', 'reading', 'downloading']);
+const moving: ReadonlySet<PeerEvent['kind']> = new Set(['status', 'reading', 'downloading', 'fetching']);
 
 const timeWidth = '00:00  '.length;
 
@@ -64,7 +64,10 @@ export function createPeerScreen({ date = () => new Date(), ...init }: PeerScree
     if (event.kind === 'certified') certifiedMs = now();
     if (event.kind === 'status') status = event.status;
     if (event.kind === 'downloading') download = downloadRow(event);
-    if (event.kind === 'installed') download = undefined;
+    if (event.kind === 'waiting') download = { name: 'fetching', parts: [event.for] };
+    if (event.kind === 'fetching')
+      download = { name: 'fetching', parts: [event.what, downloadInWords(event)] };
+    if (['installed', 'reading', 'documents', 'opened'].includes(event.kind)) download = undefined;
     if (event.kind === 'reading')
       reading =
         event.doneBytes < event.totalBytes
@@ -77,7 +80,7 @@ export function createPeerScreen({ date = () => new Date(), ...init }: PeerScree
     show(event) {
       note(event);
       const hadRounds = words.rounds !== undefined;
-      const news = words.of(event);
+      const news = event.kind === 'waiting' && event.for !== 'run settings' ? [] : words.of(event);
       if (!hadRounds && words.rounds) roundsSince = clock();
       for (const { text } of news) tell(text);
       if (moving.has(event.kind)) draw();
@@ -98,9 +101,5 @@ const downloadRow = ({
   sources,
 }: Extract<PeerEvent, { kind: 'downloading' }>): StatusRow => ({
   name: 'fetching',
-  parts: [
-    `state of round ${round}`,
-    `${formatBytes(bytes)} of ${formatBytes(size)}, ${Math.floor((100 * bytes) / Math.max(1, size))} %`,
-    `from ${peersInWords(sources)}`,
-  ],
+  parts: [`state of round ${round}`, downloadInWords({ bytes, size }), `from ${peersInWords(sources)}`],
 });

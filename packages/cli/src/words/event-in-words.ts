@@ -42,6 +42,13 @@ function resetInWords({ lostSteps, learningRateShare, stuck }: EventOf<'training
   return `training diverged here: it goes on from the certified parameters${lost}, for a while with ${share} of the learning rate`;
 }
 
+function modelInWords({ parameters, pretrained, restored, head }: EventOf<'opened'>): string {
+  const state = restored ? `as after round ${head}` : pretrained ? 'pretrained' : 'fresh';
+  return pretrained
+    ? `${pretrained.name}: ${formatCount(pretrained.frozen)} frozen and ${formatCount(parameters)} trainable parameters, ${state}`
+    : `the model has ${formatCount(parameters)} parameters, ${state}`;
+}
+
 /** Said once, and not with each result. */
 function holdInWords({ isHeld, wasHeld }: EventOf<'evaluated'>): string {
   if (isHeld === wasHeld) return '';
@@ -64,8 +71,7 @@ export function eventInWords(event: PeerEvent): string | undefined {
     case 'opened':
       if (event.isReading) return 'follows the run and votes while it reads, and trains afterwards';
       return (
-        `the model has ${formatCount(event.parameters)} parameters, ` +
-        `${event.restored ? `as after round ${event.head}` : 'fresh'}` +
+        modelInWords(event) +
         (event.trainer === undefined
           ? `\nruns on ${event.device.name}: ${event.device.reason}`
           : `\ntrained by ${event.trainer}`)
@@ -152,6 +158,11 @@ export function eventInWords(event: PeerEvent): string | undefined {
       return `the founders let the run end with round ${event.rounds}`;
     case 'ended':
       return `the run is over: round ${event.round}, state root ${event.stateRoot}`;
+    case 'converged':
+      return `converged after round ${event.round}: no peer's validation loss improves any more`;
+    case 'resumed':
+      return 'training resumes: a peer has more to learn';
+    case 'fetching':
     case 'certified':
     case 'skipped':
     case 'expired':

@@ -46,6 +46,10 @@ export class EventWords {
       case 'disconnected':
         this.#connections.add(event, this.#now());
         break;
+      case 'admitted':
+      case 'retired':
+        // Seats change all the time in a trusted run, and nobody's weight depends on them.
+        return this.#status?.trusted ? [] : this.#inWords(event);
       case 'status':
         this.#status = event.status;
         break;

@@ -1,4 +1,5 @@
 import type { PeerEvent, PeerStatus } from '@murmuration/peer';
+import { peersInWords } from './peer-names.ts';
 
 /** What happens round after round, and is told together. */
 export type RoundEvent = Extract<PeerEvent, { kind: 'certified' | 'skipped' | 'expired' }>;
@@ -6,7 +7,7 @@ export type RoundEvent = Extract<PeerEvent, { kind: 'certified' | 'skipped' | 'e
 const times = (count: number): string => (count === 1 ? 'once' : `${count} times`);
 
 const membersInWords = (status: PeerStatus | undefined): string =>
-  status?.members ? `, ${status.membersConnected} of ${status.members} members` : '';
+  status?.members && !status.trusted ? `, ${status.membersConnected} of ${status.members} members` : '';
 
 /** Rounds that were certified one after another, and what went wrong meanwhile. */
 export class RoundSpan {
@@ -15,24 +16,29 @@ export class RoundSpan {
   #count = 0;
   #own = 0;
   #skipped = 0;
+  /** Views that were skipped while this peer was to propose. */
+  #missed = 0;
   #expired = 0;
   /** How many members were there, and in how many rounds. */
   readonly #members = new Map<string, number>();
 
   get isEmpty(): boolean {
-    return this.#count + this.#skipped + this.#expired === 0;
+    return this.#count + this.#skipped + this.#missed + this.#expired === 0;
   }
 
   /** `status`: the newest one, which knows how many members are there. */
   add(event: RoundEvent, status: PeerStatus | undefined): void {
-    if (event.kind === 'skipped') this.#skipped++;
+    if (event.kind === 'skipped' && event.proposer && event.proposer === status?.peer) this.#missed++;
+    else if (event.kind === 'skipped') this.#skipped++;
     else if (event.kind === 'expired') this.#expired++;
     else {
       if (this.#count === 0) this.#first = event.round;
       this.#last = event.round;
       this.#count++;
       if (event.own) this.#own++;
-      const members = membersInWords(status);
+      const members = status?.trusted
+        ? `, with work of ${peersInWords(event.authors.length)}`
+        : membersInWords(status);
       this.#members.set(members, (this.#members.get(members) ?? 0) + 1);
     }
   }
@@ -44,6 +50,9 @@ export class RoundSpan {
       ...(status?.trains === false || this.#own === this.#count ? [] : [this.#share]),
       ...(this.#skipped > 0
         ? [`${times(this.#skipped)} a member did not answer when it was its turn to propose`]
+        : []),
+      ...(this.#missed > 0
+        ? [`${times(this.#missed)} this peer was too busy to propose a round in time`]
         : []),
       ...(this.#expired > 0
         ? [`${times(this.#expired)} work of this peer came too late; it goes into the next round`]

@@ -21,16 +21,18 @@ const phases: Readonly<Record<PeerStatus['phase'], string | undefined>> = {
 };
 
 /** A founder that nobody has joined yet has only itself to catch up with. */
-const phaseInWords = ({ phase, members, connected }: PeerStatus): string | undefined =>
-  phase === 'syncing' && members === 1 && connected === 0 ? 'preparing the model' : phases[phase];
+const phaseInWords = ({ phase, members, connected, trusted }: PeerStatus): string | undefined => {
+  if (trusted?.converged) return 'converged';
+  return phase === 'syncing' && members === 1 && connected === 0 ? 'preparing the model' : phases[phase];
+};
 
 /** Members vote, also those that only observe. */
 export const roleInWords = ({ role, trains }: PeerStatus): string =>
   trains === false && role !== 'observer' ? `${role}, observes` : role;
 
 /** Without more than half of the members no round is certified, whoever has a vote. */
-export const lacksMembers = ({ phase, members, membersConnected }: PeerStatus): boolean =>
-  phase === 'running' && 2 * membersConnected <= members;
+export const lacksMembers = ({ phase, members, membersConnected, trusted }: PeerStatus): boolean =>
+  phase === 'running' && !trusted?.converged && 2 * membersConnected <= members;
 
 const ownRole = ({ role, trains }: PeerStatus): string =>
   role === 'member'
@@ -49,7 +51,7 @@ function roundRow(status: PeerStatus, certifiedMs: number | undefined): StatusRo
   return {
     name: 'round',
     parts: [
-      `${status.round} of ${status.rounds}`,
+      status.trusted?.earlyStopping ? `${status.round}` : `${status.round} of ${status.rounds}`,
       ...(phase ? [phase] : []),
       ...(lacksMembers(status) ? ['waiting for more members'] : []),
       ...(certifiedMs === undefined || phase ? [] : [certifiedInWords(certifiedMs)]),
@@ -73,16 +75,27 @@ export const trainingParts = ({
   time,
   rests,
   privacy,
+  trusted,
 }: PeerStatus): readonly string[] => {
-  if (trains === false || phase === 'ended') return [];
+  if (trains === false || phase === 'ended' || trusted?.converged) return [];
   if (rests) return [lossInWords(loss, unit), restInBrief(rests)];
+  if (tokensPerSecond === 0) return [loss === undefined ? 'first step under way' : lossInWords(loss, unit)];
   return [
     lossInWords(loss, unit),
-    `${formatCount(tokensPerSecond)} ${unit}/s`,
+    `${tokensPerSecond < 10 ? Number(tokensPerSecond.toPrecision(2)) : formatCount(tokensPerSecond)} ${unit}/s`,
     ...(time ? [`busy ${Math.round((100 * time.trainingSeconds) / time.wallSeconds)} %`] : []),
     ...(privacy ? [spentInBrief(privacy)] : []),
   ];
 };
+
+const contributorParts = ({ trusted }: PeerStatus): readonly string[] =>
+  trusted?.contributors ? [`${trusted.contributors} in the last round`] : [];
+
+/** Where it decides how long the run trains. */
+const validationParts = ({ trusted, heldOut, unit }: PeerStatus): readonly string[] =>
+  trusted?.earlyStopping && heldOut
+    ? [lossInWords(heldOut.loss, unit), `best in round ${heldOut.best.round}`]
+    : [];
 
 const trainerParts = ({ trains, phase, trainer }: PeerStatus): readonly string[] =>
   trainer && trains !== false && phase !== 'ended' ? [`by ${trainer.name}`] : [];
@@ -103,8 +116,11 @@ export function statusRows(status: PeerStatus, certifiedMs?: number): readonly S
   const members = `${status.membersConnected} of ${status.members}`;
   return [
     roundRow(status, certifiedMs),
-    { name: 'members', parts: [`${members}, ${ownRole(status)}`, connectedInWords(status)] },
+    status.trusted
+      ? { name: 'peers', parts: [...contributorParts(status), connectedInWords(status)] }
+      : { name: 'members', parts: [`${members}, ${ownRole(status)}`, connectedInWords(status)] },
     ...row('training', [...trainingParts(status), ...trainerParts(status)]),
+    ...row('val loss', validationParts(status)),
     traffic,
   ];
 }

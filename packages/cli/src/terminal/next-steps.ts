@@ -1,0 +1,56 @@
+/** What a peer's owner can type next: as a guest, and when training is done. */
+import type { RunConfig } from '@murmuration/base';
+import type { Peer } from '@murmuration/peer';
+import { settingsOf } from '@murmuration/run';
+import { defaultStore } from '../commands/options.ts';
+import { commandLine } from '../words/command-line.ts';
+import { formatShare } from '../words/format.ts';
+import type { PeerView } from './peer-view.ts';
+
+/** What guests weigh in a run that caps them, and how one becomes a member. */
+export function guestInWords(
+  { aggregation: { guestShare }, membership: { earnedAfter } }: RunConfig,
+  peer: string,
+): string {
+  const earned = earnedAfter > 0 ? ` Guests can also become members after ${earnedAfter} rounds.` : '';
+  return (
+    `this peer is a guest: all guests together have at most ${formatShare(guestShare / (1 + guestShare))} of the weight in a round. ` +
+    `For a full share, ask a founder to run \`murmur invite ${peer}\`, and join again with the link that it prints.${earned}`
+  );
+}
+
+/** The commands that use the model. */
+export function modelCommands({ data }: RunConfig, store: string): readonly string[] {
+  const place = store === defaultStore ? [] : ['--store', store];
+  const chats = data.kind === 'text' && data.tokenizer !== 'bytes' && data.tokenizer.chat !== undefined;
+  const uses =
+    data.kind === 'text'
+      ? [chats ? ['chat'] : ['generate', '--prompt', 'The'], ['export', 'our-model']]
+      : [['export', 'our-model.onnx']];
+  return uses.map((words) => commandLine([...words, ...place]));
+}
+
+/** `serves`: whether the peer goes on after training. */
+export function tellNextSteps(
+  peer: Peer,
+  view: PeerView,
+  { store, serves }: { readonly store: string; readonly serves: boolean },
+): void {
+  const stopListening = peer.on(async (event) => {
+    if (event.kind !== 'status' || event.status.phase !== 'running') return;
+    stopListening();
+    const { role, trains, trusted } = event.status;
+    if (role === 'guest' && trains && !trusted)
+      view.tell(guestInWords(await settingsOf(store), peer.id), 'warning');
+  });
+  peer.on(async ({ kind }) => {
+    if (kind !== 'ended' && kind !== 'converged') return;
+    const commands = modelCommands(await settingsOf(store), store);
+    if (serves)
+      view.tell('this peer serves the model to those who slept or come late, until you stop it (Ctrl-C)');
+    else if (kind === 'converged')
+      view.tell('this peer stops soon; with --no-until-end it waits for latecomers');
+    view.tell(`the model is ready. Next${serves ? ', in another terminal' : ''}:`);
+    for (const command of commands) view.give(`  ${command}`);
+  });
+}
