@@ -18,6 +18,7 @@ const questions: Readonly<Record<string, () => Promise<Question>>> = {
   tokenizer: () => import('./bench/tokenizer/index.ts'),
   convergence: () => import('./bench/convergence/index.ts'),
   finetune: () => import('./bench/finetune/index.ts'),
+  friends: () => import('./bench/friends/index.ts'),
   data: () => import('./bench/data/index.ts'),
   loop: () => import('./bench/loop/index.ts'),
   memory: () => import('./bench/memory/index.ts'),

@@ -36,14 +36,16 @@ import { addService } from './commands/service.ts';
 import { addSimulate } from './commands/simulate.ts';
 import { addStart } from './commands/start.ts';
 import { addStatus } from './commands/status.ts';
+import { addTrain } from './commands/train.ts';
 import { addTrainer } from './commands/trainer.ts';
 import { addVerify } from './commands/verify.ts';
 
 /** In the order in which a newcomer meets them. */
 const commands = [
+  addTrain,
+  addJoin,
   addDemo,
   addInit,
-  addJoin,
   addStart,
   addLink,
   addStatus,
@@ -102,9 +104,11 @@ export function createProgram(): Command {
       'after',
       `
 First steps:
+  murmur train MODEL --data chats.jsonl    fine-tune an open model; prints a link
+  murmur join LINK --data ~/texts          train along
+  murmur chat                              talk to the model
   murmur demo                              four peers on this machine teach one model
   murmur init --store my-run               found a run and get its link
-  murmur join LINK --data ~/texts          train along
   murmur link                              the link for others
   murmur status · murmur log               where the run is, who contributed what
   murmur doctor                            can others reach this peer, and what helps`,

@@ -208,9 +208,12 @@ ends, and the other has to found a new one. With a key in a drawer it could go o
   ${commandLine(again)}`);
 }
 
-async function initRun(typed: InitOptions, command: Command): Promise<void> {
-  const given = await resolveModelOptions(typed, trainingUse(typed));
-  const isGiven = (option: string): boolean => command.getOptionValueSource(option) === 'cli';
+/** Founds the run of these options. `isGiven`: whether an option was chosen, and is no default. */
+export async function foundRun(
+  given: InitOptions,
+  command: Command,
+  isGiven: (option: string) => boolean,
+): Promise<{ readonly founded: FoundedRun; readonly chosen: Pick<ChosenModel, 'tied' | 'costs'> }> {
   const known = given.model === undefined ? given : await knownOf(given.model, given);
   const options = withStrangersDefaults(withAdapterOptions(known, isGiven), isGiven);
   refuseIdleOptions(options, command);
@@ -233,6 +236,13 @@ async function initRun(typed: InitOptions, command: Command): Promise<void> {
   const founded = await found(
     foundOptions({ ...options, ...(spare && { spare }), batch, accumulate }, model, sets),
   ).catch(advise('store-exists', ': choose another --store'));
+  return { founded, chosen };
+}
+
+async function initRun(typed: InitOptions, command: Command): Promise<void> {
+  const options = await resolveModelOptions(typed, trainingUse(typed));
+  const isGiven = (option: string): boolean => command.getOptionValueSource(option) === 'cli';
+  const { founded, chosen } = await foundRun(options, command, isGiven);
   print(founded, chosen, options);
-  warnOfTwo(founded.run, given.store);
+  warnOfTwo(founded.run, options.store);
 }

@@ -1,0 +1,82 @@
+/** The settings of a fine-tuning run, chosen from the sizes of model and data and the speed of this machine. */
+import { second } from '@murmuration/base';
+import type { InitOptions } from '../commands/init-options.ts';
+import * as defaults from './defaults.ts';
+
+export interface ModelSize {
+  /** Of its weights. */
+  readonly shapes: readonly (readonly number[])[];
+  readonly width: number;
+  readonly contextMax: number;
+}
+
+export interface DataSize {
+  readonly conversations: number;
+  /** Tokens: of all conversations, of one that nearly all are no longer than, and of plain text. */
+  readonly conversationTokens: number;
+  readonly longTokens: number;
+  readonly textTokens: number;
+}
+
+export interface PlanInit {
+  readonly model: ModelSize;
+  readonly data: DataSize;
+  readonly secondsPerToken: number;
+  /** What the founder said. */
+  readonly given: Partial<InitOptions>;
+}
+
+type Planned = 'train' | 'context' | 'batch' | 'accumulate' | 'steps' | 'learningRate' | 'k' | 'grace';
+
+export interface Plan {
+  readonly settings: Required<Pick<InitOptions, Planned>>;
+  /** Estimates for this peer. */
+  readonly roundsPerEpoch: number;
+  readonly roundSeconds: number;
+}
+
+const between = (min: number, value: number, max: number): number => Math.min(max, Math.max(min, value));
+const powerOfTwo = (least: number): number => 2 ** Math.ceil(Math.log2(Math.max(1, least)));
+
+function contextFor({ conversations, longTokens, textTokens }: DataSize): number {
+  const { conversationsMin, conversationsMax, room, textMin, textMax } = defaults.context;
+  if (conversations > 0) return between(conversationsMin, powerOfTwo(room * longTokens), conversationsMax);
+  return between(textMin, powerOfTwo(Math.sqrt(textTokens)), textMax);
+}
+
+/** About: embeddings have no adapters, and `names` and `targets` choose fewer. */
+function trainedCount({ shapes, width }: ModelSize, train: Plan['settings']['train']): number {
+  const matrices = shapes.filter((shape) => shape.length === 2);
+  const countOf = ([rows = 0, columns = 0]: readonly number[]): number =>
+    train.kind === 'lora' ? train.rank * Math.min(rows + columns, 10 * width) : rows * columns;
+  return matrices.reduce((sum, shape) => sum + countOf(shape), 0);
+}
+
+/** What is given counts, and the other settings follow from it. */
+export function planRun({ model, data, secondsPerToken, given }: PlanInit): Plan {
+  const { rank, step, round, delta, grace, learningRate: rate } = defaults;
+  const tokens = data.conversationTokens + data.textTokens;
+  const { train = { kind: 'lora', rank: tokens < rank.largeFromTokens ? rank.usual : rank.large } } = given;
+  const { context = Math.min(model.contextMax, contextFor(data)), accumulate = 1 } = given;
+  const samples = Math.max(1, data.conversations + Math.ceil(data.textTokens / context));
+  const sampleTokens = Math.min(context, tokens / samples);
+  const { batch = between(1, Math.round(step.tokens / sampleTokens), step.samplesMax) } = given;
+  const epochSteps = samples / (batch * accumulate);
+  const { steps = between(1, Math.floor(epochSteps / round.perEpochMin), round.stepsMax) } = given;
+  const roundSeconds = steps * batch * accumulate * sampleTokens * secondsPerToken;
+  const share = train.kind === 'lora' ? 1 : rate.shareOfAllWeights;
+  const fitting = (4_096 * 8 * delta.bytes) / (delta.bitsPerValue * trainedCount(model, train));
+  const settings = {
+    train,
+    context,
+    batch,
+    accumulate,
+    steps,
+    learningRate:
+      given.learningRate ??
+      Number((share * rate.adapters * Math.min(1, rate.width / model.width)).toPrecision(2)),
+    k: given.k ?? between(Math.max(delta.kMin, given.kMin ?? 0), Math.round(fitting), delta.kMax),
+    grace: given.grace ?? Math.ceil(Math.max(grace.minMs / second, grace.slowdown * roundSeconds)),
+  };
+  return { settings, roundsPerEpoch: epochSteps / steps, roundSeconds };
+}

@@ -1,0 +1,84 @@
+import { type RunConfig, second } from '@murmuration/base';
+import { layRows } from '../terminal/lay-rows.ts';
+import { printable } from '../terminal/text-width.ts';
+import { counted, formatBytes, formatCount, formatDuration } from '../words/format.ts';
+import type { StatusRow } from '../words/status-rows.ts';
+import { usualEpochs } from './defaults.ts';
+import type { DataSize, Plan } from './plan.ts';
+
+export interface FoundedPlan {
+  readonly run: RunConfig;
+  readonly plan: Plan;
+  readonly data: DataSize;
+  readonly memoryBytes: number;
+}
+
+const secondsOf = ({ run, plan }: FoundedPlan): number =>
+  plan.roundSeconds *
+  (run.trusted?.earlyStopping ? Math.max(1, plan.roundsPerEpoch) * usualEpochs : run.rounds);
+
+export function planRows(founded: FoundedPlan): readonly StatusRow[] {
+  const { run, plan, data, memoryBytes } = founded;
+  const { train, context, batch, accumulate, steps, learningRate, k } = plan.settings;
+  const { parameters } = run.initial;
+  const method = train.kind === 'lora' ? `LoRA of rank ${train.rank}` : 'fine-tuning without adapters';
+  return [
+    {
+      name: 'model',
+      parts: [printable(run.name), `${formatCount(run.model.frozen?.values ?? parameters)} parameters`],
+    },
+    {
+      name: 'data',
+      parts: [
+        ...(data.conversations > 0 ? [counted(data.conversations, 'conversation')] : []),
+        `${formatCount(data.conversationTokens + data.textTokens)} tokens`,
+      ],
+    },
+    { name: 'method', parts: [method, `${formatCount(parameters)} trainable parameters`] },
+    {
+      name: 'steps',
+      parts: [`batch ${batch * accumulate}`, `context ${context}`, `learning rate ${learningRate}`],
+    },
+    {
+      name: 'rounds',
+      parts: [
+        `${counted(steps, 'step')} each`,
+        `top-k ${k} of 4096`,
+        `deltas up to ${formatBytes(run.delta.blobBytesMax)}`,
+      ],
+    },
+    {
+      name: 'length',
+      parts: [
+        run.trusted?.earlyStopping
+          ? "until no peer's validation loss improves"
+          : counted(run.rounds, 'round'),
+      ],
+    },
+    {
+      name: 'estimate',
+      parts: [
+        `${formatDuration(Math.ceil(secondsOf(founded)) * second)} on this machine`,
+        `${formatBytes(memoryBytes)} of memory`,
+      ],
+    },
+    ...(run.trusted
+      ? [{ name: 'peers', parts: ['whoever has the link counts equally: keep it among friends'] }]
+      : []),
+  ];
+}
+
+export function printPlan({ json, ...founded }: FoundedPlan & { readonly json: boolean }): void {
+  const { run, plan, memoryBytes } = founded;
+  if (json)
+    console.log(
+      JSON.stringify({
+        kind: 'plan',
+        name: run.name,
+        ...plan.settings,
+        seconds: secondsOf(founded),
+        memoryBytes,
+      }),
+    );
+  else console.log(`${layRows(planRows(founded), (process.stdout.columns ?? 80) - 1).join('\n')}\n`);
+}

@@ -1,0 +1,73 @@
+/** `murmur train`: founds a run in a new data directory, and starts its peer. */
+import { modelNameOf } from '@murmuration/checkpoints';
+import type { Peer } from '@murmuration/peer';
+import { currentLink, formatRunWord, settingsOf } from '@murmuration/run';
+import type { Command, Option } from 'commander';
+import { runPeer } from '../commands/run-peer.ts';
+import type { TrainOptions } from '../commands/train.ts';
+import { CliError } from '../errors.ts';
+import { commandLine } from '../words/command-line.ts';
+import { foundPlanned } from './found-planned.ts';
+
+interface Typed {
+  readonly command: Command;
+  /** The options for a new run that were given. */
+  readonly settings: readonly Option[];
+}
+
+const nameLengthMax = 64;
+
+const nameOfRun = (model: string, { name }: TrainOptions, { command }: Typed): string =>
+  command.getOptionValueSource('name') === 'cli' ? name : modelNameOf(model).slice(0, nameLengthMax);
+
+/** Absent where the directory has no run. */
+const existingName = (store: string): Promise<string | undefined> =>
+  settingsOf(store).then(
+    ({ name }) => name,
+    (error: { readonly code?: string }) => {
+      if (error.code === 'missing' || error.code === 'no-store') return undefined;
+      throw error;
+    },
+  );
+
+function checkResumed(
+  existing: string,
+  model: string | undefined,
+  options: TrainOptions,
+  typed: Typed,
+): void {
+  const { store } = options;
+  if (model !== undefined && nameOfRun(model, options, typed) !== existing)
+    throw new CliError(
+      `Cannot train ${model} in ${store}: that directory has the run "${existing}". Pass another --store for a new ` +
+        `run, or resume this one with \`${commandLine(['train', '--store', store])}\``,
+      { code: 'bad-option' },
+    );
+  if (typed.settings.length > 0)
+    console.error(
+      `warning: resuming the run in ${store} with the settings it was founded with. To change ` +
+        `${typed.settings.map(({ long }) => long).join(', ')}, pass another --store.`,
+    );
+}
+
+/** Programs find the link among the events. */
+function printLink(peer: Peer, store: string): void {
+  peer.on(async ({ kind }) => {
+    if (kind === 'opened')
+      console.log(JSON.stringify({ kind: 'link', link: formatRunWord(await currentLink(store)) }));
+  });
+}
+
+export async function train(model: string | undefined, options: TrainOptions, typed: Typed): Promise<void> {
+  const { store, json } = options;
+  const existing = await existingName(store);
+  if (existing !== undefined) checkResumed(existing, model, options, typed);
+  else if (model === undefined)
+    throw new CliError(
+      `There is no run to resume in ${store}. Name a model to start one: ` +
+        commandLine(['train', 'HuggingFaceTB/SmolLM2-135M-Instruct', '--data', 'my-chats.jsonl']),
+      { code: 'bad-option' },
+    );
+  else await foundPlanned(model, { ...options, name: nameOfRun(model, options, typed) }, typed.command);
+  await runPeer(options, undefined, json ? (peer) => printLink(peer, store) : undefined);
+}

@@ -1,0 +1,77 @@
+/** One friend: a directory of its own, and the commands that are typed there. */
+import { type ChildProcess, execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import { outsideEnvironment } from '../../install-package.ts';
+
+/** A slow laptop runs for so long at a time. */
+const sliceMs = 20;
+
+export class Friend {
+  readonly #murmur: readonly string[];
+  readonly #options: { readonly cwd: string; readonly env: NodeJS.ProcessEnv };
+  #child: ChildProcess | undefined;
+  #output = '';
+
+  /** `murmur`: the words that start the command. */
+  constructor(murmur: readonly string[], directory: string) {
+    mkdirSync(directory, { recursive: true });
+    this.#murmur = murmur;
+    this.#options = { cwd: directory, env: outsideEnvironment() };
+  }
+
+  /** What its peer has printed. Throws once that has failed. */
+  get output(): string {
+    if (this.#child?.exitCode)
+      throw new Error(`a peer ended with code ${this.#child.exitCode}:\n${this.#output}`);
+    return this.#output;
+  }
+
+  get link(): string | undefined {
+    return /^(murmur1\w+)\n/m.exec(this.output)?.[1];
+  }
+
+  /** The round after which its peer has converged, unless it has resumed since. */
+  get convergedAfter(): number | undefined {
+    const round = [...this.output.matchAll(/converged after round (\d+)|training resumes/g)].at(-1)?.[1];
+    return round === undefined ? undefined : Number(round);
+  }
+
+  /** Starts its peer, on a laptop that is so many times slower. */
+  start(words: readonly string[], slowdown = 1): void {
+    const [program = '', ...first] = this.#murmur;
+    const child = spawn(program, [...first, ...words], { ...this.#options, detached: true });
+    for (const stream of [child.stdout, child.stderr])
+      stream.setEncoding('utf8').on('data', (text: string) => {
+        this.#output += text;
+      });
+    this.#child = child;
+    if (slowdown > 1) void this.#throttle(slowdown);
+  }
+
+  async run(words: readonly string[]): Promise<string> {
+    const [program = '', ...first] = this.#murmur;
+    return (await promisify(execFile)(program, [...first, ...words], this.#options)).stdout;
+  }
+
+  async stop(): Promise<void> {
+    if (this.#child && this.#signal('SIGINT')) await once(this.#child, 'exit');
+  }
+
+  /** To all of its processes, as a terminal does. Returns whether they still run. */
+  #signal(signal: NodeJS.Signals): boolean {
+    const child = this.#child;
+    if (!child?.pid || child.exitCode !== null || child.signalCode !== null) return false;
+    return process.kill(-child.pid, signal);
+  }
+
+  async #throttle(slowdown: number): Promise<void> {
+    while (this.#signal('SIGSTOP')) {
+      await sleep((slowdown - 1) * sliceMs);
+      this.#signal('SIGCONT');
+      await sleep(sliceMs);
+    }
+  }
+}

@@ -1,0 +1,34 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { dataOf, drawFacts, type Form } from './facts.ts';
+import type { Job } from './play.ts';
+
+export const friendCount = 3;
+/** Each question starts a process, so of many facts a sample is asked for. */
+const askedMax = 12;
+
+export interface DataInit {
+  readonly seed: string;
+  /** Of each friend. */
+  readonly facts: number;
+  readonly samples: number;
+  readonly form: Form;
+}
+
+/** Writes each friend's file. */
+export function writeData(
+  directory: string,
+  { seed, facts, samples, form }: DataInit,
+): Pick<Job, 'form' | 'files' | 'asked'> {
+  const all = drawFacts(seed, friendCount * facts);
+  const owned = Array.from({ length: friendCount }, (_, index) =>
+    all.slice(index * facts, (index + 1) * facts),
+  );
+  mkdirSync(directory, { recursive: true });
+  const files = owned.map((own, index) => {
+    const path = join(directory, `data-${index}.${form === 'text' ? 'txt' : 'jsonl'}`);
+    writeFileSync(path, dataOf(own, samples, form));
+    return path;
+  });
+  return { form, files, asked: owned.map((own) => own.slice(0, askedMax)) };
+}

@@ -1,0 +1,51 @@
+/** The same job in one place, by PEFT. */
+import { execFileSync, spawn } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { fileURLToPath } from 'node:url';
+import { isKnown, promptOf } from './facts.ts';
+import type { Job } from './play.ts';
+
+const here = dirname(fileURLToPath(import.meta.url));
+
+export interface PeftOutcome {
+  /** From the start of the process until the adapter is saved, and of that the training loop. */
+  readonly seconds: number;
+  readonly trainingSeconds: number;
+  readonly known: number;
+}
+
+/** A Python with PEFT, made in `folder`. */
+export function installPeft(folder: string): string {
+  const python = join(folder, 'bin/python3');
+  execFileSync('python3', ['-m', 'venv', folder]);
+  // PyTorch alone and first: without this very version pip takes the newest, with some GB of CUDA.
+  for (const name of ['torch==2.13.0', 'peft'])
+    execFileSync(python, ['-m', 'pip', 'install', '--quiet', name]);
+  return python;
+}
+
+export async function trainWithPeft(python: string, job: Job, directory: string): Promise<PeftOutcome> {
+  const facts = job.asked.flat();
+  const prompts = join(directory, 'prompts.json');
+  writeFileSync(prompts, JSON.stringify(facts.map((fact) => promptOf(fact, job.form))));
+  const words = [join(here, 'with_peft.py'), job.model, prompts, join(directory, 'adapter'), ...job.files];
+  const startedMs = performance.now();
+  const env = { ...process.env, HF_HUB_OFFLINE: '1', HF_HUB_DISABLE_PROGRESS_BARS: '1' };
+  const child = spawn(python, words, { env, stdio: ['ignore', 'pipe', 'inherit'] });
+  const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
+  const next = async (): Promise<{ trainingSeconds: number; replies: readonly string[] }> => {
+    const { value } = await lines.next();
+    if (value === undefined) throw new Error('PEFT failed: see its output above');
+    return JSON.parse(value);
+  };
+  const { trainingSeconds } = await next();
+  const seconds = (performance.now() - startedMs) / 1_000;
+  const { replies } = await next();
+  return {
+    seconds,
+    trainingSeconds,
+    known: facts.filter((fact, at) => isKnown(fact, replies[at] ?? '')).length,
+  };
+}

@@ -1,0 +1,70 @@
+"""LoRA by PEFT on all friends' files in one place: `with_peft.py MODEL PROMPTS.json OUTPUT FILE...`.
+
+Prints one line of JSON when the adapter is saved, and one with the replies to the prompts.
+"""
+
+import json
+import random
+import sys
+import time
+
+import torch
+from peft import LoraConfig, get_peft_model
+from transformers import AutoModelForCausalLM, AutoTokenizer
+
+EPOCHS, BATCH, RATE = 2, 12, 4e-3
+
+name, prompts, output, *files = sys.argv[1:]
+is_chat = files[0].endswith(".jsonl")
+random.seed(0)
+torch.manual_seed(0)
+tokenizer = AutoTokenizer.from_pretrained(name)
+model = AutoModelForCausalLM.from_pretrained(name, dtype=torch.float32)
+model = get_peft_model(model, LoraConfig(r=8, lora_alpha=16, target_modules="all-linear"))
+
+
+def prompt_of(text: str) -> list[int]:
+    if not is_chat:
+        return tokenizer.encode(text)
+    turns = [{"role": "user", "content": text}]
+    return tokenizer.apply_chat_template(turns, add_generation_prompt=True, return_dict=False)
+
+
+def sample_of(line: str) -> tuple[list[int], list[int]]:
+    """Tokens and labels; of a conversation only the answer is learned."""
+    if not is_chat:
+        return tokenizer.encode(line), tokenizer.encode(line)
+    turns = json.loads(line)["messages"]
+    tokens = tokenizer.apply_chat_template(turns, return_dict=False)
+    asked = len(prompt_of(turns[0]["content"]))
+    return tokens, [-100] * asked + tokens[asked:]
+
+
+def padded(rows: list[list[int]], value: int) -> torch.Tensor:
+    width = max(map(len, rows))
+    return torch.tensor([row + [value] * (width - len(row)) for row in rows])
+
+
+samples = [sample_of(line) for file in files for line in open(file, encoding="utf-8")]
+order = [sample for _ in range(EPOCHS) for sample in random.sample(samples, len(samples))]
+steps = len(order) // BATCH
+optimizer = torch.optim.AdamW([each for each in model.parameters() if each.requires_grad], lr=RATE)
+schedule = torch.optim.lr_scheduler.LambdaLR(optimizer, lambda step: 1 - step / steps)
+began = time.monotonic()
+for step in range(steps):
+    tokens, labels = zip(*order[step * BATCH : (step + 1) * BATCH])
+    model(input_ids=padded(tokens, 0), labels=padded(labels, -100), use_cache=False).loss.backward()
+    torch.nn.utils.clip_grad_norm_(model.parameters(), 1.0)
+    optimizer.step()
+    schedule.step()
+    optimizer.zero_grad()
+training_seconds = time.monotonic() - began
+model.save_pretrained(output)
+print(json.dumps({"trainingSeconds": training_seconds}), flush=True)
+
+replies = []
+for text in json.load(open(prompts, encoding="utf-8")):
+    asked = torch.tensor([prompt_of(text)])
+    written = model.generate(asked, max_new_tokens=24, do_sample=False, pad_token_id=tokenizer.eos_token_id)
+    replies.append(tokenizer.decode(written[0, asked.shape[1] :], skip_special_tokens=True))
+print(json.dumps({"replies": replies}))
