@@ -14,6 +14,8 @@ export interface Job {
   readonly asked: readonly (readonly Fact[])[];
   /** For `murmur train`; the benchmark's figures are without any. */
   readonly settings: readonly string[];
+  /** For all three peers; likewise. */
+  readonly peerOptions?: readonly string[];
 }
 
 export interface Outcome {
@@ -62,10 +64,14 @@ async function ask(friend: Friend, fact: Fact, form: Form): Promise<string> {
 
 /** `uneven`: the second friend's laptop is slow, and the third joins after the other two have converged. */
 export async function play(job: Job, directory: string, how: 'together' | 'uneven'): Promise<Outcome> {
-  const { murmur, model, form, files, asked, settings } = job;
+  const { murmur, model, form, files, asked, settings, peerOptions = [] } = job;
   const friends = files.map((_, index) => new Friend(murmur, join(directory, `friend-${index}`)));
   const [founder, second, third] = friends as [Friend, Friend, Friend];
-  const data = (friend: Friend): readonly string[] => ['--data', files[friends.indexOf(friend)] as string];
+  const data = (friend: Friend): readonly string[] => [
+    '--data',
+    files[friends.indexOf(friend)] as string,
+    ...peerOptions,
+  ];
   const startedMs = performance.now();
   try {
     founder.start(['train', model, ...data(founder), ...settings]);

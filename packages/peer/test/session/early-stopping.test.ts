@@ -1,0 +1,51 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { EarlyStopping } from '../../src/session/early-stopping.ts';
+
+function memoryStore() {
+  const settings = new Map<string, Uint8Array>();
+  return {
+    getSetting: (key: string) => settings.get(key),
+    putSetting: (key: string, value: Uint8Array) => void settings.set(key, value),
+  };
+}
+
+/** Rounds of one step until the peer announces that it improves no more. */
+function stepsUntilStop(stopping: EarlyStopping, lossAt: (step: number) => number, validates = true) {
+  for (let step = 1; step <= 10_000; step++) {
+    if (!stopping.announce({ steps: 1, loss: validates ? 1 / step : lossAt(step) }, validates)) return step;
+    if (validates && stopping.isValidationDue) stopping.noteLoss(lossAt(step));
+  }
+  return Number.POSITIVE_INFINITY;
+}
+
+const fallsUntil = (last: number) => (step: number) => 2 - Math.min(step, last) / last;
+
+for (const epochSteps of [4, 40, 400])
+  test(`EarlyStopping stops one to two epochs of ${epochSteps} steps after the validation loss has stopped falling`, () => {
+    const stopping = new EarlyStopping({ data: 'a', epochSteps }, memoryStore());
+    const epochs = stepsUntilStop(stopping, fallsUntil(5 * epochSteps)) / epochSteps;
+    assert.ok(epochs >= 6 && epochs <= 7, `${epochs}`);
+    assert.ok(!stopping.isUnfinished);
+  });
+
+test('EarlyStopping trains a whole epoch, however flat the loss is, and takes noise for no improvement', () => {
+  const stopping = new EarlyStopping({ data: 'a', epochSteps: 300 }, memoryStore());
+  const steps = stepsUntilStop(stopping, (step) => 1 + 0.004 * Math.sin(step) - step * 1e-7);
+  assert.ok(steps > 300 && steps < 400, `${steps}`);
+});
+
+test('EarlyStopping goes by the training loss without a validation split', () => {
+  const stopping = new EarlyStopping({ data: 'a', epochSteps: 0.25 }, memoryStore());
+  const steps = stepsUntilStop(stopping, fallsUntil(20), false);
+  assert.ok(steps > 20 && steps < 30, `${steps}`);
+});
+
+test('EarlyStopping stays finished over a restart, and begins anew with other data', () => {
+  const store = memoryStore();
+  stepsUntilStop(new EarlyStopping({ data: 'a', epochSteps: 4 }, store), fallsUntil(8));
+  assert.ok(!new EarlyStopping({ data: 'a', epochSteps: 4 }, store).isUnfinished);
+  const other = new EarlyStopping({ data: 'b', epochSteps: 4 }, store);
+  assert.ok(other.isUnfinished);
+  assert.ok(stepsUntilStop(other, (step) => 10 * fallsUntil(30)(step)) > 30);
+});
