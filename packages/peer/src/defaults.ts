@@ -134,8 +134,8 @@ export const densityRise = 1.5;
 export const eventsMax = 4_096;
 /** After the last round a peer stays this long for those who are behind. */
 export const lingerMs: number = 30 * second;
-/** A peer that has sent so much in that time is serving a latecomer, and stays as long again. */
-export const lingerBytesMin: number = 256 * KiB;
+/** A converged peer stays at most so long for a connected one that downloads the model or reads its data. */
+export const newcomerLingerMs: number = 30 * minute;
 /** After the run's end an engine that nobody has called for so long ends, and gives its memory back. */
 export const engineRestMs: number = 10 * second;
 /** What a founder wants of the run's end: two numbers. */

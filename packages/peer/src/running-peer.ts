@@ -19,8 +19,8 @@ import { openAtUsualPort } from './connecting/listen-addresses.ts';
 import { OtherReleases } from './connecting/other-releases.ts';
 import { knownAddresses, saveAddresses, savePort } from './connecting/saved-addresses.ts';
 import {
-  lingerBytesMin,
   lingerMs,
+  newcomerLingerMs,
   saveAddressesEveryMs,
   saveStatusEveryMs,
   statusEveryMs,
@@ -134,7 +134,8 @@ export class RunningPeer implements Peer {
       if (event.kind === 'reading') init.remember();
       if (event.kind === 'certified') this.#contributors = event.authors.length;
       if (event.kind === 'converged') this.#statusSavedMs = Number.NEGATIVE_INFINITY;
-      if ((event.kind === 'ended' || event.kind === 'converged') && !init.serves) void this.#linger(event);
+      if ((event.kind === 'ended' || event.kind === 'converged') && !init.serves)
+        void this.#linger(event.round);
     });
     this.#releases = new OtherReleases(this.#onEvent);
     this.#dials = new DialNews(this.#onEvent);
@@ -465,15 +466,17 @@ export class RunningPeer implements Peer {
     }
   }
 
-  /** Stays for those who are behind, and in a converged run while a latecomer downloads the model. */
-  async #linger({ round }: { readonly round: number }): Promise<void> {
-    const sent = (): number => this.#network?.traffic().sent ?? 0;
-    const before = sent();
+  /** Stays for those who are behind, and in a converged run for a newcomer that is still on its way to its first round. */
+  async #linger(round: number, waitedMs = lingerMs): Promise<void> {
     await sleep(lingerMs, this.#abort.signal).catch(() => undefined);
     const session = this.#abort.signal.aborted ? undefined : this.#session;
     if (!session || session.view.phase === 'ended') return this.#finish.resolve();
-    if (!session.hasConverged || session.view.head.height !== round) return;
-    return sent() - before < lingerBytesMin ? this.#finish.resolve() : this.#linger({ round });
+    const { head, members, guests = [] } = session.view;
+    if (!session.hasConverged || head.height !== round) return;
+    const known = [...members, ...guests.map(({ peer }) => peer)];
+    const hasNewcomer = this.#network?.connected().some((peer) => !known.includes(peer));
+    if (hasNewcomer && waitedMs < newcomerLingerMs) return this.#linger(round, waitedMs + lingerMs);
+    this.#finish.resolve();
   }
 
   async #stop(): Promise<void> {

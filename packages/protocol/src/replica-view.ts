@@ -46,6 +46,7 @@ export function viewOf(machine: Machine): ReplicaView {
     rekeys: renewalsOf(machine),
     members: membersOf(machine),
     voters: votersOf(machine),
+    ...(machine.rules.run.trusted && { guests: tipOf(machine).state.guests }),
     head: { block: head.id, height: head.height },
     final: { block: final.id, height: final.height, stateRoot: final.stateRoot },
     mayContribute:

@@ -93,7 +93,7 @@ export function earlyStoppingOf(
   store: Pick<Store, 'getSetting' | 'putSetting'>,
 ): EarlyStopping | undefined {
   if (!run.trusted?.earlyStopping || !trainsWith(config)) return undefined;
-  const count = documents?.documents ?? samples?.count ?? 1;
+  const count = documents?.training?.samples ?? samples?.count ?? 1;
   const data = JSON.stringify([config.data, count, documents?.bytes, documents?.tokens]);
   return new EarlyStopping({ data, epochSteps: count / (run.batch * run.inner.accumulate) }, store);
 }

@@ -208,6 +208,8 @@ export interface ReplicaView {
   /** Members of the epoch, in the order of their admission, and those of them that vote in it. */
   readonly members: readonly PeerId[];
   readonly voters: readonly PeerId[];
+  /** Of a trusted run: the other peers that the ledger knows. */
+  readonly guests?: readonly { readonly peer: PeerId }[];
   /** Newest block that is applied (notarized or final). */
   readonly head: { readonly block: BlockId; readonly height: number };
   /** The newest final block of the regular chain and its state root. */
