@@ -27,8 +27,8 @@ export class BitWriter {
   writeUnary(count: number, countMax: number): void {
     let left = count;
     for (; left >= 16; left -= 16) this.write(0xffff, 16);
-    if (count < countMax) this.write(2 ** (left + 1) - 2, left + 1);
-    else this.write(2 ** left - 1, left);
+    if (count < countMax) this.write((2 << left) - 2, left + 1);
+    else this.write((1 << left) - 1, left);
   }
 
   /** Fills the last byte with zero bits; the number of bytes in use. */

@@ -147,7 +147,7 @@ function readValues(
   const weights = levelWeights[bits];
   const low = scaleOf(scales.low);
   const span = scaleOf(scales.high) - low;
-  const levelMask = 2 ** (bits - 1) - 1;
+  const levelMask = (1 << (bits - 1)) - 1;
   let lowest = levelMask;
   let highest = 0;
   for (let i = at; i < at + count; i++) {
@@ -156,7 +156,8 @@ function readValues(
     if (level < lowest) lowest = level;
     if (level > highest) highest = level;
     const magnitude = low + span * (weights[level] as number);
-    values[i] = word > levelMask ? -magnitude : magnitude;
+    // Signs are random: a branch would be mispredicted half of the time.
+    values[i] = magnitude * (1 - 2 * (word >>> (bits - 1)));
   }
   if (lowest !== 0 || highest !== (span === 0 ? 0 : levelMask))
     throw new DeltaError(

@@ -9,8 +9,9 @@ export interface SparseDelta {
 
 /** Euclidean norm: √ of the sum of squares in float64, in index order. */
 export function deltaNorm(delta: SparseDelta): number {
+  const { values } = delta;
   let sum = 0;
-  for (const value of delta.values) sum += value * value;
+  for (let i = 0; i < values.length; i++) sum += (values[i] as number) * (values[i] as number);
   return Math.sqrt(sum);
 }
 
