@@ -171,12 +171,14 @@ export const inUseMs: number = 3 * minute;
  */
 export const patienceRounds = 8;
 /** Early stopping: a validation loss improves when it falls by this share of the first one. */
-export const improvementShareMin = 0.01;
-/** It must do so within an epoch, and has at least so many steps for it. */
-export const patienceStepsMin = 4;
-/** It is measured so often, and at least every so many steps, on so much predicted text: a tenth of the time or so. */
+export const improvementShareMin = 0.02;
+/** It must do so within an epoch, and has at least two measurements for it. */
+export const patienceStepsMin = 8;
+/** The training loss of an epoch is the mean of at most so many deltas, the newest. */
+export const recentLossesMax = 64;
+/** The validation loss is measured so often, but within these bounds of steps, on so much predicted text: a tenth of the time or so. */
 export const validationsPerEpoch = 2;
-export const validationStepsMax = 32;
+export const validationSteps = { min: 4, max: 32 } as const;
 export const validationBytesMax: number = 4 * KiB;
 /** The common model is measured on held-out data and on evaluation sets for at most this share of the time. */
 export const heldOutTimeShare = 0.01;

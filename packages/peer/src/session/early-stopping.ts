@@ -1,6 +1,7 @@
 /**
  * Whether this peer still gains from training (R141): its validation loss must fall by a share of the first one within an
- * epoch of its own steps. A peer with too little data for a validation split goes by its training loss.
+ * epoch of its own steps. A peer with too little data for a validation split goes by its training loss. Once the training
+ * loss of an epoch is below that share, the data have nothing left to teach, and nobody waits for another epoch.
  */
 import type { RunConfig } from '@murmuration/base';
 import type { EngineState } from '@murmuration/engine';
@@ -8,7 +9,8 @@ import type { Store } from '@murmuration/store';
 import {
   improvementShareMin,
   patienceStepsMin,
-  validationStepsMax,
+  recentLossesMax,
+  validationSteps,
   validationsPerEpoch,
 } from '../defaults.ts';
 import { getJson, putJson } from '../json-settings.ts';
@@ -27,6 +29,8 @@ interface Progress {
     readonly bestSteps: number;
     readonly newestSteps: number;
   };
+  /** Training losses of the last epoch's deltas, or of so many of them as are kept. */
+  readonly recent?: readonly number[];
   /** `improving` of the newest contribution. */
   readonly announced: boolean;
 }
@@ -57,8 +61,8 @@ export class EarlyStopping {
 
   get isValidationDue(): boolean {
     const { steps, losses } = this.#progress;
-    const every = Math.min(validationStepsMax, Math.round(this.#init.epochSteps / validationsPerEpoch));
-    return steps - (losses?.newestSteps ?? 0) >= Math.max(1, every);
+    const every = Math.min(validationSteps.max, Math.round(this.#init.epochSteps / validationsPerEpoch));
+    return losses ? steps - losses.newestSteps >= Math.max(validationSteps.min, every) : steps > 0;
   }
 
   noteLoss(loss: number): void {
@@ -71,11 +75,16 @@ export class EarlyStopping {
 
   /** Counts a delta, and returns `improving` for its contribution. */
   announce(delta: { readonly steps: number; readonly loss: number }, validates: boolean): boolean {
-    this.#progress = { ...this.#progress, steps: this.#progress.steps + delta.steps };
+    const epoch = Math.max(validationSteps.min, Math.round(this.#init.epochSteps));
+    const patience = Math.max(patienceStepsMin, epoch);
+    const kept = Math.min(recentLossesMax, Math.ceil(epoch / delta.steps));
+    const recent = [...(this.#progress.recent ?? []), delta.loss].slice(-kept);
+    this.#progress = { ...this.#progress, steps: this.#progress.steps + delta.steps, recent };
     if (!validates) this.noteLoss(delta.loss);
-    const { losses } = this.#progress;
-    const patience = Math.max(patienceStepsMin, Math.round(this.#init.epochSteps));
-    const announced = !losses || losses.newestSteps - losses.bestSteps < patience;
+    const { steps, losses } = this.#progress;
+    const mean = recent.reduce((sum, loss) => sum + loss, 0) / recent.length;
+    const isFitted = losses && steps >= epoch && mean < improvementShareMin * losses.first;
+    const announced = !losses || (!isFitted && losses.newestSteps - losses.bestSteps < patience);
     this.#save({ announced });
     return announced;
   }

@@ -13,7 +13,7 @@ function memoryStore() {
 /** Rounds of one step until the peer announces that it improves no more. */
 function stepsUntilStop(stopping: EarlyStopping, lossAt: (step: number) => number, validates = true) {
   for (let step = 1; step <= 10_000; step++) {
-    if (!stopping.announce({ steps: 1, loss: validates ? 1 / step : lossAt(step) }, validates)) return step;
+    if (!stopping.announce({ steps: 1, loss: validates ? 1 : lossAt(step) }, validates)) return step;
     if (validates && stopping.isValidationDue) stopping.noteLoss(lossAt(step));
   }
   return Number.POSITIVE_INFINITY;
@@ -21,7 +21,7 @@ function stepsUntilStop(stopping: EarlyStopping, lossAt: (step: number) => numbe
 
 const fallsUntil = (last: number) => (step: number) => 2 - Math.min(step, last) / last;
 
-for (const epochSteps of [4, 40, 400])
+for (const epochSteps of [8, 40, 400])
   test(`EarlyStopping stops one to two epochs of ${epochSteps} steps after the validation loss has stopped falling`, () => {
     const stopping = new EarlyStopping({ data: 'a', epochSteps }, memoryStore());
     const epochs = stepsUntilStop(stopping, fallsUntil(5 * epochSteps)) / epochSteps;
@@ -48,4 +48,22 @@ test('EarlyStopping stays finished over a restart, and begins anew with other da
   const other = new EarlyStopping({ data: 'b', epochSteps: 4 }, store);
   assert.ok(other.isUnfinished);
   assert.ok(stepsUntilStop(other, (step) => 10 * fallsUntil(30)(step)) > 30);
+});
+
+test('EarlyStopping stops when a whole epoch is fitted, and not for one lucky batch or before the first epoch is over', () => {
+  const stopsAt = (lossAt: (step: number) => number) => {
+    const stopping = new EarlyStopping({ data: 'a', epochSteps: 10 }, memoryStore());
+    for (let step = 1; ; step++) {
+      if (!stopping.announce({ steps: 1, loss: lossAt(step) }, true)) return step;
+      stopping.noteLoss(1 - step / 50);
+    }
+  };
+  assert.equal(
+    stopsAt((step) => (step === 12 || step > 20 ? 0 : 1)),
+    30,
+  );
+  assert.equal(
+    stopsAt(() => 0),
+    10,
+  );
 });
