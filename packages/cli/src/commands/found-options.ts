@@ -42,7 +42,6 @@ export const foundOptions = (
   ...(options.spare && { spares: options.spare }),
   ...(options.address && { addresses: options.address }),
   closed: options.closed,
-  ...(options.trusted && { trusted: options.trusted }),
   ...(options.askPrivacy && { privacy: options.askPrivacy }),
   ...(sets && { evaluation: { every: options.evaluateEvery, sets } }),
   quorum: options.quorum,

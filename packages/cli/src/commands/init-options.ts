@@ -29,8 +29,6 @@ export interface InitOptions
   readonly spare?: string[];
   readonly address?: string[];
   readonly closed: boolean;
-  /** No option: `murmur train` sets it. */
-  readonly trusted?: NonNullable<RunConfigInput['trusted']>;
   readonly askPrivacy?: NonNullable<RunConfigInput['privacy']>;
   readonly rounds: number;
   readonly steps: number;

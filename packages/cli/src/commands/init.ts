@@ -2,6 +2,7 @@ import { frozenBytes, publicKeyOf, sampleKindOf } from '@murmuration/base';
 import { askedInWords } from '@murmuration/protocol';
 import {
   type FoundedRun,
+  type FoundOptions,
   formatRunWord,
   found,
   limitInWords,
@@ -208,11 +209,12 @@ ends, and the other has to found a new one. With a key in a drawer it could go o
   ${commandLine(again)}`);
 }
 
-/** Founds the run of these options. `isGiven`: whether an option was chosen, and is no default. */
+/** Founds the run of these options. `isGiven`: whether an option was chosen, and is no default. `adjust` sets what has no option. */
 export async function foundRun(
   given: InitOptions,
   command: Command,
   isGiven: (option: string) => boolean,
+  adjust = (found: FoundOptions): FoundOptions => found,
 ): Promise<{ readonly founded: FoundedRun; readonly chosen: Pick<ChosenModel, 'tied' | 'costs'> }> {
   const known = given.model === undefined ? given : await knownOf(given.model, given);
   const options = withStrangersDefaults(withAdapterOptions(known, isGiven), isGiven);
@@ -234,7 +236,7 @@ export async function foundRun(
   const spare = options.spare?.map(spareOf);
   const sets = options.evaluation && (await setsToFoundWith(options.evaluation));
   const founded = await found(
-    foundOptions({ ...options, ...(spare && { spare }), batch, accumulate }, model, sets),
+    adjust(foundOptions({ ...options, ...(spare && { spare }), batch, accumulate }, model, sets)),
   ).catch(advise('store-exists', ': choose another --store'));
   return { founded, chosen };
 }

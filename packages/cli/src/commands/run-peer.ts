@@ -21,12 +21,13 @@ import type { PeerOptions } from './options.ts';
 const endsWithRun = ({ untilEnd, json }: PeerOptions): boolean =>
   untilEnd ?? (json || process.stdout.isTTY !== true);
 
+/** Of `murmur train`, which prints the link with `--json`, too: whether it has just founded the run. */
+interface PeerStart {
+  readonly isNew: boolean;
+}
+
 /** Runs the peer that the options tell of: in the run of a link, or in that of its folder. */
-export async function runPeer(
-  options: PeerOptions,
-  link?: RunLink,
-  onStart?: (peer: Peer) => void,
-): Promise<void> {
+export async function runPeer(options: PeerOptions, link?: RunLink, start?: PeerStart): Promise<void> {
   const view = options.json ? undefined : createPeerView();
   const onEvent = (event: PeerEvent): void => {
     if (view) view.show(event);
@@ -52,10 +53,9 @@ export async function runPeer(
   const signals = stopOnSignals(stop, view?.tell, () => running?.status().trainer !== undefined);
   const peer = await opening;
   running = peer;
-  onStart?.(peer);
   const excess = excessInWords(limitsChangeOf(options));
   if (excess) view?.tell(excess, 'warning');
-  if (view) tellLinkOnce(peer, options.store, view);
+  if (view || start) void tellLink(peer, options, view, start?.isNew ?? false);
   if (view) tellMissing(peer, options.store, view);
   if (view) tellNextSteps(peer, view, { store: options.store, serves: !endsWithRun(options) });
   const page = view && options.page !== false ? showPage(peer, options, view) : undefined;
@@ -158,15 +158,25 @@ function tellMissing(peer: Peer, store: string, view: PeerView): void {
   });
 }
 
-/** Tells the link when the peer has entered the run: before, it may lead nowhere. */
-function tellLinkOnce(peer: Peer, directory: string, view: PeerView): void {
-  const stopListening = peer.on(async ({ kind }) => {
-    if (kind !== 'opened') return;
-    stopListening();
-    const link = await currentLink(directory);
-    view.tell('others join by');
-    view.give(formatRunWord(link));
-    const hint = reachInWords(link.reach);
-    if (hint) view.tell(hint);
-  });
+/** A run that was founded a moment ago has a link at once. Any other may lead nowhere before the peer has entered the run. */
+async function tellLink(
+  peer: Peer,
+  { store, json }: PeerOptions,
+  view: PeerView | undefined,
+  isNew: boolean,
+): Promise<void> {
+  if (!isNew)
+    await new Promise<void>((resolve) => {
+      const stopListening = peer.on(({ kind }) => {
+        if (kind !== 'opened') return;
+        stopListening();
+        resolve();
+      });
+    });
+  const link = await currentLink(store);
+  if (json) console.log(JSON.stringify({ kind: 'link', link: formatRunWord(link) }));
+  view?.tell('others join by');
+  view?.give(formatRunWord(link));
+  const hint = reachInWords(link.reach);
+  if (hint) view?.tell(hint);
 }

@@ -16,14 +16,26 @@ export const context = {
   textMax: 512,
 } as const;
 
-/** A step has about so many tokens, in at most so many samples, and an epoch has at least so many steps. */
-export const step = { tokens: 1_024, samplesMax: 8, perEpochMin: 4 } as const;
+/** A step has about so many tokens, in at most so many samples. */
+export const step = { tokens: 1_024, samplesMax: 8 } as const;
 
 /** Where an epoch has many steps, a round has several: exchanging deltas then takes less of the time. */
 export const round = { perEpochMin: 32, stepsMax: 4 } as const;
 
-/** Of a model of this width; wider ones get less in proportion. All weights get a small share of the adapters' rate. */
-export const learningRate = { adapters: 4e-3, width: 576, shareOfAllWeights: 1 / 40 } as const;
+/** Four times the usual alpha ÷ rank: B begins at zero, and so has an effect after fewer steps. */
+export const loraScale = 8;
+
+/**
+ * Of adapters on a model of this width; a wider one gets less in proportion. The rate is high, for a run of some dozen steps:
+ * beyond so many steps in an epoch it falls with their fourth root, to a share at least. All weights get a share of it.
+ */
+export const learningRate = {
+  adapters: 2e-3,
+  width: 576,
+  epochSteps: 8,
+  shareMin: 1 / 8,
+  shareOfAllWeights: 1 / 20,
+} as const;
 
 /** A delta of this size crosses a home uplink in a second. A value in it takes about so many bits with its index. */
 export const delta = { bytes: MiB, bitsPerValue: 5, kMin: 64, kMax: 1_024 } as const;
@@ -38,7 +50,24 @@ export const roundsMax = 1_000_000;
 export const privateRounds = 100;
 
 /** Fine-tuning takes about so many epochs until it stops. */
-export const usualEpochs = 4;
+export const usualEpochs = 3;
+/** And at least so many rounds. */
+export const usualRoundsMin = 16;
 
 /** Guests get a seat after their first round, and lose it after missing so many. */
 export const seats = { earnedAfter: 1, silentAfter: 8 } as const;
+
+/**
+ * Top-k with error feedback delays an update as momentum does, and both together overshoot in a run of some dozen steps. So
+ * both forget quickly. A residual that lasts also lets each peer fit its data by what the common model never gets.
+ */
+export const adamw = { kind: 'adamw', beta1: 0.7, beta2: 0.99, epsilon: 1e-8 } as const;
+export const errorFeedback = { feedback: 0.5, ahead: 1 } as const;
+export const warmupRounds = 1;
+
+/** A step that builds on what all have learned is worth more than the time that a round takes to certify. */
+export const overlapSteps = 0;
+
+/** Assumed for the estimate: n threads are n to this power as fast, and the process beside the engine takes so much. */
+export const threadsGain = 0.75;
+export const peerBytes: number = 250 * MiB;

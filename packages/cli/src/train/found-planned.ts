@@ -1,14 +1,24 @@
 /** Founds the run of `murmur train`: measures model and data, chooses the settings, and prints that plan. */
 import { contextOf, isCheckpoint, readModelHeader, weightShapes } from '@murmuration/checkpoints';
-import { describeTexts } from '@murmuration/run';
+import { machineCores } from '@murmuration/engine';
+import { type FoundOptions, measureTexts } from '@murmuration/run';
 import type { Command } from 'commander';
 import { settledDataPaths } from '../commands/data-paths.ts';
 import { foundRun } from '../commands/init.ts';
 import { resolveModel, resolveModelOptions, trainingUse } from '../commands/resolve-model.ts';
 import type { TrainOptions } from '../commands/train.ts';
 import { CliError } from '../errors.ts';
-import { privateRounds, rank, roundsMax, seats } from './defaults.ts';
-import { type DataSize, type ModelSize, planRun } from './plan.ts';
+import {
+  adamw,
+  errorFeedback,
+  overlapSteps,
+  privateRounds,
+  rank,
+  roundsMax,
+  seats,
+  warmupRounds,
+} from './defaults.ts';
+import { type ModelSize, planRun } from './plan.ts';
 import { printPlan } from './print-plan.ts';
 
 function sizeOf(path: string): ModelSize {
@@ -22,29 +32,37 @@ function sizeOf(path: string): ModelSize {
   return { shapes, width: Math.min(...(shapes[0] ?? [])), contextMax: contextOf(header) };
 }
 
-async function measure(
-  paths: readonly string[],
-  tokenizer: string,
-  options: TrainOptions,
-): Promise<DataSize> {
-  const { documents, tokens } = await describeTexts({ paths, tokenizer, field: options.field });
-  return documents > 1
-    ? { conversations: documents, conversationTokens: tokens, longTokens: tokens / documents, textTokens: 0 }
-    : { conversations: 0, conversationTokens: 0, longTokens: 0, textTokens: tokens };
+interface Terms {
+  readonly options: Partial<TrainOptions>;
+  readonly trusted: FoundOptions['trusted'];
 }
 
 /** Who takes part and for how long: friends with the link, until the run converges, unless the founder says otherwise. */
-function termsOf(options: TrainOptions, given: Partial<TrainOptions>): Partial<TrainOptions> {
-  const isTrusted = !options.strangers && options.quorum === 'crash';
-  const isPrivate = Boolean(options.privacy || options.askPrivacy);
+function termsOf(
+  { strangers, quorum, privacy, askPrivacy }: TrainOptions,
+  given: Partial<TrainOptions>,
+): Terms {
+  const isTrusted = !strangers && quorum === 'crash';
+  const isPrivate = Boolean(privacy || askPrivacy);
   const earlyStopping = isTrusted && !isPrivate && given.rounds === undefined;
-  return {
-    closed: !options.strangers,
-    ...(isTrusted && { trusted: { earlyStopping }, ...seats }),
+  const options: Terms['options'] = {
+    closed: !strangers,
+    overlap: overlapSteps,
+    ...(isTrusted && seats),
     ...(isPrivate && { rounds: privateRounds }),
     ...(earlyStopping && { rounds: roundsMax, schedule: 'constant' }),
-    // The next step builds on what all have learned: worth more here than the time that a round takes to certify.
-    overlap: 0,
+  };
+  return { options, trusted: isTrusted ? { earlyStopping } : undefined };
+}
+
+/** Adds what no option sets. */
+function tuned(found: FoundOptions, trusted: Terms['trusted']): FoundOptions {
+  const { inner = {} } = found;
+  return {
+    ...found,
+    ...errorFeedback,
+    ...(trusted && { trusted }),
+    inner: { ...inner, warmupRounds, ...(inner.optimizer?.kind === 'adamw' && { optimizer: adamw }) },
   };
 }
 
@@ -63,13 +81,21 @@ export async function foundPlanned(model: string, typed: TrainOptions, command: 
     Object.entries(options).filter(([option]) => command.getOptionValueSource(option) === 'cli'),
   );
   const size = sizeOf(path);
-  const data = await measure(paths, options.tokenizer ?? path, options);
-  const plan = planRun({ model: size, data, secondsPerToken: 0.005, given });
-  const chosen = { ...termsOf(options, given), ...plan.settings, ...given };
+  const { field, speaker, badRows, tokenizer = path } = options;
+  const data = await measureTexts({ paths, tokenizer, field, speaker, badRowsMax: badRows && badRows / 100 });
+  const plan = planRun({
+    model: size,
+    data,
+    threads: options.threads ?? Math.max(1, Math.floor(machineCores() / 2)),
+    given,
+  });
+  const terms = termsOf(options, given);
+  const chosen = { ...terms.options, ...plan.settings, ...given };
   const { founded } = await foundRun(
     { ...options, ...chosen, model: path },
     command,
     (option) => option in chosen,
+    (found) => tuned(found, terms.trusted),
   );
-  printPlan({ run: founded.run, plan, data, memoryBytes: 0, json: options.json });
+  printPlan({ run: founded.run, plan, data, json: options.json });
 }

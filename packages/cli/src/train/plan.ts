@@ -1,5 +1,7 @@
 /** The settings of a fine-tuning run, chosen from the sizes of model and data and the speed of this machine. */
 import { second } from '@murmuration/base';
+import { estimateTraining } from '@murmuration/engine';
+import type { TextMeasure } from '@murmuration/run';
 import type { InitOptions } from '../commands/init-options.ts';
 import * as defaults from './defaults.ts';
 
@@ -10,18 +12,14 @@ export interface ModelSize {
   readonly contextMax: number;
 }
 
-export interface DataSize {
-  readonly conversations: number;
-  /** Tokens: of all conversations, of one that nearly all are no longer than, and of plain text. */
-  readonly conversationTokens: number;
-  readonly longTokens: number;
-  readonly textTokens: number;
-}
+export type DataSize = Pick<TextMeasure, 'conversations' | 'lengths' | 'conversationTokens' | 'textTokens'>;
 
 export interface PlanInit {
   readonly model: ModelSize;
   readonly data: DataSize;
-  readonly secondsPerToken: number;
+  /** Of this machine. */
+  readonly threads: number;
+  readonly machineBytes?: number;
   /** What the founder said. */
   readonly given: Partial<InitOptions>;
 }
@@ -33,14 +31,16 @@ export interface Plan {
   /** Estimates for this peer. */
   readonly roundsPerEpoch: number;
   readonly roundSeconds: number;
+  readonly memoryBytes: number;
 }
 
 const between = (min: number, value: number, max: number): number => Math.min(max, Math.max(min, value));
 const powerOfTwo = (least: number): number => 2 ** Math.ceil(Math.log2(Math.max(1, least)));
 
-function contextFor({ conversations, longTokens, textTokens }: DataSize): number {
+function contextFor({ lengths, textTokens }: DataSize): number {
   const { conversationsMin, conversationsMax, room, textMin, textMax } = defaults.context;
-  if (conversations > 0) return between(conversationsMin, powerOfTwo(room * longTokens), conversationsMax);
+  const longest = lengths.at(-1);
+  if (longest) return between(conversationsMin, powerOfTwo(room * longest), conversationsMax);
   return between(textMin, powerOfTwo(Math.sqrt(textTokens)), textMax);
 }
 
@@ -52,31 +52,53 @@ function trainedCount({ shapes, width }: ModelSize, train: Plan['settings']['tra
   return matrices.reduce((sum, shape) => sum + countOf(shape), 0);
 }
 
+function rateFor({ width }: ModelSize, train: Plan['settings']['train'], epochSteps: number): number {
+  const rate = defaults.learningRate;
+  const shares = [
+    Math.min(1, rate.width / width),
+    between(rate.shareMin, (rate.epochSteps / epochSteps) ** 0.25, 1),
+    train.kind === 'lora' ? 1 : rate.shareOfAllWeights,
+  ];
+  return Number(shares.reduce<number>((product, share) => product * share, rate.adapters).toPrecision(2));
+}
+
 /** What is given counts, and the other settings follow from it. */
-export function planRun({ model, data, secondsPerToken, given }: PlanInit): Plan {
-  const { rank, step, round, delta, grace, learningRate: rate } = defaults;
+export function planRun({ model, data, threads, given, ...machine }: PlanInit): Plan {
+  const { rank, step, round, delta, grace } = defaults;
   const tokens = data.conversationTokens + data.textTokens;
-  const { train = { kind: 'lora', rank: tokens < rank.largeFromTokens ? rank.usual : rank.large } } = given;
+  const loraRank = tokens < rank.largeFromTokens ? rank.usual : rank.large;
+  const { train = { kind: 'lora', rank: loraRank, alpha: defaults.loraScale * loraRank } } = given;
   const { context = Math.min(model.contextMax, contextFor(data)), accumulate = 1 } = given;
   const samples = Math.max(1, data.conversations + Math.ceil(data.textTokens / context));
   const sampleTokens = Math.min(context, tokens / samples);
   const { batch = between(1, Math.round(step.tokens / sampleTokens), step.samplesMax) } = given;
   const epochSteps = samples / (batch * accumulate);
   const { steps = between(1, Math.floor(epochSteps / round.perEpochMin), round.stepsMax) } = given;
-  const roundSeconds = steps * batch * accumulate * sampleTokens * secondsPerToken;
-  const share = train.kind === 'lora' ? 1 : rate.shareOfAllWeights;
-  const fitting = (4_096 * 8 * delta.bytes) / (delta.bitsPerValue * trainedCount(model, train));
+  const trained = trainedCount(model, train);
+  const longest = data.textTokens > 0 ? context : Math.min(context, data.lengths.at(-1) ?? context);
+  const { secondsPerToken, memoryBytes } = estimateTraining({
+    ...model,
+    ...machine,
+    trained,
+    sampleTokens: longest,
+  });
+  const roundSeconds =
+    (steps * batch * accumulate * sampleTokens * secondsPerToken) / threads ** defaults.threadsGain;
+  const fitting = (4_096 * 8 * delta.bytes) / (delta.bitsPerValue * trained);
   const settings = {
     train,
     context,
     batch,
     accumulate,
     steps,
-    learningRate:
-      given.learningRate ??
-      Number((share * rate.adapters * Math.min(1, rate.width / model.width)).toPrecision(2)),
+    learningRate: given.learningRate ?? rateFor(model, train, epochSteps),
     k: given.k ?? between(Math.max(delta.kMin, given.kMin ?? 0), Math.round(fitting), delta.kMax),
     grace: given.grace ?? Math.ceil(Math.max(grace.minMs / second, grace.slowdown * roundSeconds)),
   };
-  return { settings, roundsPerEpoch: epochSteps / steps, roundSeconds };
+  return {
+    settings,
+    roundsPerEpoch: epochSteps / steps,
+    roundSeconds,
+    memoryBytes: memoryBytes + defaults.peerBytes,
+  };
 }

@@ -3,22 +3,21 @@ import { layRows } from '../terminal/lay-rows.ts';
 import { printable } from '../terminal/text-width.ts';
 import { counted, formatBytes, formatCount, formatDuration } from '../words/format.ts';
 import type { StatusRow } from '../words/status-rows.ts';
-import { usualEpochs } from './defaults.ts';
+import { usualEpochs, usualRoundsMin } from './defaults.ts';
 import type { DataSize, Plan } from './plan.ts';
 
 export interface FoundedPlan {
   readonly run: RunConfig;
   readonly plan: Plan;
   readonly data: DataSize;
-  readonly memoryBytes: number;
 }
 
 const secondsOf = ({ run, plan }: FoundedPlan): number =>
   plan.roundSeconds *
-  (run.trusted?.earlyStopping ? Math.max(1, plan.roundsPerEpoch) * usualEpochs : run.rounds);
+  (run.trusted?.earlyStopping ? Math.max(usualRoundsMin, plan.roundsPerEpoch * usualEpochs) : run.rounds);
 
 export function planRows(founded: FoundedPlan): readonly StatusRow[] {
-  const { run, plan, data, memoryBytes } = founded;
+  const { run, plan, data } = founded;
   const { train, context, batch, accumulate, steps, learningRate, k } = plan.settings;
   const { parameters } = run.initial;
   const method = train.kind === 'lora' ? `LoRA of rank ${train.rank}` : 'fine-tuning without adapters';
@@ -59,7 +58,7 @@ export function planRows(founded: FoundedPlan): readonly StatusRow[] {
       name: 'estimate',
       parts: [
         `${formatDuration(Math.ceil(secondsOf(founded)) * second)} on this machine`,
-        `${formatBytes(memoryBytes)} of memory`,
+        `${formatBytes(plan.memoryBytes)} of memory`,
       ],
     },
     ...(run.trusted
@@ -69,7 +68,7 @@ export function planRows(founded: FoundedPlan): readonly StatusRow[] {
 }
 
 export function printPlan({ json, ...founded }: FoundedPlan & { readonly json: boolean }): void {
-  const { run, plan, memoryBytes } = founded;
+  const { run, plan } = founded;
   if (json)
     console.log(
       JSON.stringify({
@@ -77,7 +76,7 @@ export function printPlan({ json, ...founded }: FoundedPlan & { readonly json: b
         name: run.name,
         ...plan.settings,
         seconds: secondsOf(founded),
-        memoryBytes,
+        memoryBytes: plan.memoryBytes,
       }),
     );
   else console.log(`${layRows(planRows(founded), (process.stdout.columns ?? 80) - 1).join('\n')}\n`);

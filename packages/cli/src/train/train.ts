@@ -1,7 +1,6 @@
 /** `murmur train`: founds a run in a new data directory, and starts its peer. */
 import { modelNameOf } from '@murmuration/checkpoints';
-import type { Peer } from '@murmuration/peer';
-import { currentLink, formatRunWord, settingsOf } from '@murmuration/run';
+import { settingsOf } from '@murmuration/run';
 import type { Command, Option } from 'commander';
 import { runPeer } from '../commands/run-peer.ts';
 import type { TrainOptions } from '../commands/train.ts';
@@ -50,16 +49,8 @@ function checkResumed(
     );
 }
 
-/** Programs find the link among the events. */
-function printLink(peer: Peer, store: string): void {
-  peer.on(async ({ kind }) => {
-    if (kind === 'opened')
-      console.log(JSON.stringify({ kind: 'link', link: formatRunWord(await currentLink(store)) }));
-  });
-}
-
 export async function train(model: string | undefined, options: TrainOptions, typed: Typed): Promise<void> {
-  const { store, json } = options;
+  const { store } = options;
   const existing = await existingName(store);
   if (existing !== undefined) checkResumed(existing, model, options, typed);
   else if (model === undefined)
@@ -69,5 +60,5 @@ export async function train(model: string | undefined, options: TrainOptions, ty
       { code: 'bad-option' },
     );
   else await foundPlanned(model, { ...options, name: nameOfRun(model, options, typed) }, typed.command);
-  await runPeer(options, undefined, json ? (peer) => printLink(peer, store) : undefined);
+  await runPeer(options, undefined, { isNew: existing === undefined });
 }

@@ -1,0 +1,74 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { fc } from '../../../../test/properties.ts';
+import { planRun } from '../../src/train/plan.ts';
+
+const modelOf = (width: number, layers: number, contextMax = 8_192) => ({
+  width,
+  contextMax,
+  shapes: [[49_152, width], ...Array.from({ length: 7 * layers }, () => [2 * width, width])],
+});
+const small = modelOf(576, 30);
+const chats = (conversations: number, length: number) => ({
+  conversations,
+  lengths: [length],
+  conversationTokens: conversations * length,
+  textTokens: 0,
+});
+const plan = (data: ReturnType<typeof chats>, given = {}, model = small) =>
+  planRun({ model, data, given, threads: 1 });
+
+test('planRun gives conversations a context that they fit, with room for those of friends', () => {
+  assert.equal(plan(chats(32, 50)).settings.context, 512);
+  const long = plan(chats(32, 728)).settings;
+  assert.deepEqual([long.context, long.batch], [2_048, 1]);
+  assert.equal(plan(chats(32, 728), {}, modelOf(768, 6, 1_024)).settings.context, 1_024);
+});
+
+test('planRun gives a hundred times the data longer rounds, a lower rate and a longer epoch', () => {
+  const [few, many] = [plan(chats(32, 50)), plan(chats(3_200, 50))];
+  assert.ok(many.settings.steps > few.settings.steps);
+  assert.ok(many.settings.learningRate < few.settings.learningRate);
+  assert.ok(
+    Math.abs((many.roundsPerEpoch * many.roundSeconds) / (few.roundsPerEpoch * few.roundSeconds) - 100) < 1,
+  );
+});
+
+test('planRun gives a large model sparser deltas and more time for a slow peer', () => {
+  const [{ settings: usual }, { settings: large }] = [
+    plan(chats(32, 50)),
+    plan(chats(32, 50), {}, modelOf(2_048, 28)),
+  ];
+  assert.ok(large.k < usual.k && large.grace > usual.grace && large.learningRate < usual.learningRate);
+});
+
+test('planRun keeps what is given', () => {
+  const given = {
+    train: { kind: 'all' },
+    context: 99,
+    batch: 3,
+    steps: 7,
+    learningRate: 0.5,
+    k: 5,
+    grace: 1,
+  };
+  assert.deepEqual(plan(chats(32, 50), given).settings, { ...given, accumulate: 1 });
+});
+
+test('planRun makes usable settings of any data', () => {
+  const count = (max: number) => fc.integer({ min: 1, max });
+  fc.assert(
+    fc.property(fc.nat(1e7), count(1e5), fc.nat(1e9), (conversations, length, textTokens) => {
+      fc.pre(conversations + textTokens > 0);
+      const data = {
+        ...chats(conversations, length),
+        ...(conversations === 0 && { lengths: [] }),
+        textTokens,
+      };
+      const { settings, roundSeconds, memoryBytes } = plan(data);
+      for (const value of [settings.context, settings.batch, settings.steps, settings.k, settings.grace])
+        assert.ok(Number.isInteger(value) && value >= 1, JSON.stringify(settings));
+      assert.ok(settings.learningRate > 0 && roundSeconds > 0 && memoryBytes > 0);
+    }),
+  );
+});

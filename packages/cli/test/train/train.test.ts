@@ -1,0 +1,102 @@
+import assert from 'node:assert/strict';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+import { exampleRun, parseRunConfig } from '@murmuration/base';
+import { parseRunLink, settingsOf } from '@murmuration/run';
+import { dataOf, drawFacts } from '../../../../scripts/bench/friends/facts.ts';
+import { writeTinyChatModel } from '../../../../test/tiny-chat-model.ts';
+import { guestInWords } from '../../src/terminal/next-steps.ts';
+import { exitOf, isKind, lineOf, runMurmur, startMurmur } from '../murmur-process.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'murmuration-train-'));
+after(() => rmSync(folder, { recursive: true, force: true }));
+const at = (name: string) => join(folder, name);
+const text = dataOf(drawFacts('train', 2), 32, 'conversations');
+writeFileSync(at('chats.jsonl'), text);
+await writeTinyChatModel(at('tiny'), text);
+const here = ['--json', '--on-battery', '--no-mdns', '--listen', '/ip4/127.0.0.1/tcp/0'];
+const words = (store: string) => [
+  'train',
+  at('tiny'),
+  '--data',
+  at('chats.jsonl'),
+  '--store',
+  at(store),
+  ...here,
+];
+
+/** The first line of each kind; then it stops the peer. */
+async function linesOf(args: readonly string[], ...kinds: string[]) {
+  const child = startMurmur(args);
+  const exit = exitOf(child);
+  const lines = await Promise.all(kinds.map((kind) => lineOf(child, isKind(kind))));
+  child.kill('SIGINT');
+  assert.equal((await exit).code, 0);
+  return lines;
+}
+
+test('train founds a closed run, converges, resumes, and wakes for new data', async () => {
+  const [plan, link, converged] = await linesOf(words('run'), 'plan', 'link', 'converged');
+  assert.equal(plan?.name, 'tiny');
+  assert.ok(parseRunLink(String(link?.link)).secret);
+
+  const [opened, again] = await linesOf(words('run'), 'opened', 'converged');
+  assert.equal(opened?.head, converged?.round);
+  assert.equal(again?.round, converged?.round);
+
+  const refused = await runMurmur('train', '--store', at('run'), '--privacy', 'epsilon=8', ...here);
+  assert.match(refused.stderr, /--privacy needs a run of fixed length/);
+  const other = await runMurmur('train', 'owner/other', '--store', at('run'));
+  assert.equal(other.code, 2);
+  assert.match(other.stderr, /has the run "tiny"\. Pass another --store/);
+
+  writeFileSync(at('more.jsonl'), text.split('\n').slice(0, 20).join('\n'));
+  const [later] = await linesOf(
+    ['train', '--store', at('run'), '--data', at('more.jsonl'), ...here],
+    'converged',
+  );
+  assert.ok(Number(later?.round) > Number(converged?.round));
+});
+
+test('train takes the options of init over its own choices', async () => {
+  const given = [
+    '--rounds',
+    '2',
+    '--batch',
+    '3',
+    '--context',
+    '40',
+    '--train',
+    'lora:r=2',
+    '--weight-decay',
+    '0.5',
+  ];
+  await linesOf([...words('given'), ...given], 'ended');
+  const { rounds, batch, data, inner, trusted } = await settingsOf(at('given'));
+  assert.deepEqual(
+    [rounds, batch, data.kind === 'text' && data.context, inner.weightDecay, trusted],
+    [2, 3, 40, 0.5, { earlyStopping: false }],
+  );
+});
+
+test('train without a model or without data names the remedy, and leaves nothing', async () => {
+  for (const [args, remedy] of [
+    [[], /no run to resume.*murmur.* train HuggingFaceTB/],
+    [[at('tiny')], /--data FILE/],
+  ] as const) {
+    const { code, stderr } = await runMurmur('train', ...args, '--store', at('none'));
+    assert.equal(code, 2);
+    assert.match(stderr, remedy);
+  }
+  assert.ok(!existsSync(at('none')));
+});
+
+test('guestInWords gives the weight of guests and the command that invites this one', () => {
+  const run = parseRunConfig({ ...exampleRun, aggregation: { ...exampleRun.aggregation, guestShare: 0.25 } });
+  assert.match(
+    guestInWords(run, '12D3KooWabc'),
+    /at most 20\.0 % of the weight.*`murmur invite 12D3KooWabc`/,
+  );
+});
