@@ -184,7 +184,8 @@ export class ChildEngine implements ServedEngine {
     if (source && trainer) training = createOrderedTraining({ ...context, trainer, source });
     else if (source && learner) {
       const parted = stepParts && !lots ? partedSource(source, learner.inputs, stepParts) : source;
-      const ignored = run.data.kind === 'text' ? classesOf(runModel.model)?.ignore : undefined;
+      // With differential privacy the number of tokens that leaves must not depend on the data.
+      const ignored = run.data.kind === 'text' && !protection ? classesOf(runModel.model)?.ignore : undefined;
       training = createTraining({ ...context, learner, source: parted, ignored });
     }
     const scores = new DeltaScores({

@@ -21,7 +21,7 @@ export interface TrainingCounters {
   stepsSinceEncode: number;
   /** Sum of the losses since the last encode. */
   lossSum: number;
-  /** Tokens since then that a trainer took beyond those of the run's steps; absent where none ever trained. */
+  /** Tokens since then beyond those of the run's steps: a trainer may take more, and padding does not count. */
   moreTokens?: number;
   /** Sum of the losses in the step that is under way. */
   stepLossSum: number;
@@ -173,7 +173,11 @@ export function createTraining(init: TrainingInit): Training {
           if (stopped || done >= steps) return true;
           if (startedMs === 0) startedMs = reportedMs = performance.now();
           const outcome = await advance(init, learningRate);
-          tokens += unpaddedTokens(init) ?? 0;
+          const unpadded = unpaddedTokens(init);
+          tokens += unpadded ?? 0;
+          if (unpadded !== undefined && outcome !== 'skipped' && outcome !== 'stuck')
+            counters.moreTokens =
+              (counters.moreTokens ?? 0) + unpadded - tokensPerStep(run) / run.inner.accumulate;
           if (typeof outcome === 'number') {
             done++;
             lastLoss = outcome;
