@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { exampleRun, parseRunConfig } from '@murmuration/base';
 import { parseRunLink, settingsOf } from '@murmuration/run';
-import { dataOf, drawFacts } from '../../../../scripts/bench/friends/facts.ts';
-import { writeTinyChatModel } from '../../../../test/tiny-chat-model.ts';
-import { guestInWords } from '../../src/terminal/next-steps.ts';
-import { exitOf, isKind, lineOf, runMurmur, startMurmur } from '../murmur-process.ts';
+import { guestInWords } from '../packages/cli/src/terminal/next-steps.ts';
+import { exitOf, isKind, lineOf, runMurmur, startMurmur } from '../packages/cli/test/murmur-process.ts';
+import { dataOf, drawFacts } from '../scripts/bench/friends/facts.ts';
+import { writeTinyChatModel } from './tiny-chat-model.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'murmuration-train-'));
 after(() => rmSync(folder, { recursive: true, force: true }));
@@ -74,6 +74,12 @@ test('train takes the options of init over its own choices', async () => {
     '0.5',
   ];
   await linesOf([...words('given'), ...given], 'ended');
+  const log = await runMurmur('log', '--store', at('given'));
+  const counts = [...log.stdout.matchAll(/(\d+) tokens in 1 steps/g)].map(([, count]) => Number(count));
+  assert.ok(
+    counts.length === 2 && counts.every((count) => count > 3 * 10 && count < 3 * 25),
+    'padding is not counted',
+  );
   const { rounds, batch, data, inner, trusted } = await settingsOf(at('given'));
   assert.deepEqual(
     [rounds, batch, data.kind === 'text' && data.context, inner.weightDecay, trusted],

@@ -36,9 +36,9 @@ import { addService } from './commands/service.ts';
 import { addSimulate } from './commands/simulate.ts';
 import { addStart } from './commands/start.ts';
 import { addStatus } from './commands/status.ts';
-import { addTrain } from './commands/train.ts';
 import { addTrainer } from './commands/trainer.ts';
 import { addVerify } from './commands/verify.ts';
+import { addTrain } from './train/command.ts';
 
 /** In the order in which a newcomer meets them. */
 const commands = [

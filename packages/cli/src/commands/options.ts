@@ -1,14 +1,13 @@
 import type { DeviceWish } from '@murmuration/engine';
 import { type Guarantee, PrivacyError, parseGuarantee } from '@murmuration/privacy';
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import { defaultStore } from '../default-store.ts';
 import { type LimitOptions, limitReaders } from '../words/limits-from-words.ts';
 import { programFromWords } from '../words/program-from-words.ts';
 import { type Listening, parseListening } from './listening.ts';
 
 /** As the engine names them, which is loaded only when it is needed. */
 const devices = ['auto', 'cpu', 'cuda', 'webgpu', 'dml', 'coreml'] as const satisfies readonly DeviceWish[];
-
-export const defaultStore = 'murmuration-peer';
 
 /** For commander: a whole number in [min, max]; its error names what was expected. */
 export const wholeNumber =

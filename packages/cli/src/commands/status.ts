@@ -38,6 +38,8 @@ const blobsInWords = ({
 /** Who the members are in number, who of them votes, and whether we do. */
 function membershipLines(status: PeerStatus, isRunning: boolean): string[][] {
   const { members, membersConnected, voters, votes, role, epoch } = status;
+  if (status.trusted)
+    return [['peers', `${status.trusted.contributors} in the last round, of equal weight; ${voters} voting`]];
   const connected = isRunning ? `, ${membersConnected} connected` : '';
   const committee = voters < members ? `, ${voters} of them vote` : '';
   const own = role === 'member' && voters < members ? (votes ? ', this peer among them' : ', others') : '';
@@ -88,11 +90,11 @@ function trainerLines({ name, stopped }: NonNullable<PeerStatus['trainer']>): st
 
 function workLines(status: PeerStatus, timeMs: number, isRunning: boolean): string[][] {
   const { step, loss, heldOut, sets = [], tokensPerSecond, unit, time, device, blobs, traffic } = status;
-  const speed = `${formatCount(tokensPerSecond)} ${unit}/s`;
+  const speed = tokensPerSecond > 0 ? `, ${formatCount(tokensPerSecond)} ${unit}/s` : '';
   const work =
     status.trains === false
       ? 'none: this peer observes (murmur start --no-observer --data PATH)'
-      : `step ${step}, ${lossInWords(loss, unit)}, ${speed}`;
+      : `step ${step}, ${lossInWords(loss, unit)}${speed}`;
   return [
     ['training', work],
     ...(status.privacy ? [['privacy', privacyInWords(status.privacy)]] : []),
@@ -177,6 +179,11 @@ const missingLines = (
     line,
   ]);
 
+function roundInWords(round: number, status: PeerStatus | undefined): string {
+  if (status?.trusted?.converged) return `${round}, converged`;
+  return `${round}${status && !status.trusted?.earlyStopping ? ` of ${status.rounds}` : ''}, final`;
+}
+
 function linesOf({
   runId,
   peer,
@@ -194,7 +201,7 @@ function linesOf({
     ['run', `${saved?.status.run ?? ''} ${runId}`.trim()],
     ['peer', `${peer}${saved ? ` (${roleInWords(saved.status)})` : ''}`],
     ['process', pid === null ? 'not running' : `running, pid ${pid}`],
-    ['round', `${round}${saved ? ` of ${saved.status.rounds}` : ''}, final`],
+    ['round', roundInWords(round, saved?.status)],
     ...(closed ? [['closed', 'only who has a link of the run can connect']] : []),
     ...excluded.map((one) => ['excluded', one]),
     ['state root', stateRoot ?? '–'],

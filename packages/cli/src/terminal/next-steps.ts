@@ -2,7 +2,7 @@
 import type { RunConfig } from '@murmuration/base';
 import type { Peer } from '@murmuration/peer';
 import { settingsOf } from '@murmuration/run';
-import { defaultStore } from '../commands/options.ts';
+import { defaultStore } from '../default-store.ts';
 import { commandLine } from '../words/command-line.ts';
 import { formatShare } from '../words/format.ts';
 import type { PeerView } from './peer-view.ts';

@@ -1,7 +1,7 @@
 import { Command } from 'commander';
-import { type InitOptions, withInitOptions } from './init-options.ts';
-import { type PeerOptions, withPeerOptions } from './options.ts';
-import { withPatience } from './start.ts';
+import { type InitOptions, withInitOptions } from '../commands/init-options.ts';
+import { type PeerOptions, withPeerOptions } from '../commands/options.ts';
+import { withPatience } from '../commands/start.ts';
 
 /** Options of `init` that `train` lists, with what it does without them. */
 const listed: Readonly<Record<string, string>> = {
@@ -51,7 +51,7 @@ The other options of \`murmur init\` for a model from a file work here, too.`,
     Object.assign(option, { description, defaultValue: undefined });
   }
   command.action(async (model: string | undefined, options: TrainOptions) => {
-    const { train } = await import('../train/train.ts');
+    const { train } = await import('./train.ts');
     const settings = runOptions.filter(
       (option) => command.getOptionValueSource(option.attributeName()) === 'cli',
     );

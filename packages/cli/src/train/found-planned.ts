@@ -6,8 +6,8 @@ import type { Command } from 'commander';
 import { settledDataPaths } from '../commands/data-paths.ts';
 import { foundRun } from '../commands/init.ts';
 import { resolveModel, resolveModelOptions, trainingUse } from '../commands/resolve-model.ts';
-import type { TrainOptions } from '../commands/train.ts';
 import { CliError } from '../errors.ts';
+import type { TrainOptions } from './command.ts';
 import {
   adamw,
   errorFeedback,

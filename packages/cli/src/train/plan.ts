@@ -1,4 +1,4 @@
-/** The settings of a fine-tuning run, chosen from the sizes of model and data and the speed of this machine. */
+/** The settings of a fine-tuning run, chosen from the sizes of model and data and this machine's threads and memory. */
 import { second } from '@murmuration/base';
 import { estimateTraining } from '@murmuration/engine';
 import type { TextMeasure } from '@murmuration/run';

@@ -3,9 +3,9 @@ import { modelNameOf } from '@murmuration/checkpoints';
 import { settingsOf } from '@murmuration/run';
 import type { Command, Option } from 'commander';
 import { runPeer } from '../commands/run-peer.ts';
-import type { TrainOptions } from '../commands/train.ts';
 import { CliError } from '../errors.ts';
 import { commandLine } from '../words/command-line.ts';
+import type { TrainOptions } from './command.ts';
 import { foundPlanned } from './found-planned.ts';
 
 interface Typed {

@@ -102,12 +102,18 @@ export function NowView({ heard: { picture, problem }, words }: ViewProps): prea
         ))}
       </div>
       <p class="round">
-        <strong>{say(texts.now.round, { round: number(round), rounds: number(run.rounds) })}</strong>{' '}
+        <strong>
+          {run.stopsEarly
+            ? `${texts.learning.round} ${number(round)}`
+            : say(texts.now.round, { round: number(round), rounds: number(run.rounds) })}
+        </strong>{' '}
         {certifiedMs === undefined
           ? texts.now.never
           : say(texts.now.certified, { ago: ago(certifiedMs, timeMs) })}
       </p>
-      <progress value={round} max={run.rounds} aria-label={texts.now.round.replace(/\{.*?\}/g, '')} />
+      {!run.stopsEarly && (
+        <progress value={round} max={run.rounds} aria-label={texts.now.round.replace(/\{.*?\}/g, '')} />
+      )}
       <Facts
         list={[
           ...(status && isRunning

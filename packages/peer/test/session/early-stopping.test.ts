@@ -22,10 +22,11 @@ function stepsUntilStop(stopping: EarlyStopping, lossAt: (step: number) => numbe
 const fallsUntil = (last: number) => (step: number) => 2 - Math.min(step, last) / last;
 
 for (const epochSteps of [8, 40, 400])
-  test(`EarlyStopping stops one to two epochs of ${epochSteps} steps after the validation loss has stopped falling`, () => {
+  test(`EarlyStopping stops about an epoch of ${epochSteps} steps after the validation loss has stopped falling`, () => {
     const stopping = new EarlyStopping({ data: 'a', epochSteps }, memoryStore());
     const epochs = stepsUntilStop(stopping, fallsUntil(5 * epochSteps)) / epochSteps;
-    assert.ok(epochs >= 6 && epochs <= 7, `${epochs}`);
+    // The last fifth of an epoch lowers the loss by less than counts as an improvement.
+    assert.ok(epochs >= 5.8 && epochs <= 7, `${epochs}`);
     assert.ok(!stopping.isUnfinished);
   });
 

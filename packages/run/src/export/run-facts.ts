@@ -48,7 +48,7 @@ async function notesOf(
       : measuredRounds(store).findLast(({ round }) => round <= height);
     const { stateEvaluation } = await import('../evaluations/evaluations-of.ts');
     const evaluation = stateEvaluation(store, run, height);
-    return { heldOut, rounds: knownEnd(store, run).rounds, evaluation };
+    return { heldOut, rounds: run.trusted?.earlyStopping ? height : knownEnd(store, run).rounds, evaluation };
   } finally {
     store.close();
   }

@@ -37,6 +37,8 @@ export interface RunPicture {
     readonly id: Cid;
     readonly name: string;
     readonly rounds: number;
+    /** Then `rounds` is only a bound that the run does not come near. */
+    readonly stopsEarly?: true;
     /** Of text the losses are nats per byte. */
     readonly unit: 'tokens' | 'samples';
     readonly isClosed: boolean;
@@ -135,6 +137,7 @@ class FolderWatch implements RunWatch {
         id: this.#runId,
         name: this.run.name,
         rounds: saved?.status.rounds || this.run.rounds,
+        ...(this.run.trusted?.earlyStopping && { stopsEarly: true }),
         unit: unitOf(this.run),
         isClosed: store.runSecret !== undefined,
       },
