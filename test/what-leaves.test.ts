@@ -263,7 +263,7 @@ test('with --privacy a peer says what was spent, and its tokens and loss are the
   const unseen = [...listed('contribution')].filter(
     (name) => !seen.some((one) => `${name}.`.startsWith(`${one}.`)),
   );
-  assert.deepEqual(unseen, []);
+  assert.deepEqual(unseen, ['body.testimony.improving'], 'all but what a private peer never sends');
   const spent = readSent({ directory: tiny.store(0) }).lines.flatMap((line) =>
     line.kind === 'contribution' ? (line.spent ?? Number.NaN) : [],
   );
