@@ -198,8 +198,17 @@ function chooseText(first: readonly FileRecord[], field: string | undefined): Te
       `several fields with text: ${fields.join(', ').slice(0, shownNamesMax)}. Choose one with \`--field\`, ` +
         'or name a pair "prompt" and "completion"',
     );
+  if (found !== undefined && names.length > 1 && isQuestions(first, found))
+    throw new LeftOut(
+      `the field "${found}" has questions, and no field is known to have their answers. Name the two "question" and ` +
+        '"answer", or choose one with `--field`',
+    );
   return text;
 }
+
+/** In any language: most of its values end with a question mark. */
+const isQuestions = (records: readonly FileRecord[], field: string): boolean =>
+  2 * records.filter((record) => /[?？؟]\s*$/.test(String(valueIn(record, field)))).length > records.length;
 
 const namedOrUnanswered: TextOf = (record) =>
   unlessBad(record, namedTextIn(record)) ?? { dropped: 'unanswered' };
