@@ -94,7 +94,7 @@ for (const [guests, asleep] of [
     rounds(bus, 20, awake);
     assert.ok(heightOf(witness) >= height + 18, `from ${height} to ${heightOf(witness)}`);
     assert.equal(witness.replica.view.members.length % 2, 1);
-    assert.ok(!witness.replica.view.members.includes(sleeper.key.peer));
+    assert.equal(witness.replica.view.members.includes(sleeper.key.peer), asleep === 0);
 
     closeLid(bus);
     bus.wait(60_000);
@@ -149,4 +149,25 @@ test('R143 a latecomer resumes a converged run of which only the founder is onli
   bus.wait(graceMs);
   rounds(bus, 3, [founder, late]);
   assert.equal(heightOf(founder), height + 5);
+});
+
+test('R143 a founder that was away for long goes on with either friend', () => {
+  for (const leaver of [1, 2]) {
+    const { bus, peers } = friends(2);
+    const [founder, ...others] = peers;
+    rounds(bus, 4);
+    closeLid(bus, founder);
+    rounds(bus, 1, others);
+    bus.wait(graceMs);
+    rounds(bus, 20, others);
+    const gone = peers[leaver] as BusPeer;
+    const awake = peers.filter((peer) => peer !== gone);
+    closeLid(bus, gone);
+    bus.wait(60_000);
+    const height = heightOf(founder);
+    rounds(bus, 1, awake);
+    bus.wait(graceMs);
+    rounds(bus, 5, awake);
+    assert.ok(height > 20 && heightOf(founder) >= height + 5, `from ${height} to ${heightOf(founder)}`);
+  }
 });

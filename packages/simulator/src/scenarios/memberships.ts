@@ -51,7 +51,7 @@ export const memberships: readonly Plan[] = [
   },
   {
     name: 'friends',
-    about: 'a trusted run: one friend is slow, one comes late, and the founder closes the lid',
+    about: 'a trusted run with a slow friend, a late one, and a sleeping founder',
     scenario: {
       ...calm,
       members: 1,

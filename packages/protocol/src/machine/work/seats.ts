@@ -20,7 +20,8 @@ const firstThose = (peers: readonly PeerId[], isFirst: (peer: PeerId) => boolean
 
 /**
  * R143: The changes that leave an odd number of members, since an even one survives no more failures. A run that converges
- * keeps one, a founder if possible: people switch their laptops off then, and a latecomer needs a quorum.
+ * keeps one: people switch their laptops off then, and a latecomer needs a quorum. Only a founder that is there gets the
+ * only seat, so that nobody else's laptop becomes indispensable.
  */
 export function seatChanges(run: RunConfig, state: LedgerState, block: NextBlock): readonly Change[] {
   const { height, contributions, silent, earned } = block;
@@ -33,6 +34,7 @@ export function seatChanges(run: RunConfig, state: LedgerState, block: NextBlock
   const size = converges ? 1 : Math.min(odd, trustedMembersMax);
   const isAuthor = (peer: PeerId): boolean => contributions.some(({ author }) => author === peer);
   const seats = (size < staying.length ? firstThose(candidates, isAuthor) : candidates).slice(0, size);
+  if (size === 1 && !seats.some((peer) => run.founders.includes(peer) && isAuthor(peer))) return [];
   const changesOf = (kind: 'silent' | 'earned', peers: readonly PeerId[]): readonly Change[] =>
     peers.map((peer) => ({ kind, peer, value: peer }));
   return [
