@@ -83,7 +83,7 @@ export class EndWatch {
 
   /** `improving` for the contribution of this delta; `undefined` in runs without early stopping. */
   announce(delta: Pick<EncodedDelta, 'steps' | 'loss'>): boolean | undefined {
-    return this.#components.stopping?.announce(delta, this.#init.measures && !this.#heldOut.isOff);
+    return this.#components.stopping?.announce(delta, this.#init.measures && this.#heldOut.validates);
   }
 
   /** To be called now and then. */

@@ -92,9 +92,9 @@ export class HeldOutLoss {
     return this.#status;
   }
 
-  /** Whether it has given up, for want of held-out data or of memory. */
-  get isOff(): boolean {
-    return this.#isOff;
+  /** False once it has found no validation split, or too little memory. */
+  get validates(): boolean {
+    return !this.#isOff && this.#all.includes(undefined);
   }
 
   get setStatuses(): readonly SetStatus[] {
