@@ -87,6 +87,20 @@ test('train takes the options of init over its own choices', async () => {
   );
 });
 
+test('train converges on too few conversations for a validation split', async () => {
+  writeFileSync(at('few.jsonl'), text.split('\n').slice(0, 3).join('\n'));
+  const args = ['train', at('tiny'), '--data', at('few.jsonl'), '--store', at('few'), ...here];
+  const [documents, converged] = await linesOf(args, 'documents', 'converged');
+  assert.match(JSON.stringify(documents), /No validation split/);
+  assert.ok(Number(converged?.round) < 100);
+});
+
+test('train leaves no run behind that no conversation fits', async () => {
+  const { stderr } = await runMurmur(...words('short'), '--context', '4');
+  assert.match(stderr, /--context \d+ or more/);
+  assert.ok(!existsSync(at('short')));
+});
+
 test('train without a model or without data names the remedy, and leaves nothing', async () => {
   for (const [args, remedy] of [
     [[], /no run to resume.*murmur.* train HuggingFaceTB/],

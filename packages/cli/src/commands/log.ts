@@ -46,7 +46,8 @@ export function addLog(program: Command): void {
 Example:
   murmur log --store my-run --from 100 --to 199 --peer Zk3uVw9q
 
-A contribution's weight is its part of the round's mean; clip is the factor by which a long delta was scaled. In runs with
+A contribution's weight is its part of the round's mean; the summary averages it over the rounds that the peer was in.
+clip is the factor by which a long delta was scaled. In runs with
 --scores, scores are what these leave of a peer's weight. The ledger has no clock: a round is all it knows of time. Nothing is verified here; see \`murmur verify\`.`,
     )
     .action(printLog);
@@ -77,7 +78,7 @@ async function printLog(options: LogOptions): Promise<void> {
         view.close();
         const { next: _, ...facts } = round;
         if (json) console.log(JSON.stringify(facts));
-        else printRound(round, unitOf(ofRun));
+        else printRound(round, unitOf(ofRun), ofRun.trusted ? seatsInWords : changesInWords);
       },
     });
     view.close();
@@ -103,7 +104,14 @@ const changesInWords: Readonly<Record<ChangeKind, string>> = {
   end: 'let the run end, as a founder, with round',
 };
 
-function printRound(round: LogRound, unit: string): void {
+/** In a trusted run these change who votes, and nobody's weight. */
+const seatsInWords = {
+  ...changesInWords,
+  earned: 'votes from now on',
+  silent: 'stops voting, and keeps its weight',
+};
+
+function printRound(round: LogRound, unit: string, words: typeof changesInWords): void {
   const { height, epoch, view, proposer, stateRoot, contributions, changes, opening, next } = round;
   const { evaluated = [], release } = round;
   console.log(
@@ -117,7 +125,7 @@ function printRound(round: LogRound, unit: string): void {
     console.log('    which holds the run: no state is released until founders have looked');
   if (release) console.log(printable(`    release: ${releaseInWords(release)}`));
   for (const { kind, peer, rounds } of changes)
-    console.log(`    ${shortName(peer)}  ${changesInWords[kind]}${rounds === undefined ? '' : ` ${rounds}`}`);
+    console.log(`    ${shortName(peer)}  ${words[kind]}${rounds === undefined ? '' : ` ${rounds}`}`);
   if (changes.length > 0)
     console.log(
       `    epoch ${next.epoch} begins: ${next.members.length} members, ${next.voters.length} of them vote`,

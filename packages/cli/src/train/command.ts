@@ -29,6 +29,7 @@ export function addTrain(program: Command): void {
   const command = withPatience(withPeerOptions(program.command('train')))
     .argument('[model]', 'a Hugging Face name, a model folder or a GGUF file; not needed to resume')
     .description('fine-tune an open model on your data, and print a link for friends to join with theirs')
+    .showHelpAfterError('(as in `murmur train MODEL --data FILE`; see --help)')
     .addHelpText(
       'after',
       `

@@ -1,5 +1,7 @@
 /** `murmur train`: founds a run in a new data directory, and starts its peer. */
+import { existsSync } from 'node:fs';
 import { modelNameOf } from '@murmuration/checkpoints';
+import { removeTree } from '@murmuration/files';
 import { settingsOf } from '@murmuration/run';
 import type { Command, Option } from 'commander';
 import { runPeer } from '../commands/run-peer.ts';
@@ -44,13 +46,14 @@ function checkResumed(
     );
   if (typed.settings.length > 0)
     console.error(
-      `warning: resuming the run in ${store} with the settings it was founded with. To change ` +
-        `${typed.settings.map(({ long }) => long).join(', ')}, pass another --store.`,
+      `note: the run in ${store} keeps the settings it was founded with, whatever ` +
+        `${typed.settings.map(({ long }) => long).join(', ')} say now. Another --store starts a new run.`,
     );
 }
 
 export async function train(model: string | undefined, options: TrainOptions, typed: Typed): Promise<void> {
   const { store } = options;
+  const hadDirectory = existsSync(store);
   const existing = await existingName(store);
   if (existing !== undefined) checkResumed(existing, model, options, typed);
   else if (model === undefined)
@@ -60,5 +63,11 @@ export async function train(model: string | undefined, options: TrainOptions, ty
       { code: 'bad-option' },
     );
   else await foundPlanned(model, { ...options, name: nameOfRun(model, options, typed) }, typed.command);
-  await runPeer(options, undefined, { isNew: existing === undefined });
+  await runPeer(options, undefined, { isNew: existing === undefined }).catch(
+    (error: { readonly code?: string }) => {
+      // The remedy is a run with other settings, and this one has trained nothing.
+      if (!hadDirectory && error.code === 'too-little-text') removeTree(store);
+      throw error;
+    },
+  );
 }

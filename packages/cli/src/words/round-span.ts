@@ -7,7 +7,7 @@ export type RoundEvent = Extract<PeerEvent, { kind: 'certified' | 'skipped' | 'e
 const times = (count: number): string => (count === 1 ? 'once' : `${count} times`);
 
 const membersInWords = (status: PeerStatus | undefined): string =>
-  status?.members && !status.trusted ? `, ${status.membersConnected} of ${status.members} members` : '';
+  status?.members ? `, ${status.membersConnected} of ${status.members} members` : '';
 
 /** Rounds that were certified one after another, and what went wrong meanwhile. */
 export class RoundSpan {
@@ -21,6 +21,8 @@ export class RoundSpan {
   #expired = 0;
   /** How many members were there, and in how many rounds. */
   readonly #members = new Map<string, number>();
+  /** How many peers' work the rounds had. */
+  readonly #authors = new Set<number>();
 
   get isEmpty(): boolean {
     return this.#count + this.#skipped + this.#missed + this.#expired === 0;
@@ -36,9 +38,8 @@ export class RoundSpan {
       this.#last = event.round;
       this.#count++;
       if (event.own) this.#own++;
-      const members = status?.trusted
-        ? `, with work of ${peersInWords(event.authors.length)}`
-        : membersInWords(status);
+      this.#authors.add(event.authors.length);
+      const members = membersInWords(status);
       this.#members.set(members, (this.#members.get(members) ?? 0) + 1);
     }
   }
@@ -46,7 +47,7 @@ export class RoundSpan {
   inWords(status: PeerStatus | undefined): string {
     const [most] = [...this.#members].toSorted(([, a], [, b]) => b - a);
     return [
-      this.#rounds + (most?.[0] ?? membersInWords(status)),
+      this.#rounds + (status?.trusted ? this.#authorsInWords : (most?.[0] ?? membersInWords(status))),
       ...(status?.trains === false || this.#own === this.#count ? [] : [this.#share]),
       ...(this.#skipped > 0
         ? [`${times(this.#skipped)} a member did not answer when it was its turn to propose`]
@@ -64,6 +65,12 @@ export class RoundSpan {
     if (this.#count === 0) return 'no round certified';
     const which = this.#count === 1 ? `round ${this.#last}` : `rounds ${this.#first}–${this.#last}`;
     return `${which} certified`;
+  }
+
+  get #authorsInWords(): string {
+    if (this.#count === 0) return '';
+    const [least, most] = [Math.min(...this.#authors), Math.max(...this.#authors)];
+    return `, with work of ${least < most ? `${least} to ` : ''}${peersInWords(most)}`;
   }
 
   get #share(): string {

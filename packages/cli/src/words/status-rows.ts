@@ -27,8 +27,10 @@ const phaseInWords = ({ phase, members, connected, trusted }: PeerStatus): strin
 };
 
 /** Members vote, also those that only observe. */
-export const roleInWords = ({ role, trains }: PeerStatus): string =>
-  trains === false && role !== 'observer' ? `${role}, observes` : role;
+export function roleInWords({ role, trains, trusted }: PeerStatus): string {
+  if (trusted && trains) return role === 'member' ? 'trains and votes' : 'trains';
+  return trains === false && role !== 'observer' ? `${role}, observes` : role;
+}
 
 /** Without more than half of the members no round is certified, whoever has a vote. */
 export const lacksMembers = ({ phase, members, membersConnected, trusted }: PeerStatus): boolean =>

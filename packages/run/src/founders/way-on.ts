@@ -23,7 +23,12 @@ export interface Loss {
 const spareFile = 'SPARE-KEY-FILE';
 
 /** Another run that begins with the common model. */
-function anew({ data }: RunConfig): WayOn['commands'] {
+function anew({ data, trusted }: RunConfig): WayOn['commands'] {
+  if (trusted)
+    return [
+      ['export', 'our-model'],
+      ['train', 'our-model', '--store', 'new-run', '--data', 'YOUR-DATA'],
+    ];
   // An ONNX file does not say what its outputs are compared by; most are classes.
   const [model, ...options] =
     data.kind === 'text'
