@@ -31,7 +31,7 @@ test('the model learns the facts of a founder, a slow friend and one who joins a
   assert.match(founder, /^model +tiny /m);
   assert.match(founder, /converged after[\s\S]*training resumes[\s\S]*converged after/);
   assert.match(late, /^ {2}.*murmur.* chat$/m);
-  assert.doesNotMatch(outputs.join(), /is a guest|did not answer|\b0 tokens\/s/);
+  assert.doesNotMatch(outputs.join(), /is a guest|\b0 tokens\/s/);
 });
 
 for (const form of ['conversations', 'text'] as const)

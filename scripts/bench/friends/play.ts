@@ -49,7 +49,7 @@ const convergence = (friends: readonly Friend[]): Promise<number> =>
 
 async function ask(friend: Friend, fact: Fact, form: Form): Promise<string> {
   const prompt = promptOf(fact, form);
-  if (form === 'conversations') return friend.run(['chat', '--once', prompt]);
+  if (form === 'conversations') return friend.run(['chat', '--temperature', '0', '--once', prompt]);
   const text = await friend.run([
     'generate',
     '--prompt',

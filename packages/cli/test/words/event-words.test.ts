@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { PeerStatus } from '@murmuration/peer';
 import { settledMs, unsettledMs } from '../../src/words/connection-news.ts';
 import { EventWords } from '../../src/words/event-words.ts';
 import { memberStatus } from '../terminal/peer-status.ts';
@@ -69,4 +70,13 @@ test('EventWords calls the peer that tells "this peer", once it has said its id'
     { level: 'info', text: 'this peer is a member from epoch 2 on' },
   ]);
   assert.deepEqual(words.of({ kind: 'convicted', peer: other, epoch: 3 } as never)[0]?.level, 'warning');
+});
+
+test('EventWords does not blame a member for a view that this peer missed', () => {
+  const words = new EventWords();
+  const status = { peer: 'own', members: 1, membersConnected: 1 } as PeerStatus;
+  words.of({ kind: 'status', status });
+  words.of({ kind: 'skipped', view: 1, proposer: status.peer });
+  assert.match(words.rounds ?? '', /once this peer was too busy/);
+  assert.doesNotMatch(words.rounds ?? '', /did not answer/);
 });

@@ -171,3 +171,16 @@ test('R143 a founder that was away for long goes on with either friend', () => {
     assert.ok(height > 20 && heightOf(founder) >= height + 5, `from ${height} to ${heightOf(founder)}`);
   }
 });
+
+test('R142 a round waits for a voter that is too slow to have voted for the last one', () => {
+  const { bus, peers } = friends(2);
+  const [founder, fast, slow] = peers;
+  rounds(bus, 4);
+  slow.contribute();
+  bus.flow();
+  bus.wait(100);
+  closeLid(bus, slow);
+  const height = heightOf(founder);
+  for (let round = 0; round < 3; round++) rounds(bus, 1, [founder, fast]);
+  assert.equal(heightOf(founder), height + 1);
+});

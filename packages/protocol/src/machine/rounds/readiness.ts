@@ -179,18 +179,23 @@ function isResting(machine: Machine, member: PeerId): boolean {
   return holdings.some((holding) => saysItHolds(standing, holding));
 }
 
-/** R142: Whether a peer of a trusted run missed the last round, or is known to this peer only from the ledger. */
+/**
+ * R142: Whether a peer of a trusted run missed the last round, or is known to this peer only from the ledger. That takes the
+ * place of silence: a slow voter may not have voted yet when the others have made their next step.
+ */
 function isAway(machine: Machine, peer: PeerId): boolean {
-  if (!machine.rules.run.trusted || peer === machine.init.self) return false;
+  if (peer === machine.init.self) return false;
   const lateMs = machine.round.lateness.get(peer);
   return lateMs === undefined ? !machine.peers.connected.has(peer) : lateMs === Number.POSITIVE_INFINITY;
 }
 
 /** Those of them that are waited for. */
-const awaitedMembers = (machine: Machine): readonly PeerId[] =>
-  missingMembers(machine).filter(
-    (member) => ![isSilent, isGone, isResting, isAway].some((isExcused) => isExcused(machine, member)),
+function awaitedMembers(machine: Machine): readonly PeerId[] {
+  const isAbsent = machine.rules.run.trusted ? isAway : isSilent;
+  return missingMembers(machine).filter(
+    (member) => !isAbsent(machine, member) && !isGone(machine, member) && !isResting(machine, member),
   );
+}
 
 function hasEnough(machine: Machine): boolean {
   const arrived = arrivedMembers(machine);
