@@ -100,7 +100,7 @@ export class EndWatch {
       this.#wanted = undefined;
     }
     if (now.phase === 'ended') await resting.restAfter(engineRestMs);
-    else await this.#lookAtConvergence(now);
+    else if (this.isIdle || this.#hasConverged) await this.#lookAtConvergence(now);
   }
 
   /** An engine that rests has saved the model, so `murmur chat` finds the last round. */
