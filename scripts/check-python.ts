@@ -11,10 +11,11 @@ import { fileURLToPath } from 'node:url';
 const root = fileURLToPath(new URL('..', import.meta.url));
 const programs = join(root, 'node_modules/.cache/murmuration/python/bin');
 const examples = join(root, 'packages/trainer/examples');
+const benchmark = join(root, 'scripts/bench/friends');
 
 const checks = [
-  ['ruff', 'check', '.', examples],
-  ['ruff', 'format', '--check', '.', examples],
+  ['ruff', 'check', '.', examples, benchmark],
+  ['ruff', 'format', '--check', '.', examples, benchmark],
   ['mypy'],
   ['pytest', '--quiet', '--numprocesses', 'auto'],
 ] as const;

@@ -7,6 +7,7 @@ import json
 import random
 import sys
 import time
+from pathlib import Path
 
 import torch
 from peft import LoraConfig, get_peft_model
@@ -24,6 +25,7 @@ model = get_peft_model(model, LoraConfig(r=8, lora_alpha=16, target_modules="all
 
 
 def prompt_of(text: str) -> list[int]:
+    """The tokens before a reply."""
     if not is_chat:
         return tokenizer.encode(text)
     turns = [{"role": "user", "content": text}]
@@ -41,18 +43,19 @@ def sample_of(line: str) -> tuple[list[int], list[int]]:
 
 
 def padded(rows: list[list[int]], value: int) -> torch.Tensor:
+    """Rows of the longest one's length."""
     width = max(map(len, rows))
     return torch.tensor([row + [value] * (width - len(row)) for row in rows])
 
 
-samples = [sample_of(line) for file in files for line in open(file, encoding="utf-8")]
+samples = [sample_of(line) for file in files for line in Path(file).read_text("utf-8").splitlines()]
 order = [sample for _ in range(EPOCHS) for sample in random.sample(samples, len(samples))]
 steps = len(order) // BATCH
 optimizer = torch.optim.AdamW([each for each in model.parameters() if each.requires_grad], lr=RATE)
 schedule = torch.optim.lr_scheduler.LambdaLR(optimizer, lambda step: 1 - step / steps)
 began = time.monotonic()
 for step in range(steps):
-    tokens, labels = zip(*order[step * BATCH : (step + 1) * BATCH])
+    tokens, labels = zip(*order[step * BATCH : (step + 1) * BATCH], strict=True)
     model(input_ids=padded(tokens, 0), labels=padded(labels, -100), use_cache=False).loss.backward()
     torch.nn.utils.clip_grad_norm_(model.parameters(), 1.0)
     optimizer.step()
@@ -63,7 +66,7 @@ model.save_pretrained(output)
 print(json.dumps({"trainingSeconds": training_seconds}), flush=True)
 
 replies = []
-for text in json.load(open(prompts, encoding="utf-8")):
+for text in json.loads(Path(prompts).read_text("utf-8")):
     asked = torch.tensor([prompt_of(text)])
     written = model.generate(asked, max_new_tokens=24, do_sample=False, pad_token_id=tokenizer.eos_token_id)
     replies.append(tokenizer.decode(written[0, asked.shape[1] :], skip_special_tokens=True))
