@@ -176,7 +176,7 @@ export const improvementShareMin = 0.02;
 export const patienceStepsMin = 8;
 /** The training loss of an epoch is the mean of at most so many deltas, the newest. */
 export const recentLossesMax = 64;
-/** The validation loss is measured so often, but within these bounds of steps, on so much predicted text: a tenth of the time or so. */
+/** The validation loss is measured so often, but within these bounds of steps, on so much predicted text: a fifth of the time or so. */
 export const validationsPerEpoch = 2;
 export const validationSteps = { min: 4, max: 32 } as const;
 export const validationBytesMax: number = 4 * KiB;

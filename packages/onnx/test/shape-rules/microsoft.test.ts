@@ -38,6 +38,16 @@ const heads = { num_heads: int(2) };
 
 /** Operators of onnxruntime with inputs that it runs. */
 const cases: Readonly<Record<string, readonly Case[]>> = {
+  MatMulIntegerToFloat: [
+    {
+      inputs: [
+        { name: '', type: 'uint8', shape: [3, 4], data: new Uint8Array(12).fill(2) },
+        { name: '', type: 'int8', shape: [4, 5], data: new Int8Array(20).fill(-3) },
+        [1],
+        [5],
+      ],
+    },
+  ],
   FusedMatMul: [
     {
       inputs: [
