@@ -70,6 +70,8 @@ export async function play(job: Job, directory: string, how: 'together' | 'uneve
   const data = (friend: Friend): readonly string[] => [
     '--data',
     files[friends.indexOf(friend)] as string,
+    // As in a terminal, where a converged peer waits for latecomers.
+    ...(how === 'uneven' ? ['--no-until-end'] : []),
     ...peerOptions,
   ];
   const startedMs = performance.now();
