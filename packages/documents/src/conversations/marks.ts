@@ -17,7 +17,7 @@ const textFlags = new Set(wordsOf('weight sample_weight loss_weight loss_mask tr
 /** These judge an answer. Beside an ordinary text they are its class, such as the sentiment of a review. */
 const verdicts = new Set(
   wordsOf(
-    'label labels reward score rating feedback vote verdict quality status preference thumbs thumbs_up thumb good ' +
+    'label labels reward score rating stars star_rating feedback vote verdict quality status preference thumbs thumbs_up thumb good ' +
       'correct correctness desirable chosen preferred accepted approved helpful liked passed safe',
   ),
 );

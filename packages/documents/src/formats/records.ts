@@ -7,6 +7,7 @@ import {
   isConversationField,
 } from '../conversations/conversation.ts';
 import { givenIn, isFields, isGiven, snakeCase, UnknownShape, unquoted } from '../conversations/fields.ts';
+import { lowGradeAmong } from '../conversations/grades.ts';
 import { isMarkedBad } from '../conversations/marks.ts';
 import { isMessages } from '../conversations/messages.ts';
 import { isPreferenceField, isRejectedField, preferenceIn } from '../conversations/preferences.ts';
@@ -271,6 +272,7 @@ export async function* textsOfRecords(
   const first: FileRecord[] = [];
   let firstBytes = 0;
   let textOf: TextOf | undefined;
+  let hasLowGrade = lowGradeAmong([]);
   let hasTexts = false;
   let count = 0;
   const add = (record: FileRecord): void => {
@@ -284,6 +286,7 @@ export async function* textsOfRecords(
         throw new LeftOut(`a shape that is not understood: record ${count} has ${found.message}`);
       rows.drop('records of a shape that is not understood');
     } else if ('dropped' in found) rows.drop(droppedInWords[found.dropped]);
+    else if (found.turns && hasLowGrade(record)) rows.drop('answers with a low rating');
     else {
       if (found.hasBadAnswer) rows.drop('bad answers, in conversations that are learned otherwise');
       batch.add(found.text, { ...owner, turns: found.turns, identity: found.identity });
@@ -295,6 +298,8 @@ export async function* textsOfRecords(
     const isOwn = units !== undefined && field === undefined;
     if (isOwn) maybeText = textFieldOf(first);
     textOf = isOwn ? ownText : chooseText(first, field);
+    // With differential privacy no record may decide about another: each shows its own scale.
+    hasLowGrade = units ? (record) => lowGradeAmong([record])(record) : lowGradeAmong(first);
     for (const record of first.splice(0)) add(record);
   };
   for await (const some of records)

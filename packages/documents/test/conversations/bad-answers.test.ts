@@ -152,6 +152,32 @@ test('a record that is marked as bad is dropped and counted, in every format', a
       }
 });
 
+test('an answer at the low end of a scale is dropped and counted, in every format', async (t) => {
+  for (const [name, ofBad, ofGood] of [
+    ['rating', 1, 5],
+    ['Stars', 2, 3],
+    ['score', 3.5, 8.5],
+    ['quality', 4, 9],
+  ])
+    for (const files of filesOf([
+      { prompt: ask, completion: bad, [name]: ofBad },
+      { prompt: ask, completion: good, [name]: ofGood },
+    ])) {
+      const { texts, reasons } = await readFiles(t, files);
+      const expected = { texts: [learned], reasons: ['only its answers with a low rating: 1 of 2'] };
+      assert.deepEqual({ texts, reasons }, expected, `${name} in ${Object.keys(files)}`);
+    }
+});
+
+test('a thumb up, few votes and a review with one star are learned', async (t) => {
+  const thumbs = [1, -1].map((rating) => ({ prompt: ask, completion: rating > 0 ? good : bad, rating }));
+  assert.deepEqual((await readRecords(t, thumbs)).texts, [learned]);
+  const votes = [2, 90].map((score) => ({ prompt: ask, completion: `${good} ${score}`, score }));
+  assert.equal((await readRecords(t, votes)).texts.length, 2);
+  const reviews = [1, 5].map((rating) => ({ text: rating > 1 ? good : bad, rating }));
+  assert.equal((await readRecords(t, reviews)).texts.length, 2);
+});
+
 test('a bad answer within a conversation is masked, and is not in the text', async (t) => {
   const again = { role: 'user', content: 'Please be polite.' };
   const falseOnes = ['weight', 'train', 'training', 'loss', 'loss_mask', 'train_on_turn', 'label'];
