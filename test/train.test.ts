@@ -87,6 +87,17 @@ test('train takes the options of init over its own choices', async () => {
   );
 });
 
+test('train prints what to type next when it is stopped early', async () => {
+  const child = startMurmur([...words('stopped').filter((word) => word !== '--json'), '--rounds', '100000']);
+  const exit = exitOf(child);
+  await new Promise((resolve) => child.stdout?.on('data', (text) => /certified/.test(text) && resolve(text)));
+  child.kill('SIGINT');
+  assert.match(
+    (await exit).stdout,
+    /stopped after round [1-9].*\n.* start --store \S+stopped\n.* chat --store/,
+  );
+});
+
 test('train converges on too few conversations for a validation split', async () => {
   writeFileSync(at('few.jsonl'), text.split('\n').slice(0, 3).join('\n'));
   const args = ['train', at('tiny'), '--data', at('few.jsonl'), '--store', at('few'), ...here];

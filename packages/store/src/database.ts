@@ -67,7 +67,7 @@ export function openDatabase(path: string, readOnly: boolean): Database {
   try {
     if (readOnly && !statSync(path, { throwIfNoEntry: false }))
       throw new StoreError(
-        `${dirname(path)}: expected the folder of a peer, as murmur init and murmur join make it, found no ledger there`,
+        `${dirname(path)}: expected the folder of a peer, as murmur train, join and init make it, found no ledger there`,
         { code: 'missing', path },
       );
     const durable = connect('FULL');

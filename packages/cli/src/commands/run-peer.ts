@@ -2,10 +2,16 @@
 import { resolve } from 'node:path';
 import { minute } from '@murmuration/base';
 import type { Page } from '@murmuration/page';
-import { createPeer, type Peer, type PeerConfigInput, type PeerEvent } from '@murmuration/peer';
+import {
+  createPeer,
+  type Peer,
+  type PeerConfigInput,
+  type PeerEvent,
+  type PeerStatus,
+} from '@murmuration/peer';
 import { currentLink, formatRunWord, type RunLink, watchRun } from '@murmuration/run';
 import { exitCodes } from '../exit-codes.ts';
-import { tellNextSteps } from '../terminal/next-steps.ts';
+import { tellNextSteps, tellStopped } from '../terminal/next-steps.ts';
 import { createPeerView, type PeerView } from '../terminal/peer-view.ts';
 import { stopOnSignals } from '../terminal/signals.ts';
 import { commandLine } from '../words/command-line.ts';
@@ -29,7 +35,9 @@ interface PeerStart {
 /** Runs the peer that the options tell of: in the run of a link, or in that of its folder. */
 export async function runPeer(options: PeerOptions, link?: RunLink, start?: PeerStart): Promise<void> {
   const view = options.json ? undefined : createPeerView();
+  let status: PeerStatus | undefined;
   const onEvent = (event: PeerEvent): void => {
+    if (event.kind === 'status') status = event.status;
     if (view) view.show(event);
     else process.stdout.write(`${JSON.stringify(event)}\n`);
   };
@@ -62,6 +70,7 @@ export async function runPeer(options: PeerOptions, link?: RunLink, start?: Peer
   if (options.whileStdinOpen) process.stdin.resume().once('end', () => void peer.stop());
   try {
     await peer.finished;
+    if (view && status) await tellStopped(status, view, options.store);
   } finally {
     await peer.stop();
     await page?.close();

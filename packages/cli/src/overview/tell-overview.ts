@@ -10,6 +10,7 @@ import { type RunGlance, readRun } from './read-run.ts';
 import { runInWords, type Step, statusNow } from './run-in-words.ts';
 
 const firstSteps: readonly Step[] = [
+  [['train', 'MODEL', '--data', 'PATH'], 'fine-tune an open model with friends'],
   [['demo'], 'four peers on this machine teach one model'],
   [['init', '--store', 'my-run'], 'found a run and get its link'],
   [['join', 'LINK', '--data', 'PATH'], 'train along in a run'],

@@ -1,6 +1,6 @@
 /** What a peer's owner can type next: as a guest, and when training is done. */
 import type { RunConfig } from '@murmuration/base';
-import type { Peer } from '@murmuration/peer';
+import type { Peer, PeerStatus } from '@murmuration/peer';
 import { settingsOf } from '@murmuration/run';
 import { defaultStore } from '../default-store.ts';
 import { commandLine } from '../words/command-line.ts';
@@ -19,15 +19,28 @@ export function guestInWords(
   );
 }
 
+const placeOf = (store: string): readonly string[] => (store === defaultStore ? [] : ['--store', store]);
+
 /** The commands that use the model. */
 export function modelCommands({ data }: RunConfig, store: string): readonly string[] {
-  const place = store === defaultStore ? [] : ['--store', store];
   const chats = data.kind === 'text' && data.tokenizer !== 'bytes' && data.tokenizer.chat !== undefined;
   const uses =
     data.kind === 'text'
       ? [chats ? ['chat'] : ['generate', '--prompt', 'The'], ['export', 'our-model']]
       : [['export', 'our-model.onnx']];
-  return uses.map((words) => commandLine([...words, ...place]));
+  return uses.map((words) => commandLine([...words, ...placeOf(store)]));
+}
+
+/** For a peer that its owner has stopped before the end of training. */
+export async function tellStopped(
+  { round, phase, trusted }: PeerStatus,
+  view: PeerView,
+  store: string,
+): Promise<void> {
+  if (round === 0 || phase === 'ended' || trusted?.converged) return;
+  view.tell(`stopped after round ${round}. To resume, or to use the model as it is:`);
+  const resume = commandLine(['start', ...placeOf(store)]);
+  for (const command of [resume, ...modelCommands(await settingsOf(store), store)]) view.give(`  ${command}`);
 }
 
 /** `serves`: whether the peer goes on after training. */

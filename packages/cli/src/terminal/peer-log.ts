@@ -55,8 +55,8 @@ export function createPeerLog({
       // Logs are passed on: they hold no text of the owner's.
       const news = words.of(event.kind === 'documents' ? { ...event, beginning: '' } : event);
       const isFirst = event.kind === 'certified' && !hasRounds;
-      if (isFirst || event.kind === 'ended' || event.kind === 'converged' || now() - toldMs >= minute)
-        tellMinute();
+      const isLast = (event.kind === 'ended' || event.kind === 'converged') && words.rounds;
+      if (isFirst || isLast || now() - toldMs >= minute) tellMinute();
       hasRounds ||= isFirst;
       for (const { level, text } of news) lines.write(level, text);
     },
