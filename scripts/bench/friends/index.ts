@@ -22,6 +22,7 @@ const flags = {
   text: { type: 'boolean', default: false },
   facts: { type: 'string', default: '4' },
   samples: { type: 'string', default: '32' },
+  'peft-epochs': { type: 'string', default: '2' },
   parts: { type: 'string', default: parts.join() },
   murmur: { type: 'string' },
   python: { type: 'string' },
@@ -46,6 +47,7 @@ export async function bench(options: readonly string[]): Promise<object> {
   if (!wanted.every((part) => parts.includes(part))) throw new Error(`--parts: expected some of ${parts}`);
   const facts = wholeNumber('facts', values.facts, 1, Math.floor(factsMax / friendCount));
   const samples = wholeNumber('samples', values.samples, facts, 1_000_000);
+  const epochs = wholeNumber('peft-epochs', values['peft-epochs'], 1, 1_000);
   const form = values.text ? 'text' : 'conversations';
   const directory = mkdtempSync(join(tmpdir(), 'murmuration-friends-'));
   const at = (name: string): string => join(directory, name);
@@ -75,7 +77,7 @@ export async function bench(options: readonly string[]): Promise<object> {
 
     const together = await playIfWanted('together');
     const peft = wanted.includes('peft')
-      ? await trainWithPeft(values.python ?? installPeft(at('python')), job, directory)
+      ? await trainWithPeft(values.python ?? installPeft(at('python')), job, directory, epochs)
       : undefined;
     if (peft) console.log(`PEFT: ${peft.known} of ${asked} facts, ${peft.seconds.toFixed(1)} s`);
     const uneven = await playIfWanted('uneven');

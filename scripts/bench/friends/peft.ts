@@ -26,11 +26,23 @@ export function installPeft(folder: string): string {
   return python;
 }
 
-export async function trainWithPeft(python: string, job: Job, directory: string): Promise<PeftOutcome> {
+export async function trainWithPeft(
+  python: string,
+  job: Job,
+  directory: string,
+  epochs: number,
+): Promise<PeftOutcome> {
   const facts = job.asked.flat();
   const prompts = join(directory, 'prompts.json');
   writeFileSync(prompts, JSON.stringify(facts.map((fact) => promptOf(fact, job.form))));
-  const words = [join(here, 'with_peft.py'), job.model, prompts, join(directory, 'adapter'), ...job.files];
+  const words = [
+    join(here, 'with_peft.py'),
+    job.model,
+    `${epochs}`,
+    prompts,
+    join(directory, 'adapter'),
+    ...job.files,
+  ];
   const startedMs = performance.now();
   const env = { ...process.env, HF_HUB_OFFLINE: '1', HF_HUB_DISABLE_PROGRESS_BARS: '1' };
   const child = spawn(python, words, { env, stdio: ['ignore', 'pipe', 'inherit'] });

@@ -1,4 +1,4 @@
-"""LoRA by PEFT on all friends' files in one place: `with_peft.py MODEL PROMPTS.json OUTPUT FILE...`.
+"""LoRA by PEFT on all friends' files in one place: `with_peft.py MODEL EPOCHS PROMPTS.json OUTPUT FILE...`.
 
 Prints one line of JSON when the adapter is saved, and one with the replies to the prompts.
 """
@@ -13,9 +13,9 @@ import torch
 from peft import LoraConfig, get_peft_model
 from transformers import AutoModelForCausalLM, AutoTokenizer
 
-EPOCHS, BATCH, RATE = 2, 12, 4e-3
+BATCH, RATE = 12, 4e-3
 
-name, prompts, output, *files = sys.argv[1:]
+name, epochs, prompts, output, *files = sys.argv[1:]
 is_chat = files[0].endswith(".jsonl")
 random.seed(0)
 torch.manual_seed(0)
@@ -49,7 +49,7 @@ def padded(rows: list[list[int]], value: int) -> torch.Tensor:
 
 
 samples = [sample_of(line) for file in files for line in Path(file).read_text("utf-8").splitlines()]
-order = [sample for _ in range(EPOCHS) for sample in random.sample(samples, len(samples))]
+order = [sample for _ in range(int(epochs)) for sample in random.sample(samples, len(samples))]
 steps = len(order) // BATCH
 optimizer = torch.optim.AdamW([each for each in model.parameters() if each.requires_grad], lr=RATE)
 schedule = torch.optim.lr_scheduler.LambdaLR(optimizer, lambda step: 1 - step / steps)
