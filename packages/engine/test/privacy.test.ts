@@ -41,7 +41,6 @@ function privacyIn(
 
 test('a private engine trains until its budget ends, says what was spent, and starts again where it was', async (test) => {
   const init = privacyIn(test);
-  mkdirSync(init.directory);
   let engine = await startEngineHere(test, setting, init);
   let state = await engine.open(genesis);
   assert.equal(await engine.scoreDeltas([], new Map()), undefined, 'scores would tell of held-out texts');
@@ -80,7 +79,6 @@ test('a private engine trains until its budget ends, says what was spent, and st
 
 test('what was trained without a promise is given up when one is made, or made again', async (test) => {
   const init = privacyIn(test);
-  mkdirSync(init.directory);
   const trained = async (privacy: EngineInit['privacy']) => {
     const engine = await startEngineHere(test, setting, { ...init, privacy });
     const { sent, newest } = await engine.open(genesis);
@@ -144,7 +142,6 @@ test('promises that cannot be kept are refused with the reason', async (test) =>
     ['epsilon=0.001,delta=1e-4', /too small for so few data/],
   ] as const) {
     const init = privacyIn(test, words);
-    mkdirSync(init.directory);
     await assert.rejects(startEngineHere(test, setting, init), { code: 'bad-privacy', message });
   }
 });
@@ -154,7 +151,6 @@ test('rows of arrays train with noise, all at once or one by one where the graph
     const model = classifier({ dropout: 0.2, normalized });
     const arrays = settingOf(model, { data: { kind: 'arrays' }, batch: 8, rounds: 40 });
     const init = privacyIn(test, 'epsilon=8,delta=1e-4,unit=row');
-    mkdirSync(init.directory);
     const engine = await startEngineHere(test, arrays, {
       ...init,
       data: [writeSamples(join(temporaryFolder(test), 'arrays'), 900)],

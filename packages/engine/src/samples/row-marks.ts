@@ -5,9 +5,8 @@
 import { hash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { unitValueOf } from '@murmuration/data';
-import { writeWholeFile } from '@murmuration/files';
 import { scanPieceBytes } from '../defaults.ts';
-import { diskError } from '../errors.ts';
+import { writeFileOnce } from '../disk/whole-files.ts';
 import type { BadRow, Column } from './column.ts';
 
 export interface RowMarks {
@@ -45,12 +44,7 @@ function keptMarks(path: string, source: string, rows: number): BigUint64Array |
 }
 
 function keepMarks(path: string, source: string, marks: BigUint64Array): void {
-  const bytes = Buffer.concat([Buffer.from(`${source}\n`), new Uint8Array(marks.buffer)]);
-  try {
-    writeWholeFile(path, bytes, { temporary: `${path}.partial`, isFlushed: false });
-  } catch (error) {
-    throw diskError(error, 'write', path);
-  }
+  writeFileOnce(path, Buffer.concat([Buffer.from(`${source}\n`), new Uint8Array(marks.buffer)]));
 }
 
 /** By the content of rows, in all columns that tell it. `kept`: the file in which the marks stay. */
