@@ -20,7 +20,7 @@ export { BudgetError, type BudgetErrorCode } from './errors.ts';
 export { openBudget } from './open-budget.ts';
 export { noteProtected, type ProtectedPath, protectedPathIn } from './protected-paths.ts';
 
-export interface BudgetInit {
+export interface BudgetData {
   /** Folder in which all peers of this machine count. Made if missing. */
   readonly ledger: string;
   /** Folder that goes along when the peer's is copied or moved, with all that was spent of its data. Made if missing. */
@@ -30,13 +30,28 @@ export interface BudgetInit {
   readonly marks: BigUint64Array;
   /** The same of each record's content, by which data are known whatever counts as a unit; `marks` unless given. */
   readonly contents?: BigUint64Array;
+}
+
+export interface StepPlan {
   /** How likely a step draws a unit. */
   readonly rate: number;
   /** So many steps are planned: the noise is chosen for them. */
   readonly steps: number;
 }
 
+/** With a plan that does not depend on the data. */
+export interface BudgetInit extends BudgetData, StepPlan {}
+
+/** With a plan that depends on the number of units: it gets one noisy count, which is charged with the first steps. */
+export interface CountedBudgetInit extends BudgetData {
+  plan(count: number): StepPlan;
+}
+
 export interface Budget {
+  /** How likely a step draws a unit. */
+  readonly rate: number;
+  /** What `plan` got. */
+  readonly count: number | undefined;
   /** Standard deviation of a step's noise, in clipping norms. */
   readonly noise: number;
   /**

@@ -7,6 +7,7 @@
 import { randomBytes } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { FactError } from '@murmuration/base';
 import {
   epsilonOf,
   guaranteeInWords,
@@ -24,8 +25,9 @@ import {
   writeCollection,
 } from './collections.ts';
 import { BudgetError, diskError } from './errors.ts';
-import type { Budget, BudgetInit } from './index.ts';
+import type { Budget, BudgetData, BudgetInit, CountedBudgetInit } from './index.ts';
 import { shared, union } from './marks.ts';
+import { noisyCount } from './noisy-count.ts';
 import { type Spending, Spendings } from './spendings.ts';
 
 const logOf = (folder: string, { id }: Collection): Spendings => new Spendings(join(folder, id, 'spent'));
@@ -62,9 +64,13 @@ const roundedUp = (noise: number): number => Math.ceil(noise * 1_000) / 1_000;
 const nearlyUsed = 0.95;
 
 class DataBudget implements Budget {
+  readonly rate: number;
+  readonly count: number | undefined;
   readonly noise: number;
   readonly leftOut: BigUint64Array;
-  readonly #init: BudgetInit;
+  readonly #init: BudgetData;
+  /** A count that nothing has left of yet. */
+  #unpaid: readonly Spending[] = [];
   /** Of units and records. */
   readonly #marks: BigUint64Array;
   readonly #life = randomBytes(6).toString('hex');
@@ -77,7 +83,7 @@ class DataBudget implements Budget {
   #phases = new Phases([]);
   #stepsLeft = 0;
 
-  constructor(init: BudgetInit) {
+  constructor(init: BudgetInit | CountedBudgetInit) {
     this.#init = init;
     const { ledger, own, marks, contents = marks } = init;
     this.#marks = contents === marks ? marks : union(marks, contents);
@@ -88,7 +94,10 @@ class DataBudget implements Budget {
     const others = known.filter(({ id }) => !this.#logs.has(id));
     this.leftOut = others.map((each) => shared(marks, each.marks)).reduce(union, new BigUint64Array());
     this.#expectOneUnit();
-    this.noise = this.#chooseNoise();
+    this.count = 'plan' in init ? this.#countUnits() : undefined;
+    const { rate, steps } = 'plan' in init ? init.plan(this.count as number) : init;
+    this.rate = rate;
+    this.noise = this.#chooseNoise(steps);
     this.#own = collectionOf(known, this.#marks);
     writeCollection(ledger, this.#own);
     bring(ledger, own, related(this.#find(), this.#marks));
@@ -104,14 +113,16 @@ class DataBudget implements Budget {
   }
 
   charge(steps: number): void {
-    const { ledger, own, guarantee, rate } = this.#init;
+    const { ledger, own, guarantee } = this.#init;
     try {
       this.#readOn();
       if (steps > this.#stepsLeft) throw this.#end();
       const name = `${this.#life}-${this.#charges++}`;
-      const spending = { name, unit: guarantee.unit, rate, noise: this.noise, steps };
-      for (const log of [this.#logs.get(this.#own.id), logOf(own, this.#own)]) log?.add([spending]);
-      this.#phases.add(spending);
+      const spending = { name, unit: guarantee.unit, rate: this.rate, noise: this.noise, steps };
+      const spendings = [...this.#unpaid, spending];
+      for (const log of [this.#logs.get(this.#own.id), logOf(own, this.#own)]) log?.add(spendings);
+      for (const each of spendings) this.#phases.add(each);
+      this.#unpaid = [];
       this.#stepsLeft -= steps;
       if (this.#readOn() && this.spent > guarantee.epsilon) throw this.#end();
     } catch (error) {
@@ -152,9 +163,18 @@ class DataBudget implements Budget {
   }
 
   #count(): void {
-    const { guarantee, rate } = this.#init;
     this.#phases = new Phases(this.#spendings);
-    this.#stepsLeft = stepsWithin({ ...guarantee, rate, noise: this.noise, spent: this.#phases.all });
+    const spent = [...this.#phases.all, ...this.#unpaid];
+    this.#stepsLeft = stepsWithin({ ...this.#init.guarantee, rate: this.rate, noise: this.noise, spent });
+  }
+
+  /** Once for the data, however they change: a new count would show that they have. */
+  #countUnits(): number {
+    const kept = this.#spendings.findLast(({ count }) => count !== undefined)?.count;
+    if (kept !== undefined) return kept;
+    const counted = noisyCount(this.#init.marks.length, this.#init.guarantee, `${this.#life}-count`);
+    this.#unpaid = [counted];
+    return counted.count;
   }
 
   #expectOneUnit(): void {
@@ -169,25 +189,27 @@ class DataBudget implements Budget {
   }
 
   /** Chosen once for the data: a budget that is nearly used up is not stretched by noise in which nothing is left. */
-  #chooseNoise(): number {
-    const { guarantee, rate, steps } = this.#init;
+  #chooseNoise(steps: number): number {
+    const { guarantee } = this.#init;
+    const { rate } = this;
     const spendings = this.#spendings;
     const spent = new Phases(spendings).all;
-    const last = spendings.at(-1);
+    const last = spendings.findLast(({ count }) => count === undefined);
     const isNearlyUsed = epsilonOf(spent, guarantee.delta) > nearlyUsed * guarantee.epsilon;
-    if (last && (last.rate === rate || isNearlyUsed)) return last.noise;
-    return roundedUp(noiseFor({ ...guarantee, rate, steps, spent }));
+    // Earlier steps without a count had about the same rate, from the exact number.
+    if (last && (last.rate === rate || isNearlyUsed || this.#unpaid.length > 0)) return last.noise;
+    return roundedUp(noiseFor({ ...guarantee, rate, steps, spent: [...spent, ...this.#unpaid] }));
   }
 }
 
-/** Throws `BudgetError` `other-unit`, `bad-settings`, `disk`. */
-export function openBudget(init: BudgetInit): Budget {
+/** Throws `BudgetError` `other-unit`, `bad-settings`, `disk`, and what `plan` throws. */
+export function openBudget(init: BudgetInit | CountedBudgetInit): Budget {
   try {
     return new DataBudget(init);
   } catch (error) {
-    if (error instanceof BudgetError) throw error;
     if (error instanceof PrivacyError)
       throw new BudgetError(error.message, { code: 'bad-settings' }, { cause: error });
+    if (error instanceof FactError) throw error;
     throw diskError(error, `${init.ledger} and ${init.own}`);
   }
 }

@@ -12,6 +12,8 @@ export interface Spending {
   readonly rate: number;
   readonly noise: number;
   readonly steps: number;
+  /** Where this was no training but a noisy count of the units: its result. */
+  readonly count?: number;
 }
 
 /** A line that a dying machine wrote in part was never counted on. */

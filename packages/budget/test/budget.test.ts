@@ -167,3 +167,31 @@ test('other units and data too few for the promise are refused with what to do',
       /use --privacy .*unit=document/,
     );
   }));
+
+const counted = { plan: (count: number) => ({ rate: 10 / count, steps: 500 }) } as Partial<BudgetInit>;
+
+test('a plan gets a noisy count, which is charged with the first steps and kept when the data change', () =>
+  inFolder((_, open) => {
+    const errors = Array.from({ length: 12 }, () => (open(counted).count as number) - 1_000);
+    assert.ok(new Set(errors).size > 2 && errors.every((error) => Math.abs(error) < 70), `${errors}`);
+    const first = open(counted);
+    assert.equal(first.spent, 0);
+    assert.ok(first.stepsLeft >= 500);
+    first.charge(1);
+    assert.ok(first.spent > 1.01 * epsilonOf([{ rate: first.rate, noise: first.noise, steps: 1 }], 1e-6));
+    const grown = open({ ...counted, marks: marksFrom(0, 1_001) });
+    assert.deepEqual(
+      [grown.count, grown.rate, grown.noise, grown.spent],
+      [first.count, first.rate, first.noise, first.spent],
+    );
+    assert.ok(useUp(grown) >= 490 && grown.spent <= 4);
+  }));
+
+test('steps from before there were counts keep their noise and stay spent', () =>
+  inFolder((_, open) => {
+    const old = open();
+    old.charge(300);
+    const budget = open(counted);
+    assert.deepEqual([budget.noise, budget.spent], [old.noise, old.spent]);
+    assert.ok(useUp(budget) < 260 && budget.spent <= 4);
+  }));
