@@ -74,9 +74,12 @@ export interface EngineInit {
   readonly badRowsMax?: number | undefined;
   /**
    * What is promised to those in the data: inner steps then draw units, clip their gradients and add noise. `ledger` is
-   * the folder in which all peers of this machine count what was given away.
+   * the folder in which all peers of this machine count what was given away. Sampling rate and noise follow from
+   * `declaredUnits`, which may be public, or else from a noisy count.
    */
-  readonly privacy?: { readonly guarantee: Guarantee; readonly ledger: string } | undefined;
+  readonly privacy?:
+    | { readonly guarantee: Guarantee; readonly ledger: string; readonly declaredUnits?: number | undefined }
+    | undefined;
   /**
    * What counts as one in data of a peer with `privacy`, for an engine that promises nothing: it holds out the same units.
    * Unless given, that of `privacy`.
@@ -145,6 +148,8 @@ export interface TextsReport extends DocumentsReport {
 export type TrainingTrouble =
   /** So many files that were read at an earlier start are gone, with what they taught; `first` is one of them. */
   | { readonly kind: 'files-missing'; readonly count: number; readonly first: string }
+  /** The data have `count` units to train on, and the sampling rate is made for a very different number. */
+  | { readonly kind: 'units-miscounted'; readonly count: number; readonly planned: number }
   /** So many samples have been left out so far; `first` says what is wrong with one of them. */
   | { readonly kind: 'samples-skipped'; readonly count: number; readonly first: string }
   /** So many steps have not been taken so far, since their loss or gradient was not finite; the next one was. */
@@ -261,6 +266,8 @@ export interface PrivacyState {
   /** How likely a step draws a unit, and how many there are to train on. */
   readonly rate: number;
   readonly units: number;
+  /** The declared or noisy number of units, which others may learn. */
+  readonly plannedUnits: number;
   /** ε of all that was given away of the data, by any peer of this machine. */
   readonly spent: number;
   /** Inner steps until the budget ends. */

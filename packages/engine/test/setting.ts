@@ -31,6 +31,7 @@ import type { EncodedDelta, Engine, EngineInit, ExecutionInput, TrainingTrouble 
 import { createEngine } from '../src/index.ts';
 import type { EngineCall, EngineCalls } from '../src/process/messages.ts';
 import { createSchedule } from '../src/process/schedule.ts';
+import type { PrivateRandomness } from '../src/training/private/secret-random.ts';
 
 export const french: string = fileURLToPath(new URL('./fixtures/french.txt', import.meta.url));
 
@@ -127,6 +128,7 @@ export async function startEngineHere(
   setting: Setting,
   changes: Partial<Omit<EngineInit, 'device' | 'onExit' | 'onProgress' | 'onTrouble'>> = {},
   tell?: (trouble: TrainingTrouble) => void,
+  randomness?: PrivateRandomness,
 ): Promise<EngineCalls> {
   const schedule = createSchedule();
   const init = {
@@ -139,7 +141,7 @@ export async function startEngineHere(
     ...changes,
     device: { wish: 'cpu', name: 'cpu', reason: 'as asked for' },
   } as const;
-  const engine = await createChildEngine(init, schedule, () => undefined, tell);
+  const engine = await createChildEngine(init, schedule, () => undefined, tell, undefined, randomness);
   const serve = async (call: EngineCall, parameters: readonly unknown[]): Promise<unknown> => {
     const method = engine[call].bind(engine) as (...given: readonly unknown[]) => unknown;
     const value = method(...parameters);

@@ -68,6 +68,8 @@ const peerConfigSchema = z.strictObject({
    * is used up. `null`: it promises nothing, and trains without noise.
    */
   privacy: guaranteeSchema.nullable().default(null),
+  /** With `privacy`: about how many units the data have; others can learn it. Absent: they are counted once, with noise. */
+  privacyUnits: z.int().min(1).optional(),
   /** Activations are computed again in the backward pass instead of being kept. */
   checkpointActivations: z.boolean().default(false),
   niceness: z.int().min(0).max(19).default(defaults.niceness),

@@ -163,6 +163,11 @@ export const withPeerOptions = (command: Command): Command =>
         'epsilon=8,delta=1e-6,unit=document; none trains without (remembered)',
       (text) => (text === 'none' ? false : guaranteeOf(text)),
     )
+    .option(
+      '--privacy-units <count>',
+      'with --privacy: about how many units the data have, a number that may be public (default: one noisy count; remembered)',
+      wholeNumber(1, 2 ** 32),
+    )
     .option('--threads <count>', 'threads of the engine (default: half of the cores)', wholeNumber(1, 256))
     .addOption(
       new Option(
@@ -240,6 +245,7 @@ export interface PeerOptions extends LimitOptions {
   readonly allow?: string | false;
   /** `false`: none; absent: the promise of the last time. */
   readonly privacy?: Guarantee | false;
+  readonly privacyUnits?: number;
   readonly threads?: number;
   readonly device?: DeviceWish;
   /** `false`: none; absent, as `launch`: that of the last time. */

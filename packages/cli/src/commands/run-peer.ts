@@ -93,6 +93,7 @@ const configOf = (options: PeerOptions): PeerConfigInput => ({
   listen: options.listen,
   announce: options.announce,
   privacy: options.privacy === false ? null : options.privacy,
+  privacyUnits: options.privacyUnits,
   threads: options.threads,
   device: options.device,
   trainer: options.trainer === false ? null : options.trainer,

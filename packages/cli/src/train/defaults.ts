@@ -1,5 +1,8 @@
 /** What `murmur train` chooses from. The benchmark `friends` checks these together. */
 import { MiB, minute } from '@murmuration/base';
+import type { TextMeasure } from '@murmuration/run';
+
+export type DataSize = Pick<TextMeasure, 'conversations' | 'lengths' | 'conversationTokens' | 'textTokens'>;
 
 /** LoRA on all matrices; beyond so many tokens of data with the larger rank. */
 export const rank = { usual: 8, large: 16, largeFromTokens: 2_000_000 } as const;
@@ -48,6 +51,13 @@ export const roundsMax = 1_000_000;
 
 /** The length of a run with differential privacy: noise is calibrated to it, and it must not depend on the data. */
 export const privateRounds = 100;
+/** Its other settings are those for a thousand conversations of 128 tokens, whatever the data are. */
+export const privateData: DataSize = {
+  conversations: 1_000,
+  lengths: [128],
+  conversationTokens: 128_000,
+  textTokens: 0,
+};
 
 /** Fine-tuning takes about so many epochs until it stops. */
 export const usualEpochs = 3;

@@ -12,6 +12,7 @@ import {
   adamw,
   errorFeedback,
   overlapSteps,
+  privateData,
   privateRounds,
   rank,
   roundsMax,
@@ -85,7 +86,8 @@ export async function foundPlanned(model: string, typed: TrainOptions, command: 
   const data = await measureTexts({ paths, tokenizer, field, speaker, badRowsMax: badRows && badRows / 100 });
   const plan = planRun({
     model: size,
-    data,
+    // All peers see the settings, so with differential privacy they must not follow from the data.
+    data: options.privacy ? privateData : data,
     threads: options.threads ?? Math.max(1, Math.floor(machineCores() / 2)),
     given,
   });

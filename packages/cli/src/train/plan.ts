@@ -1,8 +1,8 @@
 /** The settings of a fine-tuning run, chosen from the sizes of model and data and this machine's threads and memory. */
 import { second } from '@murmuration/base';
 import { estimateTraining } from '@murmuration/engine';
-import type { TextMeasure } from '@murmuration/run';
 import type { InitOptions } from '../commands/init-options.ts';
+import type { DataSize } from './defaults.ts';
 import * as defaults from './defaults.ts';
 
 export interface ModelSize {
@@ -11,8 +11,6 @@ export interface ModelSize {
   readonly width: number;
   readonly contextMax: number;
 }
-
-export type DataSize = Pick<TextMeasure, 'conversations' | 'lengths' | 'conversationTokens' | 'textTokens'>;
 
 export interface PlanInit {
   readonly model: ModelSize;

@@ -3,8 +3,9 @@ import { layRows } from '../terminal/lay-rows.ts';
 import { printable } from '../terminal/text-width.ts';
 import { counted, formatBytes, formatCount, formatDuration } from '../words/format.ts';
 import type { StatusRow } from '../words/status-rows.ts';
+import type { DataSize } from './defaults.ts';
 import { usualEpochs, usualRoundsMin } from './defaults.ts';
-import type { DataSize, Plan } from './plan.ts';
+import type { Plan } from './plan.ts';
 
 export interface FoundedPlan {
   readonly run: RunConfig;

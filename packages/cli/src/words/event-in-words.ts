@@ -120,6 +120,8 @@ export function eventInWords(event: PeerEvent): string | undefined {
         : `${event.count} samples are left out of training, among them: ${event.first}`;
     case 'files-missing':
       return `${event.count === 1 ? 'a file that was read before is' : `${event.count} files that were read before are`} gone, and nothing is learned from ${event.count === 1 ? 'it' : 'them'}: ${event.first}`;
+    case 'units-miscounted':
+      return `the sampling rate of differential privacy is set for ${event.planned} units, but the data have ${event.count} to train on. The guarantee holds, but training suffers: pass a round number that may be public as --privacy-units`;
     case 'steps-skipped':
       return `${event.count === 1 ? 'a training step was' : `${event.count} training steps were`} not taken: loss or gradient was not finite`;
     case 'loss-risen':

@@ -41,6 +41,7 @@ export function levelOf(event: PeerEvent): Level {
     case 'end-stays':
     case 'samples-skipped':
     case 'files-missing':
+    case 'units-miscounted':
     case 'steps-skipped':
     case 'trainer-stopped':
     case 'loss-risen':

@@ -186,7 +186,9 @@ export class ChildEngine implements ServedEngine {
       const parted = stepParts && !lots ? partedSource(source, learner.inputs, stepParts) : source;
       // With differential privacy the number of tokens that leaves must not depend on the data.
       const ignored = run.data.kind === 'text' && !protection ? classesOf(runModel.model)?.ignore : undefined;
-      training = createTraining({ ...context, learner, source: parted, ignored });
+      // An order that waited behind another was planned without its steps.
+      const mayStep = protection && (() => counters.stepsSinceEncode < protection.budget.stepsLeft);
+      training = createTraining({ ...context, learner, source: parted, ignored, mayStep });
     }
     const scores = new DeltaScores({
       // What is measured on the data of a peer with a promise to keep would tell of them.
@@ -196,7 +198,7 @@ export class ChildEngine implements ServedEngine {
       schedule,
     });
     this.#opened = { head, counters, source, training, scores, position };
-    if (protection) this.#startProtected();
+    if (training) this.#startUnder(protection?.terms);
     return this.#state();
   }
 
@@ -208,20 +210,25 @@ export class ChildEngine implements ServedEngine {
       : undefined;
   }
 
-  /** A lot that was begun in an earlier life is forgotten, and so is all work of steps without noise. */
-  #startProtected(): void {
+  /**
+   * Unsent work of other terms is given up, with all that remembers it: it would leave under a promise that it was not
+   * made for, or unpaid.
+   */
+  #startUnder(terms = ''): void {
     const { head, counters } = this.#required();
-    this.#vectors?.discard();
-    counters.stepLossSum = 0;
-    if (counters.isProtected) return;
+    if ((counters.terms ?? '') === terms && !counters.isProtected) return;
     head.sent = [];
     head.newest = undefined;
-    this.#reset(false);
-    Object.assign(counters, {
-      isProtected: true,
+    this.#reset(true);
+    const fresh = {
+      terms,
+      isProtected: false,
       stepsSinceEncode: 0,
       lossSum: 0,
-    } satisfies Partial<TrainingCounters>);
+      stepLossSum: 0,
+      moreTokens: 0,
+    };
+    Object.assign(counters, fresh satisfies Partial<TrainingCounters>);
   }
 
   /** What must hear of changed parameters. */
@@ -268,7 +275,6 @@ export class ChildEngine implements ServedEngine {
     const { training, counters } = this.#required();
     if (!training) throw new EngineError('expected data to train on, got none', { code: 'no-data' });
     const { protection } = this.#parts;
-    counters.isProtected = protection !== undefined;
     const allowed = protection?.stepsAfter(counters.stepsSinceEncode) ?? plan.steps;
     const job = training.plan({ ...plan, steps: Math.min(plan.steps, allowed) });
     await this.#trainings.run(job);
@@ -460,10 +466,14 @@ export class ChildEngine implements ServedEngine {
     return this.#parts.inference.evaluate(this.#copyOf(parameters), { data, field, speaker, part, bytesMax });
   }
 
-  /** A copy of the parameters, running statistics as this engine has them: θ has none that anybody averaged. */
+  /**
+   * A copy of the parameters, running statistics as this engine has them: θ has none that anybody averaged. With
+   * differential privacy they are those of θ, also where an earlier version has collected others.
+   */
   #copyOf(which: 'common' | 'local'): Float32Array {
-    const { head } = this.#required();
+    const { head, counters } = this.#required();
     const copy = (which === 'local' ? head.local : head.parameters).slice();
+    if (counters.isProtected || this.#parts.init.privacy) return copy;
     for (const { start, end } of this.#parts.runModel.averages)
       copy.set(head.local.subarray(start, end), start);
     return copy;

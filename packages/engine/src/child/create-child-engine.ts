@@ -21,7 +21,8 @@ import { createCommonMoments } from '../training/common-moments.ts';
 import { createLearner } from '../training/create-learner.ts';
 import { withCountableTargets } from '../training/private/countable-targets.ts';
 import { createLearnerByUnits, type LearnerWithLots } from '../training/private/create-private-learner.ts';
-import { openProtection } from '../training/private/protection.ts';
+import { openProtection, warnOfMiscount } from '../training/private/protection.ts';
+import type { PrivateRandomness } from '../training/private/secret-random.ts';
 import { partedRun, type StepParts, waysToStep } from '../training/step-parts.ts';
 import { type OpenedTrainer, openTrainer } from '../training/trainer/open-trainer.ts';
 import { createInference } from '../use/inference.ts';
@@ -37,17 +38,20 @@ interface MadeLearner extends Partial<LearnerWithLots> {
 
 /**
  * Parameters, gradient, two moments, θ and the residual, and what a delta and a measurement take for a while: measured
- * with 13 million parameters.
+ * with 13 million parameters. Private steps take one more, in which the parameters stay as they were at a lot's start.
  */
 const vectorsTouched = 9;
 /** What a runtime takes for the smallest step. */
 const runtimeBytes: number = 48 * MiB;
 
 /** What is left for a step of what the process may take, once it has read its data. */
-const stepMemoryOf = ({ memoryMaxBytes }: ChildInit, parameters: number): number | undefined =>
+const stepMemoryOf = ({ memoryMaxBytes, privacy }: ChildInit, parameters: number): number | undefined =>
   memoryMaxBytes === undefined
     ? undefined
-    : memoryMaxBytes - process.memoryUsage.rss() - runtimeBytes - 4 * vectorsTouched * parameters;
+    : memoryMaxBytes -
+      process.memoryUsage.rss() -
+      runtimeBytes -
+      4 * (vectorsTouched + (privacy ? 1 : 0)) * parameters;
 
 /** Throws `EngineError` `too-much-memory`, with what the process would need at least. */
 async function firstThatFits(
@@ -91,6 +95,7 @@ export async function createChildEngine(
   report: (progress: TrainProgress) => void,
   tell: (trouble: TrainingTrouble) => void = () => undefined,
   onReading?: (progress: ReadingProgress) => void,
+  randomness?: PrivateRandomness,
 ): Promise<ServedEngine> {
   const { run, runId, self, threads } = init;
   const { privacy, unit = privacy?.guarantee.unit } = init;
@@ -132,7 +137,9 @@ export async function createChildEngine(
   const trainer =
     init.trainer && sampleShapes && (await openTrainer(init.trainer, { init, runModel, frozen, data, tell }));
   const units = data.units?.();
-  const protection = privacy && units && openProtection({ privacy, run, units, directory: init.directory });
+  const protection =
+    privacy && units && openProtection({ privacy, run, units, directory: init.directory, randomness });
+  if (protection) warnOfMiscount(protection.state(), tell);
   const stepBytesMax = stepMemoryOf(init, layout.length);
   const make = async (stepParts?: StepParts): Promise<MadeLearner> => {
     const { batch, inner } = stepParts ? partedRun(run, stepParts) : run;

@@ -36,7 +36,9 @@ export interface EngineParts {
 /** What must be kept to go on as if nothing had happened. */
 export function describeEngine(parts: EngineParts, samplerPosition: number): CheckpointContents {
   const { head, optimizer, counters } = parts;
-  const { step, collected, states } = optimizer;
+  const { step, states } = optimizer;
+  // The sum of a lot that is under way has no noise yet.
+  const collected = counters.terms ? 0 : optimizer.collected;
   const described = describeHead(head);
   const moments = parts.moments?.describe();
   const state: SavedState = {

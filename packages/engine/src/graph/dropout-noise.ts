@@ -3,7 +3,7 @@
  * generators side by side (Marsaglia 2003) in WebAssembly SIMD, 16 bytes at a time. The generators start from the seed
  * and a counter, so that a mask depends on nothing else.
  */
-import { createRandom } from '@murmuration/base';
+import { createRandom, type Random } from '@murmuration/base';
 import { EngineError } from '../errors.ts';
 import {
   addIntegers,
@@ -40,6 +40,8 @@ export interface Noise {
   readonly masks: Readonly<Record<string, Uint8Array>>;
   /** Draws all masks. Equal counters give equal masks. */
   fill(counter: number): void;
+  /** Draws each sample's part of all masks by its own seed; samples lie along the first axis. */
+  fillEach(seeds: readonly string[]): void;
 }
 
 interface NoiseFunctions {
@@ -114,12 +116,15 @@ export function createNoise(inputs: readonly NoiseInput[], seed: string): Noise 
       });
     return threshold;
   });
-  const { memory, functions } = instantiate<NoiseFunctions>([fillFunction()], bytes);
+  const { memory, functions } = instantiate<NoiseFunctions>([fillFunction()], bytes + group);
   const state = new Uint32Array(memory.buffer, 0, wordsOfState);
   const starts = places.map((_, index) =>
     places.slice(0, index).reduce((sum, place) => sum + place, stateBytes),
   );
   const random = createRandom(seed);
+  const startFrom = (draw: Random): void => {
+    for (let word = 0; word < wordsOfState; word++) state[word] = draw.uint32() || 1;
+  };
   return {
     masks: Object.fromEntries(
       inputs.map(({ name }, index) => [
@@ -128,11 +133,22 @@ export function createNoise(inputs: readonly NoiseInput[], seed: string): Noise 
       ]),
     ),
     fill(counter) {
-      const draw = random.fork(`${counter}`);
-      for (let word = 0; word < wordsOfState; word++) state[word] = draw.uint32() || 1;
+      startFrom(random.fork(`${counter}`));
       starts.forEach((start, index) => {
         functions.fill(start, places[index] as number, thresholds[index] as number, 0);
       });
+    },
+    fillEach(seeds) {
+      const draws = seeds.map((each) => createRandom(each));
+      // In rising order, since each part writes up to a group beyond its end.
+      for (const [index, start] of starts.entries()) {
+        const length = (lengths[index] as number) / seeds.length;
+        const count = Math.ceil(length / group) * group;
+        for (const [sample, draw] of draws.entries()) {
+          startFrom(draw);
+          functions.fill(start + sample * length, count, thresholds[index] as number, 0);
+        }
+      }
     },
   };
 }

@@ -56,11 +56,13 @@ export function gradientTensors(
 ): Record<string, Tensor> {
   const shapes = new Map(graph.outputs.map(({ name, shape }) => [name, shape]));
   return Object.fromEntries(
-    layout.slots.map((slot) => {
-      const name = gradientName(slot.name);
-      const shape = shapes.get(name)?.map(Number) ?? slot.shape;
-      return [name, new Tensor('float32', tensorView(gradient, slot), shape)];
-    }),
+    layout.slots
+      .filter((slot) => shapes.has(gradientName(slot.name)))
+      .map((slot) => {
+        const name = gradientName(slot.name);
+        const shape = shapes.get(name)?.map(Number) ?? slot.shape;
+        return [name, new Tensor('float32', tensorView(gradient, slot), shape)];
+      }),
   );
 }
 

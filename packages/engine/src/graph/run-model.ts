@@ -25,6 +25,8 @@ export interface RunModel {
   readonly layout: ParameterLayout;
   /** Running statistics, which each peer keeps to itself. */
   readonly averages: readonly AverageRange[];
+  /** Whether the graph only reads them: then they have no gradient. */
+  readonly hasFrozenStatistics?: boolean;
   /** What the run's optimizer has second moments of. */
   readonly moments: readonly MomentTensor[];
   /** Weights that are inputs and never train. */

@@ -26,6 +26,8 @@ export interface TrainingGraphInit {
   readonly runModel: RunModel;
   readonly sizes: SizedInputs;
   readonly noiseSeed: string;
+  /** Of each sample, written before each run: its dropout masks then follow from that alone. */
+  readonly maskSeeds?: readonly string[];
   readonly checkpointActivations: boolean;
   /** What the step's two parts may hold in common before cheap values are computed again. None unless given. */
   readonly heldBytesMax?: number;
@@ -126,10 +128,12 @@ export const graphShapes = ({ sizes, byUnit }: TrainingGraphInit): SizedInputs['
 /** Dropout by masks, and the backward pass. Throws `EngineError` `bad-graph`. */
 export function differentiateModel(model: Model, init: TrainingGraphInit): Model {
   const { runModel, checkpointActivations, heldBytesMax = 0, byUnit } = init;
-  const { layout } = runModel;
+  const { declarations, hasFrozenStatistics } = runModel;
   try {
     const masked = maskDropout(model);
-    const parameters = layout.slots.map(({ name }) => name);
+    const parameters = declarations
+      .filter(({ update }) => !(update && hasFrozenStatistics))
+      .map(({ name }) => name);
     const hold = checkpointActivations ? 'cuts' : 'costly';
     const request = { loss: 'loss', parameters, hold, heldBytesMax } as const;
     return byUnit
@@ -155,7 +159,7 @@ function createMasks(model: Model, seed: string): Noise {
  * Differentiates the model and makes room for samples and masks. Throws `EngineError` `bad-graph`, `too-much-memory`.
  */
 export function createTrainingGraph(init: TrainingGraphInit): TrainingGraph {
-  const { runModel, sizes, noiseSeed, byUnit } = init;
+  const { runModel, sizes, noiseSeed, maskSeeds, byUnit } = init;
   const model = differentiateModel(withShapes(runModel.model, graphShapes(init)), init);
   refuseHuge(model, init);
   const noise = createMasks(model, noiseSeed);
@@ -182,7 +186,9 @@ export function createTrainingGraph(init: TrainingGraphInit): TrainingGraph {
       ...(byUnit && { 'unit:weights': new Tensor('float32', byUnit.weights, [byUnit.weights.length]) }),
     },
     drawMasks(counter) {
-      if (masks.length > 0) noise.fill(counter);
+      if (masks.length === 0) return;
+      if (maskSeeds) noise.fillEach(maskSeeds);
+      else noise.fill(counter);
     },
   };
 }

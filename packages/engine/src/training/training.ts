@@ -37,7 +37,9 @@ export interface TrainingCounters {
   resetsInRow: number;
   /** Share of the run's learning rate that this engine trains with; below 1 for a while after work was given up. */
   rateShare: number;
-  /** Whether all that was trained and not sent was made with noise; absent in checkpoints of earlier versions. */
+  /** `Protection.terms` of all that was trained and not sent; empty or absent where that was without noise. */
+  terms?: string;
+  /** Checkpoints of version 0.5.0 have this in the place of `terms`. */
   isProtected?: boolean;
   /** Steps in deltas that were made without noise. */
   stepsWithoutNoise: number;
@@ -93,6 +95,8 @@ interface TrainingInit extends TrainingContext {
   readonly source: SampleSource;
   /** The target of padding, in a run on text that has one. */
   readonly ignored?: number | undefined;
+  /** Asked before each micro-batch; always unless given. */
+  readonly mayStep?: (() => boolean) | undefined;
 }
 
 /** Tokens without padding in the latest micro-batch; nothing where samples have no padding. */
@@ -154,6 +158,7 @@ export function createTraining(init: TrainingInit): Training {
       let reportedMs = 0;
       let done = 0;
       let lossSum = 0;
+      let losses = 0;
       let stopped = false;
       let tokens = 0;
       const result = (): TrainProgress => {
@@ -161,7 +166,7 @@ export function createTraining(init: TrainingInit): Training {
         return {
           step: counters.step,
           stepsSinceEncode: counters.stepsSinceEncode,
-          loss: done > 0 ? lossSum / done : (lastLoss ?? 0),
+          loss: losses > 0 ? lossSum / losses : (lastLoss ?? 0),
           tokensPerSecond: perSecond * (tokens || done * tokensPerStep(run)),
           stepsPerSecond: perSecond * done,
           time: timeUse(),
@@ -170,7 +175,7 @@ export function createTraining(init: TrainingInit): Training {
       return {
         activity: 'training',
         async slice() {
-          if (stopped || done >= steps) return true;
+          if (stopped || done >= steps || init.mayStep?.() === false) return true;
           if (startedMs === 0) startedMs = reportedMs = performance.now();
           const outcome = await advance(init, learningRate);
           const unpadded = unpaddedTokens(init);
@@ -178,8 +183,10 @@ export function createTraining(init: TrainingInit): Training {
           if (unpadded !== undefined && outcome !== 'skipped' && outcome !== 'stuck')
             counters.moreTokens =
               (counters.moreTokens ?? 0) + unpadded - tokensPerStep(run) / run.inner.accumulate;
-          if (typeof outcome === 'number') {
-            done++;
+          if (typeof outcome === 'number') done++;
+          // A step without samples, such as an empty lot, has measured nothing.
+          if (typeof outcome === 'number' && outcome !== 0) {
+            losses++;
             lastLoss = outcome;
             lossSum += outcome;
             const count = risenBy(outcome);

@@ -152,7 +152,9 @@ export class Session {
       data: config.data,
       field: config.field ?? undefined,
       speaker: config.speaker ?? undefined,
-      privacy: config.privacy ? { guarantee: config.privacy, ledger: privacyLedger() } : undefined,
+      privacy: config.privacy
+        ? { guarantee: config.privacy, ledger: privacyLedger(), declaredUnits: config.privacyUnits }
+        : undefined,
       threads: config.threads,
       device: config.device,
       trainer: trainerOf(config),

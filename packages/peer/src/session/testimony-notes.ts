@@ -3,7 +3,7 @@ import { type RunConfig, sampleKindOf, strangersVersion } from '@murmuration/bas
 import type { EngineState } from '@murmuration/engine';
 import type { Results, Scores, Testimony } from '@murmuration/protocol';
 
-type KnownSamples = Pick<EngineState, 'documents' | 'samples'>;
+type KnownSamples = Pick<EngineState, 'documents' | 'samples' | 'privacy'>;
 
 /** A power of two: how much text there is, to the nearest half. */
 const rounded = (tokens: number): number => 2 ** Math.floor(Math.log2(Math.max(1, tokens)));
@@ -13,11 +13,13 @@ export class TestimonyNotes {
   readonly #text: number;
   #scores: Scores | null = null;
 
-  constructor(run: Pick<RunConfig, 'protocol' | 'data'>, { documents, samples }: KnownSamples) {
+  constructor(run: Pick<RunConfig, 'protocol' | 'data'>, { documents, samples, privacy }: KnownSamples) {
     const { data } = run;
     this.#isAsked = run.protocol >= strangersVersion;
+    const perSample = sampleKindOf(data).unitsPerSample(data);
+    // With differential privacy each unit counts as one sample, and their number is a declared or noisy one.
     this.#text = rounded(
-      documents?.tokens ?? (samples?.count ?? 0) * sampleKindOf(data).unitsPerSample(data),
+      privacy ? privacy.plannedUnits * perSample : (documents?.tokens ?? (samples?.count ?? 0) * perSample),
     );
   }
 

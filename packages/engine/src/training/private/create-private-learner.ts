@@ -3,6 +3,7 @@ import { unitNormShare } from '../../defaults.ts';
 import { parameterRanges } from '../../optimizers/ranges.ts';
 import { sizeInputs } from '../../samples/samples.ts';
 import type { LearnerInit, PlacedLearner } from '../create-learner.ts';
+import { withFrozenStatistics } from './frozen-statistics.ts';
 import { createLots, type Lots } from './lots.ts';
 import { createPrivateLearner } from './private-learner.ts';
 import type { Protection } from './protection.ts';
@@ -21,15 +22,17 @@ export async function createLearnerByUnits(
     readonly sampleShapes: Readonly<Record<string, readonly number[]>>;
   },
 ): Promise<LearnerWithLots> {
-  const { protection, batch, sampleShapes, runModel, optimizer, inner, device } = init;
-  const { units, rate, lotSize, budget } = protection;
+  const { protection, batch, sampleShapes, optimizer, inner, device } = init;
+  const runModel = withFrozenStatistics(init.runModel);
+  const { units, rate, lotSize, budget, randomness } = protection;
   const { trained } = parameterRanges(runModel.declarations, runModel.layout);
   const { clipNorm } = inner;
   const unitNorm = unitNormShare * clipNorm;
   const partsFor = (size: number) => {
-    const lots = createLots(units, { rate, batch: size, leftOut: budget.leftOut });
+    const lots = createLots(units, { rate, batch: size, lotSize, leftOut: budget.leftOut, randomness });
     const sizes = sizeInputs(runModel.inputs, size, sampleShapes);
-    return { lots, init: { ...init, sizes, unitNorm, weights: lots.weights, trained } };
+    const { weights, maskSeeds } = lots;
+    return { lots, init: { ...init, runModel, sizes, unitNorm, weights, maskSeeds, trained } };
   };
   const many = partsFor(batch);
   const program = await createUnitsProgram(many.init);
@@ -48,6 +51,7 @@ export async function createLearnerByUnits(
     clipNorm,
     noise,
     lotSize,
+    randomness,
   });
   const reason = 'steps with noise run on the processor';
   return { learner, lots, device: device.name === 'cpu' ? device : { ...device, name: 'cpu', reason } };

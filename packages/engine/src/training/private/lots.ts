@@ -1,56 +1,75 @@
 /**
  * The samples of private steps. Each step has a lot of its own: every unit of the data is in it with the same probability,
- * whatever other steps had, and with one sample. So a lot has more units or fewer, and the micro-batches that it takes.
+ * whatever other steps had, and with one sample. So a lot has more units or fewer. It is padded to a fixed number of
+ * micro-batches, since a step's duration would show its size.
  */
-import { drawUnits } from '@murmuration/data';
 import { EngineError } from '../../errors.ts';
 import type { Inputs, SampleSource } from '../../samples/samples.ts';
 import type { UnitData } from '../../samples/unit-samples.ts';
-import { secretUniform } from './secret-random.ts';
+import { type PrivateRandomness, secretRandomness } from './secret-random.ts';
 
 export interface Lots extends SampleSource {
   /** Of each place of a micro-batch: 1 where a unit is, 0 where what is there does not count. */
   readonly weights: Float32Array;
+  /** Of each place: what its dropout masks follow from, so that they do not depend on the units before it. */
+  readonly maskSeeds: readonly string[];
   /** Whether the lot under way has been given as a whole. */
   readonly isStepWhole: boolean;
+  /** The next micro-batch begins a new lot: which units the rest of one has depends on those before them. */
+  discard(): void;
 }
 
-export function createLots(
-  units: UnitData,
-  {
-    rate,
-    batch,
-    leftOut = new BigUint64Array(),
-  }: { readonly rate: number; readonly batch: number; readonly leftOut?: BigUint64Array },
-): Lots {
+export interface LotsInit {
+  readonly rate: number;
+  readonly batch: number;
+  /** Units that a lot has on average. Without it lots are not padded. */
+  readonly lotSize?: number;
+  readonly leftOut?: BigUint64Array;
+  readonly randomness?: PrivateRandomness | undefined;
+}
+
+/** Standard deviations above its mean up to which a lot is padded: a few in a thousand are larger. */
+const paddedDeviations = 3;
+
+export function createLots(units: UnitData, init: LotsInit): Lots {
+  const { rate, batch, lotSize = 0, leftOut = new BigUint64Array(), randomness = secretRandomness } = init;
   const others = new Set(leftOut);
+  const placesMin = lotSize + paddedDeviations * Math.sqrt(lotSize * (1 - rate));
   const weights = new Float32Array(batch);
+  const maskSeeds = Array.from({ length: batch }, () => '');
   let lot: readonly number[] = [];
   let given = 0;
+  let places = 0;
   return {
     weights,
+    maskSeeds,
     // Nothing goes on where it was: the next lot depends on no other one.
     position: 0,
     get isStepWhole() {
-      return given >= lot.length;
+      return given >= places;
+    },
+    discard() {
+      given = places;
     },
     async fill(inputs: Inputs) {
-      if (given >= lot.length) {
-        lot = drawUnits(units.count, rate, secretUniform).filter(
-          (unit) => !others.has(units.marks[unit] as bigint),
-        );
+      if (given >= places) {
+        lot = randomness.drawLot(units, rate).filter((unit) => !others.has(units.marks[unit] as bigint));
         given = 0;
+        places = Math.max(lot.length, placesMin);
       }
       const now = lot.slice(given, given + batch);
-      given += now.length;
+      given += batch;
       weights.fill(0).fill(1, 0, now.length);
-      for (const [place, unit] of now.entries())
+      for (const [place, unit] of now.entries()) {
+        const random = randomness.uniformOf(units.marks[unit] as bigint);
+        maskSeeds[place] = `${random()} ${random()}`;
         try {
-          await units.fill(unit, inputs, place, secretUniform);
+          await units.fill(unit, inputs, place, random);
         } catch (error) {
           if (!(error instanceof EngineError) || error.code !== 'bad-samples') throw error;
           weights[place] = 0;
         }
+      }
     },
   };
 }

@@ -7,7 +7,7 @@ import type { Optimizer } from '../../optimizers/optimizer.ts';
 import type { CoordinateRange } from '../../vectors/array-loops.ts';
 import { createHostLearner, type Learner } from '../learner.ts';
 import type { Lots } from './lots.ts';
-import { addGaussianNoise } from './secret-random.ts';
+import { type PrivateRandomness, secretRandomness } from './secret-random.ts';
 import type { UnitProgram } from './unit-program.ts';
 
 export interface PrivateLearnerInit {
@@ -15,7 +15,7 @@ export interface PrivateLearnerInit {
   /** It must have a sum of micro-batches. */
   readonly optimizer: Optimizer;
   readonly lots: Lots;
-  /** Coordinates that the optimizer moves; running statistics stay with their peer. */
+  /** Coordinates that the optimizer moves; running statistics are frozen. */
   readonly trained: readonly CoordinateRange[];
   /** Of a unit's gradient, and what it counts as in a step. */
   readonly unitNorm: number;
@@ -24,26 +24,44 @@ export interface PrivateLearnerInit {
   readonly noise: number;
   /** Units that a step has on average. */
   readonly lotSize: number;
+  readonly randomness?: PrivateRandomness | undefined;
 }
 
 export function createPrivateLearner(init: PrivateLearnerInit): Learner {
   const { program, optimizer, lots, trained, unitNorm, clipNorm, noise, lotSize } = init;
+  const { randomness = secretRandomness } = init;
+  let [lossSum, units] = [0, 0];
 
-  /** Makes the sum one whose mean over the micro-batches is the mean over a usual lot, whatever this one had. */
+  /** Makes the sum the mean over a usual lot, whatever this one had. */
   function protect(sum: Float32Array): void {
-    const scale = (clipNorm / unitNorm) * (optimizer.collected / lotSize);
-    for (const range of trained) {
-      addGaussianNoise(sum, range, noise * unitNorm);
-      for (let i = range.start; i < range.end; i++) sum[i] = (sum[i] as number) * scale;
-    }
+    randomness.addNoise(sum, trained, noise * unitNorm);
+    const scale = clipNorm / unitNorm / lotSize;
+    for (let i = 0; i < sum.length; i++) sum[i] = (sum[i] as number) * scale;
+    optimizer.collected = 1;
   }
 
-  /** The loss is for this peer's eyes, and must not decide whether a step is taken. */
-  const run = async (counter: number): Promise<number> => {
+  /**
+   * The last micro-batch has the mean loss of the lot's units. It is for this peer's eyes, and must not decide whether a
+   * step is taken.
+   */
+  async function run(counter: number): Promise<number> {
+    if (optimizer.collected === 0) {
+      // Blocks are applied between micro-batches, and one more unit would push others across such a change.
+      program.parameters.set(optimizer.parameters);
+      [lossSum, units] = [0, 0];
+    }
     const loss = await program.run(counter);
-    return Number.isFinite(loss) ? loss : 0;
-  };
-  return createHostLearner({ inputs: program.inputs, run }, optimizer, () => {
+    const count = lots.weights.reduce((sum, weight) => sum + weight, 0);
+    if (Number.isFinite(loss)) [lossSum, units] = [lossSum + count * loss, units + count];
+    return lots.isStepWhole ? lossSum / Math.max(1, units) : 0;
+  }
+  const learner = createHostLearner({ inputs: program.inputs, run }, optimizer, () => {
     if (lots.isStepWhole) protect(optimizer.sum as Float32Array);
+  });
+  return Object.assign(learner, {
+    discard(): void {
+      optimizer.discard();
+      lots.discard();
+    },
   });
 }

@@ -1,13 +1,15 @@
 /** A promise to those in the data, as what a learner needs and what a delta costs. */
 
+import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import type { RunConfig } from '@murmuration/base';
-import { type Budget, BudgetError, openBudget } from '@murmuration/budget';
+import { type Budget, BudgetError, openBudget, type StepPlan } from '@murmuration/budget';
 import { guaranteeInWords } from '@murmuration/privacy';
 import { plannedPassesMax } from '../../defaults.ts';
-import type { EngineInit, PrivacyState } from '../../engine.ts';
+import type { EngineInit, PrivacyState, TrainingTrouble } from '../../engine.ts';
 import { EngineError } from '../../errors.ts';
 import type { UnitData } from '../../samples/unit-samples.ts';
+import type { PrivateRandomness } from './secret-random.ts';
 
 export interface Protection {
   readonly budget: Budget;
@@ -15,6 +17,9 @@ export interface Protection {
   readonly units: UnitData;
   /** Units that a step has on average. */
   readonly lotSize: number;
+  /** Promise, rate, noise and data: steps are paid for when they leave, so only under the terms that they were made by. */
+  readonly terms: string;
+  readonly randomness: PrivateRandomness | undefined;
   state(): Omit<PrivacyState, 'stepsWithoutNoise'>;
   /** How many steps may come after so many that no delta has yet, at least one. Throws `EngineError` `budget-spent`. */
   stepsAfter(waiting: number): number;
@@ -40,18 +45,21 @@ export function openProtection(init: {
   readonly units: UnitData;
   /** The engine's own. */
   readonly directory: string;
+  readonly randomness?: PrivateRandomness | undefined;
 }): Protection {
-  const { run, units, directory } = init;
-  const { guarantee, ledger } = init.privacy;
-  if (guarantee.delta * units.count > 1)
-    throw new EngineError(
-      `privacy ${guaranteeInWords(guarantee)}: expected a delta of at most one in the ${units.count} units, ` +
-        'since a larger one allows to give away one of them as a whole',
-      { code: 'bad-privacy', units: units.count, ...guarantee },
-    );
+  const { run, units, directory, randomness } = init;
+  const { guarantee, ledger, declaredUnits } = init.privacy;
   const lotSize = run.batch * run.inner.accumulate;
-  const rate = Math.min(1, lotSize / units.count);
-  const steps = Math.ceil(Math.min(run.rounds * run.round.steps, plannedPassesMax / rate));
+  function plan(count: number): StepPlan {
+    if (guarantee.delta * count > 1)
+      throw new EngineError(
+        `privacy ${guaranteeInWords(guarantee)}: expected a delta of at most one in the ${count} units, ` +
+          'since a larger one allows to give away one of them as a whole',
+        { code: 'bad-privacy', units: count, ...guarantee },
+      );
+    const rate = Math.min(1, lotSize / count);
+    return { rate, steps: Math.ceil(Math.min(run.rounds * run.round.steps, plannedPassesMax / rate)) };
+  }
   try {
     const budget = openBudget({
       ledger,
@@ -59,9 +67,10 @@ export function openProtection(init: {
       guarantee,
       marks: units.marks,
       contents: units.contents,
-      rate,
-      steps,
+      ...(declaredUnits === undefined ? { plan } : plan(declaredUnits)),
     });
+    const { rate, noise, count: plannedUnits = declaredUnits as number } = budget;
+    const data = createHash('sha256').update(units.marks).update(units.contents).digest('hex');
     const pay = (count: number): number => {
       try {
         budget.charge(count);
@@ -75,6 +84,8 @@ export function openProtection(init: {
       rate,
       units,
       lotSize,
+      terms: `${guaranteeInWords(guarantee)} ${rate} ${noise} ${data}`,
+      randomness,
       pay,
       stepsAfter(waiting) {
         const left = budget.stepsLeft - waiting;
@@ -83,9 +94,10 @@ export function openProtection(init: {
       },
       state: () => ({
         guarantee,
-        noise: budget.noise,
+        noise,
         rate,
         units: units.count,
+        plannedUnits,
         spent: budget.spent,
         stepsLeft: budget.stepsLeft,
       }),
@@ -93,4 +105,15 @@ export function openProtection(init: {
   } catch (error) {
     throw engineError(error);
   }
+}
+
+/** Lots are then that much larger or smaller than the run means them. */
+const miscountMax = 2;
+
+export function warnOfMiscount(
+  { units, plannedUnits }: Pick<PrivacyState, 'units' | 'plannedUnits'>,
+  tell: (trouble: TrainingTrouble) => void,
+): void {
+  if (units > miscountMax * plannedUnits || plannedUnits > miscountMax * units)
+    tell({ kind: 'units-miscounted', count: units, planned: plannedUnits });
 }

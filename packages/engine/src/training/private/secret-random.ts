@@ -3,6 +3,8 @@
  * the noise away again.
  */
 import { randomFillSync } from 'node:crypto';
+import { drawUnits } from '@murmuration/data';
+import type { UnitData } from '../../samples/unit-samples.ts';
 import type { CoordinateRange } from '../../vectors/array-loops.ts';
 
 /** 64 KiB at once; two words make one number. */
@@ -47,3 +49,20 @@ export function addGaussianNoise(
     i += 2;
   }
 }
+
+/** All that a private step draws. Tests hand in their own, to give two data sets the same draws. */
+export interface PrivateRandomness {
+  /** Each unit with this probability. */
+  drawLot(units: Pick<UnitData, 'count' | 'marks'>, rate: number): readonly number[];
+  /** Uniform numbers for the sample and the dropout masks of one unit of the lot. */
+  uniformOf(mark: bigint): () => number;
+  addNoise(sum: Float32Array, ranges: readonly CoordinateRange[], deviation: number): void;
+}
+
+export const secretRandomness: PrivateRandomness = {
+  drawLot: ({ count }, rate) => drawUnits(count, rate, secretUniform),
+  uniformOf: () => secretUniform,
+  addNoise(sum, ranges, deviation) {
+    for (const range of ranges) addGaussianNoise(sum, range, deviation);
+  },
+};

@@ -8,12 +8,17 @@ import type { CoordinateRange } from '../../vectors/array-loops.ts';
 import type { LearnerInit } from '../create-learner.ts';
 
 /** Leaves the sum of a micro-batch in the optimizer's gradient. */
-export type UnitProgram = TrainingProgram;
+export interface UnitProgram extends TrainingProgram {
+  /** At which gradients are taken: a vector of its own, written before each lot. */
+  readonly parameters: Float32Array;
+}
 
 export interface UnitProgramInit extends Omit<LearnerInit, 'device'> {
   readonly unitNorm: number;
   /** What of each place counts: written before each run. */
   readonly weights: Float32Array;
+  /** What the dropout masks of each place follow from: likewise. */
+  readonly maskSeeds: readonly string[];
 }
 
 /** For micro-batches of one unit. */
@@ -21,10 +26,12 @@ export async function createSingleUnitProgram(
   init: UnitProgramInit & { readonly trained: readonly CoordinateRange[] },
 ): Promise<UnitProgram> {
   const { optimizer, unitNorm, weights, trained } = init;
-  const { parameters, gradient } = optimizer;
+  const { gradient } = optimizer;
+  const parameters = new Float32Array(gradient.length);
   const program = await createTrainingProgram({ ...init, parameters, gradient, provider: 'cpu' });
   return {
     inputs: program.inputs,
+    parameters,
     async run(counter) {
       const loss = await program.run(counter);
       clip(gradient, trained, unitNorm, weights[0] as number);
@@ -53,15 +60,17 @@ function clip(
 /** For micro-batches of any size. `undefined` where the graph needs one unit at a time. */
 export async function createUnitsProgram(init: UnitProgramInit): Promise<UnitProgram | undefined> {
   const { optimizer, unitNorm, weights } = init;
-  const { parameters, gradient } = optimizer;
+  const { gradient } = optimizer;
+  const parameters = new Float32Array(gradient.length);
   try {
-    return await createTrainingProgram({
+    const program = await createTrainingProgram({
       ...init,
       byUnit: { clipNorm: unitNorm, weights },
       parameters,
       gradient,
       provider: 'cpu',
     });
+    return { ...program, parameters };
   } catch (error) {
     const facts =
       error instanceof EngineError ? (error.facts.facts as { code?: string } | undefined) : undefined;

@@ -56,6 +56,7 @@ async function stepOf(batch: number, { noise = 0, unitNorm = 0.25, context = 32 
     checkpointActivations: false,
     unitNorm,
     weights: lots.weights,
+    maskSeeds: lots.maskSeeds,
     trained,
   };
   const program = batch > 1 ? await createUnitsProgram(init) : await createSingleUnitProgram(init);
