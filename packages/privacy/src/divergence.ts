@@ -17,7 +17,7 @@ export interface NoisyStep {
 const reach = 12;
 
 /** log(1 − rate + rate · exp(x)), also where exp(x) is no number. */
-const logMixture = (rate: number, x: number): number =>
+export const logMixture = (rate: number, x: number): number =>
   x > 0 ? x + Math.log(rate + (1 - rate) * Math.exp(-x)) : Math.log1p(rate * Math.expm1(x));
 
 /** Of any order above 1. */

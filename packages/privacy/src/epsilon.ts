@@ -11,7 +11,7 @@ export interface NoisySteps extends NoisyStep {
 }
 
 /** Between these orders the best one lies for any ε that is worth having. */
-const orders: readonly number[] = [
+export const orders: readonly number[] = [
   ...Array.from({ length: 99 }, (_, index) => 1.1 + index / 10),
   ...Array.from({ length: 53 }, (_, index) => 11 + index),
   ...[80, 96, 128, 192, 256, 512, 1024],
@@ -24,7 +24,7 @@ export type Divergences = readonly number[];
 const known = new Map<string, Divergences>();
 const knownMax = 1_000;
 
-export function divergencesOf({ rate, noise }: NoisyStep): Divergences {
+function divergencesOf({ rate, noise }: NoisyStep): Divergences {
   const key = `${rate} ${noise}`;
   const found = known.get(key) ?? orders.map((order) => renyiDivergence({ rate, noise }, order));
   if (known.size >= knownMax) known.clear();
@@ -33,10 +33,10 @@ export function divergencesOf({ rate, noise }: NoisyStep): Divergences {
 }
 
 /** Divergences of steps add up. */
-export const addDivergences = (total: Divergences, step: Divergences, steps: number): Divergences =>
+const addDivergences = (total: Divergences, step: Divergences, steps: number): Divergences =>
   total.map((value, index) => (steps === 0 ? value : value + steps * (step[index] as number)));
 
-export const noDivergence: Divergences = orders.map(() => 0);
+const noDivergence: Divergences = orders.map(() => 0);
 
 /**
  * From a divergence to ε (Canonne, Kamath and Steinke, 2004.00010, proposition 12); none at all where δ alone covers what
@@ -48,7 +48,7 @@ const fromDivergence = (divergence: number, order: number, delta: number): numbe
     : divergence + Math.log1p(-1 / order) - Math.log(delta * order) / (order - 1);
 
 /** The least ε that any order gives. */
-export const epsilonFrom = (total: Divergences, delta: number): number =>
+const epsilonFrom = (total: Divergences, delta: number): number =>
   Math.max(
     0,
     Math.min(...total.map((divergence, index) => fromDivergence(divergence, orders[index] as number, delta))),

@@ -2,12 +2,13 @@
  * What training with noise gives away of the data, as numbers.
  *
  * ```ts
- * const noise = noiseFor({ epsilon: 8, delta: 1e-6, rate: 0.01, steps: 10_000 });
- * epsilonOf([{ rate: 0.01, noise, steps: 5_000 }], 1e-6); // what half of them have used
+ * const noise = pldNoiseFor({ epsilon: 8, delta: 1e-6, rate: 0.01, steps: 10_000 });
+ * pldEpsilonOf([{ rate: 0.01, noise, steps: 5_000 }], 1e-6); // what half of them have used
  * ```
  */
 export { type NoisyStep, renyiDivergence } from './divergence.ts';
 export { epsilonOf, type NoisySteps } from './epsilon.ts';
 export { PrivacyError } from './errors.ts';
 export { type Guarantee, guaranteeInWords, isAtLeast, parseGuarantee, singleUnits } from './guarantee.ts';
-export { noiseFor, type PrivacyGoal, stepsWithin } from './noise-for.ts';
+export { noiseFor, type PrivacyGoal, pldNoiseFor, pldStepsWithin, stepsWithin } from './noise-for.ts';
+export { pldEpsilonOf } from './pld-epsilon.ts';

@@ -1,18 +1,15 @@
-import {
-  addDivergences,
-  type Divergences,
-  divergencesOf,
-  epsilonFrom,
-  epsilonOf,
-  type NoisySteps,
-  totalOf,
-} from './epsilon.ts';
+import { epsilonOf, type NoisySteps } from './epsilon.ts';
 import { PrivacyError } from './errors.ts';
+import { lastWithin } from './last-within.ts';
+import { pldEpsilonOf } from './pld-epsilon.ts';
 
-/** Noise is found to this share of itself. */
-const precision = 1e-3;
+/** Noise is chosen among so many levels, which lie less than 0.1 % apart. */
+const noiseLevels = 2 ** 13;
+const noiseMin = 0.1;
 /** With more of it nothing is learned. */
 const noiseMax = 100;
+/** More steps than that are nobody's plan. */
+const stepsMax = 2 ** 40 - 1;
 
 export interface PrivacyGoal extends Pick<NoisySteps, 'rate' | 'steps'> {
   readonly epsilon: number;
@@ -21,50 +18,45 @@ export interface PrivacyGoal extends Pick<NoisySteps, 'rate' | 'steps'> {
   readonly spent?: readonly NoisySteps[];
 }
 
-/** The least noise by which so many steps keep to a goal. Throws `PrivacyError` `bad-settings` where none does. */
-export function noiseFor({ epsilon, delta, rate, steps, spent = [] }: PrivacyGoal): number {
-  const before = totalOf(spent);
-  const keeps = (noise: number): boolean =>
-    epsilonFrom(addDivergences(before, divergencesOf({ rate, noise }), steps), delta) <= epsilon;
-  epsilonOf([{ rate, noise: noiseMax, steps }], delta);
-  if (!keeps(noiseMax))
-    throw new PrivacyError(
-      `epsilon ${epsilon} is too small for so few data: expected a larger epsilon, or more data (a step takes ` +
-        `${(100 * rate).toPrecision(2)} % of them, and ${steps} steps are planned)`,
-      { code: 'bad-settings' },
-    );
-  let [low, high] = [0.1, noiseMax];
-  if (keeps(low)) return low;
-  while (high - low > precision * low) {
-    const middle = Math.sqrt(low * high);
-    if (keeps(middle)) high = middle;
-    else low = middle;
-  }
-  return high;
+type StepsGoal = Omit<PrivacyGoal, 'steps'> & Pick<NoisySteps, 'noise'>;
+type Accountant = typeof epsilonOf;
+
+/** The margin exceeds the rounding in `pldEpsilonOf`, so that fewer steps than were found never give more than the goal. */
+const pldWithMargin: Accountant = (phases, delta) => pldEpsilonOf(phases, delta) * (1 + 1e-7);
+
+function leastNoise(
+  accountant: Accountant,
+  { epsilon, delta, rate, steps, spent = [] }: PrivacyGoal,
+): number {
+  const noiseAt = (level: number): number => noiseMax * (noiseMin / noiseMax) ** (level / noiseLevels);
+  const excess = (level: number): number =>
+    Math.log(accountant([...spent, { rate, noise: noiseAt(level), steps }], delta) / epsilon);
+  const level = lastWithin(excess, { min: 0, max: noiseLevels, guess: noiseLevels / 2 });
+  if (level >= 0) return noiseAt(level);
+  throw new PrivacyError(
+    `epsilon ${epsilon} is too small for so few data: expected a larger epsilon, or more data (a step takes ` +
+      `${(100 * rate).toPrecision(2)} % of them, and ${steps} steps are planned)`,
+    { code: 'bad-settings' },
+  );
 }
 
-/** More steps than that are nobody's plan. */
-const stepsMax = 2 ** 40;
-
-/** How many more such steps keep to a goal after what was spent; 0 where even that is beyond it. */
-export function stepsWithin({
-  epsilon,
-  delta,
-  rate,
-  noise,
-  spent = [],
-}: Omit<PrivacyGoal, 'steps'> & Pick<NoisySteps, 'noise'>): number {
-  const before: Divergences = totalOf(spent);
-  const step = divergencesOf({ rate, noise });
-  const keeps = (steps: number): boolean =>
-    epsilonFrom(addDivergences(before, step, steps), delta) <= epsilon;
-  if (!keeps(1)) return 0;
-  let [low, high] = [1, 2];
-  while (high < stepsMax && keeps(high)) [low, high] = [high, 2 * high];
-  while (high - low > 1) {
-    const middle = Math.floor((low + high) / 2);
-    if (keeps(middle)) low = middle;
-    else high = middle;
-  }
-  return low;
+function mostSteps(accountant: Accountant, goal: StepsGoal, guess: number): number {
+  const { epsilon, delta, rate, noise, spent = [] } = goal;
+  const excess = (steps: number): number => accountant([...spent, { rate, noise, steps }], delta) - epsilon;
+  return lastWithin(excess, { min: 1, max: stepsMax, guess });
 }
+
+/**
+ * The least noise by which so many steps keep to a goal, by the Rényi accountant. Throws `PrivacyError` `bad-settings`
+ * where none does.
+ */
+export const noiseFor = (goal: PrivacyGoal): number => leastNoise(epsilonOf, goal);
+
+/** How many more such steps keep to a goal after what was spent, by the Rényi accountant; 0 where even that is beyond it. */
+export const stepsWithin = (goal: StepsGoal): number => mostSteps(epsilonOf, goal, 1);
+
+/** As `noiseFor`, by the PLD accountant. */
+export const pldNoiseFor = (goal: PrivacyGoal): number => leastNoise(pldWithMargin, goal);
+
+/** As `stepsWithin`, by the PLD accountant. */
+export const pldStepsWithin = (goal: StepsGoal): number => mostSteps(pldWithMargin, goal, stepsWithin(goal));
