@@ -9,12 +9,12 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { FactError } from '@murmuration/base';
 import {
-  epsilonOf,
   guaranteeInWords,
   type NoisySteps,
-  noiseFor,
   PrivacyError,
-  stepsWithin,
+  pldEpsilonOf,
+  pldNoiseFor,
+  pldStepsWithin,
 } from '@murmuration/privacy';
 import {
   type Collection,
@@ -105,7 +105,7 @@ class DataBudget implements Budget {
   }
 
   get spent(): number {
-    return epsilonOf(this.#phases.all, this.#init.guarantee.delta);
+    return pldEpsilonOf(this.#phases.all, this.#init.guarantee.delta);
   }
 
   get stepsLeft(): number {
@@ -165,7 +165,7 @@ class DataBudget implements Budget {
   #count(): void {
     this.#phases = new Phases(this.#spendings);
     const spent = [...this.#phases.all, ...this.#unpaid];
-    this.#stepsLeft = stepsWithin({ ...this.#init.guarantee, rate: this.rate, noise: this.noise, spent });
+    this.#stepsLeft = pldStepsWithin({ ...this.#init.guarantee, rate: this.rate, noise: this.noise, spent });
   }
 
   /** Once for the data, however they change: a new count would show that they have. */
@@ -195,10 +195,10 @@ class DataBudget implements Budget {
     const spendings = this.#spendings;
     const spent = new Phases(spendings).all;
     const last = spendings.findLast(({ count }) => count === undefined);
-    const isNearlyUsed = epsilonOf(spent, guarantee.delta) > nearlyUsed * guarantee.epsilon;
+    const isNearlyUsed = pldEpsilonOf(spent, guarantee.delta) > nearlyUsed * guarantee.epsilon;
     // Earlier steps without a count had about the same rate, from the exact number.
     if (last && (last.rate === rate || isNearlyUsed || this.#unpaid.length > 0)) return last.noise;
-    return roundedUp(noiseFor({ ...guarantee, rate, steps, spent: [...spent, ...this.#unpaid] }));
+    return roundedUp(pldNoiseFor({ ...guarantee, rate, steps, spent: [...spent, ...this.#unpaid] }));
   }
 }
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { type Budget, type BudgetInit, openBudget } from '@murmuration/budget';
-import { epsilonOf, parseGuarantee } from '@murmuration/privacy';
+import { parseGuarantee, pldEpsilonOf } from '@murmuration/privacy';
 
 const marksFrom = (first: number, count: number): BigUint64Array =>
   BigUint64Array.from({ length: count }, (_, index) => BigInt(first + index));
@@ -48,7 +48,9 @@ test('a budget lasts for the planned steps and not much longer', () =>
     const steps = useUp(budget);
     assert.ok(steps >= 500 && steps <= 520, `${steps}`);
     assert.ok(budget.spent <= 4 && budget.spent > 3.8);
-    assert.ok(Math.abs(budget.spent - epsilonOf([{ rate: 0.01, noise: budget.noise, steps }], 1e-6)) < 1e-9);
+    assert.ok(
+      Math.abs(budget.spent - pldEpsilonOf([{ rate: 0.01, noise: budget.noise, steps }], 1e-6)) < 1e-9,
+    );
   }));
 
 test('it is kept over restarts, and the noise with it', () =>
@@ -178,7 +180,7 @@ test('a plan gets a noisy count, which is charged with the first steps and kept 
     assert.equal(first.spent, 0);
     assert.ok(first.stepsLeft >= 500);
     first.charge(1);
-    assert.ok(first.spent > 1.01 * epsilonOf([{ rate: first.rate, noise: first.noise, steps: 1 }], 1e-6));
+    assert.ok(first.spent > 1.01 * pldEpsilonOf([{ rate: first.rate, noise: first.noise, steps: 1 }], 1e-6));
     const grown = open({ ...counted, marks: marksFrom(0, 1_001) });
     assert.deepEqual(
       [grown.count, grown.rate, grown.noise, grown.spent],

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { openBudget } from '@murmuration/budget';
-import { epsilonOf } from '@murmuration/privacy';
+import { pldEpsilonOf } from '@murmuration/privacy';
 
 const script = fileURLToPath(new URL('./charge-and-die.ts', import.meta.url));
 
@@ -35,9 +35,9 @@ test('a process that is killed at any of its effects has charged all that left',
         rate: 0.01,
         steps: 500,
       });
-      const used = epsilonOf([{ rate: 0.01, noise: budget.noise, steps }], 1e-6);
+      const used = pldEpsilonOf([{ rate: 0.01, noise: budget.noise, steps }], 1e-6);
       assert.ok(budget.spent >= used - 1e-9, `${budget.spent} for ${steps} steps after effect ${diesAt}`);
-      const most = epsilonOf([{ rate: 0.01, noise: budget.noise, steps: steps + 10 * deaths }], 1e-6);
+      const most = pldEpsilonOf([{ rate: 0.01, noise: budget.noise, steps: steps + 10 * deaths }], 1e-6);
       assert.ok(budget.spent <= most + 1e-9, 'each death costs one charge at most');
     }
     assert.ok(deaths > 10, `${deaths}`);
