@@ -49,7 +49,8 @@ export class EndWatch {
   #wanted: WantedEnd | undefined;
   /** The wish of which the others were told, or that they could not follow so far. */
   #asked: WantedEnd | undefined;
-  #hasConverged = false;
+  /** The round after which the run has converged, as it was told last. */
+  #convergedAfter: number | undefined;
 
   constructor(init: EndWatchInit, components: EndWatchComponents) {
     const { store, resting, stopping, onEvent } = components;
@@ -78,7 +79,7 @@ export class EndWatch {
 
   /** Whether it is idle, and the model is on the disk. */
   get hasConverged(): boolean {
-    return this.#hasConverged;
+    return this.#convergedAfter !== undefined;
   }
 
   /** `improving` for the contribution of this delta; `undefined` in runs without early stopping. */
@@ -100,7 +101,7 @@ export class EndWatch {
       this.#wanted = undefined;
     }
     if (now.phase === 'ended') await resting.restAfter(engineRestMs);
-    else if (this.isIdle || this.#hasConverged) await this.#lookAtConvergence(now);
+    else if (this.isIdle || this.hasConverged) await this.#lookAtConvergence(now);
   }
 
   /** An engine that rests has saved the model, so `murmur chat` finds the last round. */
@@ -108,10 +109,12 @@ export class EndWatch {
     const { resting, isBusy, onEvent } = this.#components;
     const isDone = phase === 'running' && head.height === final.height && waiting.length === 0;
     if (this.isIdle && isDone && !isBusy?.()) await resting.restAfter(0);
-    const hasConverged = this.isIdle && (this.#hasConverged || resting.engine.pid === 0);
-    if (hasConverged === this.#hasConverged) return;
-    this.#hasConverged = hasConverged;
-    onEvent({ kind: hasConverged ? 'converged' : 'resumed', round: head.height });
+    // A slow peer's last delta may make one more round.
+    const saved = resting.engine.pid === 0 ? head.height : this.#convergedAfter;
+    const after = this.isIdle ? saved : undefined;
+    if (after === this.#convergedAfter) return;
+    this.#convergedAfter = after;
+    onEvent({ kind: after === undefined ? 'resumed' : 'converged', round: head.height });
   }
 
   /** The engine stands at this final block until the promise resolves. Who catches up measures later. */

@@ -54,6 +54,33 @@ test('EndWatch says nothing of another end while no quorum would understand it',
   assert.deepEqual(told.slice(1), [{ kind: 'end-stays', wanted: 300, rounds: 200, peers: [] }], 'it is void');
 });
 
+test('EndWatch tells of convergence again when a late delta has made one more round', async (t) => {
+  const directory = mkdtempSync(join(tmpdir(), 'murmuration-watch-'));
+  const store = openStore({ directory });
+  t.after(() => {
+    store.close();
+    rmSync(directory, { recursive: true, force: true });
+  });
+  const told: PeerEvent[] = [];
+  const head = { height: 37 };
+  const end = { rounds: 100, number: 0, height: 0 };
+  const view = { phase: 'running', converged: true, head, final: head, waiting: [], end, endings: [] };
+  const engine = { pid: 1, close: async () => undefined } as unknown as Engine;
+  const watch = new EndWatch(
+    { config: parsePeerConfig({ directory }), run: { quorum: 'crash' }, measures: false },
+    {
+      store,
+      resting: createRestingEngine(engine, async () => engine),
+      view: () => view as unknown as ReplicaView,
+      post: () => undefined,
+      formatOf: () => undefined,
+      onEvent: (event) => told.push(event),
+    },
+  );
+  for (head.height of [37, 37, 38, 38]) await watch.look();
+  assert.deepEqual(told, [37, 38].map((round) => ({ kind: 'converged', round })));
+});
+
 test('createRestingEngine begins another process for the next call, and keeps the order of calls', async () => {
   const calls: string[] = [];
   const engineOf = (name: string): Engine =>
