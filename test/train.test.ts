@@ -98,6 +98,19 @@ test('train prints what to type next when it is stopped early', async () => {
   );
 });
 
+test('train with --privacy chooses settings that do not follow from the data', async () => {
+  process.env.MURMUR_PRIVACY_LEDGER = at('ledger');
+  const settingsFor = async (name: string, lines: string) => {
+    writeFileSync(at(`${name}.jsonl`), lines);
+    const place = ['--data', at(`${name}.jsonl`), '--store', at(name), '--privacy', 'epsilon=8'];
+    await linesOf(['train', at('tiny'), ...place, ...here], 'link');
+    const { nonce, founders, ...settings } = await settingsOf(at(name));
+    return settings;
+  };
+  const more = dataOf(drawFacts('train', 40), 2_000, 'conversations');
+  assert.deepEqual(await settingsFor('many', more), await settingsFor('some', text));
+});
+
 test('train converges on too few conversations for a validation split', async () => {
   writeFileSync(at('few.jsonl'), text.split('\n').slice(0, 3).join('\n'));
   const args = ['train', at('tiny'), '--data', at('few.jsonl'), '--store', at('few'), ...here];

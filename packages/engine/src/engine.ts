@@ -272,6 +272,8 @@ export interface PrivacyState {
   readonly spent: number;
   /** Inner steps until the budget ends. */
   readonly stepsLeft: number;
+  /** Steps that are in no delta yet: `stepsLeft` is before them. */
+  readonly unpaidSteps: number;
   /** Inner steps of this folder that went into deltas without noise, and that nothing promised now can cover. */
   readonly stepsWithoutNoise: number;
 }

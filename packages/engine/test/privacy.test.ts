@@ -98,6 +98,81 @@ test('what was trained without a promise is given up when one is made, or made a
   await (await trained(init.privacy)).close();
 });
 
+test('unsent steps never leave under another promise, other data, or none', async (test) => {
+  const folder = temporaryFolder(test);
+  const [here, there] = ['Rome', 'Oslo'].map((city) => visitsIn(join(folder, `${city}.jsonl`), city));
+  const initOf = (words: string | undefined, file = here as string) => ({
+    data: [file],
+    privacy: words
+      ? { guarantee: parseGuarantee(words), ledger: join(folder, 'ledger'), declaredUnits: 80 }
+      : undefined,
+  });
+  const first = initOf('epsilon=100,unit=patient');
+  for (const [next, steps] of [
+    [initOf('epsilon=1,unit=patient'), 1],
+    [initOf('epsilon=100,unit=patient', there), 1],
+    [initOf(undefined, there), 1],
+    [first, 3],
+  ] as const) {
+    const directory = temporaryFolder(test);
+    const before = await startEngineHere(test, setting, { ...first, directory });
+    await before.open(genesis);
+    await before.train({ steps: 2, round: 0 });
+    await before.close();
+    const after = await startEngineHere(test, setting, { ...next, directory });
+    await after.open(genesis);
+    assert.equal((await after.train({ steps: 1, round: 0 })).stepsSinceEncode, steps);
+  }
+});
+
+/** A small run on arrays, and what its private engine is given. */
+function privateArrays(test: TestContext, declaredUnits?: number) {
+  const folder = temporaryFolder(test);
+  const privacy = {
+    guarantee: parseGuarantee('epsilon=8,unit=row'),
+    ledger: join(folder, 'ledger'),
+    declaredUnits,
+  };
+  const init = {
+    privacy,
+    directory: temporaryFolder(test),
+    data: [writeSamples(join(folder, 'arrays'), 900)],
+  };
+  return { init, arrays: settingOf(classifier(), { data: { kind: 'arrays' }, batch: 2, rounds: 2 }) };
+}
+
+test('orders that wait for each other stay within the budget, so that the last delta can be paid', async (test) => {
+  const { init, arrays } = privateArrays(test);
+  const engine = await startEngineHere(test, arrays, init);
+  const steps = (await engine.open(genesis)).privacy?.stepsLeft ?? 0;
+  await Promise.all([1, 2].map(() => engine.train({ steps: steps - 1, round: 0 })));
+  assert.equal((await engine.encode({ base: genesis, baseHeight: 0 })).steps, steps);
+});
+
+test('the loss of a private step is that of its units, however many there are', async (test) => {
+  const { init, arrays } = privateArrays(test);
+  const lossOf = async (privacy: EngineInit['privacy']): Promise<number> => {
+    const still = {
+      ...arrays,
+      run: { ...arrays.run, rounds: 100, inner: { ...arrays.run.inner, learningRate: 1e-9 } },
+    };
+    const engine = await startEngineHere(test, still, { data: init.data, privacy });
+    await engine.open(genesis);
+    return (await engine.train({ steps: 1_500, round: 0 })).loss;
+  };
+  const ratio = (await lossOf(init.privacy)) / (await lossOf(undefined));
+  assert.ok(Math.abs(ratio - 1) < 0.1, `${ratio}`);
+});
+
+test('a declared number of units sets the rate, and one that is far off is reported', async (test) => {
+  const { init, arrays } = privateArrays(test, 100);
+  const told: unknown[] = [];
+  const engine = await startEngineHere(test, arrays, init, (trouble) => told.push(trouble));
+  const { privacy } = await engine.open(genesis);
+  assert.equal(privacy?.rate, 2 / 100);
+  assert.deepEqual(told, [{ kind: 'units-miscounted', count: privacy?.units, planned: 100 }]);
+});
+
 /** 400 visits of 80 patients, one a line. */
 function visitsIn(file: string, hospital: string): string {
   const visits = Array.from({ length: 400 }, (_, visit) => ({

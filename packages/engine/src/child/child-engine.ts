@@ -257,7 +257,11 @@ export class ChildEngine implements ServedEngine {
       stepParts: this.#parts.stepParts,
       documents: this.#parts.data.report,
       samples: this.#parts.data.samples,
-      privacy: protection && { ...protection.state(), stepsWithoutNoise: counters.stepsWithoutNoise },
+      privacy: protection && {
+        ...protection.state(),
+        unpaidSteps: counters.stepsSinceEncode,
+        stepsWithoutNoise: counters.stepsWithoutNoise,
+      },
     };
   }
 

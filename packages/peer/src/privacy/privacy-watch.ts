@@ -35,7 +35,7 @@ export class PrivacyWatch {
     this.#stepsWithoutNoise = privacy?.stepsWithoutNoise ?? 0;
     this.#spent = privacy?.spent ?? 0;
     this.#step = step;
-    this.#lastStep = step + (privacy?.stepsLeft ?? 0);
+    this.#lastStep = step - (privacy?.unpaidSteps ?? 0) + (privacy?.stepsLeft ?? 0);
   }
 
   /** Absent where the peer trains without noise. */

@@ -48,10 +48,10 @@ export const leavingKinds = {
     hasLines: true,
     fields: {
       unrelated: `kind signature ${within('body', 'run author base baseHeight sequence')} ${within('body.claim', 'epsilon delta unit mechanism')}`,
-      noised: 'body.blob body.blobBytes body.norm body.steps',
+      noised: 'body.blob body.blobBytes body.norm body.steps body.testimony.text',
       constant: `body.tokens body.loss ${within('body.testimony.scores', 'height values')}`,
       public: within('body.testimony.results', 'height values'),
-      unprotected: 'body.testimony.text body.testimony.improving',
+      unprotected: 'body.testimony.improving',
     },
     notes: {
       'body.blobBytes': 'also follows the speed of the line',
@@ -59,7 +59,7 @@ export const leavingKinds = {
       'body.loss': 'always 0',
       'body.testimony.improving': 'only in runs with early stopping, which refuse peers with --privacy',
       'body.testimony.scores': 'never said',
-      'body.testimony.text': 'about how much there is to train on: a power of two',
+      'body.testimony.text': 'the declared or noisy number of units, in tokens, as a power of two',
       'body.steps': 'steps whose noised gradients were finite numbers',
     },
   },
@@ -297,11 +297,11 @@ export const leavingElsewhere = {
   conduct: {
     what: 'what others can see of this peer without reading a message',
     hasLines: false,
-    fields: { unprotected: 'time length size' },
+    fields: { unprotected: 'time length', noised: 'size' },
     notes: {
-      time: 'the first delta comes when all data are read, and a step takes longer the more units it has drawn',
+      time: 'the first delta comes when all data are read, and a step takes longer where its lot is among the few that exceed the padding',
       length: 'that of a delta follows the speed of the line',
-      size: 'how many units the data have decides how much noise a step needs, and after how many the budget ends',
+      size: 'the declared or noisy number of units decides how much noise a step needs, and after how many the budget ends',
     },
   },
   mdns: {

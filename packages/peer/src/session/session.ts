@@ -302,6 +302,7 @@ export class Session {
         run: init.run,
         step: state.step,
         isFrugal: state.privacy !== undefined || init.run.trusted !== undefined,
+        unpaidSteps: state.privacy?.unpaidSteps,
         stepsPerOrder:
           state.trainer === undefined ? undefined : Math.ceil(trainerOrderShare * init.run.round.steps),
       },

@@ -2,7 +2,8 @@
  * Keeps the engine training and decides when a delta is due: after the run's inner steps, as soon as the replica may
  * contribute. While a contribution is being certified training goes on for the run's overlap, and without a bound once
  * that takes long: a peer that is alone still trains. One order waits in the engine while another is carried out, so
- * that it never waits for an answer from here. Where steps use up a privacy budget a round has no more.
+ * that it never waits for an answer from here. Where steps use up a privacy budget a round has no more, and a
+ * guest sends nothing before the first round shows that members train: without them no round is certified (R105).
  */
 import { type Cid, type RunConfig, tokensPerStep } from '@murmuration/base';
 import type { EncodedDelta, Engine, EngineError, TrainProgress } from '@murmuration/engine';
@@ -19,6 +20,8 @@ interface TrainingPaceInit {
   readonly step: number;
   /** Whether a round has the run's steps and no more: a privacy budget is made for those, and so are equal shares. */
   readonly isFrugal?: boolean;
+  /** With a privacy budget: how many of `step` are in no delta yet. */
+  readonly unpaidSteps?: number | undefined;
   /** Steps of one order while a delta is being certified; unless given, those that suit the engine's own steps. */
   readonly stepsPerOrder?: number | undefined;
 }
@@ -50,6 +53,7 @@ export class TrainingPace {
   readonly #run: RunConfig;
   readonly #needsWarmup: boolean;
   readonly #isFrugal: boolean;
+  readonly #pays: boolean;
   readonly #stepsPerOrder: number;
   readonly #components: TrainingPaceComponents;
   readonly #density: Density;
@@ -76,7 +80,7 @@ export class TrainingPace {
   readonly #stopped = new AbortController();
 
   constructor(
-    { run, step, isFrugal = false, stepsPerOrder = engineStepsPerOrder }: TrainingPaceInit,
+    { run, step, isFrugal = false, unpaidSteps, stepsPerOrder = engineStepsPerOrder }: TrainingPaceInit,
     components: TrainingPaceComponents,
   ) {
     this.#run = run;
@@ -85,6 +89,8 @@ export class TrainingPace {
     this.#isFrugal = isFrugal;
     this.#stepsPerOrder = stepsPerOrder;
     this.#step = step;
+    this.#pays = unpaidSteps !== undefined;
+    this.#encodedSteps = unpaidSteps === undefined ? undefined : step - unpaidSteps;
     this.#tokensPerStep = tokensPerStep(run);
     this.#density = new Density(run);
   }
@@ -128,7 +134,10 @@ export class TrainingPace {
   /** After the last step nothing more will come: what there is of a round is paid for, and sent. */
   #deltaIsDue(): boolean {
     const stepsDue = this.#isSpent ? 1 : this.#run.round.steps;
+    const { role, head } = this.#components.view();
+    const mayBeInVain = role === 'guest' && head.height === 0 && !this.#run.trusted;
     return (
+      !(this.#pays && mayBeInVain) &&
       !this.#encoding &&
       !this.#components.isIdle?.() &&
       this.#warmupLeft === 0 &&

@@ -20,7 +20,7 @@ export interface Protection {
   /** Promise, rate, noise and data: steps are paid for when they leave, so only under the terms that they were made by. */
   readonly terms: string;
   readonly randomness: PrivateRandomness | undefined;
-  state(): Omit<PrivacyState, 'stepsWithoutNoise'>;
+  state(): Omit<PrivacyState, 'unpaidSteps' | 'stepsWithoutNoise'>;
   /** How many steps may come after so many that no delta has yet, at least one. Throws `EngineError` `budget-spent`. */
   stepsAfter(waiting: number): number;
   /** Durable when it returns; gives ε of all so far. Throws `EngineError` `budget-spent`, `disk`. */

@@ -1,17 +1,23 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createRandom } from '@murmuration/base';
+import { describeEngine } from '../../../src/child/engine-checkpoint.ts';
 import { openFrozenWeights } from '../../../src/graph/frozen-weights.ts';
 import { readRunModel } from '../../../src/graph/run-model.ts';
-import { createOptimizer } from '../../../src/optimizers/optimizer.ts';
+import { createOptimizer, type Optimizer } from '../../../src/optimizers/optimizer.ts';
 import { parameterRanges } from '../../../src/optimizers/ranges.ts';
+import { errorFeedbackOf } from '../../../src/parameters/error-feedback.ts';
+import { createHead } from '../../../src/parameters/parameters-checkpoint.ts';
 import { type Inputs, sizeInputs } from '../../../src/samples/samples.ts';
 import { fillerTarget, type UnitData } from '../../../src/samples/unit-samples.ts';
+import type { Learner } from '../../../src/training/learner.ts';
 import { withCountableTargets } from '../../../src/training/private/countable-targets.ts';
 import { createLots } from '../../../src/training/private/lots.ts';
 import { createPrivateLearner } from '../../../src/training/private/private-learner.ts';
+import { secretRandomness } from '../../../src/training/private/secret-random.ts';
 import { createSingleUnitProgram, createUnitsProgram } from '../../../src/training/private/unit-program.ts';
-import { createSetting } from '../../setting.ts';
+import { freshCounters } from '../../../src/training/training.ts';
+import { createSetting, genesis } from '../../setting.ts';
 
 /** Beyond 128 tokens attention goes by blocks. */
 const longContext = 160;
@@ -34,8 +40,16 @@ const unitsOf = (context: number): UnitData => ({
   },
 });
 
-/** The sum of one step on all units without scaling, and what a step of the learner does. */
-async function stepOf(batch: number, { noise = 0, unitNorm = 0.25, context = 32 } = {}) {
+/** The sum of one step on all units without scaling, and what a step of the learner does. `between` its micro-batches. */
+async function stepOf(
+  batch: number,
+  {
+    noise = 0,
+    unitNorm = 0.25,
+    context = 32,
+    between = (_optimizer: Optimizer, _learner: Learner): unknown => undefined,
+  } = {},
+) {
   const { graph, run } = createSetting({ model: { context } });
   const runModel = withCountableTargets(readRunModel(graph, run));
   const { trained } = parameterRanges(runModel.declarations, runModel.layout);
@@ -71,10 +85,13 @@ async function stepOf(batch: number, { noise = 0, unitNorm = 0.25, context = 32 
     noise,
     lotSize: units.count,
   });
-  do {
+  await lots.fill(learner.inputs);
+  await learner.collect(0);
+  between(optimizer, learner);
+  while (!lots.isStepWhole || optimizer.collected === 0) {
     await lots.fill(learner.inputs);
     await learner.collect(0);
-  } while (!lots.isStepWhole);
+  }
   const mean = (optimizer.sum as Float32Array).map((value) => value / optimizer.collected);
   return { mean, norm: await learner.gradientNorm() };
 }
@@ -105,4 +122,48 @@ test('noise has the deviation that the budget asks for', async () => {
   const expected = (2 * 0.5 * Math.sqrt(plain.mean.length)) / unitsOf(0).count;
   const found = distance(plain.mean, noisy.mean);
   assert.ok(Math.abs(found / expected - 1) < 0.03, `${found} instead of ${expected}`);
+});
+
+test('a block that is applied within a lot changes none of its gradients', async () => {
+  const moved = await stepOf(4, { between: ({ parameters }) => parameters.reverse() });
+  assert.deepEqual(moved.mean, (await stepOf(4)).mean);
+});
+
+test('a step that is given up leaves no rest of its lot for the next', async () => {
+  const again = await stepOf(4, { between: (_, learner) => learner.discard() });
+  assert.deepEqual(again.mean, (await stepOf(4)).mean);
+});
+
+test('a checkpoint within a lot has no sum without noise', async () => {
+  const isKept = (optimizer: Optimizer, terms: string): boolean => {
+    const { parameters, sum } = optimizer;
+    const head = createHead(
+      parameters.slice(),
+      parameters.slice(),
+      genesis,
+      errorFeedbackOf(createSetting().run),
+    );
+    const counters = { ...freshCounters(), terms };
+    return describeEngine({ head, optimizer, counters, moments: undefined }, 0).arrays.includes(
+      sum as Float32Array,
+    );
+  };
+  await stepOf(4, {
+    between: (optimizer) =>
+      assert.deepEqual([isKept(optimizer, ''), isKept(optimizer, 'epsilon=8')], [true, false]),
+  });
+});
+
+test('lots of any usual size take the same number of micro-batches', async () => {
+  const units = { ...unitsOf(0), count: 1_000, marks: new BigUint64Array(1_000), fill: () => undefined };
+  for (const size of [0, 1, 16, 27]) {
+    const randomness = { ...secretRandomness, drawLot: () => [...Array(size).keys()] };
+    const lots = createLots(units, { rate: 0.016, lotSize: 16, batch: 4, randomness });
+    const counts = [];
+    do {
+      await lots.fill({});
+      counts.push(lots.weights.reduce((sum, weight) => sum + weight));
+    } while (!lots.isStepWhole);
+    assert.deepEqual([counts.length, counts.reduce((sum, count) => sum + count)], [7, size]);
+  }
 });
