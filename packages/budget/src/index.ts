@@ -26,6 +26,8 @@ export interface BudgetData {
   /** Folder that goes along when the peer's is copied or moved, with all that was spent of its data. Made if missing. */
   readonly own: string;
   readonly guarantee: Guarantee;
+  /** Where a column groups records under a unit that otherwise means each record: the records of the largest group. */
+  readonly largestGroup?: number | undefined;
   /** 8 bytes that tell each unit of the data from others: rising, each once. */
   readonly marks: BigUint64Array;
   /** The same of each record's content, by which data are known whatever counts as a unit; `marks` unless given. */

@@ -17,7 +17,11 @@ const secretGaussian = (): number =>
   Math.sqrt(-2 * Math.log(secretUniform())) * Math.cos(2 * Math.PI * secretUniform());
 
 /** The Gaussian mechanism on a count, which costs as much as one step that draws every unit. */
-export function noisyCount(units: number, guarantee: Guarantee, name: string): Required<Spending> {
+export function noisyCount(
+  units: number,
+  guarantee: Guarantee,
+  name: string,
+): Spending & { readonly count: number } {
   const noise = Math.ceil(Math.sqrt(countsPerBudget) * noiseFor({ ...guarantee, rate: 1, steps: 1 }));
   const count = Math.max(1, Math.round(units + noise * secretGaussian()));
   return { name, unit: guarantee.unit, rate: 1, noise, steps: 1, count };

@@ -25,6 +25,7 @@ import {
   writeCollection,
 } from './collections.ts';
 import { BudgetError, diskError } from './errors.ts';
+import { expectSameGrouping, groupingOf } from './grouping.ts';
 import type { Budget, BudgetData, BudgetInit, CountedBudgetInit } from './index.ts';
 import { shared, union } from './marks.ts';
 import { noisyCount } from './noisy-count.ts';
@@ -119,7 +120,7 @@ class DataBudget implements Budget {
       if (steps > this.#stepsLeft) throw this.#end();
       const name = `${this.#life}-${this.#charges++}`;
       const spending = { name, unit: guarantee.unit, rate: this.rate, noise: this.noise, steps };
-      const spendings = [...this.#unpaid, spending];
+      const spendings = [...this.#unpaid, { ...spending, ...groupingOf(this.#init) }];
       for (const log of [this.#logs.get(this.#own.id), logOf(own, this.#own)]) log?.add(spendings);
       for (const each of spendings) this.#phases.add(each);
       this.#unpaid = [];
@@ -180,7 +181,10 @@ class DataBudget implements Budget {
   #expectOneUnit(): void {
     const { guarantee } = this.#init;
     const other = this.#spendings.find(({ unit }) => unit !== guarantee.unit);
-    if (!other) return;
+    if (!other) {
+      expectSameGrouping(this.#init, this.#spendings);
+      return;
+    }
     throw new BudgetError(
       `these data are protected by unit=${other.unit}, and another unit cannot be added to that: ` +
         `use --privacy ${guaranteeInWords({ ...guarantee, unit: other.unit })}`,

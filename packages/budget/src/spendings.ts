@@ -9,6 +9,8 @@ import { flushFolderSync } from '@murmuration/files';
 export interface Spending {
   readonly name: string;
   readonly unit: string;
+  /** Present where the data had a `largestGroup`. */
+  readonly isGrouped?: true;
   readonly rate: number;
   readonly noise: number;
   readonly steps: number;

@@ -47,6 +47,40 @@ test("murmur data show counts the tokens of a run's own vocabulary, in the colum
   assert.match(other.stdout, /no field "anser"; there are: question, answer/);
 });
 
+test('murmur data show --privacy counts records and units without a run', async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'murmuration-data-'));
+  t.after(() => rmSync(folder, { recursive: true, force: true }));
+  const spellings = (id: number): readonly string[] => [`943 476 ${id}`, `943-476-${id}`, `="943476${id}"`];
+  const ids = [
+    ...Array.from({ length: 40 }, (_, index) => spellings(1_000 + index)).flat(),
+    '9434761000',
+    '9.43E+09',
+  ];
+  writeFileSync(
+    join(folder, 'notes.csv'),
+    `Patient,text\n${ids.map((id, index) => `${id},Visit ${index}\n`).join('')}`,
+  );
+  const show = (unit: string, ...more: string[]) =>
+    runMurmur('data', 'show', '--privacy', `epsilon=8,unit=${unit}`, folder, ...more);
+  const { code, stdout } = await show('patient');
+  assert.equal(code, 0);
+  assert.match(stdout, /^121 records of 40 patients; the largest has 4$/m);
+  assert.match(stdout, /notes\.csv: only its records with a rounded .*export it as text.*: 1 of 122$/m);
+  const refused = await show('person', '--json');
+  assert.equal(refused.code, 1);
+  assert.match(JSON.parse(refused.stdout).refusal, /no field "person"; there are: Patient, text/);
+});
+
+test('murmur data show prints a file name with a line break on one line', {
+  skip: process.platform === 'win32',
+}, async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'murmuration-data-'));
+  t.after(() => rmSync(folder, { recursive: true, force: true }));
+  writeFileSync(join(folder, 'a\nWarning: b.txt'), '');
+  const { stdout } = await runMurmur('data', 'show', folder);
+  assert.ok(stdout.endsWith('a Warning: b.txt: empty\n'), stdout);
+});
+
 test('murmur data show names the speakers of a chat export, and --speaker chooses one', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'murmuration-data-'));
   t.after(() => rmSync(folder, { recursive: true, force: true }));

@@ -24,7 +24,7 @@ export interface UnitChoice {
   readonly drawOf: Draw;
   /** By where a unit's mark falls in [0, 1). */
   isChosen(draw: number): boolean;
-  /** Whether each text is a unit by itself: one that occurs twice is the same one, and stands there once. */
+  /** Whether each text is a unit by itself, which saves memory. Such a text is there once, however often it occurs. */
   readonly areTexts: boolean;
 }
 
@@ -63,7 +63,7 @@ export function chooseUnits(store: UnitStore, { drawOf, isChosen, areTexts }: Un
       marks[unitCount] = mark;
       begins[unitCount] = length;
       unitCount++;
-    } else if (areTexts) continue;
+    } else if (areTexts || contents[index] === mark) continue;
     parts.starts[textCount] = starts[index] as number;
     parts.begins[textCount] = length;
     textCount++;

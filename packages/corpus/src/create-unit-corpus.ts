@@ -1,11 +1,13 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import {
+  countUnits,
   createDraw,
   DataError,
   heldOutShare,
   type Span,
   type TokenStream,
+  type UnitCount,
   unlearned,
 } from '@murmuration/data';
 import { type ChosenUnits, chooseUnits } from './choose-units.ts';
@@ -18,7 +20,7 @@ import { openStoredStream, type StoredStream } from './stored-stream.ts';
 import { tokenBytesOf } from './stored-tokens.ts';
 import { takeUnits } from './take-units.ts';
 import { type Making, type StoredFile, TokenStore } from './token-store.ts';
-import { forEachText, type UnitColumn, unitColumns } from './unit-texts.ts';
+import { forEachText, type UnitStore as StoredTexts, type UnitColumn, unitColumns } from './unit-texts.ts';
 import { withoutStale } from './without-stale.ts';
 
 type UnitStore = TokenStore<UnitColumn>;
@@ -46,16 +48,30 @@ function* conversationsIn(stream: TokenStream, begins: Float64Array): Generator<
   }
 }
 
+function countOf(texts: StoredTexts): UnitCount {
+  const all = new BigUint64Array(texts.files.reduce((sum, { segments }) => sum + segments, 0));
+  const bytes = new Uint8Array(all.buffer);
+  let [records, isByField] = [0, false];
+  forEachText(texts, (_, __, marks, at) => {
+    const unit = marks.subarray(at, at + 8);
+    bytes.set(unit, 8 * records++);
+    isByField ||= unit.some((byte, index) => byte !== marks[at + 8 + index]);
+  });
+  const hasLongNumbers = texts.files.some((file) => file.hasLongNumbers);
+  return { ...countUnits(all.subarray(0, records)), isByField, hasLongNumbers };
+}
+
 /** Each unit is on the side that its own mark draws, whatever others there are. */
 function openUnits(
   { directory, columns }: UnitStore,
   files: readonly StoredFile<UnitColumn>[],
-  { tokenizer, seed, heldOut: share = heldOutShare, unitField }: UnitCorpusInit,
-): Pick<UnitCorpus<unknown>, 'training' | 'trainingFile' | 'heldOut' | 'units' | 'close'> {
+  { tokenizer, seed, heldOut: share = heldOutShare }: UnitCorpusInit,
+): Pick<UnitCorpus<unknown>, 'training' | 'trainingFile' | 'heldOut' | 'units' | 'unitCount' | 'close'> {
   const drawOf = createDraw(seed);
   const texts = { columns, files, tokenBytes: tokenBytesOf(tokenizer.vocabulary) };
+  const unitCount = countOf(texts);
   const choose = (isChosen: (draw: number) => boolean): ChosenUnits =>
-    chooseUnits(texts, { drawOf, isChosen, areTexts: unitField === undefined });
+    chooseUnits(texts, { drawOf, isChosen, areTexts: !unitCount.isByField });
 
   let heldOutBytes = 0;
   forEachText(texts, ({ bytes }, _, marks, at) => {
@@ -79,7 +95,7 @@ function openUnits(
     training.close();
     heldOut.close();
   };
-  return { training, trainingFile: () => training.file(), heldOut, units, close };
+  return { training, trainingFile: () => training.file(), heldOut, units, unitCount, close };
 }
 
 /**

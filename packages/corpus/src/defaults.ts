@@ -4,7 +4,7 @@ import { GiB, KiB, MiB, second } from '@murmuration/base';
 export const formatVersion = 2;
 
 /** The same for text by units alone. */
-export const unitFormatVersion = 2;
+export const unitFormatVersion = 3;
 
 /** Files are written and copied in such pieces. */
 export const writtenPieceBytes: number = MiB;

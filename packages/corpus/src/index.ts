@@ -8,7 +8,7 @@
  * );
  * const sampler = createSampler(corpus.training, { context: 128, batch: 8, seed: peerId });
  */
-import type { TextTaker, Tokenizer, TokenStream } from '@murmuration/data';
+import type { TextTaker, Tokenizer, TokenStream, UnitCount } from '@murmuration/data';
 import type { Units } from './choose-units.ts';
 import type { FilesRead } from './reading-pace.ts';
 import type { TokenFile } from './stored-stream.ts';
@@ -25,6 +25,7 @@ export { filesRead } from './files-read.ts';
 export { createPace, type FilesRead } from './reading-pace.ts';
 export type { TokenFile } from './stored-stream.ts';
 export type { Split } from './take-split.ts';
+export { UnitCounter } from './unit-counter.ts';
 
 /** How far a reading is. */
 export interface CorpusProgress extends FilesRead {
@@ -76,7 +77,7 @@ export interface Corpus<Report> {
 }
 
 export interface UnitCorpusInit extends CorpusInit {
-  /** Of records: those with the same value in this field are one unit. Without it, each text is one. */
+  /** Of records: those with the same value in this field are one unit. A text without a value is one by itself. */
   readonly unitField?: string | undefined;
 }
 
@@ -84,4 +85,6 @@ export interface UnitCorpusInit extends CorpusInit {
 export interface UnitCorpus<Report> extends Corpus<Report> {
   /** Those in `training`. */
   readonly units: Units;
+  /** Of both sides. */
+  readonly unitCount: UnitCount;
 }

@@ -42,6 +42,8 @@ export interface TextCounts {
   readonly textTokens: number;
   /** Held out, kept or not. */
   readonly heldOutBytes: number;
+  /** Of text by units: as in `UnitCount`. */
+  readonly hasLongNumbers?: boolean;
 }
 
 export const noText: TextCounts = {

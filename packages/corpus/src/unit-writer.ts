@@ -1,8 +1,8 @@
-import { createHash, type Hash, hash } from 'node:crypto';
-import { DataError, type TextPiece, type Tokenizer, unlearned } from '@murmuration/data';
+import { DataError, isLongNumber, type TextPiece, type Tokenizer, unlearned } from '@murmuration/data';
 import type { Column } from './column.ts';
 import { type Encoded, encodeConversation } from './encoded.ts';
 import type { FileWriter, WriterState } from './file-writer.ts';
+import { type TextDigests, TextMarker } from './text-marker.ts';
 import { noText, type TextCounts } from './token-store.ts';
 import { TokenWriter } from './token-writer.ts';
 import { appendUnitText, type UnitColumn, unitTokensMax } from './unit-texts.ts';
@@ -11,23 +11,17 @@ export interface UnitWriterInit {
   readonly columns: Readonly<Record<UnitColumn, Pick<Column, 'append'>>>;
   readonly tokenizer: Tokenizer;
   readonly learnsAll: boolean;
-  /** The field whose value says whose a text is; without it each text is a unit by itself. */
+  /** The field whose value says whose a text is; a text without a value is a unit by itself. */
   readonly unitField: string | undefined;
 }
-
-/** What stays of a text however programs save it: another form of letters, or other spaces, make no other text. */
-export const lettersOf = (text: string): string => text.normalize('NFC').replace(/\s+/g, '');
 
 /** Appends each text as a whole, and whose it is. Which side a unit is on is decided when they are opened. */
 export class UnitWriter implements FileWriter {
   readonly #init: UnitWriterInit;
   readonly #tokens: TokenWriter;
+  readonly #marker: TextMarker;
   /** Whether a text has begun. */
   #isOpen = false;
-  /** Of one that is in pieces. */
-  #hash: Hash | undefined;
-  /** A piece may end within a letter. */
-  #decoder = new TextDecoder();
   #counts: TextCounts = noText;
   /** Texts still to come that an earlier process has written. */
   #known = 0;
@@ -35,6 +29,7 @@ export class UnitWriter implements FileWriter {
   constructor(init: UnitWriterInit) {
     this.#init = init;
     this.#tokens = new TokenWriter(init.columns.tokens, init.tokenizer);
+    this.#marker = new TextMarker(init.unitField);
   }
 
   take(piece: TextPiece): void {
@@ -44,20 +39,19 @@ export class UnitWriter implements FileWriter {
       return;
     }
     const { tokenizer, unitField } = this.#init;
-    if ((unit === undefined) !== (unitField === undefined))
-      throw new DataError(`expected a text with ${unitField ?? 'no unit'}, got ${unit}`, {
-        code: 'bad-input',
-      });
+    if (unit !== undefined && unitField === undefined)
+      throw new DataError(`expected a text with no unit, got ${unit}`, { code: 'bad-input' });
     const conversation = turns && encodeConversation(turns, this.#init);
     if (!this.#isOpen && !conversation) this.#tokens.mark(tokenizer.begin);
     this.#isOpen = true;
     if (conversation) this.#writeConversation(conversation);
     else if (this.#tokens.counts.tokens < unitTokensMax) this.#tokens.add(bytes);
-    const content = this.#digest(piece);
-    if (!content) return;
+    const digests = this.#marker.take(piece);
+    if (!digests) return;
+    if (isLongNumber(unit ?? '')) this.#counts = { ...this.#counts, hasLongNumbers: true };
     this.#tokens.end();
     if (!conversation) this.#tokens.mark(tokenizer.end);
-    this.#endText(content, unit === undefined ? content : hash('sha256', `${unitField}=${unit}`, 'buffer'));
+    this.#endText(digests);
   }
 
   /** Its first token, which nothing predicts, is always marked so: that tells it from plain text. */
@@ -69,20 +63,10 @@ export class UnitWriter implements FileWriter {
     this.#counts = { ...this.#counts, conversations: this.#counts.conversations + 1 };
   }
 
-  /** What tells the text from others, at its end. */
-  #digest({ bytes, identity, isContinued = false }: TextPiece): Buffer | undefined {
-    const letters = lettersOf(identity ?? this.#decoder.decode(bytes, { stream: isContinued }));
-    // Most texts are one piece, for which this takes a third of the time.
-    if (!isContinued && !this.#hash) return hash('sha256', letters, 'buffer');
-    this.#hash ??= createHash('sha256');
-    this.#hash.update(letters);
-    return isContinued ? undefined : this.#hash.digest();
-  }
-
-  #endText(content: Buffer, unit: Buffer): void {
+  #endText(digests: TextDigests): void {
     const { columns } = this.#init;
     const { tokens, bytes, textTokens } = this.#tokens.counts;
-    appendUnitText(columns.texts, { unit, content }, { tokens, bytes, textTokens });
+    appendUnitText(columns.texts, digests, { tokens, bytes, textTokens });
     this.#counts = {
       ...this.#counts,
       segments: this.#counts.segments + 1,
@@ -95,8 +79,7 @@ export class UnitWriter implements FileWriter {
 
   #forgetText(): void {
     this.#isOpen = false;
-    if (this.#hash) this.#decoder = new TextDecoder();
-    this.#hash = undefined;
+    this.#marker.reset();
     this.#tokens.forget();
   }
 

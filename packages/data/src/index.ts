@@ -8,11 +8,20 @@
  * sampler.fill(tokens, targets); // BigInt64Array of 8 × 128 each
  * for (const window of evaluationWindows(shard.heldOut, { context: 128, batch: 8 })) evaluate(window);
  */
+
+export { countUnits, type UnitCount } from './count-units.ts';
 export { heldOutShare, npyHeaderBytesMax } from './defaults.ts';
 export { drawUnits } from './draw-units.ts';
 export { DataError, type DataErrorCode } from './errors.ts';
 export { type EvaluationOptions, type EvaluationWindow, evaluationWindows } from './evaluation.ts';
-export { type ArrayType, type NpyHeader, parseNpyHeader, type StoredType, valueBytes } from './npy.ts';
+export {
+  type ArrayType,
+  type NpyHeader,
+  parseNpyDictionary,
+  parseNpyHeader,
+  type StoredType,
+  valueBytes,
+} from './npy.ts';
 export { type NpyNames, parseNpyNames } from './npy-names.ts';
 export { encodePrompt, stopTokensOf } from './prompt-tokens.ts';
 export { risingOnce } from './rising-once.ts';
@@ -69,4 +78,4 @@ export {
   type ToolCall,
   type Turn,
 } from './tokenizer.ts';
-export { unitValueOf } from './unit-value.ts';
+export { isLongNumber, type NoUnit, noUnitInWords, unitValueOf } from './unit-value.ts';

@@ -1,17 +1,64 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { fc } from '../../../test/properties.ts';
 import { unitValueOf } from '../src/index.ts';
+
+function identifier(unit: unknown): unknown {
+  assert.equal(typeof unit, 'string');
+  return unit;
+}
 
 test('unitValueOf takes for one what people mean as one', () => {
   for (const same of [
     [7, 7n, '7', ' 7 ', '007', '7.0', '7.', '+7', '７', '\ufeff7'],
-    [1200, '1.20E+03', '1200'],
+    [1200, '1.200E+03', '1,2000E+03', '1200', '1,200', '1.200', '1 200,00', '1,200.00', '1.200,0'],
+    [1001, '1001,0', "'1001", '="1001"', "'1001.0", '1001.000', '1.001000000000000000e+03'],
+    [9_434_761_001, '943 476 1001', '943-476-1001', '943.476.1001', '(943) 476–1001', '9.434761001E+09'],
+    ['P-1001', 'p 1001', 'P_1001', 'P1001', '="P/1001"'],
     [12.5, '12.5', '12.50', '0012.5'],
     [-3, '-3', '-3.0'],
     ['Ann Miller', 'ann  miller', ' ANN\u00a0MILLER ', 'Ann\u200b Miller'],
     ['José', 'Jose\u0301'],
   ])
-    assert.equal(new Set(same.map(unitValueOf)).size, 1, `${same}`);
+    assert.equal(new Set(same.map(unitValueOf).map(identifier)).size, 1, `${same}`);
+});
+
+test('unitValueOf gives a long number one unit as text, as an integer and as a float64', () => {
+  fc.assert(
+    fc.property(fc.bigInt({ min: 1n, max: 2n ** 64n }), (id) => {
+      const double = Number(id);
+      const grouped = id.toLocaleString('en').replaceAll(',', ' ');
+      const forms = [
+        id,
+        `${id}`,
+        grouped,
+        double,
+        `${double}`,
+        `${BigInt(double)}.0`,
+        double.toExponential(18),
+      ];
+      assert.equal(new Set(forms.map(unitValueOf).map(identifier)).size, 1, `${forms}`);
+    }),
+  );
+  assert.equal(
+    unitValueOf('248223065695093496'),
+    unitValueOf('248223065695093000'),
+    'as a spreadsheet cuts it',
+  );
+});
+
+test('unitValueOf reports numbers that have lost digits or are ambiguous', () => {
+  for (const value of [
+    '9.43E+09',
+    '9,43E+09',
+    '1.20E+03',
+    '2.48223E+17',
+    '1e+999',
+    1.234e25,
+    '1.000',
+    '12,000',
+  ])
+    assert.deepEqual(unitValueOf(value), { problem: 'lost' }, `${value}`);
 });
 
 test('unitValueOf keeps apart what is not', () => {
@@ -20,18 +67,22 @@ test('unitValueOf keeps apart what is not', () => {
     10,
     100,
     '1.01',
-    '10.1',
+    '123456789012345',
+    '123456789012346',
+    'p900000000000000001',
+    'p900000000000000002',
+    '1.2.840.113619.2.55.3.604688119.1',
+    '1.2.840.113619.2.55.3.604688119.2',
     'p-7',
     'p-07',
     '1e10',
     '2024-01-02',
     true,
-    'a b',
     'ab',
     '#1',
     '1e05',
   ];
-  assert.equal(new Set(values.map(unitValueOf)).size, values.length);
+  assert.equal(new Set(values.map(unitValueOf).map(identifier)).size, values.length);
 });
 
 test('unitValueOf gives nothing where a field says nothing', () => {
@@ -39,6 +90,8 @@ test('unitValueOf gives nothing where a field says nothing', () => {
     '',
     ' \t',
     'NA',
+    '-',
+    '=""',
     'n/a',
     'NaN',
     '#N/A',
@@ -49,5 +102,5 @@ test('unitValueOf gives nothing where a field says nothing', () => {
     {},
     ['a'],
   ])
-    assert.equal(unitValueOf(value), undefined);
+    assert.deepEqual(unitValueOf(value), { problem: 'empty' });
 });

@@ -6,7 +6,7 @@ import { LeftOut, TakerFailed, WithoutUnit } from './errors.ts';
 import { slack, textsOfChats } from './formats/chat-exports.ts';
 import type { Format, FormatOptions } from './formats/format.ts';
 import { formats } from './formats/formats.ts';
-import type { ReadingOptions } from './reading.ts';
+import { type ReadingOptions, requiredFieldOf } from './reading.ts';
 import { readSlackFolder, type SlackFolder } from './source/slack-folder.ts';
 import type { SourceFile } from './source/source-file.ts';
 import type { Texts } from './texts.ts';
@@ -81,6 +81,7 @@ async function takeTexts(
   const cutter = new PieceCutter();
   const digest = createHash('sha256');
   const bytesMax = unpackedBytesMaxOf(mark.size);
+  const unitField = requiredFieldOf(options.units);
   let documents = 0;
   let bytes = 0;
   let beginning = '';
@@ -88,9 +89,9 @@ async function takeTexts(
   let speakers: Texts['speakers'];
   for await (const texts of all) {
     speakers ??= texts.speakers;
-    if (options.units?.field !== undefined && !texts.units)
+    if (unitField !== undefined && !texts.units)
       throw new WithoutUnit(
-        `it is ${mark.format}, which has no field "${options.units.field}": give only tables and records, ` +
+        `it is ${mark.format}, which has no field "${unitField}": give only tables and records, ` +
           'or count each document for itself',
       );
     if (bytes > 0 && !goesOn) {

@@ -4,7 +4,13 @@
 export interface UnitOptions {
   /** The column or field that says it; without one, each text is for itself. */
   readonly field?: string | undefined;
+  /** Whether a text without a value in that field is a unit by itself; otherwise it is left out. */
+  readonly isOptional?: boolean | undefined;
 }
+
+/** The field that every record must have. */
+export const requiredFieldOf = (units: UnitOptions | undefined): string | undefined =>
+  units?.isOptional ? undefined : units?.field;
 
 export interface ReadingOptions {
   /** The column or field with the text, in tables and records. Without it, it is found by its name and content. */

@@ -14,7 +14,7 @@ export interface Texts {
   /** Who says what, for each text that is a conversation. */
   readonly turns?: ReadonlyMap<number, Conversed>;
   /** Whose each text is, where people named a field for that. */
-  readonly units?: readonly string[];
+  readonly units?: readonly (string | undefined)[];
   /** Of a chat export. */
   readonly speakers?: ChatSpeakers;
 }
@@ -31,7 +31,7 @@ export class TextBatch {
   #lastSize = 0;
   #ends: number[] = [];
   #turns = new Map<number, Conversed>();
-  #units: string[] = [];
+  #units: (string | undefined)[] = [];
 
   /** Text without anything but white space is none. */
   add(
@@ -53,7 +53,7 @@ export class TextBatch {
     if (start > 0) this.#bytes[this.#size] = lineFeed;
     this.#size = start + this.#bytes.write(normal, start);
     if (turns) this.#turns.set(this.#ends.length, identity === undefined ? { turns } : { turns, identity });
-    if (unit !== undefined) this.#units.push(unit);
+    if (unit !== undefined) this.#units[this.#ends.length] = unit;
     this.#ends.push(this.#size);
   }
 

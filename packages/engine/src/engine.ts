@@ -1,6 +1,6 @@
 /** What an engine is asked and what it answers. */
 import type { Cid, FactError, PeerId, RunConfig } from '@murmuration/base';
-import type { ConversationFit } from '@murmuration/data';
+import type { ConversationFit, UnitCount } from '@murmuration/data';
 import type { DocumentsReport } from '@murmuration/documents';
 import type { EvaluationSet, SetResult } from '@murmuration/evaluations';
 import type { PictureClass } from '@murmuration/images';
@@ -139,9 +139,15 @@ export interface TextSamplesReport {
   readonly warnings: readonly string[];
 }
 
+/** How the records are grouped by the `unit` of a guarantee. Exact, so it must never be sent, exported or published. */
+export interface UnitsReport extends UnitCount {
+  readonly unit: string;
+}
+
 /** What was read of text files, and what is trained on. */
 export interface TextsReport extends DocumentsReport {
   readonly training?: TextSamplesReport;
+  readonly privacyUnits?: UnitsReport;
 }
 
 /** What keeps an engine from some of its steps. It trains on. */
@@ -256,6 +262,7 @@ export interface EngineState {
 export interface SamplesReport {
   readonly count: number;
   readonly classes?: readonly PictureClass[] | undefined;
+  readonly privacyUnits?: UnitsReport;
 }
 
 /** How far a promise to those in the data is used up. */

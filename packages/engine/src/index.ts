@@ -31,6 +31,7 @@ export type {
   TimeUse,
   TrainingTrouble,
   TrainProgress,
+  UnitsReport,
 } from './engine.ts';
 export { EngineError, type EngineErrorCode } from './errors.ts';
 export { checkRun } from './graph/check-run.ts';
@@ -48,7 +49,9 @@ export { loadRuntime, ownErrorsOnly } from './runtime/load-runtime.ts';
 export { openInPlaceSession } from './runtime/open-session.ts';
 export type { InPlaceSession } from './runtime/session.ts';
 export { type CheckedRun, checkTexts } from './samples/check-texts.ts';
+export { type CountedRows, countRows } from './samples/count-rows.ts';
 export { openRunTokenizer } from './samples/run-tokenizer.ts';
+export { unitFieldOf } from './samples/unit-samples.ts';
 export { resolveDevice } from './training/device/resolve-device.ts';
 export { estimateTraining, type TrainingEstimate, type TrainingSizes } from './training/estimate-training.ts';
 export type { StepParts } from './training/step-parts.ts';

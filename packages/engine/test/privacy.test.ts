@@ -221,6 +221,38 @@ test('promises that cannot be kept are refused with the reason', async (test) =>
   }
 });
 
+test('what was spent for each record is not taken as spent for each conversation', async (test) => {
+  const table = join(temporaryFolder(test), 'chats.csv');
+  const rows = Array.from({ length: 600 }, (_, index) => `${index % 300},Message ${index} of a chat\n`).join(
+    '',
+  );
+  async function spend(init: Partial<EngineInit>, column: string): Promise<number> {
+    writeFileSync(table, `${column},text\n${rows}`);
+    const engine = await startEngineHere(test, setting, {
+      ...init,
+      data: [table],
+      directory: temporaryFolder(test),
+    });
+    await engine.open(genesis);
+    await engine.train({ steps: 1, round: 0 });
+    const { spent = 0 } = await engine.encode({ base: genesis, baseHeight: 0 });
+    await engine.close();
+    return spent;
+  }
+  const [byRecord, grouped] = [0, 1].map(() => privacyIn(test, 'epsilon=8,delta=1e-4,unit=conversation')) as [
+    Partial<EngineInit>,
+    Partial<EngineInit>,
+  ];
+  const before = await spend(byRecord, 'chat');
+  await assert.rejects(spend(byRecord, 'conversation'), {
+    code: 'bad-privacy',
+    message: /groups up to 2 records.*rename the column/,
+  });
+  assert.ok((await spend(byRecord, 'renamed')) > before);
+  const first = await spend(grouped, 'conversation');
+  assert.ok((await spend(grouped, 'conversation')) > first);
+});
+
 test('rows of arrays train with noise, all at once or one by one where the graph mixes them', async (test) => {
   for (const normalized of [false, true]) {
     const model = classifier({ dropout: 0.2, normalized });

@@ -38,11 +38,14 @@ export function createNumbering(
     folder,
     count,
     names,
+    isPrivate = false,
   }: {
     readonly folder: string;
     /** So many classes has the model; absent where it does not say that. */
     readonly count: number | undefined;
     readonly names: readonly string[] | undefined;
+    /** Then one picture must not renumber the others, as one name among numbers would. */
+    readonly isPrivate?: boolean;
   },
 ): (label: string) => ClassNumber {
   const found = [...new Set(labels.filter((label) => label !== ''))].sort();
@@ -72,6 +75,11 @@ export function createNumbering(
         : `expected a class from 0 to ${count - 1}, got ${label}; ` +
             `where classes begin at 1, write them into ${classNamesFile}, one a line`;
     };
+  if (isPrivate && found.some((label) => wholeNumber.test(label)))
+    throw unknown(
+      `cannot number the classes for differential privacy: some are numbers and some are names (${some(found)}). ` +
+        `Write a file ${classNamesFile} into the folder, with each class on a line of its own, class 0 first`,
+    );
   if (found.length === count) return numbersOf(found, folder);
   throw unknown(
     `the model has ${count ?? 'an unknown number of'} classes, these pictures ${found.length}: ${some(found)}. ` +

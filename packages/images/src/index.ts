@@ -12,7 +12,7 @@ import type { Frame } from './decode.ts';
 
 export type { Frame } from './decode.ts';
 export { ImagesError, type ImagesErrorCode } from './errors.ts';
-export { openPictures } from './open-pictures.ts';
+export { listPictures, openPictures } from './open-pictures.ts';
 
 export interface PicturesInit {
   /** A folder; where that has several tables or IDX files, one of them. */
@@ -20,8 +20,15 @@ export interface PicturesInit {
   readonly frame: Frame;
   /** So many classes has the model; absent where it does not say that. */
   readonly classes: number | undefined;
-  /** The column of the table that says whose a picture is, where that is wanted. */
-  readonly unitField?: string | undefined;
+  /** Present where training is private. */
+  readonly unit?: UnitColumn | undefined;
+}
+
+/** The column of the table that says whose a picture is. */
+export interface UnitColumn {
+  readonly field: string;
+  /** Whether it may be missing. */
+  readonly isOptional: boolean;
 }
 
 /** A picture that cannot be learned, and why. */
@@ -44,7 +51,7 @@ export interface Pictures {
   readonly classes: readonly PictureClass[];
   /** Throws `ImagesError` `unreadable-picture` for one without a class. */
   classOf(index: number): number;
-  /** Whose each picture is, as the table says it; present with `unitField`. */
+  /** Whose each picture is, as the table says it; present with `unit`, if there is such a column. */
   readonly units: readonly string[] | undefined;
   /** Some bytes that tell a picture from others, wherever its file lies. Rejects with the system's errors. */
   traceOf(index: number): Promise<Uint8Array>;

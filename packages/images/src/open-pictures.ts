@@ -6,7 +6,7 @@ import { checkPicture, decodePicture } from './decode.ts';
 import { aheadBytesMax, checkedAtOnce, checkedPicturesMax, keptBytesMax } from './defaults.ts';
 import { ImagesError } from './errors.ts';
 import { findPictures, isFolder } from './find-pictures.ts';
-import type { PictureProblem, Pictures, PicturesInit } from './index.ts';
+import type { PictureProblem, Pictures, PicturesInit, UnitColumn } from './index.ts';
 import { readFolders, trainingPartOf } from './read-folders.ts';
 import { idxPictures, readIdxPair } from './read-idx.ts';
 import { readTable } from './read-table.ts';
@@ -107,8 +107,8 @@ async function checkFiles({ labels, pictureAt }: Collection): Promise<readonly P
 }
 
 /** Whose each picture is. Throws `ImagesError` `no-units` where no table says it. */
-function unitsIn({ table }: Collection, path: string, field: string): readonly string[] {
-  if (table?.units) return table.units;
+function unitsIn({ table }: Collection, path: string, { field, isOptional }: UnitColumn): Pictures['units'] {
+  if (table?.units || isOptional) return table?.units;
   const found = table ? `one with ${table.fields.join(', ') || 'no names above its columns'}` : 'none';
   throw new ImagesError(
     `${path}: expected a table of the pictures with the column "${field}", found ${found}`,
@@ -120,21 +120,43 @@ function unitsIn({ table }: Collection, path: string, field: string): readonly s
   );
 }
 
+/**
+ * Counts pictures without a model. With `isMostly`, absent for a folder in which half of the files or more are no pictures.
+ * Throws as `openPictures`.
+ */
+export function listPictures(
+  path: string,
+  unit: UnitColumn,
+  isMostly = false,
+): Pick<Pictures, 'count' | 'units'> | undefined {
+  if (isMostly && !hasMostlyPictures(path)) return undefined;
+  const collection = collectionAt(path, unit.field);
+  return collection && { count: collection.labels.length, units: unitsIn(collection, path, unit) };
+}
+
+function hasMostlyPictures(folder: string): boolean {
+  const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter(
+    (entry) => !entry.isDirectory() && !entry.name.startsWith('.'),
+  );
+  return files.some(({ name }) => idxPictures.test(name)) || 2 * findPictures(folder).length > files.length;
+}
+
 export async function openPictures({
   path,
   frame,
   classes: count,
-  unitField,
+  unit,
 }: PicturesInit): Promise<Pictures | undefined> {
-  const collection = collectionAt(path, unitField);
+  const collection = collectionAt(path, unit?.field);
   if (!collection || collection.labels.length === 0) return undefined;
-  const units = unitField === undefined ? undefined : unitsIn(collection, path, unitField);
+  const units = unit && unitsIn(collection, path, unit);
   const { labels, pictureAt, nameOf, withoutLabel } = collection;
   const folders = isFolder(path) ? [path, trainingPartOf(path)] : [dirname(path)];
   const numberOf = createNumbering(labels, {
     folder: folders[0] as string,
     count,
     names: readClassNames(folders),
+    isPrivate: unit !== undefined,
   });
   const classes = labels.map((label) => (label === '' ? withoutLabel : numberOf(label)));
 

@@ -62,20 +62,33 @@ const labelNames = [
   /^(category|target|y)$/i,
 ];
 
-/** The column with the most files, and of several the one with the most different ones. */
+const isColumnName = (cell: string, unitField: string | undefined): boolean =>
+  cell.toLowerCase() === unitField?.toLowerCase() ||
+  labelNames.slice(0, -1).some((pattern) => pattern.test(cell));
+
+/**
+ * The column with the most files, and of several the one with the most different ones. Half of the first rows must name
+ * a file, unless the table `isSure`.
+ */
 function fileColumnOf(
   rows: readonly Row[],
   find: (written: string) => string | undefined,
+  isSure: boolean,
 ): number | undefined {
-  const sample = rows.slice(0, sampledRows);
-  const columns = Array.from({ length: Math.max(0, ...sample.map((row) => row.length)) }, (_, column) => {
-    const files = sample.map((row) => find(row[column] ?? '')).filter((path) => path !== undefined);
-    return { column, files: files.length, different: new Set(files).size };
-  });
+  const sample = isSure ? rows : rows.slice(0, sampledRows);
+  const columns = Array.from(
+    { length: sample.reduce((most, row) => Math.max(most, row.length), 0) },
+    (_, column) => {
+      const files = sample.map((row) => find(row[column] ?? '')).filter((path) => path !== undefined);
+      return { column, files: files.length, different: new Set(files).size };
+    },
+  );
   const [best] = columns.toSorted(
     (left, right) => right.files - left.files || right.different - left.different,
   );
-  return best && best.files > 0 && 2 * best.files >= sample.length - headerRowsMax ? best.column : undefined;
+  return best && best.files > 0 && (isSure || 2 * best.files >= sample.length - headerRowsMax)
+    ? best.column
+    : undefined;
 }
 
 /** `taken`: columns that say something else. */
@@ -103,9 +116,18 @@ export function readTable(
 ): Collection | undefined {
   const rows = rowsOf(readText(table, tableBytesMax));
   const find = createFinder(paths);
-  const files = fileColumnOf(rows, find);
+  const isHeader = (row: Row): boolean => row.length > 1 && row.some((name) => isColumnName(name, unitField));
+  // With differential privacy, the missing files of one unit must not decide whether the table counts.
+  const files = fileColumnOf(
+    rows,
+    find,
+    unitField !== undefined && rows.slice(0, headerRowsMax).some(isHeader),
+  );
   if (files === undefined) return undefined;
-  const first = rows.findIndex((row) => find(row[files] ?? '') !== undefined);
+  const firstFound = rows.findIndex((row) => find(row[files] ?? '') !== undefined);
+  // The files of the first rows may be missing.
+  const named = rows.slice(0, firstFound).findLastIndex(isHeader);
+  const first = named < 0 ? firstFound : named + 1;
   const header = rows[first - 1] ?? [];
   const listed = rows.slice(first);
   const unit = header.findIndex((name) => name.toLowerCase() === unitField?.toLowerCase());

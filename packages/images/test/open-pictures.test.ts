@@ -213,14 +213,21 @@ test('openPictures says whose pictures are where a column of their table does', 
     '2.png': 20,
     '3.png': 30,
   });
-  assert.deepEqual((await open(folder, 2, { unitField: 'Patient' })).units, ['P7', 'P8', '']);
+  assert.deepEqual((await open(folder, 2, { unit: { field: 'Patient', isOptional: false } })).units, [
+    'P7',
+    'P8',
+    '',
+  ]);
   assert.equal((await open(folder, 2)).units, undefined);
-  await assert.rejects(open(folder, 2, { unitField: 'person' }), {
+  await assert.rejects(open(folder, 2, { unit: { field: 'person', isOptional: false } }), {
     code: 'no-units',
     message: `${folder}: expected a table of the pictures with the column "person", found one with file, label, patient, site`,
   });
   const folders = await writeFiles(temporaryFolder(t), { 'cat/1.png': 10, 'dog/1.png': 20 });
-  await assert.rejects(open(folders, 2, { unitField: 'patient' }), /with the column "patient", found none$/);
+  await assert.rejects(
+    open(folders, 2, { unit: { field: 'patient', isOptional: false } }),
+    /with the column "patient", found none$/,
+  );
 });
 
 test('openPictures tells pictures from each other wherever they lie', async (t) => {

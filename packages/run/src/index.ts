@@ -111,6 +111,7 @@ export { evaluateSets, setsToFoundWith } from './model/use-sets.ts';
 export { type DeltaTensor, type OpenedDelta, type OpenedThing, openSent } from './sent/open-sent.ts';
 export { readSent, type SentOptions, type SentReport } from './sent/read-sent.ts';
 export { type SentSums, sumSent } from './sent/sum-sent.ts';
+export { describeRows } from './texts/describe-rows.ts';
 export { type DescribedTexts, describeTexts, type TextsOptions } from './texts/describe-texts.ts';
 export { type MeasureTextsOptions, measureTexts, type TextMeasure } from './texts/measure-texts.ts';
 export { type OwnTexts, ownTexts } from './texts/own-texts.ts';

@@ -4,7 +4,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createRandom } from '@murmuration/base';
 import { createDraw, heldOutShare } from '@murmuration/data';
-import { lettersOf } from '../../../packages/corpus/src/unit-writer.ts';
+import { lettersOf } from '../../../packages/corpus/src/text-marker.ts';
 
 export interface DividedRecords {
   /** What the peers have, each its own. */

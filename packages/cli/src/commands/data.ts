@@ -1,12 +1,16 @@
 import type { DocumentsReport } from '@murmuration/documents';
+import type { CountedRows } from '@murmuration/engine';
+import type { Guarantee } from '@murmuration/privacy';
 import type { DescribedTexts } from '@murmuration/run';
 import { type Command, Option } from 'commander';
 import { exitCodes } from '../exit-codes.ts';
 import { createReadingView } from '../terminal/reading-view.ts';
 import { sayWrapped } from '../terminal/say-wrapped.ts';
 import { formatTable } from '../terminal/table.ts';
+import { printable } from '../terminal/text-width.ts';
 import { counted, formatBytes, formatCount } from '../words/format.ts';
-import { badRowsOption, fieldOption, speakerOption, withJson } from './options.ts';
+import { unitsInWords } from '../words/units-in-words.ts';
+import { badRowsOption, fieldOption, guaranteeOf, speakerOption, withJson } from './options.ts';
 import { resolveModelOptions } from './resolve-model.ts';
 
 interface DataOptions {
@@ -16,6 +20,7 @@ interface DataOptions {
   readonly field?: string;
   readonly speaker?: string;
   readonly badRows?: number;
+  readonly privacy?: Guarantee;
 }
 
 export function addData(program: Command): void {
@@ -33,6 +38,11 @@ export function addData(program: Command): void {
     .addOption(fieldOption())
     .addOption(speakerOption())
     .addOption(badRowsOption())
+    .option(
+      '--privacy <guarantee>',
+      'count the records and privacy units as `start` does; also for a folder of arrays or images',
+      guaranteeOf,
+    )
     .addHelpText(
       'after',
       `
@@ -41,19 +51,30 @@ Example:
   murmur data show ~/texts --store my-run
   murmur data show answers.csv --field answer
   murmur data show result.json --speaker 'Ada Miller'
+  murmur data show notes.csv --privacy epsilon=8,unit=patient
 
 Exit code 1: there is no text, or a peer would refuse it.`,
     )
     .action(showData);
 }
 
-async function showData(paths: string[], { json, store, badRows, ...how }: DataOptions): Promise<void> {
-  const { describeTexts } = await import('@murmuration/run');
+async function showData(
+  paths: string[],
+  { json, store, badRows, privacy, ...how }: DataOptions,
+): Promise<void> {
+  const { describeRows, describeTexts } = await import('@murmuration/run');
+  const source = { paths, directory: store, unit: privacy?.unit };
+  const rows = await describeRows(source);
+  if (rows) {
+    if (json) console.log(JSON.stringify(rows));
+    else printRows(rows);
+    if (rows.privacyUnits.records === 0) process.exitCode = exitCodes.failure;
+    return;
+  }
   const resolved = await resolveModelOptions(how);
   const view = createReadingView();
   const report = await describeTexts({
-    paths,
-    directory: store,
+    ...source,
     ...resolved,
     badRowsMax: badRows && badRows / 100,
     onProgress: view.show,
@@ -61,9 +82,15 @@ async function showData(paths: string[], { json, store, badRows, ...how }: DataO
   const { warnings, ...facts } = report;
   if (json) {
     console.log(JSON.stringify(facts));
-    for (const warning of warnings) console.error(`Warning: ${warning}`);
+    for (const warning of warnings) console.error(`Warning: ${printable(warning)}`);
   } else await print(report);
   if (report.documents === 0 || report.refusal !== undefined) process.exitCode = exitCodes.failure;
+}
+
+function printRows({ kind, count, privacyUnits, skipped }: CountedRows): void {
+  console.log(kind === 'arrays' ? `arrays with ${counted(count, 'row')}` : counted(count, 'image'));
+  sayWrapped(`\n${unitsInWords(privacyUnits)}`, 0);
+  if (skipped) sayWrapped(`\nLeft out ${skipped.count}: ${printable(skipped.first)}`);
 }
 
 /** More files than this are counted by their reasons. */
@@ -72,11 +99,11 @@ const filesShown = 20;
 async function printFiles(title: string, files: DocumentsReport['left']): Promise<void> {
   if (files.length === 0) return;
   console.log(`\n${title}:`);
-  for (const { path, reason } of files.slice(0, filesShown)) sayWrapped(`  ${path}: ${reason}`);
+  for (const { path, reason } of files.slice(0, filesShown)) sayWrapped(printable(`  ${path}: ${reason}`));
   const rest = files.slice(filesShown);
   if (rest.length === 0) return;
   const { countReasons } = await import('@murmuration/documents');
-  sayWrapped(`  and ${rest.length} more, which --json names: ${countReasons(rest).join(', ')}`);
+  sayWrapped(`  and ${rest.length} more, which --json names: ${printable(countReasons(rest).join(', '))}`);
 }
 
 function printTraining({
@@ -88,8 +115,8 @@ function printTraining({
     sayWrapped(
       `\nOne epoch: ${counted(training.samples, 'training sample')}, ${formatCount(training.tokens)} tokens`,
     );
-  for (const warning of warnings) sayWrapped(`\nWarning: ${warning}`);
-  if (refusal !== undefined) sayWrapped(`\nA peer would not start. ${refusal}`);
+  for (const warning of warnings) sayWrapped(`\nWarning: ${printable(warning)}`);
+  if (refusal !== undefined) sayWrapped(`\nA peer would not start. ${printable(refusal)}`);
 }
 
 async function print({ formats, left, guesses, beginning, ...total }: DescribedTexts): Promise<void> {
@@ -105,6 +132,7 @@ async function print({ formats, left, guesses, beginning, ...total }: DescribedT
     formatCount(amount.tokens),
   ]);
   console.log(formatTable(['format', 'files', 'texts', 'size', 'tokens'], rows));
+  if (total.privacyUnits) sayWrapped(`\n${unitsInWords(total.privacyUnits)}`, 0);
   if (beginning !== '')
     sayWrapped(`\nThe first text begins:\n${beginning.trimEnd().replace(/^/gm, '  ')}`, 2, 2);
   printTraining(total);

@@ -1,6 +1,7 @@
 import { type Amount, countReasons, type DocumentsReport, speakersInWords } from '@murmuration/documents';
 import type { TextsReport } from '@murmuration/engine';
 import { counted, formatBytes, formatCount } from './format.ts';
+import { unitsInWords } from './units-in-words.ts';
 
 /** What is shown of a text's beginning in one line. */
 const beginningShown = 60;
@@ -43,6 +44,7 @@ export function documentsInWords(report: TextsReport): string {
   const together = kinds.length > 1 ? `, together ${sizeOf(report)}` : '';
   return [
     `read ${counted(files, 'file')} with ${counted(documents, 'text')}: ${kinds.join(', ')}${together}`,
+    ...(report.privacyUnits ? [unitsInWords(report.privacyUnits)] : []),
     ...(beginning === '' ? [] : [`they begin: ${shortened(beginning)}`]),
     ...chatsInWords(report),
     ...(left.length > 0

@@ -1,12 +1,16 @@
 import type { SamplesReport } from '@murmuration/engine';
+import { unitsInWords } from './units-in-words.ts';
 
 const classesShown = 10;
 
-/** What a peer that starts tells of its arrays or pictures: for these also which class has which number. */
-export function samplesInWords({ count, classes }: SamplesReport): string {
+function rowsInWords({ count, classes }: SamplesReport): string {
   const all = count.toLocaleString('en');
   if (!classes) return `read ${all} samples`;
   const shown = classes.slice(0, classesShown).map((one) => `${one.number} ${one.name} (${one.count})`);
   const more = classes.length > shown.length ? `, and ${classes.length - shown.length} more` : '';
   return `read ${all} pictures, by class: ${shown.join(', ')}${more}`;
 }
+
+/** What a peer that starts tells of its arrays or pictures: for these also which class has which number. */
+export const samplesInWords = (report: SamplesReport): string =>
+  [rowsInWords(report), ...(report.privacyUnits ? [unitsInWords(report.privacyUnits)] : [])].join('\n');

@@ -1,4 +1,4 @@
-import type { UnitOptions } from '../reading.ts';
+import { requiredFieldOf, type UnitOptions } from '../reading.ts';
 import type { SourceFile } from '../source/source-file.ts';
 import type { Texts } from '../texts.ts';
 import type { RowCheck } from './row-check.ts';
@@ -16,7 +16,7 @@ export interface FormatOptions {
 
 /** Names of fields that people gave: a table has all of them. */
 export const namedFields = ({ field, units }: Pick<FormatOptions, 'field' | 'units'>): readonly string[] =>
-  [field, units?.field].filter((name) => name !== undefined);
+  [field, requiredFieldOf(units)].filter((name) => name !== undefined);
 
 /** How the text in one kind of file is read. */
 export interface Format {

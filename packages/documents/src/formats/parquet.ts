@@ -5,10 +5,12 @@ import { isMarkField } from '../conversations/marks.ts';
 import { isPreferenceField } from '../conversations/preferences.ts';
 import { documentBytesMax, sampledRecords } from '../defaults.ts';
 import { LeftOut, WithoutUnit } from '../errors.ts';
+import { requiredFieldOf } from '../reading.ts';
 import type { Parts, SourceFile } from '../source/source-file.ts';
 import type { Texts } from '../texts.ts';
 import type { Format } from './format.ts';
 import type { ParquetFile } from './parquet-rows.ts';
+import { nameLike } from './record-owners.ts';
 import {
   type FileRecord,
   fieldMissing,
@@ -54,14 +56,27 @@ async function openParquet(file: SourceFile): Promise<ParquetFile> {
 const mayHaveText = ({ element, children }: SchemaTree): boolean =>
   children.length > 0 ? isConversationField(element.name) : element.type === 'BYTE_ARRAY';
 
-/** Tells of each record that it is whole. */
+/** From here on a float32 skips integers. */
+const float32IntegerMax = 2 ** 24;
+
+/** An identifier that a float32 has rounded is written with the digits that are left, which shows that. */
+function withShownRounding(record: FileRecord, name: string): FileRecord {
+  const value = record[name];
+  const isRounded = typeof value === 'number' && Math.abs(value) >= float32IntegerMax;
+  return isRounded ? { ...record, [name]: value.toExponential(6) } : record;
+}
+
+/** Tells of each record that it is whole. `owner` is the column of the privacy unit. */
 async function* counted(
   records: AsyncIterable<readonly FileRecord[]>,
   rows: RowCheck,
+  owner: SchemaTree | undefined,
 ): AsyncGenerator<readonly FileRecord[]> {
   for await (const some of records) {
     rows.good(some.length);
-    yield some;
+    yield owner?.element.type === 'FLOAT'
+      ? some.map((record) => withShownRounding(record, owner.element.name))
+      : some;
   }
 }
 
@@ -93,18 +108,21 @@ export const parquet: Format = {
     const { children } = file.schema;
     const columnOf = (field: string): SchemaTree | undefined =>
       children.find(({ element }) => element.name === field || field.startsWith(`${element.name}.`));
-    const missing = (field: string): string =>
-      fieldMissing(
-        field,
-        children.map(({ element }) => element.name),
-      );
+    const names = children.map(({ element }) => element.name);
+    const missing = (field: string): string => fieldMissing(field, names);
     const { field, units, rows } = options;
-    const owner = units?.field === undefined ? undefined : columnOf(units.field);
-    if (units?.field !== undefined && !owner) throw new WithoutUnit(missing(units.field));
+    const owner =
+      units?.field === undefined ? undefined : columnOf(nameLike(names, units.field) ?? units.field);
+    const required = requiredFieldOf(units);
+    if (required !== undefined && !owner) throw new WithoutUnit(missing(required));
     const marks = children.filter(({ element: { name } }) => isMarkField(name) || name === 'role');
     const textsIn = (columns: readonly SchemaTree[]): AsyncGenerator<Texts> =>
       textsOfRecords(
-        counted(recordsOf(file, [...new Set([...columns, ...marks, ...(owner ? [owner] : [])])]), rows),
+        counted(
+          recordsOf(file, [...new Set([...columns, ...marks, ...(owner ? [owner] : [])])]),
+          rows,
+          owner,
+        ),
         options,
       );
     if (field !== undefined) {

@@ -1,5 +1,4 @@
 /** Where the text of a record is: rows of tables, and objects of JSON, with the same fields in each. */
-import { type TextPiece, unitValueOf } from '@murmuration/data';
 import {
   conversationIn,
   isAnswerIn,
@@ -21,9 +20,11 @@ import {
   textLettersMin,
 } from '../defaults.ts';
 import { LeftOut, WithoutUnit } from '../errors.ts';
+import { requiredFieldOf } from '../reading.ts';
 import { TextBatch, type Texts } from '../texts.ts';
 import type { FormatOptions } from './format.ts';
-import { nothingLeftInWords, type RowCheck } from './row-check.ts';
+import { nameLike, RecordOwners } from './record-owners.ts';
+import { nothingLeftInWords } from './row-check.ts';
 
 export type FileRecord = Readonly<Record<string, unknown>>;
 
@@ -116,6 +117,10 @@ export function valueIn(record: FileRecord, field: string): unknown {
     );
 }
 
+/** The same in any letter case. */
+const unitIn = (record: FileRecord, field: string | undefined): unknown =>
+  field === undefined ? undefined : valueIn(record, nameLike(Object.keys(record), field) ?? field);
+
 const sizeOf = (record: FileRecord): number =>
   Object.values(record).reduce<number>(
     (sum, value) => sum + (typeof value === 'string' ? value.length : 0),
@@ -172,8 +177,6 @@ function ownText(record: FileRecord): Found {
 function chooseText(first: readonly FileRecord[], field: string | undefined): TextOf {
   const names = namesIn(first);
   if (field !== undefined) {
-    if (first.length > 0 && first.every((record) => valueIn(record, field) === undefined))
-      throw new LeftOut(fieldMissing(field, names));
     if (field.split('.').some((name) => isRejectedField(name) && /reject|preferred/i.test(name)))
       throw new LeftOut(
         `the field "${field}" has rejected answers, which are never learned: omit \`--field\``,
@@ -214,11 +217,13 @@ const isQuestions = (records: readonly FileRecord[], field: string): boolean =>
 const namedOrUnanswered: TextOf = (record) =>
   unlessBad(record, namedTextIn(record)) ?? { dropped: 'unanswered' };
 
-function orUnknown(textOf: TextOf, record: FileRecord): Found | UnknownShape {
+/** `isAlone`: whatever is wrong with the record, it must not end the reading of the others. */
+function orUnknown(textOf: TextOf, record: FileRecord, isAlone = false): Found | UnknownShape {
   try {
     return textOf(record);
   } catch (error) {
     if (error instanceof UnknownShape) return error;
+    if (isAlone) return new UnknownShape();
     throw error;
   }
 }
@@ -229,36 +234,6 @@ const droppedInWords: Readonly<Record<Dropped['dropped'], string>> = {
   unanswered: 'records without an answer',
 };
 
-/** Whose records are, by the field that people named. */
-class Owners {
-  readonly #field: string | undefined;
-  readonly #rows: RowCheck;
-  #count = 0;
-
-  constructor({ units, rows }: Pick<FormatOptions, 'units' | 'rows'>) {
-    this.#field = units?.field;
-    this.#rows = rows;
-  }
-
-  /** Throws `WithoutUnit` if none of the first records has the field. */
-  check(first: readonly FileRecord[]): void {
-    const field = this.#field;
-    if (field === undefined || first.some((record) => valueIn(record, field) !== undefined)) return;
-    throw new WithoutUnit(fieldMissing(field, namesIn(first)));
-  }
-
-  /** For the next record: absent where it is nobody's, and is left out. */
-  next(record: FileRecord): Pick<TextPiece, 'unit'> | undefined {
-    this.#count++;
-    if (this.#field === undefined) return {};
-    const unit = unitValueOf(valueIn(record, this.#field));
-    if (unit !== undefined) return { unit };
-    this.#rows.good(-1);
-    this.#rows.bad(`record ${this.#count} has nothing in the field "${this.#field}"`);
-    return undefined;
-  }
-}
-
 /**
  * The texts of records, which are conversations or have a field for it: the first ones tell which. Throws `LeftOut` if
  * there are none.
@@ -267,7 +242,7 @@ export async function* textsOfRecords(
   records: AsyncIterable<Iterable<FileRecord>>,
   { field, units, rows }: FormatOptions,
 ): AsyncGenerator<Texts> {
-  const owners = new Owners({ units, rows });
+  const owners = new RecordOwners(units, rows);
   const batch = new TextBatch();
   const first: FileRecord[] = [];
   let firstBytes = 0;
@@ -277,9 +252,10 @@ export async function* textsOfRecords(
   let count = 0;
   const add = (record: FileRecord): void => {
     count++;
-    const owner = owners.next(record);
-    const found = owner && textOf && orUnknown(textOf, record);
-    if (!found) return;
+    const found = textOf && orUnknown(textOf, record, units !== undefined);
+    const text = found && 'text' in found ? found.text : undefined;
+    const owner = owners.of(unitIn(record, units?.field), { number: count, text });
+    if (!owner || !found) return;
     if (found instanceof UnknownShape) {
       // The first records show what the file is, unless each one counts for itself.
       if (!units && count <= sampledRecords)
@@ -292,11 +268,19 @@ export async function* textsOfRecords(
       batch.add(found.text, { ...owner, turns: found.turns, identity: found.identity });
     }
   };
-  let maybeText: string | undefined;
+  /** Why the file is left out, if no record turns out to have a text. */
+  let whyEmpty = new LeftOut(withoutText);
   const choose = (): void => {
-    owners.check(first);
+    const unitField = requiredFieldOf(units);
+    if (unitField !== undefined && first.every((record) => unitIn(record, unitField) === undefined))
+      throw new WithoutUnit(fieldMissing(unitField, namesIn(first)));
+    if (field !== undefined && first.every((record) => valueIn(record, field) === undefined)) {
+      whyEmpty = new LeftOut(fieldMissing(field, namesIn(first)));
+      if (!units) throw whyEmpty;
+    }
     const isOwn = units !== undefined && field === undefined;
-    if (isOwn) maybeText = textFieldOf(first);
+    const maybeText = isOwn ? textFieldOf(first) : undefined;
+    if (maybeText !== undefined) whyEmpty = textMaybeIn(maybeText);
     textOf = isOwn ? ownText : chooseText(first, field);
     // With differential privacy no record may decide about another: each shows its own scale.
     hasLowGrade = units ? (record) => lowGradeAmong([record])(record) : lowGradeAmong(first);
@@ -318,7 +302,7 @@ export async function* textsOfRecords(
   if (!batch.isEmpty) yield batch.take();
   else if (hasTexts) return;
   else if (rows.dropped.length > 0) throw new LeftOut(nothingLeftInWords(rows.dropped));
-  else throw maybeText === undefined ? new LeftOut(withoutText) : textMaybeIn(maybeText);
+  else throw whyEmpty;
 }
 
 /** The same for records that are in memory. */

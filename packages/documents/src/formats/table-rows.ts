@@ -4,8 +4,9 @@
  * own, only the first line is broken.
  */
 import Papa from 'papaparse';
+import { isConversationColumn } from '../conversations/conversation.ts';
 import { rowCharactersMax, tablePieceBytes } from '../defaults.ts';
-import { LeftOut } from '../errors.ts';
+import { LeftOut, WithoutUnit } from '../errors.ts';
 import type { TextContent } from '../source/source-file.ts';
 import { isTextName } from './records.ts';
 
@@ -16,18 +17,37 @@ export const unclosed: Row = [];
 
 export const delimiters: readonly string[] = ['\t', ';', ',', '|'];
 
+export interface TableOptions {
+  /** Columns that people named. */
+  readonly fields?: readonly string[];
+  /** Whether no row may change how the others are read. */
+  readonly isPrivate?: boolean;
+}
+
 /** In no text, so that each line is one cell. */
 const none = '\0';
 
+/** The one sign that cuts a line into names of columns, so that no row below has a say. */
+function delimiterAmongNames(header: string, fields: readonly string[]): string | undefined {
+  const [only, other] = delimiters.filter((delimiter) => header.includes(delimiter));
+  if (only === undefined || other !== undefined) return undefined;
+  const names = header.split(only).map((cell) => cell.replaceAll('"', '').trim().toLowerCase());
+  const isKnown = (name: string): boolean =>
+    isTextName(name) || isConversationColumn(name) || fields.some((field) => field.toLowerCase() === name);
+  return names.some(isKnown) ? only : undefined;
+}
+
 /** The sign that cuts the first rows into equally many cells, with the space that stands between it and quoted ones. */
-function delimiterOf(beginning: string): string {
+function delimiterOf(beginning: string, { fields = [], isPrivate }: TableOptions): string {
   const [header = ''] = beginning.split('\n', 1);
   if (isTextName(header)) return none;
-  const { delimiter } = Papa.parse(beginning, {
-    preview: 20,
-    delimitersToGuess: [...delimiters],
-    skipEmptyLines: true,
-  }).meta;
+  const delimiter =
+    (isPrivate ? delimiterAmongNames(header, fields) : undefined) ??
+    Papa.parse(beginning, {
+      preview: 20,
+      delimitersToGuess: [...delimiters],
+      skipEmptyLines: true,
+    }).meta.delimiter;
   const spaced = `${delimiter} `;
   return header.includes(spaced) && beginning.includes(`${spaced}"`) ? spaced : delimiter;
 }
@@ -48,12 +68,20 @@ const kindOf = (line: string): string => line.slice(0, 1).replace(/\d/, '0').rep
 /** A long text may have a line that looks like a row, but not so many. */
 const linesLikeRows = 5;
 
+const runawayRow = (): WithoutUnit =>
+  new WithoutUnit(
+    'cannot tell which rows belong to which privacy unit: a quotation mark is not closed, or not doubled, so one row ' +
+      'takes in the lines after it. Save the table again with a spreadsheet or a CSV library',
+  );
+
 class RowParser {
   readonly #delimiter: string;
+  readonly #isPrivate: boolean;
   /** Cells in the row before. */
   #count = 0;
 
-  constructor(delimiter: string) {
+  constructor(delimiter: string, isPrivate = false) {
+    this.#isPrivate = isPrivate;
     this.#delimiter = delimiter;
   }
 
@@ -120,6 +148,7 @@ class RowParser {
           parser.abort();
           return;
         }
+        if (this.#isPrivate && errors.length > 0 && written.trimEnd().includes('\n')) throw runawayRow();
         const last = isOpen ? this.#lineAsRow(written.trimEnd()) : unclosed;
         rows.push(...(last === unclosed ? data : [last]));
         this.#remember(data);
@@ -132,10 +161,13 @@ class RowParser {
   }
 }
 
-/** Throws `LeftOut` for a row without end. */
-export async function* rowsIn({ beginning, chunks }: TextContent): AsyncGenerator<readonly Row[]> {
+/** Throws `LeftOut` for a row without end, and `WithoutUnit` for a private one that may contain others. */
+export async function* rowsIn(
+  { beginning, chunks }: TextContent,
+  options: TableOptions = {},
+): AsyncGenerator<readonly Row[]> {
   const [excel = '', named] = excelDelimiter.exec(beginning) ?? [];
-  const parser = new RowParser(named ?? delimiterOf(beginning));
+  const parser = new RowParser(named ?? delimiterOf(beginning, options), options.isPrivate);
   const decoder = new TextDecoder();
   let start = excel.length;
   let rest = '';

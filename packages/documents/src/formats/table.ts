@@ -88,7 +88,7 @@ class Columns {
 async function* recordsIn(text: TextContent, options: FormatOptions): AsyncGenerator<Iterable<FileRecord>> {
   const { rows } = options;
   const fields = namedFields(options);
-  const pieces = rowsIn(text);
+  const pieces = rowsIn(text, { fields, isPrivate: options.units !== undefined });
   const { value: first = [] } = (await pieces.next()) as { readonly value?: readonly Row[] };
   const beginning = first.slice(0, sampledRecords).map(trimmed);
   const { index: top, hasNames } = topOf(beginning, fields);

@@ -158,7 +158,7 @@ test('an answer at the low end of a scale is dropped and counted, in every forma
     ['Stars', 2, 3],
     ['score', 3.5, 8.5],
     ['quality', 4, 9],
-  ])
+  ] as const)
     for (const files of filesOf([
       { prompt: ask, completion: bad, [name]: ofBad },
       { prompt: ask, completion: good, [name]: ofGood },

@@ -135,6 +135,76 @@ test('where records count for themselves, none decides where others have their t
   assert.equal(named.documents, 3);
 });
 
+test('a long identifier is one unit in JSON, CSV and Parquet, and a rounded one is reported', async (t) => {
+  const id = 248_223_065_695_093_496n;
+  const parquet = (data: readonly (number | bigint)[], type: 'INT64' | 'DOUBLE' | 'FLOAT'): Uint8Array =>
+    new Uint8Array(
+      parquetWriteBuffer({
+        columnData: [
+          { name: 'Patient', data: [...data], type },
+          { name: 'text', data: data.map(() => mill.french), type: 'STRING' },
+        ],
+      }),
+    );
+  const files = {
+    'a.jsonl': `{"PATIENT": ${id}, "text": "a"}\n`,
+    'b.csv': `patient,text\n${id},b\n2.48223E+17,c\n`,
+    'c.parquet': parquet([id], 'INT64'),
+    'd.parquet': parquet([Number(id)], 'DOUBLE'),
+    'e.parquet': parquet([Number(id)], 'FLOAT'),
+  };
+  const read = await readUnits(t, files, { units: { field: 'patient' } });
+  assert.deepEqual(read.units, Array(4).fill('248223065695093000'));
+  assert.equal(read.reasons.length, 2);
+  for (const reason of read.reasons)
+    assert.match(reason, /rounded .* in the field "patient" .*export it as text/);
+});
+
+test('an optional field groups the records that name a unit in it, and is not taken from their content', async (t) => {
+  const messages = [
+    { role: 'user', content: 'Who?' },
+    { role: 'assistant', content: 'The miller.' },
+  ];
+  const parquet = parquetWriteBuffer({
+    columnData: [
+      { name: 'Conversation', data: [7], type: 'INT32' },
+      { name: 'text', data: ['parquet'], type: 'STRING' },
+    ],
+  });
+  const files = {
+    'a.csv': `CONVERSATION,text\nc-1,first\n,blank\nc-1,second\n`,
+    'b.jsonl': lines([
+      { text: 'none' },
+      { Conversation: 'C 1', messages },
+      { conversation: messages },
+      { conversation: JSON.stringify(messages) },
+    ]),
+    'c.parquet': new Uint8Array(parquet),
+    'd.txt': mill.french,
+  };
+  const read = await readUnits(t, files, { units: { field: 'conversation', isOptional: true } });
+  const none = undefined;
+  assert.deepEqual([read.units, read.reasons], [['c1', none, 'c1', none, 'c1', none, none, '7', none], []]);
+  const documents = lines([{ document: 'Its own text.' }, { document: 'a.pdf', text: 'A chunk.' }]);
+  const chunks = await readUnits(
+    t,
+    { 'a.jsonl': documents },
+    { units: { field: 'document', isOptional: true } },
+  );
+  assert.deepEqual(chunks.units, [none, 'apdf']);
+});
+
+test('a broken row neither changes the delimiter of a table nor takes in the rows of other units', async (t) => {
+  const rows = Array.from({ length: 30 }, (_, index) => `${index};Visit ${index}, no fever, well\n`).join('');
+  const read = (first: string) =>
+    readUnits(t, { 'a.csv': `patient;text\n${first}${rows}` }, { units: { field: 'patient' } });
+  const { texts } = await read('');
+  for (const first of ['new;a, b; c; d; e; f; g; h, i\n', 'new\n'.repeat(3), '77;"open\n'])
+    assert.deepEqual((await read(first)).texts, texts, first);
+  for (const first of ['new;"open\n', '77;"open\nin two lines\n'])
+    await assert.rejects(read(first), { code: 'no-unit', message: /a\.csv: .*quotation mark is not closed/ });
+});
+
 /** What tables and JSON are made of, and other formats begin with. */
 const anyText = fc
   .array(

@@ -10,7 +10,7 @@ import type { SampleReader } from './reader.ts';
 import { markOwners, markRows, type RowMarks } from './row-marks.ts';
 import { ownersIn } from './row-owners.ts';
 import { readRowData } from './row-samples.ts';
-import { unitFieldOf } from './unit-samples.ts';
+import { type UnitField, unitFieldOf } from './unit-samples.ts';
 import type { ValueRules } from './value-rules.ts';
 
 function folderOf(paths: readonly string[]): string {
@@ -30,7 +30,7 @@ async function openRows(
   folder: string,
   inputs: readonly ValueInfo[],
   rules: ValueRules,
-  unitField: string | undefined,
+  unitField: UnitField | undefined,
 ): Promise<readonly Column[]> {
   const holdsArrays = inputs.some(({ name }) => existsSync(join(folder, arrayFileName(name))));
   return (
@@ -48,17 +48,19 @@ export const arrayReader = {
   read({ inputs, rules, unit, directory, ...from }) {
     const field = unit === undefined ? undefined : unitFieldOf(unit);
     async function marksOf(columns: readonly Column[], paths: readonly string[]): Promise<RowMarks> {
-      const isTraining = paths === from.paths;
-      const byContent = (): Promise<RowMarks> =>
-        markRows(columns, isTraining ? join(directory, 'row-marks') : undefined);
-      if (field === undefined) return byContent();
-      const rows = columns[0]?.rows ?? 0;
-      const owners = columns.find((column) => column.owners)?.owners;
-      const owned = markOwners(rows, field, owners ?? ownersIn(folderOf(paths), field, rows));
-      return isTraining ? { ...owned, contents: (await byContent()).marks } : owned;
+      const pictures = columns.find((column) => 'owners' in column);
+      const owners = pictures
+        ? pictures.owners
+        : field && ownersIn(folderOf(paths), field, columns[0]?.rows ?? 0);
+      const byContent = await markRows(
+        columns,
+        paths === from.paths ? join(directory, 'row-marks') : undefined,
+      );
+      return field && owners ? markOwners(field, owners, byContent.marks) : byContent;
     }
     return readRowData({
       ...from,
+      unit,
       open: (paths) => openRows(folderOf(paths), inputs, rules, field),
       marksOf: unit === undefined ? undefined : marksOf,
     });

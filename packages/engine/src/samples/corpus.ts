@@ -12,7 +12,7 @@ import {
   recallUnitCorpus,
   type Units,
 } from '@murmuration/corpus';
-import { DataError, type Tokenizer } from '@murmuration/data';
+import { DataError, type Tokenizer, type UnitCount } from '@murmuration/data';
 import { DocumentsError, type DocumentsReport, noText, readTexts } from '@murmuration/documents';
 import { removeTree } from '@murmuration/files';
 import type { ReadingProgress } from '../engine.ts';
@@ -23,6 +23,7 @@ import { unitFieldOf } from './unit-samples.ts';
 export interface TextCorpus extends Corpus<DocumentsReport | undefined> {
   /** Where they were asked for. */
   readonly units?: Units;
+  readonly unitCount?: UnitCount;
 }
 
 export interface TextFiles {
@@ -72,7 +73,7 @@ function engineError(error: unknown, paths: readonly string[]): unknown {
 const readerOf =
   ({ paths, field, speaker, unit, badRowsMax, bytesMax }: TextFiles): ReadInto<DocumentsReport | undefined> =>
   async (taker, options) => {
-    const units = unit === undefined ? undefined : { field: unitFieldOf(unit) };
+    const units = unit === undefined ? undefined : unitFieldOf(unit);
     const report = await (bytesMax === undefined
       ? readTexts(paths, taker, { ...options, field, speaker, units, badRowsMax })
       : readBeginning(paths, taker, { field, speaker, units, badRowsMax, bytesMax }));
@@ -90,7 +91,7 @@ export async function readCorpus(directory: string, files: TextFiles, heldOut?: 
   try {
     return unit === undefined
       ? await createCorpus(init, readerOf(files))
-      : await createUnitCorpus({ ...init, unitField: unitFieldOf(unit) }, readerOf(files));
+      : await createUnitCorpus({ ...init, unitField: unit }, readerOf(files));
   } catch (error) {
     throw engineError(error, files.paths);
   }
@@ -103,7 +104,7 @@ export async function recallText(directory: string, files: TextFiles): Promise<T
   try {
     return unit === undefined
       ? await recallCorpus(init, readerOf(files))
-      : await recallUnitCorpus({ ...init, unitField: unitFieldOf(unit) }, readerOf(files));
+      : await recallUnitCorpus({ ...init, unitField: unit }, readerOf(files));
   } catch (error) {
     throw engineError(error, files.paths);
   }

@@ -1,11 +1,12 @@
 /** Pictures as rows: one column for the input that takes them, one for the input that takes their classes. */
 import { hash } from 'node:crypto';
-import { type Frame, ImagesError, openPictures, type Pictures } from '@murmuration/images';
+import { type Frame, ImagesError, listPictures, openPictures, type Pictures } from '@murmuration/images';
 import type { ValueInfo } from '@murmuration/onnx';
 import { pictureSide } from '../defaults.ts';
 import { EngineError, type EngineErrorCode } from '../errors.ts';
 import type { Column } from './column.ts';
 import type { InputArray } from './samples.ts';
+import type { UnitField } from './unit-samples.ts';
 import type { ValueRules } from './value-rules.ts';
 
 /** Systems let a process open some hundred files. */
@@ -84,8 +85,8 @@ function columnsOf(pictures: Pictures, input: PictureInput, target: ValueInfo): 
         for (let begin = first; begin < first + count; begin += filesAtOnce) {
           const length = Math.min(filesAtOnce, first + count - begin);
           const rows = Array.from({ length }, (_, index) => begin + index);
-          // One that is gone is told by its number, and adds nothing when its turn comes.
-          const traces = await Promise.all(rows.map((row) => pictures.traceOf(row).catch(() => `${row}`)));
+          // One that is gone adds nothing when its turn comes. Its row number would depend on other pictures.
+          const traces = await Promise.all(rows.map((row) => pictures.traceOf(row).catch(() => '')));
           found.push(...traces.map((trace) => hash('sha256', trace, 'buffer')));
         }
         return Buffer.concat(found);
@@ -128,6 +129,19 @@ function columnsOf(pictures: Pictures, input: PictureInput, target: ValueInfo): 
   ];
 }
 
+/** As `listPictures`; unless `isSure`, only of a folder that has mostly pictures. Throws `EngineError`. */
+export function listPicturesIn(
+  path: string,
+  unit: UnitField,
+  isSure: boolean,
+): Pick<Pictures, 'count' | 'units'> | undefined {
+  try {
+    return listPictures(path, unit, !isSure);
+  } catch (error) {
+    throw engineErrorOf(error);
+  }
+}
+
 /**
  * Opens a folder's pictures for a model with two inputs: pictures, and a class for each. Absent where the model takes
  * no pictures. Throws `EngineError` `bad-data-path` for other inputs beside them, where there are no pictures, and
@@ -137,7 +151,7 @@ export async function openPictureColumns(
   path: string,
   inputs: readonly ValueInfo[],
   rules: ValueRules,
-  unitField?: string,
+  unit?: UnitField,
 ): Promise<readonly Column[] | undefined> {
   const input = inputs.map(pictureInputOf).find((found) => found !== undefined);
   if (!input) return undefined;
@@ -152,7 +166,7 @@ export async function openPictureColumns(
     );
   try {
     const classes = rules.get(target.name)?.classes;
-    const pictures = await openPictures({ path, frame: input.frame, classes, unitField });
+    const pictures = await openPictures({ path, frame: input.frame, classes, unit });
     if (pictures) return columnsOf(pictures, input, target);
   } catch (error) {
     throw engineErrorOf(error);

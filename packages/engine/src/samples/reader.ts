@@ -12,8 +12,8 @@ export interface SampleFiles {
   /** Whose replies are learned from chat exports. */
   readonly speaker?: string | undefined;
   /**
-   * What counts as one where training is private: `document`, `conversation` or `row` for each record by itself, or the
-   * name of a field whose value says whose a record is.
+   * What counts as one where training is private: the name of a field whose value says whose a record is. With
+   * `document`, `conversation` or `row`, a record without such a field is a unit by itself.
    */
   readonly unit?: string | undefined;
   /** What the peer trains on, where this engine has no `paths`. */

@@ -4,10 +4,11 @@
  */
 import { hash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { unitValueOf } from '@murmuration/data';
+import { countUnits, isLongNumber, noUnitInWords, type UnitCount, unitValueOf } from '@murmuration/data';
 import { scanPieceBytes } from '../defaults.ts';
 import { writeFileOnce } from '../disk/whole-files.ts';
 import type { BadRow, Column } from './column.ts';
+import type { UnitField } from './unit-samples.ts';
 
 export interface RowMarks {
   /** 8 bytes of each row, equal where it is of the same unit. */
@@ -18,6 +19,7 @@ export interface RowMarks {
   readonly bad: readonly BadRow[];
   /** Whether each row is a unit by itself, also if others have the same mark. */
   readonly areRows: boolean;
+  readonly hasLongNumbers?: boolean;
 }
 
 const markBytes = 8;
@@ -80,16 +82,35 @@ export async function markRows(columns: readonly Column[], kept: string | undefi
   return { marks, bad: [], areRows: true };
 }
 
-/** By what a field says of each row. */
-export function markOwners(rows: number, field: string, owners: Iterable<unknown>): RowMarks {
-  const marks = new BigUint64Array(rows);
+/** By what a field says of each row. `contents` are the marks of `markRows`. */
+export function markOwners(
+  { field, isOptional }: UnitField,
+  owners: Iterable<unknown>,
+  contents: BigUint64Array,
+): RowMarks {
+  const marks = new BigUint64Array(contents.length);
   const bad: BadRow[] = [];
-  let row = 0;
+  const copies = new Map<bigint, number>();
+  let [row, hasLongNumbers] = [0, false];
   for (const said of owners) {
     const owner = unitValueOf(said);
-    if (owner === undefined) bad.push({ row, problem: `row ${row} has nothing in the field "${field}"` });
-    else marks[row] = markOf(`${field}=${owner}`).readBigUInt64LE();
+    if (typeof owner === 'string') {
+      marks[row] = markOf(`${field}=${owner}`).readBigUInt64LE();
+      hasLongNumbers ||= isLongNumber(owner);
+    } else if (isOptional && owner.problem === 'empty') {
+      const content = contents[row] as bigint;
+      const copy = copies.get(content) ?? 0;
+      copies.set(content, copy + 1);
+      marks[row] = markOfCopy(content, copy);
+    } else bad.push({ row, problem: `row ${row} has ${noUnitInWords(owner, field)}` });
     row++;
   }
-  return { marks, bad, areRows: false };
+  return { marks, contents, bad, areRows: false, hasLongNumbers };
+}
+
+export function countOf({ marks, bad, areRows, hasLongNumbers = false }: RowMarks): UnitCount {
+  const { length } = marks;
+  if (areRows) return { records: length, units: length, largest: 1, isByField: false, hasLongNumbers };
+  const without = new Set(bad.map(({ row }) => row));
+  return { ...countUnits(marks.filter((_, row) => !without.has(row))), isByField: true, hasLongNumbers };
 }

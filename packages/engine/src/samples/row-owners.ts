@@ -1,34 +1,60 @@
-import { closeSync, existsSync } from 'node:fs';
+import { closeSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { DataError, type NpyNames, npyHeaderBytesMax, parseNpyNames } from '@murmuration/data';
+import { DataError, npyHeaderBytesMax, parseNpyDictionary, parseNpyNames } from '@murmuration/data';
 import { scanPieceBytes } from '../defaults.ts';
 import { EngineError } from '../errors.ts';
 import { arrayFileName, badArrayFile, openFile, readAt } from './array-files.ts';
+import type { UnitField } from './unit-samples.ts';
 
-function parse(bytes: Uint8Array, path: string): NpyNames {
+function readHeader<Header>(path: string, parse: (bytes: Uint8Array) => Header): Header {
+  const file = openFile(path);
   try {
-    return parseNpyNames(bytes);
+    const head = new Uint8Array(npyHeaderBytesMax + 12);
+    return parse(head.subarray(0, readAt(file, head, 0, path)));
   } catch (error) {
     throw error instanceof DataError ? badArrayFile(path, error.message, error) : error;
+  } finally {
+    closeSync(file);
   }
 }
 
+/** Throws `EngineError` `bad-data-path`. */
+export const shapeOf = (path: string): readonly number[] => readHeader(path, parseNpyDictionary).shape;
+
 /**
- * Whose the rows of a folder's arrays are, one after another, by the array with the field's name beside them:
- * `patient.npy`. Throws `EngineError` `bad-privacy` where there is none, `bad-data-path` for one of
+ * Whose the rows of a folder's arrays are, one after another, by the array with the field's name in any letter case:
+ * `patient.npy`. Throws `EngineError` `bad-privacy` where a required one is missing, `bad-data-path` for one of
  * other rows.
  */
-export function* ownersIn(folder: string, field: string, rows: number): Generator<unknown> {
-  const path = join(folder, arrayFileName(field));
-  if (!existsSync(path))
+export function ownersIn(
+  folder: string,
+  { field, isOptional }: UnitField,
+  rows: number,
+): Iterable<unknown> | undefined {
+  const wanted = arrayFileName(field);
+  const alike = readdirSync(folder).filter((name) => name.toLowerCase() === wanted.toLowerCase());
+  const path = join(folder, alike.includes(wanted) ? wanted : (alike.sort()[0] ?? wanted));
+  // A model may have an input of that name, with many values in each row.
+  if (
+    isOptional &&
+    (alike.length === 0 ||
+      shapeOf(path)
+        .slice(1)
+        .some((size) => size !== 1))
+  )
+    return undefined;
+  if (alike.length === 0)
     throw new EngineError(`data ${path}: expected whose each row is, found no such file`, {
       code: 'bad-privacy',
       path,
     });
+  return valuesIn(path, rows);
+}
+
+function* valuesIn(path: string, rows: number): Generator<unknown> {
+  const names = readHeader(path, parseNpyNames);
   const file = openFile(path);
   try {
-    const head = new Uint8Array(npyHeaderBytesMax + 12);
-    const names = parse(head.subarray(0, readAt(file, head, 0, path)), path);
     if (names.rows !== rows) throw badArrayFile(path, `expected ${rows} rows, got ${names.rows}`);
     const atOnce = Math.max(1, Math.floor(scanPieceBytes / names.bytes));
     for (let first = 0; first < rows; first += atOnce) {

@@ -2,11 +2,11 @@
  * Samples that are rows, of whatever files: which are held out, which come next, and batches to evaluate on. A row that
  * no step could use is left out, as long as there are few of them.
  */
-import { createRowSampler, DataError, type RowSplit, splitRows } from '@murmuration/data';
+import { createRowSampler, DataError, type RowSplit, splitRows, type UnitCount } from '@murmuration/data';
 import { badRowsShareMax } from '../defaults.ts';
 import { EngineError } from '../errors.ts';
 import { type Column, closeAll, type Rows, readRow } from './column.ts';
-import type { RowMarks } from './row-marks.ts';
+import { countOf, type RowMarks } from './row-marks.ts';
 import { type RowUnits, sampleUnits, splitByUnits } from './row-units.ts';
 import {
   createInput,
@@ -16,11 +16,12 @@ import {
   type RunData,
   type SkippedSamples,
 } from './samples.ts';
-import type { UnitData } from './unit-samples.ts';
+import { largestGroupOf, type UnitData } from './unit-samples.ts';
 
 interface TrainingRows extends Rows {
   readonly split: RowSplit;
   readonly units?: UnitData;
+  readonly unitCount?: UnitCount;
 }
 
 function expectRow(columns: readonly Column[], row: number): void {
@@ -61,12 +62,14 @@ export async function readRowData(init: {
   readonly onSkipped?: ((skipped: SkippedSamples) => void) | undefined;
   /** A column for each input of the graph, all of as many rows. */
   readonly open: (paths: readonly string[]) => readonly Column[] | Promise<readonly Column[]>;
+  /** That of the guarantee, for the report. */
+  readonly unit?: string | undefined;
   /** Whose the rows are, where they are wanted by units: then any number of them may be bad. */
   readonly marksOf?:
     | ((columns: readonly Column[], paths: readonly string[]) => Promise<RowMarks>)
     | undefined;
 }): Promise<RunData> {
-  const { paths, splitSeed, batch, onSkipped, marksOf } = init;
+  const { paths, splitSeed, batch, onSkipped, marksOf, unit } = init;
   const badRowsMax = marksOf ? 1 : (init.badRowsMax ?? badRowsShareMax);
 
   const badMaxOf = (count: number): number => Math.floor(badRowsMax * count);
@@ -102,17 +105,22 @@ export async function readRowData(init: {
   async function unitsOf(
     { columns, count, bad }: Rows,
     from: readonly string[],
-  ): Promise<RowUnits | undefined> {
+  ): Promise<(RowUnits & { readonly count: UnitCount }) | undefined> {
     if (!marksOf) return undefined;
     const marks = await marksOf(columns, from);
     for (const { row } of marks.bad) bad.add(row);
     const [first] = marks.bad;
     if (first) onSkipped?.({ count: bad.size, first: first.problem });
-    const units = splitByUnits(marks, { seed: splitSeed, bad });
-    if (units.training > 0 && units.heldOut > 0) return units;
+    // Which rows a scan reaches depends on the other rows, so those that it found stay in their units.
+    const units = splitByUnits(marks, { seed: splitSeed, bad: new Set(marks.bad.map(({ row }) => row)) });
+    if (units.training > 0 && units.heldOut > 0 && bad.size < count)
+      return { ...units, count: countOf(marks) };
     throw new EngineError(
       `data ${from.join(', ')}: expected units to train on and rows to hold out, got ${units.marks.length} and ` +
-        `${units.heldOut}; of 10 units about one is held out: give more of them`,
+        `${units.heldOut}; of 10 units about one is held out: give more of them` +
+        (bad.size > 0
+          ? `. ${bad.size} of ${count} rows are left out${first ? `: ${first.problem}` : ''}`
+          : ''),
       { code: 'too-little-data', rows: count },
     );
   }
@@ -136,7 +144,11 @@ export async function readRowData(init: {
       await scan(opened);
       const units = await unitsOf(opened, paths);
       const split = units ?? byRows ?? splitOf(opened.count, paths);
-      return { ...opened, split, ...(units && { units: sampleUnits(opened, units) }) };
+      return {
+        ...opened,
+        split,
+        ...(units && { units: sampleUnits(opened, units), unitCount: units.count }),
+      };
     } catch (error) {
       closeAll(opened.columns);
       throw error;
@@ -209,11 +221,15 @@ export async function readRowData(init: {
     }
   }
 
-  const units = rows?.units;
+  const units = rows?.units && { ...rows.units, largestGroup: largestGroupOf(unit, rows.unitCount) };
 
   return {
     ...(units && { units: () => units }),
-    samples: rows && { count: rows.count, classes: rows.columns.find(({ classes }) => classes)?.classes },
+    samples: rows && {
+      count: rows.count,
+      classes: rows.columns.find(({ classes }) => classes)?.classes,
+      ...(unit !== undefined && rows.unitCount && { privacyUnits: { unit, ...rows.unitCount } }),
+    },
     sampleShapes: rows && Object.fromEntries(rows.columns.map(({ input, sample }) => [input, sample])),
     source({ seed, position }) {
       if (!rows) throw new EngineError('expected data to train on, got none', { code: 'no-data' });

@@ -13,6 +13,7 @@ import { shareFiles } from './shared-files.ts';
 import { evaluationBatches } from './text-evaluation.ts';
 import { type PlannedText, planText } from './text-report.ts';
 import { textUnits } from './text-units.ts';
+import { largestGroupOf } from './unit-samples.ts';
 
 const tensor = (data: BigInt64Array, shape: readonly number[]): InputValues => ({
   type: 'int64',
@@ -134,7 +135,11 @@ export async function readTextData(init: TextDataInit): Promise<RunData> {
     return { stream: training, close };
   }
 
-  const units = corpus?.units && textUnits(corpus.training, corpus.units, { context, ignored });
+  const counted = unit !== undefined && corpus?.unitCount && { privacyUnits: { unit, ...corpus.unitCount } };
+  const units = corpus?.units && {
+    ...textUnits(corpus.training, corpus.units, { context, ignored }),
+    largestGroup: largestGroupOf(unit, corpus.unitCount),
+  };
 
   return {
     ...(units && { units: () => units }),
@@ -167,7 +172,7 @@ export async function readTextData(init: TextDataInit): Promise<RunData> {
       const conversationContext = Math.max(context, longest);
       return batchesOf(await measured(request), { ...request, context, conversationContext, ignored });
     },
-    report: corpus?.report && planned && { ...corpus.report, training: planned.report },
+    report: corpus?.report && planned && { ...corpus.report, training: planned.report, ...counted },
     close: () => corpus?.close(),
   };
 }

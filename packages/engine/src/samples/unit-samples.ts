@@ -2,6 +2,7 @@
  * Samples for training with noise, which counts units: a document, a row, or all that has the same value in a field,
  * such as a patient's records. Nothing that is told here of one unit depends on which others there are.
  */
+import type { UnitCount } from '@murmuration/data';
 import { singleUnits } from '@murmuration/privacy';
 import type { Inputs } from './samples.ts';
 
@@ -13,6 +14,8 @@ export interface UnitData {
   readonly marks: BigUint64Array;
   /** The same of each text or row that they have, whatever counts as a unit; `marks` where each is one. */
   readonly contents: BigUint64Array;
+  /** As in `BudgetData`. */
+  readonly largestGroup?: number | undefined;
   /**
    * Writes one random sample of a unit into a place of the inputs; `random` gives uniform numbers in [0, 1). Throws
    * `EngineError` `bad-samples` where a unit has none that a step could use: then it adds nothing to the step.
@@ -23,6 +26,18 @@ export interface UnitData {
 /** Target of what only fills a window, unless the model has a class that does not count. */
 export const fillerTarget = -100;
 
-/** The field that says whose a record is, by the unit of a guarantee; absent where each record is for itself. */
-export const unitFieldOf = (unit: string): string | undefined =>
-  singleUnits.some((single) => single === unit) ? undefined : unit;
+/** The field that says whose a record is. */
+export interface UnitField {
+  readonly field: string;
+  /** For `document`, `conversation` and `row`: a record without that field is a unit by itself. */
+  readonly isOptional: boolean;
+}
+
+/** By the unit of a guarantee. */
+export const unitFieldOf = (unit: string): UnitField => ({
+  field: unit,
+  isOptional: singleUnits.some((single) => single === unit),
+});
+
+export const largestGroupOf = (unit: string | undefined, count: UnitCount | undefined): number | undefined =>
+  unit !== undefined && unitFieldOf(unit).isOptional && count?.isByField ? count.largest : undefined;

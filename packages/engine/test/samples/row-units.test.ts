@@ -5,6 +5,7 @@ import { type TestContext, test } from 'node:test';
 import type { ValueInfo } from '@murmuration/onnx';
 import sharp from 'sharp';
 import { arrayReader } from '../../src/samples/array-samples.ts';
+import { countRows } from '../../src/samples/count-rows.ts';
 import type { SampleFiles } from '../../src/samples/reader.ts';
 import { createInput, type RunData, type SkippedSamples } from '../../src/samples/samples.ts';
 import type { UnitData } from '../../src/samples/unit-samples.ts';
@@ -163,6 +164,24 @@ test('an array beside the others says whose each row is, in numbers or in text',
   await assert.rejects(readUnits(t, folder, { unit: 'patient' }), /expected 200 rows, got 3/);
 });
 
+test('an array called row groups the rows for unit=row, and all rows are counted', async (t) => {
+  const folder = writeRows(temporaryFolder(t), numbers);
+  const counted = async () => {
+    const { unit, records, units, largest } = (await readUnits(t, folder)).samples?.privacyUnits ?? {};
+    assert.deepEqual(
+      countRows(folder, 'row')?.privacyUnits,
+      (await readUnits(t, folder)).samples?.privacyUnits,
+    );
+    return [unit, records, units, largest];
+  };
+  assert.deepEqual(await counted(), ['row', 200, 200, 1]);
+  const owners = Float64Array.from(numbers, (value) => (value < 20 ? Number.NaN : value % 50));
+  writeFileSync(join(folder, 'Row.npy'), npyFile('<f8', [200], new Uint8Array(owners.buffer)));
+  assert.deepEqual(await counted(), ['row', 200, 70, 4]);
+  writeFileSync(join(folder, 'Row.npy'), npyFile('<i8', [200, 2], bytesOf(new BigInt64Array(400))));
+  assert.deepEqual(await counted(), ['row', 200, 200, 1]);
+});
+
 test('rows that are nobody’s, or that no step could use, are left out alone', async (t) => {
   const folder = writeRows(temporaryFolder(t), [...numbers.slice(0, 100), ...Array(100).fill(Number.NaN)]);
   const finite = {
@@ -214,11 +233,19 @@ test('pictures are units by themselves, or by a column of their table', async (t
     rules: new Map([['targets', { expected: 'classes', classes: 2, firstWrong: () => -1 }]]),
   } satisfies Partial<SampleFiles>;
   const greys = async (unit: string): Promise<ReadonlyMap<bigint, number>> => {
-    const units = (await readUnits(t, folder, { ...wanted, unit })).units();
+    const data = await readUnits(t, folder, { ...wanted, unit });
+    assert.deepEqual(data.samples?.privacyUnits, countRows(folder, unit)?.privacyUnits);
+    assert.equal(data.samples?.privacyUnits?.units, unit === 'row' ? 60 : 20);
+    const units = data.units();
     const found = new Map<bigint, number>();
     for (const [index, mark] of units.marks.entries()) {
       const given = { image: createInput('uint8', [1, 2, 3, 3]), targets: createInput('int64', [1]) };
-      await units.fill(index, given, 0, () => 0.5);
+      try {
+        await units.fill(index, given, 0, () => 0.5);
+      } catch (error) {
+        assert.match((error as Error).message, /expected a row that can be read/);
+        continue;
+      }
       const grey = Number(given.image.data[0]);
       assert.equal(given.targets.data[0], BigInt(grey % 2));
       found.set(mark, grey);
@@ -233,6 +260,7 @@ test('pictures are units by themselves, or by a column of their table', async (t
   rmSync(join(folder, 'png', 'scan7.png'));
   writeFileSync(join(folder, 'png', 'moved.png'), 'no picture');
   const others = await greys('row');
+  assert.equal(others.size, [...rows.values()].filter((grey) => grey !== 7).length);
   for (const [mark, grey] of others) assert.equal(rows.get(mark), grey);
   await assert.rejects(greys('person'), {
     code: 'bad-privacy',

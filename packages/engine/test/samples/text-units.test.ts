@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { hash } from 'node:crypto';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -197,6 +198,30 @@ test('a patient’s records in two files are one unit, held out or trained on as
   const heldOut = new Set(Array.from(measured.join('').matchAll(/patient (\d+)/g), ([, patient]) => patient));
   assert.equal(heldOut.size, 40 - trained.size);
   assert.ok([...heldOut].every((patient) => !trained.has(patient ?? '')));
+});
+
+test('unit=conversation groups by a column of that name, and counts held-out records too', async (t) => {
+  const [folder, directory] = [temporaryFolder(t), temporaryFolder(t)];
+  writeFileSync(join(folder, 'chats.csv'), csvOf(',', '\n').replace('Patient', 'Conversation'));
+  for (const name of ['a.txt', 'copy.txt']) writeFileSync(join(folder, name), 'A text without a column.');
+  for (const reading of ['first', 'from the cache']) {
+    const data = await readUnits(t, [folder], { unit: 'conversation', directory });
+    const counted = { records: 82, units: 41, largest: 2, isByField: true, hasLongNumbers: false };
+    assert.deepEqual(data.report?.privacyUnits, { unit: 'conversation', ...counted }, reading);
+    assert.ok(data.units().count > 30 && data.units().count < 41, reading);
+  }
+});
+
+test('records keep the content hashes of 0.5.0, by which its budgets are found', async (t) => {
+  const path = join(temporaryFolder(t), 'visits.csv');
+  writeFileSync(path, csvOf(',', '\n').replace(/^00/gm, 'P-'));
+  const markOf = (text: string): bigint => hash('sha256', text, 'buffer').readBigUInt64LE();
+  const released = new Set(visits.map(({ text }) => markOf(text.replaceAll(' ', ''))));
+  const { contents } = (await readUnits(t, [path], { unit: 'patient' })).units();
+  assert.ok(contents.length > 60 && contents.every((mark) => released.has(mark)));
+  writeFileSync(path, csvOf(',', '\n'));
+  const plain = new Set(visits.map(({ patient }) => markOf(`patient=${patient}`)));
+  assert.ok((await readUnits(t, [path], { unit: 'patient' })).units().marks.every((mark) => plain.has(mark)));
 });
 
 test('text of which nothing says whose it is ends the reading, with the file and its fields', async (t) => {

@@ -19,6 +19,8 @@ export interface TextsOptions {
   readonly speaker?: string | undefined;
   /** Share of a file's rows that may be broken; 1 % unless given. */
   readonly badRowsMax?: number | undefined;
+  /** The unit of a privacy guarantee, by which records are grouped and counted. By default that of the folder's peer. */
+  readonly unit?: string | undefined;
   /** Told often enough for a progress bar. */
   onProgress?(progress: ReadingProgress): void;
 }
@@ -92,34 +94,64 @@ async function check(
   }
 }
 
-/**
- * What a peer would learn from files, and what it would leave out and why. Throws `TokenizerError`, `DocumentsError`
- * for a path where nothing is, and `RunError` `no-store`, `not-text` for a folder without a run of text.
- */
-export async function describeTexts(options: TextsOptions): Promise<DescribedTexts> {
-  const { countTokens, createPace } = await import('@murmuration/corpus');
+async function read(
+  { paths, field, speaker, badRowsMax, onProgress }: TextsOptions,
+  { tokenizer, unit }: Reader,
+): Promise<TextsReport> {
+  const { countTokens, createPace, UnitCounter } = await import('@murmuration/corpus');
   const { readTexts } = await import('@murmuration/documents');
-  const { paths, field, speaker, badRowsMax, onProgress } = options;
+  const { unitFieldOf } = await import('@murmuration/engine');
   const secondsLeft = createPace();
-  const { directory } = options;
-  const reader =
-    directory === undefined ? { tokenizer: await tokenizerAt(options.tokenizer) } : await readerOf(directory);
-  const { tokenizer } = reader;
-  const counter = countTokens(tokenizer);
+  const tokens = countTokens(tokenizer);
   const first = new FirstConversation(tokenizer);
+  const units = unit === undefined ? undefined : new UnitCounter(unit);
   const taker: TextTaker = {
-    ...counter,
+    recall: tokens.recall,
     take(piece) {
       first.note(piece);
-      return counter.take(piece);
+      units?.take(piece);
+      return tokens.take(piece);
+    },
+    keep(file) {
+      units?.keep();
+      return tokens.keep(file);
+    },
+    drop(double) {
+      units?.drop();
+      tokens.drop(double);
     },
   };
   const report = await readTexts(paths, taker, {
     field,
     speaker,
     badRowsMax,
-    onProgress: (read) => onProgress?.({ ...read, secondsLeft: secondsLeft(read) }),
+    units: unit === undefined ? undefined : unitFieldOf(unit),
+    onProgress: (done) => onProgress?.({ ...done, secondsLeft: secondsLeft(done) }),
   });
-  const checked = report.documents > 0 ? await check(options, reader, report.bytes) : { warnings: [] };
-  return { ...report, ...(first.text !== '' && { beginning: first.text }), ...checked };
+  return {
+    ...report,
+    ...(first.text !== '' && { beginning: first.text }),
+    ...(unit !== undefined && units && { privacyUnits: { unit, ...units.count } }),
+  };
+}
+
+/**
+ * What a peer would learn from files, and what it would leave out and why. Throws `TokenizerError`, `DocumentsError`
+ * for a path where nothing is, and `RunError` `no-store`, `not-text` for a folder without a run of text.
+ */
+export async function describeTexts(options: TextsOptions): Promise<DescribedTexts> {
+  const { directory } = options;
+  const found: Reader =
+    directory === undefined ? { tokenizer: await tokenizerAt(options.tokenizer) } : await readerOf(directory);
+  const reader = { ...found, unit: options.unit ?? found.unit };
+  try {
+    const report = await read(options, reader);
+    return {
+      ...report,
+      ...(report.documents > 0 ? await check(options, reader, report.bytes) : { warnings: [] }),
+    };
+  } catch (error) {
+    if (!(error instanceof FactError) || error.code !== 'no-unit') throw error;
+    return { ...(await read(options, { ...reader, unit: undefined })), warnings: [], refusal: error.message };
+  }
 }

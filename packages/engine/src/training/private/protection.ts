@@ -65,6 +65,7 @@ export function openProtection(init: {
       ledger,
       own: join(directory, 'privacy'),
       guarantee,
+      largestGroup: units.largestGroup,
       marks: units.marks,
       contents: units.contents,
       ...(declaredUnits === undefined ? { plan } : plan(declaredUnits)),

@@ -1,0 +1,22 @@
+import { BudgetError } from './errors.ts';
+import type { BudgetData } from './index.ts';
+import type { Spending } from './spendings.ts';
+
+/** What a charge records of how the data are grouped. */
+export const groupingOf = ({ largestGroup }: BudgetData): Pick<Spending, 'isGrouped'> =>
+  largestGroup === undefined ? {} : { isGrouped: true };
+
+/** An ε for each record does not bound a group of records. Throws `BudgetError` `other-unit`. */
+export function expectSameGrouping(
+  { guarantee: { unit }, largestGroup = 1 }: BudgetData,
+  spendings: readonly Spending[],
+): void {
+  if (largestGroup <= 1 || spendings.every(({ isGrouped, count }) => isGrouped || count !== undefined))
+    return;
+  throw new BudgetError(
+    `cannot add to the privacy budget of these data: their column "${unit}" groups up to ${largestGroup} records, but ` +
+      'earlier steps were charged for each record alone (murmur 0.5.0 ignored that column), so the recorded ε does not ' +
+      'hold for a group. To continue with a guarantee for each record only, rename the column',
+    { code: 'other-unit', unit, wanted: unit },
+  );
+}
