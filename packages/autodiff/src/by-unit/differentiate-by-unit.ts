@@ -14,6 +14,7 @@ import { forUnits } from './not-by-unit.ts';
 import { oneUnit } from './one-unit.ts';
 import type { ByUnitRequest } from './request.ts';
 import { gradientsOfMany, gradientsOfOne } from './unit-gradients.ts';
+import { unitNorms } from './unit-norms.ts';
 
 /** The input that says which units count: 1 for a sample, 0 for filler. */
 const weightsName = 'unit:weights';
@@ -48,8 +49,7 @@ export function differentiateByUnit(model: Model, request: ByUnitRequest): Model
   const weights = graph.input(weightsName, 'float32', [batch]);
   const counts = op('Greater', [weights, graph.float32(0)]);
   const zero = graph.float32(0);
-  const square = parts.flatMap(({ squares }) => squares).reduce((sum, part) => op('Add', [sum, part]));
-  const norms = op('Where', [counts, op('Sqrt', [square]), zero]);
+  const norms = op('Where', [counts, unitNorms(backward, parts), zero]);
   const usable = op('And', [counts, op('LessOrEqual', [norms, graph.float32(largestFloat32)])]);
   const factors = op('Where', [usable, op('Mul', [weights, clipFactors(backward, norms, clipNorm)]), zero]);
   const sums = new Map(parts.flatMap((part) => [...part.sum({ factors, usable })]));

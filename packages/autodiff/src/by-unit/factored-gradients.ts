@@ -11,10 +11,14 @@ import { typeCodes } from '../element-types.ts';
 import { appendGradients, dependenciesOf } from '../reverse.ts';
 import type { RuleTable } from '../rules/rule.ts';
 import type { GradientPart, UnitFactors } from './gradient-parts.ts';
+import { inFloat64, limited, sumOf } from './unit-norms.ts';
 
 const products: ReadonlySet<string> = new Set(['MatMul', 'FusedMatMul', 'Gemm']);
 
 const isOne = (node: Node, attribute: string): boolean => intOf(node, attribute, 0) === 1;
+
+/** A product with a larger scale could overflow between its clipped factors and its result. */
+const scaleMax = 2 ** 10;
 
 /** Whether a node reads a matrix as the factor of all rows of another value, or as a table of rows. */
 function usesRows(node: Node, weight: string): boolean {
@@ -25,6 +29,7 @@ function usesRows(node: Node, weight: string): boolean {
   return (
     products.has(node.operator) &&
     isPlain &&
+    Math.abs(floatOf(node, 'alpha', 1)) <= scaleMax &&
     second === weight &&
     first !== weight &&
     !others.includes(weight)
@@ -66,7 +71,7 @@ export function factoredParameters(
   return new Set(parameters.filter(isFactored));
 }
 
-/** One use of a matrix, with the units apart: Σ_t of each step's rows times its columns, times a scale. */
+/** One use of a matrix, with the units apart: Σ_t of each step's rows times its columns, times a scale. In float64. */
 interface Use {
   /** Numbers along the matrix's rows [batch, steps, rows], or which row it is [batch, steps]. */
   readonly rows: string;
@@ -75,9 +80,10 @@ interface Use {
   readonly scale: number;
 }
 
-function useOf({ op, graph, shapeOf }: Backward, batch: number, node: Node, gradient: string): Use {
+function useOf(backward: Backward, batch: number, node: Node, gradient: string): Use {
+  const { op, graph, shapeOf } = backward;
   const apart = (value: string): string =>
-    op('Reshape', [value, graph.int64s([batch, -1, Number(shapeOf(value).at(-1))])]);
+    inFloat64(backward, op('Reshape', [value, graph.int64s([batch, -1, Number(shapeOf(value).at(-1))])]));
   if (node.operator === 'Gather') {
     const [table = '', indices = ''] = node.inputs;
     const count = graph.int64(Number(shapeOf(table)[0]));
@@ -126,11 +132,34 @@ function squareOf(backward: Backward, uses: readonly Use[]): string {
       ]);
       const sum = op('ReduceSum', [pairs, graph.int64s([1, 2])], { keepdims: int(0) });
       const factor = left.scale * right.scale * (distance === 0 ? 1 : 2);
-      return factor === 1 ? sum : op('Mul', [sum, graph.float32(factor)]);
+      return factor === 1 ? sum : op('Mul', [sum, graph.float64(factor)]);
     }),
   );
   // Rounding may leave less than nothing of values that cancel each other.
-  return op('Abs', [parts.reduce((sum, part) => op('Add', [sum, part]))]);
+  return op('Abs', [sumOf(backward, parts)]);
+}
+
+/**
+ * Bounds the rounding of one matrix's gradient, squared: [batch]. A sum of n terms is off by at most n roundoffs of the sum
+ * of their norms (Higham 2002, section 3.1). That holds for the float32 sum over all steps of the batch, and for the
+ * float64 sum in `squareOf`, whose root is taken.
+ */
+function squaredErrorOf(backward: Backward, batch: number, parameter: string, uses: readonly Use[]): string {
+  const { op, graph, shapeOf } = backward;
+  const reduced = (operator: string, value: string): string =>
+    op(operator, [value, graph.int64s([-1])], { keepdims: int(0) });
+  const normsOf = (factor: string): string =>
+    limited(backward, op('Sqrt', [reduced('ReduceSumSquare', factor)]));
+  const terms = uses.map(({ rows, columns, scale }) => {
+    const isTable = shapeOf(rows).length === 2;
+    const norms = isTable ? normsOf(columns) : op('Mul', [normsOf(rows), normsOf(columns)]);
+    return op('Mul', [reduced('ReduceSum', norms), graph.float64(Math.max(1, Math.abs(scale)))]);
+  });
+  const steps = uses.reduce((sum, { columns }) => sum + Number(shapeOf(columns)[1]), 0);
+  const sides = shapeOf(parameter).reduce<number>((sum, size) => sum + Number(size), 0);
+  const share = (batch * steps + 3) * 2 ** -24 + Math.sqrt((sides + steps ** 2 + 3) * 2 ** -53);
+  const error = op('Mul', [sumOf(backward, terms), graph.float64(share)]);
+  return op('Mul', [error, error]);
 }
 
 /** The gradients of parameters from the nodes of the stacked graph that read them, and the gradients of these nodes. */
@@ -167,8 +196,13 @@ export function factoredGradients(
       value,
     );
   };
+  const matrices = [...parameters].map((parameter) => {
+    const uses = usesOf(parameter);
+    return { square: squareOf(backward, uses), error: squaredErrorOf(backward, batch, parameter, uses) };
+  });
   return {
-    squares: [...parameters].map((parameter) => squareOf(backward, usesOf(parameter))),
+    squares: matrices.map(({ square }) => square),
+    squaredErrors: matrices.map(({ error }) => error),
     sum(by) {
       const seeds = readers.map((node): [string, string] => [
         node.outputs[0] ?? '',

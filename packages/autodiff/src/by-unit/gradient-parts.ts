@@ -1,6 +1,7 @@
 /** The gradients of some parameters, unit by unit, in whichever form is cheapest to measure and to sum. */
 import { int } from '@murmuration/onnx';
 import type { Backward } from '../backward.ts';
+import { inFloat64 } from './unit-norms.ts';
 
 /** What each unit's gradient is multiplied by before it is added. */
 export interface UnitFactors {
@@ -12,8 +13,10 @@ export interface UnitFactors {
 
 /** One form of gradients. */
 export interface GradientPart {
-  /** Squares of the lengths of each unit's gradients, to be added up: [batch] each. */
+  /** Squares of the lengths of each unit's gradients, to be added up: float64 [batch] each. */
   readonly squares: readonly string[];
+  /** The same of bounds on how far rounding takes what `sum` adds from what was measured. */
+  readonly squaredErrors: readonly string[];
   /** By parameter, the sum over the units. */
   sum(by: UnitFactors): ReadonlyMap<string, string>;
 }
@@ -30,7 +33,10 @@ export function gradientRows(
     ([parameter, gradient]) => [parameter, op('Reshape', [gradient, shape])] as const,
   );
   return {
-    squares: rows.map(([, row]) => op('ReduceSumSquare', [row, graph.int64s([1])], { keepdims: int(0) })),
+    squares: rows.map(([, row]) =>
+      op('ReduceSumSquare', [inFloat64(backward, row), graph.int64s([1])], { keepdims: int(0) }),
+    ),
+    squaredErrors: [],
     sum({ factors, usable }) {
       const column = op('Reshape', [usable, graph.int64s([batch, 1])]);
       const line = op('Reshape', [factors, graph.int64s([1, batch])]);
