@@ -34,3 +34,23 @@ export const growth = [
   { peers: 1, records: 20_000 },
   { peers: 3, records: 20_000 },
 ] as const;
+
+/** One-run auditing. */
+export const audit = {
+  canaries: 49_152,
+  /** So many canaries can prove a little more than this ε; each further unit of ε takes 2.7 times as many. */
+  epsilonMax: 8,
+  /** The default of `--privacy`. The bound weakens with δ times the canaries: at 1e-5 it cannot reach 8. */
+  delta: 1e-6,
+  significance: 0.05,
+  /**
+   * Shares of the canaries that are guessed to be in the data. Few guesses prove most under noise, and many without; 45 %
+   * are trained on, since a tenth of the included ones is held out.
+   */
+  guessShares: [0.02, 0.4],
+  rounds: 4,
+  steps: 5,
+  accumulate: 4,
+  /** A lot as a share of all canaries: a sampling rate of 0.28, at which 20 steps draw nearly every unit. */
+  lotShare: 1 / 8,
+} as const;

@@ -6,14 +6,14 @@ import { parseArgs } from 'node:util';
 import { removeTree } from '@murmuration/files';
 import { formatTable } from '../../../packages/cli/src/terminal/table.ts';
 import { shuffled } from '../leaks/records.ts';
+import { type AuditFigures, auditPromises } from './audit-promises.ts';
 import { baseModel } from './base-model.ts';
 import { epsilons, growth, sizes } from './defaults.ts';
 import { readGlosses } from './glosses.ts';
 import { Laboratory } from './laboratory.ts';
 
 /** What a promise of one ε costs and hides; losses in bits per byte of records that nobody has. */
-interface PrivacyFigures {
-  readonly epsilon: number;
+interface PrivacyFigures extends AuditFigures {
   readonly lossPlain: number;
   readonly lossPrivate: number;
   readonly lossUntrained: number;
@@ -75,12 +75,14 @@ export async function bench(options: readonly string[]): Promise<object> {
     args: [...options],
     options: {
       quick: { type: 'boolean', default: false },
+      audit: { type: 'boolean', default: false },
       growth: { type: 'boolean', default: false },
       epsilon: { type: 'string', multiple: true, default: epsilons.map(String) },
     },
   });
   const promised = values.epsilon.map(Number);
   if (!promised.every((epsilon) => epsilon > 0)) throw new Error('--epsilon: expected numbers above 0');
+  if (values.audit && values.growth) throw new Error('expected --audit or --growth, got both');
   const size = values.quick ? 'quick' : 'full';
   const { peers, records } = sizes[size];
   const startedMs = performance.now();
@@ -88,6 +90,8 @@ export async function bench(options: readonly string[]): Promise<object> {
     console.log(`${((performance.now() - startedMs) / 60_000).toFixed(1).padStart(5)} min  ${what}`);
   const directory = mkdtempSync(join(tmpdir(), 'murmuration-privacy-'));
   try {
+    const audits = values.growth ? [] : await auditPromises(join(directory, 'audit'), promised);
+    if (values.audit) return { ...audits.at(-1), all: audits };
     tell('the model that everybody has');
     const file = await baseModel();
     const glosses = shuffled(await readGlosses(), 'glosses');
@@ -96,10 +100,11 @@ export async function bench(options: readonly string[]): Promise<object> {
     const plain = await laboratory.teach(0, peers, records);
     const attackAucPlain = await laboratory.attack(0);
     const all: PrivacyFigures[] = [];
-    for (const epsilon of promised) {
+    for (const audited of audits) {
+      const { epsilon } = audited;
       const kept = await laboratory.teach(epsilon, peers, records);
       all.push({
-        epsilon,
+        ...audited,
         lossPlain: plain.after,
         lossPrivate: kept.after,
         lossUntrained: plain.before,

@@ -40,7 +40,7 @@ function writeSamples(folder: string, samples: Samples): string {
 }
 
 /** An array as NumPy stores it, version 1.0. */
-function npy(type: string, shape: readonly number[], data: Float32Array | BigInt64Array): Uint8Array {
+export function npy(type: string, shape: readonly number[], data: Float32Array | BigInt64Array): Uint8Array {
   const fields = `{'descr': '${type}', 'fortran_order': False, 'shape': (${shape.join(', ')},), }`;
   const header = `${fields.padEnd(Math.ceil((fields.length + 11) / 64) * 64 - 11)}\n`;
   const length = Uint8Array.of(header.length & 0xff, header.length >> 8);
