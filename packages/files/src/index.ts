@@ -8,6 +8,7 @@
  */
 
 export { type ChangingText, changingText } from './changing-text.ts';
+export { fileNamesIn } from './file-names.ts';
 export { type FileSystem, fileSystem } from './file-system.ts';
 export { flushFile, flushFolder, flushFolderSync } from './flush.ts';
 export { whenFree, whenFreeSync } from './held-files.ts';

@@ -2,12 +2,13 @@
  * What the owner's institution allows a peer, in the folder's file `policy.toml`. Whoever may write that file approves:
  * murmur only reads it. A file with a mistake allows nothing.
  */
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { type Cid, cidOf } from '@murmuration/base';
 import { type ChangingText, changingText } from '@murmuration/files';
 import { parse, TomlError } from 'smol-toml';
 import { policyFileBytesMax, quotedLineMax } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
+import { misnamedPolicy } from './misnamed-policy.ts';
 import { type PolicyKey, type PolicyValues, policyKeys, policySchema } from './policy-keys.ts';
 
 /** A policy, and where it says what. */
@@ -95,6 +96,19 @@ export class PolicyFile {
 
   /** `undefined` where there is none. Throws `PeerError` `bad-policy`, also for a file that this user may not read. */
   read(): Policy | undefined {
+    const policy = this.#read();
+    const misnamed = misnamedPolicy(dirname(this.#path), policy !== undefined);
+    if (misnamed !== undefined) {
+      const place = join(dirname(this.#path), misnamed);
+      throw new PeerError(
+        `${place} looks like a policy, but only policy.toml is read. Rename it to that, or move it out of the data directory`,
+        { code: 'bad-policy', place },
+      );
+    }
+    return policy;
+  }
+
+  #read(): Policy | undefined {
     let text: string | undefined;
     try {
       text = this.#text.read();

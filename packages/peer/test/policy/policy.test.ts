@@ -96,6 +96,38 @@ test('limits may be stricter than the policy, not looser; ways that are not list
   checkWay(directory, 'backup');
 });
 
+test('a file that is nearly policy.toml allows nothing, and a backup of one has no effect', (t) => {
+  const directory = folderWith(t, '');
+  const withFile = (name: string, check: () => void): void => {
+    writeFileSync(join(directory, name), 'ways = []');
+    check();
+    rmSync(join(directory, name));
+  };
+  const isRefused = (name: string): void =>
+    withFile(name, () =>
+      assert.throws(
+        () => checkWay(directory, 'export'),
+        { code: 'bad-policy', message: /only policy\.toml is read/ },
+        name,
+      ),
+    );
+  isRefused('policy.toml.txt');
+  withFile('policy.docx', () => checkWay(directory, 'export'));
+  rmSync(join(directory, 'policy.toml'));
+  for (const name of [
+    'policy.toml.txt',
+    'POLICY.TOML.TXT',
+    'policy.txt',
+    'policy',
+    'policy (1).toml',
+    'policy.yaml',
+  ])
+    isRefused(name);
+  withFile('Policy.toml', () => assert.throws(() => checkWay(directory, 'export')));
+  for (const name of ['policy.toml.bak', 'policy.toml~', '.policy.toml.swp'])
+    withFile(name, () => assert.equal(readPolicy(directory), undefined));
+});
+
 test('a running peer keeps to a changed policy, notes the change, and stops where it is forbidden', async (t) => {
   const { run, start } = await createStage(t, { rounds: 100_000 });
   const { peer, until } = await start();
