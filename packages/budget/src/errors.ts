@@ -12,10 +12,18 @@ export type BudgetErrorCode =
 
 export class BudgetError extends FactError<BudgetErrorCode> {}
 
+const unwritable: readonly (string | undefined)[] = ['EACCES', 'EPERM', 'EROFS', 'ENOENT', 'ENOTDIR'];
+
 /** A file operation's error, by what was to be done. */
-export const diskError = (cause: unknown, path: string): BudgetError =>
-  new BudgetError(
-    `cannot keep what was spent of the privacy budget in ${path}: ${(cause as Error).message}`,
+export function diskError(cause: unknown, path: string): BudgetError {
+  if (cause instanceof BudgetError) return cause;
+  const { code, message } = cause as NodeJS.ErrnoException;
+  const remedy = unwritable.includes(code)
+    ? '. Set MURMUR_PRIVACY_LEDGER to a folder that this user can write'
+    : '';
+  return new BudgetError(
+    `cannot keep what was spent of the privacy budget in ${path}: ${message}${remedy}`,
     { code: 'disk', path },
     { cause },
   );
+}

@@ -16,9 +16,19 @@
  */
 import type { Guarantee } from '@murmuration/privacy';
 
+export { type Declaration, declare } from './declaration.ts';
 export { BudgetError, type BudgetErrorCode } from './errors.ts';
 export { openBudget } from './open-budget.ts';
 export { noteProtected, type ProtectedPath, protectedPathIn } from './protected-paths.ts';
+export {
+  clearRestored,
+  isInUse,
+  isLedgerOf,
+  isMarkedRestored,
+  markRestored,
+  registerPeer,
+  unregisterPeer,
+} from './restored.ts';
 
 export interface BudgetData {
   /** Folder in which all peers of this machine count. Made if missing. */
@@ -32,6 +42,8 @@ export interface BudgetData {
   readonly marks: BigUint64Array;
   /** The same of each record's content, by which data are known whatever counts as a unit; `marks` unless given. */
   readonly contents?: BigUint64Array;
+  /** Where the data were read from. Spending on earlier data of these paths or of `own` counts, unless `declare` says otherwise. */
+  readonly paths?: readonly string[] | undefined;
 }
 
 export interface StepPlan {

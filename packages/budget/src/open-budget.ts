@@ -16,19 +16,21 @@ import {
   pldNoiseFor,
   pldStepsWithin,
 } from '@murmuration/privacy';
+import { type Cohort, cohortOf, linksOf, versionOf } from './cohorts.ts';
 import {
   type Collection,
   collectionIds,
   collectionOf,
   readCollections,
-  related,
   writeCollection,
 } from './collections.ts';
+import { declarationIn, declare } from './declaration.ts';
 import { BudgetError, diskError } from './errors.ts';
 import { expectSameGrouping, groupingOf } from './grouping.ts';
 import type { Budget, BudgetData, BudgetInit, CountedBudgetInit } from './index.ts';
 import { shared, union } from './marks.ts';
 import { noisyCount } from './noisy-count.ts';
+import { clearRestored } from './restored.ts';
 import { type Spending, Spendings } from './spendings.ts';
 
 const logOf = (folder: string, { id }: Collection): Spendings => new Spendings(join(folder, id, 'spent'));
@@ -37,6 +39,7 @@ const logOf = (folder: string, { id }: Collection): Spendings => new Spendings(j
 function bring(from: string, to: string, collections: readonly Collection[]): void {
   for (const collection of collections) {
     writeCollection(to, collection);
+    linksOf(to, collection.id).include(linksOf(from, collection.id).read());
     const there = logOf(to, collection);
     there.add([...logOf(from, collection).all].filter((spending) => !there.has(spending)));
   }
@@ -63,6 +66,8 @@ class Phases {
 const roundedUp = (noise: number): number => Math.ceil(noise * 1_000) / 1_000;
 /** Beyond this share of ε no new noise is chosen. */
 const nearlyUsed = 0.95;
+/** `murmur status` rounds ε to two decimals. */
+const roundingError = 0.005;
 
 class DataBudget implements Budget {
   readonly rate: number;
@@ -80,7 +85,7 @@ class DataBudget implements Budget {
   /** By collection: all that counts for these data. */
   #logs: ReadonlyMap<string, Spendings> = new Map();
   /** What the ledger had when that was found. */
-  #collections = '';
+  #version = '';
   #phases = new Phases([]);
   #stepsLeft = 0;
 
@@ -91,7 +96,8 @@ class DataBudget implements Budget {
     for (const folder of [ledger, own]) mkdirSync(folder, { recursive: true, mode: 0o700 });
     bring(own, ledger, readCollections(own));
     // What is refused leaves no trace that would join other data to these.
-    const known = this.#find();
+    const declared = declarationIn(own);
+    const { known, links } = this.#find(declared.newCohort);
     const others = known.filter(({ id }) => !this.#logs.has(id));
     this.leftOut = others.map((each) => shared(marks, each.marks)).reduce(union, new BigUint64Array());
     this.#expectOneUnit();
@@ -101,7 +107,13 @@ class DataBudget implements Budget {
     this.noise = this.#chooseNoise(steps);
     this.#own = collectionOf(known, this.#marks);
     writeCollection(ledger, this.#own);
-    bring(ledger, own, related(this.#find(), this.#marks));
+    linksOf(ledger, this.#own.id).include(links);
+    bring(ledger, own, this.#find().collections);
+    if (declared.spent !== undefined) {
+      this.#topUp(declared.spent);
+      clearRestored(own);
+    }
+    declare(own, {});
     this.#count();
   }
 
@@ -127,14 +139,14 @@ class DataBudget implements Budget {
       this.#stepsLeft -= steps;
       if (this.#readOn() && this.spent > guarantee.epsilon) throw this.#end();
     } catch (error) {
-      throw error instanceof BudgetError ? error : diskError(error, `${ledger} and ${own}`);
+      throw diskError(error, `${ledger} and ${own}`);
     }
   }
 
   /** Counts what others have charged since; gives whether they have. */
   #readOn(): boolean {
     const others = [...this.#logs.values()].flatMap((log) => log.readOn());
-    if (others.length === 0 && this.#collections === collectionIds(this.#init.ledger).join()) return false;
+    if (others.length === 0 && this.#version === versionOf(this.#init.ledger)) return false;
     this.#find();
     this.#expectOneUnit();
     this.#count();
@@ -145,18 +157,37 @@ class DataBudget implements Budget {
     const { guarantee } = this.#init;
     return new BudgetError(
       `the privacy budget of these data is used up: ${this.spent.toFixed(2)} of ${guaranteeInWords(guarantee)}, ` +
-        'by all peers of this machine that have trained on them',
+        'by all peers of this machine that have trained on them, or on earlier data of the same peer or path',
       { code: 'budget-spent', spent: this.spent, ...guarantee },
     );
   }
 
-  /** Gives all that the ledger has. */
-  #find(): readonly Collection[] {
-    const { ledger } = this.#init;
-    const all = readCollections(ledger);
-    this.#collections = all.map(({ id }) => id).join();
-    this.#logs = new Map(related(all, this.#marks).map((each) => [each.id, logOf(ledger, each)]));
-    return all;
+  /** Finds what counts for the data; `known` is all that the ledger has. */
+  #find(isNew = false): Cohort & { readonly known: readonly Collection[] } {
+    const { ledger, own, paths = [] } = this.#init;
+    this.#version = versionOf(ledger);
+    const known = readCollections(ledger);
+    const cohort = cohortOf({
+      ledger,
+      collections: known,
+      marks: this.#marks,
+      paths,
+      own: collectionIds(own),
+      isNew,
+    });
+    this.#logs = new Map(cohort.collections.map((each) => [each.id, logOf(ledger, each)]));
+    return { ...cohort, known };
+  }
+
+  /** Charges as many steps as the ledger lacks of an ε that the owner has declared, rounded up. */
+  #topUp(declared: number): void {
+    const { own, guarantee } = this.#init;
+    const { rate, noise } = this;
+    const spent = new Phases(this.#spendings).all;
+    if (declared <= pldEpsilonOf(spent, guarantee.delta)) return;
+    const steps = 1 + pldStepsWithin({ ...guarantee, epsilon: declared + roundingError, rate, noise, spent });
+    const spending = { name: `${this.#life}-declared`, unit: guarantee.unit, rate, noise, steps };
+    for (const log of [this.#logs.get(this.#own.id), logOf(own, this.#own)]) log?.add([spending]);
   }
 
   get #spendings(): readonly Spending[] {
@@ -187,7 +218,7 @@ class DataBudget implements Budget {
     }
     throw new BudgetError(
       `these data are protected by unit=${other.unit}, and another unit cannot be added to that: ` +
-        `use --privacy ${guaranteeInWords({ ...guarantee, unit: other.unit })}`,
+        `use --privacy ${guaranteeInWords({ ...guarantee, unit: other.unit })}, or --privacy-new-cohort for other people`,
       { code: 'other-unit', unit: other.unit, wanted: guarantee.unit },
     );
   }

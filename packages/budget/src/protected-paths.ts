@@ -2,50 +2,64 @@
  * Which files and folders are trained on with a promise, by any peer of this user and machine. A second peer that forgets
  * `--privacy` would give away without a word what the first one protects.
  */
-import { appendFileSync, existsSync, mkdirSync, readFileSync, realpathSync } from 'node:fs';
-import { join, sep } from 'node:path';
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { type Guarantee, guaranteeInWords } from '@murmuration/privacy';
+import { namesOf, overlapWith } from './data-paths.ts';
+import { diskError } from './errors.ts';
+import { findCopy, fingerprintsOf } from './fingerprints.ts';
+import { JsonLines } from './json-lines.ts';
 
 export interface ProtectedPath {
   readonly path: string;
-  /** What was promised first, in words. */
+  /** The promise, in words. */
   readonly privacy: string;
+  /** Where the path itself is not among the data: their file that equals a protected one. */
+  readonly copy?: string;
 }
 
-const fileOf = (ledger: string): string => join(ledger, 'protected.jsonl');
+interface Line extends Omit<ProtectedPath, 'copy'> {
+  /** Fingerprints; 0.5.0 wrote none. */
+  readonly files?: readonly string[];
+}
 
-/** A path that is gone protects nothing, and half a line was never whole. */
-function readLine(line: string): readonly ProtectedPath[] {
+const linesIn = (ledger: string): JsonLines<Line> =>
+  new JsonLines<Line>(join(ledger, 'protected.jsonl'), {
+    isValid: ({ path, privacy }) => typeof path === 'string' && typeof privacy === 'string',
+    remedy: 'It named protected data: delete the line, then start their peer with --privacy',
+  });
+
+/** Records that these files, folders and patterns are protected; durable when it returns. Throws `BudgetError` `disk`. */
+export function noteProtected(ledger: string, data: readonly string[], guarantee: Guarantee): void {
+  const privacy = guaranteeInWords(guarantee);
+  const files = fingerprintsOf(data);
   try {
-    return line ? [JSON.parse(line) as ProtectedPath] : [];
-  } catch {
-    return [];
+    mkdirSync(ledger, { recursive: true, mode: 0o700 });
+    linesIn(ledger).include(
+      namesOf(data).map((path, index) => ({ path, privacy, files: index === 0 ? files : [] })),
+    );
+  } catch (error) {
+    throw diskError(error, ledger);
   }
 }
 
-const protectedPaths = (ledger: string): readonly ProtectedPath[] =>
-  existsSync(fileOf(ledger)) ? readFileSync(fileOf(ledger), 'utf8').split('\n').flatMap(readLine) : [];
-
-const realPaths = (data: readonly string[]): readonly string[] =>
-  data.filter((path) => existsSync(path)).map((path) => realpathSync(path));
-
-const isWithin = (inner: string, outer: string): boolean =>
-  inner === outer || inner.startsWith(outer.endsWith(sep) ? outer : `${outer}${sep}`);
-
-/** Keeps that these files and folders are protected. */
-export function noteProtected(ledger: string, data: readonly string[], guarantee: Guarantee): void {
-  const known = new Set(protectedPaths(ledger).map(({ path }) => path));
-  const fresh = realPaths(data).filter((path) => !known.has(path));
-  if (fresh.length === 0) return;
-  mkdirSync(ledger, { recursive: true, mode: 0o700 });
-  const lines = fresh.map((path) => `\n${JSON.stringify({ path, privacy: guaranteeInWords(guarantee) })}\n`);
-  appendFileSync(fileOf(ledger), lines.join(''), { mode: 0o600 });
+/**
+ * The protected path that is one of these, within one or around one, or that had a file of which these have a copy; the
+ * first, if there are several. Throws `BudgetError` `disk`.
+ */
+export function protectedPathIn(ledger: string, data: readonly string[]): ProtectedPath | undefined {
+  const lines = linesIn(ledger).read();
+  if (lines.length === 0) return undefined;
+  const overlaps = overlapWith(data);
+  const found = lines.find(({ path }) => overlaps(path));
+  if (found) return { path: found.path, privacy: found.privacy };
+  const copy = findCopy(data, new Set(lines.flatMap(({ files = [] }) => files)));
+  const original = copy && lines.find(({ files }) => files?.includes(copy.fingerprint));
+  return original && { path: original.path, privacy: original.privacy, copy: copy.path };
 }
 
-/** The first path that is protected, and is one of these, within one, or around one. */
-export const protectedPathIn = (ledger: string, data: readonly string[]): ProtectedPath | undefined => {
-  const paths = realPaths(data);
-  return protectedPaths(ledger).find((each) =>
-    paths.some((path) => isWithin(path, each.path) || isWithin(each.path, path)),
-  );
-};
+/** Paths that 0.5.0 protected: it did not record which collection came from them. */
+export const unlinkedPaths = (ledger: string): readonly string[] =>
+  linesIn(ledger)
+    .read()
+    .flatMap(({ path, files }) => (files ? [] : [path]));

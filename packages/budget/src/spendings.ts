@@ -2,9 +2,7 @@
  * What was spent, as a file that only grows: a line for each charge, which has a name of its own. So two files of the
  * same collection are put together by the names, and processes that write at the same time lose nothing.
  */
-import { closeSync, existsSync, fstatSync, fsyncSync, openSync, readSync, writeSync } from 'node:fs';
-import { dirname } from 'node:path';
-import { flushFolderSync } from '@murmuration/files';
+import { JsonLines } from './json-lines.ts';
 
 export interface Spending {
   readonly name: string;
@@ -18,22 +16,20 @@ export interface Spending {
   readonly count?: number;
 }
 
-/** A line that a dying machine wrote in part was never counted on. */
-function readLine(line: string): Spending | undefined {
-  try {
-    return line ? (JSON.parse(line) as Spending) : undefined;
-  } catch {
-    return undefined;
-  }
-}
+const isSpending = ({ name, unit, rate, noise, steps }: Partial<Spending>): boolean =>
+  [name, unit].every((text) => typeof text === 'string') &&
+  [rate, noise, steps].every((number) => typeof number === 'number' && number >= 0);
+
+const remedy =
+  'Its charge is unknown: delete the line, then start with --privacy-spent EPSILON, the last ε that murmur status showed';
 
 export class Spendings {
-  readonly #path: string;
+  readonly #lines: JsonLines<Spending>;
   readonly #known = new Map<string, Spending>();
-  #readTo = 0;
 
+  /** Throws `BudgetError` `disk` for a damaged line, as `readOn` does. */
   constructor(path: string) {
-    this.#path = path;
+    this.#lines = new JsonLines<Spending>(path, { isValid: isSpending, remedy });
     this.readOn();
   }
 
@@ -47,36 +43,14 @@ export class Spendings {
 
   /** Reads what others have written since. Gives what is new. */
   readOn(): readonly Spending[] {
-    if (!existsSync(this.#path)) return [];
-    const file = openSync(this.#path, 'r');
-    try {
-      const bytes = Buffer.alloc(Math.max(0, fstatSync(file).size - this.#readTo));
-      const length = readSync(file, bytes, 0, bytes.length, this.#readTo);
-      // Each line ends with a break: what stands behind the last one may still be written.
-      const end = bytes.lastIndexOf('\n', length - 1) + 1;
-      this.#readTo += end;
-      const found = bytes.toString('utf8', 0, end).split('\n').map(readLine);
-      const fresh = found.filter((each): each is Spending => each !== undefined && !this.has(each));
-      for (const each of fresh) this.#known.set(each.name, each);
-      return fresh;
-    } finally {
-      closeSync(file);
-    }
+    const fresh = this.#lines.read().filter((each) => !this.has(each));
+    for (const each of fresh) this.#known.set(each.name, each);
+    return fresh;
   }
 
   /** Durable when it returns. */
   add(spendings: readonly Spending[]): void {
-    if (spendings.length === 0) return;
-    const isNew = !existsSync(this.#path);
-    const file = openSync(this.#path, 'a', 0o600);
-    try {
-      // It may stand behind half a line.
-      writeSync(file, `\n${spendings.map((each) => JSON.stringify(each)).join('\n')}\n`);
-      fsyncSync(file);
-    } finally {
-      closeSync(file);
-    }
-    if (isNew) flushFolderSync(dirname(this.#path));
+    this.#lines.append(spendings);
     for (const each of spendings) this.#known.set(each.name, each);
   }
 }

@@ -1,9 +1,18 @@
 import assert from 'node:assert/strict';
-import { appendFileSync, cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import {
+  appendFileSync,
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { type Budget, type BudgetInit, openBudget } from '@murmuration/budget';
+import { type Budget, type BudgetInit, declare, openBudget } from '@murmuration/budget';
 import { parseGuarantee, pldEpsilonOf } from '@murmuration/privacy';
 
 const marksFrom = (first: number, count: number): BigUint64Array =>
@@ -196,4 +205,103 @@ test('steps from before there were counts keep their noise and stay spent', () =
     const budget = open(counted);
     assert.deepEqual([budget.noise, budget.spent], [old.noise, old.spent]);
     assert.ok(useUp(budget) < 260 && budget.spent <= 4);
+  }));
+
+test('data in which no record matches share the budget of the same peer or an overlapping path', () =>
+  inFolder((at, open) => {
+    const exported = (number: number, own: string, path: string): Budget =>
+      open({ own: at(own), marks: marksFrom(10_000 * number, 1_000), paths: [at(path)] });
+    const first = exported(0, 'peer', 'records');
+    first.charge(300);
+    assert.equal(exported(1, 'peer', 'moved').spent, first.spent);
+    assert.equal(exported(2, 'second', 'records/2026').spent, first.spent);
+    assert.equal(exported(3, 'third', 'records/*.csv').spent, first.spent);
+    assert.equal(exported(4, 'unrelated', 'records-of-others').spent, 0);
+    // A copy of the second export, with another peer and path.
+    const copy = exported(1, 'fourth', 'copy');
+    assert.equal(copy.spent, first.spent);
+    useUp(copy);
+    assert.throws(() => first.charge(10), { code: 'budget-spent' });
+  }));
+
+test('a new cohort gets one budget of its own, and records that match keep theirs', () =>
+  inFolder((at, open) => {
+    const exported = (number: number, newCohort = false): Budget => {
+      if (newCohort) declare(at('peer'), { newCohort });
+      return open({ marks: marksFrom(10_000 * number, 1_000), paths: [at('records')] });
+    };
+    const first = exported(0);
+    first.charge(300);
+    assert.equal(exported(0, true).spent, first.spent);
+    assert.equal(exported(1).spent, first.spent);
+    const cohort = exported(1, true);
+    assert.equal(cohort.spent, 0);
+    cohort.charge(100);
+    assert.deepEqual([exported(1).spent, exported(1, true).spent], [cohort.spent, cohort.spent]);
+    assert.equal(exported(0).spent, first.spent);
+    // The declaration is used up: the next export may be of either cohort.
+    const next = exported(2);
+    assert.ok(next.spent > first.spent);
+    next.charge(50);
+    const { spent } = exported(1);
+    assert.ok(spent > cohort.spent && spent < first.spent);
+    assert.equal(exported(1, true).spent, spent);
+    const moved = open({ ledger: at('elsewhere'), marks: marksFrom(10_000, 1_000) });
+    assert.equal(moved.spent, spent);
+  }));
+
+test('a new export on a path that 0.5.0 protected shares what 0.5.0 spent', () =>
+  inFolder((at, open) => {
+    const old = open();
+    old.charge(300);
+    mkdirSync(at('records'));
+    const line = { path: at('records'), privacy: 'epsilon=4,delta=1e-6,unit=document' };
+    writeFileSync(at('ledger/protected.jsonl'), `\n${JSON.stringify(line)}\n`);
+    const exported = (number: number, path: string): Budget =>
+      open({ own: at(`peer-${number}`), marks: marksFrom(10_000 * number, 1_000), paths: [at(path)] });
+    assert.deepEqual([exported(1, 'others').spent, exported(2, 'records').spent], [0, old.spent]);
+  }));
+
+test('a declared ε is charged once, and never lowers what was spent', () =>
+  inFolder((at, open) => {
+    const declared = (spent: number): Budget => {
+      declare(at('peer'), { spent });
+      return open();
+    };
+    assert.equal(declared(0).spent, 0);
+    const { spent } = declared(3.5);
+    assert.ok(spent > 3.505 && spent < 3.52, `${spent}`);
+    assert.deepEqual(
+      [declared(3.5).spent, declared(1).spent, open({ own: at('other') }).spent],
+      [spent, spent, spent],
+    );
+    assert.equal(declared(4).stepsLeft, 0);
+  }));
+
+test('a damaged charge is refused with its line, and the other copy restores it once it is deleted', () =>
+  inFolder((at, open) => {
+    for (const steps of [100, 200, 50]) open().charge(steps);
+    const { spent } = open();
+    const path = join(at('ledger'), readdirSync(at('ledger'))[0] as string, 'spent');
+    const whole = readFileSync(path, 'utf8');
+    const line = whole.split('\n')[3] as string;
+    for (const damaged of [
+      line.slice(0, 30),
+      line.slice(1),
+      line.replace('"steps"', '"stepz"'),
+      line.replace(':200', ':-200'),
+      '\0'.repeat(line.length),
+      'null',
+    ]) {
+      writeFileSync(path, whole.replace(line, damaged));
+      assert.throws(
+        () => open({ own: at('other') }),
+        { code: 'disk', message: /spent:4: .* damaged/ },
+        damaged,
+      );
+    }
+    writeFileSync(path, whole.trimEnd());
+    assert.equal(open({ own: at('other') }).spent, spent);
+    writeFileSync(path, whole.replace(line, ''));
+    assert.equal(open().spent, spent);
   }));

@@ -78,7 +78,13 @@ export interface EngineInit {
    * `declaredUnits`, which may be public, or else from a noisy count.
    */
   readonly privacy?:
-    | { readonly guarantee: Guarantee; readonly ledger: string; readonly declaredUnits?: number | undefined }
+    | {
+        readonly guarantee: Guarantee;
+        readonly ledger: string;
+        /** Spending on earlier data of these paths counts, too. */
+        readonly paths?: readonly string[] | undefined;
+        readonly declaredUnits?: number | undefined;
+      }
     | undefined;
   /**
    * What counts as one in data of a peer with `privacy`, for an engine that promises nothing: it holds out the same units.

@@ -15,8 +15,7 @@ import {
   savedConfig,
   trainsWith,
 } from './peer-config.ts';
-import { checkForgottenPrivacy } from './privacy/asked-privacy.ts';
-import { privacyLedger } from './privacy/ledger-folder.ts';
+import { ProtectedData } from './privacy/protected-data.ts';
 import { RunningPeer } from './running-peer.ts';
 import { loggedCalls } from './session/logged.ts';
 import { invitationSetting } from './session/sessions.ts';
@@ -45,8 +44,6 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
       code: 'bad-settings',
     });
   checkTrainer(config);
-  if (settled.privacy === undefined && trainsWith(config))
-    checkForgottenPrivacy(privacyLedger(), config.data);
   runDigest(runId);
   // Before others hear of a peer that could do nothing.
   await loadRuntime();
@@ -55,7 +52,14 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
     blobBytesMax: config.archive ? Number.POSITIVE_INFINITY : config.blobBytesMax,
   });
   const store = loggedCalls(opened, 'peer:store', /^(put|forget|reset|adopt|renew)/);
+  const save = (change: Partial<PeerConfigInput>): void =>
+    putJson(store, configSetting, { ...savedConfig(store), ...change });
   try {
+    const { privacyNewCohort: newCohort, privacySpent: spent } = init;
+    const protectedData = new ProtectedData(
+      { config, waives: init.config.privacy === null, newCohort, spent },
+      store,
+    );
     const peer = new RunningPeer({
       runId,
       config,
@@ -66,19 +70,25 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
       secret: init.secret ?? store.runSecret,
       store,
       onSend: components.onSend,
-      enter: () => enterRun(store, runId, init),
-      promise: () => putJson(store, configSetting, { ...savedConfig(store), privacy: config.privacy }),
-      withdraw: () =>
-        putJson(store, configSetting, { ...savedConfig(store), privacy: saved.privacy ?? null }),
-      remember: () => putJson(store, configSetting, settled),
+      enter() {
+        enterRun(store, runId, init);
+        // A peer that is killed before its settings have proved to work must not come back open to everybody.
+        const { allow, listen, mdns } = init.config;
+        if (allow) save({ allow });
+        if (listen) save({ listen });
+        if (mdns === false) save({ mdns });
+      },
+      promise: () => save({ privacy: config.privacy }),
+      withdraw: () => save({ privacy: saved.privacy, privacyUnits: saved.privacyUnits }),
+      remember() {
+        putJson(store, configSetting, settled);
+        protectedData.remember();
+      },
     });
     if (components.onEvent) peer.on((event) => components.onEvent?.(event));
     await peer.start();
     // Whoever joins while nobody answers is still to find the run after a restart.
-    if (init.config.bootstrap) {
-      const link = { bootstrap: init.config.bootstrap };
-      putJson(store, configSetting, { ...saved, ...link });
-    }
+    if (init.config.bootstrap) save({ bootstrap: init.config.bootstrap });
     return peer;
   } catch (error) {
     store.close();

@@ -20,6 +20,8 @@ export class PeerError extends FactError<
   | 'privacy-asked'
   /** Data that another peer of this machine protects, on which this one would train without noise. */
   | 'data-protected'
+  /** A restored peer, or one whose privacy ledger is missing, could spend its budget again. */
+  | 'spending-unknown'
   /** The engine would train without the noise that was promised. */
   | 'privacy-not-kept'
 > {}

@@ -28,6 +28,13 @@ export interface PeerInit {
    * says anything, nothing is limited, and the peer trains on battery, too.
    */
   readonly limits?: LimitsChange | undefined;
+  /**
+   * With `privacy`, for this start only: the data are of other people than earlier data of this peer or these paths, whose
+   * spending otherwise counts. Records that are recognized still count.
+   */
+  readonly privacyNewCohort?: boolean | undefined;
+  /** With `privacy`, for this start only: at least this ε is spent. A restored peer needs it where no ledger has that. */
+  readonly privacySpent?: number | undefined;
 }
 
 export interface PeerComponents {

@@ -1,5 +1,4 @@
 import { type Cid, type PeerId, type RunConfig, unitOf } from '@murmuration/base';
-import { noteProtected } from '@murmuration/budget';
 import {
   createNetwork,
   type Network,
@@ -30,7 +29,7 @@ import { Listeners, type PeerListener } from './events/listeners.ts';
 import { MetPeers } from './events/met-peers.ts';
 import type { PeerEvent } from './events/peer-event.ts';
 import type { PeerStatus } from './events/peer-status.ts';
-import { saveStatus } from './events/saved-status.ts';
+import { lastStatus, saveStatus } from './events/saved-status.ts';
 import { fetchBase } from './fetching/fetch-checkpoint.ts';
 import { fetchRun } from './fetching/fetch-run.ts';
 import { LimitsWatch } from './limits/limits-watch.ts';
@@ -39,7 +38,6 @@ import type { Peer } from './peer.ts';
 import { type PeerConfig, trainsWith } from './peer-config.ts';
 import { PolicyWatch } from './policy/policy-watch.ts';
 import { checkAskedPrivacy } from './privacy/asked-privacy.ts';
-import { privacyLedger } from './privacy/ledger-folder.ts';
 import { ReleaseNotices } from './releases/release-notices.ts';
 import { SentNotes } from './sent/note-sent.ts';
 import { ignored } from './session/logged.ts';
@@ -132,6 +130,8 @@ export class RunningPeer implements Peer {
     this.on((event) => {
       // Whoever stops it now wants to go on with the same.
       if (event.kind === 'reading') init.remember();
+      // Before the delta leaves: `murmur status` shows its cost also after a crash.
+      if (event.kind === 'contributed' && config.privacy) this.#saveStatus(this.status());
       if (event.kind === 'certified') this.#contributors = event.authors.length;
       if (event.kind === 'converged') this.#statusSavedMs = Number.NEGATIVE_INFINITY;
       if ((event.kind === 'ended' || event.kind === 'converged') && !init.serves)
@@ -352,8 +352,6 @@ export class RunningPeer implements Peer {
       throw error;
     });
     this.#init.remember();
-    const { privacy, data } = this.#config;
-    if (privacy && trainsWith(this.#config)) noteProtected(privacyLedger(), data, privacy);
     const steps = this.#sessions.current?.privacy?.stepsWithoutNoise;
     if (steps) this.#onEvent({ kind: 'trained-without-noise', steps });
     await this.#lookForFasterTrainer();
@@ -441,12 +439,22 @@ export class RunningPeer implements Peer {
   #tellStatus(isSaved: boolean): PeerStatus {
     const status = this.status();
     this.#onEvent({ kind: 'status', status });
-    if (isSaved)
-      saveStatus(this.#store, status, {
+    if (isSaved) this.#saveStatus(status);
+    return status;
+  }
+
+  #saveStatus(status: PeerStatus): void {
+    // Until the budget is open, what was spent is as it was.
+    const privacy =
+      status.privacy ?? (this.#config.privacy ? lastStatus(this.#store)?.status.privacy : undefined);
+    saveStatus(
+      this.#store,
+      { ...status, privacy },
+      {
         roster: this.#view?.members,
         met: this.#met.list(this.#network?.neighbours() ?? []),
-      });
-    return status;
+      },
+    );
   }
 
   #saveAddresses(): void {

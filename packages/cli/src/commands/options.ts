@@ -75,6 +75,11 @@ export function guaranteeOf(text: string): Guarantee {
   }
 }
 
+function spentEpsilon(text: string): number {
+  if (/^\d+(\.\d+)?$/.test(text)) return Number(text);
+  throw new InvalidArgumentError(`expected a number such as 0 or 3.25, got ${JSON.stringify(text)}`);
+}
+
 /** What the owner allows a peer; `join`, `start` and `limits` have these. All of it is remembered. */
 export const withLimitOptions = (command: Command): Command =>
   command
@@ -168,6 +173,15 @@ export const withPeerOptions = (command: Command): Command =>
       'with --privacy: about how many units the data have, a number that may be public (default: one noisy count; remembered)',
       wholeNumber(1, 2 ** 32),
     )
+    .option(
+      '--privacy-new-cohort',
+      'with --privacy: the data are of other people than earlier data of this peer or path, and get their own budget (not remembered)',
+    )
+    .option(
+      '--privacy-spent <epsilon>',
+      'with --privacy, after a restore: the epsilon that the original peer had spent in all (not remembered)',
+      spentEpsilon,
+    )
     .option('--threads <count>', 'threads of the engine (default: half of the cores)', wholeNumber(1, 256))
     .addOption(
       new Option(
@@ -246,6 +260,8 @@ export interface PeerOptions extends LimitOptions {
   /** `false`: none; absent: the promise of the last time. */
   readonly privacy?: Guarantee | false;
   readonly privacyUnits?: number;
+  readonly privacyNewCohort?: boolean;
+  readonly privacySpent?: number;
   readonly threads?: number;
   readonly device?: DeviceWish;
   /** `false`: none; absent, as `launch`: that of the last time. */

@@ -47,6 +47,8 @@ export async function runPeer(options: PeerOptions, link?: RunLink, start?: Peer
       ...run,
       serves: !endsWithRun(options),
       limits: limitsChangeOf(options),
+      privacyNewCohort: options.privacyNewCohort,
+      privacySpent: options.privacySpent,
       config: { ...configOf(options), bootstrap: peers && [...peers] },
     },
     { onEvent },

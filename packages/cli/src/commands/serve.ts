@@ -66,6 +66,8 @@ async function serve(options: ServeOptions): Promise<void> {
   const { json, listen, key, origin } = options;
   const { createEndpoint } = await import('@murmuration/endpoint');
   const { checkListening, isLoopback } = await import('@murmuration/web');
+  if (options.best && options.model === undefined)
+    (await import('@murmuration/peer')).checkBestMayLeave(options.store);
   const book =
     options.model === undefined && !isLoopback(listen.host) ? await openBook(options.store) : undefined;
   // Reading a large model takes a while: whoever needs another port hears that before.

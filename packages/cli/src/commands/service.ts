@@ -103,6 +103,7 @@ async function install(options: ServiceOptions): Promise<void> {
       `${options.store}: expected a peer that has run, and knows its data: start it once (${commandLine(['start', '--store', options.store, '--data'])} PATH)`,
       { code: 'no-store' },
     );
+  (await import('@murmuration/peer')).checkLedgerIsRemembered(options.store);
   const plan = planFor(options);
   const { name, file, note } = plan;
   const before = installedText(plan);

@@ -23,6 +23,7 @@ export function restoredInWords(directory: string, facts: Restored): string {
 This folder is a copy of the peer. One key belongs in one place:
 - Stop the original first, if it still runs, and never start it again beside this one.
 - This peer may have forgotten votes, so it votes by a new key, once the others know that.
+- If the original trained with --privacy, give that option again. On another machine add --privacy-spent EPSILON once.
 ${isOnlyMember ? onlyMemberNote : '- What the original did after the backup stays in the run, as far as others have it.'}
 
 Next: ${start}${kind === 'key' ? ' PATH' : '     (with --data PATH if your texts lie elsewhere now)'}`;

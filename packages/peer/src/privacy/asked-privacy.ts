@@ -1,5 +1,4 @@
 import type { RunConfig } from '@murmuration/base';
-import { protectedPathIn } from '@murmuration/budget';
 import { isAtLeast } from '@murmuration/privacy';
 import { askedInWords } from '@murmuration/protocol';
 import { PeerError } from '../errors.ts';
@@ -27,18 +26,4 @@ export function checkAskedPrivacy(
       `${got}: add --privacy ${askedInWords(asked)} (or --observer, to follow without training)`,
     { code: 'privacy-asked', asked },
   );
-}
-
-/**
- * Throws `PeerError` `data-protected` where another peer of this machine protects some of these data, and this one would
- * train on them without noise.
- */
-export function checkForgottenPrivacy(ledger: string, data: readonly string[]): void {
-  const found = protectedPathIn(ledger, data);
-  if (found)
-    throw new PeerError(
-      `another peer protects the people in ${found.path}, and this one would train on them without noise: ` +
-        `add --privacy ${found.privacy}, or --privacy none if that is what you want`,
-      { code: 'data-protected', path: found.path },
-    );
 }

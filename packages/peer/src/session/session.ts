@@ -40,8 +40,8 @@ import { BlobFetcher } from '../fetching/blob-fetcher.ts';
 import { CatchUp } from '../fetching/catch-up.ts';
 import { followLedger } from '../fetching/follow-ledger.ts';
 import { type PeerConfig, trainsWith } from '../peer-config.ts';
-import { privacyLedger } from '../privacy/ledger-folder.ts';
 import { PrivacyWatch } from '../privacy/privacy-watch.ts';
+import { ledgerOf } from '../privacy/protected-data.ts';
 import { DeltaScores } from './delta-scores.ts';
 import { earlyStoppingOf } from './early-stopping.ts';
 import { EndWatch } from './end-watch.ts';
@@ -153,7 +153,12 @@ export class Session {
       field: config.field ?? undefined,
       speaker: config.speaker ?? undefined,
       privacy: config.privacy
-        ? { guarantee: config.privacy, ledger: privacyLedger(), declaredUnits: config.privacyUnits }
+        ? {
+            guarantee: config.privacy,
+            ledger: ledgerOf(components.store),
+            paths: config.data,
+            declaredUnits: config.privacyUnits,
+          }
         : undefined,
       threads: config.threads,
       device: config.device,

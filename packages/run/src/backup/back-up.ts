@@ -17,6 +17,7 @@ import {
   factsName,
   mayHold,
   policyFile,
+  protectedFile,
   sealName,
   smallFiles,
 } from './backup-format.ts';
@@ -185,6 +186,7 @@ export async function backUp(options: BackupOptions): Promise<Backup> {
           `${JSON.stringify({ format: backupFormat, ...facts }, undefined, 2)}\n`,
         );
         await archive.addFile('key', join(directory, 'key'));
+        await archive.addFile(protectedFile, join(directory, protectedFile));
         // Whoever is this peer again is to keep to it.
         if (keyOnly) await archive.addFile(policyFile, join(directory, policyFile));
         else await addFolder(archive, store, dirname(path));

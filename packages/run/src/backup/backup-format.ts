@@ -39,7 +39,9 @@ export const smallFiles = [
 
 /** What was given away of the peer's data: a folder for each collection of records, with these files. */
 export const budgetFolder = 'engine/privacy';
-export const budgetFiles = ['marks', 'touched', 'spent'] as const;
+export const budgetFiles = ['marks', 'touched', 'spent', 'links'] as const;
+/** The paths that the peer has trained on with differential privacy. */
+export const protectedFile = 'engine/privacy/protected.jsonl';
 
 const names = new RegExp(
   `^(key|ledger\\.sqlite|${smallFiles.join('|').replaceAll('.', '\\.')}|engine/checkpoint-[01]|${budgetFolder}/[0-9a-f]{32}/(${budgetFiles.join('|')})|(best|evaluated)-\\d{1,15}|` +
@@ -47,4 +49,4 @@ const names = new RegExp(
 );
 
 /** Whether a backup may put a file of this name into a folder. */
-export const mayHold = (name: string): boolean => names.test(name);
+export const mayHold = (name: string): boolean => name === protectedFile || names.test(name);

@@ -92,6 +92,8 @@ export async function restore({ file, directory, signal }: RestoreOptions): Prom
     makeFolder(workplace, 0o700);
     await unpack(reader, workplace);
     const isAlone = facts.kind === 'whole' && (await isWholeOfOnlyMember(workplace));
+    const { noteRestored } = await import('@murmuration/peer');
+    noteRestored(workplace);
     await moveUp(workplace, place);
     removeTree(workplace);
     return { ...facts, isOnlyMember: isAlone };

@@ -107,8 +107,9 @@ export async function saveModel(options: SaveModelOptions): Promise<SavedModel> 
         code: 'bad-option',
       },
     );
-  const { checkWay } = await import('@murmuration/peer');
+  const { checkBestMayLeave, checkWay } = await import('@murmuration/peer');
   checkWay(directory, 'export');
+  if (options.best) checkBestMayLeave(directory);
   const common = await openCommonModel(directory, options);
   try {
     const state = common.newest();

@@ -170,9 +170,10 @@ export async function exportModel({
   release,
   ...options
 }: ExportModelOptions): Promise<ExportedFiles> {
-  const { checkWay } = await import('@murmuration/peer');
+  const { checkBestMayLeave, checkWay } = await import('@murmuration/peer');
   const { stateEvaluation } = await import('../evaluations/evaluations-of.ts');
   checkWay(directory, 'export');
+  if (best) checkBestMayLeave(directory);
   const exported = await withOffline({ directory, best, release }, async (offline) => {
     await offline.engine.exportOnnx(file, options);
     const tokenizer = await exportTokenizer(offline, `${file.replace(/\.onnx$/, '')}.tokenizer`);

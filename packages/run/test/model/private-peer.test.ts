@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { createPeer, textModel } from '@murmuration/peer';
-import { evaluate, found, trainAlone } from '../../src/index.ts';
+import { evaluate, exportModel, found, saveModel, trainAlone } from '../../src/index.ts';
 
 /** Names and contents of all files. */
 const contentsOf = (folder: string): readonly (readonly [string, string])[] =>
@@ -60,4 +60,11 @@ test('what a private peer holds out is measured by whoever opens its folder, and
   const { curves } = await trainAlone({ directory });
   assert.equal(curves[0]?.comparison?.round, 6, 'the same samples are measured');
   assert.deepEqual(contentsOf(ledger), spent);
+
+  const refusal = { code: 'no-best', message: /validation loss without noise/ };
+  await assert.rejects(exportModel({ directory, file: join(folder, 'best.onnx'), best: true }), refusal);
+  await assert.rejects(
+    saveModel({ directory, path: join(folder, 'best'), kind: 'gguf', best: true }),
+    refusal,
+  );
 });

@@ -68,6 +68,7 @@ export function openProtection(init: {
       largestGroup: units.largestGroup,
       marks: units.marks,
       contents: units.contents,
+      paths: init.privacy.paths,
       ...(declaredUnits === undefined ? { plan } : plan(declaredUnits)),
     });
     const { rate, noise, count: plannedUnits = declaredUnits as number } = budget;

@@ -1,0 +1,102 @@
+/**
+ * Which collections are presumed to be of the same people although no record matches: a new export changes every hash.
+ * Data of the same peer or from an overlapping path are, until the owner declares a new cohort. Unlike a match of records,
+ * this presumption can be revoked, so it is kept apart from it, in each collection's file `links`.
+ */
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
+import { type Collection, collectionIds, related } from './collections.ts';
+import { namesOf, overlapWith } from './data-paths.ts';
+import { JsonLines } from './json-lines.ts';
+import { unlinkedPaths } from './protected-paths.ts';
+
+export interface Link {
+  /** Where the collection was read from. */
+  readonly paths?: readonly string[];
+  /** Collections that are presumed to be of the same people. */
+  readonly same?: readonly string[];
+  /** Collections that the owner has declared to be of other people. */
+  readonly other?: readonly string[];
+}
+
+export const linksOf = (folder: string, id: string): JsonLines<Link> =>
+  new JsonLines<Link>(join(folder, id, 'links'), {
+    isValid: ({ paths, same, other }) => Array.isArray(paths ?? same ?? other),
+    remedy: 'Delete the line: the next start restores it from the copy in the data directory or the ledger',
+  });
+
+/** Changes whenever a collection or a link is added. */
+export const versionOf = (ledger: string): string =>
+  collectionIds(ledger)
+    .map((id) => `${id} ${statSync(join(ledger, id, 'links'), { throwIfNoEntry: false })?.size}`)
+    .join();
+
+export interface CohortInit {
+  readonly ledger: string;
+  /** All that the ledger has. */
+  readonly collections: readonly Collection[];
+  readonly marks: BigUint64Array;
+  readonly paths: readonly string[];
+  /** The collections of the peer's own folder. */
+  readonly own: readonly string[];
+  /** Has no effect on records for which it was declared before. */
+  readonly isNew: boolean;
+}
+
+export interface Cohort {
+  /** All whose spending counts for the data. */
+  readonly collections: readonly Collection[];
+  /** What the data's own collection has to record, so that others find the same. */
+  readonly links: readonly Link[];
+}
+
+type Edge = readonly [string, string];
+
+/** All that edges lead to, in either direction, without passing one that is `barred`. */
+function reach(from: Iterable<string>, edges: readonly Edge[], barred = new Set<string>()): Set<string> {
+  const found = new Set([...from].filter((id) => !barred.has(id)));
+  for (const id of found)
+    for (const [one, two] of edges) {
+      const next = one === id ? two : two === id ? one : undefined;
+      if (next !== undefined && !barred.has(next)) found.add(next);
+    }
+  return found;
+}
+
+export function cohortOf({ ledger, collections, marks, paths, own, isNew }: CohortInit): Cohort {
+  const links = collections.flatMap(({ id }) =>
+    linksOf(ledger, id)
+      .read()
+      .map((link) => ({ id, ...link })),
+  );
+  const edges = (kind: 'same' | 'other'): readonly Edge[] =>
+    links.flatMap((link) => (link[kind] ?? []).map((id) => [link.id, id] as const));
+  const touching = collections.flatMap(({ id, touched }) => touched.map((each) => [id, each] as const));
+  const matched = new Set(related(collections, marks).map(({ id }) => id));
+  const unmatched = (ids: Iterable<string>): readonly string[] =>
+    [...new Set(ids)].filter((id) => !matched.has(id)).sort();
+
+  const overlaps = overlapWith(paths);
+  const fromPaths = links.filter((link) => link.paths?.some(overlaps)).map(({ id }) => id);
+  const isOfUnknownOrigin =
+    matched.size === 0 && fromPaths.length === 0 && unlinkedPaths(ledger).some(overlaps);
+  const withoutPaths = collections.filter(({ id }) => !links.some((link) => link.id === id && link.paths));
+  const presumed = unmatched([
+    ...own,
+    ...fromPaths,
+    ...(isOfUnknownOrigin ? withoutPaths.map(({ id }) => id) : []),
+  ]);
+
+  const declared = edges('other').filter((edge) => edge.some((id) => matched.has(id)));
+  const others = reach(unmatched(declared.flat()), touching, matched);
+  const found = reach([...matched, ...presumed], [...touching, ...edges('same')], others);
+  const declares = isNew && !links.some(({ id, other }) => other && matched.has(id));
+  const same = presumed.filter((id) => found.has(id));
+  return {
+    collections: collections.filter(({ id }) => (declares ? matched : found).has(id)),
+    links: [
+      ...(declares ? [{ other: unmatched(found) }] : same.length > 0 ? [{ same }] : []),
+      ...(paths.length > 0 ? [{ paths: namesOf(paths) }] : []),
+    ],
+  };
+}

@@ -1,0 +1,16 @@
+import { openStore } from '@murmuration/store';
+import { PeerError } from '../errors.ts';
+import { savedConfig } from '../peer-config.ts';
+
+/** Throws `PeerError` `no-best` for a peer with differential privacy: which round is its best must not leave. */
+export function checkBestMayLeave(directory: string): void {
+  const store = openStore({ directory, readOnly: true });
+  const { privacy } = savedConfig(store);
+  store.close();
+  if (privacy)
+    throw new PeerError(
+      `${directory} trains with --privacy, and the best round is chosen by a validation loss without noise, which would ` +
+        'leak your data. Leave out --best',
+      { code: 'no-best', directory },
+    );
+}

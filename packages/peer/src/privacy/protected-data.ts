@@ -1,0 +1,160 @@
+/**
+ * What a start has to settle about differential privacy before anything is trained: which ledger counts, that protected
+ * data are not trained on without noise, and that a restored peer does not spend its budget again.
+ */
+import { join, resolve } from 'node:path';
+import {
+  clearRestored,
+  type Declaration,
+  declare,
+  isInUse,
+  isLedgerOf,
+  isMarkedRestored,
+  markRestored,
+  noteProtected,
+  protectedPathIn,
+  registerPeer,
+  unregisterPeer,
+} from '@murmuration/budget';
+import type { Guarantee } from '@murmuration/privacy';
+import { openStore, type Store } from '@murmuration/store';
+import { PeerError } from '../errors.ts';
+import { getJson, putJson } from '../json-settings.ts';
+import { type PeerConfig, savedConfig, trainsWith } from '../peer-config.ts';
+import { privacyLedger } from './ledger-folder.ts';
+
+const setting = 'privacy';
+/** As large as a promise can be. */
+const spentMax = 100;
+
+interface Remembered {
+  /** The ledger, where the environment chose it: a service has another environment. */
+  readonly ledger?: string | undefined;
+  readonly registration?: string | undefined;
+  /** The paths for which the owner gave `--privacy none`. A stored `privacy: null` alone proves no such choice. */
+  readonly waived?: readonly string[] | undefined;
+}
+
+const rememberedIn = (store: Pick<Store, 'getSetting'>): Remembered => getJson(store, setting) ?? {};
+
+const ownFolder = (directory: string): string => join(directory, 'engine', 'privacy');
+
+const usualLedger = (): string => privacyLedger({ env: {}, platform: process.platform });
+
+/** The ledger of a data directory: `MURMUR_PRIVACY_LEDGER`, else the one that it used before, else the user's. */
+export const ledgerOf = (store: Pick<Store, 'getSetting'>): string =>
+  (!process.env.MURMUR_PRIVACY_LEDGER && rememberedIn(store).ledger) || privacyLedger();
+
+/** Throws `PeerError` `spending-unknown` where a service, which lacks `MURMUR_PRIVACY_LEDGER`, would use another ledger. */
+export function checkLedgerIsRemembered(directory: string): void {
+  if (!process.env.MURMUR_PRIVACY_LEDGER) return;
+  const store = openStore({ directory, readOnly: true });
+  const [{ privacy }, { ledger = usualLedger() }] = [savedConfig(store), rememberedIn(store)];
+  store.close();
+  if (privacy && ledger !== privacyLedger())
+    throw new PeerError(
+      `a service would use the privacy ledger ${ledger}, not MURMUR_PRIVACY_LEDGER. Start the peer once with that ` +
+        'variable, so that it is remembered',
+      { code: 'spending-unknown', path: ledger },
+    );
+}
+
+/** Records that a data directory comes from a backup, and may lack what was spent of a privacy budget afterwards. */
+export const noteRestored = (directory: string): void => markRestored(ownFolder(directory));
+
+export interface ProtectedDataInit extends Declaration {
+  readonly config: PeerConfig;
+  /** Whether this very start says `privacy: null`. */
+  readonly waives: boolean;
+}
+
+export class ProtectedData {
+  readonly #init: ProtectedDataInit;
+  readonly #store: Store;
+  readonly #own: string;
+
+  /** Throws `PeerError` `data-protected`, `spending-unknown`, `bad-settings`, `BudgetError` `disk`. */
+  constructor(init: ProtectedDataInit, store: Store) {
+    this.#init = init;
+    this.#store = store;
+    this.#own = ownFolder(store.directory);
+    const { config, waives, newCohort, spent } = init;
+    const guarantee = trainsWith(config) ? config.privacy : null;
+    if (!guarantee && (newCohort || spent !== undefined))
+      throw new PeerError(
+        `${newCohort ? '--privacy-new-cohort' : '--privacy-spent'} applies to a peer that trains with differential privacy: add --privacy`,
+        { code: 'bad-settings' },
+      );
+    if (spent !== undefined && !(spent >= 0 && spent <= spentMax))
+      throw new PeerError(`--privacy-spent: expected an epsilon from 0 to ${spentMax}, got ${spent}`, {
+        code: 'bad-settings',
+      });
+    if (store.isRestored && isInUse(this.#own)) markRestored(this.#own);
+    if (guarantee) this.#protect(guarantee);
+    else if (trainsWith(config) && !waives) this.#expectUnprotected();
+    if (process.env.MURMUR_PRIVACY_LEDGER && !guarantee && rememberedIn(store).registration === undefined)
+      this.#change({ ledger: privacyLedger() });
+  }
+
+  /** Called when the settings of this start are stored. */
+  remember(): void {
+    const { config, waives } = this.#init;
+    if (waives) this.#change({ waived: config.data.map((path) => resolve(path)) });
+    if (config.privacy && trainsWith(config) && !isMarkedRestored(this.#own)) this.#register();
+  }
+
+  #change(change: Remembered): void {
+    putJson(this.#store, setting, { ...rememberedIn(this.#store), ...change });
+  }
+
+  #expectUnprotected(): void {
+    const { waived = [], ledger } = rememberedIn(this.#store);
+    const data = this.#init.config.data.filter((path) => !waived.includes(resolve(path)));
+    for (const folder of new Set([privacyLedger(), ledger ?? this.#own, this.#own])) {
+      const found = protectedPathIn(folder, data);
+      if (!found) continue;
+      const copy = found.copy === undefined ? '' : ` (${found.copy} is a copy of one of its files)`;
+      throw new PeerError(
+        `a peer protects the people in ${found.path}${copy}, and this start would train on them without noise: ` +
+          `add --privacy ${found.privacy}, or --privacy none if that is what you want`,
+        { code: 'data-protected', path: found.path },
+      );
+    }
+  }
+
+  #protect(guarantee: Guarantee): void {
+    const { config, newCohort, spent } = this.#init;
+    const own = this.#own;
+    const { ledger: before, registration } = rememberedIn(this.#store);
+    if (registration !== undefined && before === ledgerOf(this.#store) && !isInUse(before)) {
+      if (isMarkedRestored(own)) this.#change({ ledger: undefined });
+      else if (!process.env.MURMUR_PRIVACY_LEDGER)
+        throw new PeerError(
+          `the privacy ledger of this peer is missing: ${before}. Mount its disk, or set MURMUR_PRIVACY_LEDGER to another folder`,
+          { code: 'spending-unknown', path: before },
+        );
+    }
+    const ledger = ledgerOf(this.#store);
+    for (const folder of [own, ledger]) noteProtected(folder, config.data, guarantee);
+    const { peer } = this.#store.identity;
+    if (isMarkedRestored(own) && isLedgerOf(ledger, { peer, own, registration })) clearRestored(own);
+    if (isMarkedRestored(own) && spent === undefined)
+      throw new PeerError(
+        `cannot tell how much of the privacy budget is spent: ${config.directory} is a restored backup or a copy, and ` +
+          `${ledger} is not the ledger that its original used. Pass --privacy-spent EPSILON once, with the last ε that ` +
+          `murmur status showed for the original: 0 if it never trained with --privacy, ${guarantee.epsilon} if you do not know`,
+        { code: 'spending-unknown', path: ledger },
+      );
+    declare(own, { newCohort, spent });
+    const usual = usualLedger();
+    if (ledger !== (before ?? usual)) unregisterPeer(before ?? usual, peer);
+    this.#change({ ledger: ledger === usual ? undefined : ledger });
+    if (!isMarkedRestored(own)) this.#register();
+  }
+
+  #register(): void {
+    const { registration } = rememberedIn(this.#store);
+    const { peer } = this.#store.identity;
+    this.#change({ registration: registerPeer(ledgerOf(this.#store), peer, registration) });
+  }
+}
