@@ -186,7 +186,14 @@ class DataBudget implements Budget {
     const spent = new Phases(this.#spendings).all;
     if (declared <= pldEpsilonOf(spent, guarantee.delta)) return;
     const steps = 1 + pldStepsWithin({ ...guarantee, epsilon: declared + roundingError, rate, noise, spent });
-    const spending = { name: `${this.#life}-declared`, unit: guarantee.unit, rate, noise, steps };
+    const spending = {
+      name: `${this.#life}-declared`,
+      unit: guarantee.unit,
+      rate,
+      noise,
+      steps,
+      ...groupingOf(this.#init),
+    };
     for (const log of [this.#logs.get(this.#own.id), logOf(own, this.#own)]) log?.add([spending]);
   }
 
