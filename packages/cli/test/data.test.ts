@@ -66,6 +66,7 @@ test('murmur data show --privacy counts records and units without a run', async 
   assert.equal(code, 0);
   assert.match(stdout, /^121 records of 40 patients; the largest has 4$/m);
   assert.match(stdout, /notes\.csv: only its records with a rounded .*export it as text.*: 1 of 122$/m);
+  assert.equal(JSON.parse((await show('patient', '--json')).stdout).unitCount.units, 40);
   const refused = await show('person', '--json');
   assert.equal(refused.code, 1);
   assert.match(JSON.parse(refused.stdout).refusal, /no field "person"; there are: Patient, text/);

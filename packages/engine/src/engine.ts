@@ -153,7 +153,7 @@ export interface UnitsReport extends UnitCount {
 /** What was read of text files, and what is trained on. */
 export interface TextsReport extends DocumentsReport {
   readonly training?: TextSamplesReport;
-  readonly privacyUnits?: UnitsReport;
+  readonly unitCount?: UnitsReport;
 }
 
 /** What keeps an engine from some of its steps. It trains on. */
@@ -268,7 +268,7 @@ export interface EngineState {
 export interface SamplesReport {
   readonly count: number;
   readonly classes?: readonly PictureClass[] | undefined;
-  readonly privacyUnits?: UnitsReport;
+  readonly unitCount?: UnitsReport;
 }
 
 /** How far a promise to those in the data is used up. */

@@ -68,7 +68,7 @@ async function showData(
   if (rows) {
     if (json) console.log(JSON.stringify(rows));
     else printRows(rows);
-    if (rows.privacyUnits.records === 0) process.exitCode = exitCodes.failure;
+    if (rows.unitCount.records === 0) process.exitCode = exitCodes.failure;
     return;
   }
   const resolved = await resolveModelOptions(how);
@@ -87,9 +87,9 @@ async function showData(
   if (report.documents === 0 || report.refusal !== undefined) process.exitCode = exitCodes.failure;
 }
 
-function printRows({ kind, count, privacyUnits, skipped }: CountedRows): void {
+function printRows({ kind, count, unitCount, skipped }: CountedRows): void {
   console.log(kind === 'arrays' ? `arrays with ${counted(count, 'row')}` : counted(count, 'image'));
-  sayWrapped(`\n${unitsInWords(privacyUnits)}`, 0);
+  sayWrapped(`\n${unitsInWords(unitCount)}`, 0);
   if (skipped) sayWrapped(`\nLeft out ${skipped.count}: ${printable(skipped.first)}`);
 }
 
@@ -132,7 +132,7 @@ async function print({ formats, left, guesses, beginning, ...total }: DescribedT
     formatCount(amount.tokens),
   ]);
   console.log(formatTable(['format', 'files', 'texts', 'size', 'tokens'], rows));
-  if (total.privacyUnits) sayWrapped(`\n${unitsInWords(total.privacyUnits)}`, 0);
+  if (total.unitCount) sayWrapped(`\n${unitsInWords(total.unitCount)}`, 0);
   if (beginning !== '')
     sayWrapped(`\nThe first text begins:\n${beginning.trimEnd().replace(/^/gm, '  ')}`, 2, 2);
   printTraining(total);

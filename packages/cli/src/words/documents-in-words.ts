@@ -44,7 +44,7 @@ export function documentsInWords(report: TextsReport): string {
   const together = kinds.length > 1 ? `, together ${sizeOf(report)}` : '';
   return [
     `read ${counted(files, 'file')} with ${counted(documents, 'text')}: ${kinds.join(', ')}${together}`,
-    ...(report.privacyUnits ? [unitsInWords(report.privacyUnits)] : []),
+    ...(report.unitCount ? [unitsInWords(report.unitCount)] : []),
     ...(beginning === '' ? [] : [`they begin: ${shortened(beginning)}`]),
     ...chatsInWords(report),
     ...(left.length > 0

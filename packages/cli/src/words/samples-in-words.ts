@@ -13,4 +13,4 @@ function rowsInWords({ count, classes }: SamplesReport): string {
 
 /** What a peer that starts tells of its arrays or pictures: for these also which class has which number. */
 export const samplesInWords = (report: SamplesReport): string =>
-  [rowsInWords(report), ...(report.privacyUnits ? [unitsInWords(report.privacyUnits)] : [])].join('\n');
+  [rowsInWords(report), ...(report.unitCount ? [unitsInWords(report.unitCount)] : [])].join('\n');

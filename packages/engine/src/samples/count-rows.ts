@@ -8,7 +8,7 @@ import { ownersIn, shapeOf } from './row-owners.ts';
 import type { SkippedSamples } from './samples.ts';
 import { unitFieldOf } from './unit-samples.ts';
 
-export interface CountedRows extends Required<Pick<SamplesReport, 'count' | 'privacyUnits'>> {
+export interface CountedRows extends Required<Pick<SamplesReport, 'count' | 'unitCount'>> {
   readonly kind: 'arrays' | 'images';
   /** Rows without a unit. */
   readonly skipped?: SkippedSamples;
@@ -49,7 +49,7 @@ export function countRows(path: string, unit: string, isSure = false): CountedRo
   return {
     kind,
     count,
-    privacyUnits: { unit, ...countOf(marks) },
+    unitCount: { unit, ...countOf(marks) },
     ...(first && { skipped: { count: marks.bad.length, first: first.problem } }),
   };
 }

@@ -228,7 +228,7 @@ export async function readRowData(init: {
     samples: rows && {
       count: rows.count,
       classes: rows.columns.find(({ classes }) => classes)?.classes,
-      ...(unit !== undefined && rows.unitCount && { privacyUnits: { unit, ...rows.unitCount } }),
+      ...(unit !== undefined && rows.unitCount && { unitCount: { unit, ...rows.unitCount } }),
     },
     sampleShapes: rows && Object.fromEntries(rows.columns.map(({ input, sample }) => [input, sample])),
     source({ seed, position }) {

@@ -135,7 +135,7 @@ export async function readTextData(init: TextDataInit): Promise<RunData> {
     return { stream: training, close };
   }
 
-  const counted = unit !== undefined && corpus?.unitCount && { privacyUnits: { unit, ...corpus.unitCount } };
+  const counted = unit !== undefined && corpus?.unitCount && { unitCount: { unit, ...corpus.unitCount } };
   const units = corpus?.units && {
     ...textUnits(corpus.training, corpus.units, { context, ignored }),
     largestGroup: largestGroupOf(unit, corpus.unitCount),

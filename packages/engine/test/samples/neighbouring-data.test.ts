@@ -289,6 +289,21 @@ for (const [unit, rowsMax] of [
     );
   });
 
+test('one more image changes no other unit where only some files are checked at the start', async (t) => {
+  const folder = temporaryFolder(t);
+  writeFileSync(join(folder, 'scan.png'), await greyImage(0));
+  // Of more than 5,000 files, only every second one is checked.
+  const table = times(5_100, (index) =>
+    index < 40 ? `missing.png,0,${index}` : `scan.png,1,${40 + (index % 20)}`,
+  );
+  const marksOf = async (lines: readonly string[]): Promise<ReadonlySet<bigint>> => {
+    writeFileSync(join(folder, 'labels.csv'), ['file,label,patient', ...lines].join('\n'));
+    return new Set((await readRows(t, folder, { ...classifier(2), unit: 'patient' })).units?.().marks);
+  };
+  const [before, after] = [await marksOf(table), await marksOf(['scan.png,0,new', ...table])];
+  assert.ok([...before].every((mark) => after.has(mark)) && after.size <= before.size + 1);
+});
+
 test('one image whose class has a name cannot renumber classes that are numbers', async (t) => {
   const folder = temporaryFolder(t);
   for (const [grey, name] of [...times(40, (index) => `${2 * (index % 2)}`), 'rare'].entries()) {

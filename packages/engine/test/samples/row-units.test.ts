@@ -167,11 +167,8 @@ test('an array beside the others says whose each row is, in numbers or in text',
 test('an array called row groups the rows for unit=row, and all rows are counted', async (t) => {
   const folder = writeRows(temporaryFolder(t), numbers);
   const counted = async () => {
-    const { unit, records, units, largest } = (await readUnits(t, folder)).samples?.privacyUnits ?? {};
-    assert.deepEqual(
-      countRows(folder, 'row')?.privacyUnits,
-      (await readUnits(t, folder)).samples?.privacyUnits,
-    );
+    const { unit, records, units, largest } = (await readUnits(t, folder)).samples?.unitCount ?? {};
+    assert.deepEqual(countRows(folder, 'row')?.unitCount, (await readUnits(t, folder)).samples?.unitCount);
     return [unit, records, units, largest];
   };
   assert.deepEqual(await counted(), ['row', 200, 200, 1]);
@@ -234,8 +231,8 @@ test('pictures are units by themselves, or by a column of their table', async (t
   } satisfies Partial<SampleFiles>;
   const greys = async (unit: string): Promise<ReadonlyMap<bigint, number>> => {
     const data = await readUnits(t, folder, { ...wanted, unit });
-    assert.deepEqual(data.samples?.privacyUnits, countRows(folder, unit)?.privacyUnits);
-    assert.equal(data.samples?.privacyUnits?.units, unit === 'row' ? 60 : 20);
+    assert.deepEqual(data.samples?.unitCount, countRows(folder, unit)?.unitCount);
+    assert.equal(data.samples?.unitCount?.units, unit === 'row' ? 60 : 20);
     const units = data.units();
     const found = new Map<bigint, number>();
     for (const [index, mark] of units.marks.entries()) {

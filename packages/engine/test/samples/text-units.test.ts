@@ -207,7 +207,7 @@ test('unit=conversation groups by a column of that name, and counts held-out rec
   for (const reading of ['first', 'from the cache']) {
     const data = await readUnits(t, [folder], { unit: 'conversation', directory });
     const counted = { records: 82, units: 41, largest: 2, isByField: true, hasLongNumbers: false };
-    assert.deepEqual(data.report?.privacyUnits, { unit: 'conversation', ...counted }, reading);
+    assert.deepEqual(data.report?.unitCount, { unit: 'conversation', ...counted }, reading);
     assert.ok(data.units().count > 30 && data.units().count < 41, reading);
   }
 });

@@ -131,7 +131,7 @@ async function read(
   return {
     ...report,
     ...(first.text !== '' && { beginning: first.text }),
-    ...(unit !== undefined && units && { privacyUnits: { unit, ...units.count } }),
+    ...(unit !== undefined && units && { unitCount: { unit, ...units.count } }),
   };
 }
 
