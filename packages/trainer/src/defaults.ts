@@ -18,6 +18,9 @@ export const trainerLimits: TrainerLimits = {
   closeMs: 30 * second,
 };
 
+/** A `clip` order has no deadline as a whole, but each sign of life has: a micro-batch on a CPU can take minutes. */
+export const clipSilenceSeconds = 600;
+
 /** A program may hang that is silent so many times as long as it ever was. */
 export const silenceTimes = 3;
 

@@ -32,6 +32,8 @@ function hasRoom(bytes: number): boolean {
 
 const memoryFolderOf = (directory: string): string => join(sharedMemory, `${nameOf(directory)}-arrays`);
 
+const diskFolderOf = (directory: string): string => join(directory, 'arrays');
+
 /** Where the socket of a trainer with this folder is. */
 export function socketPathOf(directory: string): string {
   const path = join(tmpdir(), nameOf(directory), 'socket');
@@ -54,7 +56,7 @@ export function makeSocketFolder(socket: string): string {
  */
 export function makeArrayFolder(directory: string, bytes: number): string {
   const inMemory = memoryFolderOf(directory);
-  const onDisk = join(directory, 'arrays');
+  const onDisk = diskFolderOf(directory);
   try {
     removeTree(onDisk);
     if (existsSync(inMemory)) removeTree(inMemory);
@@ -74,7 +76,7 @@ export function makeArrayFolder(directory: string, bytes: number): string {
 export function removeLeft(directory: string): void {
   const socket = socketPathOf(directory);
   endLeftProcesses(socket);
-  for (const folder of [dirname(socket), memoryFolderOf(directory)])
+  for (const folder of [dirname(socket), memoryFolderOf(directory), diskFolderOf(directory)])
     try {
       removeTree(folder);
     } catch {

@@ -8,7 +8,7 @@
  * const { steps, loss } = await trainer.train(order);
  */
 import type { TrainerLimits } from './defaults.ts';
-import type { GradientOrder, RunMessage, TrainOrder } from './messages.ts';
+import type { ClipOrder, GradientOrder, RunMessage, TrainOrder } from './messages.ts';
 
 export { makeZeros, readArray, writeArrays } from './array-file.ts';
 export type { TrainerLimits } from './defaults.ts';
@@ -17,6 +17,7 @@ export { makeArrayFolder, removeLeft } from './exchange-folder.ts';
 export { type FasterTrainer, findFasterTrainer, type TrainerFacts } from './faster-trainer.ts';
 export { lookForPyTorch, type PyTorch } from './look-for-pytorch.ts';
 export type {
+  ClipOrder,
   GradientOrder,
   ParameterPlace,
   RunMessage,
@@ -81,10 +82,14 @@ export interface Trainer {
   readonly samples: 'own' | 'given';
   /** Whether it answers `gradient`. */
   readonly gradients: boolean;
+  /** Whether it answers `clip`. */
+  readonly clips: boolean;
   /** One order at a time. Throws `TrainerError` `ended`, `silent`, `nonsense`, `refused`, `closed`. */
   train(order: TrainOrder, onProgress?: (progress: Progress) => void): Promise<Trained>;
   /** The loss of some samples; the gradient is where an order's parameters are. Throws as `train`. */
   gradient(order: GradientOrder): Promise<number>;
+  /** The mean loss of some samples; the sum of their clipped gradients is in `trained`. Throws as `train`. */
+  clip(order: ClipOrder): Promise<number>;
   /** Ends the order under way after the present step. */
   stop(): void;
   /** Lets the program keep what it needs, and ends it with all that it has started. */

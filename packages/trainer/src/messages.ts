@@ -54,6 +54,8 @@ export interface RunMessage {
     readonly shape: readonly number[];
   }[];
   readonly text?: TextPlace;
+  /** Present where the peer trains with differential privacy: then there is no `text`, and all orders are `clip`. */
+  readonly private?: { readonly ignored?: number };
 }
 
 /** Samples of some steps; `offset` counts bytes. */
@@ -86,10 +88,22 @@ export interface GradientOrder {
   readonly samples: SamplesPlace;
 }
 
+/** Asks for the sum of per-sample gradients, each scaled down to a norm, at the parameters in their file. */
+export interface ClipOrder {
+  readonly clipNorm: number;
+  /** One micro-batch. */
+  readonly samples: SamplesPlace;
+  /** Of each sample: 1, or 0 for padding. */
+  readonly weights: readonly number[];
+  /** Of each sample's dropout masks; secret. */
+  readonly seeds: readonly string[];
+}
+
 export type Told =
   | ({ readonly kind: 'run'; readonly version: 1; readonly directory: string } & RunMessage)
   | ({ readonly kind: 'train'; readonly id: number } & TrainOrder)
   | ({ readonly kind: 'gradient'; readonly id: number } & GradientOrder)
+  | ({ readonly kind: 'clip'; readonly id: number } & ClipOrder)
   | { readonly kind: 'stop' }
   | { readonly kind: 'close' };
 
@@ -104,6 +118,7 @@ const saidSchema = z.discriminatedUnion('kind', [
     name: words,
     samples: z.enum(['own', 'given']),
     gradients: z.boolean().default(false),
+    clips: z.boolean().default(false),
   }),
   z.object({ kind: z.literal('failed'), message: words }),
   z.object({
@@ -122,6 +137,7 @@ const saidSchema = z.discriminatedUnion('kind', [
     skipped: count.default(0),
   }),
   z.object({ kind: z.literal('gradient'), id: count, loss: z.number() }),
+  z.object({ kind: z.literal('clipped'), id: count, loss: z.number() }),
 ]);
 
 export type Said = z.infer<typeof saidSchema>;

@@ -7,11 +7,12 @@ import { mkdirSync } from 'node:fs';
 import { createServer, type Server, type Socket } from 'node:net';
 import { dirname, join } from 'node:path';
 import { removeTree } from '@murmuration/files';
-import { hungUpMs, type TrainerLimits, trainerLimits } from './defaults.ts';
+import { clipSilenceSeconds, hungUpMs, type TrainerLimits, trainerLimits } from './defaults.ts';
 import { diskError, TrainerError } from './errors.ts';
 import { makeSocketFolder, socketPathOf } from './exchange-folder.ts';
 import type { Progress, Trained, Trainer, TrainerInit } from './index.ts';
 import {
+  type ClipOrder,
   createLineReader,
   type GradientOrder,
   nonsense,
@@ -25,7 +26,7 @@ import { endLeftProcesses, type Program, startProgram } from './program.ts';
 import { protocolFile } from './shipped.ts';
 import { Silence, tellWaiting } from './silence.ts';
 
-type Answer = Extract<Said, { kind: 'trained' | 'gradient' }>;
+type Answer = Extract<Said, { kind: 'trained' | 'gradient' | 'clipped' }>;
 type Ready = Extract<Said, { kind: 'ready' }>;
 
 /** What is under way. */
@@ -237,6 +238,17 @@ class TrainerLife {
     throw this.#refuse(nonsense('gradient', answer.kind));
   }
 
+  async clip(order: ClipOrder): Promise<number> {
+    const onProgress = (): void => {
+      if (!this.#isClosing)
+        this.#expectWithin(clipSilenceSeconds * 1_000 + this.#limits.lateMs, 'gave no answer');
+    };
+    const toldAs = (id: number): Told => ({ kind: 'clip', id, ...order });
+    const answer = await this.#give({ stepsMax: 0, onProgress }, clipSilenceSeconds, toldAs);
+    if (answer.kind === 'clipped') return answer.loss;
+    throw this.#refuse(nonsense('clipped', answer.kind));
+  }
+
   #refuse(error: TrainerError): TrainerError {
     this.#fail(error);
     return error;
@@ -297,7 +309,7 @@ export async function startTrainer(init: TrainerInit): Promise<Trainer> {
   const waiting = tellWaiting(patientMs, (seconds) =>
     init.onWaiting?.({ seconds, isConnected: life.isConnected, isAtWork: false, output: log.path }),
   );
-  const { name, samples, gradients } = await life.ready.finally(() => {
+  const { name, samples, gradients, clips } = await life.ready.finally(() => {
     signal?.removeEventListener('abort', abort);
     waiting.stop();
   });
@@ -305,8 +317,10 @@ export async function startTrainer(init: TrainerInit): Promise<Trainer> {
     name,
     samples,
     gradients,
+    clips,
     train: (order, onProgress) => life.train(order, onProgress),
     gradient: (order) => life.gradient(order),
+    clip: (order) => life.clip(order),
     stop: () => life.stop(),
     close: () => life.close(),
   };

@@ -71,7 +71,7 @@ def build(run: Run) -> nn.Module:
         decoder: nn.Module = AutoModelForCausalLM.from_config(  # type: ignore[no-untyped-call]
             config, trust_remote_code=False
         )
-    ignored = _ignored if run.text is None or run.text.ignored is None else run.text.ignored
+    ignored = _ignored if run.ignored is None else run.ignored
     model = CheckpointModel(decoder.float(), ignored).train()
     wanted = {slot.name: slot.shape for slot in run.parameters.tensors}
     own = {name: tuple(weight.shape) for name, weight in parameters(model).items()}

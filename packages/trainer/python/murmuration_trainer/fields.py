@@ -55,6 +55,14 @@ class Fields:
             raise TrainerError(f"{self.path}.{name}: expected integers, got {_in_words(items)}")
         return tuple(items)
 
+    def texts(self, name: str) -> tuple[str, ...]:
+        """A list of strings."""
+        items = self._read(name, list, "a list")
+        texts = tuple(item for item in items if isinstance(item, str))
+        if len(texts) < len(items):
+            raise TrainerError(f"{self.path}.{name}: expected strings")
+        return texts
+
     def _list(self, name: str) -> list[int]:
         return self._read(name, list, "a list")
 

@@ -11,9 +11,8 @@ from torch import Tensor, nn
 from torch.distributed.device_mesh import init_device_mesh
 from torch.distributed.fsdp import MixedPrecisionPolicy, fully_shard
 from torch.nn.parallel import DistributedDataParallel
-from torch.utils.checkpoint import checkpoint
 
-from .errors import TrainerError
+from .loss_module import LossModule
 from .model import Model, placed_parameters
 from .options import Options
 from .place import place
@@ -28,24 +27,6 @@ SHARE_FOR_PARAMETERS = 0.5
 """Of a GPU's memory; where they take more, each GPU holds a part of them."""
 
 
-class _Loss(nn.Module):
-    """The loss as a module's `forward`, which is where PyTorch brings processes together."""
-
-    def __init__(self, model: Model, module: nn.Module, autocast: torch.autocast | None) -> None:
-        super().__init__()
-        self.module = module
-        self._model = model
-        self._autocast = autocast or nullcontext()
-
-    def forward(self, inputs: Mapping[str, Tensor]) -> Tensor:
-        with self._autocast:
-            return self._model.loss(self.module, inputs).float()
-
-
-def _has_bf16(device: torch.device) -> bool:
-    return device.type == "cuda" and torch.cuda.is_bf16_supported(including_emulation=False)
-
-
 def _is_sharded(parallel: str, run: Run, ranks: Ranks) -> bool:
     if ranks.count == 1 or parallel != "auto":
         return ranks.count > 1 and parallel == "fsdp"
@@ -55,42 +36,19 @@ def _is_sharded(parallel: str, run: Run, ranks: Ranks) -> bool:
     return run.parameters.length * BYTES_PER_PARAMETER > SHARE_FOR_PARAMETERS * memory
 
 
-def _recompute(block: nn.Module) -> None:
-    """Keeps a block's inputs alone, and computes the rest again when gradients need it."""
-    forward = block.forward
-
-    def again(*arguments: Any, **named: Any) -> Any:
-        return checkpoint(forward, *arguments, use_reentrant=False, **named)
-
-    setattr(block, "forward", again)  # noqa: B010
-
-
 class Learner:
     """Computes gradients. All processes call the same methods in the same order."""
 
     def __init__(self, run: Run, model: Model, options: Options, ranks: Ranks, micro_batch: int) -> None:
         self._run = run
-        self._model = model
         self._ranks = ranks
-        self.is_bf16 = options.precision == "bf16" or (
-            options.precision == "auto" and _has_bf16(ranks.device)
-        )
+        loss = LossModule(run, model, options, ranks.device)
+        self.is_bf16 = loss.is_bf16
         """Whether matrices are multiplied in bfloat16."""
         self.is_sharded = _is_sharded(options.parallel, run, ranks)
         """Whether each process holds a part of the parameters."""
-        module = model.build(run).train()
-        self._free_others(module)
-        blocks = list(getattr(model, "blocks", lambda _: [])(module))
-        if options.checkpoint_activations:
-            if not blocks:
-                raise TrainerError(
-                    "--checkpoint-activations: expected a model with several layers, or one of your own that "
-                    "names its blocks: leave the option out"
-                )
-            for block in blocks:
-                _recompute(block)
-        autocast = torch.autocast(ranks.device.type, torch.bfloat16) if self.is_bf16 else None
-        self._loss: nn.Module = _Loss(model, module, autocast)
+        module, blocks = loss.module, loss.blocks
+        self._loss: nn.Module = loss
         if self.is_sharded:
             self._shard(blocks, options)
         place(self._loss, ranks.device)
@@ -102,15 +60,6 @@ class Learner:
         """By name; those that no loss depends on have no gradient."""
         self.gradients([MicroBatch(zeros(run.inputs, micro_batch), 1)])
         self.forget_gradients()
-
-    def _free_others(self, module: nn.Module) -> None:
-        """Parameters of the run are float32; whatever else the module has does not train."""
-        trained = {id(tensor) for _, tensor in placed_parameters(self._model, module, self._run)}
-        for parameter in module.parameters():
-            if id(parameter) in trained:
-                parameter.data = parameter.data.float()
-            else:
-                parameter.requires_grad_(False)
 
     def _shard(self, blocks: Sequence[nn.Module], options: Options) -> None:
         mesh = init_device_mesh(self._ranks.device.type, (self._ranks.count,))

@@ -56,11 +56,24 @@ class Gradient:
 
 
 @dataclass(frozen=True)
+class Clip:
+    """The sum of clipped per-sample gradients, at the peer's parameters."""
+
+    id: int
+    clip_norm: float
+    samples: GivenSamples
+    weights: tuple[float, ...]
+    """Of each sample: 1, or 0 for padding."""
+    seeds: tuple[str, ...]
+    """Of each sample's dropout masks; secret."""
+
+
+@dataclass(frozen=True)
 class Close:
     """The end."""
 
 
-Order = Train | Gradient | Close
+Order = Train | Gradient | Clip | Close
 
 
 def _samples(fields: Fields) -> GivenSamples:
@@ -79,6 +92,18 @@ def _samples(fields: Fields) -> GivenSamples:
     return GivenSamples(Path(fields.text("file")), inputs)
 
 
+def _clip(fields: Fields) -> Clip:
+    samples = _samples(fields.object("samples"))
+    weights, seeds = tuple(map(float, fields.integers("weights"))), fields.texts("seeds")
+    if any(given.input.shape[:3] != (1, 1, len(weights)) for given in samples.inputs) or len(seeds) != len(
+        weights
+    ):
+        raise TrainerError(
+            f"{fields.path}: expected one micro-batch, with a weight and a seed for each sample"
+        )
+    return Clip(fields.integer("id"), fields.number("clipNorm"), samples, weights, seeds)
+
+
 def parse_order(message: object) -> Order | None:
     """Reads an order; none for kinds that this trainer does not know."""
     fields = Fields(message, "order")
@@ -87,6 +112,8 @@ def parse_order(message: object) -> Order | None:
         return Close()
     if kind == "gradient":
         return Gradient(fields.integer("id"), fields.flag("changed"), _samples(fields.object("samples")))
+    if kind == "clip":
+        return _clip(fields)
     if kind != "train":
         return None
     return Train(

@@ -132,6 +132,10 @@ class Run:
     frozen: Vector | None
     inputs: tuple[Input, ...]
     text: Text | None
+    is_private: bool = False
+    """Whether the peer trains with differential privacy: then it orders only `clip`."""
+    ignored: int | None = None
+    """The target that does not count in the loss."""
 
 
 def _path(fields: Fields, name: str) -> Path:
@@ -199,6 +203,9 @@ def parse_run(message: object) -> Run:
         )
     settings = fields.object("run")
     inner = settings.object("inner")
+    text = _text(fields.object("text")) if fields.has("text") else None
+    private = fields.object("private") if fields.has("private") else None
+    ignored = private.integer("ignored") if private and private.has("ignored") else None
     return Run(
         directory=_path(fields, "directory"),
         graph=_path(fields, "graph"),
@@ -218,5 +225,7 @@ def parse_run(message: object) -> Run:
             Input(entry.text("name"), entry.text("type"), entry.integers("shape"))
             for entry in fields.objects("inputs")
         ),
-        text=_text(fields.object("text")) if fields.has("text") else None,
+        text=text,
+        is_private=private is not None,
+        ignored=text.ignored if text else ignored,
     )

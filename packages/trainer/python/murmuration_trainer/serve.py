@@ -11,7 +11,8 @@ import torch
 from .connection import Connection
 from .errors import TrainerError
 from .options import Options
-from .orders import Close, Gradient, Order, Train, parse_order
+from .orders import Clip, Close, Gradient, Order, Train, parse_order
+from .private_trainer import PrivateTrainer
 from .ranks import Ranks
 from .run import Run, parse_run
 from .trainer import Progress, Trainer
@@ -81,10 +82,36 @@ class _Talk:
         done = trainer.train(order, hear)
         self.say("trained", **facts(done), skipped=done.skipped)
 
+    def clip(self, order: Clip, trainer: PrivateTrainer) -> None:
+        """The sum of clipped gradients, with signs of life between micro-batches."""
+        told_at = monotonic()
+
+        def goes_on() -> bool:
+            nonlocal told_at
+            if monotonic() - told_at >= PROGRESS_SECONDS:
+                told_at = monotonic()
+                self.say("progress", id=order.id, steps=0, tokens=0)
+            return self._connection is None or not self._connection.is_stopped(order.id)
+
+        self.say("clipped", id=order.id, loss=trainer.clip(order, goes_on))
+
+
+def _work_privately(talk: _Talk, trainer: PrivateTrainer, name: str) -> None:
+    talk.say("ready", name=name, samples="given", clips=True)
+    while not isinstance(order := talk.hear_order(), Close):
+        if isinstance(order, Clip):
+            talk.clip(order, trainer)
+        elif order:
+            raise TrainerError("expected only clip orders with differential privacy, got another kind")
+
 
 def _work(options: Options, ranks: Ranks, connection: Connection | None) -> None:
     talk = _Talk(connection, ranks)
-    trainer = Trainer(talk.hear_run(), ranks.share(options), ranks)
+    run, options = talk.hear_run(), ranks.share(options)
+    if run.is_private:
+        _work_privately(talk, PrivateTrainer(run, options, ranks), _name(ranks))
+        return
+    trainer = Trainer(run, options, ranks)
     samples = "own" if trainer.has_own_samples else "given"
     talk.say("ready", name=_name(ranks), samples=samples, gradients=True)
     while True:
