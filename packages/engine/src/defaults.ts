@@ -222,6 +222,12 @@ export const exchangedValues: number = 2 ** 20;
 /** Samples that a trainer is given with one order: it gets more orders instead. */
 export const givenBytesMax: number = 256 * MiB;
 
+/** Samples of a lot in one order to a trainer: the engine serves no calls while it reads them. */
+export const clippedSamplesMax = 256;
+
+/** Rounding makes a sum of clipped gradients longer than the sum of their norms by far less. */
+export const clippingMargin = 1.001;
+
 /** A trainer may take so long to keep what it needs when an engine closes. */
 export const trainerCloseMs: number = 3 * minute;
 

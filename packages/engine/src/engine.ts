@@ -58,7 +58,7 @@ export interface EngineInit {
   readonly device?: DeviceWish | undefined;
   /**
    * A program that does the inner steps in the place of this engine, which then needs neither gradient nor optimizer: see
-   * `@murmuration/trainer`. Not for peers with `privacy`.
+   * `@murmuration/trainer`. With `privacy` it computes only clipped gradients, and the engine adds the noise and steps.
    */
   readonly trainer?: Pick<TrainerInit, 'command' | 'environment' | 'limits'> | undefined;
   /**

@@ -245,7 +245,7 @@ test('Engine scoreDeltas asks a trainer for gradients, between two orders', asyn
   assert.ok(expected > 1 && Math.abs(got - expected) < 0.2 * expected, `${scores}`);
 });
 
-test('createEngine says why a trainer does not start, and refuses one for steps with noise', async (t) => {
+test('createEngine says why a trainer does not start, and refuses one that cannot clip for private steps', async (t) => {
   const folders = foldersIn(t);
   const starting = (changes: Partial<EngineInit>) => startEngine(t, setting, { ...folders, ...changes });
   await assert.rejects(starting({ trainer: { command: ['no-such-python', '-m', 'trainer'] } }), {
@@ -258,7 +258,10 @@ test('createEngine says why a trainer does not start, and refuses one for steps 
     message: /cannot train this run: this run is none of a classifier/,
   });
   const privacy = { guarantee: parseGuarantee('epsilon=8,delta=1e-4'), ledger: temporaryFolder(t) };
-  await assert.rejects(starting({ ...trainerWith(), privacy }), { code: 'bad-privacy' });
+  await assert.rejects(starting({ ...trainerWith(), privacy }), {
+    code: 'trainer-failed',
+    message: /cannot train with differential privacy, since it does not clip .*: use --trainer torch/,
+  });
   const follower = await starting({ trainer: { command: ['no-such-python'] }, data: [] });
   assert.equal((await follower.open(genesis)).trainer, undefined);
 });

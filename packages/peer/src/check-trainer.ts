@@ -1,15 +1,13 @@
 import { PeerError } from './errors.ts';
 import { type PeerConfig, trainsWith } from './peer-config.ts';
 
-function problemOf({ trainer, launch, privacy }: PeerConfig, platform: NodeJS.Platform): string | undefined {
+function problemOf({ trainer, launch }: PeerConfig, platform: NodeJS.Platform): string | undefined {
   if (trainer === null)
     return launch === null
       ? undefined
       : 'launch: expected the trainer that it starts, too, such as --trainer torch; got none';
   if (platform === 'win32')
     return 'trainer: expected Linux or macOS, since peer and trainer speak by a Unix socket: leave it out here (--no-trainer)';
-  if (privacy !== null)
-    return 'trainer: it would train without the noise that --privacy promises: choose --no-trainer or --privacy none';
   return undefined;
 }
 

@@ -360,8 +360,8 @@ export class RunningPeer implements Peer {
   /** Only for those who have let the peer choose. */
   async #lookForFasterTrainer(): Promise<void> {
     const device = this.#session?.device;
-    const { trainer, privacy } = this.#config;
-    if (device?.wish !== 'auto' || trainer || privacy || !trainsWith(this.#config)) return;
+    const { trainer } = this.#config;
+    if (device?.wish !== 'auto' || trainer || !trainsWith(this.#config)) return;
     const faster = await findFasterTrainer({ speed: device.speed ?? 1, signal: this.#abort.signal });
     if (faster && !this.#abort.signal.aborted) this.#onEvent({ kind: 'faster-trainer', ...faster });
   }

@@ -12,7 +12,7 @@ test('checkTrainer refuses what no program can do, and says what to leave out', 
   check({ trainer, launch: ['torchrun'] });
   check({ trainer: null, launch: null });
   assert.throws(() => check({ launch: ['torchrun'] }), /launch: expected the trainer .* --trainer torch/);
-  assert.throws(() => check({ trainer, privacy }), /--no-trainer or --privacy none/);
+  check({ trainer, privacy });
   assert.throws(() => check({ trainer }, 'win32'), /expected Linux or macOS/);
 });
 

@@ -3,15 +3,16 @@
  * [features] → `wide`, `bias` → ReLU → `tall` → softmax, with SGD as the run has it. The files `pid` and
  * `parameters-file` of its folder say what it is and what it reads. Words after it make it misbehave: `--step-ms 50` is slow, `--hangs-at 7` stops there for ever, `--says X`
  * answers its first order with X, `--refuses` trains nothing, `--diverges` gives
- * back a parameter that is no number wherever it was given new ones.
+ * back a parameter that is no number wherever it was given new ones. `--clips` answers `clip` orders, of which
+ * `--hangs-at` counts those of all lives in the file `clipped`; with `--forgets-to-clip` only that is left out.
  */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import type { RunMessage, SamplesPlace, TensorPlace, TrainOrder } from '../src/index.ts';
+import type { ClipOrder, RunMessage, SamplesPlace, TensorPlace, TrainOrder } from '../src/index.ts';
 
 interface Settings {
   readonly inner: {
@@ -24,6 +25,7 @@ type Order =
   | ({ readonly kind: 'run'; readonly directory: string } & RunMessage)
   | ({ readonly kind: 'train'; readonly id: number } & TrainOrder)
   | { readonly kind: 'gradient'; readonly id: number; readonly samples: SamplesPlace }
+  | ({ readonly kind: 'clip'; readonly id: number } & ClipOrder)
   | { readonly kind: 'stop' }
   | { readonly kind: 'close' };
 
@@ -33,6 +35,8 @@ const { values: options } = parseArgs({
     'hangs-at': { type: 'string', default: '0' },
     says: { type: 'string' },
     diverges: { type: 'boolean', default: false },
+    clips: { type: 'boolean', default: false },
+    'forgets-to-clip': { type: 'boolean', default: false },
     refuses: { type: 'boolean', default: false },
   },
 });
@@ -181,12 +185,32 @@ async function train({
   say({ kind: 'trained', ...progress(), skipped: 0 });
 }
 
+function clip({ id, clipNorm, samples, weights }: ClipOrder & { id: number }): void {
+  parameters = floatsIn(run.parameters.file);
+  const [batch] = batchesIn(samples);
+  if (!batch) throw new Error('expected samples');
+  const { pixels, labels } = batch;
+  const features = pixels.length / labels.length;
+  let sum = new Float32Array(parameters.length);
+  for (const [row, weight] of weights.entries()) {
+    const gradient = new Float32Array(parameters.length);
+    differentiate(pixels.subarray(row * features, (row + 1) * features), labels.subarray(row, row + 1), gradient);
+    const scale = options['forgets-to-clip'] ? 1 : Math.min(1, clipNorm / Math.hypot(...gradient));
+    sum = sum.map((value, i) => value + weight * scale * (gradient[i] as number));
+  }
+  writeFileSync(run.trained, sum);
+  const count = join(run.directory, 'clipped');
+  appendFileSync(count, '.');
+  if (readFileSync(count).length !== Number(options['hangs-at'])) say({ kind: 'clipped', id, loss: 1 });
+}
+
 function begin(message: typeof run): void {
   run = message;
   writeFileSync(join(run.directory, 'pid'), `${process.pid}`);
   writeFileSync(join(run.directory, 'parameters-file'), run.parameters.file);
+  writeFileSync(join(run.directory, 'run'), JSON.stringify(run));
   if (options.refuses) say({ kind: 'failed', message: 'this run is none of a classifier' });
-  else say({ kind: 'ready', name: 'plain loops', samples: 'given', gradients: true, unknown: 1 });
+  else say({ kind: 'ready', name: 'plain loops', samples: 'given', gradients: true, clips: options.clips, unknown: 1 });
 }
 
 const lines = createInterface({ input: socket });
@@ -201,6 +225,7 @@ lines.on('line', (line) => {
     writeFileSync(join(run.directory, 'said'), options.says);
     socket.write(`${options.says}\n`);
   } else if (order.kind === 'train') void train(order);
+  else if (order.kind === 'clip') clip(order);
   else {
     parameters = floatsIn(run.parameters.file);
     const gradient = new Float32Array(parameters.length);

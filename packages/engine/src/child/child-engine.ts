@@ -100,7 +100,7 @@ interface Parts {
   readonly optimizer: OptimizerMemory;
   /** Absent when there is nothing to train on, or a trainer does it. */
   readonly learner: Learner | undefined;
-  /** The program that makes the steps in its place. */
+  /** The program that makes the steps in its place, or computes the gradients of its private steps. */
   readonly trainer?: OpenedTrainer | undefined;
   readonly device: DeviceChoice;
   /** How steps are made; absent as the learner. */
@@ -181,7 +181,7 @@ export class ChildEngine implements ServedEngine {
       timeUse: () => schedule.timeUse(),
     };
     let training: Training | undefined;
-    if (source && trainer) training = createOrderedTraining({ ...context, trainer, source });
+    if (source && trainer && !learner) training = createOrderedTraining({ ...context, trainer, source });
     else if (source && learner) {
       const parted = stepParts && !lots ? partedSource(source, learner.inputs, stepParts) : source;
       // With differential privacy the number of tokens that leaves must not depend on the data.
@@ -189,6 +189,7 @@ export class ChildEngine implements ServedEngine {
       // An order that waited behind another was planned without its steps.
       const mayStep = protection && (() => counters.stepsSinceEncode < protection.budget.stepsLeft);
       training = createTraining({ ...context, learner, source: parted, ignored, mayStep });
+      if (trainer) training = trainer.waits.around(training, () => learner.discard());
     }
     const scores = new DeltaScores({
       // What is measured on the data of a peer with a promise to keep would tell of them.

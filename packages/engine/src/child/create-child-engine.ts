@@ -21,7 +21,7 @@ import { createCommonMoments } from '../training/common-moments.ts';
 import { createLearner } from '../training/create-learner.ts';
 import { withCountableTargets } from '../training/private/countable-targets.ts';
 import { createLearnerByUnits, type LearnerWithLots } from '../training/private/create-private-learner.ts';
-import { openProtection, warnOfMiscount } from '../training/private/protection.ts';
+import { openProtection, type Protection, warnOfMiscount } from '../training/private/protection.ts';
 import type { PrivateRandomness } from '../training/private/secret-random.ts';
 import { partedRun, type StepParts, waysToStep } from '../training/step-parts.ts';
 import { type OpenedTrainer, openTrainer } from '../training/trainer/open-trainer.ts';
@@ -99,11 +99,6 @@ export async function createChildEngine(
 ): Promise<ServedEngine> {
   const { run, runId, self, threads } = init;
   const { privacy, unit = privacy?.guarantee.unit } = init;
-  if (privacy && init.trainer)
-    throw new EngineError(
-      'expected a trainer or a privacy budget, got both: steps with noise are made by the engine itself',
-      { code: 'bad-privacy' },
-    );
   const read = readRunModel(init.graph, run);
   const runModel = unit !== undefined && run.data.kind === 'text' ? withCountableTargets(read) : read;
   const { declarations, layout, inputs } = runModel;
@@ -134,11 +129,19 @@ export async function createChildEngine(
   const frozen = frozenWeights(init, runModel);
   const packed = run.data.kind === 'text' ? packedModelOf(runModel, run.data.context) : undefined;
   const { sampleShapes } = data;
+  // First, so that a refused trainer costs no budget.
   const trainer =
     init.trainer && sampleShapes && (await openTrainer(init.trainer, { init, runModel, frozen, data, tell }));
-  const units = data.units?.();
-  const protection =
-    privacy && units && openProtection({ privacy, run, units, directory: init.directory, randomness });
+  const stepsElsewhere = privacy ? undefined : trainer;
+  let protection: Protection | undefined;
+  try {
+    const units = data.units?.();
+    protection =
+      privacy && units && openProtection({ privacy, run, units, directory: init.directory, randomness });
+  } catch (error) {
+    await trainer?.close();
+    throw error;
+  }
   if (protection) warnOfMiscount(protection.state(), tell);
   const stepBytesMax = stepMemoryOf(init, layout.length);
   const make = async (stepParts?: StepParts): Promise<MadeLearner> => {
@@ -159,7 +162,7 @@ export async function createChildEngine(
       device: init.device,
     };
     const placed = protection
-      ? await createLearnerByUnits({ ...parts, protection, batch, sampleShapes })
+      ? await createLearnerByUnits({ ...parts, protection, trainer, batch, sampleShapes })
       : await createLearner({
           ...parts,
           packed,
@@ -170,8 +173,8 @@ export async function createChildEngine(
   const ways = sampleShapes
     ? waysToStep(runModel, run, init.checkpointActivations ?? false, protection !== undefined)
     : [];
-  const made = trainer
-    ? { optimizer: trainer.memory }
+  const made = stepsElsewhere
+    ? { optimizer: stepsElsewhere.memory }
     : await firstThatFits(ways.slice(init.waysPassed), make, init);
   const { optimizer, ...placed }: MadeLearner = made;
   return new ChildEngine({
@@ -204,7 +207,11 @@ export async function createChildEngine(
       ...deltaRules(run, runId),
       averages: runModel.averages,
     }),
-    moments: createCommonMoments(run, trainer ? momentsKept(trainer) : optimizer, runModel.moments),
+    moments: createCommonMoments(
+      run,
+      stepsElsewhere ? momentsKept(stepsElsewhere) : optimizer,
+      runModel.moments,
+    ),
     checkpoints: init.reads ? foreignCheckpoints(init.reads, runId) : openCheckpoints(init.directory, runId),
   });
 }

@@ -140,7 +140,7 @@ class Peer:
         with (self.folder / "samples").open("wb") as file:
             for name, values in samples.items():
                 inputs.append(
-                    {"name": name, "type": str(values.dtype), "shape": values.shape, "offset": offset}
+                    {"name": name, "type": str(values.dtype), "shape": list(values.shape), "offset": offset}
                 )
                 offset += file.write(values.tobytes())
         return {"file": str(self.folder / "samples"), "inputs": inputs}

@@ -1,10 +1,12 @@
-/** Makes the learner of private steps, on the processor. */
+/** Makes the learner of private steps: on the processor, or with the gradients of a trainer. */
 import { unitNormShare } from '../../defaults.ts';
 import { parameterRanges } from '../../optimizers/ranges.ts';
 import { sizeInputs } from '../../samples/samples.ts';
 import type { LearnerInit, PlacedLearner } from '../create-learner.ts';
+import type { OpenedTrainer } from '../trainer/open-trainer.ts';
+import { createTrainerUnitProgram, orderSize } from '../trainer/trainer-unit-program.ts';
 import { withFrozenStatistics } from './frozen-statistics.ts';
-import { createLots, type Lots } from './lots.ts';
+import { createLots, type Lots, paddedSize } from './lots.ts';
 import { createPrivateLearner } from './private-learner.ts';
 import type { Protection } from './protection.ts';
 import { createSingleUnitProgram, createUnitsProgram } from './unit-program.ts';
@@ -18,32 +20,44 @@ export interface LearnerWithLots extends PlacedLearner {
 export async function createLearnerByUnits(
   init: Omit<LearnerInit, 'sizes'> & {
     readonly protection: Protection;
+    readonly trainer?: OpenedTrainer | undefined;
     readonly batch: number;
     readonly sampleShapes: Readonly<Record<string, readonly number[]>>;
   },
 ): Promise<LearnerWithLots> {
-  const { protection, batch, sampleShapes, optimizer, inner, device } = init;
+  const { protection, batch, sampleShapes, optimizer, inner, device, trainer } = init;
   const runModel = withFrozenStatistics(init.runModel);
   const { units, rate, lotSize, budget, randomness } = protection;
   const { trained } = parameterRanges(runModel.declarations, runModel.layout);
   const { clipNorm } = inner;
   const unitNorm = unitNormShare * clipNorm;
+  const lotsOf = (size: number): Lots =>
+    createLots(units, { rate, batch: size, lotSize, leftOut: budget.leftOut, randomness });
   const partsFor = (size: number) => {
-    const lots = createLots(units, { rate, batch: size, lotSize, leftOut: budget.leftOut, randomness });
+    const lots = lotsOf(size);
     const sizes = sizeInputs(runModel.inputs, size, sampleShapes);
     const { weights, maskSeeds } = lots;
     return { lots, init: { ...init, runModel, sizes, unitNorm, weights, maskSeeds, trained } };
   };
-  const many = partsFor(batch);
-  const program = await createUnitsProgram(many.init);
-  const { lots, program: made } = program ? { lots: many.lots, program } : await oneByOne();
-  async function oneByOne() {
+  function byTrainer(trainer: OpenedTrainer) {
+    const lots = lotsOf(orderSize(trainer, paddedSize(lotSize, rate)));
+    const { weights, maskSeeds } = lots;
+    return {
+      lots,
+      program: createTrainerUnitProgram({ trainer, optimizer, unitNorm, weights, maskSeeds, trained }),
+    };
+  }
+  async function byEngine() {
+    const many = partsFor(batch);
+    const program = await createUnitsProgram(many.init);
+    if (program) return { lots: many.lots, program };
     const single = partsFor(1);
     return { lots: single.lots, program: await createSingleUnitProgram(single.init) };
   }
+  const { lots, program } = trainer ? byTrainer(trainer) : await byEngine();
   const { noise } = budget;
   const learner = createPrivateLearner({
-    program: made,
+    program,
     optimizer,
     lots,
     trained,
@@ -54,5 +68,9 @@ export async function createLearnerByUnits(
     randomness,
   });
   const reason = 'steps with noise run on the processor';
-  return { learner, lots, device: device.name === 'cpu' ? device : { ...device, name: 'cpu', reason } };
+  return {
+    learner,
+    lots,
+    device: trainer || device.name === 'cpu' ? device : { ...device, name: 'cpu', reason },
+  };
 }

@@ -31,10 +31,14 @@ export interface LotsInit {
 /** Standard deviations above its mean up to which a lot is padded: a few in a thousand are larger. */
 const paddedDeviations = 3;
 
+/** Places that a lot is padded to. */
+export const paddedSize = (lotSize: number, rate: number): number =>
+  lotSize + paddedDeviations * Math.sqrt(lotSize * (1 - rate));
+
 export function createLots(units: UnitData, init: LotsInit): Lots {
   const { rate, batch, lotSize = 0, leftOut = new BigUint64Array(), randomness = secretRandomness } = init;
   const others = new Set(leftOut);
-  const placesMin = lotSize + paddedDeviations * Math.sqrt(lotSize * (1 - rate));
+  const placesMin = paddedSize(lotSize, rate);
   const weights = new Float32Array(batch);
   const maskSeeds = Array.from({ length: batch }, () => '');
   let lot: readonly number[] = [];

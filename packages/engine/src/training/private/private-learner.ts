@@ -62,6 +62,7 @@ export function createPrivateLearner(init: PrivateLearnerInit): Learner {
     discard(): void {
       optimizer.discard();
       lots.discard();
+      program.discard?.();
     },
   });
 }

@@ -11,6 +11,8 @@ import type { LearnerInit } from '../create-learner.ts';
 export interface UnitProgram extends TrainingProgram {
   /** At which gradients are taken: a vector of its own, written before each lot. */
   readonly parameters: Float32Array;
+  /** Gives up a `run` that waits for another process. */
+  discard?(): void;
 }
 
 export interface UnitProgramInit extends Omit<LearnerInit, 'device'> {

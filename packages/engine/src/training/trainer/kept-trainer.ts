@@ -36,7 +36,7 @@ function sleep(seconds: number, signal: AbortSignal): Promise<void> {
   });
 }
 
-const aborted = (signal: AbortSignal): Promise<undefined> =>
+export const aborted = (signal: AbortSignal): Promise<undefined> =>
   new Promise((resolve) => {
     if (signal.aborted) resolve(undefined);
     signal.addEventListener('abort', () => resolve(undefined), { once: true });

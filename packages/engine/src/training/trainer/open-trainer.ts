@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import { classesOf } from '@murmuration/autodiff';
 import { configIn } from '@murmuration/checkpoints';
 import { removeTree } from '@murmuration/files';
+import { writeModel as encodeModel } from '@murmuration/onnx';
 import {
   makeArrayFolder,
   makeZeros,
   type RunMessage,
   startTrainer,
   type TensorFile,
-  type TextPlace,
   type Trainer,
   TrainerError,
   type Waiting,
@@ -25,10 +25,12 @@ import type { OptimizerMemory } from '../../optimizers/optimizer.ts';
 import { momentSlots } from '../../optimizers/ranges.ts';
 import type { ChildInit } from '../../process/messages.ts';
 import { createInput, type Inputs, type RunData, sizeInputs } from '../../samples/samples.ts';
+import { withFrozenStatistics } from '../private/frozen-statistics.ts';
 import { createGivenSamples, type GivenSamples } from './given-samples.ts';
 import { KeptTrainer } from './kept-trainer.ts';
 import { trainerFolder } from './trainer-folder.ts';
 import { type TrainerMoments, TrainerVectors, type VectorFiles } from './trainer-vectors.ts';
+import { Waits } from './waiting-training.ts';
 
 interface OpenTrainerInit {
   readonly init: ChildInit;
@@ -48,6 +50,9 @@ export interface OpenedTrainer {
   readonly vectors: TrainerVectors;
   readonly samples: GivenSamples;
   readonly files: VectorFiles;
+  readonly samplesFile: string;
+  /** For private steps, which the engine makes of the trainer's gradients. */
+  readonly waits: Waits;
   /** One micro-batch of the run: its shapes count. */
   readonly inputs: Inputs;
   close(): Promise<void>;
@@ -55,12 +60,26 @@ export interface OpenedTrainer {
 
 const bytesPerValue = Float32Array.BYTES_PER_ELEMENT;
 
-function textOf({ data, runModel }: OpenTrainerInit): { readonly text?: TextPlace } {
+/** With differential privacy a trainer gets the samples of each lot, and no file of all text. */
+function dataOf({ init, data, runModel }: OpenTrainerInit): Pick<RunMessage, 'text' | 'private'> {
+  const ignored = classesOf(runModel.model)?.ignore;
+  const targets = ignored === undefined ? {} : { ignored };
+  if (init.privacy) return { private: targets };
   const file = data.tokenFile?.();
   if (!file) return {};
   const { path, ...place } = file;
-  const ignored = classesOf(runModel.model)?.ignore;
-  return { text: { file: path, ...place, ...(ignored !== undefined && { ignored }) } };
+  return { text: { file: path, ...place, ...targets } };
+}
+
+function problemOf({ name, clips, samples }: Trainer, message: RunMessage, kind: string): string | undefined {
+  if (message.private)
+    return clips
+      ? undefined
+      : `${name} cannot train with differential privacy, since it does not clip per-sample gradients: ` +
+          'use --trainer torch, or add the order `clip` of PROTOCOL.md to it';
+  return samples === 'given' || message.text
+    ? undefined
+    : `${name} reads only text by itself, and this run trains on ${kind}: it has to ask for samples`;
 }
 
 const frozenIn = (file: string, { frozen }: RunModel): { readonly frozen?: TensorFile } =>
@@ -104,7 +123,7 @@ function writeModel(
   const config = configIn(runModel.model);
   try {
     mkdirSync(config ? checkpoint : directory, { recursive: true, mode: 0o700 });
-    writeFileSync(graph, init.graph);
+    writeFileSync(graph, init.privacy ? encodeModel(withFrozenStatistics(runModel).model) : init.graph);
     if (config) writeFileSync(join(checkpoint, 'config.json'), `${JSON.stringify(config, null, 2)}\n`);
   } catch (error) {
     throw diskError(error, 'write', directory);
@@ -130,7 +149,7 @@ const parametersIn = (file: string, { declarations, layout }: RunModel): RunMess
 
 function momentsOf({ init, runModel }: OpenTrainerInit): TrainerMoments | undefined {
   const { delta, inner } = init.run;
-  if (!delta.moments || inner.optimizer.kind === 'sgd') return undefined;
+  if (init.privacy || !delta.moments || inner.optimizer.kind === 'sgd') return undefined;
   const slots = momentSlots(runModel.declarations, runModel.layout, inner.optimizer.kind);
   const values = new Float32Array(slots.reduce((sum, { length }) => sum + length, 0));
   return { slots, values, areKnown: false };
@@ -173,19 +192,17 @@ async function openIn(
     ...(files.moments !== undefined && { moments: files.moments }),
     ...frozenIn(frozenFile, runModel),
     inputs: Object.entries(inputs).map(([name, { type, shape }]) => ({ name, type, shape: shape.slice(1) })),
-    ...textOf(given),
+    ...dataOf(given),
   };
   let waits = 0;
   const onWaiting = (waiting: Waiting): void => tell({ kind: 'trainer-awaited', count: ++waits, ...waiting });
   const start = async (signal?: AbortSignal): Promise<Trainer> => {
     makeFiles();
     const trainer = await startTrainer({ ...command, directory, run: message, signal, onWaiting });
-    if (trainer.samples === 'given' || message.text) return trainer;
+    const problem = problemOf(trainer, message, run.data.kind);
+    if (problem === undefined) return trainer;
     await trainer.close();
-    throw new TrainerError(
-      `${trainer.name} reads only text by itself, and this run trains on ${run.data.kind}: it has to ask for samples`,
-      { code: 'refused' },
-    );
+    throw new TrainerError(problem, { code: 'refused' });
   };
   const first = await start();
   const kept = new KeptTrainer({ first, start, tell });
@@ -196,6 +213,7 @@ async function openIn(
     step: 0,
     collected: 0,
   };
+  const samplesFile = join(folder, 'samples');
   return {
     name: first.name,
     canGiveGradients: first.gradients,
@@ -203,8 +221,10 @@ async function openIn(
     memory,
     moments,
     vectors: new TrainerVectors({ files, memory, moments }),
-    samples: createGivenSamples({ file: join(folder, 'samples'), inputs, accumulate: run.inner.accumulate }),
+    samples: createGivenSamples({ file: samplesFile, inputs, accumulate: run.inner.accumulate }),
     files,
+    samplesFile,
+    waits: new Waits(),
     inputs,
     close: () => kept.close(),
   };
