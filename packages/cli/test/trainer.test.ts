@@ -116,6 +116,31 @@ test('the example in NumPy teaches its model to tell flowers apart', {
   assert.ok(loss < 0.7 * Math.log(3), `a guess loses ${Math.log(3)}, the model ${loss}`);
 });
 
+test('PyTorch trains with --privacy until the budget is spent', {
+  ...bounded,
+  skip: torchPython.skip,
+}, async (t) => {
+  const directory = mkdtempSync(join(tmpdir(), 'murmuration-private-trainer-'));
+  t.after(() => rmSync(directory, { recursive: true, force: true }));
+  const store = ['--store', join(directory, 'peer')];
+  const data = join(directory, 'notes.jsonl');
+  const notes = Array.from({ length: 32 }, (_, note) => JSON.stringify({ text: `note ${note} of a patient` }));
+  writeFileSync(data, notes.join('\n'));
+  const sizes = ['--context', '16', '--width', '16', '--layers', '1', '--heads', '1', '--batch', '16'];
+  const init = await runMurmur('init', ...store, '--rounds', '100000', ...sizes);
+  assert.equal(init.code, 0, init.stderr);
+  const trainer = ['--trainer', 'torch', '--launch', `env OMP_NUM_THREADS=1 '${torchPython.path}'`];
+  const alone = ['--listen', '/ip4/127.0.0.1/tcp/0', '--no-mdns', '--json'];
+  const peer = startMurmur(['start', ...store, '--data', data, '--privacy', 'epsilon=8', ...trainer, ...alone]);
+  const exit = exitOf(peer);
+  assert.match(String((await lineOf(peer, isKind('opened'))).trainer), /^PyTorch \d/);
+  await lineOf(peer, isKind('budget-spent'));
+  peer.kill('SIGTERM');
+  assert.equal((await exit).code, 0);
+  const { privacy } = JSON.parse((await runMurmur('status', ...store, '--json')).stdout);
+  assert.ok(privacy.spent > 7.5 && privacy.spent <= 8 && privacy.stepsLeft === 0, JSON.stringify(privacy));
+});
+
 /** Whether a status says that steps were made after the trainer had ended. */
 function isTrainingAgain(line: Record<string, unknown>): boolean {
   const { trainer, tokensPerSecond } = (line.status ?? {}) as {

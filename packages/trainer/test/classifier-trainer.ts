@@ -194,7 +194,11 @@ function clip({ id, clipNorm, samples, weights }: ClipOrder & { id: number }): v
   let sum = new Float32Array(parameters.length);
   for (const [row, weight] of weights.entries()) {
     const gradient = new Float32Array(parameters.length);
-    differentiate(pixels.subarray(row * features, (row + 1) * features), labels.subarray(row, row + 1), gradient);
+    differentiate(
+      pixels.subarray(row * features, (row + 1) * features),
+      labels.subarray(row, row + 1),
+      gradient,
+    );
     const scale = options['forgets-to-clip'] ? 1 : Math.min(1, clipNorm / Math.hypot(...gradient));
     sum = sum.map((value, i) => value + weight * scale * (gradient[i] as number));
   }
@@ -210,7 +214,15 @@ function begin(message: typeof run): void {
   writeFileSync(join(run.directory, 'parameters-file'), run.parameters.file);
   writeFileSync(join(run.directory, 'run'), JSON.stringify(run));
   if (options.refuses) say({ kind: 'failed', message: 'this run is none of a classifier' });
-  else say({ kind: 'ready', name: 'plain loops', samples: 'given', gradients: true, clips: options.clips, unknown: 1 });
+  else
+    say({
+      kind: 'ready',
+      name: 'plain loops',
+      samples: 'given',
+      gradients: true,
+      clips: options.clips,
+      unknown: 1,
+    });
 }
 
 const lines = createInterface({ input: socket });

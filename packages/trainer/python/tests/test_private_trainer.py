@@ -6,9 +6,11 @@ from pathlib import Path
 from typing import Any
 
 import numpy as np
+import onnx
 import pytest
 import torch
 from numpy.typing import NDArray
+from onnx import helper, numpy_helper
 from torch import Tensor
 
 from murmuration_trainer.errors import TrainerError
@@ -102,10 +104,15 @@ def test_the_sum_is_that_of_autograd_sample_by_sample(
 
 
 def test_dropout_follows_from_the_seed_of_each_sample_alone(peer: Peer) -> None:
-    trainer = trainer_of(peer, "exported-dropout")
-    samples = {
-        name: values.numpy()[[0, 0, 1]] for name, values in engine_run("exported-dropout").batch.items()
-    }
+    model = tiny_text.graph(CONTEXT)
+    at, tanh = next((at, node) for at, node in enumerate(model.graph.node) if node.op_type == "Tanh")
+    tanh.output[0] = "whole"
+    model.graph.node.insert(at + 1, helper.make_node("Dropout", ["whole", "ratio", "on"], ["bent"]))
+    model.graph.initializer.append(numpy_helper.from_array(np.array(True), "on"))
+    model.graph.initializer.append(numpy_helper.from_array(np.array(0.5, np.float32), "ratio"))
+    onnx.save(model, peer.run["graph"])
+    trainer = PrivateTrainer(parse_run(peer.run), parse_options([]), Ranks())
+    samples = {name: values[[0, 0, 1]] for name, values in texts(2).items()}
     first, second, third = (
         sum_of(peer, trainer, samples, weights=row) for row in np.eye(3, dtype=int).tolist()
     )
