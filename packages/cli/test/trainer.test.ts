@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import type { PeerEvent } from '@murmuration/peer';
+import type { PeerEvent, PeerStatus } from '@murmuration/peer';
 import { torchPython } from '../../../test/torch-python.ts';
 import { exitOf, isKind, lineOf, runMurmur, startMurmur } from './murmur-process.ts';
 
@@ -123,22 +123,40 @@ test('PyTorch trains with --privacy until the budget is spent', {
   const directory = mkdtempSync(join(tmpdir(), 'murmuration-private-trainer-'));
   t.after(() => rmSync(directory, { recursive: true, force: true }));
   const store = ['--store', join(directory, 'peer')];
+  t.mock.property(process, 'env', { ...process.env, MURMUR_PRIVACY_LEDGER: join(directory, 'ledger') });
   const data = join(directory, 'notes.jsonl');
-  const notes = Array.from({ length: 32 }, (_, note) => JSON.stringify({ text: `note ${note} of a patient` }));
+  const notes = Array.from({ length: 32 }, (_, note) =>
+    JSON.stringify({ text: `note ${note} of a patient` }),
+  );
   writeFileSync(data, notes.join('\n'));
   const sizes = ['--context', '16', '--width', '16', '--layers', '1', '--heads', '1', '--batch', '16'];
   const init = await runMurmur('init', ...store, '--rounds', '100000', ...sizes);
   assert.equal(init.code, 0, init.stderr);
   const trainer = ['--trainer', 'torch', '--launch', `env OMP_NUM_THREADS=1 '${torchPython.path}'`];
   const alone = ['--listen', '/ip4/127.0.0.1/tcp/0', '--no-mdns', '--json'];
-  const peer = startMurmur(['start', ...store, '--data', data, '--privacy', 'epsilon=8', ...trainer, ...alone]);
+  const peer = startMurmur([
+    'start',
+    ...store,
+    '--data',
+    data,
+    '--privacy',
+    'epsilon=8',
+    ...trainer,
+    ...alone,
+  ]);
   const exit = exitOf(peer);
+  t.after(() => peer.kill('SIGKILL'));
   assert.match(String((await lineOf(peer, isKind('opened'))).trainer), /^PyTorch \d/);
-  await lineOf(peer, isKind('budget-spent'));
+  const statusOf = (line: Record<string, unknown>) => line.status as PeerStatus | undefined;
+  const last = await lineOf(peer, (line) => {
+    const status = statusOf(line);
+    return status?.rests?.reason === 'budget-spent' && (status.privacy?.spent ?? 0) > 7.5;
+  });
   peer.kill('SIGTERM');
   assert.equal((await exit).code, 0);
-  const { privacy } = JSON.parse((await runMurmur('status', ...store, '--json')).stdout);
-  assert.ok(privacy.spent > 7.5 && privacy.spent <= 8 && privacy.stepsLeft === 0, JSON.stringify(privacy));
+  const { privacy, trainer: used } = statusOf(last) ?? {};
+  assert.ok(privacy && privacy.spent <= 8 && privacy.roundsLeft === 0, JSON.stringify(privacy));
+  assert.deepEqual([privacy.stepsWithoutNoise, used?.stopped], [undefined, undefined]);
 });
 
 /** Whether a status says that steps were made after the trainer had ended. */

@@ -123,7 +123,7 @@ def test_dropout_follows_from_the_seed_of_each_sample_alone(peer: Peer) -> None:
 
 def clipped(*rows: list[float], clip_norm: float = 1, weights: Tensor | None = None) -> list[float]:
     """Each column is a parameter."""
-    gradients = torch.tensor(rows).split(1, dim=1)
+    gradients = torch.split(torch.tensor(rows), 1, dim=1)
     sums = [torch.zeros(1) for _ in gradients]
     add_clipped(sums, gradients, torch.ones(len(rows)) if weights is None else weights, clip_norm)
     return torch.cat(sums).tolist()
