@@ -123,7 +123,12 @@ test('PyTorch trains with --privacy until the budget is spent', {
   const directory = mkdtempSync(join(tmpdir(), 'murmuration-private-trainer-'));
   t.after(() => rmSync(directory, { recursive: true, force: true }));
   const store = ['--store', join(directory, 'peer')];
-  t.mock.property(process, 'env', { ...process.env, MURMUR_PRIVACY_LEDGER: join(directory, 'ledger') });
+  const ledger = process.env.MURMUR_PRIVACY_LEDGER;
+  process.env.MURMUR_PRIVACY_LEDGER = join(directory, 'ledger');
+  t.after(() => {
+    if (ledger === undefined) delete process.env.MURMUR_PRIVACY_LEDGER;
+    else process.env.MURMUR_PRIVACY_LEDGER = ledger;
+  });
   const data = join(directory, 'notes.jsonl');
   const notes = Array.from({ length: 32 }, (_, note) =>
     JSON.stringify({ text: `note ${note} of a patient` }),

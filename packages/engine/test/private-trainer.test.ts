@@ -5,12 +5,17 @@ import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { createRandom, exampleRun } from '@murmuration/base';
+import { frozenOf, prepareTraining, storeWeights, type Trainable } from '@murmuration/autodiff';
+import { createLayout, createRandom, exampleRun, nameBlob } from '@murmuration/base';
+import { graphOf } from '@murmuration/checkpoints';
+import { parametersOf, writeModel } from '@murmuration/onnx';
 import { parseGuarantee } from '@murmuration/privacy';
 import { pythonFolder, type RunMessage } from '@murmuration/trainer';
+import { readFixture } from '../../../test/tiny-checkpoints.ts';
 import { torchPython } from '../../../test/torch-python.ts';
 import type { EngineInit, TrainingTrouble } from '../src/engine.ts';
 import type { PrivateRandomness } from '../src/training/private/secret-random.ts';
+import { bytesOf } from './arrays.ts';
 import { type DataKind, dataKinds, visitsOf } from './neighbours.ts';
 import { genesis, settingOf, startEngineHere, temporaryFolder } from './setting.ts';
 
@@ -45,11 +50,37 @@ function coupled() {
   return { sums, drawn, randomness };
 }
 
+/** A tiny Llama of Hugging Face with its weights in files. Adapters are not zero, so that all have gradients. */
+function llama(trains: Trainable, folder: string) {
+  const { checkpoint } = readFixture('llama');
+  const prepared = prepareTraining(graphOf(checkpoint), {
+    loss: { kind: 'cross-entropy' },
+    trains,
+    text: {},
+  });
+  const { model } = prepared;
+  const { length } = createLayout(parametersOf(model));
+  const random = createRandom('adapters');
+  const first =
+    trains.kind === 'lora' ? Float32Array.from({ length }, () => random.unit() - 0.5) : prepared.parameters;
+  const [graph, blob] = [writeModel(model), storeWeights(frozenOf(model), prepared.frozen)];
+  const weights = { initial: join(folder, 'initial'), frozen: join(folder, 'frozen') };
+  writeFileSync(weights.initial, first);
+  writeFileSync(weights.frozen, blob);
+  const values = createLayout(frozenOf(model)).length;
+  const frozen = values > 0 && { frozen: { tensors: nameBlob(blob).cid, values } };
+  const run = {
+    model: { graph: nameBlob(graph).cid, bytes: graph.length, ...frozen },
+    initial: { tensors: nameBlob(bytesOf(first)).cid, parameters: length },
+  };
+  return { graph, weights, run };
+}
+
 async function openPrivate(
   t: TestContext,
   kindName: string,
   trainer?: EngineInit['trainer'],
-  normalized = false,
+  { normalized = false, trains }: { readonly normalized?: boolean; readonly trains?: Trainable } = {},
 ) {
   const kind = dataKinds[kindName] as DataKind;
   const folder = temporaryFolder(t);
@@ -57,7 +88,9 @@ async function openPrivate(
   mkdirSync(at('data'));
   await kind.write(at('data'), visitsOf(32, 'trainer'));
   if (kind.tokenizer) writeFileSync(at('tokenizer'), kind.tokenizer);
+  const pretrained = trains && llama(trains, folder);
   const setting = settingOf(kind.model({ dropout: 0, normalized }), {
+    ...pretrained?.run,
     data: kind.data,
     batch: 8,
     inner: { ...exampleRun.inner, learningRate: 0.05 },
@@ -70,7 +103,7 @@ async function openPrivate(
   const engine = await startEngineHere(
     t,
     setting,
-    init,
+    { ...init, ...(pretrained && { graph: pretrained.graph, weights: pretrained.weights }) },
     (trouble) => void troubles.push(trouble),
     randomness,
   );
@@ -99,13 +132,21 @@ async function until(holds: () => boolean): Promise<void> {
   while (!holds()) await setTimeout(10);
 }
 
-for (const kind of ['text', 'arrays', 'images'])
-  test(`PyTorch's sums of clipped gradients of ${kind} are the engine's, and cost the same`, {
+const compared = [
+  ['text', 'text', {}, []],
+  ['arrays, with batch normalization', 'arrays', { normalized: true }, []],
+  ['images', 'images', {}, []],
+  ['a checkpoint with LoRA', 'conversations', { trains: { kind: 'lora', rank: 2 } }, []],
+  ['a checkpoint by transformers', 'conversations', { trains: { kind: 'all' } }, ['--model=transformers']],
+] as const;
+
+for (const [name, kind, model, options] of compared)
+  test(`PyTorch's sums of clipped gradients of ${name} are the engine's, and cost the same`, {
     ...bounded,
     skip: torchPython.skip,
   }, async (t) => {
-    const own = await openPrivate(t, kind, undefined, true);
-    const other = await openPrivate(t, kind, torch, true);
+    const own = await openPrivate(t, kind, undefined, model);
+    const other = await openPrivate(t, kind, { ...torch, command: [...torch.command, ...options] }, model);
     await own.engine.train({ steps: 5, round: 0 });
     await other.engine.train({ steps: 5, round: 0 });
     t.diagnostic(`largest relative error: ${assertSameSums(other.sums, own.sums)}`);
