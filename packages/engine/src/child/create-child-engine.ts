@@ -25,6 +25,7 @@ import { openProtection, type Protection, warnOfMiscount } from '../training/pri
 import type { PrivateRandomness } from '../training/private/secret-random.ts';
 import { partedRun, type StepParts, waysToStep } from '../training/step-parts.ts';
 import { type OpenedTrainer, openTrainer } from '../training/trainer/open-trainer.ts';
+import { unitsByTrainer } from '../training/trainer/trainer-unit-program.ts';
 import { createInference } from '../use/inference.ts';
 import { ChildEngine, type ServedEngine } from './child-engine.ts';
 
@@ -162,7 +163,13 @@ export async function createChildEngine(
       device: init.device,
     };
     const placed = protection
-      ? await createLearnerByUnits({ ...parts, protection, trainer, batch, sampleShapes })
+      ? await createLearnerByUnits({
+          ...parts,
+          protection,
+          trainer: trainer && unitsByTrainer(trainer),
+          batch,
+          sampleShapes,
+        })
       : await createLearner({
           ...parts,
           packed,

@@ -3,13 +3,11 @@ import { unitNormShare } from '../../defaults.ts';
 import { parameterRanges } from '../../optimizers/ranges.ts';
 import { sizeInputs } from '../../samples/samples.ts';
 import type { LearnerInit, PlacedLearner } from '../create-learner.ts';
-import type { OpenedTrainer } from '../trainer/open-trainer.ts';
-import { createTrainerUnitProgram, orderSize } from '../trainer/trainer-unit-program.ts';
 import { withFrozenStatistics } from './frozen-statistics.ts';
 import { createLots, type Lots, paddedSize } from './lots.ts';
 import { createPrivateLearner } from './private-learner.ts';
 import type { Protection } from './protection.ts';
-import { createSingleUnitProgram, createUnitsProgram } from './unit-program.ts';
+import { createSingleUnitProgram, createUnitsProgram, type RemoteUnits } from './unit-program.ts';
 
 /** A learner, and where its samples come from. */
 export interface LearnerWithLots extends PlacedLearner {
@@ -20,7 +18,7 @@ export interface LearnerWithLots extends PlacedLearner {
 export async function createLearnerByUnits(
   init: Omit<LearnerInit, 'sizes'> & {
     readonly protection: Protection;
-    readonly trainer?: OpenedTrainer | undefined;
+    readonly trainer?: RemoteUnits | undefined;
     readonly batch: number;
     readonly sampleShapes: Readonly<Record<string, readonly number[]>>;
   },
@@ -39,12 +37,12 @@ export async function createLearnerByUnits(
     const { weights, maskSeeds } = lots;
     return { lots, init: { ...init, runModel, sizes, unitNorm, weights, maskSeeds, trained } };
   };
-  function byTrainer(trainer: OpenedTrainer) {
-    const lots = lotsOf(orderSize(trainer, paddedSize(lotSize, rate)));
+  function byTrainer(trainer: RemoteUnits) {
+    const lots = lotsOf(trainer.batchFor(paddedSize(lotSize, rate)));
     const { weights, maskSeeds } = lots;
     return {
       lots,
-      program: createTrainerUnitProgram({ trainer, optimizer, unitNorm, weights, maskSeeds, trained }),
+      program: trainer.createProgram({ optimizer, unitNorm, weights, maskSeeds, trained }),
     };
   }
   async function byEngine() {

@@ -23,6 +23,17 @@ export interface UnitProgramInit extends Omit<LearnerInit, 'device'> {
   readonly maskSeeds: readonly string[];
 }
 
+/** Another process that computes the sums, such as a trainer. */
+export interface RemoteUnits {
+  /** Units of a micro-batch, for lots of so many places. */
+  batchFor(places: number): number;
+  createProgram(init: RemoteProgramInit): UnitProgram;
+}
+
+export type RemoteProgramInit = Pick<UnitProgramInit, 'optimizer' | 'unitNorm' | 'weights' | 'maskSeeds'> & {
+  readonly trained: readonly CoordinateRange[];
+};
+
 /** For micro-batches of one unit. */
 export async function createSingleUnitProgram(
   init: UnitProgramInit & { readonly trained: readonly CoordinateRange[] },

@@ -7,20 +7,14 @@ import { rmSync } from 'node:fs';
 import { readArray, type Trainer, TrainerError, writeArrays } from '@murmuration/trainer';
 import { clippedSamplesMax, clippingMargin, givenBytesMax } from '../../defaults.ts';
 import { createInput, type Inputs } from '../../samples/samples.ts';
-import type { CoordinateRange } from '../../vectors/array-loops.ts';
-import type { UnitProgram, UnitProgramInit } from '../private/unit-program.ts';
+import type { RemoteProgramInit, RemoteUnits, UnitProgram } from '../private/unit-program.ts';
 import { createGivenSamples } from './given-samples.ts';
 import { aborted, type Turn } from './kept-trainer.ts';
 import type { OpenedTrainer } from './open-trainer.ts';
 import { StepDropped } from './waiting-training.ts';
 
-type TrainerProgramInit = Pick<UnitProgramInit, 'optimizer' | 'unitNorm' | 'weights' | 'maskSeeds'> & {
-  readonly trainer: OpenedTrainer;
-  readonly trained: readonly CoordinateRange[];
-};
-
 /** Samples of an order, for lots of so many places. */
-export function orderSize({ inputs }: OpenedTrainer, places: number): number {
+function orderSize({ inputs }: OpenedTrainer, places: number): number {
   const sampleBytes = Object.values(inputs).reduce(
     (sum, { data, shape: [batch = 1] }) => sum + data.byteLength / batch,
     0,
@@ -43,7 +37,7 @@ function clearPadding(inputs: Inputs, weights: Float32Array): void {
  * Zeroes what gets no noise. Throws `TrainerError` `nonsense` for a sum that clipped gradients cannot have: that finds a
  * trainer's mistakes, and is no defence against a malicious one.
  */
-function checkSum(sum: Float32Array, { trained, unitNorm, weights }: TrainerProgramInit): void {
+function checkSum(sum: Float32Array, { trained, unitNorm, weights }: RemoteProgramInit): void {
   let [squares, from] = [0, 0];
   for (const { start, end } of trained) {
     sum.fill(0, from, start);
@@ -60,12 +54,12 @@ function checkSum(sum: Float32Array, { trained, unitNorm, weights }: TrainerProg
     );
 }
 
-/** Its `run` throws `StepDropped`, and works only in a training that `trainer.waits` is around. */
-export function createTrainerUnitProgram(init: TrainerProgramInit): UnitProgram {
+/** Its `run` throws `StepDropped`, and works only in a training that `opened.waits` is around. */
+function createProgram(opened: OpenedTrainer, init: RemoteProgramInit): UnitProgram {
   const { optimizer, unitNorm, weights, maskSeeds } = init;
-  const { kept, files, waits, samplesFile } = init.trainer;
+  const { kept, files, waits, samplesFile } = opened;
   const inputs = Object.fromEntries(
-    Object.entries(init.trainer.inputs).map(([name, { type, shape }]) => [
+    Object.entries(opened.inputs).map(([name, { type, shape }]) => [
       name,
       createInput(type, [weights.length, ...shape.slice(1)]),
     ]),
@@ -128,3 +122,8 @@ export function createTrainerUnitProgram(init: TrainerProgramInit): UnitProgram 
     discard: () => dropping.abort(),
   };
 }
+
+export const unitsByTrainer = (trainer: OpenedTrainer): RemoteUnits => ({
+  batchFor: (places) => orderSize(trainer, places),
+  createProgram: (init) => createProgram(trainer, init),
+});
