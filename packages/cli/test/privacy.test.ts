@@ -60,6 +60,17 @@ describe('murmur --privacy', () => {
     assert.doesNotMatch(stdout, /parameters|certified/);
   });
 
+  test('serve refuses --best for a peer with a promise', async () => {
+    await found('best');
+    const store = openStore({ directory: storeOf('best') });
+    const privacy = { epsilon: 8, delta: 1e-6, unit: 'document' };
+    store.putSetting('peer-config', new TextEncoder().encode(JSON.stringify({ privacy })));
+    store.close();
+    const { code, stderr } = await runMurmur('serve', '--store', storeOf('best'), '--best');
+    assert.equal(code, 1);
+    assert.match(stderr, /validation loss without noise.*Leave out --best/);
+  });
+
   test('a guarantee that is none is a usage error', async () => {
     for (const words of ['epsilon=0', 'epsilon=8,epsilon=9', 'eps=8', 'epsilon=8,unit=', '']) {
       for (const command of [

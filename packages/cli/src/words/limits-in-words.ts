@@ -22,7 +22,7 @@ const reasons: Readonly<Record<Rest['reason'], string>> = {
   disk: 'the disk is nearly full',
   memory: 'a step needs more memory than it may take',
   'budget-spent':
-    'all that it may give away of its data is given away (its privacy budget is spent, see `murmur status`)',
+    'all that it may give away of its data is given away (its privacy budget is spent, see `murmur status`; data of other people get their own with --privacy-new-cohort)',
 };
 
 const shortReasons: Readonly<Record<Rest['reason'], string>> = {

@@ -89,17 +89,23 @@ describe('a backup', () => {
   });
 
   test('what was given away of the data goes along', async () => {
+    const protectedFile = 'engine/privacy/protected.jsonl';
     const [file, copy] = [place('private.murmur'), place('private')];
     const collection = join(store, 'engine', 'privacy', '0123456789abcdef'.repeat(2));
     mkdirSync(collection, { recursive: true });
-    for (const name of ['marks', 'touched', 'spent', 'spent.new'])
+    for (const name of ['marks', 'touched', 'spent', 'links', 'spent.new'])
       writeFileSync(join(collection, name), name);
+    writeFileSync(join(store, protectedFile), 'paths');
     await backUp({ directory: store, file });
+    await backUp({ directory: store, file: `${file}.key`, keyOnly: true });
     rmSync(join(store, 'engine'), { recursive: true });
     await restore({ file, directory: copy });
     const restored = collection.replace(store, copy);
-    assert.deepEqual(readdirSync(restored).sort(), ['marks', 'spent', 'touched']);
+    assert.deepEqual(readdirSync(restored).sort(), ['links', 'marks', 'spent', 'touched']);
     assert.equal(readFileSync(join(restored, 'spent'), 'utf8'), 'spent');
+    await restore({ file: `${file}.key`, directory: `${copy}-key` });
+    for (const folder of [copy, `${copy}-key`])
+      assert.equal(readFileSync(join(folder, protectedFile), 'utf8'), 'paths');
   });
 
   test('any tar unpacks it, and that is a copy, too', async () => {
