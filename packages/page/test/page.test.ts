@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -153,7 +153,10 @@ test('createPage for everybody does not show what a peer measures on data that i
   assert.deepEqual(await curvesOf(true), measured);
   const privacy = { epsilon: 8, delta: 1e-6, unit: 'document' };
   store.putSetting('peer-config', new TextEncoder().encode(JSON.stringify({ privacy })));
-  store.close();
   assert.deepEqual(await curvesOf(true), []);
+  mkdirSync(join(own.directory, 'engine', 'privacy'), { recursive: true });
+  store.putSetting('peer-config', new TextEncoder().encode(JSON.stringify({ privacy: null })));
+  store.close();
+  assert.deepEqual(await curvesOf(true), [], 'nor after --privacy none');
   assert.deepEqual(await curvesOf(false), measured);
 });

@@ -6,7 +6,7 @@ export function addJoin(program: Command): void {
   withPeerOptions(program.command('join'))
     .argument('<link...>', 'run link that `murmur start` or a member printed')
     .description(
-      'enter a run and train on your own data; nothing but compressed parameter changes leaves the machine',
+      'join a run and train on your own data. The files stay here; model updates and statistics that leave can reveal their content, unless you pass --privacy (see murmur sent --fields)',
     )
     .addHelpText(
       'after',

@@ -164,7 +164,7 @@ export const withPeerOptions = (command: Command): Command =>
     .option('--no-allow', 'let anybody connect (the default; the last choice is remembered)')
     .option(
       '--privacy <guarantee>',
-      'train with noise, so that what leaves does not tell whether a unit of your data was there: ' +
+      'train with differential privacy (DP-SGD), such as ' +
         'epsilon=8,delta=1e-6,unit=document; none trains without (remembered)',
       (text) => (text === 'none' ? false : guaranteeOf(text)),
     )

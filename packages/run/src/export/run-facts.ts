@@ -40,10 +40,11 @@ async function notesOf(
   run: RunConfig,
   height: number,
 ): Promise<Pick<RunFacts, 'heldOut' | 'rounds' | 'evaluation'>> {
-  const { knownEnd, measuredRounds, savedConfig } = await import('@murmuration/peer');
+  const { knownEnd, measuredRounds } = await import('@murmuration/peer');
+  const { hasHadPrivacy } = await import('../has-had-privacy.ts');
   const store = openStore({ directory, readOnly: true });
   try {
-    const heldOut = savedConfig(store).privacy
+    const heldOut = hasHadPrivacy(store)
       ? undefined
       : measuredRounds(store).findLast(({ round }) => round <= height);
     const { stateEvaluation } = await import('../evaluations/evaluations-of.ts');

@@ -10,7 +10,6 @@ import {
   type RoundMetrics,
   readWish,
   roundMetrics,
-  savedConfig,
 } from '@murmuration/peer';
 import { quorumOf } from '@murmuration/protocol';
 import { openStore, processUsing, type Store } from '@murmuration/store';
@@ -19,6 +18,7 @@ import { evaluationsOf, type RunEvaluations } from '../evaluations/evaluations-o
 import { runOf } from '../folder/run-of.ts';
 import { opensWithout } from '../founders/signed-opening.ts';
 import { wayOnWithout } from '../founders/way-on.ts';
+import { hasHadPrivacy } from '../has-had-privacy.ts';
 import { type Finding, findingsOf } from './findings.ts';
 import { latelyRounds, type Participant, Participants } from './participants.ts';
 
@@ -182,7 +182,7 @@ class FolderWatch implements RunWatch {
   }
 
   isPrivate(): boolean {
-    return !!savedConfig(this.#store).privacy;
+    return hasHadPrivacy(this.#store);
   }
 
   sets(): readonly SetCurves[] {
