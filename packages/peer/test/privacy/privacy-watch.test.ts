@@ -12,6 +12,8 @@ const privacy = {
   noise: 1.1,
   rate: 0.01,
   units: 1_000,
+  plannedUnits: 1_000,
+  unpaidSteps: 0,
   spent: 2,
   stepsLeft: 52,
   stepsWithoutNoise: 0,
