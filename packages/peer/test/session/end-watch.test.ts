@@ -78,7 +78,10 @@ test('EndWatch tells of convergence again when a late delta has made one more ro
     },
   );
   for (head.height of [37, 37, 38, 38]) await watch.look();
-  assert.deepEqual(told, [37, 38].map((round) => ({ kind: 'converged', round })));
+  assert.deepEqual(
+    told,
+    [37, 38].map((round) => ({ kind: 'converged', round })),
+  );
 });
 
 test('createRestingEngine begins another process for the next call, and keeps the order of calls', async () => {
