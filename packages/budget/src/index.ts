@@ -16,6 +16,7 @@
  */
 import type { Guarantee } from '@murmuration/privacy';
 
+export { collectionIds } from './collections.ts';
 export { type Declaration, declare } from './declaration.ts';
 export { BudgetError, type BudgetErrorCode } from './errors.ts';
 export { openBudget } from './open-budget.ts';

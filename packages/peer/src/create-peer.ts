@@ -57,7 +57,7 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
   try {
     const { privacyNewCohort: newCohort, privacySpent: spent } = init;
     const protectedData = new ProtectedData(
-      { config, waives: init.config.privacy === null, newCohort, spent },
+      { config, waives: init.config.privacy === null, newCohort, spent, onEvent: components.onEvent },
       store,
     );
     const peer = new RunningPeer({

@@ -181,6 +181,8 @@ export function eventInWords(event: PeerEvent): string | undefined {
       return 'the limits of this peer have changed: `murmur limits` shows them';
     case 'privacy':
       return newPromiseInWords(event);
+    case 'spending-unknown':
+      return 'THE PRIVACY BUDGET MAY BE SPENT TWICE: this is a backup or copy from murmur 0.5.0, without the privacy ledger of its original. If the original trained after the backup, stop now, and start once with --privacy-spent and the last ε of the original';
     case 'trained-without-noise':
       return `what this peer promises does not cover ${openStepsInWords(event.steps)}`;
     case 'rests':

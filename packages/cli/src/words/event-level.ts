@@ -38,6 +38,7 @@ export function levelOf(event: PeerEvent): Level {
     case 'vote-key-renewed':
     case 'withdrawn':
     case 'trained-without-noise':
+    case 'spending-unknown':
     case 'end-stays':
     case 'samples-skipped':
     case 'files-missing':

@@ -183,6 +183,8 @@ export type PeerEvent =
   | { readonly kind: 'privacy'; readonly guarantee: Guarantee | null; readonly before: Guarantee | null }
   /** The peer makes a promise, and has trained so many steps without noise, which it does not cover. */
   | { readonly kind: 'trained-without-noise'; readonly steps: number }
+  /** The data directory is a backup or copy from version 0.5.0, and lacks what its original has spent since. */
+  | { readonly kind: 'spending-unknown' }
   /** The owner allows the peer something else. */
   | { readonly kind: 'limits'; readonly limits: PeerLimits }
   /** Why the peer trains nothing from now on, as in `PeerStatus`; and that it trains again. */

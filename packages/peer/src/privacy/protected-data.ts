@@ -5,6 +5,7 @@
 import { join, resolve } from 'node:path';
 import {
   clearRestored,
+  collectionIds,
   type Declaration,
   declare,
   isInUse,
@@ -19,6 +20,7 @@ import {
 import type { Guarantee } from '@murmuration/privacy';
 import { openStore, type Store } from '@murmuration/store';
 import { PeerError } from '../errors.ts';
+import type { PeerEvent } from '../events/peer-event.ts';
 import { getJson, putJson } from '../json-settings.ts';
 import { type PeerConfig, savedConfig, trainsWith } from '../peer-config.ts';
 import { privacyLedger } from './ledger-folder.ts';
@@ -66,6 +68,7 @@ export interface ProtectedDataInit extends Declaration {
   readonly config: PeerConfig;
   /** Whether this very start says `privacy: null`. */
   readonly waives: boolean;
+  readonly onEvent?: ((event: PeerEvent) => void) | undefined;
 }
 
 export class ProtectedData {
@@ -138,7 +141,12 @@ export class ProtectedData {
     for (const folder of [own, ledger]) noteProtected(folder, config.data, guarantee);
     const { peer } = this.#store.identity;
     if (isMarkedRestored(own) && isLedgerOf(ledger, { peer, own, registration })) clearRestored(own);
-    if (isMarkedRestored(own) && spent === undefined)
+    const isUnknown = isMarkedRestored(own) && spent === undefined;
+    // Backups of 0.5.0, which did not register, must start as they did.
+    if (isUnknown && registration === undefined && collectionIds(own).length > 0) {
+      this.#init.onEvent?.({ kind: 'spending-unknown' });
+      clearRestored(own);
+    } else if (isUnknown)
       throw new PeerError(
         `cannot tell how much of the privacy budget is spent: ${config.directory} is a restored backup or a copy, and ` +
           `${ledger} is not the ledger that its original used. Pass --privacy-spent EPSILON once, with the last ε that ` +

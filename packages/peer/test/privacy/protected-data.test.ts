@@ -2,12 +2,18 @@ import assert from 'node:assert/strict';
 import { cpSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { noteProtected } from '@murmuration/budget';
+import { noteProtected, openBudget } from '@murmuration/budget';
 import { openStore } from '@murmuration/store';
-import { checkLedgerIsRemembered, createPeer, type PeerInit, savedConfig } from '../../src/index.ts';
+import {
+  checkLedgerIsRemembered,
+  createPeer,
+  noteRestored,
+  type PeerInit,
+  savedConfig,
+} from '../../src/index.ts';
 import { putJson } from '../../src/json-settings.ts';
 import { configSetting, type PeerConfigInput } from '../../src/peer-config.ts';
-import { createTinyRun, loopback } from '../tiny-run.ts';
+import { collectEvents, createTinyRun, loopback } from '../tiny-run.ts';
 
 const privacy = { epsilon: 8, delta: 1e-6, unit: 'document' };
 
@@ -64,6 +70,20 @@ test('a copy of a private peer needs the very ledger of its original, or a decla
   await begin({ ...later, role: 'observer' });
   await assert.rejects(begin(later, { privacyNewCohort: true }), refusal);
   await begin(later, { privacySpent: 0 });
+});
+
+test('a backup of 0.5.0 starts with another ledger, and warns', async (t) => {
+  const { run, at } = await createFolder(t);
+  const directory = run.store(0);
+  const marks = BigUint64Array.of(1n, 2n);
+  const own = join(directory, 'engine', 'privacy');
+  openBudget({ ledger: at('lost'), own, guarantee: privacy, marks, rate: 0.1, steps: 10 }).charge(1);
+  noteRestored(directory);
+  const { events, onEvent } = collectEvents();
+  await (
+    await createPeer({ config: { directory, data: [run.text], privacy, ...loopback } }, { onEvent })
+  ).stop();
+  assert.deepEqual(events[0], { kind: 'spending-unknown' });
 });
 
 test('a ledger that the environment named is not replaced without a word', async (t) => {
