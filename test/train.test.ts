@@ -98,12 +98,12 @@ test('train prints what to type next when it is stopped early', async () => {
   );
 });
 
-test('train with --privacy chooses settings that do not follow from the data', async () => {
+test('train with --privacy trains, by settings that do not follow from the data', async () => {
   process.env.MURMUR_PRIVACY_LEDGER = at('ledger');
   const settingsFor = async (name: string, lines: string) => {
     writeFileSync(at(`${name}.jsonl`), lines);
     const place = ['--data', at(`${name}.jsonl`), '--store', at(name), '--privacy', 'epsilon=8'];
-    await linesOf(['train', at('tiny'), ...place, ...here], 'link');
+    await linesOf(['train', at('tiny'), ...place, ...here], 'certified');
     const { nonce, founders, ...settings } = await settingsOf(at(name));
     return settings;
   };

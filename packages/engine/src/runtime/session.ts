@@ -92,6 +92,8 @@ export interface InPlaceSession {
 
 /** Merging equal nodes would hold what is computed again on purpose; folding would store zeros of a table's size. */
 const optimizersAgainstMemory = ['CommonSubexpressionElimination', 'ConstantFolding'];
+/** It loses a computed shape when it joins two Reshapes, as private steps on 8-bit weights have them. */
+const brokenOptimizers = ['ReshapeFusion'];
 
 /** How the binding refuses to convert an output that is no tensor. */
 const noTensor = 'Non tensor type is temporarily not supported.';
@@ -125,7 +127,12 @@ export async function createInPlaceSession(
       outputs: [{ name: last, type: 'float32', untyped: true }, ...graph.outputs],
     },
   };
-  const session = await loadSession(guarded, threads, dimensions, optimize ? optimizersAgainstMemory : 'all');
+  const session = await loadSession(
+    guarded,
+    threads,
+    dimensions,
+    optimize ? [...optimizersAgainstMemory, ...brokenOptimizers] : 'all',
+  );
   return {
     async run(feeds, fetches) {
       try {
