@@ -65,7 +65,7 @@ export function unitValueOf(value: unknown): string | NoUnit {
   }
   const bare = withoutDecimalZeros(text).replace(punctuation, '');
   if (bare === '') return { problem: 'empty' };
-  return /^\d+$/.test(bare) ? canonicalDigits(bare) : bare;
+  return /^\d+$/.test(bare) ? canonicalDigits(bare) : bare.replace(/(?<!\d)0+(?=\d)/g, '');
 }
 
 /** Completes "record 3 has". */

@@ -74,7 +74,7 @@ test('unitValueOf keeps apart what is not', () => {
     '1.2.840.113619.2.55.3.604688119.1',
     '1.2.840.113619.2.55.3.604688119.2',
     'p-7',
-    'p-07',
+    'p-70',
     '1e10',
     '2024-01-02',
     true,
@@ -103,4 +103,14 @@ test('unitValueOf gives nothing where a field says nothing', () => {
     ['a'],
   ])
     assert.deepEqual(unitValueOf(value), { problem: 'empty' });
+});
+
+test('leading zeros behind a prefix are ignored, and zeros within a number are not', () => {
+  assert.deepEqual(['MRN-000001', 'mrn 1', 'MRN00000001', 'MRN-100', 'MRN-0101'].map(unitValueOf), [
+    'mrn1',
+    'mrn1',
+    'mrn1',
+    'mrn100',
+    'mrn101',
+  ]);
 });
