@@ -51,13 +51,15 @@ export const roundsMax = 1_000_000;
 
 /** The length of a run with differential privacy: noise is calibrated to it, and it must not depend on the data. */
 export const privateRounds = 100;
-/** Its other settings are those for a thousand conversations of 128 tokens, whatever the data are. */
+/** Its other settings are those for this much text, whatever the data are: a context of 256, and one step in a round. */
 export const privateData: DataSize = {
-  conversations: 1_000,
-  lengths: [128],
-  conversationTokens: 128_000,
-  textTokens: 0,
+  conversations: 0,
+  lengths: [],
+  conversationTokens: 0,
+  textTokens: 256 * 256,
 };
+/** A step's noise is the same for any number of units, so lots are large: 64 units. */
+export const privateLot = { batch: 8, accumulate: 8 } as const;
 
 /** Fine-tuning takes about so many epochs until it stops. */
 export const usualEpochs = 3;

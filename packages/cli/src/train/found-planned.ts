@@ -13,6 +13,7 @@ import {
   errorFeedback,
   overlapSteps,
   privateData,
+  privateLot,
   privateRounds,
   rank,
   roundsMax,
@@ -89,7 +90,7 @@ export async function foundPlanned(model: string, typed: TrainOptions, command: 
     // All peers see the settings, so with differential privacy they must not follow from the data.
     data: options.privacy ? privateData : data,
     threads: options.threads ?? Math.max(1, Math.floor(machineCores() / 2)),
-    given,
+    given: { ...(options.privacy && privateLot), ...given },
   });
   const terms = termsOf(options, given);
   const chosen = { ...terms.options, ...plan.settings, ...given };
