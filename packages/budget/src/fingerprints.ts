@@ -11,7 +11,7 @@ const hashedBytes = 64 * 1_024;
 /** Smaller files, such as lists of class names, are equal in unrelated data. */
 const bytesMin = 256;
 
-interface DataFile {
+export interface DataFile {
   readonly path: string;
   readonly size: number;
 }
@@ -33,13 +33,18 @@ function filesIn(paths: readonly string[]): readonly DataFile[] {
   return files;
 }
 
-function fingerprintOf({ path, size }: DataFile): string | undefined {
-  const bytes = Buffer.alloc(Math.min(size, hashedBytes));
+export const largestFiles = (paths: readonly string[], count: number): readonly DataFile[] =>
+  filesIn(paths)
+    .toSorted((a, b) => b.size - a.size)
+    .slice(0, count);
+
+export function beginningOf({ path, size }: DataFile, bytesMax: number): Buffer | undefined {
+  const bytes = Buffer.alloc(Math.min(size, bytesMax));
   let file: number | undefined;
   try {
     file = openSync(path, 'r');
     readSync(file, bytes);
-    return `${size}:${createHash('sha256').update(bytes).digest('hex').slice(0, 16)}`;
+    return bytes;
   } catch {
     return undefined;
   } finally {
@@ -47,12 +52,14 @@ function fingerprintOf({ path, size }: DataFile): string | undefined {
   }
 }
 
+function fingerprintOf(file: DataFile): string | undefined {
+  const bytes = beginningOf(file, hashedBytes);
+  return bytes && `${file.size}:${createHash('sha256').update(bytes).digest('hex').slice(0, 16)}`;
+}
+
 /** Of the largest files. */
 export const fingerprintsOf = (paths: readonly string[]): readonly string[] =>
-  filesIn(paths)
-    .toSorted((a, b) => b.size - a.size)
-    .slice(0, fingerprintsMax)
-    .flatMap((file) => fingerprintOf(file) ?? []);
+  largestFiles(paths, fingerprintsMax).flatMap((file) => fingerprintOf(file) ?? []);
 
 /** The first file that has one of the fingerprints. */
 export function findCopy(

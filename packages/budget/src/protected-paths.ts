@@ -9,18 +9,20 @@ import { namesOf, overlapWith } from './data-paths.ts';
 import { diskError } from './errors.ts';
 import { findCopy, fingerprintsOf } from './fingerprints.ts';
 import { JsonLines } from './json-lines.ts';
+import { fileSharing, phraseSampleOf, phrasesIn } from './phrase-sample.ts';
 
 export interface ProtectedPath {
   readonly path: string;
   /** The promise, in words. */
   readonly privacy: string;
-  /** Where the path itself is not among the data: their file that equals a protected one. */
+  /** Where the path itself is not among the data: their file that equals a protected one, or has much of its text. */
   readonly copy?: string;
 }
 
 interface Line extends Omit<ProtectedPath, 'copy'> {
   /** Fingerprints; 0.5.0 wrote none. */
   readonly files?: readonly string[];
+  readonly phrases?: readonly number[];
 }
 
 const linesIn = (ledger: string): JsonLines<Line> =>
@@ -32,11 +34,11 @@ const linesIn = (ledger: string): JsonLines<Line> =>
 /** Records that these files, folders and patterns are protected; durable when it returns. Throws `BudgetError` `disk`. */
 export function noteProtected(ledger: string, data: readonly string[], guarantee: Guarantee): void {
   const privacy = guaranteeInWords(guarantee);
-  const files = fingerprintsOf(data);
+  const contents = { files: fingerprintsOf(data), phrases: phraseSampleOf(data) };
   try {
     mkdirSync(ledger, { recursive: true, mode: 0o700 });
     linesIn(ledger).include(
-      namesOf(data).map((path, index) => ({ path, privacy, files: index === 0 ? files : [] })),
+      namesOf(data).map((path, index) => ({ path, privacy, ...(index === 0 ? contents : { files: [] }) })),
     );
   } catch (error) {
     throw diskError(error, ledger);
@@ -44,18 +46,24 @@ export function noteProtected(ledger: string, data: readonly string[], guarantee
 }
 
 /**
- * The protected path that is one of these, within one or around one, or that had a file of which these have a copy; the
- * first, if there are several. Throws `BudgetError` `disk`.
+ * The protected path that is one of these, within one or around one, or whose contents these have; the newest, if
+ * there are several. Throws `BudgetError` `disk`.
  */
 export function protectedPathIn(ledger: string, data: readonly string[]): ProtectedPath | undefined {
-  const lines = linesIn(ledger).read();
+  const lines = linesIn(ledger).read().toReversed();
   if (lines.length === 0) return undefined;
   const overlaps = overlapWith(data);
   const found = lines.find(({ path }) => overlaps(path));
   if (found) return { path: found.path, privacy: found.privacy };
   const copy = findCopy(data, new Set(lines.flatMap(({ files = [] }) => files)));
   const original = copy && lines.find(({ files }) => files?.includes(copy.fingerprint));
-  return original && { path: original.path, privacy: original.privacy, copy: copy.path };
+  if (original) return { path: original.path, privacy: original.privacy, copy: copy.path };
+  const phrases = phrasesIn(data);
+  for (const { path, privacy, phrases: sample = [] } of lines) {
+    const edited = fileSharing(sample, phrases);
+    if (edited) return { path, privacy, copy: edited };
+  }
+  return undefined;
 }
 
 /** Paths that 0.5.0 protected: it did not record which collection came from them. */

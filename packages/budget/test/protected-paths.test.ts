@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
-import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { createRandom } from '@murmuration/base';
 import { noteProtected, protectedPathIn } from '@murmuration/budget';
 import { parseGuarantee } from '@murmuration/privacy';
 
@@ -40,6 +41,42 @@ test('patterns, links that lead elsewhere later, and copies of files are protect
   assert.equal(protectedPathIn(ledger, [at('tables/public.txt')]), undefined);
   cpSync(at('tables/visits.csv'), at('copies/renamed.csv'));
   assert.match(protectedPathIn(ledger, [at('copies')])?.copy ?? '', /renamed\.csv$/);
+});
+
+test('an edited copy and a new export elsewhere are protected, and other people of the same template are not', (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'murmuration-protected-'));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const write = (name: string, lines: readonly string[]): string[] => {
+    writeFileSync(join(folder, name), lines.join('\n'));
+    return [join(folder, name)];
+  };
+  const notesOf = (seed: string): string[] => {
+    const { below } = createRandom(seed);
+    const visit = () =>
+      `aged ${below(90)} came on day ${below(365)} with a pulse of ${50 + below(70)} and weighs ${below(1_000) / 10} kg`;
+    return Array.from({ length: 600 }, (_, row) => `${row % 200},Patient ${visit()}`);
+  };
+  const notes = notesOf('ours');
+  const ledger = join(folder, 'ledger');
+  for (const unit of ['patinet', 'patient'])
+    noteProtected(ledger, write('notes.csv', notes), parseGuarantee(`epsilon=4,unit=${unit}`));
+  for (const data of [
+    write('longer.csv', [...notes, '7,One more visit']),
+    write(
+      'dated.csv',
+      notes.map((note) => note.replace(',', ',Exported 26 Dec. ')),
+    ),
+    write(
+      'sorted.jsonl',
+      notes.toSorted().map((text) => JSON.stringify({ text })),
+    ),
+  ])
+    assert.deepEqual(protectedPathIn(ledger, data), {
+      path: realpathSync(join(folder, 'notes.csv')),
+      privacy: 'epsilon=4,delta=1e-6,unit=patient',
+      copy: data[0],
+    });
+  assert.equal(protectedPathIn(ledger, write('others.csv', notesOf('theirs'))), undefined);
 });
 
 test('a ledger that cannot be made is refused with the variable that names another', (t) => {

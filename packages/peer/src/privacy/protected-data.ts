@@ -116,7 +116,7 @@ export class ProtectedData {
     for (const folder of new Set([privacyLedger(), ledger ?? this.#own, this.#own])) {
       const found = protectedPathIn(folder, data);
       if (!found) continue;
-      const copy = found.copy === undefined ? '' : ` (${found.copy} is a copy of one of its files)`;
+      const copy = found.copy === undefined ? '' : ` (${found.copy} has the contents of one of its files)`;
       throw new PeerError(
         `a peer protects the people in ${found.path}${copy}, and this start would train on them without noise: ` +
           `add --privacy ${found.privacy}, or --privacy none if that is what you want`,
