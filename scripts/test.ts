@@ -91,6 +91,7 @@ const failures: string[] = [];
 const events = run({
   files: chosen.map((file) => join(root, file)),
   concurrency: availableParallelism(),
+  execArgv: ['--import', new URL('own-state.ts', import.meta.url).href],
   timeout: values.all ? timeoutMs.all : timeoutMs.sample,
 });
 for await (const { type, data } of events) {

@@ -46,7 +46,10 @@ test('train founds a closed run, converges, resumes, and wakes for new data', as
   assert.equal(opened?.head, converged?.round);
   assert.equal(again?.round, converged?.round);
 
-  const refused = await runMurmur('train', '--store', at('run'), '--privacy', 'epsilon=8', ...here);
+  // Even a refused --privacy marks its data as protected.
+  writeFileSync(at('secret.txt'), 'A secret.');
+  const secret = ['--data', at('secret.txt'), '--privacy', 'epsilon=8'];
+  const refused = await runMurmur('train', '--store', at('run'), ...secret, ...here);
   assert.match(refused.stderr, /--privacy needs a run of fixed length/);
   const other = await runMurmur('train', 'owner/other', '--store', at('run'));
   assert.equal(other.code, 2);
@@ -98,13 +101,14 @@ test('train prints what to type next when it is stopped early', async () => {
   );
 });
 
-test('train with --privacy trains, by settings that do not follow from the data', async () => {
+test('train with --privacy trains, by settings that do not follow from the data', async (t) => {
   process.env.MURMUR_PRIVACY_LEDGER = at('ledger');
+  t.after(() => delete process.env.MURMUR_PRIVACY_LEDGER);
   const settingsFor = async (name: string, lines: string) => {
     writeFileSync(at(`${name}.jsonl`), lines);
     const place = ['--data', at(`${name}.jsonl`), '--store', at(name), '--privacy', 'epsilon=8'];
     await linesOf(['train', at('tiny'), ...place, ...here], 'certified');
-    const { nonce, founders, ...settings } = await settingsOf(at(name));
+    const { nonce, founders, initial, ...settings } = await settingsOf(at(name));
     return settings;
   };
   const more = dataOf(drawFacts('train', 40), 2_000, 'conversations');
