@@ -39,7 +39,7 @@ const rules: Readonly<Record<string, Rule>> = {
     doors: ['node:fs', 'node:zlib', 'node:buffer', 'node:crypto', 'node:stream', 'node:worker_threads'],
   },
   tokenizer: { layer: 2, doors: ['node:fs'] },
-  budget: { layer: 2, doors: ['node:fs', 'node:crypto'] },
+  budget: { layer: 2, doors: ['node:fs', 'node:crypto', 'node:zlib'] },
   corpus: { layer: 2, doors: ['node:fs', 'node:crypto'] },
   images: { layer: 2, doors: ['node:fs', 'node:zlib'] },
   trainer: { layer: 2, doors: ['node:child_process', 'node:net', 'node:fs', 'node:os'] },
