@@ -153,12 +153,17 @@ export class RunEvaluation {
    * small models take little room.
    */
   async #keepState(round: number): Promise<void> {
-    const { engine, store } = this.#components;
-    const { run } = this.#init;
+    const { engine, store, view } = this.#components;
+    const { run, self } = this.#init;
     const count = Math.max(1, Math.floor(evaluatedBytesMax / (4 * run.initial.parameters)));
     const agreed = knownResults(store).agreed.slice(-Math.min(count, evaluatedStatesMax));
     const released = releasesIn(store, run).find(({ isValid }) => isValid);
-    const others = [...agreed, ...(released ? [released] : [])].map(({ height }) => height);
+    const { reports = [] } = view().evaluations ?? {};
+    // Agreement on them may come after the next measurement.
+    const awaited = [...reports.filter(({ peer }) => peer === self), ...(this.#own ? [this.#own] : [])];
+    const others = [...agreed, ...(released ? [released] : []), ...(count > 1 ? awaited : [])].map(
+      ({ height }) => height,
+    );
     const { path } = await engine.snapshot();
     await store.keepEvaluatedState({ round, path }, others);
   }

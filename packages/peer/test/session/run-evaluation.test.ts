@@ -118,6 +118,16 @@ test('RunEvaluation says what it found until the ledger has it, and tells what m
   assert.equal(evaluation.unsaid(), null);
 });
 
+test('RunEvaluation keeps the states whose results are not agreed on yet', async (t) => {
+  const { self, evaluation, answer, view, store } = await voterOf(t);
+  for (const height of [10, 20, 30]) {
+    await evaluation.settled({ height });
+    await answer(7);
+    view.evaluations = { reports: [{ peer: self, height: 10, values: [7] }], agreed: [] };
+  }
+  assert.ok([10, 20, 30].every((height) => store.evaluatedState(height)));
+});
+
 test('RunEvaluation measures the rounds that voters of other speeds measure, too', async (t) => {
   for (const took of [15, 25, 35]) {
     const { evaluation, waiting, answer, view } = await voterOf(t);
