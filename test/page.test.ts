@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { after, before, describe, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { PeerProcess } from '../packages/cli/src/demo/peer-process.ts';
 import { entryFile } from '../packages/cli/src/entry-file.ts';
@@ -68,6 +69,10 @@ describe('the page in a browser', { skip: browserFile === undefined && 'no Chrom
     writeFileSync(join(storeOf('first'), 'policy.toml'), 'approver = "<b>J. Doe</b>"\n');
     const linked = `${link}?peer=${encodeURIComponent(reached ?? '')}`;
     await Promise.all(others.map(({ peer, options }) => peer.start(['join', linked, ...options])));
+    // The page asks only once for what has left.
+    const sent = () =>
+      execFileSync(process.execPath, [entryFile, 'sent', '--store', storeOf('first'), '--json']);
+    while (!sent().includes('"kind":"delta"')) await sleep(1_000);
     server = spawn(process.execPath, [
       entryFile,
       ...['page', '--store', storeOf('first'), '--listen', '0', '--no-open'],
@@ -112,11 +117,18 @@ describe('the page in a browser', { skip: browserFile === undefined && 'no Chrom
   test('lets the model go on with a text', async () => {
     await show('learning');
     await page.getByLabel('The beginning of a text').fill('first says ');
-    await page.getByRole('button', { name: 'Let it go on' }).click();
-    await page
-      .locator('.written[aria-busy=false]')
-      .filter({ hasText: /first says .{10}/s })
-      .waitFor();
+    const continued = /first says .{10}/s;
+    let text = '';
+    // A young model may sample the end of its text at once.
+    for (let sample = 0; sample < 3 && !continued.test(text); sample++) {
+      await Promise.all([
+        page.waitForResponse(/\/write$/),
+        page.getByRole('button', { name: 'Let it go on' }).click(),
+      ]);
+      text = (await page.locator('.written[aria-busy=false]').textContent()) ?? '';
+      assert.deepEqual(await page.locator('.try [role=alert]').allTextContents(), []);
+    }
+    assert.match(text, continued);
   });
 
   test('invites, and pauses this peer until it may go on', async () => {
