@@ -203,7 +203,7 @@ test('data that were trained on by one unit are known by any other, and other da
   const byPatient = 'epsilon=8,delta=1e-4,unit=patient';
   const refused = (words: string) => ({
     code: 'bad-privacy',
-    message: `these data are protected by unit=${/\w+$/.exec(words)}, and another unit cannot be added to that: use --privacy ${words}`,
+    message: `these data are protected by unit=${/\w+$/.exec(words)}, and another unit cannot be added to that: use --privacy ${words}, or --privacy-new-cohort for other people`,
   });
   await train(here, byVisit);
   await assert.rejects(train(here, byPatient), refused(byVisit));
