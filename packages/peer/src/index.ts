@@ -68,7 +68,7 @@ export {
 } from './policy/policy-keys.ts';
 export { checkBestMayLeave } from './privacy/best-round.ts';
 export type { PrivacyStatus } from './privacy/privacy-watch.ts';
-export { checkLedgerIsRemembered, noteRestored } from './privacy/protected-data.ts';
+export { checkLedgerIsRemembered, hasHadPrivacy, noteRestored } from './privacy/protected-data.ts';
 export { keptState, type StateChoice } from './releases/kept-state.ts';
 export { type KnownResults, knownResults, ownResults } from './releases/known-results.ts';
 export { loadReleases, releasesIn } from './releases/stored-releases.ts';

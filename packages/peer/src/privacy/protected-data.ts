@@ -64,6 +64,10 @@ export function checkLedgerIsRemembered(directory: string): void {
 /** Records that a data directory comes from a backup, and may lack what was spent of a privacy budget afterwards. */
 export const noteRestored = (directory: string): void => markRestored(ownFolder(directory));
 
+/** Whether a peer's validation losses may be of protected data: they stay in its store after `--privacy none`. */
+export const hasHadPrivacy = (store: Store): boolean =>
+  Boolean(savedConfig(store).privacy) || collectionIds(ownFolder(store.directory)).length > 0;
+
 export interface ProtectedDataInit extends Declaration {
   readonly config: PeerConfig;
   /** Whether this very start says `privacy: null`. */

@@ -40,8 +40,7 @@ async function notesOf(
   run: RunConfig,
   height: number,
 ): Promise<Pick<RunFacts, 'heldOut' | 'rounds' | 'evaluation'>> {
-  const { knownEnd, measuredRounds } = await import('@murmuration/peer');
-  const { hasHadPrivacy } = await import('../has-had-privacy.ts');
+  const { hasHadPrivacy, knownEnd, measuredRounds } = await import('@murmuration/peer');
   const store = openStore({ directory, readOnly: true });
   try {
     const heldOut = hasHadPrivacy(store)

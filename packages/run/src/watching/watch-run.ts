@@ -1,6 +1,7 @@
 /** Looks at a run again and again through the folder of a peer, whether that runs or not. */
 import { type Cid, type PeerId, type RunConfig, unitOf } from '@murmuration/base';
 import {
+  hasHadPrivacy,
   lastPort,
   lastStatus,
   type MeasuredRound,
@@ -18,7 +19,6 @@ import { evaluationsOf, type RunEvaluations } from '../evaluations/evaluations-o
 import { runOf } from '../folder/run-of.ts';
 import { opensWithout } from '../founders/signed-opening.ts';
 import { wayOnWithout } from '../founders/way-on.ts';
-import { hasHadPrivacy } from '../has-had-privacy.ts';
 import { type Finding, findingsOf } from './findings.ts';
 import { latelyRounds, type Participant, Participants } from './participants.ts';
 
