@@ -1,7 +1,9 @@
 /**
  * What `npm test` leaves to `npm run test:all`: whole files named `*.slow.test.ts`, and of long series of cases all but
- * a sample.
+ * a sample, and single slow tests.
  */
+import { describe, test } from 'node:test';
+
 export const isThorough: boolean = process.env.MURMURATION_TESTS === 'all';
 
 /** Every `every`-th case, or all of them in `npm run test:all`. */
@@ -14,3 +16,11 @@ export const oneOfEach = <T>(cases: readonly T[], kindOf: (value: T) => unknown)
 
 /** Runs of a property: a tenth of all in `npm test`. */
 export const runsOf = (all: number): number => (isThorough ? all : Math.ceil(all / 10));
+
+/** A test that only `npm run test:all` runs, in a file whose other tests are quick. */
+export const slowTest: (...parameters: Parameters<typeof test>) => unknown = isThorough ? test : () => {};
+
+/** A suite that only `npm run test:all` runs. */
+export const slowDescribe: (...parameters: Parameters<typeof describe>) => unknown = isThorough
+  ? describe
+  : () => {};
