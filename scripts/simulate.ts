@@ -8,13 +8,11 @@
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { isMainThread, parentPort, Worker } from 'node:worker_threads';
-import { commandOf, planOf } from '@murmuration/simulator';
-import { hashSource, openResumeFile } from './simulate/resume-file.ts';
 import {
+  commandOf,
   findIdle,
-  isNamed,
-  runMutant,
-  runSeed,
+  planOf,
+  runTask,
   type SuiteName,
   type SuiteSelection,
   shrinkSeed,
@@ -22,7 +20,10 @@ import {
   type Task,
   type TaskResult,
   tasksOf,
-} from './simulate/suite.ts';
+} from '@murmuration/simulator';
+import { mutants } from '../test/mutants/mutants.ts';
+import { hashSource, openResumeFile } from './simulate/resume-file.ts';
+import { isNamed, runMutant } from './simulate/suite.ts';
 
 const usage =
   'usage: npm run -s simulate -- --suite sample|nightly [--only NAME] [--seeds A..B] [--resume FILE] [--workers N] [--json]';
@@ -119,7 +120,7 @@ function announce(tasks: readonly Task[]): void {
 
 async function main(): Promise<void> {
   const { selection, resume, workers, json } = readSettings();
-  const tasks = tasksOf(selection);
+  const tasks = tasksOf(selection, mutants);
   announce(tasks);
   const chosen = new Set(tasks.map(keyOf));
   const file = resume === undefined ? undefined : openResumeFile(resume, hashSource());
@@ -164,4 +165,4 @@ if (isMainThread)
     console.error(error.message);
     process.exitCode = 2;
   });
-else parentPort?.on('message', (task: Task) => parentPort?.postMessage(runSeed(task)));
+else parentPort?.on('message', (task: Task) => parentPort?.postMessage(runTask(task)));

@@ -5,8 +5,8 @@
 import { appendFileSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { TaskResult } from '@murmuration/simulator';
 import { hashFiles } from '../hash-files.ts';
-import type { TaskResult } from './suite.ts';
 
 /** What a simulation runs. */
 const folders = [

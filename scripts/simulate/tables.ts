@@ -22,7 +22,7 @@ export const mutantTable = (seeds: Readonly<Record<string, number>>): string =>
     '| --- | --- | --- | --- |',
     ...mutants.map(({ name, breaks, replacements, plan }) => {
       const points = replacements.map((point) => `\`${point.name}\` of \`${point.module}\``);
-      return `| ${name} | ${breaks} | ${points.join(', ')} | \`${plan}\` seed ${seeds[name]} |`;
+      return `| ${name} | ${breaks} | ${points.join(', ') || 'none: one of `mutantCases`'} | \`${plan}\` seed ${seeds[name]} |`;
     }),
     '',
   ].join('\n');

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { runSeed } from '../../scripts/simulate/suite.ts';
+import { runTask } from '@murmuration/simulator';
 import { mutantTable } from '../../scripts/simulate/tables.ts';
 import { isThorough } from '../thorough.ts';
 import { catchMutant } from './catch-mutant.ts';
@@ -40,7 +40,7 @@ const soundPlans = new Map<string, readonly string[]>();
 /** What the unbroken build does with the same seed: several mutants share it. */
 function problemsOfSound(name: string, seed: number): readonly string[] {
   const key = `${name} ${seed}`;
-  const problems = soundPlans.get(key) ?? runSeed({ kind: 'seed', name, seed }).problems;
+  const problems = soundPlans.get(key) ?? runTask({ kind: 'seed', name, seed }).problems;
   soundPlans.set(key, problems);
   return problems;
 }

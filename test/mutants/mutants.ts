@@ -1,6 +1,9 @@
-/** All broken builds: of the driver and the engine around the replica, and of the replica itself. */
-import { driverMutants } from './driver-mutants.ts';
+/** All broken builds: the simulator's own, of what stands around the replica, and those of the replica itself. */
+import { mutantCases } from '@murmuration/simulator';
 import type { Mutant } from './mutant.ts';
 import { protocolMutants } from './protocol-mutants.ts';
 
-export const mutants: readonly Mutant[] = [...driverMutants, ...protocolMutants];
+export const mutants: readonly Mutant[] = [
+  ...mutantCases.map(({ mutant, plan }) => ({ ...mutant, plan, replacements: [] })),
+  ...protocolMutants,
+];

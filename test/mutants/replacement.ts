@@ -29,9 +29,6 @@ interface Modules {
   'protocol/src/state.ts': typeof import('../../packages/protocol/src/state.ts');
   'protocol/src/statements/certificate.ts': typeof import('../../packages/protocol/src/statements/certificate.ts');
   'protocol/src/statements/evidence.ts': typeof import('../../packages/protocol/src/statements/evidence.ts');
-  'simulator/src/peers/acceptance.ts': typeof import('../../packages/simulator/src/peers/acceptance.ts');
-  'simulator/src/peers/life.ts': typeof import('../../packages/simulator/src/peers/life.ts');
-  'simulator/src/training/trainer.ts': typeof import('../../packages/simulator/src/training/trainer.ts');
 }
 
 type AnyFunction = (...inputs: never[]) => unknown;

@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { plans } from '@murmuration/simulator';
-import { runSeed } from '../../scripts/simulate/suite.ts';
+import { plans, runTask } from '@murmuration/simulator';
 import { scenarioTable } from '../../scripts/simulate/tables.ts';
 import { sampleOf } from '../thorough.ts';
 
@@ -21,7 +20,7 @@ const sampled = plans.filter(({ seeds: { sample } }) => sample > 0);
 for (const plan of sampleOf(sampled, 12))
   test(`simulate keeps G1 to G8: ${plan.about}`, () => {
     for (let seed = 0; seed < Math.min(seeds, plan.seeds.sample); seed++) {
-      const { problems } = runSeed({ kind: 'seed', name: plan.name, seed });
+      const { problems } = runTask({ kind: 'seed', name: plan.name, seed });
       assert.deepEqual(problems, [], `murmur simulate ${plan.name} --seed ${seed}`);
     }
   });

@@ -8,10 +8,10 @@ import {
   planOf,
   type Scenario,
   scenarioOf,
+  shrink,
+  shrinkSeed,
   simulate,
 } from '@murmuration/simulator';
-import { shrink } from '../../scripts/simulate/shrink.ts';
-import { shrinkSeed } from '../../scripts/simulate/suite.ts';
 
 const failing: Scenario = {
   ...calm,

@@ -1,20 +1,25 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { findProblems, type Outcome, type Plan, planOf, plans, simulate } from '@murmuration/simulator';
 import {
   findIdle,
-  isNamed,
-  runSeed,
+  findProblems,
+  type Outcome,
+  type Plan,
+  planOf,
+  plans,
+  runTask,
+  simulate,
   summarize,
   type TaskResult,
   tasksOf,
-} from '../../scripts/simulate/suite.ts';
+} from '@murmuration/simulator';
+import { isNamed } from '../../scripts/simulate/suite.ts';
 import type { Mutant } from '../mutants/mutant.ts';
 import { mutants } from '../mutants/mutants.ts';
 
 test('tasksOf lists every mutant and every seed once', () => {
   for (const suite of ['sample', 'nightly'] as const) {
-    const tasks = tasksOf({ suite });
+    const tasks = tasksOf({ suite }, mutants);
     const seeds = plans.reduce((sum, plan) => sum + plan.seeds[suite], 0);
     assert.equal(tasks.length, seeds + mutants.length);
     assert.equal(new Set(tasks.map((task) => JSON.stringify(task))).size, tasks.length);
@@ -31,19 +36,19 @@ test('tasksOf takes one plan and some seeds', () => {
 
 test('tasksOf takes one mutant by its name', () => {
   const [{ name }] = mutants as [Mutant];
-  assert.deepEqual(tasksOf({ suite: 'sample', only: name }), [{ kind: 'mutant', name, seed: 0 }]);
+  assert.deepEqual(tasksOf({ suite: 'sample', only: name }, mutants), [{ kind: 'mutant', name, seed: 0 }]);
   assert.ok(isNamed(name) && isNamed('calm') && !isNamed('nowhere'));
 });
 
-test('runSeed gives the same plain result each time', () => {
+test('runTask gives the same plain result each time', () => {
   const task = { kind: 'seed', name: 'loss', seed: 3 } as const;
-  const result = runSeed(task);
-  assert.deepEqual(JSON.parse(JSON.stringify(runSeed(task))), result);
+  const result = runTask(task);
+  assert.deepEqual(JSON.parse(JSON.stringify(runTask(task))), result);
   assert.ok(result.performed.includes('apply'));
 });
 
-test('runSeed says that it knows no such scenario', () => {
-  const { problems } = runSeed({ kind: 'seed', name: 'nowhere', seed: 0 });
+test('runTask says that it knows no such scenario', () => {
+  const { problems } = runTask({ kind: 'seed', name: 'nowhere', seed: 0 });
   assert.deepEqual(problems, ['no scenario is named nowhere']);
 });
 

@@ -76,6 +76,8 @@ export function execute(
   by: {
     readonly aggregation?: AggregationChoice | undefined;
     readonly hash?: (bytes: Uint8Array) => Uint8Array;
+    /** In place of `aggregate`. */
+    readonly aggregate?: typeof aggregate | undefined;
   },
 ): Executed {
   const weighted = inputs.map(({ clip, weight }, index) => ({
@@ -83,7 +85,12 @@ export function execute(
     clip,
     weight,
   }));
-  const update = aggregate(weighted, { ...by.aggregation, parent, kappa, length: theta.length });
+  const update = (by.aggregate ?? aggregate)(weighted, {
+    ...by.aggregation,
+    parent,
+    kappa,
+    length: theta.length,
+  });
   const undo = applyUpdate(theta, update, outerStep);
   try {
     return { tensors: nameVector(theta, by.hash).cid, undo };

@@ -25,3 +25,21 @@ export {
 } from './scenarios/scenario.ts';
 export { changesOf, commandOf, scenarioOf } from './scenarios/scenario-text.ts';
 export { type SimulateOptions, simulate } from './simulate.ts';
+export type { Mutant, Patch } from './suite/mutant.ts';
+export { type MutantCase, mutantCases } from './suite/mutant-cases.ts';
+export { type ShrinkOptions, type Shrunk, shrink } from './suite/shrink.ts';
+export {
+  findCatchingSeed,
+  findIdle,
+  mutantResult,
+  patchesOf,
+  runTask,
+  type SuiteName,
+  type SuiteSelection,
+  type Summary,
+  shrinkSeed,
+  summarize,
+  type Task,
+  type TaskResult,
+  tasksOf,
+} from './suite/suite.ts';

@@ -22,11 +22,14 @@ import { beginAtCheckpoint } from './peers/checkpoint.ts';
 import { createPeer, type Setting, type SimPeer } from './peers/peer.ts';
 import { drawVector, firstParameters, invite, lastRoundOf, runOf } from './run.ts';
 import type { Scenario } from './scenarios/scenario.ts';
+import type { Mutant } from './suite/mutant.ts';
 import { createWorld } from './time/world.ts';
 import { createDeltaReader } from './training/delta-reader.ts';
 import { distance, firstCheckpoint } from './training/trainer.ts';
 
 export interface SimulateOptions {
+  /** Breaks the build of all peers. */
+  readonly mutant?: Mutant;
   /** Note what happens, for the drawing. */
   readonly isTraced?: boolean;
   /** The run is left when so many blocks are final; of its end nothing is asked then. */
@@ -51,7 +54,7 @@ const targetSpread = 0.5;
 /** Founders start one after the other, so many ms apart. */
 const startStepMs = 1;
 
-function createSimulation(scenario: Scenario, { isTraced, onMessage }: SimulateOptions): Simulation {
+function createSimulation(scenario: Scenario, { mutant, isTraced, onMessage }: SimulateOptions): Simulation {
   const random = createRandom(scenario.seed);
   const keys = createKeys(scenario.seed);
   const count = scenario.members + scenario.guests.length;
@@ -77,6 +80,7 @@ function createSimulation(scenario: Scenario, { isTraced, onMessage }: SimulateO
     traffic,
     trace: isTraced ? createTrace(world) : undefined,
     onMessage,
+    mutant,
     reader: createDeltaReader(runDigest(runId), deltaLimits(run)),
     genesis: firstCheckpoint(stand, firstParameters(scenario)),
     ids,

@@ -51,7 +51,7 @@ const stepsPerRound = 5;
 const tokensPerRound = 1_000;
 
 function createParts(peer: SimPeer, setting: Setting) {
-  const { run, runId, runDigest, keys, reader, judge, traffic, world } = setting;
+  const { run, runId, runDigest, keys, reader, mutant, judge, traffic, world } = setting;
   const voteKey = peer.voteKeys > 0 ? keys.voteKeyOf(peer.index, peer.voteKeys) : undefined;
   const own = keys.componentsOf(peer.id);
   const verify: typeof own.verify = (...signed) => {
@@ -63,14 +63,14 @@ function createParts(peer: SimPeer, setting: Setting) {
   const base = peer.disk.base?.bytes;
   const replica = createReplica(
     {
-      run,
+      run: mutant?.run?.(run) ?? run,
       runId,
       self: peer.id,
       role: peer.role,
       wallMs: peer.clock.now,
       ...(base && { base }),
     },
-    components,
+    mutant?.components?.(components) ?? components,
   );
   const trainer = createTrainer(
     {
@@ -83,6 +83,7 @@ function createParts(peer: SimPeer, setting: Setting) {
       testimony:
         run.protocol >= strangersVersion ? { text: 2 ** peer.index, scores: null, results: null } : undefined,
       aggregation: run.aggregation,
+      aggregate: peer.index % 4 === 1 ? mutant?.aggregate : undefined,
       target: peer.target,
       says: peer.liar?.says,
       random: peer.random.fork(`noise ${peer.effects}`),
@@ -95,7 +96,7 @@ function createParts(peer: SimPeer, setting: Setting) {
     },
     peer.disk.checkpoint,
   );
-  return { replica, trainer };
+  return { replica: mutant?.replica?.(replica) ?? replica, trainer: mutant?.trainer?.(trainer) ?? trainer };
 }
 
 /** An event that waits for its turn. */

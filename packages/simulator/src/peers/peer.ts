@@ -11,6 +11,7 @@ import type { Liar } from '../lies/liars.ts';
 import type { Network } from '../network/network.ts';
 import type { Traffic } from '../network/traffic.ts';
 import type { Fault, Scenario, Traits } from '../scenarios/scenario.ts';
+import type { Mutant } from '../suite/mutant.ts';
 import { type Clock, createClock } from '../time/clock.ts';
 import type { World } from '../time/world.ts';
 import type { DeltaReader } from '../training/delta-reader.ts';
@@ -31,6 +32,7 @@ export interface Setting {
   readonly traffic: Traffic;
   readonly trace: Trace | undefined;
   readonly onMessage: ((bytes: Uint8Array) => void) | undefined;
+  readonly mutant: Mutant | undefined;
   readonly reader: DeltaReader;
   /** What everybody's checkpoint is before the first block. */
   readonly genesis: Checkpoint;
@@ -109,6 +111,7 @@ export function createPeer(init: PeerInit, setting: Setting): SimPeer {
     start() {
       if (peer.life || peer.isGone) return;
       trace?.note(init.index, 'start');
+      setting.mutant?.restart?.(peer.disk);
       peer.life = createLife(peer, setting);
       peer.life.start();
       world.after(joinDelayMs, () => network.join(peer));

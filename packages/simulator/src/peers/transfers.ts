@@ -1,7 +1,7 @@
 /** What a peer pulls from others: blobs, ledger entries, states. Sources are asked in turn until one has it. */
 import type { PeerId } from '@murmuration/base';
 import { type Effect, provisionalEntries } from '@murmuration/protocol';
-import { acceptsDelta, acceptsState } from './acceptance.ts';
+import { nameParameters } from '../run.ts';
 import { keepSnapshot } from './disk.ts';
 import type { Life } from './life.ts';
 import type { SimPeer } from './peer.ts';
@@ -78,7 +78,8 @@ export function fetchBlob(life: Life, effect: Of<'fetch'>): void {
   const take = (bytes: Uint8Array): boolean => {
     if (bytes.length !== length) return false;
     const isValid =
-      purpose !== 'delta' || (input !== undefined && acceptsDelta(setting.reader, blob, bytes, input));
+      purpose !== 'delta' ||
+      (input !== undefined && (setting.mutant?.trustsDeltas || setting.reader.isValid(blob, bytes, input)));
     if (isValid) peer.disk.blobs.set(blob, { bytes, height: life.replica.view.head.height });
     answer(isValid ? 'held' : 'invalid', bytes);
     return true;
@@ -131,7 +132,7 @@ export function installState(life: Life, effect: Of<'install'>): void {
     bytesOf: (values) => values.byteLength,
     take(values) {
       if (life.installing !== block) return true;
-      if (!acceptsState(values, tensors)) return false;
+      if (nameParameters(values) !== tensors && !setting.mutant?.trustsStates) return false;
       life.installing = undefined;
       trainer.install({ block, height, tensors }, values, own);
       peer.disk.checkpoint = trainer.checkpoint();

@@ -111,8 +111,8 @@ export interface LiarPlan {
 export interface Scenario {
   readonly seed: string;
   readonly members: number;
-  /** Keys in a drawer, which sign with the founders that reopen the run. */
-  readonly spares: number;
+  /** Keys in a drawer, which sign with the founders that reopen the run; none by default. */
+  readonly spares?: number;
   /**
    * Peers that join as guests, and when: with an invitation unless `uninvited`, from a pinned `checkpoint` or genesis.
    */
@@ -160,7 +160,7 @@ export const lastRoundOf = ({ rounds, faults }: Scenario): number =>
   ).rounds;
 
 /** Four peers in a quiet network: the scenario that the others differ from. */
-export const calm: Scenario = {
+export const calm: Scenario & { readonly spares: number } = {
   seed: 'calm',
   members: 4,
   spares: 0,

@@ -8,6 +8,7 @@
 import type { Cid, PeerId, Random } from '@murmuration/base';
 import {
   type AggregationChoice,
+  type aggregate,
   type Executed,
   execute,
   revertUpdate,
@@ -90,6 +91,8 @@ export interface TrainerInit {
   /** Which pieces of work deltas and blocks say. */
   readonly book: WorkBook;
   readonly aggregation: AggregationChoice;
+  /** A mutant's sum of deltas. */
+  readonly aggregate?: typeof aggregate | undefined;
   /** Is told of every call that a real engine would refuse. */
   complain(problem: string): void;
 }
@@ -158,7 +161,7 @@ export function executeOn(
   const { aggregation } = trained.init;
   const deltas = execution.inputs.map((input) => decode(trained, input));
   return deltas.every((delta) => delta !== undefined)
-    ? execute(values, execution, deltas, { aggregation })
+    ? execute(values, execution, deltas, { aggregation, aggregate: trained.init.aggregate })
     : undefined;
 }
 

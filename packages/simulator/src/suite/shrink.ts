@@ -3,7 +3,10 @@
  * rounds, shorter windows, a quieter network. Greedy: the first smaller scenario that still fails is taken, then all
  * changes are tried again, up to a number of simulations.
  */
-import { type Fault, type Outcome, problemOf, type Scenario, simulate } from '@murmuration/simulator';
+import { problemOf } from '../judge/find-problems.ts';
+import type { Outcome } from '../outcome.ts';
+import type { Fault, Scenario } from '../scenarios/scenario.ts';
+import { simulate } from '../simulate.ts';
 
 export interface Shrunk {
   readonly scenario: Scenario;
