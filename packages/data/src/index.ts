@@ -69,7 +69,7 @@ export type {
   TextPiece,
   TextTaker,
 } from './text-taker.ts';
-export { type Span, streamOfTokens, type TokenStream, unlearned } from './token-stream.ts';
+export { type Span, streamOfTokens, type TokenRecord, type TokenStream, unlearned } from './token-stream.ts';
 export {
   byteTokenizer,
   type ConversationPart,
