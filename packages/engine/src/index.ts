@@ -62,6 +62,7 @@ export {
   type ExportedModel,
   readExportedModel,
 } from './use/exported-model.ts';
+export { generateFromFile } from './use/generate-from-file.ts';
 export type { GenerationOptions } from './use/generation.ts';
 export { type FileInspection, type InspectionLimits, inspectFile } from './use/inspect-file.ts';
 export type {
