@@ -1,3 +1,4 @@
+import { type FrozenValues, frozenOf, storeWeights } from '@murmuration/autodiff';
 import {
   type AggregationRuleName,
   type Cid,
@@ -165,8 +166,25 @@ function nameFrozen({
   return blob.length === frozenBytes(named) ? named : { ...named, bytes: blob.length };
 }
 
+/** @deprecated Pass `frozen` as `{ values, blob }`, with the blob of `storeWeights`. */
+export interface UnstoredRunModel extends Omit<RunModel, 'frozen'> {
+  /** All values in the order of `frozenOf`, or `frozen` of `prepareTraining`. */
+  readonly frozen?: Float32Array | FrozenValues;
+}
+
+function storeFrozen({ graph, frozen }: RunModel | UnstoredRunModel): RunModel['frozen'] {
+  if (!frozen || 'blob' in frozen) return frozen;
+  if (frozen instanceof Float32Array)
+    return frozen.length > 0 ? { values: frozen.length, blob: vectorBytes(frozen) } : undefined;
+  const weights = frozenOf(graph);
+  const { length: values } = createLayout(weights);
+  return values > 0 ? { values, blob: storeWeights(weights, frozen) } : undefined;
+}
+
 /** Makes a run: its settings, its id, and the blobs that its first peer serves. Throws `RunConfigError`. */
-export function createRun(options: RunOptions): CreatedRun {
+export function createRun(
+  options: Omit<RunOptions, 'model'> & { readonly model: RunModel | UnstoredRunModel },
+): CreatedRun {
   const { model, founders, nonce, evaluation } = options;
   const chosen = { ...runDefaults, ...options };
   const graph = writeModel(model.graph);
@@ -180,7 +198,8 @@ export function createRun(options: RunOptions): CreatedRun {
   };
   const initial = nameVector(theta, hashBytes).cid;
   const graphId = nameBlob(graph, hashBytes).cid;
-  const frozen = model.frozen && nameFrozen(model.frozen);
+  const stored = storeFrozen(model);
+  const frozen = stored && nameFrozen(stored);
   const aggregation = {
     rule: chosen.aggregation,
     kappa: chosen.kappa,
@@ -248,7 +267,7 @@ export function createRun(options: RunOptions): CreatedRun {
     ...(model.tokenizer ? [[nameBlob(model.tokenizer, hashBytes).cid, model.tokenizer] as const] : []),
     ...(model.parameters ? [[initial, vectorBytes(theta)] as const] : []),
     ...(evaluation?.sets.map(({ file }) => [nameBlob(file, hashBytes).cid, file] as const) ?? []),
-    ...(frozen && model.frozen ? [[frozen.tensors, model.frozen.blob] as const] : []),
+    ...(frozen && stored ? [[frozen.tensors, stored.blob] as const] : []),
   ]);
   return { run, runId, blobs };
 }

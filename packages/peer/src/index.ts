@@ -33,6 +33,7 @@ export {
   storeRun,
   type TextModelConfig,
   textModel,
+  type UnstoredRunModel,
 } from './create-run.ts';
 export { PeerError } from './errors.ts';
 export type { PeerListener } from './events/listeners.ts';
