@@ -13,10 +13,22 @@ const namesIn = (text: string, pattern: RegExp): Set<string> =>
   new Set([...text.matchAll(pattern)].map(([, name]) => name as string));
 
 const pages = read('PROTOCOL.md') + read('RECOVERY.md');
-const defined = namesIn(pages, /(?:^\| |\*\*)(R\d+)(?: +\||\.)/gm);
+const definitions = [...pages.matchAll(/(?:^\| |\*\*)(R\d+)(?: +\||\.)/gm)].map(([, name]) => name);
+const defined = new Set(definitions);
+
+test('every rule is defined once', () => {
+  assert.ok(definitions.length >= 150, `${definitions.length} rules defined`);
+  assert.deepEqual(
+    definitions.filter((name, index) => definitions.indexOf(name) < index),
+    [],
+  );
+});
 
 test('every rule that the code cites is in the pages', () => {
-  const cited = namesIn(sources('src/').join('\n'), /\b(R\d+)\b/g);
+  const code = readdirSync(new URL('../', root), { withFileTypes: true })
+    .filter((entry) => entry.isDirectory())
+    .flatMap(({ name }) => sources(`../${name}/src/`));
+  const cited = namesIn([...code, ...sources('test/')].join('\n'), /\b(R\d+)\b/g);
   assert.ok(cited.size >= 50, `${cited.size} rules cited`);
   assert.deepEqual(
     [...cited].filter((name) => !defined.has(name)),
