@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
@@ -33,7 +33,9 @@ const jsonOf = async <T>(...args: string[]): Promise<T> => {
   return JSON.parse(stdout.split('\n')[0] ?? '') as T;
 };
 
-for (const { name } of readdirSync(releases, { withFileTypes: true }).filter((entry) => entry.isDirectory()))
+for (const name of readdirSync(releases).filter((name) =>
+  existsSync(join(releases, name, 'two-members.tar.gz')),
+))
   describe(`the folders of two members as release ${name} left them`, () => {
     const left = JSON.parse(readFileSync(join(releases, name, 'left.json'), 'utf8')) as Left;
     const peers: Peer[] = [];

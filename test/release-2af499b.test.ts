@@ -1,0 +1,74 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { type Cid, decodeRunConfig, nameBlob } from '@murmuration/base';
+import { parametersOf, readModel } from '@murmuration/onnx';
+import { readLedgerEntry } from '@murmuration/protocol';
+import { evaluationsIn, exportModel, restore, statusOf, verify } from '@murmuration/run';
+import { openStore } from '@murmuration/store';
+import { backupFile, privateRun, strangers, unpack } from './releases/2af499b/stores.ts';
+
+const bounded = { timeout: 120_000 };
+
+interface Left {
+  readonly round: number;
+  readonly stateRoot: string;
+}
+
+async function assertVerifies(directory: string, { round, stateRoot }: Left): Promise<void> {
+  const status = await statusOf(directory);
+  assert.deepEqual([status.round, status.stateRoot], [round, stateRoot]);
+  const verdict = await verify({ directory, parameters: true });
+  assert.deepEqual(
+    [verdict.fault, verdict.height, verdict.stateRoot, verdict.replayed],
+    [undefined, round, stateRoot, [{ from: 1, to: round, base: 0 }]],
+  );
+}
+
+/** The exported parameters have the hash that the block of this round names. */
+async function assertExports(directory: string, round: number, release = false): Promise<void> {
+  const file = `${directory}-${round}.onnx`;
+  assert.equal((await exportModel({ directory, file, release })).round, round);
+  const store = openStore({ directory, readOnly: true });
+  const runId = store.runId as Cid;
+  const run = decodeRunConfig((await store.getBlob(runId)) as Uint8Array);
+  const graph = readModel((await store.getBlob(run.model.graph)) as Uint8Array);
+  const { tensors } = readLedgerEntry(store.entries(round, 1)[0]?.bytes as Uint8Array, runId);
+  store.close();
+  const { initializers } = readModel(readFileSync(file)).graph;
+  const values = parametersOf(graph).flatMap(({ name }) => [
+    ...((initializers.find((tensor) => tensor.name === name)?.data ?? []) as Float32Array),
+  ]);
+  assert.equal(nameBlob(new Uint8Array(Float32Array.from(values).buffer)).cid, tensors);
+}
+
+test(
+  'both founders of a run for strangers verify, and export its newest and its released round',
+  bounded,
+  async (t) => {
+    const at = unpack(t, 'strangers-two');
+    for (const directory of [at('a'), at('b')]) {
+      await assertVerifies(directory, strangers);
+      await assertExports(directory, strangers.round);
+      const { releases = [] } = (await evaluationsIn(directory)) ?? {};
+      assert.deepEqual(
+        releases.map(({ round, isValid, results }) => [round, isValid, results[0]?.value]),
+        [[40, true, 2_809_145]],
+      );
+    }
+    await assertExports(at('a'), 40, true);
+  },
+);
+
+test('a peer with differential privacy verifies and exports', bounded, async (t) => {
+  const directory = unpack(t, 'private')('peer');
+  await assertVerifies(directory, privateRun);
+  await assertExports(directory, privateRun.round);
+});
+
+test('its backup restores, verifies and exports', bounded, async (t) => {
+  const directory = unpack(t, 'private', 'new-ledger')('restored');
+  await restore({ file: backupFile, directory });
+  await assertVerifies(directory, privateRun);
+  await assertExports(directory, privateRun.round);
+});
