@@ -1,10 +1,9 @@
 /**
- * Style, types and tests of the Python code, by the Python that `scripts/python.ts` prepares.
+ * Style, types and quick tests of the Python code, by the Python that `scripts/python.ts` prepares.
  *
  *     npm run python
  */
 import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -17,13 +16,11 @@ const checks = [
   ['ruff', 'check', '.', examples, benchmark],
   ['ruff', 'format', '--check', '.', examples, benchmark],
   ['mypy'],
-  ['pytest', '--quiet', '--numprocesses', 'auto'],
+  ['pytest', '--quiet', '--durations', '5', '-m', 'not slow'],
 ] as const;
 
-if (existsSync(join(programs, 'mypy')))
-  for (const [program, ...words] of checks) {
-    const options = { cwd: join(root, 'packages/trainer/python'), stdio: 'inherit' } as const;
-    const { status } = spawnSync(join(programs, program), words, options);
-    if (status !== 0) process.exitCode = 1;
-  }
-else console.log('no Python with PyTorch here: its code is not checked');
+for (const [program, ...words] of checks) {
+  const options = { cwd: join(root, 'packages/trainer/python'), stdio: 'inherit' } as const;
+  const { status } = spawnSync(join(programs, program), words, options);
+  if (status !== 0) process.exitCode = 1;
+}

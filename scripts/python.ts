@@ -1,6 +1,6 @@
 /**
  * Prepares a Python with PyTorch, for the tests of the trainer and the checks of its Python code, in a folder that git
- * ignores. Where Python or a package cannot be had it says why, and the tests skip.
+ * ignores. It fails where Python or a package cannot be installed.
  *
  *     node scripts/python.ts
  */
@@ -16,7 +16,7 @@ const python = join(folder, 'bin/python3');
 /** PyTorch alone and first: without this very version pip takes the newest, with some GB of CUDA. */
 const packages = [
   ['torch==2.13.0'],
-  ['numpy', 'onnx', 'transformers', 'safetensors', 'pytest', 'pytest-xdist', 'ruff', 'mypy'],
+  ['numpy', 'onnx', 'transformers', 'safetensors', 'pytest', 'ruff', 'mypy'],
 ];
 
 /** Modules are compiled when they are first imported: most never are. */
@@ -33,5 +33,6 @@ try {
 } catch (error) {
   const { stderr, message } = error as Error & { readonly stderr?: Buffer };
   const reason = stderr?.toString().trim().split('\n').at(-1) || message.split('\n')[0];
-  console.log(`no PyTorch, tests that need it will skip: ${reason}`);
+  console.error(`Cannot install PyTorch: ${reason}`);
+  process.exitCode = 1;
 }

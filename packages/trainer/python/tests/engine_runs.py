@@ -12,7 +12,6 @@ from shutil import rmtree
 from tempfile import mkdtemp
 
 import numpy as np
-import pytest
 import torch
 from torch import Tensor, nn
 
@@ -33,12 +32,9 @@ class EngineRun:
 
 def run_script(name: str, *arguments: str) -> str:
     """What one of the repository's scripts prints."""
-    node = repository / "node_modules/.bin/node"
-    if not node.exists():
-        pytest.skip("npm install brings the Node that computes what PyTorch is compared with")
     script = repository / f"scripts/make-fixtures/{name}.ts"
-    command = [str(node), "--conditions=murmuration-source", str(script), *arguments]
-    environment = {**os.environ, "PATH": f"{node.parent}:{os.environ['PATH']}"}
+    command = ["node", "--conditions=murmuration-source", str(script), *arguments]
+    environment = {**os.environ, "PATH": f"{repository}/node_modules/.bin:{os.environ['PATH']}"}
     return subprocess.run(command, check=True, env=environment, stdout=subprocess.PIPE, text=True).stdout
 
 

@@ -5,8 +5,6 @@ from murmuration_trainer.errors import TrainerError
 
 from .engine_runs import built, engine_run, gradient_errors
 
-pytest.importorskip("transformers")
-
 ARCHITECTURES = [
     "gemma3",
     "gpt2",

@@ -55,6 +55,7 @@ def test_layers_can_be_computed_again(monkeypatch: pytest.MonkeyPatch) -> None:
     assert not wrong(known, built(graph_model, known))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["gpt", "exported-vit"])
 def test_graph_model_compiles_to_a_single_graph(name: str) -> None:
     known = engine_run(name)

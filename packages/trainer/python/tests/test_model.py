@@ -32,7 +32,6 @@ def test_auto_takes_the_graph(name: str, code: str) -> None:
 
 
 def test_auto_takes_transformers_where_it_computes_the_same() -> None:
-    pytest.importorskip("transformers")
     assert choose_model("auto", engine_run("qwen3").run) == "transformers"
 
 

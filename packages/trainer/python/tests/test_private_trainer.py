@@ -174,6 +174,7 @@ def test_options_that_do_not_apply_are_refused(peer: Peer, option: str) -> None:
         PrivateTrainer(parse_run(peer.run), parse_options([option]), Ranks())
 
 
+@pytest.mark.slow
 def test_two_processes_have_the_sum_of_one_and_keep_nothing(peer: Peer) -> None:
     samples, weights = texts(11), [1] * 9 + [0] * 2
     alone = PrivateTrainer(parse_run(peer.run), parse_options([]), Ranks())

@@ -61,6 +61,7 @@ def test_it_learns_and_does_what_orders_say(peer: Peer) -> None:
     assert peer.close() == ""
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("parallel", ["ddp", "fsdp"])
 def test_two_processes_take_the_steps_of_one(peer: Peer, twelve_steps: Floats, parallel: str) -> None:
     peer.start(f"--parallel={parallel}", processes=2)
@@ -75,18 +76,21 @@ def test_two_processes_take_the_steps_of_one(peer: Peer, twelve_steps: Floats, p
     assert peer.program.wait(timeout=30) != 0
 
 
+@pytest.mark.slow
 def test_the_graph_takes_the_same_steps(peer: Peer, twelve_steps: Floats) -> None:
     peer.start(model="auto")
     peer.train(steps=12)
     np.testing.assert_allclose(peer.trained, twelve_steps, atol=1e-5)
 
 
+@pytest.mark.slow
 def test_micro_batches_and_recomputed_blocks_change_nothing(peer: Peer, twelve_steps: Floats) -> None:
     peer.start("--micro-batch=3", "--checkpoint-activations")
     peer.train(steps=12)
     np.testing.assert_allclose(peer.trained, twelve_steps, atol=1e-5)
 
 
+@pytest.mark.slow
 def test_a_new_life_goes_on_where_the_last_one_was(peer: Peer, twelve_steps: Floats) -> None:
     peer.start()
     peer.train(steps=5)
@@ -104,6 +108,7 @@ def test_a_new_life_goes_on_where_the_last_one_was(peer: Peer, twelve_steps: Flo
     assert "is broken, so the optimizer begins anew" in peer.close()
 
 
+@pytest.mark.slow
 def test_it_asks_for_samples_that_are_no_windows_of_the_text(peer: Peer) -> None:
     """As conversations are."""
     peer.run["text"]["samples"] = "given"
@@ -112,6 +117,7 @@ def test_it_asks_for_samples_that_are_no_windows_of_the_text(peer: Peer) -> None
     assert peer.train(steps=3, samples=peer.give({"tokens": values, "targets": values}))["steps"] == 3
 
 
+@pytest.mark.slow
 def test_it_takes_given_samples_and_tells_their_gradient(peer: Peer) -> None:
     """Of a run without text."""
     del peer.run["text"]
@@ -137,6 +143,7 @@ def test_it_takes_given_samples_and_tells_their_gradient(peer: Peer) -> None:
     np.testing.assert_allclose(peer.trained, gradient, atol=1e-6)
 
 
+@pytest.mark.slow
 def test_processes_that_share_the_layers_of_a_graph_have_the_gradient_of_onnxruntime(peer: Peer) -> None:
     known = engine_run("gpt")
     np.zeros(known.run.parameters.length, np.float32).tofile(peer.folder / "trained")
@@ -154,12 +161,14 @@ def _gradient(parameter: Tensor) -> Floats:
     return gradient.flatten()
 
 
+@pytest.mark.slow
 def test_another_machine_gets_copies_of_the_model(tmp_path: Path) -> None:
     torchrun = (sys.executable, "-m", "torch.distributed.run", "--standalone", "--nproc-per-node=2")
     command = (*torchrun, "-m", "tests.another_machine", str(tmp_path))
     subprocess.run(command, check=True, cwd=PACKAGE, timeout=PATIENCE_SECONDS)
 
 
+@pytest.mark.slow
 def test_it_ends_when_the_peer_is_gone(peer: Peer) -> None:
     peer.start()
     peer.order(steps=100_000)
@@ -168,6 +177,7 @@ def test_it_ends_when_the_peer_is_gone(peer: Peer) -> None:
     assert peer.program.wait(timeout=10) != 0
 
 
+@pytest.mark.slow
 def test_it_says_what_cannot_be_trained(peer: Peer) -> None:
     peer.run["parameters"]["tensors"][0]["shape"] = [2]
     failed = peer.start()
