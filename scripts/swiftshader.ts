@@ -1,6 +1,6 @@
 /**
  * Fetches SwiftShader, a Vulkan driver that computes on the CPU, for the tests of WebGPU on machines without a graphics
- * processor. It is a part of Debian's package chromium-common. Where that cannot be had it says why and the tests skip.
+ * processor. It is a part of Debian's package chromium-common. It fails where that cannot be downloaded.
  */
 import { copyFileSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -32,6 +32,7 @@ if (!isThere())
     rmSync(folder, { recursive: true, force: true });
     install();
   } catch (error) {
-    console.log(`no SwiftShader, tests of WebGPU will skip: ${(error as Error).message.split('\n')[0]}`);
+    console.error(`Cannot fetch SwiftShader: ${(error as Error).message.split('\n')[0]}`);
+    process.exitCode = 1;
   }
 if (isThere()) console.log(`SwiftShader is in ${folder}`);
