@@ -8,6 +8,7 @@ import {
   int,
   type Model,
 } from '@murmuration/onnx';
+import { withoutHanging } from '../../../test/without-hanging.ts';
 import { AutodiffError, differentiate } from '../src/index.ts';
 import { runModel, tensor } from './run-model.ts';
 
@@ -123,13 +124,13 @@ test('differentiate adds rows of an embedding to the gradient of the head that s
   assert.deepEqual([...(outputs['gradient:a'] ?? [])], [20, 26, 11, 14, 29, 38]);
 });
 
-test('differentiate of a chain of many nodes takes time in proportion', { timeout: 20_000 }, () => {
+test('differentiate of a chain of many nodes takes time in proportion', () => {
   const chain = (length: number): Model =>
     modelOf((builder, a, b) => {
       let value = builder.node('Add', [a, b]);
       for (let index = 0; index < length; index++) value = builder.node('Tanh', [value]);
       return value;
     });
-  const { graph } = differentiate(chain(5000), request);
+  const { graph } = withoutHanging(() => differentiate(chain(5000), request));
   assert.ok(graph.nodes.length > 20_000);
 });

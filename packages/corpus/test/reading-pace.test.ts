@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { setTimeout } from 'node:timers/promises';
 import { byteTokenizer } from '@murmuration/data';
+import { stopClock } from '../../../test/clock.ts';
 import { type CorpusProgress, createCorpus } from '../src/index.ts';
 import { createPace } from '../src/reading-pace.ts';
 import { readInto, temporaryFolder, textOf } from './setting.ts';
@@ -22,6 +22,7 @@ test('createPace goes by the last half minute: what was recalled before took no 
 });
 
 test('createCorpus tells how far a long reading is, and its end', async (t) => {
+  const clock = stopClock(t);
   const told: CorpusProgress[] = [];
   const onProgress = (progress: CorpusProgress): void => void told.push(progress);
   const init = { directory: temporaryFolder(t), seed: '', tokenizer: byteTokenizer, onProgress };
@@ -29,7 +30,7 @@ test('createCorpus tells how far a long reading is, and its end', async (t) => {
     await readInto(taker, [{ path: 'a', texts: [textOf('a', 400)] }]);
     for (const doneBytes of [1, 50, 100]) {
       options.onProgress({ doneBytes, totalBytes: 100 });
-      await setTimeout(doneBytes === 1 ? 1_050 : 0);
+      if (doneBytes === 1) clock.advance(1_050);
     }
   });
   corpus.close();

@@ -45,8 +45,15 @@ test('createSegmentCutter cuts a text in pieces as it cuts the whole', () => {
   );
 });
 
-test('cutSegments takes time in proportion to a text without line breaks', () => {
-  const started = process.cpuUsage();
-  assert.equal(cutSegments(new Uint8Array(64 * 2 ** 20)).length, 64 * 256);
-  assert.ok(process.cpuUsage(started).user < 5e6);
+test('cutSegments searches a text without line breaks once', () => {
+  let searchedBytes = 0;
+  class Searched extends Uint8Array {
+    override indexOf(byte: number, from = 0): number {
+      searchedBytes += this.length - from;
+      return super.indexOf(byte, from);
+    }
+  }
+  const text = new Searched(2 ** 20);
+  assert.equal(cutSegments(text).length, 256);
+  assert.equal(searchedBytes, text.length);
 });

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { createRandom } from '@murmuration/base';
 import { fc } from '../../../test/properties.ts';
 import { isThorough } from '../../../test/thorough.ts';
+import { withoutHanging } from '../../../test/without-hanging.ts';
 import { DeltaError, decodeDelta, deltaBytesMax, encodeDelta, valueBits } from '../src/index.ts';
 import { fixtureVector, header } from './vectors.ts';
 
@@ -154,7 +155,7 @@ test('decodeDelta refuses an index beyond its chunk', () => {
   assert.ok(codes.has('index-range'), [...codes].join());
 });
 
-test('decodeDelta refuses megabytes of rubbish quickly', () => {
+test('decodeDelta refuses megabytes of rubbish without hanging', () => {
   const random = createRandom('rubbish');
   const rubbish = Uint8Array.from({ length: deltaBytesMax(10_000_000, { k: 1_024, bits: 2 }) }, () =>
     random.below(256),
@@ -162,10 +163,10 @@ test('decodeDelta refuses megabytes of rubbish quickly', () => {
   rubbish.set(oneBit.subarray(0, headerLength));
   new DataView(rubbish.buffer).setUint32(4, 10_000_000, true);
   new DataView(rubbish.buffer).setUint16(8, 1_024, true);
-  const started = performance.now();
-  assert.notEqual(codeOf(rubbish, { parameters: 10_000_000 }), 'none');
-  assert.equal(codeOf(rubbish, { parameters: 10_000_000, kMax: 64 }), 'bad-settings');
-  assert.ok(performance.now() - started < 10_000);
+  withoutHanging(() => {
+    assert.notEqual(codeOf(rubbish, { parameters: 10_000_000 }), 'none');
+    assert.equal(codeOf(rubbish, { parameters: 10_000_000, kMax: 64 }), 'bad-settings');
+  });
 });
 
 test('decodeDelta holds at most eight bytes per value that the header allows, whatever the chunks say', () => {

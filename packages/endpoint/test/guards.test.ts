@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type IncomingHttpHeaders, type RequestOptions, request } from 'node:http';
 import { describe, type TestContext, test } from 'node:test';
-import { setTimeout as delay } from 'node:timers/promises';
 import { bodyBytesMax } from '@murmuration/web';
 import OpenAI from 'openai';
+import { until } from '../../../test/until.ts';
 import { answersMax } from '../src/defaults.ts';
 import { createEndpoint, type Endpoint, type EndpointInit } from '../src/index.ts';
-import { createScriptedModel, type ScriptedModelInit } from './scripted-model.ts';
+import { createScriptedModel, type ScriptedModel, type ScriptedModelInit } from './scripted-model.ts';
 
 interface Answer {
   readonly status: number | undefined;
@@ -130,35 +130,24 @@ describe('the endpoint refuses', () => {
   test('more answers than may wait, while other paths are answered', async (t) => {
     const { client } = await start(t, {}, endless);
     const leave = new AbortController();
-    const waiting = Array.from({ length: answersMax }, () =>
-      client.chat.completions.create(chatRequest(), { signal: leave.signal }).catch(() => 'left'),
+    const requests = Array.from({ length: answersMax + 1 }, () =>
+      client.chat.completions
+        .create(chatRequest(), { signal: leave.signal })
+        .catch((error: unknown) => error),
     );
-    const refusedOne = async (): Promise<InstanceType<typeof OpenAI.RateLimitError>> => {
-      for (;;)
-        try {
-          await client.chat.completions.create(chatRequest(), { signal: AbortSignal.timeout(200) });
-        } catch (error) {
-          if (error instanceof OpenAI.RateLimitError) return error;
-        }
-    };
-    const refused = await refusedOne();
+    const refused = await Promise.race(requests);
+    assert.ok(refused instanceof OpenAI.RateLimitError, String(refused));
     assert.equal(refused.headers.get('retry-after'), '5');
     assert.equal((await client.models.list()).data.length, 1);
     leave.abort();
-    assert.deepEqual(new Set(await Promise.all(waiting)), new Set(['left']));
+    const left = (await Promise.all(requests)).filter((error) => error instanceof OpenAI.APIUserAbortError);
+    assert.equal(left.length, answersMax);
   });
 });
 
 describe('the endpoint stops writing', () => {
-  /** Waits until nothing more is written. */
-  const isSilent = async (model: { readonly written: number }): Promise<boolean> => {
-    for (let tries = 0; tries < 100; tries++) {
-      const before = model.written;
-      await delay(50);
-      if (model.written === before) return true;
-    }
-    return false;
-  };
+  const stopped = ({ asked }: ScriptedModel): number =>
+    asked.filter(({ options }) => options.signal?.aborted).length;
 
   test('when its client goes away, and writes for the next one', async (t) => {
     const { client, model } = await start(
@@ -170,9 +159,10 @@ describe('the endpoint stops writing', () => {
     for await (const { choices } of stream) if (choices[0]?.delta.content) break;
     const leave = new AbortController();
     const whole = client.chat.completions.create(chatRequest(), { signal: leave.signal });
-    setTimeout(() => leave.abort(), 100);
+    await until('the model has both requests', () => model.asked.length === 2);
+    leave.abort();
     await assert.rejects(whole, OpenAI.APIUserAbortError);
-    assert.ok(await isSilent(model));
+    await until('both answers are stopped', () => stopped(model) === 2);
     const next = await client.completions.create({ model: 'common-model', prompt: 'short' });
     assert.equal(next.choices[0]?.text, 'short');
   });
@@ -187,10 +177,12 @@ describe('the endpoint stops writing', () => {
       }, /the endpoint is closing/),
       assert.rejects(whole, { status: 503 }),
     ];
-    while (model.written < 10) await delay(10);
+    // Once a later request is answered, the second one waits for its turn.
+    await client.models.list();
+    await until('the first answer is being written', () => model.written >= 10);
     await endpoint.close();
     await Promise.all([streamed, waited]);
-    assert.ok(await isSilent(model));
+    assert.deepEqual([model.asked.length, stopped(model)], [1, 1]);
     await assert.rejects(ask(endpoint.url), { code: 'ECONNREFUSED' });
   });
 });

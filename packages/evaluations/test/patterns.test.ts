@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fc } from '../../../test/properties.ts';
+import { withoutHanging } from '../../../test/without-hanging.ts';
 import { createPattern } from '../src/patterns.ts';
 
 const isIn = (pattern: string, text: string): boolean => createPattern(pattern).isIn(text);
@@ -33,13 +34,14 @@ test('createPattern refuses what takes for ever or is none, with the reason', ()
     assert.throws(() => createPattern(pattern), { code: 'bad-pattern' });
 });
 
-test('createPattern makes patterns that end soon', () => {
+test('createPattern makes patterns that never backtrack exponentially', () => {
   const text = `${'a'.repeat(4_000)}!`;
-  for (const trap of ['/^(a+)+$/', '/^(a|aa)*$/', '/^(a|a?)+$/', '/(.*)*b/', '/^(a*)*(a*)*(a*)*$/']) {
-    const beganMs = performance.now();
-    assert.equal(isIn(trap, text), false);
-    assert.ok(performance.now() - beganMs < 5_000, trap);
-  }
+  for (const trap of ['/^(a+)+$/', '/^(a|aa)*$/', '/^(a|a?)+$/', '/(.*)*b/', '/^(a*)*(a*)*(a*)*$/'])
+    assert.equal(
+      withoutHanging(() => isIn(trap, text)),
+      false,
+      trap,
+    );
 });
 
 test('createPattern answers for any pattern and text', () => {

@@ -71,17 +71,24 @@ test('writeWholeFile fails at once elsewhere, and leaves the old file', (context
   assert.deepEqual(readdirSync(folder), ['note']);
 });
 
-test('whenFree and whenFreeSync give up after about a second, and on other errors at once', async () => {
+test('whenFree and whenFreeSync give up after about a second, and on other errors at once', async (t) => {
+  const waited = { async: 0, sync: 0 };
+  t.mock.method(globalThis, 'setTimeout', (wake: () => void, ms: number) => {
+    waited.async += ms;
+    wake();
+  });
+  t.mock.method(Atomics, 'wait', (_array: Int32Array, _index: number, _value: number, ms: number) => {
+    waited.sync += ms;
+  });
   let attempts = 0;
   const fail = (code: string) => (): never => {
     attempts++;
     throw held(code);
   };
-  const startedMs = performance.now();
   await assert.rejects(whenFree(fail('EACCES'), 'win32'), { code: 'EACCES' });
   assert.throws(() => whenFreeSync(fail('EPERM'), 'win32'), { code: 'EPERM' });
   assert.equal(attempts, 18);
-  assert.ok(performance.now() - startedMs > 1_500);
+  assert.deepEqual(waited, { async: 955, sync: 955 });
   attempts = 0;
   await assert.rejects(whenFree(fail('ENOSPC'), 'win32'), { code: 'ENOSPC' });
   await assert.rejects(whenFree(fail('EPERM'), 'darwin'), { code: 'EPERM' });
@@ -91,9 +98,9 @@ test('whenFree and whenFreeSync give up after about a second, and on other error
 
 test('whenFree lets others run, so that who holds the file can let go', async () => {
   let isOpen = true;
-  setTimeout(() => {
+  setImmediate(() => {
     isOpen = false;
-  }, 20);
+  });
   const work = (): string => {
     if (isOpen) throw held();
     return 'done';

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { fc } from '../../../test/properties.ts';
 import { runsOf } from '../../../test/thorough.ts';
+import { withoutHanging } from '../../../test/without-hanging.ts';
 import {
   type Attribute,
   type Attributes,
@@ -309,12 +310,9 @@ const bombs: Readonly<Record<string, () => Uint8Array>> = {
 };
 
 for (const [what, make] of Object.entries(bombs))
-  test(`a file with ${what} stays small and quick`, () => {
+  test(`a file with ${what} stays small and does not hang`, () => {
     const bytes = make();
-    const begun = performance.now();
-    const result = open(bytes);
-    const seconds = (performance.now() - begun) / 1_000;
-    assert.ok(seconds < 20, `${seconds} s`);
+    const result = withoutHanging(() => open(bytes));
     if (!(result instanceof OnnxError)) {
       const written = writeModel(result).length;
       assert.ok(written < 50_000_000, `${written} bytes`);

@@ -276,9 +276,10 @@ test('inferShapes keeps of two branches what they have in common', () => {
   assert.deepEqual(shapesIn(builder, open), [['?', 4]]);
 });
 
-test('inferShapes takes time in proportion to nested loops that disagree with themselves', () => {
+test('inferShapes does work in proportion to nested loops that disagree with themselves', () => {
   const builder = createGraphBuilder('nested');
   const x = builder.input('x', 'float32', [2]);
+  let visits = 0;
   const nest = (outer: GraphBuilder, depth: number): Graph => {
     const body = outer.subgraph(`body${depth}`);
     body.input(`turn${depth}`, 'int64', []);
@@ -293,12 +294,19 @@ test('inferShapes takes time in proportion to nested loops that disagree with th
           })[0] as string);
     body.output(go, 'bool');
     body.output(inner, 'float32');
-    return body.graph();
+    const { nodes, ...graph } = body.graph();
+    return {
+      ...graph,
+      get nodes() {
+        visits++;
+        return nodes;
+      },
+    };
   };
   const [grown] = builder.nodes('Loop', ['', '', x], ['grown'], { body: graphAttribute(nest(builder, 14)) });
-  const from = performance.now();
+  visits = 0;
   assert.deepEqual(shapesIn(builder, grown as string), [undefined]);
-  assert.ok(performance.now() - from < 2_000);
+  assert.ok(visits >= 15 && visits <= 9 * 15, `${visits} visits of 15 bodies`);
 });
 
 test('inferNode gives what inferShapes gives', () => {

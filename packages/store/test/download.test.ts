@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { existsSync, readdirSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { blobChunkBytes, type Cid, nameBlob } from '@murmuration/base';
@@ -64,7 +64,7 @@ test('Store.openDownload takes a state of one chunk, and keeps two that are not 
     begin.write(0, chunkOf(bytesOf(seed), 0));
     begin.close();
     begun.push(long);
-    await new Promise((resolve) => setTimeout(resolve, 10));
+    utimesSync(join(directory, 'downloads', long), seed, seed);
   }
   assert.deepEqual(
     begun.map((long) => existsSync(join(directory, 'downloads', long))),

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer, get, type ServerResponse } from 'node:http';
 import { test } from 'node:test';
-import { setTimeout as delay } from 'node:timers/promises';
+import { setImmediate } from 'node:timers/promises';
 import { createEventStream } from '../src/index.ts';
 
 test('a stream ends for a client that reads nothing', async (t) => {
@@ -19,7 +19,7 @@ test('a stream ends for a client that reads nothing', async (t) => {
   let sent = 0;
   for (; sent < 200 && !response.destroyed; sent++) {
     stream.send(mebibyte);
-    await delay(1);
+    await setImmediate();
   }
   assert.ok(response.destroyed, `still open after ${sent} MiB`);
   stream.send('nobody hears this');

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createGraphBuilder, type GraphBuilder, ints, intsOf, type Model } from '@murmuration/onnx';
 import { fc } from '../../../../test/properties.ts';
+import { withoutHanging } from '../../../../test/without-hanging.ts';
 import { mergeTransposes } from '../../src/passes/merge-transposes.ts';
 import { assertEqualResults, operatorCounts } from './equal-results.ts';
 
@@ -56,8 +57,8 @@ test('mergeTransposes leaves alone what parts the joined axes otherwise', () => 
   assert.equal(mergeTransposes(written), written);
 });
 
-test('mergeTransposes takes time in proportion to a chain of transpositions', { timeout: 60_000 }, () => {
+test('mergeTransposes takes time in proportion to a chain of transpositions', () => {
   const turns = Array.from({ length: 30_000 }, () => [1, 2, 3, 0]);
   const written = modelOf((builder, x) => turns.reduce((value, each) => turn(builder, value, each), x));
-  assert.deepEqual(operatorCounts(mergeTransposes(written)), { Identity: 1, Tanh: 1 });
+  assert.deepEqual(operatorCounts(withoutHanging(() => mergeTransposes(written))), { Identity: 1, Tanh: 1 });
 });

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fc } from '../../../../test/properties.ts';
+import { withoutHanging } from '../../../../test/without-hanging.ts';
 import { matchesPattern, matchesWeight } from '../../src/prepare/patterns.ts';
 
 test('matchesPattern finds a pattern without a star anywhere in a name', () => {
@@ -28,8 +29,8 @@ test('matchesPattern agrees with a regular expression', () => {
   );
 });
 
-test('matchesPattern takes no time for many stars in a long name', { timeout: 20_000 }, () => {
-  assert.ok(!matchesPattern(`${'a'.repeat(10_000)}b`, ['*a'.repeat(50)]));
+test('matchesPattern takes no time for many stars in a long name', () => {
+  assert.ok(!withoutHanging(() => matchesPattern(`${'a'.repeat(10_000)}b`, ['*a'.repeat(50)])));
 });
 
 test('matchesWeight knows a weight by the name in its file, too', () => {

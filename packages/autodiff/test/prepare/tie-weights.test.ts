@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createGraphBuilder, float32Tensor, type Model } from '@murmuration/onnx';
+import { withoutHanging } from '../../../../test/without-hanging.ts';
 import { tieWeights } from '../../src/prepare/tie-weights.ts';
 
 /** Tables that are looked up, and as many heads; each pair differs from the others in its last element only. */
@@ -17,9 +18,10 @@ function manyTables(count: number, valuesOf: (index: number) => readonly number[
   return builder.model();
 }
 
-test('tieWeights takes time in proportion to the number of tables', { timeout: 20_000 }, () => {
+test('tieWeights takes time in proportion to the number of tables', () => {
   const values = Array.from({ length: 1_024 }, (_, index) => index);
-  const { tied } = tieWeights(manyTables(2_000, (index) => [...values.slice(1), 2_000 + index]));
+  const model = manyTables(2_000, (index) => [...values.slice(1), 2_000 + index]);
+  const { tied } = withoutHanging(() => tieWeights(model));
   assert.equal(tied.length, 2_000);
   assert.ok(tied.every(({ head, embedding }) => head.slice(4) === embedding.slice(5)));
 });

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fc } from '../../../../test/properties.ts';
+import { withoutHanging } from '../../../../test/without-hanging.ts';
 import { cleanMarkdown, isMostlyAscii } from '../../src/demo/prose.ts';
 
 const page = `---
@@ -38,7 +39,7 @@ test('cleanMarkdown keeps what a reader sees and nothing else', () => {
   ]);
 });
 
-test('cleanMarkdown takes any text, quickly', () => {
+test('cleanMarkdown takes any text, and hangs on no markup that stays open', () => {
   fc.assert(
     fc.property(
       fc.string({ unit: fc.constantFrom('<', '`', '[', ']', '(', '!', '-', '\n', 'a', ' ', '|', '*') }),
@@ -47,11 +48,7 @@ test('cleanMarkdown takes any text, quickly', () => {
       },
     ),
   );
-  const started = performance.now();
-  cleanMarkdown('<'.repeat(5_000));
-  cleanMarkdown('[!['.repeat(5_000));
-  cleanMarkdown('<!--'.repeat(5_000));
-  assert.ok(performance.now() - started < 5_000);
+  for (const open of ['<', '[![', '<!--']) withoutHanging(() => cleanMarkdown(open.repeat(5_000)));
 });
 
 test('isMostlyAscii compares letters only', () => {
