@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { setImmediate } from 'node:timers/promises';
 import type { Stream } from '@libp2p/interface';
 import { peerIdFromString } from '@libp2p/peer-id';
 import { multiaddr } from '@multiformats/multiaddr';
@@ -213,7 +213,7 @@ test('a peer that asks without reading the answers holds few bytes and no others
   const before = process.memoryUsage().arrayBuffers;
   for (let request = 0; request < 20_000 && stream.status === 'open'; request++) {
     stream.send(asking);
-    if (request % 100 === 0) await sleep(1);
+    if (request % 100 === 0) await setImmediate();
   }
   assert.ok(process.memoryUsage().arrayBuffers - before < 64 * 1_048_576);
   await assertAlive(attacked, honest);

@@ -10,14 +10,14 @@ const endless = (signal: AbortSignal): Promise<never> =>
     else signal.addEventListener('abort', () => reject(signal.reason));
   });
 
-test('limited ends work after its time, or with the caller, and leaves no listener behind', async () => {
+test('limited ends work after its time, or with the caller, and leaves no listener behind', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
   const caller = new AbortController();
   const { signal } = caller;
   assert.equal(await limited(60_000, signal, async () => 7), 7);
-  // Its timer keeps no process alive; something else must, until it fires.
-  const alive = setTimeout(() => undefined, 10_000);
-  await assert.rejects(limited(20, signal, endless), { name: 'TimeoutError' });
-  clearTimeout(alive);
+  const late = limited(20, signal, endless);
+  t.mock.timers.tick(20);
+  await assert.rejects(late, { name: 'TimeoutError' });
   assert.equal(getEventListeners(signal, 'abort').length, 0);
   const stopped = limited(60_000, signal, endless);
   assert.equal(getEventListeners(signal, 'abort').length, 1);

@@ -1,10 +1,19 @@
 /** Real peers on loopback for the tests of this package: blobs in memory, a recorded ledger, recorded messages. */
+
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Connection, Stream } from '@libp2p/interface';
 import { multiaddr } from '@multiformats/multiaddr';
-import { type Cid, cidOf, type PeerId, type Release, second, thisRelease } from '@murmuration/base';
+import {
+  type Cid,
+  cidOf,
+  hour,
+  minute,
+  type PeerId,
+  type Release,
+  second,
+  thisRelease,
+} from '@murmuration/base';
 import {
   createNetwork,
   type DialReport,
@@ -17,6 +26,7 @@ import {
   type RunningCopy,
   type Verdict,
 } from '@murmuration/network';
+import { until } from '../../../test/until.ts';
 import { OwnAddresses } from '../src/addresses/own-addresses.ts';
 import { topicOf } from '../src/node/gossip-options.ts';
 import { type Node, startNode } from '../src/node/node.ts';
@@ -25,16 +35,18 @@ import { newStart } from '../src/node/node-start.ts';
 import { TrafficMeter } from '../src/node/traffic.ts';
 import { BlobMemory } from './blob-memory.ts';
 
+export { until };
+
 export const runId: Cid = cidOf(Uint8Array.of(1, 2, 3), 'dag-cbor');
 export const loopback = '/ip4/127.0.0.1/tcp/0';
 
 /** Impatient versions of the limits, so that a test of a time-out takes little time. */
 export const impatient = { stallMs: 1 * second, redialFirstMs: 100, redialLongestMs: 500 };
 
-/** So patient that whoever waited for a source's silence to end the transfer would be far too late. */
-export const patient = { stallMs: 30 * second };
-/** Below `patient.stallMs`, above what a busy machine needs. */
-export const soonMs: number = 15 * second;
+/** So patient that whoever waits for a source's silence to end the transfer hangs. */
+export const patient = { stallMs: hour };
+/** Ends a test that hangs. */
+export const bounded = { timeout: 2 * minute };
 
 /** Matches a `NetworkError` of this code. */
 export const networkError =
@@ -121,18 +133,6 @@ export interface Rogue {
   readonly peer: PeerId;
 }
 
-/** Several rogues in one second are more than a host may open connections: a refused one comes again. */
-async function dialPatiently(node: Node, address: string): Promise<void> {
-  for (let attempt = 1; ; attempt++)
-    try {
-      await node.dial(multiaddr(address));
-      return;
-    } catch (error) {
-      if (attempt === 20) throw error;
-      await sleep(250);
-    }
-}
-
 /** A bare node that speaks the run's gossip, and on other protocols says whatever the test wants. */
 export async function startRogue(
   t: TestContext,
@@ -162,21 +162,14 @@ export async function startRogue(
   node.services.gossip.subscribe(topicOf(runId));
   for (const [protocol, handler] of Object.entries(answer))
     await node.handle(protocol, handler, { maxInboundStreams: 64 });
-  for (const address of bootstrap) await dialPatiently(node, address);
+  for (const address of bootstrap)
+    await node.dial(multiaddr(address), { signal: AbortSignal.timeout(minute) });
   return { node, peer: node.peerId.toString() as PeerId };
 }
 
-/** Resolves when a condition holds; rejects with its description after `timeoutMs`. */
-export async function until(
-  what: string,
-  condition: () => boolean | Promise<boolean>,
-  timeoutMs: number = 90 * second,
-): Promise<void> {
-  const end = performance.now() + timeoutMs;
-  while (!(await condition())) {
-    if (performance.now() > end) throw new Error(`not within ${timeoutMs} ms: ${what}`);
-    await sleep(20);
-  }
+/** A request and its answer, on the connection that carries whatever `from` has sent before. */
+export async function roundTrip(from: TestPeer, to: TestPeer): Promise<void> {
+  await from.network.fetchEntries(to.network.peer, 0);
 }
 
 /** Two or more peers that know each other through the first one. */

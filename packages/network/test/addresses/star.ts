@@ -55,7 +55,7 @@ if (process.argv[2] === 'run') {
     await new Promise((resolve) => setTimeout(resolve, betweenMs));
   }
   const expected = messages * (leaves - 1);
-  await until('all messages arrived', () => arrived === expected, 10_000).catch(() => undefined);
+  await until('all messages arrived', () => arrived === expected).catch(() => undefined);
   const outcome: Outcome = {
     arrived: arrived / expected,
     connectionsOfLeaves: Math.max(...others.map((network) => network.connected().length)),

@@ -1,17 +1,24 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { PeerId } from '@murmuration/base';
-import { createNetwork, type DialOutcome, type Network, type NetworkInit } from '@murmuration/network';
+import { createNetwork, type DialReport, type Network, type NetworkInit } from '@murmuration/network';
 import { impatient, loopback, runId, seedOf, until } from '../peers.ts';
+
+interface Started {
+  readonly network: Network;
+  readonly dials: DialReport[];
+  /** Peers that it has connected to, once for each time. */
+  readonly met: PeerId[];
+}
 
 async function start(
   t: TestContext,
   number: number,
   admits: (peer: PeerId) => boolean,
   init: Partial<NetworkInit> = {},
-  outcomes: Set<DialOutcome> = new Set(),
-): Promise<Network> {
+): Promise<Started> {
+  const dials: DialReport[] = [];
+  const met: PeerId[] = [];
   const network = await createNetwork(
     {
       runId,
@@ -27,47 +34,61 @@ async function start(
       ledger: { entries: () => [] },
       onMessage: () => 'accept',
       admits,
-      onDial: ({ outcome }) => outcomes.add(outcome),
+      onDial: (report) => dials.push(report),
+      onConnect: (peer) => met.push(peer),
     },
   );
   t.after(() => network.stop());
-  return network;
+  return { network, dials, met };
 }
 
 const anybody = (): boolean => true;
-/** Long enough for several dials of `impatient` peers. */
-const aWhileMs = 1_500;
+
+/** A peer dials again only after its last dial has failed or its connection was closed. */
+async function untilRefused({ network, dials }: Started, address: string): Promise<void> {
+  const before = dials.length;
+  await until(
+    `${address} is dialled twice`,
+    () =>
+      dials.slice(before).filter((dial) => dial.address === address).length >= 2 ||
+      network.connected().length > 0,
+  );
+}
 
 test('createNetwork connects to nobody that it does not admit, whoever dials', async (t) => {
   const allowed = new Set<PeerId>();
   const strict = await start(t, 1, (peer) => allowed.has(peer));
-  const guest = await start(t, 2, anybody, { bootstrap: strict.addresses() });
+  const guest = await start(t, 2, anybody, { bootstrap: strict.network.addresses() });
   const dialled = await start(t, 3, anybody);
-  const addresses = dialled.addresses();
+  const addresses = dialled.network.addresses();
   const nameless = addresses.map((address) => address.replace(/\/p2p\/.*$/, ''));
-  const outcomes = new Set<DialOutcome>();
   const bootstrap = [...addresses, ...nameless];
-  const dialler = await start(t, 4, (peer) => allowed.has(peer), { bootstrap }, outcomes);
-  await sleep(aWhileMs);
-  for (const network of [strict, guest, dialled, dialler]) assert.deepEqual(network.connected(), []);
-  assert.deepEqual(outcomes, new Set(['not-admitted']));
+  const dialler = await start(t, 4, (peer) => allowed.has(peer), { bootstrap });
+  await Promise.all([
+    ...strict.network.addresses().map((address) => untilRefused(guest, address)),
+    ...bootstrap.map((address) => untilRefused(dialler, address)),
+  ]);
+  for (const { met } of [strict, guest, dialled, dialler]) assert.deepEqual(met, []);
+  assert.deepEqual(new Set(dialler.dials.map(({ outcome }) => outcome)), new Set(['not-admitted']));
 
-  allowed.add(guest.peer).add(dialled.peer);
-  await until('who is allowed is connected', () => strict.connected().includes(guest.peer));
-  await until('who is allowed is dialled', () => dialler.connected().includes(dialled.peer));
+  allowed.add(guest.network.peer).add(dialled.network.peer);
+  await until('who is allowed is connected', () => strict.met.includes(guest.network.peer));
+  await until('who is allowed is dialled', () => dialler.met.includes(dialled.network.peer));
 });
 
 test('dropRefused disconnects who is admitted no more', async (t) => {
   let isOpen = true;
   const host = await start(t, 1, () => isOpen);
-  const guest = await start(t, 2, anybody, { bootstrap: host.addresses() });
-  await until('they are connected', () => host.connected().length + guest.connected().length === 2);
-  host.dropRefused();
-  await sleep(200);
-  assert.deepEqual(host.connected(), [guest.peer]);
+  const [address = ''] = host.network.addresses();
+  const guest = await start(t, 2, anybody, { bootstrap: [address] });
+  const connections = (): number => host.network.connected().length + guest.network.connected().length;
+  await until('they are connected', () => connections() === 2);
+  host.network.dropRefused();
+  await guest.network.fetchEntries(host.network.peer, 0);
+  assert.deepEqual([connections(), host.met], [2, [guest.network.peer]]);
   isOpen = false;
-  host.dropRefused();
-  await until('they are not connected', () => host.connected().length + guest.connected().length === 0);
-  await sleep(aWhileMs);
-  assert.deepEqual(host.connected(), []);
+  host.network.dropRefused();
+  await until('they are not connected', () => connections() === 0);
+  await untilRefused(guest, address);
+  assert.deepEqual([connections(), host.met], [0, [guest.network.peer]]);
 });

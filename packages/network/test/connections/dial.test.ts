@@ -9,7 +9,7 @@ import { startPeer, startRogue, until } from '../peers.ts';
 /** A program that takes connections and says nothing. */
 async function startMute(t: TestContext): Promise<{ address: string; sockets: Socket[] }> {
   const sockets: Socket[] = [];
-  const server = createServer((socket) => sockets.push(socket.on('error', () => undefined)));
+  const server = createServer((socket) => sockets.push(socket.on('error', () => undefined).resume()));
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   t.after(() => {
     for (const socket of sockets) socket.destroy();
@@ -22,10 +22,14 @@ async function startMute(t: TestContext): Promise<{ address: string; sockets: So
 
 test('dial tells a program that is there, but does not speak with us, from silence', async (t) => {
   const { node } = await startRogue(t, 1, []);
-  const { address } = await startMute(t);
+  const { address, sockets } = await startMute(t);
   const { signal } = new AbortController();
-  const dialled = await dial(node, { to: multiaddr(address), kind: 'given', timeoutMs: 500, signal });
-  assert.deepEqual(dialled, { outcome: 'no-handshake' });
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const dialled = dial(node, { to: multiaddr(address), kind: 'given', timeoutMs: 500, signal });
+  await until('the node has begun its handshake', () => sockets.some(({ bytesRead }) => bytesRead > 0));
+  t.mock.timers.tick(500);
+  t.mock.timers.reset();
+  assert.deepEqual(await dialled, { outcome: 'no-handshake' });
 });
 
 test('dial knows the own address of a node', async (t) => {

@@ -1,16 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { cidOf } from '@murmuration/base';
 import { createNetwork } from '@murmuration/network';
 import {
+  bounded,
   impatient,
   loopback,
   networkError,
   patient,
   runId,
   seedOf,
-  soonMs,
   startPeer,
   startPeers,
   type TestPeer,
@@ -39,18 +38,7 @@ test('createNetwork connects eight peers of one host that dial at the same insta
   }
 });
 
-test('createNetwork keeps peers of another run out of connected()', async (t) => {
-  const first = await startPeer(t, 1);
-  const bootstrap = first.network.addresses();
-  const stranger = await startPeer(t, 2, { bootstrap, runId: cidOf(Uint8Array.of(9), 'dag-cbor') });
-  const friend = await startPeer(t, 3, { bootstrap });
-  await until('the friend is connected', () => first.network.connected().length > 0);
-  await sleep(500);
-  assert.deepEqual(first.network.connected(), [friend.network.peer]);
-  assert.deepEqual(stranger.network.connected(), []);
-});
-
-test('createNetwork says of a bootstrap peer whether it follows another run', async (t) => {
+test('createNetwork says of a bootstrap peer whether it follows another run, and keeps such a peer out of connected()', async (t) => {
   const first = await startPeer(t, 1);
   const bootstrap = first.network.addresses();
   const stranger = await startPeer(t, 2, { bootstrap, runId: cidOf(Uint8Array.of(9), 'dag-cbor') });
@@ -60,6 +48,9 @@ test('createNetwork says of a bootstrap peer whether it follows another run', as
   const [address] = bootstrap;
   assert.deepEqual(stranger.dials, [{ address, outcome: 'other-run', peer }]);
   assert.deepEqual(friend.dials, [{ address, outcome: 'connected', peer }]);
+  await until('the friend is connected', () => first.network.connected().includes(friend.network.peer));
+  assert.deepEqual(first.network.connected(), [friend.network.peer]);
+  assert.deepEqual(stranger.network.connected(), []);
 });
 
 test('createNetwork lets a visitor see the peers of a run, and them not count it', async (t) => {
@@ -81,7 +72,7 @@ test('createNetwork finds a bootstrap peer that comes up late, and again after i
   const address = `/ip4/127.0.0.1/tcp/${port}`;
   const init = { bootstrap: [address], limits: impatient };
   const peers = [await startPeer(t, 2, init), await startPeer(t, 3, init)];
-  await sleep(700);
+  await until('both have dialled in vain twice', () => peers.every(({ dials }) => dials.length >= 2));
   const bootstrap = await startPeer(t, 1, { listen: [address], limits: impatient });
   const everybody = () =>
     [...peers, bootstrap].every(
@@ -145,7 +136,7 @@ test('createNetwork refuses addresses and seeds that make no sense', async () =>
     await assert.rejects(createNetwork(wrong, components), networkError(code));
 });
 
-test('Network.stop waits for no transfer, and is idempotent', async (t) => {
+test('Network.stop waits for no transfer, and is idempotent', bounded, async (t) => {
   const [first, second] = (await startPeers(t, 3, { limits: patient })) as [TestPeer, TestPeer, TestPeer];
   first.blobs.delayMs = patient.stallMs;
   const cid = first.blobs.put(Uint8Array.of(1));
@@ -154,9 +145,7 @@ test('Network.stop waits for no transfer, and is idempotent', async (t) => {
     networkError('aborted'),
   );
   await until('the transfer has begun', () => first.blobs.asked.length > 0);
-  const started = performance.now();
   await Promise.all([second.network.stop(), second.network.stop()]);
-  assert.ok(performance.now() - started < soonMs, `${performance.now() - started} ms`);
   await pull;
   await assert.rejects(second.network.publish(Uint8Array.of(1)), networkError('stopped'));
 });

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { PeerId } from '@murmuration/base';
 import { createNetwork } from '@murmuration/network';
 import { loopback, runId, seedOf, startPeer, until } from '../peers.ts';
@@ -30,8 +29,9 @@ test('createNetwork keeps places for members when strangers have taken all other
   await start(3);
   await until('both strangers are connected', () => hub.connected().length === 2);
   const late = await start(4);
-  await sleep(2_000);
-  assert.ok(!hub.connected().includes(late.network.peer), 'a third stranger found a place');
+  const hasPlace = (): boolean => hub.connected().includes(late.network.peer);
+  await until('the third stranger is refused and dials again', () => late.dials.length >= 2 || hasPlace());
+  assert.ok(!hasPlace(), 'a third stranger found a place');
   const member = await startPeer(t, 5, {});
   members.add(member.network.peer);
   await member.network.stop();

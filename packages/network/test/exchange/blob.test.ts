@@ -1,16 +1,19 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import { blobChunkBytes, cidOf, encodeCbor, KiB, nameBlob, sha256 } from '@murmuration/base';
 import { encode } from 'it-length-prefixed';
-import { blobProtocol } from '../../src/defaults.ts';
-import { decodeRequest, encodeAnswer } from '../../src/exchange/blob-wire.ts';
+import { stopClockAndTimers } from '../../../../test/clock.ts';
+import { blobProtocol, defaultLimits } from '../../src/defaults.ts';
+import { createBlobProtocol } from '../../src/exchange/blob-server.ts';
+import { decodeRequest, encodeAnswer, encodeRequest } from '../../src/exchange/blob-wire.ts';
 import { createHandler } from '../../src/streams/serve.ts';
 import { BlobMemory, randomBytes } from '../blob-memory.ts';
 import {
+  bounded,
   impatient,
   networkError,
   patient,
-  soonMs,
   startPeer,
   startPeers,
   startRogue,
@@ -105,16 +108,15 @@ test('Network.fetchBlob refuses a blob that is longer than announced', async (t)
   assert.ok(reader.network.traffic().received - before < 200_000, 'the chunks were not read');
 });
 
-test('Network.fetchBlob ends with aborted when its signal is', async (t) => {
-  const [author, reader] = (await startPeers(t, 2)) as [TestPeer, TestPeer];
+test('Network.fetchBlob ends with aborted when its signal is', bounded, async (t) => {
+  const [author, reader] = (await startPeers(t, 2, { limits: patient })) as [TestPeer, TestPeer];
   author.blobs.delayMs = patient.stallMs;
   const cid = author.blobs.put(Uint8Array.of(1));
-  const started = performance.now();
-  await assert.rejects(
-    reader.network.fetchBlob(cid, { bytesMax: 10, signal: AbortSignal.timeout(100) }),
-    networkError('aborted'),
-  );
-  assert.ok(performance.now() - started < soonMs, `${performance.now() - started} ms`);
+  const stop = new AbortController();
+  const pull = reader.network.fetchBlob(cid, { bytesMax: 10, signal: stop.signal });
+  await until('the transfer has begun', () => author.blobs.asked.length > 0);
+  stop.abort();
+  await assert.rejects(pull, networkError('aborted'));
   await assert.rejects(
     reader.network.fetchBlob(cid, { bytesMax: 10, signal: AbortSignal.abort() }),
     networkError('aborted'),
@@ -170,17 +172,39 @@ test('Network.fetchBlob of several chunks is not held up by a silent source', as
   assert.equal(Buffer.compare(fetched, bytes), 0);
 });
 
-test('the blob server slows down a peer that takes more than its budget', async (t) => {
-  const [author, reader] = (await startPeers(t, 2, { limits: { servedBytesPerSecond: 512 * KiB } })) as [
-    TestPeer,
-    TestPeer,
-  ];
-  const bytes = randomBytes(1_024 * KiB, 'budget');
-  const cid = author.blobs.put(bytes);
-  const started = performance.now();
-  await reader.network.fetchBlob(cid, { bytesMax: bytes.length });
-  const elapsed = performance.now() - started;
-  assert.ok(elapsed > 800 && elapsed < soonMs, `${elapsed} ms for twice the budget`);
+test('the blob server answers a peer that takes more than its budget once the budget has refilled', async (t) => {
+  const clock = stopClockAndTimers(t);
+  const chunk = new Uint8Array(KiB);
+  const blobs = { openBlob: async () => ({ size: chunk.length, read: async () => chunk }) };
+  const components = serving(t);
+  const server = createBlobProtocol(blobs, components, () => undefined);
+  components.conduct.spend('greedy', 2 * defaultLimits.servedBytesPerSecond - chunk.length);
+  const answered: string[] = [];
+  for (const peer of ['greedy', 'modest'])
+    void server.respond(peer, encodeRequest(cidOf(chunk))).then(() => answered.push(peer));
+  await setImmediate();
+  clock.advance(999);
+  await setImmediate();
+  assert.deepEqual(answered, ['modest']);
+  clock.advance(1);
+  await setImmediate();
+  assert.deepEqual(answered, ['modest', 'greedy']);
+});
+
+test('createNetwork holds blobs back by the budget of its limits', async (t) => {
+  const limits = { ...patient, servedBytesPerSecond: KiB };
+  const [author, reader] = (await startPeers(t, 2, { limits })) as [TestPeer, TestPeer];
+  const cid = author.blobs.put(randomBytes(blobChunkBytes, 'budget'));
+  const pull = assert.rejects(
+    reader.network.fetchBlob(cid, { bytesMax: blobChunkBytes }),
+    networkError('aborted'),
+  );
+  await until('the blob is asked for', () => author.blobs.asked.length > 0);
+  await author.network.publish(Uint8Array.of(1));
+  await until('a later message has come', () => reader.messages.length > 0);
+  assert.ok(!author.sent.some(({ protocol }) => protocol === blobProtocol));
+  await reader.network.stop();
+  await pull;
 });
 
 test('Network.fetchBlob may be called a hundred times at once', async (t) => {
@@ -193,7 +217,7 @@ test('Network.fetchBlob may be called a hundred times at once', async (t) => {
   assert.deepEqual(fetched, blobs);
 });
 
-test('Network.fetchBlob does not wait for a source that drips', async (t) => {
+test('Network.fetchBlob does not wait for a source that drips', bounded, async (t) => {
   const [reader, honest] = (await startPeers(t, 2, { limits: patient })) as [TestPeer, TestPeer];
   const bytes = randomBytes(50_000, 'drips');
   const cid = honest.blobs.put(bytes);
@@ -210,7 +234,6 @@ test('Network.fetchBlob does not wait for a source that drips', async (t) => {
     },
   });
   await until('the rogue is in', () => reader.network.connected().includes(rogue.peer));
-  const started = performance.now();
   assert.deepEqual(await reader.network.fetchBlob(cid, { bytesMax: 50_000, from: [rogue.peer] }), bytes);
-  assert.ok(performance.now() - started < soonMs, `${performance.now() - started} ms`);
+  assert.equal(honest.blobs.asked.length, 1);
 });

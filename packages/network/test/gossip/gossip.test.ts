@@ -1,12 +1,21 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { KiB, second } from '@murmuration/base';
+import { peerIdFromString } from '@libp2p/peer-id';
+import { KiB } from '@murmuration/base';
 import type { Verdict } from '@murmuration/network';
 import { gossipBytesMax } from '@murmuration/network';
 import { topicOf } from '../../src/node/gossip-options.ts';
 import { randomBytes } from '../blob-memory.ts';
-import { networkError, runId, startPeer, startPeers, startRogue, type TestPeer, until } from '../peers.ts';
+import {
+  networkError,
+  roundTrip,
+  runId,
+  startPeer,
+  startPeers,
+  startRogue,
+  type TestPeer,
+  until,
+} from '../peers.ts';
 
 test('Network.publish reaches every other peer with its author, and not the author', async (t) => {
   const peers = await startPeers(t, 4);
@@ -17,8 +26,12 @@ test('Network.publish reaches every other peer with its author, and not the auth
     assert.equal(messages[0]?.from, first.network.peer);
     assert.deepEqual([...(messages[0]?.bytes ?? [])], [1, 2, 3]);
   }
-  await sleep(200);
-  assert.equal(first.messages.length, 0);
+  for (const other of peers.slice(1)) await other.network.publish(Uint8Array.of(4));
+  await until('the later messages have come', () => first.messages.length >= 3);
+  assert.deepEqual(
+    first.messages.map(({ bytes }) => bytes[0]),
+    [4, 4, 4],
+  );
 });
 
 test('Network.publish does not throw while nobody is connected', async (t) => {
@@ -41,7 +54,7 @@ for (const [verdict, arrives] of [
 ] as const satisfies readonly (readonly [Verdict, boolean])[])
   test(`onMessage ${verdict} ${arrives ? 'forwards' : 'does not forward'} a message`, async (t) => {
     const [middle, last] = await startPeers(t, 2);
-    middle.judge = () => verdict;
+    middle.judge = (_from, bytes) => (bytes[0] === 5 ? verdict : 'accept');
     const author = await startRogue(t, 3, middle.network.addresses().slice(0, 1));
     const lastPeer = last?.network.peer;
     for (const connection of author.node.getConnections())
@@ -53,9 +66,11 @@ for (const [verdict, arrives] of [
     await until('the middle hears the author', () => middle.network.connected().includes(author.peer));
     await author.node.services.gossip.publish(topicOf(runId), Uint8Array.of(5));
     await until('the middle judges it', () => middle.messages.length === 1);
-    if (arrives) await until('it is forwarded', () => last?.messages.length === 1);
-    else await sleep(500);
-    assert.equal(last?.messages.length, arrives ? 1 : 0);
+    await author.node.services.gossip.publish(topicOf(runId), Uint8Array.of(6));
+    const forwarded = (): unknown[] => last?.messages.map(({ bytes }) => bytes[0]).sort() ?? [];
+    await until('a later message is forwarded', () => forwarded().includes(6));
+    if (arrives) await until('the first one is, too', () => forwarded().includes(5));
+    assert.deepEqual(forwarded(), arrives ? [5, 6] : [6]);
   });
 
 test('onMessage that throws counts as ignore, and the peer lives on', async (t) => {
@@ -83,7 +98,8 @@ test('RunGossip rejects messages over 16 KiB unseen, and a peer that sends four 
   await until('the rogue is silenced', async () => {
     const before = first.messages.length;
     await gossip.publish(topicOf(runId), Uint8Array.of(9, probe++));
-    await sleep(1 * second);
+    // The answer to a ping on the same connection shows that the message has arrived.
+    await rogue.node.services.ping.ping(peerIdFromString(first.network.peer));
     return first.messages.length === before;
   });
   assert.ok(first.messages.every(({ bytes }) => bytes.length <= gossipBytesMax));
@@ -111,10 +127,11 @@ test('RunGossip judges a few messages at a time and ignores what exceeds the que
   const length = 1 * KiB;
   for (let number = 0; number < 40; number++) await author.network.publish(randomBytes(length, `${number}`));
   await until('all have arrived', () => first.network.traffic().received - before > 40 * length);
-  await sleep(500);
+  await roundTrip(author, first);
   assert.equal(running, 2);
   release();
-  await until('those that waited are judged', () => first.messages.length === 7);
-  await sleep(200);
-  assert.deepEqual([first.messages.length, runningMax], [7, 2]);
+  await until('those that waited are judged', () => first.messages.length >= 7);
+  await author.network.publish(Uint8Array.of(1));
+  await until('a later message is judged', () => first.messages.some(({ bytes }) => bytes.length === 1));
+  assert.deepEqual([first.messages.length, runningMax], [7 + 1, 2]);
 });

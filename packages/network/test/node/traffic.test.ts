@@ -3,7 +3,6 @@ import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { blobProtocol } from '../../src/defaults.ts';
 import { randomBytes } from '../blob-memory.ts';
 import { startPeer, startPeers, type TestPeer, until } from '../peers.ts';
@@ -53,7 +52,10 @@ test('Network.traffic counts what crosses the sockets, less encryption and multi
   for (let message = 0; message < 20; message++)
     await reader.network.publish(randomBytes(1_000, `${message}`));
   await until('gossip arrives', () => author.messages.length === 20);
-  await sleep(100);
+  await until(
+    'all that was sent has passed the proxy',
+    () => reader.network.traffic().sent <= proxy.count.there,
+  );
   const { sent, received, byProtocol } = reader.network.traffic();
   t.diagnostic(`sent ${sent} of ${proxy.count.there}, received ${received} of ${proxy.count.back}`);
   const between = (streams: number, socket: number): void =>

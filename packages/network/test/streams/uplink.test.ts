@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { connect, createServer } from 'node:net';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { stopClock } from '../../../../test/clock.ts';
 import { UplinkMeter } from '../../src/streams/uplink.ts';
 import { randomBytes } from '../blob-memory.ts';
 import { startPeer, until } from '../peers.ts';
@@ -32,18 +32,16 @@ test('UplinkMeter learns nothing from short answers, and forgets what is long ag
 test('Network.uplink measures a line that carries 1 MB/s, small blobs included', async (t) => {
   const author = await startPeer(t, 1);
   const port = Number(/tcp\/(\d+)/.exec(author.network.addresses()[0] as string)?.[1]);
-  const perTick = 20_000;
+  const clock = stopClock(t);
+  const bytesPerMs = 1_000;
   const server = createServer((inbound) => {
     const outbound = connect(port, '127.0.0.1');
     for (const socket of [inbound, outbound]) socket.on('error', () => undefined);
     t.after(() => [inbound, outbound].map((socket) => socket.destroy()));
     inbound.pipe(outbound);
-    let line: Promise<unknown> = Promise.resolve();
     outbound.on('data', (bytes: Buffer) => {
-      line = line.then(async () => {
-        await sleep((20 * bytes.length) / perTick);
-        inbound.write(bytes);
-      });
+      clock.advance(bytes.length / bytesPerMs);
+      inbound.write(bytes);
     });
   });
   server.listen(0, '127.0.0.1');
@@ -60,5 +58,5 @@ test('Network.uplink measures a line that carries 1 MB/s, small blobs included',
   await until('the streams have ended', () => author.network.uplink().servedBytes >= 360_000);
   const { bytesPerSecond } = author.network.uplink();
   t.diagnostic(`measured ${bytesPerSecond} bytes per second`);
-  assert.ok(bytesPerSecond && bytesPerSecond > 300_000 && bytesPerSecond < 1_200_000, `${bytesPerSecond}`);
+  assert.ok(bytesPerSecond && bytesPerSecond > 900_000 && bytesPerSecond < 1_100_000, `${bytesPerSecond}`);
 });
