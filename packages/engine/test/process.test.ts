@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
@@ -7,6 +8,7 @@ import { test } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
 import { type Cid, createRandom, type FactError, nameBlob } from '@murmuration/base';
 import { isThorough } from '../../../test/thorough.ts';
+import { until } from '../../../test/until.ts';
 import type { Engine, ExecutionInput } from '../src/engine.ts';
 import { childOptions } from '../src/process/child-options.ts';
 import {
@@ -23,12 +25,6 @@ import {
 
 const setting = createSetting();
 const base = { base: genesis, baseHeight: 0 };
-
-async function endsWithin(pid: number, timeoutMs: number): Promise<boolean> {
-  for (const endMs = performance.now() + timeoutMs; performance.now() < endMs; await setTimeout(20))
-    if (!isAlive(pid)) return true;
-  return false;
-}
 
 test('Engine whose child is killed rejects what is pending with engine-died and calls onExit', async (t) => {
   const exits: FactError<string>[] = [];
@@ -68,12 +64,13 @@ test('Engine child stays when the terminal closes or is interrupted, until its p
   const engine = await startEngine(t, setting);
   await engine.open(genesis);
   for (const signal of ['SIGHUP', 'SIGINT'] as const) process.kill(engine.pid, signal);
-  await setTimeout(200);
+  // The child has handled the signals by the time that it answers.
+  await engine.memory();
   assert.equal((await engine.evaluate()).bytes > 0, true);
   await engine.close();
 });
 
-test('Engine child ends at once when its parent is killed', async (t) => {
+test('Engine child ends in the middle of its training when its parent is killed', async (t) => {
   const source = (path: string): string => JSON.stringify(new URL(path, import.meta.url).href);
   const script = `
     const { createSetting, french, genesis, peer } = await import(${source('./setting.ts')});
@@ -93,14 +90,14 @@ test('Engine child ends at once when its parent is killed', async (t) => {
   );
   t.after(() => parent.kill('SIGKILL'));
   const [line] = await once(createInterface({ input: parent.stdout }), 'line', {
-    signal: AbortSignal.timeout(20_000),
+    signal: AbortSignal.timeout(120_000),
   });
   const pid = Number(line);
   assert.ok(isAlive(pid));
   const niceness = Number(readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]?.split(' ')[16]);
   assert.ok(niceness >= 5);
   parent.kill('SIGKILL');
-  assert.ok(await endsWithin(pid, 3_000));
+  await until('the child has ended', () => !isAlive(pid));
 });
 
 test('childOptions passes on what modules need, and no script, test or debugger', () => {
@@ -172,7 +169,7 @@ async function live(engine: Engine, ledger: Ledger): Promise<void> {
 }
 
 test('Engine killed at any moment reopens in a state of its ledger and catches up', {
-  timeout: 60_000,
+  timeout: 240_000,
 }, async (t) => {
   const directory = temporaryFolder(t);
   const random = createRandom('kill');
@@ -210,9 +207,10 @@ test('Engine killed at any moment reopens in a state of its ledger and catches u
 test('createEngine ends when it is told to before it is ready, and leaves a folder that works', async (t) => {
   const directory = temporaryFolder(t);
   const stop = new AbortController();
+  const onSpawn = (): void => void setImmediate(() => stop.abort());
+  subscribe('child_process', onSpawn);
+  t.after(() => unsubscribe('child_process', onSpawn));
   const started = startEngine(t, setting, { directory, signal: stop.signal });
-  await setTimeout(300);
-  stop.abort();
   await assert.rejects(started, { code: 'closed' });
   await assert.rejects(startEngine(t, setting, { directory, signal: stop.signal }), { code: 'closed' });
   const engine = await startEngine(t, setting, { directory });

@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { exampleRun } from '@murmuration/base';
 import { parseGuarantee } from '@murmuration/privacy';
+import { stopClock } from '../../../test/clock.ts';
+import { until } from '../../../test/until.ts';
 import type { EngineInit, TrainingTrouble } from '../src/engine.ts';
 import type { EngineCalls } from '../src/process/messages.ts';
 import { classifier, writeSamples } from './arrays.ts';
@@ -23,7 +24,7 @@ import {
 
 const program = fileURLToPath(new URL('../../trainer/test/classifier-trainer.ts', import.meta.url));
 const trainerWith = (...words: string[]): Required<Pick<EngineInit, 'trainer'>> => ({
-  trainer: { command: [process.execPath, program, ...words], limits: { lateMs: 500 } },
+  trainer: { command: [process.execPath, program, ...words] },
 });
 
 const sgd = { kind: 'sgd', momentum: 0.9, nesterov: false } as const;
@@ -37,6 +38,11 @@ function foldersIn(t: TestContext): { data: string[]; directory: string } {
   const folder = temporaryFolder(t);
   return { data: [writeSamples(join(folder, 'data'), 400)], directory: join(folder, 'peer') };
 }
+
+/** For a trainer with `--holds-at` or `--hangs-at`. */
+const untilHeld = (directory: string): Promise<void> =>
+  until('the trainer is in the middle of its order', () => existsSync(join(directory, 'trainer', 'held')));
+const resume = (directory: string): void => writeFileSync(join(directory, 'trainer', 'resume'), '');
 
 const localLoss = async (engine: EngineCalls): Promise<number> =>
   (await engine.evaluate({ parameters: 'local' })).loss;
@@ -77,13 +83,13 @@ test('Engine with a trainer makes the same steps as its own, and the same delta'
 
 test('Engine encodes, applies, undoes and evaluates while a trainer works, and loses nothing of its steps', async (t) => {
   const folders = foldersIn(t);
-  const engine = await startHere(t, { ...folders, ...trainerWith('--step-ms', '20') });
+  const clock = stopClock(t);
+  const engine = await startHere(t, { ...folders, ...trainerWith('--holds-at', '15') });
   await engine.open(genesis);
   await engine.train({ steps: 12, round: 0 });
   const trained = await localLoss(engine);
   const training = engine.train({ steps: 60, round: 0 });
-  await setTimeout(100);
-  const startedMs = performance.now();
+  await untilHeld(folders.directory);
   const delta = await engine.encode(from);
   assert.equal(delta.steps, 12, 'what is under way is in the next delta');
   const { execution, blobs } = executionOf(genesis, 1, [{ author: peer(1), delta }]);
@@ -93,10 +99,11 @@ test('Engine encodes, applies, undoes and evaluates while a trainer works, and l
   await engine.undo(block('1'));
   await engine.apply(block('1'), execution, blobs, [delta.blob]);
   await engine.evaluate();
-  assert.ok(performance.now() - startedMs < 900, 'none of it waited for the trainer');
+  clock.advance(2_000);
+  resume(folders.directory);
   const { step, stepsSinceEncode, time } = await training;
   assert.deepEqual([step, stepsSinceEncode], [72, 60]);
-  assert.ok(time.trainingSeconds > 1 && time.trainingSeconds <= time.wallSeconds);
+  assert.deepEqual([time.trainingSeconds, time.wallSeconds], [2, 2]);
   assert.ok((await localLoss(engine)) < trained);
   const next = await engine.encode({ base: block('1'), baseHeight: 1 });
   assert.equal(next.steps, 60);
@@ -104,22 +111,22 @@ test('Engine encodes, applies, undoes and evaluates while a trainer works, and l
 });
 
 test('Engine pause ends an order within a step; what it trained stays', async (t) => {
-  const engine = await startHere(t, { ...foldersIn(t), ...trainerWith('--step-ms', '20') });
+  const folders = foldersIn(t);
+  const engine = await startHere(t, { ...folders, ...trainerWith('--holds-at', '7') });
   await engine.open(genesis);
   const orders = [engine.train({ steps: 1_000, round: 0 }), engine.train({ steps: 1_000, round: 0 })];
-  await setTimeout(200);
+  await untilHeld(folders.directory);
   await engine.pause();
   const [first, second] = await Promise.all(orders);
-  assert.ok(first && first.step > 0 && first.step < 30, `${first?.step}`);
-  assert.equal(second?.step, first.step);
-  assert.equal((await engine.encode(from)).steps, first.step);
+  assert.deepEqual([first?.step, second?.step], [7, 7]);
+  assert.equal((await engine.encode(from)).steps, 7);
 });
 
 const pidIn = (directory: string): number => Number(readFileSync(join(directory, 'trainer', 'pid'), 'utf8'));
 
 test('Engine starts a trainer again that was killed, hung or spoke nonsense, and does all steps', async (t) => {
   const cases = [
-    { words: ['--step-ms', '20'], reason: /SIGKILL/ },
+    { words: ['--holds-at', '5'], reason: /SIGKILL/ },
     { words: ['--says', 'Epoch 1 of 3'], reason: /Epoch 1 of 3/ },
   ];
   for (const { words, reason } of cases) {
@@ -130,9 +137,12 @@ test('Engine starts a trainer again that was killed, hung or spoke nonsense, and
     );
     await engine.open(genesis);
     const training = engine.train({ steps: 20, round: 0 });
-    await setTimeout(150);
-    if (words.includes('--step-ms')) process.kill(pidIn(folders.directory), 'SIGKILL');
-    await setTimeout(50);
+    if (words.includes('--holds-at')) {
+      await untilHeld(folders.directory);
+      process.kill(pidIn(folders.directory), 'SIGKILL');
+    }
+    await until('the trainer has stopped', () => troubles.length > 0);
+    resume(folders.directory);
     assert.ok((await engine.evaluate()).loss > 0, 'all else goes on');
     const { step, loss } = await training;
     assert.equal(step, 20);
@@ -163,16 +173,19 @@ test('Engine makes the files anew that it exchanges with a trainer, when somebod
 test('Engine pauses and closes while a trainer that always stops waits for its next start', async (t) => {
   const folders = foldersIn(t);
   const troubles: TrainingTrouble[] = [];
-  const init = { ...folders, ...trainerWith('--hangs-at', '1') };
+  const init = {
+    ...folders,
+    trainer: { ...trainerWith('--hangs-at', '1').trainer, limits: { lateMs: 500 } },
+  };
   const engine = await startHere(t, init, (trouble) => troubles.push(trouble));
   await engine.open(genesis);
   const training = engine.train({ steps: 5, round: 0 });
-  await setTimeout(100);
-  const startedMs = performance.now();
+  await untilHeld(folders.directory);
   await engine.pause();
-  assert.ok(performance.now() - startedMs < 2_000, 'a trainer that does not stop is ended');
   assert.equal((await training).step, 0);
-  assert.equal(troubles.length, 1);
+  const [trouble, ...others] = troubles;
+  assert.ok(trouble?.kind === 'trainer-stopped' && others.length === 0);
+  assert.match(trouble.reason, /did not stop/);
   await engine.close();
 });
 
@@ -191,15 +204,17 @@ test('Engine goes on where it was after a restart, with the trainer or without i
 });
 
 test('Engine rewinds while a trainer works, and keeps what it trains', async (t) => {
-  const engine = await startHere(t, { ...foldersIn(t), ...trainerWith('--step-ms', '20') });
+  const folders = foldersIn(t);
+  const engine = await startHere(t, { ...folders, ...trainerWith('--holds-at', '7') });
   await engine.open(genesis);
   await engine.train({ steps: 5, round: 0 });
   const before = await localLoss(engine);
   const training = engine.train({ steps: 20, round: 0 });
-  await setTimeout(100);
+  await untilHeld(folders.directory);
   await engine.encode(from);
   await engine.fork(genesis);
   await engine.rewind({ block: genesis, height: 0, tensors: setting.run.initial.tensors, carry: false });
+  resume(folders.directory);
   const { step } = await training;
   assert.equal(step, 25);
   assert.ok((await localLoss(engine)) < before);
@@ -268,17 +283,16 @@ test('createEngine says why a trainer does not start, and refuses one that canno
 
 test('a trainer ends when the process of its engine is killed', async (t) => {
   const folders = foldersIn(t);
-  const engine = await startEngine(t, setting, { ...folders, ...trainerWith('--step-ms', '20') });
+  const engine = await startEngine(t, setting, { ...folders, ...trainerWith('--holds-at', '3') });
   assert.equal((await engine.open(genesis)).trainer, 'plain loops');
   const training = assert.rejects(engine.train({ steps: 1_000, round: 0 }), { code: 'engine-died' });
-  await setTimeout(100);
+  await untilHeld(folders.directory);
   const pid = pidIn(folders.directory);
   const arrays = dirname(readFileSync(join(folders.directory, 'trainer', 'parameters-file'), 'utf8'));
   assert.ok(existsSync(arrays));
   process.kill(engine.pid, 'SIGKILL');
   await training;
-  await setTimeout(300);
-  assert.ok(!isAlive(pid) && !existsSync(arrays));
+  await until('the trainer and its files are gone', () => !isAlive(pid) && !existsSync(arrays));
   const again = await startEngine(t, setting, { ...folders, ...trainerWith() });
   await again.open(genesis);
   assert.equal((await again.train({ steps: 3, round: 0 })).step, 3);

@@ -1,16 +1,17 @@
 /**
  * A whole trainer in plain loops, which tests start as a program. It trains a classifier with one hidden layer: `pixels`
  * [features] → `wide`, `bias` → ReLU → `tall` → softmax, with SGD as the run has it. The files `pid` and
- * `parameters-file` of its folder say what it is and what it reads. Words after it make it misbehave: `--step-ms 50` is slow, `--hangs-at 7` stops there for ever, `--says X`
- * answers its first order with X, `--refuses` trains nothing, `--diverges` gives
- * back a parameter that is no number wherever it was given new ones. `--clips` answers `clip` orders, of which
- * `--hangs-at` counts those of all lives in the file `clipped`; with `--forgets-to-clip` only that is left out.
+ * `parameters-file` of its folder say what it is and what it reads. Words after it make it misbehave: `--holds-at 7`
+ * waits after its 7th step for `stop` or the file `resume`, `--hangs-at 7` for ever; both write the file `held` there.
+ * `--says X` answers its first order with X, `--refuses` trains nothing, `--diverges` gives back a parameter that is no
+ * number wherever it was given new ones. `--clips` answers `clip` orders, of which `--hangs-at` counts those of all
+ * lives in the file `clipped`; with `--forgets-to-clip` only that is left out.
  */
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { setTimeout } from 'node:timers/promises';
+import { setImmediate, setTimeout } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import type { ClipOrder, RunMessage, SamplesPlace, TensorPlace, TrainOrder } from '../src/index.ts';
 
@@ -31,7 +32,7 @@ type Order =
 
 const { values: options } = parseArgs({
   options: {
-    'step-ms': { type: 'string', default: '0' },
+    'holds-at': { type: 'string', default: '0' },
     'hangs-at': { type: 'string', default: '0' },
     says: { type: 'string' },
     diverges: { type: 'boolean', default: false },
@@ -143,6 +144,11 @@ function forget(): void {
   momentum = new Float32Array(parameters.length);
 }
 
+async function hold(isOver: () => boolean): Promise<void> {
+  writeFileSync(join(run.directory, 'held'), '');
+  while (!isOver()) await setTimeout(10);
+}
+
 async function train({
   id,
   steps,
@@ -177,8 +183,10 @@ async function train({
     done++;
     lossSum += loss;
     say({ kind: 'progress', ...progress() });
-    if (stepsMade === Number(options['hangs-at'])) await new Promise(() => undefined);
-    await setTimeout(Number(options['step-ms']));
+    if (stepsMade === Number(options['hangs-at'])) await hold(() => false);
+    if (stepsMade === Number(options['holds-at']))
+      await hold(() => isStopped || existsSync(join(run.directory, 'resume')));
+    await setImmediate();
   }
   if (options.diverges && changed) parameters[1] = Number.NaN;
   writeFileSync(run.trained, parameters);

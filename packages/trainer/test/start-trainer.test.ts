@@ -3,8 +3,9 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { stopClockAndTimers } from '../../../test/clock.ts';
+import { until } from '../../../test/until.ts';
 import { socketPathOf } from '../src/exchange-folder.ts';
 import {
   makeZeros,
@@ -16,6 +17,7 @@ import {
   type Waiting,
   writeArrays,
 } from '../src/index.ts';
+import { tellWaiting } from '../src/silence.ts';
 
 const program = fileURLToPath(new URL('./classifier-trainer.ts', import.meta.url));
 const [rows, features, width, classes] = [16, 4, 8, 3];
@@ -124,17 +126,17 @@ test('only the owner can reach a trainer, and nothing of it is left when it is c
 
 test('a trainer ends an order when it is told to stop, and when its time is over', async (t) => {
   const { order, ...init } = setting(t);
-  const trainer = await start(t, init, '--step-ms', '20');
+  const trainer = await start(t, init, '--holds-at', '3');
   const stopped = await trainer.train(order, ({ steps }) => steps === 3 && trainer.stop());
-  assert.ok(stopped.steps >= 3 && stopped.steps < 20, `${stopped.steps}`);
-  const late = await trainer.train({ ...order, seconds: 0.1 });
-  assert.ok(late.steps >= 1 && late.steps < 20, `${late.steps}`);
+  assert.equal(stopped.steps, 3);
+  const late = await trainer.train({ ...order, seconds: 0 });
+  assert.equal(late.steps, 0);
 });
 
 test('a trainer that is killed, hangs or speaks nonsense says so, and its process is gone', async (t) => {
   const { order, ...init } = setting(t);
   const { directory } = init;
-  const killed = await start(t, init, '--step-ms', '20');
+  const killed = await start(t, init, '--holds-at', '2');
   const dying = killed.train(order, ({ steps }) => steps === 2 && process.kill(pidIn(directory), 'SIGKILL'));
   await assert.rejects(dying, { code: 'ended', message: /ended \(SIGKILL\)/ });
   await assert.rejects(killed.train(order), { code: 'ended' });
@@ -211,15 +213,28 @@ test('startTrainer says why a program does not start', async (t) => {
 test('startTrainer tells now and then that a program is not ready', async (t) => {
   const { order: _, ...init } = setting(t);
   const waits: Waiting[] = [];
+  const stop = new AbortController();
   const silent = startTrainer({
     ...init,
     command: ['sleep', '60'],
-    limits: { startMs: 1_000, patientMs: 100 },
-    onWaiting: (waiting) => waits.push(waiting),
+    limits: { patientMs: 50 },
+    onWaiting: (waiting) => void (waits.push(waiting) === 2 && stop.abort()),
+    signal: stop.signal,
   });
-  await assert.rejects(silent, { code: 'silent' });
-  assert.ok(waits.length >= 2 && waits.length <= 4, `${waits.length}`);
+  await assert.rejects(silent, { code: 'closed' });
+  assert.ok(waits.length >= 2);
   assert.ok(waits.every(({ isConnected, output }) => !isConnected && output.endsWith('output.log')));
+});
+
+test('tellWaiting reports whenever the time has doubled, until it is stopped', (t) => {
+  const clock = stopClockAndTimers(t);
+  const told: number[] = [];
+  const waiting = tellWaiting(1_000, (seconds) => told.push(seconds));
+  for (let second = 1; second <= 40; second++) {
+    clock.advance(1_000);
+    if (second === 10) waiting.stop();
+  }
+  assert.deepEqual(told, [1, 2, 4, 8]);
 });
 
 test('a trainer ends with all that it has started, also in sessions of their own', {
@@ -234,6 +249,5 @@ test('a trainer ends with all that it has started, also in sessions of their own
   const rank = Number(readFileSync(join(init.directory, 'rank'), 'utf8'));
   assert.ok(isAlive(rank));
   await trainer.close();
-  await setTimeout(50);
-  assert.ok(!isAlive(rank));
+  await until('the rank has ended', () => !isAlive(rank));
 });

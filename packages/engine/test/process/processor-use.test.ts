@@ -4,28 +4,28 @@ import { once } from 'node:events';
 import { test } from 'node:test';
 import { othersMs } from '../../src/process/processor-use.ts';
 
-/** Keeps a processor busy for so long, in a child of a child. */
-const busy = (ms: number): string[] => {
-  const loop = `const end = Date.now() + ${ms}; while (Date.now() < end);`;
-  return [
-    '-e',
-    `require('node:child_process').execFileSync(process.execPath, ['-e', ${JSON.stringify(loop)}])`,
-  ];
-};
+const busyMs = 300;
+
+/** A child of a child takes `busyMs` of processor time, prints a line, and stays until its input ends. */
+const loop = `while (process.cpuUsage().user < ${1_000 * busyMs}) for (let i = 0; i < 1e6; i++);
+  console.log('done');
+  process.stdin.resume();`;
+const parent = `require('node:child_process').execFileSync(process.execPath, ['-e', ${JSON.stringify(loop)}], { stdio: 'inherit' })`;
 
 test('othersMs leaves out what our processes have started, while it runs and afterwards', async (t) => {
-  const self = [process.pid];
-  const before = othersMs(self);
-  if (before === undefined) return t.skip('this system does not say what processes take');
-  const child = spawn(process.execPath, busy(1_500));
-  const [toAll, toUs] = [(): number => othersMs([]) ?? 0, (): number => othersMs(self) ?? 0];
-  const [all, others] = [toAll(), toUs()];
-  await new Promise((resolve) => setTimeout(resolve, 1_000));
-  const during = toAll() - all - (toUs() - others);
+  if (othersMs([process.pid]) === undefined) return t.skip('this system does not say what processes take');
+  const [toAll, toUs] = [(): number => othersMs([]) ?? 0, (): number => othersMs([process.pid]) ?? 0];
+  // The machine's total grows between two readings, so their order decides on which side the difference errs.
+  const ownAtLeast = (): number => toAll() - toUs();
+  const ownAtMost = (): number => -toUs() + toAll();
+  const before = ownAtLeast();
+  const child = spawn(process.execPath, ['-e', parent]);
+  await once(child.stdout, 'data');
+  const during = ownAtMost() - before;
+  child.stdin.end();
   await once(child, 'close');
-  const after = toAll() - all - (toUs() - others);
-  assert.ok(during > 100, `${during} ms of our own`);
-  assert.ok(after >= during, `${after} ms of our own after ${during}`);
+  const after = ownAtMost() - before;
+  assert.ok(Math.min(during, after) >= 0.9 * busyMs, `${during} ms of our own, then ${after} ms`);
 });
 
 test('othersMs knows nothing where a process is gone', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { setTimeout } from 'node:timers/promises';
+import { setImmediate } from 'node:timers/promises';
 import { createSchedule } from '../../src/process/schedule.ts';
 
 test('Schedule serves calls in order and never during a slice', async () => {
@@ -11,22 +11,17 @@ test('Schedule serves calls in order and never during a slice', async () => {
     activity: 'training',
     async slice() {
       events.push('begin');
-      await setTimeout(5);
+      for (const name of [`a${slices}`, `b${slices}`]) {
+        schedule.serve(() => events.push(name));
+        await setImmediate();
+      }
       events.push('end');
-      return ++slices === 4;
+      return ++slices === 2;
     },
   });
-  for (const name of ['a', 'b', 'c']) {
-    await setTimeout(2);
-    schedule.serve(() => events.push(name));
-  }
   await job;
-  const inside = events.filter((event, index) => events[index - 1] === 'begin' && event !== 'end');
-  assert.deepEqual(inside, []);
-  assert.deepEqual(
-    events.filter((event) => event.length === 1),
-    ['a', 'b', 'c'],
-  );
+  await new Promise<void>((resolve) => schedule.serve(resolve));
+  assert.deepEqual(events, ['begin', 'end', 'a0', 'b0', 'begin', 'end', 'a1', 'b1']);
 });
 
 test('Schedule lets nothing happen between what a call waits for and the call', async () => {
@@ -37,13 +32,13 @@ test('Schedule lets nothing happen between what a call waits for and the call', 
     activity: 'training',
     async slice() {
       events.push('slice');
-      await setTimeout(2);
+      await setImmediate();
       return ++slices === 6;
     },
   });
   const prepare = async (): Promise<void> => {
     events.push('prepare');
-    await setTimeout(10);
+    for (let turn = 0; turn < 10; turn++) await setImmediate();
     events.push('prepared');
   };
   for (const name of ['a', 'b'])

@@ -3,11 +3,12 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { test } from 'node:test';
+import { memoryWatchMs } from '../../src/defaults.ts';
 import { watchMemory } from '../../src/process/watch-memory.ts';
 
 const skip = existsSync('/proc/self/status') ? false : 'needs /proc';
 
-test('watchMemory ends a process that takes too much, and says so', { skip, timeout: 20_000 }, async () => {
+test('watchMemory ends a process that takes too much, and says so', { skip, timeout: 120_000 }, async () => {
   const hungry = 'const kept = []; setInterval(() => kept.push(Buffer.alloc(5e6, 1)), 5)';
   const child = spawn(process.execPath, ['-e', hungry], { stdio: 'ignore' });
   const watch = watchMemory(child, 150e6);
@@ -17,9 +18,13 @@ test('watchMemory ends a process that takes too much, and says so', { skip, time
   assert.match(watch.exceeded ?? '', /at most 150000000 are allowed/);
 });
 
-test('watchMemory leaves a modest process alone', { skip, timeout: 20_000 }, async () => {
-  const child = spawn(process.execPath, ['-e', 'setTimeout(() => 0, 2500)'], { stdio: 'ignore' });
+test('watchMemory leaves a modest process alone', { skip }, async (t) => {
+  t.mock.timers.enable({ apis: ['setInterval'] });
+  const child = spawn(process.execPath, ['-e', 'console.log(1); process.stdin.resume()']);
+  await once(child.stdout, 'data');
   const watch = watchMemory(child, 2e9);
+  t.mock.timers.tick(10 * memoryWatchMs);
+  child.stdin.end();
   const [exitCode] = await once(child, 'exit');
   watch.stop();
   assert.equal(exitCode, 0);

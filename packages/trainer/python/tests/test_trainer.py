@@ -73,7 +73,7 @@ def test_two_processes_take_the_steps_of_one(peer: Peer, twelve_steps: Floats, p
         return
     [rank, *_] = peer.children()
     os.kill(rank, signal.SIGKILL)
-    assert peer.program.wait(timeout=30) != 0
+    assert peer.program.wait(timeout=PATIENCE_SECONDS) != 0
 
 
 @pytest.mark.slow
@@ -174,7 +174,7 @@ def test_it_ends_when_the_peer_is_gone(peer: Peer) -> None:
     peer.order(steps=100_000)
     peer.hear()
     peer.hang_up()
-    assert peer.program.wait(timeout=10) != 0
+    assert peer.program.wait(timeout=PATIENCE_SECONDS) != 0
 
 
 @pytest.mark.slow
