@@ -1,13 +1,7 @@
-import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { createPeer, type Peer } from '@murmuration/peer';
+import { until } from '../../../test/until.ts';
 import { createTinyRun, loopback } from './tiny-run.ts';
-
-async function until(what: string, isSo: () => boolean): Promise<void> {
-  for (const end = performance.now() + 60_000; !isSo(); await sleep(50))
-    if (performance.now() > end) assert.fail(what);
-}
 
 test('two of three peers find each other after a restart, without the one in their link', {
   timeout: 180_000,

@@ -3,7 +3,6 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import {
   exampleRun,
   type PeerId,
@@ -15,6 +14,7 @@ import {
 } from '@murmuration/base';
 import { signExclusion } from '@murmuration/protocol';
 import { openStore } from '@murmuration/store';
+import { until } from '../../../../test/until.ts';
 import { Admission } from '../../src/connecting/admission.ts';
 import { writeSigned } from '../../src/connecting/signed-statements.ts';
 import { excludedPeers } from '../../src/connecting/stored-exclusions.ts';
@@ -50,13 +50,6 @@ function admissionOf(t: TestContext, name: string) {
     exchangeNotices: async (peer) => void deeds.push(peer === guest ? 'guest' : 'friend'),
   });
   return { admission, store, deeds, events };
-}
-
-async function until(what: string, isTrue: () => boolean): Promise<void> {
-  for (let attempt = 0; !isTrue(); attempt++) {
-    assert.ok(attempt < 600, what);
-    await sleep(50);
-  }
 }
 
 test('Admission hears founders once they are known, tells the excluded first, and then disconnects them', async (t) => {

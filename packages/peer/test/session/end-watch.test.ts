@@ -94,7 +94,7 @@ test('createRestingEngine begins another process for the next call, and keeps th
     }) as unknown as Engine;
   let begun = 0;
   const { engine, restAfter } = createRestingEngine(engineOf('first'), async () => {
-    await new Promise((resolve) => setTimeout(resolve, 20));
+    await new Promise(setImmediate);
     return engineOf(`engine ${++begun}`);
   });
   await engine.settle('1' as never);

@@ -4,7 +4,8 @@ import { cidOf, exampleRun, parseRunConfig } from '@murmuration/base';
 import { deltaBytesMax } from '@murmuration/delta';
 import { type Engine, EngineError } from '@murmuration/engine';
 import type { ReplicaView } from '@murmuration/protocol';
-import { newcomerWarmupRounds, trainCallsMax } from '../../src/defaults.ts';
+import { type Clock, stopClockAndTimers } from '../../../../test/clock.ts';
+import { newcomerWarmupRounds, stuckRestMs, trainCallsMax } from '../../src/defaults.ts';
 import { EngineLane } from '../../src/session/engine-lane.ts';
 import { TrainingPace } from '../../src/session/training-pace.ts';
 
@@ -212,14 +213,16 @@ test('TrainingPace without overlap waits for the block that takes its delta', as
   await pace.stop();
 });
 
-test('TrainingPace trains on while nothing is decided, unless steps use up a privacy budget: then as much as a round has', async () => {
+test('TrainingPace trains on while nothing is decided, unless steps use up a privacy budget: then as much as a round has', async (t) => {
+  const clock = stopClockAndTimers(t);
   for (const isFrugal of [false, true]) {
     const { pace, view, work } = stage({ steps: 3, overlapSteps: 4, isFrugal });
     pace.start();
     await settled();
     assert.equal(await work(100), isFrugal ? 6 : 7);
     assert.equal(view.waiting.length, 1, 'the delta waits for a block');
-    await new Promise((resolve) => setTimeout(resolve, 2.5 * exampleRun.round.viewTimeoutMs));
+    clock.advance(exampleRun.round.viewTimeoutMs);
+    await settled();
     assert.equal((await work(1)) > 0, !isFrugal);
     await Promise.all([pace.stop(), work(100)]);
   }
@@ -312,9 +315,18 @@ test('TrainingPace trains on where there is no delta of what was trained', async
   await pace.stop();
 });
 
+/** Lets so many view time-outs pass; after each, the pace and its engine do all that they can. */
+async function pass(clock: Clock, timeouts: number): Promise<void> {
+  for (let passed = 0; passed < timeouts; passed++) {
+    clock.advance(exampleRun.round.viewTimeoutMs);
+    await settled();
+  }
+}
+
 const spentBudget = (): EngineError => new EngineError('nothing is left', { code: 'budget-spent' });
 
-test('TrainingPace ends with the privacy budget, says so once, and sends what was trained before', async () => {
+test('TrainingPace ends with the privacy budget, says so once, and sends what was trained before', async (t) => {
+  const clock = stopClockAndTimers(t);
   const told: string[] = [];
   let [step, calls] = [0, 0];
   const { pace, failed } = paceAt(
@@ -336,18 +348,19 @@ test('TrainingPace ends with the privacy budget, says so once, and sends what wa
   );
   void failed.then((error) => assert.ifError(error));
   pace.start();
-  await new Promise((resolve) => setTimeout(resolve, 100));
+  await pass(clock, 10);
   const ordered = calls;
   for (let change = 0; change < 5; change++) {
     pace.viewChanged();
-    await settled();
+    await pass(clock, 1);
   }
   assert.deepEqual(told, ['spent', 'encode']);
   assert.equal(calls, ordered, 'a spent engine is told to train again');
   await pace.stop();
 });
 
-test('TrainingPace goes on without deltas where the budget is spent before one is encoded', async () => {
+test('TrainingPace goes on without deltas where the budget is spent before one is encoded', async (t) => {
+  const clock = stopClockAndTimers(t);
   let [encodes, trainings, spent] = [0, 0, 0];
   const { pace, failed } = paceAt(
     {
@@ -365,17 +378,18 @@ test('TrainingPace goes on without deltas where the budget is spent before one i
   );
   void failed.then((error) => assert.ifError(error));
   pace.start();
-  await new Promise((resolve) => setTimeout(resolve, 100));
+  await pass(clock, 10);
   const ordered = trainings;
   pace.viewChanged();
-  await new Promise((resolve) => setTimeout(resolve, 50));
+  await pass(clock, 5);
   assert.equal(spent, 1);
   assert.ok(encodes >= 1 && encodes <= 2, `${encodes} times`);
   assert.equal(trainings, ordered);
   await pace.stop();
 });
 
-test('TrainingPace lets an engine rest that does not get on, and stops at once', async () => {
+test('TrainingPace lets an engine rest that does not get on, and stops during the rest', async (t) => {
+  const clock = stopClockAndTimers(t);
   let calls = 0;
   const { pace } = paceAt({
     async train() {
@@ -385,9 +399,14 @@ test('TrainingPace lets an engine rest that does not get on, and stops at once',
     encode: () => assert.fail('there is nothing to encode'),
   });
   pace.start();
-  await new Promise((resolve) => setTimeout(resolve, 200));
-  assert.ok(calls >= 1 && calls <= trainCallsMax, `${calls} calls`);
-  const before = performance.now();
+  await settled();
+  const first = calls;
+  assert.ok(first >= 1 && first <= trainCallsMax, `${first} calls`);
+  clock.advance(stuckRestMs - 1);
+  await settled();
+  assert.equal(calls, first);
+  clock.advance(1);
+  await settled();
+  assert.equal(calls, 2 * first);
   await pace.stop();
-  assert.ok(performance.now() - before < 1_000);
 });
