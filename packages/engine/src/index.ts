@@ -10,6 +10,7 @@
  * const delta = await engine.encode({ base, baseHeight: 0 });
  */
 export { createEngine } from './child/create-engine.ts';
+export { checkpointPosition } from './child/engine-checkpoint.ts';
 export { openStoredModel } from './child/open-stored-model.ts';
 export type { CommonState, StoredModel, StoredModelInit } from './child/stored-model.ts';
 export { copyCheckpoint } from './disk/checkpoint.ts';

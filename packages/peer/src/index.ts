@@ -41,6 +41,7 @@ export type { MetPeer } from './events/met-peers.ts';
 export type { PeerEvent, RunPart } from './events/peer-event.ts';
 export type { PeerStatus, TrainerStatus } from './events/peer-status.ts';
 export { lastStatus, type SavedStatus } from './events/saved-status.ts';
+export { blocksAfter } from './ledger/blocks-after.ts';
 export { type LedgerSource, openStoredLedger } from './ledger/ledger-source.ts';
 export { openRemoteLedger, type RemoteLedgerInit } from './ledger/remote-ledger.ts';
 export type { ReplayedRange } from './ledger/replay.ts';

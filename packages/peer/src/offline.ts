@@ -1,9 +1,10 @@
 import { type Cid, decodeRunConfig, type RunConfig } from '@murmuration/base';
-import { createEngine, type Engine, type EngineState } from '@murmuration/engine';
-import { genesisBlockId } from '@murmuration/protocol';
+import { checkpointPosition, createEngine, type Engine, type EngineState } from '@murmuration/engine';
+import { type Block, genesisBlockId, readLedgerEntry } from '@murmuration/protocol';
 import { openStore, type Store, StoreError } from '@murmuration/store';
 import { defaults } from './defaults.ts';
 import { PeerError } from './errors.ts';
+import { blocksAfter } from './ledger/blocks-after.ts';
 import { savedConfig } from './peer-config.ts';
 import { type KeptState, keptState, type StateChoice } from './releases/kept-state.ts';
 import { runFiles } from './session/run-files.ts';
@@ -20,7 +21,7 @@ export interface OfflineRun {
   close(): Promise<void>;
 }
 
-/** At another state than the newest nothing stays in the folder. */
+/** At another state than that of the checkpoint nothing stays in the folder. */
 interface OfflineOptions extends StateChoice {
   readonly directory: string;
   readonly data?: readonly string[];
@@ -38,15 +39,53 @@ function openFolder(directory: string): { readonly store: Store; readonly isRunn
   }
 }
 
-/** Takes back what may still be undone, so that the engine stands at a certified round. */
-async function toCertified(engine: Engine, { head, undoable }: EngineState, height: number): Promise<number> {
+function isCertified(store: Store, runId: Cid, { block, height }: EngineState['head']): boolean {
+  const [entry] = store.entries(height, 1);
+  return entry !== undefined && readLedgerEntry(entry.bytes, runId).id === block;
+}
+
+/** Whether the checkpoint stands at the last block of the ledger. */
+function isUpToDate(store: Store, runId: Cid, directory: string): boolean {
+  const position = checkpointPosition(directory, runId);
+  const last = store.lastHeight() ?? 0;
+  if (!position?.height) return last === 0;
+  return position.height === last && isCertified(store, runId, position);
+}
+
+/** Takes back the blocks that the ledger does not have, so that the engine stands at a certified round. */
+async function toCertified(
+  engine: Engine,
+  { head, undoable }: EngineState,
+  store: Store,
+  runId: Cid,
+): Promise<number> {
   let reached = head.height;
   for (const block of undoable.toReversed()) {
-    if (block.height <= height) break;
+    if (isCertified(store, runId, block)) break;
     await engine.undo(block.block);
     reached = block.height - 1;
   }
   return reached;
+}
+
+/** Applies the blocks that follow the engine's round, and returns the round that it reaches. */
+async function applyBlocks(
+  engine: Engine,
+  store: Store,
+  round: number,
+  blocks: readonly Block[],
+): Promise<number> {
+  for (const { id, height, execution } of blocks) {
+    const deltas = new Map<Cid, Uint8Array>();
+    for (const { blob } of execution.inputs) {
+      const bytes = await store.getBlob(blob);
+      if (!bytes) return height - 1;
+      deltas.set(blob, bytes);
+    }
+    await engine.apply(id, execution, deltas, []);
+    await engine.settle(id);
+  }
+  return blocks.at(-1)?.height ?? round;
 }
 
 /** A state that is kept beside the checkpoint. */
@@ -56,8 +95,8 @@ async function toKept(engine: Engine, { path, block, round, tensors }: KeptState
 }
 
 /**
- * Opens the folder of a peer, with an engine at its last checkpoint. Of a peer that runs this is the newest certified
- * round that is on the disk; nothing of it is touched.
+ * Opens the folder of a peer, with an engine at the newest certified round. Of a peer that runs this is the newest one
+ * in its checkpoint; nothing of it is touched.
  * Throws `PeerError` `no-run`, `no-best`, `no-release`, or the store's and the engine's errors.
  */
 export async function openOffline(options: OfflineOptions): Promise<OfflineRun> {
@@ -73,14 +112,15 @@ export async function openOffline(options: OfflineOptions): Promise<OfflineRun> 
         { code: 'no-run', directory: options.directory },
       );
     const saved = savedConfig(store);
+    const directory = `${options.directory}/engine`;
     const engine = await createEngine({
       run,
       runId,
       self: store.identity.peer,
       graph,
       ...runFiles(run, store),
-      directory: `${options.directory}/engine`,
-      isReader: isRunning || options.best || options.release,
+      directory,
+      isReader: isRunning || options.best || options.release || !isUpToDate(store, runId, directory),
       data: options.data ?? [],
       field: saved.field ?? undefined,
       speaker: saved.speaker ?? undefined,
@@ -95,10 +135,11 @@ export async function openOffline(options: OfflineOptions): Promise<OfflineRun> 
     };
     try {
       const state = await engine.open(genesis);
-      const newest = isRunning ? (store.lastHeight() ?? 0) : state.head.height;
       // Chosen last: while its peer runs a better one may take its place.
       const kept = keptState(store, run, options);
-      const round = kept ? await toKept(engine, kept) : await toCertified(engine, state, newest);
+      const stored = kept ? await toKept(engine, kept) : await toCertified(engine, state, store, runId);
+      const later = kept || isRunning ? [] : blocksAfter(store, { run, runId }, stored);
+      const round = await applyBlocks(engine, store, stored, later);
       return { run, store, engine, genesis, round, close };
     } catch (error) {
       await engine.close().catch(() => undefined);

@@ -2,10 +2,16 @@
  * An engine's whole state as a checkpoint's facts and arrays, and back. Arrays in order: the optimizer's states, the
  * sum of the step that is under way if there is one, those of the head, those of the common second moments.
  */
-import type { CheckpointArray, CheckpointContents, LoadedCheckpoint } from '../disk/checkpoint.ts';
+import type { Cid } from '@murmuration/base';
+import {
+  type CheckpointArray,
+  type CheckpointContents,
+  type LoadedCheckpoint,
+  readCheckpoint,
+} from '../disk/checkpoint.ts';
 import { EngineError } from '../errors.ts';
 import type { OptimizerMemory } from '../optimizers/optimizer.ts';
-import type { Head } from '../parameters/parameters.ts';
+import type { BlockPosition, Head } from '../parameters/parameters.ts';
 import { describeHead, restoreHead } from '../parameters/parameters-checkpoint.ts';
 import type { CommonMoments } from '../training/common-moments.ts';
 import type { TrainingCounters } from '../training/training.ts';
@@ -95,4 +101,10 @@ export function restoreHeadAlone({ state, arrays }: LoadedCheckpoint, head: Head
   const before = optimizer.states.length + (optimizer.collected > 0 ? 1 : 0);
   for (let skipped = 0; skipped < before; skipped++) remaining.next();
   restoreHead(head, facts, () => remaining.next().value ?? new ArrayBuffer(0));
+}
+
+/** The block that the newest checkpoint in an engine's folder stands at; `undefined` where there is none. */
+export function checkpointPosition(directory: string, runId: Cid): BlockPosition | undefined {
+  const saved = readCheckpoint(directory, runId)?.state as SavedState | undefined;
+  return (saved?.head as Pick<Head, 'position'> | undefined)?.position;
 }

@@ -1,13 +1,15 @@
 /** The common model of a folder, whose peer may be running: it is read, and nothing of the peer is disturbed. */
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Cid, nameVector, type RunConfig } from '@murmuration/base';
+import { type Cid, nameBlob, nameVector, type RunConfig } from '@murmuration/base';
 import { type Checkpoint, checkpointIn } from '@murmuration/checkpoints';
 import type { Tokenizer } from '@murmuration/data';
+import { deltaRules, execute, readDelta } from '@murmuration/delta';
 import { type CommonState, openStoredModel, type StoredModel } from '@murmuration/engine';
 import type { Model } from '@murmuration/onnx';
-import { keptState, runFiles, type StateChoice } from '@murmuration/peer';
+import { blocksAfter, keptState, runFiles, type StateChoice } from '@murmuration/peer';
 import { readLedgerEntry } from '@murmuration/protocol';
-import { hashBytes, openStore, type Store } from '@murmuration/store';
+import { hashBytes, openStore, processUsing, type Store } from '@murmuration/store';
 import type { TokenizerSource } from '@murmuration/tokenizer';
 import { toString as textOf } from 'uint8arrays/to-string';
 import { RunError } from '../errors.ts';
@@ -46,6 +48,29 @@ async function sourceOf({ data }: RunConfig, store: Store): Promise<TokenizerSou
   const { file, bytes: _, ...marks } = data.tokenizer;
   const bytes = await store.getBlob(file);
   return bytes && { file: bytes, ...marks };
+}
+
+function intactBlob(store: Store, blob: Cid): Uint8Array | undefined {
+  const path = store.blobPath(blob);
+  const bytes = path === undefined ? undefined : readFileSync(path);
+  return bytes && nameBlob(bytes, hashBytes).cid === blob ? bytes : undefined;
+}
+
+/** Applies the certified rounds that the checkpoint of a stopped peer lacks, in place, as far as the deltas are kept. */
+function caughtUp(state: CommonState, store: Store, run: RunConfig, runId: Cid): CommonState {
+  if (state.height === (store.lastHeight() ?? 0) || processUsing(store.directory) !== undefined) return state;
+  const rules = deltaRules(run, runId);
+  let { height } = state;
+  for (const { execution } of blocksAfter(store, { run, runId }, height)) {
+    const deltas = execution.inputs.flatMap((input) => {
+      const bytes = intactBlob(store, input.blob);
+      return bytes ? [readDelta(bytes, rules, input).delta] : [];
+    });
+    if (deltas.length < execution.inputs.length) break;
+    if (deltas.length > 0) execute(state.parameters, execution, deltas, { ...rules, hash: hashBytes });
+    height++;
+  }
+  return { ...state, height };
 }
 
 /**
@@ -97,7 +122,7 @@ export async function readCommonModel(directory: string, choice: StateChoice = {
         const kept = keptState(store, run, choice);
         const state = kept
           ? stored.stateIn({ ...kept, height: kept.round })
-          : stored.stateAt(store.lastHeight() ?? 0);
+          : caughtUp(stored.stateAt(store.lastHeight() ?? 0), store, run, runId);
         return {
           ...state,
           stateRoot: rootOf(state, store, runId),

@@ -1,0 +1,75 @@
+/** Whatever opens the data directory of a stopped peer gets the round that `status` shows. */
+import assert from 'node:assert/strict';
+import { cpSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+import { type Cid, nameVector } from '@murmuration/base';
+import { parametersOf, readModel } from '@murmuration/onnx';
+import { createPeer, type Peer, textModel } from '@murmuration/peer';
+import { readLedgerEntry } from '@murmuration/protocol';
+import { backUp, exportModel, openNewestModel, restore, saveModel, statusOf } from '@murmuration/run';
+import { openStore } from '@murmuration/store';
+import { createTinyRun, loopback } from '../packages/peer/test/tiny-run.ts';
+
+const tiny = await createTinyRun({ rounds: 100 });
+const directory = tiny.store(0);
+const round = 4;
+const isCheckpoint = (path: string): boolean => /(engine|checkpoint-\d)$/.test(path);
+
+// Whether a stop comes before the engine has applied the last round is a race: the earlier checkpoint decides it.
+before(async () => {
+  const [engine, earlier] = [join(directory, 'engine'), join(tiny.directory, 'earlier')];
+  const stopped = Promise.withResolvers<void>();
+  const peer: Peer = await createPeer({ config: { directory, data: [tiny.text], ...loopback } });
+  peer.on((event) => {
+    if (event.kind !== 'certified') return;
+    if (event.round === round - 1) cpSync(engine, earlier, { recursive: true, filter: isCheckpoint });
+    if (event.round === round) stopped.resolve(peer.stop());
+  });
+  await stopped.promise;
+  rmSync(engine, { recursive: true });
+  renameSync(earlier, engine);
+  assert.equal((await statusOf(directory)).round, round);
+});
+after(() => tiny.remove());
+
+async function assertExportsNewest(from: string): Promise<void> {
+  const file = join(tiny.directory, 'model.onnx');
+  assert.equal((await exportModel({ directory: from, file })).round, round);
+  const { initializers } = readModel(readFileSync(file)).graph;
+  const values = parametersOf(textModel({ context: 32, width: 32, layers: 1, heads: 2 }).graph).flatMap(
+    ({ name }) => Array.from(initializers.find((tensor) => tensor.name === name)?.data as Float32Array),
+  );
+  const store = openStore({ directory: from, readOnly: true });
+  const { tensors } = readLedgerEntry(store.entries(round, 1)[0]?.bytes as Uint8Array, tiny.runId);
+  store.close();
+  assert.equal(nameVector(Float32Array.from(values)).cid, tensors);
+}
+
+test('exportModel writes the parameters of the last certified round', () => assertExportsNewest(directory));
+
+test('saveModel and openNewestModel have the last certified round', async () => {
+  const { stateRoot } = await statusOf(directory);
+  const saved = await saveModel({ directory, path: join(tiny.directory, 'model'), kind: 'transformers' });
+  const model = await openNewestModel({ directory });
+  const ready = await model.newest().finally(() => model.close());
+  for (const found of [saved, ready]) assert.deepEqual([found.round, found.stateRoot], [round, stateRoot]);
+});
+
+test('a restored backup exports the last certified round', async () => {
+  const [file, restored] = [join(tiny.directory, 'peer.murmur'), join(tiny.directory, 'restored')];
+  await backUp({ directory, file });
+  await restore({ file, directory: restored });
+  await assertExportsNewest(restored);
+});
+
+test('saveModel writes the round before a delta that is damaged, and names that round', async () => {
+  const damaged = join(tiny.directory, 'damaged');
+  cpSync(directory, damaged, { recursive: true });
+  const store = openStore({ directory: damaged, readOnly: true });
+  const { contributions } = readLedgerEntry(store.entries(round, 1)[0]?.bytes as Uint8Array, tiny.runId);
+  writeFileSync(store.blobPath(contributions[0]?.blob as Cid) as string, 'damaged');
+  store.close();
+  const saved = await saveModel({ directory: damaged, path: join(damaged, 'model'), kind: 'transformers' });
+  assert.equal(saved.round, round - 1);
+});
