@@ -2,10 +2,12 @@
 import assert from 'node:assert/strict';
 import { cpSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
 import { after, before, test } from 'node:test';
-import { type Cid, nameVector } from '@murmuration/base';
+import { type Cid, decodeRunConfig, nameVector } from '@murmuration/base';
+import { checkpointPosition } from '@murmuration/engine';
 import { parametersOf, readModel } from '@murmuration/onnx';
-import { createPeer, type Peer, textModel } from '@murmuration/peer';
+import { blocksAfter, createPeer, openOffline, type Peer, textModel } from '@murmuration/peer';
 import { readLedgerEntry } from '@murmuration/protocol';
 import { backUp, exportModel, openNewestModel, restore, saveModel, statusOf } from '@murmuration/run';
 import { openStore } from '@murmuration/store';
@@ -72,4 +74,24 @@ test('saveModel writes the round before a delta that is damaged, and names that 
   store.close();
   const saved = await saveModel({ directory: damaged, path: join(damaged, 'model'), kind: 'transformers' });
   assert.equal(saved.round, round - 1);
+});
+
+test('exportModel leaves out a block that the engine has applied and the ledger lacks', async () => {
+  const ahead = join(tiny.directory, 'ahead');
+  cpSync(directory, ahead, { recursive: true });
+  const certified = checkpointPosition(join(ahead, 'engine'), tiny.runId)?.height as number;
+  const store = openStore({ directory: ahead, readOnly: true });
+  const run = decodeRunConfig((await store.getBlob(tiny.runId)) as Uint8Array);
+  const [next] = blocksAfter(store, { run, runId: tiny.runId }, certified);
+  const blob = next?.execution.inputs[0]?.blob;
+  assert.ok(next && blob);
+  const deltas = new Map([[blob, (await store.getBlob(blob)) as Uint8Array]]);
+  store.close();
+  const ledger = new DatabaseSync(join(ahead, 'ledger.sqlite'));
+  ledger.prepare('DELETE FROM entries WHERE height > ?').run(certified);
+  ledger.close();
+  const offline = await openOffline({ directory: ahead });
+  await offline.engine.apply(next.id, next.execution, deltas, []).finally(() => offline.close());
+  assert.equal(checkpointPosition(join(ahead, 'engine'), tiny.runId)?.height, certified + 1);
+  assert.equal((await exportModel({ directory: ahead, file: join(ahead, 'model.onnx') })).round, certified);
 });
