@@ -45,6 +45,7 @@ a guest, and so would a service of the folder (murmur service remove).`,
       await stopPeer(store).catch(advise('not-stopped', '; nothing was changed'));
       if (!now && (await wasMember(store)) && !(await sayFarewell(store, wait * second))) return;
       if (deletes) removeFolder(store);
+      else if (yes) console.error(`Warning: the peer's key stays in ${store}. Add --delete to delete it.`);
       console.log(
         deletes
           ? `left: the peer's files in ${store} are gone`

@@ -8,8 +8,10 @@ import {
   type PeerConfigInput,
   type PeerEvent,
   type PeerStatus,
+  savedConfig,
 } from '@murmuration/peer';
 import { currentLink, formatRunWord, type RunLink, watchRun } from '@murmuration/run';
+import { openStore, StoreError } from '@murmuration/store';
 import { exitCodes } from '../exit-codes.ts';
 import { tellNextSteps, tellStopped } from '../terminal/next-steps.ts';
 import { createPeerView, type PeerView } from '../terminal/peer-view.ts';
@@ -34,6 +36,10 @@ interface PeerStart {
 
 /** Runs the peer that the options tell of: in the run of a link, or in that of its folder. */
 export async function runPeer(options: PeerOptions, link?: RunLink, start?: PeerStart): Promise<void> {
+  if (options.data && options.observer === undefined && wasObserver(options.store))
+    console.error(
+      'Warning: this peer does not train on --data, because --observer is remembered. Add --no-observer to train.',
+    );
   const view = options.json ? undefined : createPeerView();
   let status: PeerStatus | undefined;
   const onEvent = (event: PeerEvent): void => {
@@ -81,6 +87,19 @@ export async function runPeer(options: PeerOptions, link?: RunLink, start?: Peer
   }
   // Also after a signal: a peer runs until it is stopped, and has saved everything.
   process.exitCode = exitCodes.success;
+}
+
+/** `createPeer` reports a data directory that cannot be opened. */
+function wasObserver(directory: string): boolean {
+  try {
+    const store = openStore({ directory, readOnly: true });
+    const { role } = savedConfig(store);
+    store.close();
+    return role === 'observer';
+  } catch (error) {
+    if (error instanceof StoreError) return false;
+    throw error;
+  }
 }
 
 /** What the command line does not say is as it was the last time. */
