@@ -274,7 +274,7 @@ test('createEngine says why a trainer does not start, and refuses one that canno
   });
   const privacy = { guarantee: parseGuarantee('epsilon=8,delta=1e-4'), ledger: temporaryFolder(t) };
   await assert.rejects(starting({ ...trainerWith(), privacy }), {
-    code: 'trainer-failed',
+    code: 'bad-privacy',
     message: /cannot train with differential privacy, since it does not clip .*: use --trainer torch/,
   });
   const follower = await starting({ trainer: { command: ['no-such-python'] }, data: [] });

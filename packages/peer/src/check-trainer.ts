@@ -1,3 +1,4 @@
+import { EngineError } from '@murmuration/engine';
 import { PeerError } from './errors.ts';
 import { type PeerConfig, trainsWith } from './peer-config.ts';
 
@@ -15,4 +16,10 @@ function problemOf({ trainer, launch }: PeerConfig, platform: NodeJS.Platform): 
 export function checkTrainer(config: PeerConfig, platform: NodeJS.Platform = process.platform): void {
   const problem = trainsWith(config) ? problemOf(config, platform) : undefined;
   if (problem) throw new PeerError(problem, { code: 'bad-settings' });
+}
+
+/** Rethrows an engine's error. Whether a trainer can clip shows only once it runs, and is a matter of settings, too. */
+export function refuseTrainerWithoutClip(error: unknown): never {
+  if (!(error instanceof EngineError) || error.facts.lacks !== 'clip') throw error;
+  throw new PeerError(`trainer: ${error.message}`, { code: 'bad-settings' }, { cause: error });
 }

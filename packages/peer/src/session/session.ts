@@ -31,6 +31,7 @@ import {
 } from '@murmuration/protocol';
 import { hashBytes, type Store, verifySignature } from '@murmuration/store';
 import { trainerCommand } from '@murmuration/trainer';
+import { refuseTrainerWithoutClip } from '../check-trainer.ts';
 import { behindMin, eventsMax, trainerOrderShare } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
 import { eventOfReport } from '../events/event-of-report.ts';
@@ -141,7 +142,8 @@ export class Session {
       if (session) session.#fail(error);
       else early = error;
     };
-    const begin = async (): Promise<Engine> => loggedCalls(await createEngine(engineInit), 'peer:engine');
+    const begin = async (): Promise<Engine> =>
+      loggedCalls(await createEngine(engineInit).catch(refuseTrainerWithoutClip), 'peer:engine');
     const engineInit: EngineInit = {
       run,
       runId,

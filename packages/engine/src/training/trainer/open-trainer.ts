@@ -76,7 +76,7 @@ function problemOf({ name, clips, samples }: Trainer, message: RunMessage, kind:
     return clips
       ? undefined
       : `${name} cannot train with differential privacy, since it does not clip per-sample gradients: ` +
-          'use --trainer torch, or add the order `clip` of PROTOCOL.md to it';
+          'use --trainer torch or --no-trainer, or add the order `clip` of PROTOCOL.md to it';
   return samples === 'given' || message.text
     ? undefined
     : `${name} reads only text by itself, and this run trains on ${kind}: it has to ask for samples`;
@@ -202,7 +202,7 @@ async function openIn(
     const problem = problemOf(trainer, message, run.data.kind);
     if (problem === undefined) return trainer;
     await trainer.close();
-    throw new TrainerError(problem, { code: 'refused' });
+    throw new TrainerError(problem, { code: 'refused', ...(message.private && { lacks: 'clip' }) });
   };
   const first = await start();
   const kept = new KeptTrainer({ first, start, tell });
@@ -230,7 +230,10 @@ async function openIn(
   };
 }
 
-/** Throws `EngineError` `trainer-failed` for a program that does not start, or cannot train this run. */
+/**
+ * Throws `EngineError` `trainer-failed` for a program that does not start, or cannot train this run; `bad-privacy` for
+ * one that lacks the order `clip` which the run needs.
+ */
 export async function openTrainer(
   command: NonNullable<ChildInit['trainer']>,
   given: OpenTrainerInit,
@@ -257,7 +260,7 @@ export async function openTrainer(
     const output = typeof facts.output === 'string' ? `. All that it wrote is in ${facts.output}` : '';
     throw new EngineError(
       `${message}${output}`,
-      { ...facts, code: 'trainer-failed', reason: facts.code },
+      { ...facts, code: facts.lacks === 'clip' ? 'bad-privacy' : 'trainer-failed', reason: facts.code },
       { cause: error },
     );
   }
