@@ -9,6 +9,7 @@ const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const murmur = join(root, 'packages/cli/bin/murmur.js');
 const documents = [
   'README.md',
+  'docs/upgrading.md',
   'packages/README.md',
   'packages/cli/README.md',
   'packages/cli/DATA-CENTERS.md',
