@@ -10,8 +10,8 @@ import { parseArgs } from 'node:util';
 import { whyAllowed } from './test/allowed-skips.ts';
 import { runInLanes } from './test/lanes.ts';
 import { openPassedBefore } from './test/passed-before.ts';
-import { type FileResult, runFile } from './test/run-file.ts';
-import { findTests, isSlow, startsPeers } from './test/test-files.ts';
+import { type FileResult, runFiles } from './test/run-files.ts';
+import { batchesOf, findTests, isSlow, startsPeers } from './test/test-files.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 /** Of one file. They only end a hang. */
@@ -60,15 +60,17 @@ const results: FileResult[] = [];
 const { peers = [], pure = [] } = Object.groupBy(chosen, (file) =>
   startsPeers(join(root, file)) ? 'peers' : 'pure',
 );
-await runInLanes({ peers, pure }, availableParallelism(), async (file) => {
-  const result = await runFile(root, file, values.all || isSlow(file) ? timeoutMs.slow : timeoutMs.quick);
-  results.push(result);
-  const failures = failuresOf(result);
-  console.log(
-    `${failures.length > 0 ? '✖' : '✔'} ${file}  ${result.passed} passed, ${result.seconds.toFixed(1)} s`,
-  );
-  if (failures.length > 0) console.log(`\n${failures.join('\n')}${result.printed}`);
-  else if (result.skips.every(whyAllowed)) passedBefore?.add(file);
+const queues = { peers: batchesOf(peers), pure: batchesOf(pure) };
+await runInLanes(queues, availableParallelism(), async (files) => {
+  const isLong = values.all || files.some(isSlow);
+  for await (const result of runFiles(root, files, isLong ? timeoutMs.slow : timeoutMs.quick)) {
+    const { file, passed, seconds, skips, printed } = result;
+    const failures = failuresOf(result);
+    results.push(result);
+    console.log(`${failures.length > 0 ? '✖' : '✔'} ${file}  ${passed} passed, ${seconds.toFixed(1)} s`);
+    if (failures.length > 0) console.log(`\n${failures.join('\n')}${printed}`);
+    else if (skips.every(whyAllowed)) passedBefore?.add(file);
+  }
 });
 
 console.log('\nthe slowest files, s');

@@ -8,7 +8,7 @@ import { setImmediate } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { whyAllowed } from '../scripts/test/allowed-skips.ts';
 import { runInLanes } from '../scripts/test/lanes.ts';
-import { runFile } from '../scripts/test/run-file.ts';
+import { runFiles } from '../scripts/test/run-files.ts';
 import { startsPeers } from '../scripts/test/test-files.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'murmuration-runner-'));
@@ -16,20 +16,27 @@ after(() => rmSync(folder, { recursive: true, force: true }));
 // Node refuses to run test files from within one.
 delete process.env.NODE_TEST_CONTEXT;
 
-function resultOf(code: string, timeoutMs = 120_000) {
-  writeFileSync(join(folder, 'a.mjs'), `import { describe, test } from 'node:test';\n${code}`);
-  return runFile(folder, 'a.mjs', timeoutMs);
+function resultsOf(codes: string[], timeoutMs = 120_000) {
+  const files = codes.map((_, index) => `${index}.mjs`);
+  for (const [index, file] of files.entries())
+    writeFileSync(join(folder, file), `import { after, describe, test } from 'node:test';\n${codes[index]}`);
+  return Array.fromAsync(runFiles(folder, files, timeoutMs));
 }
+const good = `test('good', () => {});`;
+const failed = async (...codes: string[]) =>
+  (await resultsOf(codes)).map(({ failures }) => failures.length > 0);
 
-test('runFile reports passes, failures and every kind of skip', async () => {
-  const { passed, failures, skips } = await resultOf(`
+test('runFiles reports passes, failures and every kind of skip', async () => {
+  const [{ passed, failures, skips }] = await resultsOf([
+    `
     describe('suite', () => {
       test('good', () => {});
       test('bad', () => { throw new Error('broken'); });
     });
     describe('browser', { skip: 'no Chromium' }, () => test('never', () => {}));
     test('late', (t) => t.skip('no model'));
-    test.todo('later');`);
+    test.todo('later');`,
+  ]);
   assert.equal(passed, 1);
   assert.equal(failures.length, 1);
   assert.match(failures[0], /✖ bad.*broken/s);
@@ -40,10 +47,37 @@ test('runFile reports passes, failures and every kind of skip', async () => {
   assert.ok(!skips.some(whyAllowed));
 });
 
-test('runFile fails a file that crashes, exits with an error or hangs', async () => {
-  assert.equal((await resultOf(`await import('./missing.mjs');`)).failures.length, 1);
-  assert.equal((await resultOf(`test('good', () => { process.exitCode = 3; });`)).failures.length, 1);
-  assert.equal((await resultOf('setInterval(() => {}, 1_000);', 200)).failures.length, 1);
+test('runFiles blames the file that does not load or whose hook fails, and runs the others', async () => {
+  const hook = `${good} after(() => { throw new Error('hook'); });`;
+  assert.deepEqual(await failed(`await import('./missing.mjs');`, good, hook, good), [
+    true,
+    false,
+    true,
+    false,
+  ]);
+});
+
+test('runFiles fails on an early exit, an exit code, a late error and a hang', async () => {
+  assert.deepEqual(await failed(`test('exits', () => process.exit(0));`, good), [true, true]);
+  assert.deepEqual(await failed(`test('good', () => { process.exitCode = 3; });`), [true]);
+  const late = `test('good', () => { setImmediate(() => { throw new Error('late'); }); });`;
+  assert.ok((await failed(late, good)).includes(true));
+  const [hung] = await resultsOf([`${good} setInterval(() => {}, 1_000);`], 500);
+  assert.match(hung.failures.join(), /timed out/);
+});
+
+test('runFiles gives each file the original environment and its own state directory', async () => {
+  const code = `test('prints', () => {
+    console.log(JSON.stringify([process.env.LEFT, process.env.XDG_STATE_HOME]));
+    process.env.LEFT = 'behind';
+  });`;
+  const printed = (await resultsOf([code, code])).map((result) => result.printed).join('');
+  const [first, second] = printed
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line));
+  assert.equal(second[0], null);
+  assert.notEqual(first[1], second[1]);
 });
 
 test('runInLanes runs every file once, and on two cores one file with peers at a time', async () => {

@@ -1,4 +1,4 @@
-import type { Skip } from './run-file.ts';
+import type { Skip } from './run-files.ts';
 
 /** The only tests that `--strict` lets skip. A missing PyTorch, browser or model is no reason. */
 const allowed: readonly { readonly file: string; readonly name: RegExp; readonly because: string }[] = [

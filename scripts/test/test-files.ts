@@ -14,6 +14,19 @@ export const findTests = (root: string): string[] =>
 
 export const isSlow = (file: string): boolean => file.endsWith('.slow.test.ts');
 
+/** Enough to pay for loading a package, and few enough that the lanes end together. */
+const batchFilesMax = 24;
+
+/** Files that share a process: those of one package. A slow file has its own. */
+export function batchesOf(files: readonly string[]): string[][] {
+  const groups = Map.groupBy(files, (file) =>
+    isSlow(file) ? file : /^packages\/[^/]+|^test/.exec(file)?.[0],
+  );
+  return [...groups.values()].flatMap((group) => [
+    ...Map.groupBy(group, (_, index) => Math.floor(index / batchFilesMax)).values(),
+  ]);
+}
+
 const startOfPeer = /\b(createPeer|createNetwork|startMurmur)\(|murmur\.js|\bentryFile\b/;
 const relativeImport = /^(?:import (?!type )|\} from )[^']*'(\.[^']+)'/gm;
 
