@@ -22,6 +22,8 @@ export interface PicturesInit {
   readonly classes: number | undefined;
   /** Present where training is private. */
   readonly unit?: UnitColumn | undefined;
+  /** Short for a `unit` whose column must exist. */
+  readonly unitField?: string | undefined;
 }
 
 /** The column of the table that says whose a picture is. */

@@ -145,7 +145,8 @@ export async function openPictures({
   path,
   frame,
   classes: count,
-  unit,
+  unitField,
+  unit = unitField === undefined ? undefined : { field: unitField, isOptional: false },
 }: PicturesInit): Promise<Pictures | undefined> {
   const collection = collectionAt(path, unit?.field);
   if (!collection || collection.labels.length === 0) return undefined;
