@@ -78,4 +78,4 @@ export {
   type ToolCall,
   type Turn,
 } from './tokenizer.ts';
-export { isLongNumber, type NoUnit, noUnitInWords, unitValueOf } from './unit-value.ts';
+export { isLongNumber, type NoUnit, noUnitInWords, readUnit, unitValueOf } from './unit-value.ts';

@@ -45,7 +45,7 @@ function withoutDecimalZeros(text: string): string {
  * The unit that a field names: `007`, `7,0`, `="7"` and the number 7 are one, and so are `943 476 1001` and
  * `943-476-1001`, or names in other letter case. `9.43E+09` has lost digits, and `1.000` may be 1 or 1000.
  */
-export function unitValueOf(value: unknown): string | NoUnit {
+export function readUnit(value: unknown): string | NoUnit {
   if (!['string', 'number', 'bigint', 'boolean'].includes(typeof value)) return { problem: 'empty' };
   if (typeof value === 'number' && Math.abs(value) >= 10 ** numberDigitsMax) return { problem: 'lost' };
   let text = String(value)
@@ -66,6 +66,12 @@ export function unitValueOf(value: unknown): string | NoUnit {
   const bare = withoutDecimalZeros(text).replace(punctuation, '');
   if (bare === '') return { problem: 'empty' };
   return /^\d+$/.test(bare) ? canonicalDigits(bare) : bare.replace(/(?<!\d)0+(?=\d)/g, '');
+}
+
+/** As `readUnit`, but `undefined` where a field names no unit. */
+export function unitValueOf(value: unknown): string | undefined {
+  const unit = readUnit(value);
+  return typeof unit === 'string' ? unit : undefined;
 }
 
 /** Completes "record 3 has". */

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fc } from '../../../test/properties.ts';
-import { unitValueOf } from '../src/index.ts';
+import { readUnit, unitValueOf } from '../src/index.ts';
 
 function identifier(unit: unknown): unknown {
   assert.equal(typeof unit, 'string');
   return unit;
 }
 
-test('unitValueOf takes for one what people mean as one', () => {
+test('readUnit takes for one what people mean as one', () => {
   for (const same of [
     [7, 7n, '7', ' 7 ', '007', '7.0', '7.', '+7', '７', '\ufeff7'],
     [1200, '1.200E+03', '1,2000E+03', '1200', '1,200', '1.200', '1 200,00', '1,200.00', '1.200,0'],
@@ -20,10 +20,10 @@ test('unitValueOf takes for one what people mean as one', () => {
     ['Ann Miller', 'ann  miller', ' ANN\u00a0MILLER ', 'Ann\u200b Miller'],
     ['José', 'Jose\u0301'],
   ])
-    assert.equal(new Set(same.map(unitValueOf).map(identifier)).size, 1, `${same}`);
+    assert.equal(new Set(same.map(readUnit).map(identifier)).size, 1, `${same}`);
 });
 
-test('unitValueOf gives a long number one unit as text, as an integer and as a float64', () => {
+test('readUnit gives a long number one unit as text, as an integer and as a float64', () => {
   fc.assert(
     fc.property(fc.bigInt({ min: 1n, max: 2n ** 64n }), (id) => {
       const double = Number(id);
@@ -37,17 +37,13 @@ test('unitValueOf gives a long number one unit as text, as an integer and as a f
         `${BigInt(double)}.0`,
         double.toExponential(18),
       ];
-      assert.equal(new Set(forms.map(unitValueOf).map(identifier)).size, 1, `${forms}`);
+      assert.equal(new Set(forms.map(readUnit).map(identifier)).size, 1, `${forms}`);
     }),
   );
-  assert.equal(
-    unitValueOf('248223065695093496'),
-    unitValueOf('248223065695093000'),
-    'as a spreadsheet cuts it',
-  );
+  assert.equal(readUnit('248223065695093496'), readUnit('248223065695093000'), 'as a spreadsheet cuts it');
 });
 
-test('unitValueOf reports numbers that have lost digits or are ambiguous', () => {
+test('readUnit reports numbers that have lost digits or are ambiguous', () => {
   for (const value of [
     '9.43E+09',
     '9,43E+09',
@@ -58,10 +54,10 @@ test('unitValueOf reports numbers that have lost digits or are ambiguous', () =>
     '1.000',
     '12,000',
   ])
-    assert.deepEqual(unitValueOf(value), { problem: 'lost' }, `${value}`);
+    assert.deepEqual(readUnit(value), { problem: 'lost' }, `${value}`);
 });
 
-test('unitValueOf keeps apart what is not', () => {
+test('readUnit keeps apart what is not', () => {
   const values = [
     0,
     10,
@@ -82,10 +78,10 @@ test('unitValueOf keeps apart what is not', () => {
     '#1',
     '1e05',
   ];
-  assert.equal(new Set(values.map(unitValueOf).map(identifier)).size, values.length);
+  assert.equal(new Set(values.map(readUnit).map(identifier)).size, values.length);
 });
 
-test('unitValueOf gives nothing where a field says nothing', () => {
+test('readUnit gives nothing where a field says nothing', () => {
   for (const value of [
     '',
     ' \t',
@@ -102,15 +98,25 @@ test('unitValueOf gives nothing where a field says nothing', () => {
     {},
     ['a'],
   ])
-    assert.deepEqual(unitValueOf(value), { problem: 'empty' });
+    assert.deepEqual(readUnit(value), { problem: 'empty' });
 });
 
 test('leading zeros behind a prefix are ignored, and zeros within a number are not', () => {
-  assert.deepEqual(['MRN-000001', 'mrn 1', 'MRN00000001', 'MRN-100', 'MRN-0101'].map(unitValueOf), [
+  assert.deepEqual(['MRN-000001', 'mrn 1', 'MRN00000001', 'MRN-100', 'MRN-0101'].map(readUnit), [
     'mrn1',
     'mrn1',
     'mrn1',
     'mrn100',
     'mrn101',
+  ]);
+});
+
+test('unitValueOf returns undefined where a field names no unit, as in 0.5.0', () => {
+  assert.deepEqual(['007', '', 'N/A', null, '9.43E+09'].map(unitValueOf), [
+    '7',
+    undefined,
+    undefined,
+    undefined,
+    undefined,
   ]);
 });

@@ -1,4 +1,4 @@
-import { noUnitInWords, type TextPiece, unitValueOf } from '@murmuration/data';
+import { noUnitInWords, readUnit, type TextPiece } from '@murmuration/data';
 import { unquoted } from '../conversations/fields.ts';
 import type { UnitOptions } from '../reading.ts';
 import type { RowCheck } from './row-check.ts';
@@ -26,7 +26,7 @@ export class RecordOwners {
     if (field === undefined) return {};
     // A field called `document` or `conversation` may contain the text or the messages themselves.
     if (isOptional && (value === record.text || typeof unquoted(value) === 'object')) return {};
-    const unit = unitValueOf(value);
+    const unit = readUnit(value);
     if (typeof unit === 'string') return { unit };
     if (unit.problem === 'lost') this.#rows.drop(`records with ${noUnitInWords(unit, field)}`);
     else if (isOptional) return {};

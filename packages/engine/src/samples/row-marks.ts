@@ -4,7 +4,7 @@
  */
 import { hash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { countUnits, isLongNumber, noUnitInWords, type UnitCount, unitValueOf } from '@murmuration/data';
+import { countUnits, isLongNumber, noUnitInWords, readUnit, type UnitCount } from '@murmuration/data';
 import { scanPieceBytes } from '../defaults.ts';
 import { writeFileOnce } from '../disk/whole-files.ts';
 import type { BadRow, Column } from './column.ts';
@@ -93,7 +93,7 @@ export function markOwners(
   const copies = new Map<bigint, number>();
   let [row, hasLongNumbers] = [0, false];
   for (const said of owners) {
-    const owner = unitValueOf(said);
+    const owner = readUnit(said);
     if (typeof owner === 'string') {
       marks[row] = markOf(`${field}=${owner}`).readBigUInt64LE();
       hasLongNumbers ||= isLongNumber(owner);
