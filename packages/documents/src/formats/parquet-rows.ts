@@ -1,21 +1,21 @@
 /**
- * Rows of some columns of a Parquet file, page by page, since a group of rows may be larger than memory. A column of
- * lists or objects is stored as several ones, its leaves. Their pages end at different rows, and a list may go on in
- * the next page.
+ * Rows of some columns of a Parquet file, a few pages at a time, since a group of rows may be larger than memory. A
+ * column of lists or objects is stored as several ones, its leaves, whose pages end at different rows. hyparquet gets
+ * some pages of one leaf as if they were a file with that leaf only; then the values of the leaves are merged.
  */
-import type { ColumnMetaData, Compressors, DecodedArray, RowGroup, SchemaTree } from 'hyparquet';
-import { assembleNested } from 'hyparquet/src/assemble.js';
-import { parquetHeader, readPage } from 'hyparquet/src/column.js';
-import { convert, DEFAULT_PARSERS } from 'hyparquet/src/convert.js';
-import { getTreePath, isFlatColumn } from 'hyparquet/src/schema.js';
-import { probeBytes, readBytes, unpackedBytesMax } from '../defaults.ts';
-import { ChunkReader } from '../encodings/chunk-reader.ts';
-import { LeftOut } from '../errors.ts';
+import {
+  type ColumnMetaData,
+  type Compressors,
+  type DecodedArray,
+  parquetScan,
+  type RowGroup,
+  type SchemaElement,
+  type SchemaTree,
+} from 'hyparquet';
+import { parquetBatchValues, readBytes } from '../defaults.ts';
 import type { Parts } from '../source/source-file.ts';
+import { type Page, pagesOf, startsRow } from './parquet-pages.ts';
 import type { FileRecord } from './records.ts';
-
-type ColumnDecoder = Parameters<typeof readPage>[2];
-type PageHeader = ReturnType<typeof parquetHeader>;
 
 export interface ParquetFile {
   readonly parts: Parts;
@@ -24,61 +24,102 @@ export interface ParquetFile {
   readonly compressors: Compressors;
 }
 
-async function* between(parts: Parts, start: number, end: number): AsyncGenerator<Buffer> {
-  for (let at = start; at < end; at += readBytes) yield await parts.read(at, Math.min(at + readBytes, end));
+/** Pages of a leaf that hold whole rows. */
+interface Chunk {
+  readonly leaf: ColumnMetaData;
+  readonly pages: readonly Page[];
 }
 
-const viewOf = ({ buffer, byteOffset, length }: Buffer): DataView => new DataView(buffer, byteOffset, length);
-
-/** Headers say the least and the greatest value of the page, which may be long texts. */
-async function headerOf(source: ChunkReader): Promise<{ header: PageHeader; headerBytes: number }> {
-  for (let wanted = probeBytes; ; wanted *= 4) {
-    const ahead = await source.peek(wanted);
-    const reader = { view: viewOf(ahead), offset: 0 };
-    try {
-      return { header: parquetHeader(reader), headerBytes: reader.offset };
-    } catch (error) {
-      if (ahead.length < wanted || wanted > unpackedBytesMax) throw error;
-    }
-  }
-}
-
-/** The values of a leaf in a group of rows, one for each row, in lists where it belongs to lists. */
-async function* rowsOfLeaf(
-  { parts, schema, compressors }: ParquetFile,
-  column: ColumnMetaData,
-): AsyncGenerator<DecodedArray> {
-  const schemaPath = getTreePath(schema, column.path_in_schema);
-  const isFlat = isFlatColumn(schemaPath);
-  const decoder: ColumnDecoder = {
-    ...column,
-    pathInSchema: column.path_in_schema,
-    element: (schemaPath.at(-1) as SchemaTree).element,
-    schemaPath,
+/** The values of one column, one for each row. `elements` are its schema, depth first. */
+async function decode(
+  { compressors }: ParquetFile,
+  elements: readonly SchemaElement[],
+  chunks: readonly Chunk[],
+  rowsMax: number,
+): Promise<DecodedArray> {
+  const bytes = Buffer.concat(chunks.flatMap(({ pages }) => pages.map((page) => page.bytes)));
+  let offset = 0n;
+  const columns = chunks.map(({ leaf: { dictionary_page_offset: _, ...leaf }, pages }) => {
+    const size = BigInt(pages.reduce((sum, page) => sum + page.bytes.length, 0));
+    const meta_data = { ...leaf, data_page_offset: offset, total_compressed_size: size };
+    offset += size;
+    return { file_offset: 0n, meta_data };
+  });
+  const num_rows = BigInt(rowsMax);
+  const scan = await parquetScan({
+    file: {
+      byteLength: bytes.length,
+      slice: (start, end) => new Uint8Array(bytes.subarray(start, end)).buffer,
+    },
+    metadata: {
+      version: 2,
+      schema: [{ name: 'root', num_children: 1 }, ...elements],
+      num_rows,
+      row_groups: [{ columns, num_rows, total_byte_size: offset }],
+      metadata_length: 0,
+    },
     compressors,
-    parsers: DEFAULT_PARSERS,
+  });
+  return scan.readColumn({ column: (elements[0] as SchemaElement).name, rowStart: 0, rowEnd: rowsMax });
+}
+
+/** The schema of a column that has this leaf only. */
+function elementsTo({ element, children }: SchemaTree, path: readonly string[]): SchemaElement[] {
+  const child = children.find((each) => each.element.name === path[1]);
+  return child ? [{ ...element, num_children: 1 }, ...elementsTo(child, path.slice(1))] : [element];
+}
+
+/** The values of a leaf in a group of rows, one for each row, inside the lists and objects that it belongs to. */
+async function* rowsOfLeaf(
+  file: ParquetFile,
+  column: SchemaTree,
+  leaf: ColumnMetaData,
+): AsyncGenerator<DecodedArray> {
+  const elements = elementsTo(column, leaf.path_in_schema);
+  const depth = elements.filter(({ repetition_type }) => repetition_type === 'REPEATED').length;
+  let dictionary: Page | undefined;
+  let batch = { pages: [] as Page[], values: 0, bytes: 0 };
+  const decodeBatch = (): Promise<DecodedArray> => {
+    const first = dictionary && batch.pages.some((page) => page.needsDictionary) ? [dictionary] : [];
+    return decode(file, elements, [{ leaf, pages: [...first, ...batch.pages] }], batch.values);
   };
-  const start = Number(column.dictionary_page_offset || column.data_page_offset);
-  const source = new ChunkReader(between(parts, start, start + Number(column.total_compressed_size)));
-  let dictionary: DecodedArray | undefined;
-  /** The last row of a page: if it is a list, it may go on. */
-  let open: DecodedArray = [];
-  while ((await source.peek(2)).length > 1) {
-    const { header, headerBytes } = await headerOf(source);
-    const end = headerBytes + header.compressed_page_size;
-    if (Math.max(end, header.uncompressed_page_size) > unpackedBytesMax)
-      throw new LeftOut(`a page of more than ${unpackedBytesMax} bytes`);
-    const reader = { view: viewOf(await source.peek(end)), offset: headerBytes };
-    const { data = [] } = readPage(reader, header, decoder, dictionary, isFlat ? undefined : open, 0);
-    await source.skip(end);
-    if (header.type === 'DICTIONARY_PAGE') dictionary = convert(data, decoder);
-    else if (isFlat) yield data;
-    else {
-      yield data.slice(0, -1);
-      open = data.slice(-1);
+  for await (const page of pagesOf(file.parts, leaf)) {
+    if (page.kind === 'dictionary') {
+      dictionary = page;
+      continue;
     }
+    // Each batch decodes the dictionary again, so it has at least as many values.
+    const isFull =
+      batch.bytes >= readBytes || batch.values >= Math.max(parquetBatchValues, dictionary?.values ?? 0);
+    if (isFull && startsRow(page, depth, leaf.codec, file.compressors)) {
+      yield await decodeBatch();
+      batch = { pages: [], values: 0, bytes: 0 };
+    }
+    batch.pages.push(page);
+    batch.values += page.values;
+    batch.bytes += page.unpackedBytes;
   }
-  yield open;
+  yield await decodeBatch();
+}
+
+const nodesOf = (node: SchemaTree): SchemaTree[] => [node, ...node.children.flatMap(nodesOf)];
+
+/** The leaves of a map, a variant, or a list of objects in the old two-level form have no meaning one by one. */
+const isIndivisible = ({ element, children }: SchemaTree): boolean =>
+  element.converted_type === 'MAP' ||
+  element.logical_type?.type === 'VARIANT' ||
+  (element.converted_type === 'LIST' && (children[0]?.children.length ?? 0) > 1);
+
+async function* rowsAtOnce(
+  file: ParquetFile,
+  column: SchemaTree,
+  leaves: readonly ColumnMetaData[],
+  rows: number,
+): AsyncGenerator<DecodedArray> {
+  const chunks: Chunk[] = [];
+  for (const leaf of leaves) chunks.push({ leaf, pages: await Array.fromAsync(pagesOf(file.parts, leaf)) });
+  const elements = nodesOf(column).map(({ element }) => element);
+  yield await decode(file, elements, chunks, rows);
 }
 
 /** Values of equally many rows from each leaf, until one is at its end. */
@@ -103,11 +144,27 @@ async function* inStep(
   }
 }
 
-/** The values of a column, put together from its leaves. */
-function columnOf(child: SchemaTree, leaves: ReadonlyMap<string, DecodedArray>): DecodedArray {
-  const parts = new Map(leaves);
-  if (child.children.length > 0) assembleNested(parts, child, DEFAULT_PARSERS);
-  return parts.get(child.element.name) ?? [];
+/** Two leaves of a row have the same lists and objects, down to the object in which their paths part. */
+function merge(one: unknown, other: unknown): unknown {
+  if (one === null || one === undefined || other === null || other === undefined) return one ?? other;
+  if (Array.isArray(one)) return one.map((each, index) => merge(each, (other as unknown[])[index]));
+  const fields = new Map(Object.entries(one));
+  for (const [name, value] of Object.entries(other))
+    fields.set(name, fields.has(name) ? merge(fields.get(name), value) : value);
+  return Object.fromEntries(fields);
+}
+
+function partsOfColumn(
+  file: ParquetFile,
+  group: RowGroup,
+  column: SchemaTree,
+): AsyncIterator<DecodedArray>[] {
+  const leaves = group.columns.flatMap(({ meta_data }) =>
+    meta_data?.path_in_schema[0] === column.element.name ? [meta_data] : [],
+  );
+  return nodesOf(column).some(isIndivisible)
+    ? [rowsAtOnce(file, column, leaves, Number(group.num_rows))]
+    : leaves.map((leaf) => rowsOfLeaf(file, column, leaf));
 }
 
 /** Records with these columns only. Throws `LeftOut` for pages that are too large. */
@@ -115,20 +172,20 @@ export async function* recordsOf(
   file: ParquetFile,
   columns: readonly SchemaTree[],
 ): AsyncGenerator<readonly FileRecord[]> {
-  const names = columns.map(({ element }) => element.name);
   for (const group of file.groups) {
-    const leaves = group.columns.flatMap(({ meta_data }) =>
-      meta_data && names.includes(meta_data.path_in_schema[0] ?? '') ? [meta_data] : [],
-    );
+    const parts = columns.map((column) => partsOfColumn(file, group, column));
     let rows = 0;
-    for await (const values of inStep(leaves.map((leaf) => rowsOfLeaf(file, leaf)))) {
-      const byPath = new Map(
-        leaves.map((leaf, index) => [leaf.path_in_schema.join('.'), values[index] ?? []]),
-      );
-      const found = columns.map((child) => columnOf(child, byPath));
+    for await (const values of inStep(parts.flat())) {
+      const waiting = [...values];
+      const found = parts.map(({ length }) => waiting.splice(0, length));
       rows += values[0]?.length ?? 0;
       yield Array.from(values[0] ?? [], (_, row) =>
-        Object.fromEntries(names.map((name, index) => [name, found[index]?.[row]])),
+        Object.fromEntries(
+          columns.map(({ element }, index) => [
+            element.name,
+            found[index]?.reduce<unknown>((merged, leaf) => merge(merged, leaf[row]), undefined),
+          ]),
+        ),
       );
     }
     if (rows < Number(group.num_rows))
