@@ -9,9 +9,10 @@
  *                         for all tests
  *   scripts/ and test/    every package and each other
  *
- * So nothing that is shipped depends on a script, a benchmark or a test. Nobody imports a test file.
+ * So nothing that is shipped depends on a script, a benchmark or a test. Nobody imports a test file, or an inner
+ * file of a foreign package: one that its `exports` do not name one by one. Any release may change those.
  */
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -112,7 +113,7 @@ const toPath = (path: string): string => relative(root, path).replaceAll('\\', '
 
 function readSources(folder: string): Source[] {
   return readdirSync(join(root, folder), { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile() && entry.name.endsWith('.ts'))
+    .filter((entry) => entry.isFile() && /\.(tsx?|mjs)$/.test(entry.name))
     .map(({ parentPath, name }) => {
       const text = readFileSync(join(parentPath, name), 'utf8');
       const code = text.replaceAll(commentLines, '');
@@ -148,6 +149,7 @@ interface Manifest {
   readonly name: string;
   readonly dependencies?: Readonly<Record<string, string>>;
   readonly devDependencies?: Readonly<Record<string, string>>;
+  readonly exports?: string | Readonly<Record<string, unknown>>;
 }
 
 const readManifest = (folder: string): Manifest =>
@@ -288,6 +290,29 @@ function checkTools(sources: readonly Source[], tools: ReadonlySet<string>, name
   }
 }
 
+/** Each with the reason why the package's public interface does not do. They are bundled, so users get the tested ones. */
+const innerFilesAllowed = [
+  // uPlot documents this path for its style sheet.
+  'uplot/dist/uPlot.min.css',
+  // The public class hides the port that the router granted and the router's name, and unmaps ports when it is closed.
+  '@silentbot1/nat-api/lib/pmp/index.js',
+  '@silentbot1/nat-api/lib/upnp/index.js',
+];
+
+function checkInnerFiles(sources: readonly Source[]): void {
+  for (const { file, names, paths } of sources) {
+    const inner = names.filter((specifier) => {
+      const name = packageOf(specifier);
+      if (specifier === name || !existsSync(join(root, 'node_modules', name))) return false;
+      const { exports = {} } = readManifest(`node_modules/${name}`);
+      return !Object.keys(exports).includes(`.${specifier.slice(name.length)}`);
+    });
+    for (const specifier of [...inner, ...paths.filter((path) => /(^|\/)node_modules\//.test(path))])
+      if (!innerFilesAllowed.includes(specifier))
+        problems.push(`${file}: ${specifier} is an inner file of another package; import what that exports`);
+  }
+}
+
 const house = readManifest('.');
 for (const name of readdirSync(join(root, 'packages'))) {
   if (name.endsWith('.md')) continue;
@@ -300,9 +325,13 @@ for (const name of readdirSync(join(root, 'packages'))) {
   checkSource(name, rule, sources);
   checkCircles(name, sources);
   checkOwners(sources);
-  checkTools(readSources(`packages/${name}/test`), toolsOf(house, readManifest(`packages/${name}`)), name);
+  const tests = readSources(`packages/${name}/test`);
+  checkTools(tests, toolsOf(house, readManifest(`packages/${name}`)), name);
+  checkInnerFiles([...sources, ...tests]);
 }
-for (const folder of ['scripts', 'test']) checkTools(readSources(folder), toolsOf(house));
+const tools = ['scripts', 'test'].flatMap(readSources);
+checkTools(tools, toolsOf(house));
+checkInnerFiles([...tools, ...readSources('packages/page/browser')]);
 
 if (problems.length > 0) {
   console.error(problems.join('\n'));
