@@ -1,6 +1,7 @@
 /** The declarations of some of our packages, and of all that they mention, with relative paths between them. */
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
+import { packageFolderOf } from './bundle-notices.ts';
 
 interface TypesInit {
   readonly root: string;
@@ -12,8 +13,8 @@ interface TypesInit {
 const specifierPattern = /(\bfrom\s*|\bimport\s*\(?\s*)(['"])([^'"]+)\2/g;
 const ownPackage = /^@murmuration\/([^/]+)$/;
 
-/** Writes `<into>/<package>/…d.ts`; each package must have been compiled. Returns what else the declarations import. */
-export function writeTypes({ root, into, libraries }: TypesInit): string[] {
+/** Writes `<into>/<package>/…d.ts`; each package must have been compiled. */
+export function writeTypes({ root, into, libraries }: TypesInit): void {
   const compiled = (name: string): string => join(root, 'packages', name, 'dist/index.d.ts');
   const placeOf = (file: string): string => {
     const [name = '', , ...rest] = relative(join(root, 'packages'), file).split(sep);
@@ -21,16 +22,12 @@ export function writeTypes({ root, into, libraries }: TypesInit): string[] {
   };
   const waiting = libraries.map(compiled);
   const seen = new Set(waiting);
-  const foreign = new Set<string>();
   for (const file of waiting) {
     const text = readFileSync(file, 'utf8').replace(
       specifierPattern,
       (whole: string, before: string, quote: string, specifier: string) => {
         const [, name] = ownPackage.exec(specifier) ?? [];
-        if (name === undefined && !specifier.startsWith('.')) {
-          foreign.add(specifier);
-          return whole;
-        }
+        if (name === undefined && !specifier.startsWith('.')) return whole;
         const target =
           name === undefined ? join(dirname(file), specifier.replace(/\.[jt]s$/, '.d.ts')) : compiled(name);
         if (!seen.has(target)) {
@@ -48,5 +45,20 @@ export function writeTypes({ root, into, libraries }: TypesInit): string[] {
     mkdirSync(dirname(place), { recursive: true });
     writeFileSync(place, text.replace(/^\/\/# sourceMappingURL=.*\n?/m, ''));
   }
-  return [...foreign];
+}
+
+/** The user's compiler brings these, or npm installs them. */
+const provided = /node_modules\/(@?typescript|@types\/node|undici-types|onnxruntime-(node|common))\//;
+
+/**
+ * Copies the declarations of bundled packages to `<into>/node_modules`, where the compiler finds them and Node does not
+ * look. `files` are all that the compiler reads. Returns the copied ones, as paths from `root`.
+ */
+export function copyForeignTypes(root: string, into: string, files: readonly string[]): string[] {
+  const foreign = files
+    .map((file) => relative(root, file).replaceAll(sep, '/'))
+    .filter((file) => file.startsWith('node_modules/') && !provided.test(file));
+  const manifests = new Set(foreign.map((file) => `${packageFolderOf(file)}/package.json`));
+  for (const file of [...foreign, ...manifests]) cpSync(join(root, file), join(into, file));
+  return foreign;
 }

@@ -1,6 +1,7 @@
 /**
- * Makes `dist/`, what `npm pack` puts into the package: our own packages bundled, all others left to npm. Beside the
- * command and its child processes that is one file for each library that programs may import, with its types.
+ * Makes `dist/`, what `npm pack` puts into the package: the command, its child processes, and one file for each library
+ * that programs may import, with its types. Dependencies are bundled, so users get the versions of package-lock.json.
+ * Only native packages are left to npm.
  *
  *     node scripts/bundle.ts
  */
@@ -8,45 +9,29 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { build, type Metafile } from 'esbuild';
-import { writeTypes } from './bundle-types.ts';
+import { isDeepStrictEqual } from 'node:util';
+import { build } from 'esbuild';
+import { noticesOf } from './bundle-notices.ts';
+import { copyForeignTypes, writeTypes } from './bundle-types.ts';
+import { expectedDependencies, nativePackages } from './locked-versions.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const dist = join(root, 'dist');
-const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
-  readonly dependencies: Readonly<Record<string, string>>;
-};
-const dependencies = Object.keys(manifest.dependencies);
 
 /** Packages of ours that programs may import, as `murmuration-peer/<name>`. */
 const libraries = ['run', 'peer', 'network'];
 /** Only those who work on the protocol need it, and they have a clone. */
 const leftOut = ['@murmuration/simulator'];
 
-const packageOf = (specifier: string): string =>
-  specifier
-    .split('/')
-    .slice(0, specifier.startsWith('@') ? 2 : 1)
-    .join('/');
-
-/** npm would not install what is missing in package.json, and install for nothing what is not used. */
-function checkDependencies({ outputs }: Metafile, mentionedByTypes: readonly string[]): void {
-  const bundled = Object.values(outputs).flatMap(({ imports }) => imports);
-  const imported = [
-    ...bundled.filter(({ external }) => external).map(({ path }) => path),
-    ...mentionedByTypes,
-  ]
-    .filter((path) => !path.startsWith('node:'))
-    .map(packageOf);
-  const missing = imported.filter((name) => ![...dependencies, ...leftOut].includes(name));
-  const unused = dependencies.filter((name) => !imported.includes(name));
-  const problems = [
-    ...new Set(
-      missing.map((name) => `package.json: expected ${name} among the dependencies, it is imported`),
-    ),
-    ...unused.map((name) => `package.json: expected no dependency ${name}, nothing imports it`),
-  ];
-  if (problems.length > 0) throw new Error(problems.join('\n'));
+function checkDependencies(): void {
+  const { dependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
+    readonly dependencies: unknown;
+  };
+  const expected = expectedDependencies();
+  if (!isDeepStrictEqual(dependencies, expected))
+    throw new Error(
+      `package.json must pin the native packages and what they need, and nothing else. Set its dependencies to\n${JSON.stringify(expected, null, 2)}`,
+    );
 }
 
 /** The launcher stays as it is, since old Nodes read it; it finds `main.js` beside it. */
@@ -70,11 +55,37 @@ function copyTrainer(): void {
     });
 }
 
-function runScript(...words: readonly string[]): void {
-  const { status } = spawnSync(process.execPath, words, { cwd: root, stdio: 'inherit' });
-  if (status !== 0) throw new Error(`${words[0]} ended with ${status}`);
+/** Returns the lines that the script printed. */
+function runScript(...words: readonly string[]): string[] {
+  const { status, stdout } = spawnSync(process.execPath, words, {
+    cwd: root,
+    encoding: 'utf8',
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  if (status !== 0) throw new Error(`${words[0]} ended with ${status}\n${stdout}`);
+  return stdout.split(/\r?\n/).filter(Boolean);
 }
 
+/** Returns the files of other packages that were copied. */
+function bundleTypes(): string[] {
+  const compiler = 'node_modules/typescript/bin/tsc';
+  const into = join(dist, 'types');
+  runScript(compiler, '-b');
+  writeTypes({ root, into, libraries });
+  const entries = libraries.map((name) => join(into, name, 'index.d.ts'));
+  const listing = [
+    '--ignoreConfig',
+    '--listFilesOnly',
+    '--deduplicatePackages',
+    'false',
+    '--module',
+    'nodenext',
+  ];
+  const files = runScript(compiler, ...listing, ...entries);
+  return copyForeignTypes(root, into, files);
+}
+
+checkDependencies();
 rmSync(dist, { recursive: true, force: true });
 const { metafile } = await build({
   absWorkingDir: root,
@@ -93,13 +104,20 @@ const { metafile } = await build({
   platform: 'node',
   target: 'node22.13',
   conditions: ['murmuration-source'],
-  external: [...dependencies, ...leftOut],
+  external: [...nativePackages, ...leftOut],
+  // Bundled CommonJS packages require Node's own modules.
+  banner: {
+    js: "import { createRequire as createBundleRequire } from 'node:module'; const require = createBundleRequire(import.meta.url);",
+  },
   sourcemap: true,
+  sourcesContent: false,
   metafile: true,
   logLevel: 'warning',
 });
 writeLauncher();
 copyTrainer();
-runScript('node_modules/typescript/bin/tsc', '-b');
-runScript('scripts/build-page.mjs', join(dist, 'browser'));
-checkDependencies(metafile, writeTypes({ root, into: join(dist, 'types'), libraries }));
+const pageFiles = runScript('scripts/build-page.mjs', join(dist, 'browser'), '--list');
+writeFileSync(
+  join(dist, 'THIRD-PARTY-NOTICES.txt'),
+  noticesOf(root, [...Object.keys(metafile.inputs), ...pageFiles, ...bundleTypes()]),
+);

@@ -1,14 +1,14 @@
 /**
  * On every Linux x64 machine onnxruntime-node's install script downloads CUDA libraries, some 300 MB from a host that
  * is no registry, and fails where that cannot be reached. It leaves files alone that are there; so put empty ones there
- * before it runs, unless somebody asks for them by ONNXRUNTIME_NODE_INSTALL=cuda12.
+ * before it runs, unless somebody asks for them by ONNXRUNTIME_NODE_INSTALL=cuda12. The test of the installed package
+ * fails if another version of onnxruntime-node wants other files.
  */
 import { existsSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 
 const asked = process.env.ONNXRUNTIME_NODE_INSTALL ?? process.env.npm_config_onnxruntime_node_install;
-const platform = `${process.platform}/${process.arch}`;
 
 /** The folder of the package; none in a clone, where npm runs this before anything is installed. */
 function findRuntime() {
@@ -20,13 +20,8 @@ function findRuntime() {
 }
 
 const runtime = findRuntime();
-if (runtime !== undefined && asked === undefined) {
-  const { requirements, manifests } = createRequire(import.meta.url)(
-    join(runtime, 'script/install-metadata.js'),
-  );
-  for (const name of requirements[platform] ?? [])
-    for (const file of Object.keys(manifests[`${platform}:${name}`])) {
-      const path = join(runtime, 'bin/napi-v6', platform, file);
-      if (!existsSync(path)) writeFileSync(path, '');
-    }
-}
+if (runtime !== undefined && asked === undefined && process.platform === 'linux' && process.arch === 'x64')
+  for (const provider of ['cuda', 'shared', 'tensorrt']) {
+    const path = join(runtime, `bin/napi-v6/linux/x64/libonnxruntime_providers_${provider}.so`);
+    if (!existsSync(path)) writeFileSync(path, '');
+  }
