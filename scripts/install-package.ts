@@ -1,5 +1,5 @@
 /** Packs this checkout and installs the package as a user does: elsewhere, with the machine's own Node and npm. */
-import { execFileSync } from 'node:child_process';
+import { execSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -8,20 +8,22 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 
 /** The environment of a shell outside the checkout: nothing of the npm that runs us, no Node that it brought along. */
 export function outsideEnvironment(): NodeJS.ProcessEnv {
-  const entries = Object.entries(process.env).filter(([name]) => !/^(npm_|INIT_CWD$|NODE$)/i.test(name));
+  const entries = Object.entries(process.env).filter(
+    ([name]) => !/^(npm_|INIT_CWD$|NODE$|PATH$)/i.test(name),
+  );
   const path = (process.env.PATH ?? '')
     .split(delimiter)
     .filter((folder) => !/node_modules[\\/]|node-gyp-bin/.test(`${folder}/`));
   return { ...Object.fromEntries(entries), PATH: path.join(delimiter) };
 }
 
+/** By a shell, since npm is a batch file on Windows. */
 const npm = (args: readonly string[], cwd: string): string =>
-  execFileSync('npm', args, {
+  execSync(['npm', ...args.map((arg) => `"${arg}"`)].join(' '), {
     cwd,
     env: outsideEnvironment(),
     encoding: 'utf8',
     stdio: ['ignore', 'pipe', 'inherit'],
-    shell: process.platform === 'win32',
   });
 
 /** Returns the path of the package's archive in `folder`. */

@@ -1,109 +1,223 @@
-/** The package as a user gets it: packed, installed elsewhere, run by the machine's own Node. */
+/**
+ * The package as a user gets it: packed, installed by the README's command outside the checkout, run by the machine's own
+ * Node. Each way in and out is used once, since each loads other files, child processes or native code.
+ */
 import assert from 'node:assert/strict';
-import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { type ChildProcess, execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { text } from 'node:stream/consumers';
 import { after, before, describe, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { installInto, outsideEnvironment, packInto } from '../scripts/install-package.ts';
+import { promisify } from 'node:util';
+import { gunzipSync } from 'node:zlib';
+import OpenAI from 'openai';
+import { readFixture } from '../packages/checkpoints/test/setting.ts';
+import { type Exit, exitOf, isKind, lineOf } from '../packages/cli/test/murmur-process.ts';
+import { formats } from '../packages/documents/src/formats/formats.ts';
+import { mill } from '../packages/documents/test/setting.ts';
+import { packInto } from '../scripts/install-package.ts';
+import { documents, imageFolders, writeFiles } from './installed/data-files.ts';
+import { libraryProgram } from './installed/library-program.ts';
+import { commandsIn, createUser, isWindows } from './installed/user.ts';
+import { assertLockedVersions } from './installed/versions.ts';
+import { startMockHub } from './mock-hub.ts';
+import { writeTinyChatModel } from './tiny-chat-model.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-const scratch = mkdtempSync(join(tmpdir(), 'murmuration-installed-'));
-const empty = join(scratch, 'empty');
-const installed = join(scratch, 'installed');
-after(() => rmSync(scratch, { recursive: true, force: true }));
+const home = realpathSync(mkdtempSync(join(tmpdir(), 'murmuration-installed-')));
+const user = await createUser(home, { HF_HOME: join(home, 'hub'), HF_TOKEN: '', HF_HUB_OFFLINE: '' });
+const running = new Set<ChildProcess>();
+after(async () => {
+  await Promise.all([...running].map((child) => child.kill() && once(child, 'close')));
+  rmSync(home, { recursive: true, force: true });
+});
 
-const startTimeoutMs = 120_000;
+/** Starts the file that `murmur` stands for: on Windows the command is a batch file, which only a shell starts. */
+function start(line: string, env: NodeJS.ProcessEnv = {}): ChildProcess {
+  const args = [join(user.installed, 'dist/murmur.js'), ...line.split(' ')];
+  const child = spawn('node', args, {
+    cwd: home,
+    env: { ...user.env, ...env },
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
+  running.add(child);
+  return child.once('close', () => running.delete(child));
+}
 
-describe('the package, packed and installed into an empty folder', { timeout: 600_000 }, () => {
-  let command = '';
-  const murmur = (...args: string[]): string =>
-    execFileSync(command, args, { cwd: empty, env: outsideEnvironment(), encoding: 'utf8' });
+async function murmur(line: string, env?: NodeJS.ProcessEnv): Promise<string> {
+  const { code, stdout, stderr } = await exitOf(start(line, env));
+  assert.equal(code, 0, `murmur ${line}\n${stderr}`);
+  return stdout.trim();
+}
 
-  before(() => {
-    mkdirSync(empty);
-    command = installInto(installed, packInto(join(scratch, 'packed')), join(scratch, 'cache'));
-    const pages = ['README.md', 'packages/README.md', 'packages/cli/README.md'];
-    writeFileSync(
-      join(empty, 'text.txt'),
-      pages.map((page) => readFileSync(join(root, page), 'utf8')).join('\n'),
-    );
+const twoAtOnce = { concurrency: 2 };
+const rounds = 3;
+const text = 'text.txt';
+const peerOptions = '--listen /ip4/127.0.0.1/tcp/0 --no-mdns --on-battery --json';
+
+describe('the installed package', { timeout: 600_000 }, () => {
+  before(async () => {
+    writeFileSync(join(home, text), readFileSync(join(root, 'README.md')));
+    packInto(home);
+    await user.type(commandsIn('README.md', 'Install')[0] ?? '');
   });
 
-  test('has a command that tells its version', () => {
-    const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string };
-    assert.equal(murmur('--version').trim(), version);
+  test('has the versions of the lock file, and downloaded nothing else', () => {
+    assertLockedVersions(user.installed);
+    assert.deepEqual(user.downloads, []);
   });
 
-  test('founds a run, trains some rounds, and writes text', async () => {
-    murmur('init', '--store', 'run', '--steps', '2', '--batch', '2', '--rounds', '1000');
-    const peer = spawn(command, ['start', '--store', 'run', '--data', 'text.txt', '--no-mdns', '--json'], {
-      cwd: empty,
-      env: { ...outsideEnvironment(), DEBUG: 'murmuration:*' },
-      stdio: ['ignore', 'pipe', 'pipe'],
+  describe('as a command', twoAtOnce, () => {
+    test('prints its version', async () => {
+      const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string };
+      assert.equal((await user.type('murmur --version')).trim(), version);
     });
-    const log = text(peer.stderr);
-    const ended = new Promise<number | null>((resolve) => peer.once('exit', resolve));
-    try {
-      await certified(peer, 3);
-    } finally {
-      peer.kill('SIGINT');
-    }
-    assert.equal(await ended, 0);
-    assert.match(await log, /Z murmuration:peer:engine train\(.* took .* ms\n/);
-    const written = murmur('generate', '--store', 'run', '--prompt', 'The ', '--bytes', '10');
-    assert.match(written, /^The /);
-  });
 
-  test('brings the trainer for PyTorch along, and says where it is', () => {
-    const folder = murmur('trainer').trim();
-    assert.ok(folder.startsWith(installed), folder);
-    for (const file of ['pyproject.toml', 'murmuration_trainer/__main__.py', '../examples', '../PROTOCOL.md'])
-      assert.ok(existsSync(join(folder, file)), file);
-  });
-
-  test('offers libraries with types', () => {
-    const modules = join(installed, process.platform === 'win32' ? 'node_modules' : 'lib/node_modules');
-    const program = join(modules, 'program.ts');
-    writeFileSync(
-      program,
-      `import { createNetwork } from 'murmuration-peer/network';
-import { createPeer, type Peer } from 'murmuration-peer/peer';
-import { type FoundOptions, found } from 'murmuration-peer/run';
-export const start = (directory: string): Promise<Peer> => createPeer({ config: { directory } }, { onEvent: (event) => console.log(event.kind) });
-export const open: typeof createNetwork = createNetwork;
-export const begin = async (options: FoundOptions): Promise<string> => (await found(options)).link;
-`,
-    );
-    const compiler = join(root, 'node_modules/typescript/bin/tsc');
-    const options = ['--module', 'nodenext', '--target', 'es2024', '--strict', '--noEmit', '--types', 'node'];
-    const typeRoots = ['--typeRoots', join(root, 'node_modules/@types')];
-    writeFileSync(join(modules, 'package.json'), '{ "type": "module" }');
-    execFileSync(process.execPath, [compiler, ...options, ...typeRoots, program], {
-      cwd: modules,
-      stdio: 'inherit',
+    test('reads every format of documents', async () => {
+      writeFiles(join(home, 'documents'), documents);
+      const report = JSON.parse(await murmur('data show documents --speaker Ben --json'));
+      assert.deepEqual(report.left, []);
+      assert.equal(report.files, Object.keys(documents).length);
+      assert.deepEqual(Object.keys(report.formats).sort(), formats.map(({ name }) => name).sort());
     });
-    const imported = `import('murmuration-peer/run').then(({ found }) => console.log(typeof found))`;
-    const told = execFileSync(process.execPath, ['-e', imported], { cwd: modules, encoding: 'utf8' });
-    assert.equal(told.trim(), 'function');
+
+    test('measures an ONNX model on arrays and images', async () => {
+      const model =
+        'packages/autodiff/test/models/fixtures/exported/mobilenet-v2/script-17-train-logits.onnx.gz';
+      writeFileSync(join(home, 'classifier.onnx'), gunzipSync(readFileSync(join(root, model))));
+      await murmur('init --store images --model classifier.onnx --loss cross-entropy');
+      for (const [index, [kind, files]] of Object.entries(imageFolders).entries()) {
+        writeFiles(join(home, `images-${index}`), files);
+        const measured = await murmur(`eval --store images --data images-${index}`);
+        assert.match(measured, /^loss \d+\.\d+ .*\(20 samples\)$/, kind);
+      }
+    });
+
+    test('checks a model, and tries a GPU, each in a child process', async () => {
+      await writeTinyChatModel(join(home, 'tiny'), mill.french);
+      assert.match(await murmur('model check tiny --train lora --context 8'), /gradients/);
+      await murmur('init --store device --model tiny --context 8');
+      const peer = start(`start --store device --data ${text} --device webgpu ${peerOptions}`);
+      const { device } = await lineOf(peer, (line) => 'device' in line);
+      assert.match((device as { reason: string }).reason, /as asked for|no graphics processor/);
+      peer.kill();
+    });
+
+    test('contains the PyTorch trainer, and prints its folder', async () => {
+      const folder = await murmur('trainer');
+      assert.ok(folder.startsWith(user.installed), folder);
+      for (const file of [
+        'pyproject.toml',
+        'murmuration_trainer/__main__.py',
+        '../examples',
+        '../PROTOCOL.md',
+      ])
+        assert.ok(existsSync(join(folder, file)), file);
+    });
+  });
+
+  test('fine-tunes a Hugging Face checkpoint in a closed run', twoAtOnce, async (t) => {
+    const hub = await startMockHub(t, { 'us/tiny': { files: readFixture('llama') } });
+    await murmur(
+      `init --store run --closed --model us/tiny --train lora --context 16 --batch 2 --steps 2 --rounds ${rounds}`,
+      { HF_ENDPOINT: hub.endpoint },
+    );
+    const peer = start(`start --store run --data ${text} --no-until-end ${peerOptions}`, {
+      DEBUG: 'murmuration:*',
+    });
+    const exit: Promise<Exit> = exitOf(peer);
+    await lineOf(peer, isKind('ended')).catch(async () => assert.fail((await exit).stderr));
+
+    await Promise.all([
+      t.test('which a program follows by the libraries, with their types', useLibraries),
+      t.test('shows it on the dashboard', openDashboard),
+      t.test('serves it to an OpenAI client', serve),
+      ...Object.entries(exported).map(([line, check]) =>
+        t.test(`exports ${line}`, async () => {
+          await murmur(`export ${line} --store run`);
+          await check(line.split(' ')[0] ?? '');
+        }),
+      ),
+    ]);
+
+    peer.kill('SIGINT');
+    const { code, stderr } = await exit;
+    // Windows has no signals between processes: there this kills the peer.
+    assert.equal(code, isWindows ? null : 0);
+    assert.match(stderr, /Z murmuration:peer:engine train\(.* took .* ms\n/);
   });
 });
 
-/** Waits until the peer reports that round as certified. */
-function certified(peer: ChildProcess, round: number): Promise<void> {
-  const { promise, resolve, reject } = Promise.withResolvers<void>();
-  const timer = setTimeout(
-    () => reject(new Error(`round ${round} was not certified in time`)),
-    startTimeoutMs,
+async function generates(model: string): Promise<void> {
+  assert.match(await murmur(`generate --model ${model} --prompt The --bytes 10`), /^The./s);
+}
+
+const contains =
+  (...files: readonly string[]) =>
+  (folder: string): void => {
+    for (const file of files) assert.ok(readFileSync(join(home, folder, file)).length > 0, file);
+  };
+
+/** The arguments of each export, and what shows that it is whole. */
+const exported: Readonly<Record<string, (path: string) => unknown>> = {
+  'for-transformers': generates,
+  'model.onnx': generates,
+  'model.gguf': generates,
+  'for-peft --adapter': contains('adapter_config.json', 'adapter_model.safetensors'),
+  'for-browsers --onnx': contains('onnx/model.onnx', 'config.json', 'tokenizer.json'),
+};
+
+async function useLibraries(): Promise<void> {
+  const folder = dirname(dirname(user.installed));
+  const program = join(folder, 'program.mts');
+  writeFileSync(program, libraryProgram);
+  const node = async (...args: string[]): Promise<string> =>
+    (
+      await promisify(execFile)(process.execPath, args, { cwd: folder, env: user.env }).catch((error) =>
+        assert.fail(`${error.message}${error.stdout}`),
+      )
+    ).stdout;
+  await node(
+    join(root, 'node_modules/typescript/bin/tsc'),
+    ...['--module', 'nodenext', '--target', 'es2024', '--strict', '--noEmit', '--types', 'node'],
+    ...['--typeRoots', join(root, 'node_modules/@types'), program],
   );
-  assert.ok(peer.stdout);
-  createInterface({ input: peer.stdout }).on('line', (line) => {
-    const event = JSON.parse(line) as { kind: string; round?: number };
-    if (event.kind === 'certified' && (event.round ?? 0) >= round) resolve();
+  const { link } = JSON.parse(await murmur('link --store run --json'));
+  const printed = JSON.parse(await node(program, link));
+  assert.deepEqual([printed.round, printed.reach], [rounds, 'loopback']);
+  assert.match(printed.link, /^murmur/);
+}
+
+async function openDashboard(): Promise<void> {
+  const page = start('page --store run --listen 127.0.0.1:0');
+  assert.ok(page.stdout);
+  const { value: address } = await createInterface(page.stdout)[Symbol.asyncIterator]().next();
+  const { origin, hash } = new URL(address);
+  const expected = {
+    '/': /page\.js/,
+    '/page.js': /\/?updates/,
+    '/page.css': /\.uplot/,
+    '/icon.svg': /<svg/,
+    '/metrics': new RegExp(`^murmur_round\\{.*\\} ${rounds}$`, 'm'),
+  };
+  for (const [path, content] of Object.entries(expected)) {
+    const response = await fetch(origin + path, { headers: { authorization: `Bearer ${hash.slice(1)}` } });
+    assert.equal(response.status, 200, path);
+    assert.match(await response.text(), content);
+  }
+}
+
+async function serve(): Promise<void> {
+  const server = start('serve --store run --listen 127.0.0.1:0 --json');
+  const { url, model } = await lineOf(server, isKind('listening'));
+  const { usage } = await new OpenAI({ baseURL: String(url), apiKey: 'none' }).chat.completions.create({
+    model: String(model),
+    messages: [{ role: 'user', content: 'Where is the mill?' }],
+    max_tokens: 4,
+    temperature: 0,
   });
-  peer.once('exit', (code) => reject(new Error(`the peer ended with ${code}`)));
-  return promise.finally(() => clearTimeout(timer));
+  assert.ok(usage && usage.prompt_tokens > 0 && usage.completion_tokens > 0, JSON.stringify(usage));
 }
