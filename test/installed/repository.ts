@@ -1,0 +1,26 @@
+import { execFileSync } from 'node:child_process';
+import { cpSync, existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+const root = fileURLToPath(new URL('../..', import.meta.url));
+
+export const git = (cwd: string, ...args: readonly string[]): string =>
+  execFileSync('git', args, { cwd, encoding: 'utf8' }).trim();
+
+/** A new repository whose one commit has the files of this checkout as they are. It shares no tags with it. */
+export function copyRepository(folder: string): void {
+  const files = git(root, 'ls-files', '-z', '--cached', '--others', '--exclude-standard').split('\0');
+  for (const file of files)
+    if (file !== '' && existsSync(join(root, file))) cpSync(join(root, file), join(folder, file));
+  git(folder, 'init', '--quiet');
+  const settings = {
+    'user.name': 'Test',
+    'user.email': 'test@example.org',
+    'commit.gpgSign': 'false',
+    'tag.gpgSign': 'false',
+  };
+  for (const [name, value] of Object.entries(settings)) git(folder, 'config', name, value);
+  git(folder, 'add', '--all');
+  git(folder, 'commit', '--quiet', '--message', 'copy');
+}

@@ -1,0 +1,101 @@
+/** `npm run release` in a copy of the repository. */
+import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
+import {
+  appendFileSync,
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { after, test } from 'node:test';
+import { strFromU8, unzipSync } from 'fflate';
+import { versionPlaces } from '../scripts/set-version.ts';
+import { copyRepository, git } from './installed/repository.ts';
+import { commandsIn, createUser } from './installed/user.ts';
+
+const home = mkdtempSync(join(tmpdir(), 'murmuration-releasing-'));
+after(() => rmSync(home, { recursive: true, force: true }));
+const user = await createUser(home, { npm_config_prefer_offline: 'true' }, dirname(process.execPath));
+const copy = join(home, 'copy');
+copyRepository(copy);
+
+const version = '99.0.0';
+const files = join(copy, 'release', version);
+const read = (file: string): string => readFileSync(join(copy, file), 'utf8');
+const release = (words: string): Promise<string> => user.type(`npm run release -- ${words}`, copy);
+
+function commit(file: string, text: string): void {
+  writeFileSync(join(copy, file), text);
+  git(copy, 'commit', '--quiet', '--all', '--message', `change ${file}`);
+}
+
+async function assertRefused(words: string, reason: RegExp): Promise<void> {
+  const state = (): unknown => [
+    ...['show-ref', 'worktree list', 'status --porcelain', 'diff'].map((line) =>
+      git(copy, ...line.split(' ')),
+    ),
+    existsSync(files),
+  ];
+  const before = state();
+  await assert.rejects(release(words), reason);
+  assert.deepEqual(state(), before);
+}
+
+test('release refuses a bad version, a missing or empty entry in the changelog, and a dirty tree', async () => {
+  await assertRefused('', /Expected one version/);
+  await assertRefused('v99.0.0', /Expected one version/);
+  await assertRefused('0.5.0', /lower than the current version/);
+  await assertRefused(version, /CHANGELOG.md has no entry/);
+  const heading = `## ${version} (unreleased)\n\n`;
+  commit('CHANGELOG.md', read('CHANGELOG.md').replace(/^(?=## )/m, heading));
+  await assertRefused(version, /CHANGELOG.md has no entry/);
+  commit('CHANGELOG.md', read('CHANGELOG.md').replace(heading, `${heading}- News.\n\n`));
+  appendFileSync(join(copy, 'README.md'), 'More.\n');
+  await assertRefused(version, /uncommitted changes/);
+  git(copy, 'checkout', '--quiet', 'README.md');
+});
+
+test('release changes nothing when a step fails', async () => {
+  const project = 'packages/trainer/python/pyproject.toml';
+  const whole = read(project);
+  commit(project, `${whole}[broken\n`);
+  await assertRefused(version, /No release was made.*pip wheel/);
+  commit(project, whole);
+});
+
+test('release commits and tags the version, and builds a tarball and a wheel with their checksums', async () => {
+  const before = git(copy, 'rev-parse', 'HEAD');
+  await release(version);
+  assert.equal(git(copy, 'describe'), `v${version}`);
+  assert.equal(git(copy, 'rev-parse', 'HEAD~'), before);
+  assert.equal(git(copy, 'status', '--porcelain'), '');
+  assert.equal(git(copy, 'worktree', 'list').split('\n').length, 1);
+  for (const [file, pattern] of Object.entries(versionPlaces))
+    assert.deepEqual(new Set(read(file).match(pattern)), new Set([version]), file);
+  assert.match(read('CHANGELOG.md'), /^## 99\.0\.0 \(\d{4}-\d\d-\d\d\)$/m);
+
+  const [tarball, wheel] = [
+    `murmuration-peer-${version}.tgz`,
+    `murmuration_trainer-${version}-py3-none-any.whl`,
+  ];
+  const bytesOf = (name: string): Buffer => readFileSync(join(files, name));
+  assert.deepEqual(readdirSync(files).sort(), ['SHA256SUMS', tarball, wheel]);
+  assert.deepEqual(
+    bytesOf('SHA256SUMS').toString().trim().split('\n').sort(),
+    [tarball, wheel]
+      .map((name) => `${createHash('sha256').update(bytesOf(name)).digest('hex')}  ${name}`)
+      .sort(),
+  );
+  const main = unzipSync(bytesOf(wheel))['murmuration_trainer/__main__.py'] ?? new Uint8Array();
+  assert.equal(strFromU8(main), read('packages/trainer/python/murmuration_trainer/__main__.py'));
+
+  const [install = ''] = commandsIn('README.md', 'Install');
+  await user.type(install.replace(/\d+\.\d+\.\d+/, version), files);
+  assert.equal((await user.type('murmur --version')).trim(), version);
+  await assertRefused(version, /The tag v99.0.0 exists/);
+});
