@@ -4,7 +4,6 @@ import { cpSync, globSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFil
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { after, before, describe, type TestContext, test } from 'node:test';
-import { packInto } from '../scripts/install-package.ts';
 import { copyRepository } from './installed/repository.ts';
 import { commandsIn, createUser, type User } from './installed/user.ts';
 import { assertLockedVersions } from './installed/versions.ts';
@@ -35,11 +34,12 @@ async function assertWorks(user: User, murmur: string, folder?: string): Promise
 }
 
 describe('the install commands', { skip }, () => {
-  let packed = '';
+  const packed = join(repository, tarball);
   before(async () => {
     await writeTinyChatModel(model, 'The mill is old.');
     copyRepository(repository);
-    packed = packInto(scratch);
+    const packer = await createUser(join(scratch, 'packer'), { npm_config_prefer_offline: 'true' });
+    await packer.type('npm pack', repository);
   });
 
   for (const [npm, scripts] of Object.entries(policies))

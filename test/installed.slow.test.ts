@@ -58,7 +58,7 @@ const rounds = 3;
 const text = 'text.txt';
 const peerOptions = '--listen /ip4/127.0.0.1/tcp/0 --no-mdns --on-battery --json';
 
-describe('the installed package', { timeout: 600_000 }, () => {
+describe('the installed package', () => {
   before(async () => {
     writeFileSync(join(home, text), readFileSync(join(root, 'README.md')));
     packInto(home);
