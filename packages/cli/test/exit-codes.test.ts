@@ -47,7 +47,7 @@ describe('the exit code of what runs until somebody stops it', () => {
     test(`murmur ${command} ends with 0`, bounded, async () => {
       const server = startMurmur([command, '--store', store, ...options]);
       const exit = exitOf(server);
-      server.stdout?.once('data', () => setTimeout(() => server.kill('SIGTERM'), 500));
+      server.stdout?.once('data', () => server.kill('SIGTERM'));
       const { code, stderr } = await exit;
       assert.equal(code, 0, stderr);
     });

@@ -59,10 +59,11 @@ async function showOwn({ store, listen, peerListen, mdns, open }: PageOptions): 
   const served = isThere ? found : undefined;
   const page = served ? undefined : await openOwnPage({ store, ...listen });
   const address = served ?? page?.address ?? '';
+  // Whoever reads the address may send a signal at once.
+  const stopped = page && untilStopped(() => page.close());
   console.log(address);
   if (open && process.stdout.isTTY) openInBrowser(address);
-  if (!page) return;
-  await untilStopped(() => page.close());
+  await stopped;
 }
 
 /**

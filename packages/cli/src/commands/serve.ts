@@ -89,14 +89,15 @@ async function serve(options: ServeOptions): Promise<void> {
       onFault: (error) => console.error(error),
     });
     const { round } = await model.newest();
+    const closed = Promise.withResolvers<void>();
+    const close = (): Promise<void> => endpoint.close().then(closed.resolve, closed.reject);
+    if (options.whileStdinOpen) process.stdin.resume().once('end', () => void close());
+    // Whoever reads the address may send a signal at once.
+    const signals = stopOnSignals(close);
     // Whoever gave a key need not find it in a log.
     const madeKey = key === undefined ? endpoint.key : undefined;
     if (json) say({ kind: 'listening', url: endpoint.url, model: endpoint.model, round, key: madeKey });
     else tellStart(endpoint, round, madeKey);
-    const closed = Promise.withResolvers<void>();
-    const close = (): Promise<void> => endpoint.close().then(closed.resolve, closed.reject);
-    if (options.whileStdinOpen) process.stdin.resume().once('end', () => void close());
-    const signals = stopOnSignals(close);
     await closed.promise;
     signals.dispose();
   } finally {
