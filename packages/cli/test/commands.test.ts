@@ -158,10 +158,9 @@ describe('murmur', () => {
       round: number;
     };
     assert.deepEqual([running.pid, running.round], [peer.pid, 4]);
-    const started = performance.now();
+    const exit = exitOf(peer);
     peer.kill('SIGINT');
-    await new Promise((resolve) => peer.once('close', resolve));
-    assert.ok(performance.now() - started < 10_000, 'Ctrl-C took too long');
+    assert.equal((await exit).code, 0);
     const { stdout } = await runMurmur('status', '--store', store);
     assert.match(stdout, /peer +12D3\S+ \(member\)\n[\s\S]*epoch +0\nmembers +1\n/);
 

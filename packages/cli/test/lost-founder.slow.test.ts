@@ -3,9 +3,9 @@ import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { createPeer, type Peer, type PeerEvent } from '@murmuration/peer';
 import { parseRunLink } from '@murmuration/run';
+import { until } from '../../../test/until.ts';
 import { type Exit, runMurmur } from './murmur-process.ts';
 
 const bounded = { timeout: 240_000 };
@@ -53,10 +53,7 @@ describe('a run of two institutions', () => {
   test(
     'survives the loss of one: the other goes on by a spare key, newcomers join, and who comes back is a guest',
     bounded,
-    async ({ signal }) => {
-      const until = async (condition: () => boolean): Promise<void> => {
-        while (!condition()) await sleep(50, undefined, { signal });
-      };
+    async () => {
       const other = (await murmur('id', '--store', at('b'))).stdout.trim();
       const founding = ['--founder', other, ...tiny];
       const founded = await murmur(
@@ -73,7 +70,9 @@ describe('a run of two institutions', () => {
 
       const a = await start('a', link);
       const b = await start('b', link, a.peer);
-      await until(() => [a, b].every(({ peer }) => peer.status().round >= 2));
+      await until('both have certified two rounds', () =>
+        [a, b].every(({ peer }) => peer.status().round >= 2),
+      );
       await stop(b.peer);
       cpSync(at('b'), at('old-b'), { recursive: true });
       rmSync(at('b'), { recursive: true });
@@ -83,7 +82,10 @@ describe('a run of two institutions', () => {
       assert.match(signed.stderr, /complete: start this peer/);
       const [, round = ''] = /after round (\d+)/.exec(signed.stderr) ?? [];
       const left = await start('a', link);
-      await until(() => left.peer.status().round >= Number(round) + 3);
+      await until(
+        'the founder that is left certifies alone',
+        () => left.peer.status().round >= Number(round) + 3,
+      );
 
       const refused = await runMurmur(
         'recover',
@@ -95,16 +97,21 @@ describe('a run of two institutions', () => {
       );
       assert.match(refused.stderr, /the spare key has let 12D3KooW.* go on after round \d+ already/);
       const back = await start('old-b', link, left.peer);
-      await until(() => back.events.some(({ kind }) => kind === 'retired'));
-      await until(() => back.peer.status().round >= Number(round) + 3);
+      await until('the old key is retired', () => back.events.some(({ kind }) => kind === 'retired'));
+      await until('the returned founder follows', () => back.peer.status().round >= Number(round) + 3);
       assert.equal(back.peer.status().role, 'guest');
 
       const newcomer = (await murmur('id', '--store', at('c'))).stdout.trim();
       const invited = JSON.parse((await murmur('invite', newcomer, '--store', at('a'), '--json')).stdout);
       const c = await start('c', (invited as { link: string }).link, left.peer);
-      await until(() => c.peer.status().role === 'member' && c.peer.status().phase === 'running');
+      await until(
+        'the newcomer is a member',
+        () => c.peer.status().role === 'member' && c.peer.status().phase === 'running',
+      );
       const joined = c.peer.status().round;
-      await until(() => [left, back, c].every(({ peer }) => peer.status().round > joined));
+      await until('all three certify', () =>
+        [left, back, c].every(({ peer }) => peer.status().round > joined),
+      );
       assert.deepEqual(
         [left, back, c].map(({ peer }) => peer.status().members),
         [2, 2, 2],
@@ -115,23 +122,25 @@ describe('a run of two institutions', () => {
   test(
     'goes on as a new run from the common model where there is no spare key, by the commands of status',
     bounded,
-    async ({ signal }) => {
-      const until = async (condition: () => boolean): Promise<void> => {
-        while (!condition()) await sleep(50, undefined, { signal });
-      };
+    async () => {
       const other = (await murmur('id', '--store', at('lost'))).stdout.trim();
       const founded = await murmur('init', '--store', at('left'), '--json', '--founder', other, ...tiny);
       assert.match(founded.stderr, /warning: .*both founders .*--spare drawer\.key/s);
       const { link } = JSON.parse(founded.stdout) as { link: string };
       const left = await start('left', link);
       const lost = await start('lost', link, left.peer);
-      await until(() => [left, lost].every(({ peer }) => peer.status().round >= 2));
+      await until('both have certified two rounds', () =>
+        [left, lost].every(({ peer }) => peer.status().round >= 2),
+      );
       await stop(lost.peer);
       rmSync(at('lost'), { recursive: true });
-      await until(() => left.peer.status().connected === 0);
-      await sleep(2_000, undefined, { signal });
+      await until('the other founder is gone', () => left.peer.status().connected === 0);
+      const status = () => murmur('status', '--store', at('left'));
+      await until('status names a missing member', async () =>
+        /missing +member/.test((await status()).stdout),
+      );
 
-      const told = await murmur('status', '--store', at('left'));
+      const told = await status();
       assert.match(told.stdout, new RegExp(`missing +member ${other} missing since .*no round is certified`));
       await stop(left.peer);
       const model = at('our-model');

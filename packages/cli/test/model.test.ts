@@ -175,8 +175,11 @@ describe('a model from a file', () => {
     const late = run('model', 'check', file, '--time-limit', '3');
     assert.equal(late.status, 1);
     assert.match(late.stdout, /cannot be checked: expected the check to end within 3 s/);
-    const check = spawn(process.execPath, [murmur, 'model', 'check', file], { stdio: 'ignore' });
-    setTimeout(() => check.kill('SIGINT'), 8_000);
+    const tellsSpawn = `import { subscribe } from 'node:diagnostics_channel'; subscribe('child_process', () => console.log('spawned'));`;
+    const preload = `--import=data:text/javascript,${encodeURIComponent(tellsSpawn)}`;
+    const check = spawn(process.execPath, [preload, murmur, 'model', 'check', file]);
+    await once(check.stdout, 'data');
+    check.kill('SIGINT');
     const [exitCode] = await once(check, 'exit');
     assert.equal(exitCode, 130);
   });

@@ -47,11 +47,9 @@ test('murmur hands its arguments to main and exits with what main says', (contex
   }
 });
 
-test('murmur ends soon after main even if something still holds the process', (context) => {
+test('murmur ends after main even if something still holds the process', (context) => {
   const entry = entryWith(context, `setInterval(() => {}, 1_000); export const main = async () => 3;`);
-  const started = performance.now();
   assert.equal(run(entry).status, 3);
-  assert.ok(performance.now() - started < 60_000);
 });
 
 test('murmur keeps silent about SQLite being experimental, and about nothing else', (context) => {

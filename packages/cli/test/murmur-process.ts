@@ -12,11 +12,30 @@ export interface Exit {
   readonly stderr: string;
 }
 
+/**
+ * A stop after Ctrl-C is cut off after 2 s, which a busy machine may need. This module postpones the timers that signal
+ * handlers set, so that a test sees how the stop itself ends. `terminal/signals.test.ts` tests the deadline.
+ */
+const withoutStopDeadline = `data:text/javascript,${encodeURIComponent(`
+  const { emit } = process;
+  const { setTimeout } = globalThis;
+  process.emit = function (name, ...values) {
+    if (name !== 'SIGINT' && name !== 'SIGHUP') return emit.call(this, name, ...values);
+    globalThis.setTimeout = (late) => setTimeout(late, 120_000);
+    try {
+      return emit.call(this, name, ...values);
+    } finally {
+      globalThis.setTimeout = setTimeout;
+    }
+  };`)}`;
+
 /** Peers train on battery, too: whoever runs the tests may have nothing else. */
 export function startMurmur(args: readonly string[]): ChildProcess {
   const trains = args[0] === 'start' || args[0] === 'join';
   const all = trains ? [...args, '--on-battery'] : args;
-  return spawn(process.execPath, [murmur, ...all], { stdio: ['ignore', 'pipe', 'pipe'] });
+  return spawn(process.execPath, [`--import=${withoutStopDeadline}`, murmur, ...all], {
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
 }
 
 /** What a process said, once it has ended. */

@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { setTimeout as delay } from 'node:timers/promises';
 import OpenAI from 'openai';
+import { until } from '../../../test/until.ts';
 import { parseListening } from '../src/commands/listening.ts';
 import { type ConversingRun, foundConversingRun } from './conversing-run.ts';
 import { exitOf, isKind, lineOf, runMurmur, startMurmur } from './murmur-process.ts';
@@ -61,19 +61,21 @@ test('the official client talks to a model while its peer trains', { timeout: 30
     code: 'context_length_exceeded',
   });
 
-  const leave = new AbortController();
-  const many = client.completions.create(
-    { model, prompt: 'what ', n: 128, max_tokens: 50 },
-    { signal: leave.signal },
-  );
-  setTimeout(() => leave.abort(), 200);
-  await assert.rejects(many, OpenAI.APIUserAbortError);
+  const many = await client.completions.create({
+    model,
+    prompt: 'what ',
+    n: 128,
+    max_tokens: 50,
+    stream: true,
+  });
+  for await (const _ of many) break;
 
   await certified(roundIn(first.model) + 2);
-  // The folder is looked into twice a second.
-  await delay(1_000);
-  const later = await client.chat.completions.create(ask);
-  assert.ok(roundIn(later.model) > roundIn(first.model), `${first.model}, then ${later.model}`);
+  let later = first;
+  await until('a later round is served', async () => {
+    later = await client.chat.completions.create(ask);
+    return roundIn(later.model) > roundIn(first.model);
+  });
   assert.notEqual(later.system_fingerprint, first.system_fingerprint);
 
   peer.kill('SIGINT');

@@ -18,12 +18,20 @@ async function open(t: TestContext) {
   return { directory, model };
 }
 
-test('createModelProcess makes one sample for all who look within a minute', async (t) => {
+test('createModelProcess makes one sample for all who look within a minute, and continues prompts', async (t) => {
   const { model } = await open(t);
   const [first, second] = await Promise.all([model.sample(), model.sample()]);
   assert.equal(first, second);
   assert.ok(first.text.length > 0);
   assert.equal(first.round, 0);
+
+  // A sampled text may end at once; four of them do not all.
+  let written = '';
+  const onText = (text: string): void => {
+    written += text;
+  };
+  await Promise.all(['a', 'b', 'c', 'd'].map((prompt) => model.write(prompt, { signal: t.signal, onText })));
+  assert.ok(written.length > 0);
 });
 
 test('createModelProcess makes no sample where the owner gives the peer less memory than that takes', async (t) => {

@@ -6,33 +6,35 @@ import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 
-/** What a busy machine needs for something that takes no time. */
-const soonMs = 30_000;
-
 const signalsModule = pathToFileURL(join(import.meta.dirname, '../../src/terminal/signals.ts')).href;
 
 /** A process that runs for ever unless `stop` ends it; resolves when its handlers are in place. */
-async function start(context: TestContext, stop: string) {
+async function start(context: TestContext, stop: string, prelude = '') {
   const script = `import { stopOnSignals } from ${JSON.stringify(signalsModule)};
+    ${prelude}
     const work = setInterval(() => undefined, 1_000);
     const watch = stopOnSignals(${stop});
     process.stdout.write('ready');`;
-  const child = spawn(process.execPath, [...process.execArgv, '--input-type=module', '--eval', script], {
-    stdio: ['ignore', 'pipe', 'pipe'],
-    cwd: import.meta.dirname,
-  });
+  const child = spawn(
+    process.execPath,
+    [...process.execArgv, '--no-warnings', '--input-type=module', '--eval', script],
+    {
+      stdio: ['ignore', 'pipe', 'pipe'],
+    },
+  );
   context.after(() => child.kill('SIGKILL'));
   const errors = text(child.stderr);
   await once(child.stdout, 'data');
-  const started = performance.now();
   const ended = once(child, 'exit').then(async ([exitCode, signal]) => ({
     exitCode,
     signal,
-    tookMs: performance.now() - started,
     errors: await errors,
   }));
   return { child, ended };
 }
+
+/** A prelude after which time passes in the process only by `timers.tick`. */
+const mockTimers = `const { timers } = (await import('node:test')).mock; timers.enable({ apis: ['setTimeout'] });`;
 
 for (const [signal, expected] of [
   ['SIGINT', 130],
@@ -43,9 +45,8 @@ for (const [signal, expected] of [
     const stop = `async () => { process.stdout.write('stopped'); clearInterval(work); watch.dispose(); }`;
     const { child, ended } = await start(context, stop);
     child.kill(signal);
-    const { exitCode, tookMs, errors } = await ended;
+    const { exitCode, errors } = await ended;
     assert.equal(exitCode, expected);
-    assert.ok(tookMs < soonMs, `${tookMs} ms`);
     assert.match(errors, /once more to stop at once/);
     assert.doesNotMatch(errors, /not stopped within/);
   });
@@ -58,32 +59,27 @@ test('stopOnSignals tells that it stops where it is asked to', async (context) =
   assert.equal(errors, 'told: stopping; once more to stop at once\n');
 });
 
-test('stopOnSignals ends the process after 2 s when stop never comes back', async (context) => {
-  const { child, ended } = await start(context, '() => new Promise(() => undefined)');
-  child.kill('SIGINT');
-  const { exitCode, tookMs, errors } = await ended;
-  assert.equal(exitCode, 130);
-  assert.ok(tookMs > 1_900 && tookMs < soonMs, `${tookMs} ms`);
-  assert.match(errors, /not stopped within 2 s/);
-});
-
-test('stopOnSignals waits longer for what takes long', async (context) => {
-  const stop = `() => new Promise((resolve) => setTimeout(resolve, 2_500)).then(() => { clearInterval(work); watch.dispose(); })`;
-  const { child, ended } = await start(context, `${stop}, undefined, () => true`);
-  child.kill('SIGINT');
-  const { tookMs, errors } = await ended;
-  assert.ok(tookMs > 2_400, `${tookMs} ms`);
-  assert.doesNotMatch(errors, /not stopped within/);
-});
+for (const [signal, expected, takesLong, seconds] of [
+  ['SIGINT', 130, false, 2],
+  ['SIGTERM', 143, false, 25],
+  ['SIGINT', 130, true, 60],
+] as const)
+  test(`stopOnSignals ends the process ${seconds} s after ${signal} when a ${takesLong ? 'long ' : ''}stop never comes back`, async (context) => {
+    const stop = `() => { timers.tick(${1_000 * seconds - 1}); console.error('1 ms left'); timers.tick(1); process.exit(9); }`;
+    const { child, ended } = await start(context, `${stop}, undefined, () => ${takesLong}`, mockTimers);
+    child.kill(signal);
+    const { exitCode, errors } = await ended;
+    assert.equal(exitCode, expected);
+    assert.ok(errors.endsWith(`1 ms left\nnot stopped within ${seconds} s, ending now\n`), errors);
+  });
 
 test('stopOnSignals ends the process at once on the second signal', async (context) => {
-  const { child, ended } = await start(context, '() => process.stdout.write("stopping")');
+  const { child, ended } = await start(context, '() => process.stdout.write("stopping")', mockTimers);
   child.kill('SIGINT');
   await once(child.stdout, 'data');
   child.kill('SIGINT');
-  const { exitCode, tookMs, errors } = await ended;
+  const { exitCode, errors } = await ended;
   assert.equal(exitCode, 130);
-  assert.ok(tookMs < soonMs, `${tookMs} ms`);
   assert.doesNotMatch(errors, /not stopped within/);
 });
 
