@@ -4,8 +4,9 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { openStore } from '@murmuration/store';
+import { until } from './until.ts';
 
 const murmur = fileURLToPath(new URL('../packages/cli/bin/murmur.js', import.meta.url));
 
@@ -42,6 +43,16 @@ function processesOf(folder: string): string[] {
     });
 }
 
+/** Bytes of each delta that a peer has sent. */
+function deltaSizes(directory: string): number[] {
+  const store = openStore({ directory, readOnly: true });
+  try {
+    return store.sent().flatMap(({ kind, size }) => (kind === 'delta' && size ? [size] : []));
+  } finally {
+    store.close();
+  }
+}
+
 describe('murmur demo', () => {
   let directory = '';
   /** One for all, so that its text is prepared once. */
@@ -61,7 +72,8 @@ describe('murmur demo', () => {
       roots: Record<string, string>;
       rounds: number;
       bitsPerByte: Record<string, { common: number; solo: number | null }>;
-      bytes: { timesSmaller: number };
+      bytes: { timesSmaller: number; sentPerPeer: number; dataParallelPerPeer: number };
+      peers: { fr: { steps: number; dataParallel: number } };
       killed: { endedEqual: boolean };
       late: { endedEqual: boolean };
       exported: string;
@@ -71,8 +83,16 @@ describe('murmur demo', () => {
     assert.equal(new Set(Object.values(result.roots)).size, 1);
     assert.equal(result.rounds, 4);
     assert.ok(result.killed.endedEqual && result.late.endedEqual);
-    // Four rounds also carry what peers say of themselves meanwhile: 107 times on an idle machine, less on a busy one.
-    assert.ok(result.bytes.timesSmaller > 60, `${result.bytes.timesSmaller}`);
+    const { timesSmaller, sentPerPeer, dataParallelPerPeer } = result.bytes;
+    assert.equal(timesSmaller, dataParallelPerPeer / sentPerPeer);
+    // That ratio counts gossip, which grows with the time that the run takes. The size of a delta does not.
+    const { fr } = result.peers;
+    const roundOfGradients = (fr.dataParallel / fr.steps) * (20 / result.rounds);
+    const sizes = Object.keys(result.roots).flatMap((language) =>
+      deltaSizes(join(folder, 'peers', language)),
+    );
+    const toFourPeers = 4 * Math.max(...sizes);
+    assert.ok(toFourPeers > 0 && roundOfGradients > 120 * toFourPeers, `${roundOfGradients} and ${sizes}`);
     for (const { common } of Object.values(result.bitsPerByte))
       assert.ok(common > 0 && common < 8, `${common}`);
     assert.ok(existsSync(result.exported));
@@ -82,12 +102,14 @@ describe('murmur demo', () => {
   });
 
   test('that is terminated leaves no process behind', { timeout: 180_000 }, async () => {
-    const exit = await run(['demo', '--steps', '60', '--directory', folder], (child) => {
-      setTimeout(() => child.kill('SIGTERM'), 6_000);
-    });
-    assert.equal(exit.code, 143);
-    // What was killed is gone a moment later where the machine is busy.
-    for (let waited = 0; processesOf(folder).length > 0 && waited < 100; waited++) await sleep(100);
-    assert.deepEqual(processesOf(folder), []);
+    const started = Promise.withResolvers<ChildProcess>();
+    const exit = run(['demo', '--steps', '60', '--directory', folder], started.resolve);
+    await until('the demo and its first peers run', () => processesOf(folder).length >= 3);
+    (await started.promise).kill('SIGTERM');
+    assert.equal((await exit).code, 143);
+    await until(
+      () => `${processesOf(folder)} have ended`,
+      () => processesOf(folder).length === 0,
+    );
   });
 });

@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { after, before, describe, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { pmpMs } from '../packages/network/src/defaults.ts';
 import { Internet, otherWaysOut } from './harness/internet/internet.ts';
 import { whyNoNamespaces } from './harness/lan/lan.ts';
 
@@ -43,6 +44,11 @@ with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as it:
     it.connect(('192.168.1.1', 5351))
     it.send(struct.pack('!BBHHHI', 0, 2, 0, 4150, 5000, 3600))
     print(*struct.unpack('!xxHxxxxxxHxxxx', it.recv(100)))`;
+/** The same, but it takes only an answer that has come before that to a later connection through the router. */
+const mapPortInVain = mapPort.replace(
+  '    print(',
+  "    socket.create_connection(('45.33.1.1', 4150), 30).close()\n    it.setblocking(False)\n    print(",
+);
 
 describe('the routers of a small internet', { skip: reason ?? false }, () => {
   const servers: ChildProcess[] = [];
@@ -118,7 +124,7 @@ describe('the routers of a small internet', { skip: reason ?? false }, () => {
     await assertDropped('unasked', ['university', '81.2.3.4', 5000]);
     assert.equal(python('desktop', mapPort).trim(), '0 5000');
     assert.equal(seenAs('university', '81.2.3.4', 5000), '45.33.1.1');
-    assert.throws(() => python('tablet', mapPort.replace('settimeout(30)', 'settimeout(0.5)')), /timed out/);
+    assert.throws(() => python('tablet', mapPortInVain), /BlockingIOError/);
   });
 
   test('open a port by UPnP for the client that peers use', async () => {
@@ -126,11 +132,12 @@ describe('the routers of a small internet', { skip: reason ?? false }, () => {
     const module = fileURLToPath(
       new URL('../packages/network/src/addresses/port-mapping.ts', import.meta.url),
     );
-    // The client gives up after seconds, which a busy machine may need.
+    // The client gives up on UPnP after seconds, which a busy machine may need: those timers are postponed.
     const program = `
       const { mapPort } = await import(${JSON.stringify(module)});
-      let mapping;
-      do mapping = await mapPort(4150, new AbortController().signal); while (!mapping.address);
+      const { setTimeout } = globalThis;
+      globalThis.setTimeout = (late, ms, ...values) => setTimeout(late, ms > 1_000 && ms !== ${pmpMs} ? 120_000 : ms, ...values);
+      const mapping = await mapPort(4150, new AbortController().signal);
       console.log(JSON.stringify(mapping));
       process.exit(0);`;
     const [command = '', ...rest] = internet.launcher('tractor');

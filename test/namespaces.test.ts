@@ -40,10 +40,6 @@ describe('three peers in network namespaces', { skip: reason ?? false }, () => {
       const onNews = (): void => undefined;
       const plan = { peers, roundsBefore: 2, partitionMs, roundsAfter: 2, onNews };
       const result = await playPartition(fleet, lan, plan);
-      assert.ok(
-        result.connectMs > 190,
-        `a round trip takes 200 ms, a connection took ${result.connectMs} ms`,
-      );
       assert.ok(result.before >= 2 && result.during.larger >= 1 && result.after >= 2, JSON.stringify(result));
       assert.ok(result.during.smaller <= 1, 'one peer of three certifies at most what was on its way');
       assert.equal(result.equalRoots, true);
@@ -57,6 +53,25 @@ describe('three peers in network namespaces', { skip: reason ?? false }, () => {
       fleet?.remove();
     }
     assert.deepEqual(ownNamespaces(), []);
+  });
+
+  test('the switch delivers a frame after its delay and the time on a slow link', () => {
+    const program = `
+import os, select
+from switch import Port, Switch
+def port(bits_per_second):
+    it = Port.__new__(Port)
+    it.out, it.fd = os.pipe()
+    it.bits_per_second, it.group, it.free_at = bits_per_second, 0, {'up': 0.0, 'down': 0.0}
+    return it
+slow, fast = port(8_000), port(None)
+switch = Switch([slow, fast], 0.1, 0, '1')
+switch.arrived(slow, bytes(6) + bytes([1] * 44), 0)
+for now in (0.149, 0.151):
+    switch.perform_due(now)
+    print(len(select.select([fast.out], [], [], 0)[0]))`;
+    const cwd = join(import.meta.dirname, 'harness/lan');
+    assert.equal(execFileSync('python3', ['-B', '-c', program], { cwd, encoding: 'utf8' }), '0\n1\n');
   });
 
   test('Lan removes its namespaces after a failure too', async () => {

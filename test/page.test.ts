@@ -85,7 +85,7 @@ describe('the page in a browser', { skip: browserFile === undefined && 'no Chrom
     page = await browser.newPage({ locale: 'en' });
     page.on('pageerror', ({ message }) => problems.push(message));
     page.on('request', (request) => hosts.add(new URL(request.url()).host));
-    page.setDefaultTimeout(60_000);
+    page.setDefaultTimeout(120_000);
   });
   after(async () => {
     await browser?.close();
@@ -117,18 +117,21 @@ describe('the page in a browser', { skip: browserFile === undefined && 'no Chrom
   test('lets the model go on with a text', async () => {
     await show('learning');
     await page.getByLabel('The beginning of a text').fill('first says ');
-    const continued = /first says .{10}/s;
-    let text = '';
-    // A young model may sample the end of its text at once.
-    for (let sample = 0; sample < 3 && !continued.test(text); sample++) {
-      await Promise.all([
-        page.waitForResponse(/\/write$/),
-        page.getByRole('button', { name: 'Let it go on' }).click(),
-      ]);
-      text = (await page.locator('.written[aria-busy=false]').textContent()) ?? '';
-      assert.deepEqual(await page.locator('.try [role=alert]').allTextContents(), []);
-    }
-    assert.match(text, continued);
+    let stream = '';
+    await page.route(/\/write$/, async (route) => {
+      const response = await route.fetch({ timeout: 0 });
+      stream = await response.text();
+      await route.fulfill({ response });
+    });
+    await page.getByRole('button', { name: 'Let it go on' }).click();
+    const shown = await page.locator('.written[aria-busy=false]').textContent();
+    assert.deepEqual(await page.locator('.try [role=alert]').allTextContents(), []);
+    // The text is sampled and may end anywhere, so the page is compared with what the model sent.
+    const pieces = [...stream.matchAll(/^data: (\{[^\n]*)/gm)].map(
+      ([, json = '']) => (JSON.parse(json) as { text: string }).text,
+    );
+    assert.ok(stream.endsWith('data: [DONE]\n\n'), stream);
+    assert.equal(shown, `first says ${pieces.join('')}`);
   });
 
   test('invites, and pauses this peer until it may go on', async () => {

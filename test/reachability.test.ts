@@ -7,6 +7,7 @@ import type { NetworkInit } from '@murmuration/network';
 import { Internet } from './harness/internet/internet.ts';
 import type { NodeState } from './harness/internet/node.ts';
 import { whyNoNamespaces } from './harness/lan/lan.ts';
+import { until as untilSo } from './until.ts';
 
 const reason = whyNoNamespaces();
 if (reason) console.log(`skipping nodes on a small internet: ${reason}`);
@@ -15,8 +16,6 @@ const line = { delayMs: 10, upBitsPerSecond: 20e6, downBitsPerSecond: 50e6 };
 const script = fileURLToPath(new URL('harness/internet/node.ts', import.meta.url));
 const hosts = ['university', 'hospital', 'ipv6', 'mapped', 'home', 'container'] as const;
 type Host = (typeof hosts)[number];
-/** Everything here takes seconds; the machine may be busy. */
-const withinMs = 60_000;
 /** After this long the others have closed their connections to whoever does not answer. */
 const sleepMs = 40_000;
 
@@ -44,10 +43,8 @@ describe('nodes on a small internet', { skip: reason ?? false, concurrency: fals
     });
     processes.push(child);
   };
-  const until = async (what: string, isSo: () => boolean): Promise<void> => {
-    for (const end = performance.now() + withinMs; !isSo(); await sleep(100))
-      if (performance.now() > end) assert.fail(`${what}: ${JSON.stringify([...states])}`);
-  };
+  const until = (what: string, isSo: () => boolean): Promise<void> =>
+    untilSo(() => `${what}: ${JSON.stringify([...states])}`, isSo);
   const stateOf = (host: Host): NodeState => states.get(host) as NodeState;
   const hears = (host: Host, other: Host): boolean => stateOf(host).heard.includes(stateOf(other).peer);
   const allHearAll = (): boolean =>
@@ -131,7 +128,8 @@ describe('nodes on a small internet', { skip: reason ?? false, concurrency: fals
 
   test('come back by themselves on another network', async () => {
     await internet.move('home', 'hotspot');
-    await sleep(6_000);
+    for (const child of processes) child.kill('SIGUSR2');
+    await until('earlier messages are forgotten', () => hosts.every((host) => stateOf(host).era === 1));
     await until('all hear all', allHearAll);
   });
 
@@ -140,6 +138,7 @@ describe('nodes on a small internet', { skip: reason ?? false, concurrency: fals
     await internet.unplug('house');
     asleep?.kill('SIGSTOP');
     await until('the others miss both', () => !hears('university', 'mapped') && !hears('university', 'ipv6'));
+    // biome-ignore lint/plugin: the length of the outage is the input; the test then waits for the recovery
     await sleep(sleepMs);
     await internet.plug('house');
     asleep?.kill('SIGCONT');

@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { type EvaluationSet, encodeSet, shippedSet } from '@murmuration/evaluations';
 import { evaluationsIn, type LogRound, readLog, release, saveModel } from '@murmuration/run';
 import { createStage, type StagedPeer } from '../packages/peer/test/stage.ts';
+import { until } from './until.ts';
 
 const bounded = { timeout: 240_000 };
 const text = encodeSet({
@@ -101,11 +102,7 @@ test('founders release the last state of a run by what their own peers measured'
   await Promise.all([first.hasEndedAt(3), second.hasEndedAt(3)]);
   const isMeasured = async (directory: string): Promise<boolean> =>
     (await release({ directory }).catch(() => undefined))?.round === 3;
-  for (const index of [0, 1])
-    for (let attempt = 0; !(await isMeasured(run.store(index))); attempt++) {
-      assert.ok(attempt < 100, 'the last state is measured');
-      await new Promise((resolve) => setTimeout(resolve, 100));
-    }
+  for (const index of [0, 1]) await until('the last state is measured', () => isMeasured(run.store(index)));
   await first.until(() => first.events.some((event) => event.kind === 'released' && event.round === 3));
   const [found] = (await evaluationsIn(run.store(0)))?.releases ?? [];
   assert.deepEqual([found?.round, found?.isValid, found?.isAgreed], [3, true, false]);

@@ -12,6 +12,8 @@ export interface NodeState {
   readonly connected: readonly PeerId[];
   readonly known: readonly string[];
   readonly surroundings: Surroundings;
+  /** How often the node got SIGUSR2: messages from before then no longer count as heard. */
+  readonly era: number;
   /** Authors of the messages of the last five seconds. */
   readonly heard: readonly PeerId[];
   readonly dials: readonly string[];
@@ -23,6 +25,11 @@ const heardMs = 5_000;
 async function run(number: number, options: Partial<NetworkInit>): Promise<void> {
   const heard = new Map<PeerId, number>();
   const dials: string[] = [];
+  let era = 0;
+  process.on('SIGUSR2', () => {
+    era += 1;
+    heard.clear();
+  });
   const network = await createNetwork(
     {
       runId: cidOf(Uint8Array.of(7), 'dag-cbor'),
@@ -35,8 +42,8 @@ async function run(number: number, options: Partial<NetworkInit>): Promise<void>
     {
       blobs: { openBlob: async () => undefined },
       ledger: { entries: () => [] },
-      onMessage: (from) => {
-        heard.set(from, performance.now());
+      onMessage: (from, bytes) => {
+        if (bytes[3] === era) heard.set(from, performance.now());
         return 'accept';
       },
       onDial: ({ address, outcome }) => dials.push(`${address} ${outcome}`),
@@ -46,13 +53,14 @@ async function run(number: number, options: Partial<NetworkInit>): Promise<void>
   setInterval(() => {
     const now = performance.now();
     counter += 1;
-    void network.publish(Uint8Array.of(number, counter & 255, counter >> 8)).catch(() => undefined);
+    void network.publish(Uint8Array.of(number, counter & 255, counter >> 8, era)).catch(() => undefined);
     const state: NodeState = {
       peer: network.peer,
       addresses: network.addresses(),
       connected: network.connected(),
       known: network.knownAddresses(),
       surroundings: network.surroundings(),
+      era,
       heard: [...heard].filter(([, atMs]) => now - atMs < heardMs).map(([peer]) => peer),
       dials: dials.slice(-20),
     };

@@ -123,4 +123,5 @@ def main():
         switch.perform_due(time.monotonic())
 
 
-main()
+if __name__ == "__main__":
+    main()
