@@ -198,6 +198,7 @@ test('Engine killed at any moment reopens in a state of its ledger and catches u
     const lived = assert.rejects(live(engine, ledger), { code: 'engine-died' });
     const blocksThen = ledger.blocks.length + random.below(3);
     while (ledger.blocks.length < blocksThen) await setTimeout(1);
+    // biome-ignore lint/plugin: the moment of the kill is the input, and every moment must pass
     await setTimeout(random.below(100));
     process.kill(engine.pid, 'SIGKILL');
     await lived;

@@ -27,6 +27,7 @@ async function writeAndKill(directory: string, lines: number, momentMs: number):
     });
   });
   await Promise.race([enough, closed]);
+  // biome-ignore lint/plugin: the moment of the kill is the input, and every moment must pass
   await delay(momentMs);
   child.kill('SIGKILL');
   const [, signal] = await closed;
