@@ -1,8 +1,8 @@
 /**
  * On every Linux x64 machine onnxruntime-node's install script downloads CUDA libraries, some 300 MB from a host that
  * is no registry, and fails where that cannot be reached. It leaves files alone that are there; so put empty ones there
- * before it runs, unless somebody asks for them by ONNXRUNTIME_NODE_INSTALL=cuda12. The test of the installed package
- * fails if another version of onnxruntime-node wants other files.
+ * before it runs, unless ONNXRUNTIME_NODE_INSTALL is set. Later, only the value `true` replaces them: version 1.30 takes
+ * `cuda12` for no value. The test of the installed package fails if another version wants other files.
  */
 import { existsSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';

@@ -64,7 +64,7 @@ const factsHere = async (): Promise<DeviceFacts> => ({
 /** Why a device does not start, and what helps where that is known. */
 function startFailure(device: AcceleratorName, reason: string): string {
   if (device === 'cuda' && /load shared library/.test(reason))
-    return 'cuda does not start: it needs CUDA 12, cuDNN 9, and the libraries that ONNXRUNTIME_NODE_INSTALL=cuda12 downloads (see Devices in the manual); --trainer torch needs only PyTorch';
+    return 'cuda does not start: it needs CUDA 12, cuDNN 9, and the libraries that ONNXRUNTIME_NODE_INSTALL=true downloads (see Devices in the manual); --trainer torch needs only PyTorch';
   if (/Failed to get a WebGPU adapter/.test(reason))
     return 'webgpu does not start: it finds no graphics processor with a driver that it can use';
   return `${device} does not start: ${oneLine(reason)}`;

@@ -69,7 +69,7 @@ test('resolveDevice tells where CUDA’s files come from when they are missing',
     attempt: async () => ({ kind: 'failed', reason }),
   };
   for (const wish of ['cuda', 'auto'] as const)
-    assert.match((await resolveDevice(wish, facts)).reason, /ONNXRUNTIME_NODE_INSTALL=cuda12/);
+    assert.match((await resolveDevice(wish, facts)).reason, /ONNXRUNTIME_NODE_INSTALL=true/);
 });
 
 test('resolveDevice makes the CPU of what is not offered or does not start, in one line', async () => {
