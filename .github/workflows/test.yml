@@ -25,6 +25,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - run: apt-get update && apt-get install --yes --no-install-recommends iproute2 python3-pip python3-venv
+      - run: git config --global --add safe.directory "$PWD"
       - run: .ci/run
 
   other:
