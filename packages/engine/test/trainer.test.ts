@@ -173,10 +173,8 @@ test('Engine makes the files anew that it exchanges with a trainer, when somebod
 test('Engine pauses and closes while a trainer that always stops waits for its next start', async (t) => {
   const folders = foldersIn(t);
   const troubles: TrainingTrouble[] = [];
-  const init = {
-    ...folders,
-    trainer: { ...trainerWith('--hangs-at', '1').trainer, limits: { lateMs: 500 } },
-  };
+  const command = [process.execPath, program, '--hangs-at', '1'];
+  const init = { ...folders, trainer: { command, limits: { lateMs: 500 } } };
   const engine = await startHere(t, init, (trouble) => troubles.push(trouble));
   await engine.open(genesis);
   const training = engine.train({ steps: 5, round: 0 });
