@@ -3,10 +3,12 @@
  * `*.slow.test.ts` unless a part is the file's whole path. `--strict` fails on a skipped test that is not allowed to
  * skip. `npm run test:all` adds the slow tests and resumes where it was stopped; `--fresh` starts over.
  */
+import { writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import { bundleCode } from './bundle-code.ts';
 import { whyAllowed } from './test/allowed-skips.ts';
 import { runInLanes } from './test/lanes.ts';
 import { openPassedBefore } from './test/passed-before.ts';
@@ -14,6 +16,7 @@ import { type FileResult, runFiles } from './test/run-files.ts';
 import { batchesOf, findTests, isSlow, startsPeers } from './test/test-files.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
+const cache = join(root, 'node_modules/.cache/murmuration');
 /** Of one file. They only end a hang. */
 const timeoutMs = { quick: 5 * 60_000, slow: 60 * 60_000 } as const;
 const slowestShown = 20;
@@ -43,7 +46,7 @@ if (chosen.length < matching.length)
 process.env.ORT_DISABLE_TELEMETRY = '1';
 process.env.MURMURATION_TESTS = values.all ? 'all' : 'sample';
 // Every file, and every process that it starts, would otherwise strip and compile the same modules: half of a start.
-process.env.NODE_COMPILE_CACHE ??= join(root, 'node_modules/.cache/murmuration/compiled');
+process.env.NODE_COMPILE_CACHE ??= join(cache, 'compiled');
 
 const failuresOf = ({ failures, skips }: FileResult): string[] => [
   ...failures,
@@ -60,6 +63,12 @@ const results: FileResult[] = [];
 const { peers = [], pure = [] } = Object.groupBy(chosen, (file) =>
   startsPeers(join(root, file)) ? 'peers' : 'pure',
 );
+if (peers.length > 0) {
+  const folder = join(cache, 'command');
+  await bundleCode(folder);
+  writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
+  process.env.MURMURATION_TEST_COMMAND = join(folder, 'murmur.js');
+}
 const queues = { peers: batchesOf(peers), pure: batchesOf(pure) };
 await runInLanes(queues, availableParallelism(), async (files) => {
   const isLong = values.all || files.some(isSlow);

@@ -5,10 +5,10 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, test } from 'node:test';
-import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
 import { createRandom } from '../packages/base/src/index.ts';
 import { PeerProcess } from '../packages/cli/src/demo/peer-process.ts';
+import { murmur } from '../packages/cli/test/murmur-process.ts';
 import {
   embedParameters,
   gpt,
@@ -20,7 +20,6 @@ import {
 import type { PeerEvent } from '../packages/peer/src/index.ts';
 import { isThorough } from './thorough.ts';
 
-const murmur = fileURLToPath(new URL('../packages/cli/bin/murmur.js', import.meta.url));
 const mobileNet = new URL(
   '../packages/autodiff/test/models/fixtures/exported/mobilenet-v2/script-17-train-logits.onnx.gz',
   import.meta.url,

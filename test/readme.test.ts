@@ -4,9 +4,9 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { murmur } from '../packages/cli/test/murmur-process.ts';
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
-const murmur = join(root, 'packages/cli/bin/murmur.js');
 const documents = [
   'README.md',
   'docs/upgrading.md',

@@ -4,16 +4,15 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { PeerProcess } from '../packages/cli/src/demo/peer-process.ts';
+import { murmur } from '../packages/cli/test/murmur-process.ts';
 import { createRun, freshNonce, type PeerEvent, storeRun, textModel } from '../packages/peer/src/index.ts';
 import { formatRunLink, parseRunLink } from '../packages/run/src/index.ts';
 import { openStore } from '../packages/store/src/index.ts';
 
 const names = ['first', 'second', 'third'] as const;
 const rounds = 16;
-const murmur = fileURLToPath(new URL('../packages/cli/bin/murmur.js', import.meta.url));
 
 /** How far each peer's clock is ahead of the true time. */
 const clockHours = { first: 0, second: 3, third: -3 } as const;

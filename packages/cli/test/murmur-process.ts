@@ -3,8 +3,11 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 
-/** The file that Node starts. */
-export const murmur: string = fileURLToPath(new URL('../bin/murmur.js', import.meta.url));
+/** The command of this clone, as `npm run murmur` starts it. Only this one has the simulator. */
+export const murmurOfClone: string = fileURLToPath(new URL('../bin/murmur.js', import.meta.url));
+
+/** The file that Node starts. `npm test` passes the bundle that users install, which starts three times as fast. */
+export const murmur: string = process.env.MURMURATION_TEST_COMMAND ?? murmurOfClone;
 
 export interface Exit {
   readonly code: number | null;

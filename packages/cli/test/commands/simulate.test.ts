@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { plans } from '@murmuration/simulator';
-import { murmur } from '../murmur-process.ts';
+import { murmurOfClone } from '../murmur-process.ts';
 
 const run = (...args: string[]) =>
-  spawnSync(process.execPath, [murmur, 'simulate', ...args], { encoding: 'utf8', timeout: 180_000 });
+  spawnSync(process.execPath, [murmurOfClone, 'simulate', ...args], { encoding: 'utf8', timeout: 180_000 });
 
 test('murmur simulate --list names every scenario', () => {
   const { status, stdout } = run('--list');

@@ -1,0 +1,82 @@
+/** The part of the package that runs: the command, its child processes, the libraries, the dashboard and the trainer. */
+import { spawnSync } from 'node:child_process';
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join, relative, sep } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { build } from 'esbuild';
+import { nativePackages } from './locked-versions.ts';
+
+const root = fileURLToPath(new URL('..', import.meta.url));
+
+/** Packages of ours that programs may import, as `murmuration-peer/<name>`. */
+export const libraries: readonly string[] = ['run', 'peer', 'network'];
+/** Only those who work on the protocol need it, and they have a clone. */
+const leftOut = ['@murmuration/simulator'];
+
+/** The launcher stays as it is, since old Nodes read it; it finds `main.js` beside it. */
+function writeLauncher(dist: string): void {
+  const [inClone, inPackage] = ["import('../dist/entry.js')", "import('./main.js')"];
+  const launcher = readFileSync(join(root, 'packages/cli/bin/murmur.js'), 'utf8');
+  if (!launcher.includes(inClone)) throw new Error(`packages/cli/bin/murmur.js: expected ${inClone}`);
+  writeFileSync(join(dist, 'murmur.js'), launcher.replace(inClone, inPackage), { mode: 0o755 });
+}
+
+/** What Python and its tools leave beside their files, and what only a clone needs. */
+const leftBehind = /(^|\/)(tests|build|__pycache__|\.[^/]*|[^/]*\.egg-info)$/;
+
+/** The trainer for PyTorch and what others need to write one, where `packages/trainer/src/shipped.ts` looks for it. */
+function copyTrainer(dist: string): void {
+  const from = join(root, 'packages/trainer');
+  for (const name of ['python', 'examples', 'PROTOCOL.md'])
+    cpSync(join(from, name), join(dist, 'trainer', name), {
+      recursive: true,
+      filter: (path) => !leftBehind.test(relative(from, path).replaceAll(sep, '/')),
+    });
+}
+
+/** Returns the lines that the script printed. */
+export function runScript(...words: readonly string[]): string[] {
+  const { status, stdout } = spawnSync(process.execPath, words, {
+    cwd: root,
+    encoding: 'utf8',
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  if (status !== 0) throw new Error(`${words[0]} ended with ${status}\n${stdout}`);
+  return stdout.split(/\r?\n/).filter(Boolean);
+}
+
+/** Replaces the folder `dist`. Returns the files that were bundled. */
+export async function bundleCode(dist: string): Promise<string[]> {
+  rmSync(dist, { recursive: true, force: true });
+  const { metafile } = await build({
+    absWorkingDir: root,
+    entryPoints: {
+      main: 'packages/cli/src/entry.ts',
+      child: 'packages/engine/src/child/child.ts',
+      'inspect-child': 'packages/engine/src/use/inspect-child.ts',
+      'pdf-worker': 'packages/documents/src/pdf/pdf-worker.ts',
+      'trial-child': 'packages/engine/src/training/device/trial-child.ts',
+      ...Object.fromEntries(libraries.map((name) => [name, `packages/${name}/src/index.ts`])),
+    },
+    outdir: dist,
+    bundle: true,
+    splitting: true,
+    format: 'esm',
+    platform: 'node',
+    target: 'node22.13',
+    conditions: ['murmuration-source'],
+    external: [...nativePackages, ...leftOut],
+    // Bundled CommonJS packages require Node's own modules.
+    banner: {
+      js: "import { createRequire as createBundleRequire } from 'node:module'; const require = createBundleRequire(import.meta.url);",
+    },
+    sourcemap: true,
+    sourcesContent: false,
+    metafile: true,
+    logLevel: 'warning',
+  });
+  writeLauncher(dist);
+  copyTrainer(dist);
+  const pageFiles = runScript('scripts/build-page.mjs', join(dist, 'browser'), '--list');
+  return [...Object.keys(metafile.inputs), ...pageFiles];
+}
