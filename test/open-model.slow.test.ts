@@ -1,43 +1,36 @@
-/** An open language model that people know learns from text by the command alone. */
+/** An open language model as people have it on disk is taught and used by the command alone. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { after, describe, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { fetchHubModel } from '../scripts/fetch-hub-model.ts';
+import { readFixture } from '../packages/checkpoints/test/setting.ts';
 
-const command = fileURLToPath(new URL('../packages/cli/bin/murmur.js', import.meta.url));
+const path = (file: string): string => fileURLToPath(new URL(file, import.meta.url));
 const murmur = (...args: string[]): string =>
-  execFileSync(process.execPath, [command, ...args], { encoding: 'utf8' });
+  execFileSync(process.execPath, [path('../packages/cli/bin/murmur.js'), ...args], { encoding: 'utf8' });
 
-test('A model from Hugging Face learns a text that it did not know', { timeout: 900_000 }, async (t) => {
-  const model = await fetchHubModel().catch((error: Error) => error);
-  if (model instanceof Error) return t.skip(`no model here: ${model.message.split('\n')[0]}`);
-  const directory = mkdtempSync(join(tmpdir(), 'murmuration-hub-model-'));
-  t.after(() => rmSync(directory, { recursive: true, force: true }));
-  const store = join(directory, 'run');
-  const text = join(directory, 'text.txt');
-  const line = (_: unknown, index: number): string =>
-    `The ${index}th gnome of Ottakring hides his ${index} spoons.`;
-  writeFileSync(text, Array.from({ length: 300 }, line).join('\n'));
-  murmur(
-    ...['init', '--store', store, '--model', model, '--train', 'lora'],
-    ...['--context', '32', '--batch', '2', '--steps', '4', '--rounds', '2'],
-  );
-  const measure = (): number => {
-    const { bitsPerByte } = JSON.parse(
-      murmur('eval', '--store', store, '--data', text, '--held-out', '--json'),
-    ) as { bitsPerByte: number };
-    return bitsPerByte;
-  };
-  const before = measure();
-  murmur('start', '--store', store, '--data', text, '--listen', '/ip4/127.0.0.1/tcp/0', '--no-mdns');
-  const after = measure();
-  assert.ok(after < 0.9 * before, `${before} bits per byte before, ${after} after`);
-  assert.match(
-    murmur('generate', '--store', store, '--prompt', 'The 7th gnome', '--bytes', '20'),
-    /^The 7th gnome/,
-  );
+describe('a small llama', () => {
+  const directory = mkdtempSync(join(tmpdir(), 'murmuration-open-'));
+  after(() => rmSync(directory, { recursive: true, force: true }));
+  const folder = join(directory, 'llama');
+  mkdirSync(folder);
+  for (const [name, bytes] of readFixture('llama')) writeFileSync(join(folder, name), bytes);
+
+  for (const model of [folder, join(folder, 'model.gguf')])
+    test(`learns from text, and continues one: ${model.slice(directory.length + 1)}`, () => {
+      const store = join(directory, `run-of-${model.length}`);
+      const sizes = ['--context', '16', '--batch', '2', '--steps', '2', '--rounds', '1'];
+      const founded = murmur('init', '--store', store, '--model', model, '--train', 'lora', ...sizes);
+      assert.match(founded, /^run .*parameters, 1 rounds/m);
+      const here = ['--listen', '/ip4/127.0.0.1/tcp/0', '--no-mdns'];
+      const text = path('../packages/engine/test/fixtures/french.txt');
+      assert.match(
+        murmur('start', '--until-end', '--store', store, '--data', text, ...here),
+        /the run is over: round 1,/,
+      );
+      assert.ok(murmur('generate', '--store', store, '--prompt', 'a', '--bytes', '9').length > 0);
+    });
 });

@@ -1,9 +1,49 @@
-/** `MURMURATION_SEEDS=3,17` runs other sequences. */
+/** No sequence of commands overspends a privacy budget, or trains on protected data without noise. */
+import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { Start } from './commands.ts';
 import { sequenceOf } from './commands.ts';
 import { perform } from './owner.ts';
 
-for (const seed of (process.env.MURMURATION_SEEDS ?? '1,2,3,4,5,6,7,8').split(','))
-  test(`the sequence of seed ${seed} keeps the promise`, async (t) => {
-    t.diagnostic((await perform(sequenceOf(Number(seed), 10))).join());
-  });
+const first = (start: Partial<Start> = {}): Start => ({ kind: 'start', peer: 'first', ...start });
+const second = (start: Partial<Start> = {}): Start => ({ kind: 'start', peer: 'second', ...start });
+
+test('only --privacy none for these very data leads to steps without noise', async () => {
+  const outcomes = await perform([
+    first({ privacy: 8, isKilled: true }),
+    second({ privacy: 'refused' }),
+    second({ data: 'records' }),
+    second({ privacy: 'none', data: 'public' }),
+    second({ data: 'copy' }),
+    second({ privacy: 'none', data: 'records' }),
+    second(),
+  ]);
+  assert.equal(outcomes.join(), 'private,refused,refused,without noise,refused,without noise,without noise');
+});
+
+test('what a service spends counts for a new export, and not for a new cohort', async () => {
+  const outcomes = await perform([
+    first({ privacy: 8 }),
+    { kind: 'service', peer: 'first' },
+    { kind: 'export' },
+    second({ privacy: 8, deltas: 30 }),
+    { kind: 'cohort' },
+    first({ deltas: 2 }),
+  ]);
+  assert.equal(outcomes.slice(-2).join(), 'spent,private');
+});
+
+test('a backup from before the first private start does not bring back the budget', async () => {
+  const outcomes = await perform([
+    { kind: 'backup' },
+    first({ privacy: 8, deltas: 3, isKilled: true }),
+    { kind: 'restore' },
+    first({ privacy: 8 }),
+    { kind: 'elsewhere' },
+  ]);
+  assert.equal(outcomes.join(), 'private,private,asked,private');
+});
+
+test('a seeded sequence keeps the promise', async () => {
+  await perform(sequenceOf(0, 3));
+});

@@ -18,7 +18,6 @@ import {
   writeModel,
 } from '../packages/onnx/src/index.ts';
 import type { PeerEvent } from '../packages/peer/src/index.ts';
-import { isThorough } from './thorough.ts';
 
 const mobileNet = new URL(
   '../packages/autodiff/test/models/fixtures/exported/mobilenet-v2/script-17-train-logits.onnx.gz',
@@ -115,7 +114,6 @@ describe('two peers train a model from a file', () => {
 
   test('arrays: a convolutional network with batch normalization learns', {
     timeout: 280_000,
-    skip: !isThorough,
   }, async () => {
     const file = join(directory, 'mobilenet.onnx');
     writeFileSync(file, gunzipSync(readFileSync(mobileNet)));
