@@ -9,7 +9,7 @@ import { after, before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { PeerProcess } from '../packages/cli/src/demo/peer-process.ts';
-import { entryFile } from '../packages/cli/src/entry-file.ts';
+import { murmur as entryFile } from '../packages/cli/test/murmur-process.ts';
 import { findBrowser } from './harness/find-browser.ts';
 
 const browserFile = findBrowser();

@@ -1,26 +1,37 @@
 /** The test runner itself: a fault in it would turn every other test green. */
 import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
 import { whyAllowed } from '../scripts/test/allowed-skips.ts';
 import { runInLanes } from '../scripts/test/lanes.ts';
-import { runFiles } from '../scripts/test/run-files.ts';
 import { startsPeers } from '../scripts/test/test-files.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'murmuration-runner-'));
 after(() => rmSync(folder, { recursive: true, force: true }));
-// Node refuses to run test files from within one.
-delete process.env.NODE_TEST_CONTEXT;
 
-function resultsOf(codes: string[], timeoutMs = 120_000) {
+/** Node cannot run test files from within one, so `runFiles` gets a process of its own. */
+const driver = join(folder, 'driver.mjs');
+writeFileSync(
+  driver,
+  `import { runFiles } from '${new URL('../scripts/test/run-files.ts', import.meta.url)}';
+  delete process.env.NODE_TEST_CONTEXT;
+  console.log(JSON.stringify(await Array.fromAsync(runFiles(...JSON.parse(process.argv[2])))));`,
+);
+
+async function resultsOf(codes: string[], timeoutMs = 120_000) {
   const files = codes.map((_, index) => `${index}.mjs`);
   for (const [index, file] of files.entries())
     writeFileSync(join(folder, file), `import { after, describe, test } from 'node:test';\n${codes[index]}`);
-  return Array.fromAsync(runFiles(folder, files, timeoutMs));
+  return JSON.parse(
+    (await promisify(execFile)(process.execPath, [driver, JSON.stringify([folder, files, timeoutMs])]))
+      .stdout,
+  );
 }
 const good = `test('good', () => {});`;
 const failed = async (...codes: string[]) =>

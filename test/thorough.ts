@@ -2,7 +2,7 @@
  * What `npm test` leaves to `npm run test:all`: whole files named `*.slow.test.ts`, and of long series of cases all but
  * a sample, and single slow tests.
  */
-import { describe, test } from 'node:test';
+import { test } from 'node:test';
 
 export const isThorough: boolean = process.env.MURMURATION_TESTS === 'all';
 
@@ -19,8 +19,3 @@ export const runsOf = (all: number): number => (isThorough ? all : Math.ceil(all
 
 /** A test that only `npm run test:all` runs, in a file whose other tests are quick. */
 export const slowTest: (...parameters: Parameters<typeof test>) => unknown = isThorough ? test : () => {};
-
-/** A suite that only `npm run test:all` runs. */
-export const slowDescribe: (...parameters: Parameters<typeof describe>) => unknown = isThorough
-  ? describe
-  : () => {};

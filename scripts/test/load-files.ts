@@ -15,9 +15,12 @@ for (const [index, file] of process.argv.splice(2).entries()) {
   Object.assign(process.env, environment, {
     XDG_STATE_HOME: join(environment.XDG_STATE_HOME ?? '', `${index}`),
   });
+  const startedMs = performance.now();
   describe(file, async () => {
     await import(pathToFileURL(file).href);
   });
   // A suite cannot be awaited, but the test that follows it can.
   await test(`end of ${file}`);
+  // The report may arrive much later, if the next file blocks the event loop.
+  await test(`seconds: ${(performance.now() - startedMs) / 1_000}`);
 }

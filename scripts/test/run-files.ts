@@ -34,12 +34,10 @@ export async function* runFiles(
   const stop = new AbortController();
   const timer = setTimeout(() => stop.abort(new Error(`timed out after ${timeoutMs / 1_000} s`)), timeoutMs);
   const argv = files.map((file) => join(root, file));
-  let startedMs = performance.now();
   let isComplete = false;
   for await (const { type, data } of run({ files: [loader], argv, signal: stop.signal })) {
     const current = results[0] as FileResult;
     const { file } = current;
-    current.seconds = (performance.now() - startedMs) / 1_000;
     if (type === 'test:stdout' || type === 'test:stderr') current.printed += data.message;
     if (type === 'test:diagnostic' && data.message.startsWith('Error: '))
       current.failures.push(`✖ ${file}\n${data.message}\n`);
@@ -53,11 +51,11 @@ export async function* runFiles(
     if (reason !== undefined)
       current.skips.push({ file, name: data.name, reason: reason === true ? '' : reason });
     else if (data.file !== loader) current.passed += Number(data.details.type !== 'suite');
-    else if (data.name === `end of ${join(root, file)}`) {
+    else if (data.name.startsWith('seconds: ')) {
+      current.seconds = Number(data.name.split(' ')[1]);
       // The last file stays current: it answers for how the process ends.
       isComplete = results.length === 1;
       if (isComplete) continue;
-      startedMs = performance.now();
       timer.refresh();
       yield results.shift() as FileResult;
     }

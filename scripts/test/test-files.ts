@@ -27,7 +27,7 @@ export function batchesOf(files: readonly string[]): string[][] {
   ]);
 }
 
-const startOfPeer = /\b(createPeer|createNetwork|startMurmur)\(|murmur\.js|\bentryFile\b/;
+const startOfPeer = /\b(createPeer|createNetwork|startMurmur)\(|murmur\.js|\bentryFile\b|surface\.ts/;
 const relativeImport = /^(?:import (?!type )|\} from )[^']*'(\.[^']+)'/gm;
 
 /** Whether the file, or test code that it imports, starts peers, network nodes or the command. Those run in real time. */
