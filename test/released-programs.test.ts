@@ -1,4 +1,4 @@
-/** Programs as they were written against release 915db79: each must compile and run unchanged. */
+/** Programs as they were written against release 915db79: each must run unchanged. */
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -27,7 +27,8 @@ export function batchesOf(files: readonly string[]): string[][] {
   ]);
 }
 
-const startOfPeer = /\b(createPeer|createNetwork|startMurmur)\(|murmur\.js|\bentryFile\b|surface\.ts/;
+const startOfPeer =
+  /\b(createPeer|createNetwork|startMurmur|PeerProcess|entryFile)\b|murmur\.js|surface\.ts|harness\/(internet|lan)/;
 const relativeImport = /^(?:import (?!type )|\} from )[^']*'(\.[^']+)'/gm;
 
 /** Whether the file, or test code that it imports, starts peers, network nodes or the command. Those run in real time. */

@@ -1,12 +1,9 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { plans, runTask } from '@murmuration/simulator';
+import { findIdle, plans, runTask } from '@murmuration/simulator';
 import { scenarioTable } from '../../scripts/simulate/tables.ts';
-import { sampleOf } from '../thorough.ts';
-
-/** Seeds of each plan here; the suite has more. */
-const seeds = 1;
+import { isThorough, sampleOf } from '../thorough.ts';
 
 test('plans have different names, and there are at least 25 with 10,000 nightly seeds', () => {
   assert.equal(new Set(plans.map(({ name }) => name)).size, plans.length);
@@ -15,14 +12,17 @@ test('plans have different names, and there are at least 25 with 10,000 nightly 
   assert.ok(nightly >= 10_000, `${nightly} seeds`);
 });
 
+/** `npm run test:all` runs all that `npm run simulate -- --suite sample` does; the mutants have their own test. */
 const sampled = plans.filter(({ seeds: { sample } }) => sample > 0);
 
 for (const plan of sampleOf(sampled, 12))
   test(`simulate keeps G1 to G8: ${plan.about}`, () => {
-    for (let seed = 0; seed < Math.min(seeds, plan.seeds.sample); seed++) {
-      const { problems } = runTask({ kind: 'seed', name: plan.name, seed });
+    const results = Array.from({ length: isThorough ? plan.seeds.sample : 1 }, (_, seed) =>
+      runTask({ kind: 'seed', name: plan.name, seed }),
+    );
+    for (const { problems, seed } of results)
       assert.deepEqual(problems, [], `murmur simulate ${plan.name} --seed ${seed}`);
-    }
+    if (isThorough) assert.deepEqual(findIdle(results), []);
   });
 
 test('SCENARIOS.md lists every scenario', () => {

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { type Cid, cidOf, decodeRunConfig, type RunConfig, thisRelease } from '@murmuration/base';
 import { openStore } from '@murmuration/store';
+import { slowTest } from '../../../test/thorough.ts';
 import { exitOf, isKind, lineOf, murmur, runMurmur, startMurmur } from './murmur-process.ts';
 
 const bounded = { timeout: 240_000 };
@@ -205,7 +206,7 @@ describe('murmur', () => {
     assert.equal(fromFile.stdout, fromStore.stdout);
   });
 
-  test('init names evaluation sets, and eval measures the model on them', bounded, async () => {
+  slowTest('init names evaluation sets, and eval measures the model on them', bounded, async () => {
     const folder = join(directory, 'evaluated');
     const sets = ['--evaluation', 'fluency-fr:40%', '--evaluation', text];
     const init = await runMurmur('init', '--store', folder, ...tinyRun, ...sets, '--evaluate-every', '2');
@@ -282,7 +283,7 @@ describe('murmur', () => {
     assert.match(stderr, new RegExp(`${port}`));
   });
 
-  test('leave asks first, keeps the folder, and deletes it when told to', async () => {
+  slowTest('leave asks first, keeps the folder, and deletes it when told to', async () => {
     const asked = await runMurmur('leave', '--store', store);
     assert.equal(asked.code, 1);
     const left = await runMurmur('leave', '--store', store, '--yes');

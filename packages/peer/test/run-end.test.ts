@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { decodeRunConfig, nameVector, type PeerId } from '@murmuration/base';
 import { openStore } from '@murmuration/store';
+import { slowTest } from '../../../test/thorough.ts';
 import { createPeer, knownEnd, measuredRounds, openOffline, writeWantedEnd } from '../src/index.ts';
 import { endWithoutProgress } from '../src/session/run-end.ts';
 import { createStage } from './stage.ts';
@@ -39,7 +40,7 @@ test('a peer measures the common model on held-out data, and keeps the best stat
   assert.ok(Math.abs(all - last) < 0.35, `${all} on all held-out text, ${last} on the sample`);
 });
 
-test('a run that has ended goes on, with an engine that had no process', bounded, async (t) => {
+slowTest('a run that has ended goes on, with an engine that had no process', bounded, async (t) => {
   const { run, start } = await createStage(t, { rounds: 3, founders: 2 });
   const first = await start();
   const second = await start({ bootstrap: first.peer.addresses() }, 1);
