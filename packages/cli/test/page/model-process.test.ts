@@ -22,10 +22,16 @@ test('createModelProcess makes one sample for all who look within a minute, and 
   const { model } = await open(t);
   const [first, second] = await Promise.all([model.sample(), model.sample()]);
   assert.equal(first, second);
-  assert.ok(first.text.length > 0);
   assert.equal(first.round, 0);
 
   // A sampled text may end at once; four of them do not all.
+  const samples = [first];
+  const now = performance.now.bind(performance);
+  t.mock.method(performance, 'now', () => now() + samples.length * 61_000);
+  while (samples.length < 4) samples.push(await model.sample());
+  assert.equal(new Set(samples).size, 4);
+  assert.ok(samples.some(({ text }) => text.length > 0));
+
   let written = '';
   const onText = (text: string): void => {
     written += text;
