@@ -101,6 +101,13 @@ function jsonLines(sources: Sources, command: string, { type, kind }: Printed): 
   return lines.map((line) => `${command} $${kind ? `{kind=${kind}}` : ''}${line.slice(1)}`);
 }
 
+/** A key that two outputs of a command share gets two lines, or one output would hide that the other has lost it. */
+function numbered(line: string, known: ReadonlySet<string>): string {
+  let [unique, count] = [line, 1];
+  while (known.has(unique)) unique = `${line} (in ${++count} outputs)`;
+  return unique;
+}
+
 export function commandOutputs(sources: Sources): Record<'json' | 'exitCodes', string[]> {
   const { checker } = sources;
   const files = sources.filesWith(/\.action\(|^(?!\s*\*).*(console\.log|stdout\.write)\(/m);
@@ -111,7 +118,7 @@ export function commandOutputs(sources: Sources): Record<'json' | 'exitCodes', s
     const reached = reach(action.arguments[0] as Node);
     for (const call of calls(reached, /^JSON\.stringify$/).filter(isPrinted))
       for (const printed of typesOf(checker, call.arguments[0] as Node, reached))
-        for (const line of jsonLines(sources, command, printed)) json.add(line);
+        for (const line of new Set(jsonLines(sources, command, printed))) json.add(numbered(line, json));
     for (const node of reached.filter(isPropertyAccessExpression))
       if (isIdentifier(node.expression) && node.expression.text === 'exitCodes')
         exitCodes.add(`${command} sets ${checker.typeToString(checker.getTypeAtLocation(node) as Type)}`);
