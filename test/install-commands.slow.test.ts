@@ -96,6 +96,15 @@ describe('the install commands', { skip }, () => {
         });
       }
 
+      if (npm === '12')
+        test("npm 12's advice to allow scripts by name starts the download for CUDA, unless it is skipped", async (t) => {
+          const user = await userWith(t);
+          const advised = `npm install -g --allow-scripts=murmuration-peer,onnxruntime-node ${packed}`;
+          await user.type(`ONNXRUNTIME_NODE_INSTALL=skip ${advised}`);
+          await assertWorks(user, 'murmur');
+          await assert.rejects((await userWith(t)).type(advised), /refused connecting/);
+        });
+
       if (npm === '11')
         test('a git address installs, as the README of 0.5.0 has it', async (t) => {
           const user = await userWith(t);
