@@ -48,12 +48,13 @@ process.env.MURMURATION_TESTS = values.all ? 'all' : 'sample';
 // Every file, and every process that it starts, would otherwise strip and compile the same modules: half of a start.
 process.env.NODE_COMPILE_CACHE ??= join(cache, 'compiled');
 
-const failuresOf = ({ failures, skips }: FileResult): string[] => [
+const failuresOf = ({ file, passed, failures, skips }: FileResult): string[] => [
   ...failures,
+  ...(passed + failures.length + skips.length === 0 ? [`✖ ${file}\nThe file ran no test.\n`] : []),
   ...skips
     .filter((skip) => values.strict && whyAllowed(skip) === undefined)
     .map(
-      ({ name, file, reason }) =>
+      ({ name, reason }) =>
         `✖ ${name}\n  ${file}\nSkipped: ${reason || 'no reason given'}. Provide what the test needs, or list it in scripts/test/allowed-skips.ts.\n`,
     ),
 ];

@@ -46,6 +46,7 @@ test('runFiles reports passes, failures and every kind of skip', async () => {
     });
     describe('browser', { skip: 'no Chromium' }, () => test('never', () => {}));
     test('late', (t) => t.skip('no model'));
+    test('known', { expectFailure: true }, () => { throw new Error('broken'); });
     test.todo('later');`,
   ]);
   assert.equal(passed, 1);
@@ -53,7 +54,7 @@ test('runFiles reports passes, failures and every kind of skip', async () => {
   assert.match(failures[0], /✖ bad.*broken/s);
   assert.deepEqual(
     skips.map(({ name, reason }) => `${name}: ${reason}`),
-    ['browser: no Chromium', 'late: no model', 'later: '],
+    ['browser: no Chromium', 'late: no model', 'known: ', 'later: '],
   );
   assert.ok(!skips.some(whyAllowed));
 });

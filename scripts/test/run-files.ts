@@ -47,7 +47,7 @@ export async function* runFiles(
       current.failures.push(`✖ ${data.name}\n  ${place}\n${inspect(error.cause ?? error)}\n`);
     }
     if (type !== 'test:pass') continue;
-    const reason = data.skip ?? data.todo;
+    const reason = data.skip ?? data.todo ?? data.expectFailure;
     if (reason !== undefined)
       current.skips.push({ file, name: data.name, reason: reason === true ? '' : reason });
     else if (data.file !== loader) current.passed += Number(data.details.type !== 'suite');
