@@ -4,53 +4,13 @@
  * own, only the first line is broken.
  */
 import Papa from 'papaparse';
-import { isConversationColumn } from '../conversations/conversation.ts';
 import { rowCharactersMax, tablePieceBytes } from '../defaults.ts';
 import { LeftOut, WithoutUnit } from '../errors.ts';
 import type { TextContent } from '../source/source-file.ts';
-import { isTextName } from './records.ts';
-
-export type Row = readonly string[];
+import { delimiterOf, type Row, type TableOptions } from './table-delimiter.ts';
 
 /** Stands for a row with a quotation mark that is never closed. */
 export const unclosed: Row = [];
-
-export const delimiters: readonly string[] = ['\t', ';', ',', '|'];
-
-export interface TableOptions {
-  /** Columns that people named. */
-  readonly fields?: readonly string[];
-  /** Whether no row may change how the others are read. */
-  readonly isPrivate?: boolean;
-}
-
-/** In no text, so that each line is one cell. */
-const none = '\0';
-
-/** The one sign that cuts a line into names of columns, so that no row below has a say. */
-function delimiterAmongNames(header: string, fields: readonly string[]): string | undefined {
-  const [only, other] = delimiters.filter((delimiter) => header.includes(delimiter));
-  if (only === undefined || other !== undefined) return undefined;
-  const names = header.split(only).map((cell) => cell.replaceAll('"', '').trim().toLowerCase());
-  const isKnown = (name: string): boolean =>
-    isTextName(name) || isConversationColumn(name) || fields.some((field) => field.toLowerCase() === name);
-  return names.some(isKnown) ? only : undefined;
-}
-
-/** The sign that cuts the first rows into equally many cells, with the space that stands between it and quoted ones. */
-function delimiterOf(beginning: string, { fields = [], isPrivate }: TableOptions): string {
-  const [header = ''] = beginning.split('\n', 1);
-  if (isTextName(header)) return none;
-  const delimiter =
-    (isPrivate ? delimiterAmongNames(header, fields) : undefined) ??
-    Papa.parse(beginning, {
-      preview: 20,
-      delimitersToGuess: [...delimiters],
-      skipEmptyLines: true,
-    }).meta.delimiter;
-  const spaced = `${delimiter} `;
-  return header.includes(spaced) && beginning.includes(`${spaced}"`) ? spaced : delimiter;
-}
 
 /** The first line of some files, which is for Excel. */
 const excelDelimiter = /^"?sep=([\t;,|])"?\n/i;
@@ -95,7 +55,7 @@ class RowParser {
   }
 
   #remember(rows: readonly Row[]): void {
-    this.#count = rows.findLast((row) => row.length > 1 || row[0] !== '')?.length ?? this.#count;
+    this.#count = rows.findLast((row) => row.length > 1 || row[0]?.trim())?.length ?? this.#count;
   }
 
   /** Whether only the first line of a text is a broken row: the next ones look like rows. */

@@ -5,7 +5,8 @@ import { LeftOut } from '../errors.ts';
 import type { TextContent } from '../source/source-file.ts';
 import { type Format, type FormatOptions, namedFields } from './format.ts';
 import { type FileRecord, isTextName, textFieldOf, textsOfRecords } from './records.ts';
-import { delimiters, type Row, rowsIn, unclosed } from './table-rows.ts';
+import { delimiters, type Row, usualWidth } from './table-delimiter.ts';
+import { rowsIn, unclosed } from './table-rows.ts';
 
 /** Cells that are empty at the end of a row say nothing. */
 const widthOf = (row: Row): number => row.findLastIndex((cell) => cell.trim() !== '') + 1;
@@ -32,16 +33,6 @@ const isHeader = (row: Row): boolean =>
   (new Set(row).size === row.length &&
     row.every((cell) => cell.length <= 40 && /\p{L}/u.test(cell) && !/[.!?。]$/.test(cell)));
 
-/** How many cells most rows have. */
-function usualWidth(rows: readonly Row[]): number {
-  const counts = Map.groupBy(
-    rows.filter((row) => row.length > 0),
-    (row) => row.length,
-  );
-  const [most] = [...counts].sort(([, one], [, other]) => other.length - one.length);
-  return most?.[0] ?? 0;
-}
-
 interface Top {
   /** Where the table begins: titles, dates and empty rows may stand above it. */
   readonly index: number;
@@ -51,11 +42,12 @@ interface Top {
 
 function topOf(rows: readonly Row[], fields: readonly string[]): Top {
   const first = rows.slice(0, headerRowMax);
+  const width = usualWidth(rows);
+  const isOneColumn = rows.every((row) => row.length <= 1);
   const named = first.findIndex((row) =>
-    fields.length === 0 ? row.length > 1 && isNamed(row) : hasColumns(row, fields),
+    fields.length === 0 ? (row.length > 1 || isOneColumn) && isNamed(row) : hasColumns(row, fields),
   );
   if (named >= 0) return { index: named, hasNames: true };
-  const width = usualWidth(rows);
   const index = first.findIndex((row) => row.length > 0 && row.length >= width);
   return { index, hasNames: index >= 0 && isHeader(first[index] as Row) };
 }
