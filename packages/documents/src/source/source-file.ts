@@ -18,7 +18,7 @@ export interface Content {
 export interface TextContent extends Content {
   /** How it begins, for about `probeBytes`. */
   readonly beginning: string;
-  /** The code page, where it is not sure; known once the text is read. */
+  /** The code page, where it is not sure; known once the text is read, so never for a file that is read as bytes. */
   readonly guess: string | undefined;
 }
 
@@ -71,13 +71,17 @@ async function textOf(head: Buffer, content: Content): Promise<TextContent> {
   const onGuess = (name: string): void => {
     guess = name;
   };
+  let isRead = false;
   const isAll = head.length < probeBytes;
   const beginning = isAll ? await decodeText(head, onGuess) : await decodeText(withoutCutLetter(head));
   return {
-    ...contentOf(() => (isAll ? once(beginning) : decode(content.chunks(), onGuess))),
+    ...contentOf(() => {
+      isRead = true;
+      return isAll ? once(beginning) : decode(content.chunks(), onGuess);
+    }),
     beginning: beginning.toString(),
     get guess() {
-      return guess;
+      return isRead ? guess : undefined;
     },
   };
 }
