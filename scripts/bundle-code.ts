@@ -4,6 +4,7 @@ import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
+import { cmapFolder } from '../packages/documents/src/pdf/cmaps.ts';
 import { nativePackages } from './locked-versions.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -32,6 +33,12 @@ function copyTrainer(dist: string): void {
       recursive: true,
       filter: (path) => !leftBehind.test(relative(from, path).replaceAll(sep, '/')),
     });
+}
+
+/** Where `packages/documents/src/pdf/cmaps.ts` looks for them, with their licence. Returns the folder that was copied. */
+function copyCmaps(dist: string): string {
+  cpSync(cmapFolder(), join(dist, 'cmaps'), { recursive: true });
+  return relative(root, cmapFolder()).replaceAll(sep, '/');
 }
 
 /** Returns the lines that the script printed. */
@@ -77,6 +84,7 @@ export async function bundleCode(dist: string): Promise<string[]> {
   });
   writeLauncher(dist);
   copyTrainer(dist);
+  const cmaps = copyCmaps(dist);
   const pageFiles = runScript('scripts/build-page.mjs', join(dist, 'browser'), '--list');
-  return [...Object.keys(metafile.inputs), ...pageFiles];
+  return [...Object.keys(metafile.inputs), cmaps, ...pageFiles];
 }

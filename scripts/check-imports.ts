@@ -92,7 +92,7 @@ const harmless = ['node:path', 'node:url', 'node:events', 'node:util'];
 const platformGlobals =
   /\b(Date\.now|new Date|Math\.random|setTimeout|setInterval|setImmediate|fetch\(|process\.|performance\.)/;
 const importPattern =
-  /(?:^|\n)\s*(?:import|export)\s(type\s)?[^'";]*?from\s*'([^']+)'|(?:^|\n)\s*import\s*'([^']+)'|\bimport\(\s*'([^']+)'\s*\)/g;
+  /(?:^|\n)\s*(?:import|export)\s(type\s)?[^'";]*?from\s*'([^']+)'|(?:^|\n)\s*import\s*'([^']+)'|\bimport(?:\.meta\.resolve)?\(\s*'([^']+)'\s*\)/g;
 
 const commentLines = /^\s*(\*|\/\/|\/\*).*$/gm;
 
@@ -294,6 +294,8 @@ function checkTools(sources: readonly Source[], tools: ReadonlySet<string>, name
 const innerFilesAllowed = [
   // uPlot documents this path for its style sheet.
   'uplot/dist/uPlot.min.css',
+  // Only to find the folder `cmaps`, which pdf.js documents. The package has no `exports`.
+  'pdfjs-dist/package.json',
   // The public class hides the port that the router granted and the router's name, and unmaps ports when it is closed.
   '@silentbot1/nat-api/lib/pmp/index.js',
   '@silentbot1/nat-api/lib/upnp/index.js',

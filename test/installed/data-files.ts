@@ -3,6 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { parquetWriteBuffer } from 'hyparquet-writer';
+import { cjkPdfOf } from '../../packages/documents/test/formats/pdf-files.ts';
 import { jsonLinesOf, mill, zipOf } from '../../packages/documents/test/setting.ts';
 
 type Files = Readonly<Record<string, string | Uint8Array>>;
@@ -54,6 +55,10 @@ export const documents: Files = {
     'a.xhtml': `<html><body><p>${textOf('EPUB')}</p></body></html>`,
   }),
   'a.pdf': pdf,
+  'japanese.pdf': cjkPdfOf(mill.japanese.trim(), 'UniJIS-UCS2-H', 'Japan1'),
+  'lz4.parquet': readFileSync(
+    new URL('../../packages/documents/test/formats/fixtures/lz4.parquet', import.meta.url),
+  ),
   'a.parquet': new Uint8Array(
     parquetWriteBuffer({ columnData: [{ name: 'text', data: [textOf('Parquet')], type: 'STRING' }] }),
   ),

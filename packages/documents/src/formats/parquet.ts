@@ -26,7 +26,7 @@ const limit = (length: number): { readonly maxOutputLength: number } => ({
 });
 
 /** Snappy is the library's own. Pages say how long they are when unpacked. */
-const compressors: Compressors = {
+const zlibCompressors: Compressors = {
   GZIP: (input, length) => gunzipSync(input, limit(length)),
   BROTLI: (input, length) => brotliDecompressSync(input, limit(length)),
   ZSTD: (input, length) => zstdDecompressSync(input, limit(length)),
@@ -41,6 +41,7 @@ async function partsOf(file: SourceFile): Promise<Parts> {
 
 async function openParquet(file: SourceFile): Promise<ParquetFile> {
   const { parquetMetadataAsync, parquetSchema } = await import('hyparquet');
+  const { decompressLz4, decompressLz4Raw } = await import('hyparquet-compressors');
   const parts = await partsOf(file);
   const metadata = await parquetMetadataAsync({
     byteLength: parts.size,
@@ -49,7 +50,11 @@ async function openParquet(file: SourceFile): Promise<ParquetFile> {
       return Uint8Array.from(bytes).buffer;
     },
   });
-  return { parts, schema: parquetSchema(metadata), groups: metadata.row_groups, compressors };
+  const groups = metadata.row_groups;
+  if (groups.some(({ columns }) => columns.some((column) => column.meta_data?.codec === 'LZO')))
+    throw new LeftOut('Parquet with LZO compression: write it again with Snappy or zstd');
+  const compressors = { ...zlibCompressors, LZ4: decompressLz4, LZ4_RAW: decompressLz4Raw };
+  return { parts, schema: parquetSchema(metadata), groups, compressors };
 }
 
 /** Texts, and lists that may be conversations; numbers and pictures are never unpacked. */

@@ -4,25 +4,8 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { readTexts } from '../../src/index.ts';
 import { MemoryTaker } from '../memory-taker.ts';
-import { readAs, reasonFor, temporaryFolder } from '../setting.ts';
-
-/** A PDF with one page for each drawing, in Helvetica. */
-function pdfOf(drawings: readonly string[]): string {
-  const pages = drawings.map((_, index) => `${10 + 2 * index} 0 R`).join(' ');
-  const objects = [
-    '1 0 obj <</Type /Catalog /Pages 2 0 R>> endobj',
-    `2 0 obj <</Type /Pages /Kids [${pages}] /Count ${drawings.length}>> endobj`,
-    '3 0 obj <</Type /Font /Subtype /Type1 /BaseFont /Helvetica /Encoding /WinAnsiEncoding>> endobj',
-    ...drawings.flatMap((drawing, index) => [
-      `${10 + 2 * index} 0 obj <</Type /Page /Parent 2 0 R /MediaBox [0 0 600 800] /Contents ${11 + 2 * index} 0 R /Resources <</Font <</F 3 0 R>>>>>> endobj`,
-      `${11 + 2 * index} 0 obj <</Length ${drawing.length}>> stream\n${drawing}\nendstream endobj`,
-    ]),
-  ];
-  return `%PDF-1.4\n${objects.join('\n')}\ntrailer <</Root 1 0 R>>\n%%EOF\n`;
-}
-
-const linesOf = (...lines: readonly string[]): string =>
-  `BT /F 12 Tf 14 TL 50 700 Td ${lines.map((line) => `(${line}) Tj T*`).join(' ')} ET`;
+import { mill, readAs, readFiles, reasonFor, temporaryFolder } from '../setting.ts';
+import { cjkPdfOf, linesOf, pdfOf } from './pdf-files.ts';
 
 test('pdf gives the lines of all pages, and joins words that a line end cuts', async (t) => {
   const file = Buffer.from(
@@ -48,4 +31,29 @@ test('pdf reads the next file after one that was given up', async (t) => {
 test('pdf says why there is no text', async (t) => {
   assert.match(await reasonFor(t, 'scan.pdf', pdfOf(['0 0 100 100 re f'])), /^pictures of pages/);
   assert.match(await reasonFor(t, 'part.pdf', '%PDF-1.4\n1 0 obj <<'), /^not readable: /);
+});
+
+test('pdf reads fonts with a predefined CMap, alone and beside others', async (t) => {
+  for (const [text, cmap, ordering] of [
+    [mill.japanese, 'UniJIS-UCS2-H', 'Japan1'],
+    [mill.chinese, 'UniGB-UCS2-H', 'GB1'],
+    ['방앗간\n', 'UniKS-UCS2-H', 'Korea1'],
+  ] as const) {
+    assert.deepEqual((await readAs(t, 'a.pdf', cjkPdfOf(text.trim(), cmap, ordering))).texts, [text]);
+    const mixed = cjkPdfOf(text.trim(), cmap, ordering, linesOf('The mill'));
+    assert.deepEqual((await readAs(t, 'a.pdf', mixed)).texts, [`${text}The mill\n`]);
+  }
+});
+
+test('pdf gets no guess of an encoding, unlike a text with the same bytes', async (t) => {
+  const pdf = pdfOf([linesOf('The mill')]).replace('\n', '\n%\x93\x8c\x8b\x9e ReportLab\n');
+  const { report } = await readFiles(t, {
+    'a.pdf': Buffer.from(pdf, 'latin1'),
+    'b.txt': Buffer.from(pdf.replace('%PDF-', ''), 'latin1'),
+  });
+  assert.equal(report.files, 2);
+  assert.deepEqual(
+    report.guesses.map(({ path }) => path.slice(-5)),
+    ['b.txt'],
+  );
 });
