@@ -3,7 +3,7 @@ import { isFields, UnknownShape } from '../conversations/fields.ts';
 import { jsonBytesMax } from '../defaults.ts';
 import { inOneLine, LeftOut } from '../errors.ts';
 import type { TextContent } from '../source/source-file.ts';
-import type { Format } from './format.ts';
+import { type Format, namedFields } from './format.ts';
 import { elementsIn } from './json-list.ts';
 import {
   asRecord,
@@ -105,7 +105,7 @@ export const json: Format = {
   },
   async *read({ text }, options) {
     if (!text) throw new LeftOut('no text');
-    if (options.field === undefined && beginsConversation(text)) {
+    if (namedFields(options).length === 0 && beginsConversation(text)) {
       yield* textsOfList([{ messages: await parsed(text) }], options);
       return;
     }

@@ -158,6 +158,11 @@ for (const name of ['a.jsonl', 'a.json', 'a.csv'] as const)
     await checkNeighbours<Fields>(notes, added(ofPatient, 120), textReader(t, name, 'patient'));
   });
 
+test('a first record with a role does not make a list of patients one conversation', async (t) => {
+  const first = fc.constant({ rows: [{ patient: 'new', role: 'user' }], places: [0] });
+  await checkNeighbours<Fields>(notes, first, textReader(t, 'a.json', 'patient'));
+});
+
 test('one more patient changes nothing for the others, with --field', async (t) => {
   await checkNeighbours<Fields>(notes, added(ofPatient, 120), textReader(t, 'a.jsonl', 'patient', 'text'));
 });
