@@ -18,6 +18,7 @@ import {
   writeModel,
 } from '../packages/onnx/src/index.ts';
 import type { PeerEvent } from '../packages/peer/src/index.ts';
+import { until } from './until.ts';
 
 const mobileNet = new URL(
   '../packages/autodiff/test/models/fixtures/exported/mobilenet-v2/script-17-train-logits.onnx.gz',
@@ -70,6 +71,7 @@ describe('two peers train a model from a file', () => {
     name: string,
     init: readonly string[],
     dataOf: (peer: string) => string,
+    unit = 'tokens',
   ): Promise<readonly number[]> {
     const store = (peer: string): string => join(directory, `${name}-${peer}`);
     const losses: number[] = [];
@@ -103,6 +105,9 @@ describe('two peers train a model from a file', () => {
     ) as { link: string };
     const founder = run('founder', ['start']);
     const address = await founder.process.start();
+    // The founder trains while it waits for the other. A run that has ended has no speed.
+    const speed = new RegExp(`\\S+ ${unit}/s`);
+    await until(`status shows ${speed}`, () => speed.test(call('status', '--store', store('founder'))));
     const joiner = run('other', ['join', `${founded.link}?peer=${encodeURIComponent(address)}`]);
     await joiner.process.start();
     await Promise.all([founder.ended, joiner.ended]);
@@ -126,13 +131,13 @@ describe('two peers train a model from a file', () => {
         ...['--batch', '16', '--learning-rate', '0.01', '--schedule', 'constant', '--grace', '20'],
       ],
       dataOf,
+      'samples',
     );
     const [first = 0] = losses;
     const last = losses.at(-1) ?? Number.POSITIVE_INFINITY;
     assert.ok(last < 0.75 * first, `losses ${losses}`);
     const store = join(directory, 'images-founder');
     assert.match(call('log', '--store', store, '--last', '1'), /\S+ samples in \d+ steps/);
-    assert.match(call('status', '--store', store), /\S+ samples\/s/);
     const evaluated = call('eval', '--store', store, '--data', dataOf('other'));
     assert.match(evaluated, /^loss \d+\.\d{4} on all of \S+ \(\d+ samples\)\n$/);
     const exported = join(directory, 'trained.onnx');

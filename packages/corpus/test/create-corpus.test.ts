@@ -43,8 +43,11 @@ test('createCorpus splits text of ordinary size, in pieces, as createShard split
       async (some, runId, pieceBytes) => {
         const files = [...some, { path: 'more.txt', texts: [textOf('more', 260)] }];
         const directory = temporaryFolder(t);
-        const shard = createShard(files.map(documentOf), { seed: runId });
         const { training, heldOut } = await corpusOf(t, directory, files, { seed: runId, pieceBytes });
+        const split = () => createShard(files.map(documentOf), { seed: runId });
+        // Where all that was drawn also stands in the training text, only createShard refuses.
+        if (heldOut.length === 0) return assert.throws(split, { code: 'too-little-text' });
+        const shard = split();
         assert.deepEqual(tokensOf(training), [...shard.training.tokens]);
         assert.deepEqual(tokensOf(heldOut), [...shard.heldOut.tokens]);
         assert.deepEqual([training.bytes, heldOut.bytes], [shard.training.bytes, shard.heldOut.bytes]);
