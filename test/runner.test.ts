@@ -109,6 +109,6 @@ test('runInLanes runs every file once, and on two cores one file with peers at a
 test('startsPeers follows imports of test code', () => {
   const starts = (file: string) => startsPeers(fileURLToPath(new URL(`../${file}`, import.meta.url)));
   assert.ok(starts('packages/peer/test/peer.test.ts'));
-  assert.ok(starts('packages/cli/test/exit-codes.test.ts'));
+  assert.ok(starts('packages/cli/test/commands.test.ts'));
   assert.ok(!starts('packages/delta/test/execute.test.ts'));
 });
