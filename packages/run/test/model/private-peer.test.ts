@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { createPeer, textModel } from '@murmuration/peer';
+import { openStore } from '@murmuration/store';
 import { evaluate, exportModel, found, saveModel, trainAlone } from '../../src/index.ts';
 
 /** Names and contents of all files. */
@@ -33,6 +34,10 @@ test('what a private peer holds out is measured by whoever opens its folder, and
   writeFileSync(visits, records.map((record) => `${JSON.stringify(record)}\n`).join(''));
   const model = textModel({ context: 32, width: 32, layers: 1, heads: 2 });
   await found({ directory, name: 'ours', model, batch: 2, steps: 2, rounds: 6 });
+  // Otherwise the machine's speed decides how much of the validation split the peer measures.
+  const store = openStore({ directory });
+  store.putSetting('held-out-bytes', new TextEncoder().encode('1000000'));
+  store.close();
   const peer = await createPeer({
     config: {
       directory,
@@ -55,8 +60,7 @@ test('what a private peer holds out is measured by whoever opens its folder, and
   assert.ok(spent.length > 0);
   const [result] = await evaluate({ directory, data: [visits] });
   assert.equal(result?.part, 'held-out');
-  // A busy peer measures a part of what is held out.
-  assert.ok(Math.abs((result.bitsPerByte ?? 0) * Math.LN2 - loss) < 0.05, `${result.bitsPerByte} ${loss}`);
+  assert.ok(Math.abs((result.bitsPerByte ?? 0) * Math.LN2 - loss) < 1e-4, `${result.bitsPerByte} ${loss}`);
   const { curves } = await trainAlone({ directory });
   assert.equal(curves[0]?.comparison?.round, 6, 'the same samples are measured');
   assert.deepEqual(contentsOf(ledger), spent);
