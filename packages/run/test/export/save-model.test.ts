@@ -66,7 +66,7 @@ describe('saveModel', () => {
       pad_token: '<|end_of_text|>',
       additional_special_tokens: ['<|im_start|>'],
     };
-    const texts = [readFileSync(new URL('../../README.md', import.meta.url))];
+    const texts = [readFileSync(new URL('../../../../LICENSE-APACHE', import.meta.url))];
     const { file } = trainVocabulary({ vocabulary: 300, groups: [{ name: 'en', texts }] });
     const tokenizer = createTokenizerSource(file, named);
     await found({
