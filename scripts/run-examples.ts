@@ -1,12 +1,12 @@
 /**
- * Runs every TypeScript example of the packages' READMEs, each as a module of its own in an empty folder. An example
- * that only sketches (its values come from elsewhere) is fenced as `ts sketch` and left out.
+ * Runs every TypeScript example in the packages' READMEs and under docs/, each as its own module in an empty folder.
+ * An incomplete example is fenced as `ts sketch` and skipped. Arguments select the pages whose paths contain them.
  *
- *     node scripts/run-examples.ts
+ *     node scripts/run-examples.ts [docs/reference/library.md …]
  */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, normalize } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const timeoutMs = 60_000;
@@ -14,6 +14,21 @@ const root = dirname(dirname(fileURLToPath(import.meta.url)));
 /** Inside `node_modules`, so that packages are found and git ignores what an example leaves. */
 const cache = join(root, 'node_modules', '.cache');
 mkdirSync(cache, { recursive: true });
+
+/** The pages that may contain examples, relative to the root. */
+function pages(): string[] {
+  const readmes = readdirSync(join(root, 'packages'))
+    .filter((name) => !name.endsWith('.md'))
+    .map((name) => join('packages', name, 'README.md'));
+  const docs = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' })
+    .filter((path) => path.endsWith('.md'))
+    .map((path) => join('docs', path));
+  return [...readmes, ...docs.sort()];
+}
+
+/** The docs import the installed package, `murmuration-peer/run`. In a clone that module is `@murmuration/run`. */
+const withWorkspaceImports = (code: string): string =>
+  code.replaceAll("from 'murmuration-peer/", "from '@murmuration/");
 
 /** What an example says when it fails, or undefined. */
 function failureOf(code: string): string | undefined {
@@ -34,19 +49,21 @@ function failureOf(code: string): string | undefined {
   }
 }
 
+const filters = process.argv.slice(2);
+const isSelected = (page: string): boolean =>
+  filters.length === 0 || filters.some((filter) => page.includes(normalize(filter)));
+
 let examples = 0;
 let failures = 0;
-for (const name of readdirSync(join(root, 'packages')).filter((entry) => !entry.endsWith('.md'))) {
-  const readme = readFileSync(join(root, 'packages', name, 'README.md'), 'utf8');
-  for (const [, code = ''] of readme.matchAll(/^```ts\n(.*?)^```$/gms)) {
+for (const page of pages().filter(isSelected)) {
+  const text = readFileSync(join(root, page), 'utf8');
+  for (const [, code = ''] of text.matchAll(/^```ts\n(.*?)^```$/gms)) {
     examples++;
-    const failure = failureOf(code);
+    const failure = failureOf(withWorkspaceImports(code));
     if (failure === undefined) continue;
     failures++;
-    console.error(
-      `packages/${name}/README.md: the example that begins with\n${code.split('\n')[0]}\n${failure}`,
-    );
+    console.error(`${page}: the example that begins with\n${code.split('\n')[0]}\n${failure}`);
   }
 }
 console.log(`${examples - failures} of ${examples} examples run`);
-process.exitCode = failures === 0 ? 0 : 1;
+process.exitCode = examples > 0 && failures === 0 ? 0 : 1;
