@@ -1,6 +1,6 @@
 /**
  * A parameter change to bytes and back, and many deltas to one. Everything is deterministic: equal inputs give equal
- * bits on every platform. README.md describes the wire format.
+ * bits on every platform. docs/internals/delta-compression.md describes the wire format.
  *
  * @example
  * const bytes = encodeDelta(u, { runDigest, base, author }, { k: 64, bits: 1 });

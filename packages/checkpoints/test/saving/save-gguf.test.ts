@@ -37,7 +37,7 @@ describe("saveGguf writes what llama.cpp's own converter does", () => {
     });
 });
 
-const learned = readFileSync(new URL('../../README.md', import.meta.url));
+const learned = readFileSync(new URL('../../../../docs/reference/supported-models.md', import.meta.url));
 const vocabulary = trainVocabulary({ vocabulary: 400, groups: [{ name: 'en', texts: [learned] }] });
 
 for (const [what, tokenizer] of [
