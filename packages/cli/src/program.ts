@@ -38,50 +38,28 @@ import { addStart } from './commands/start.ts';
 import { addStatus } from './commands/status.ts';
 import { addTrainer } from './commands/trainer.ts';
 import { addVerify } from './commands/verify.ts';
+import { helpFormat } from './help-format.ts';
 import { addTrain } from './train/command.ts';
 
-/** In the order in which a newcomer meets them. */
-const commands = [
-  addTrain,
-  addJoin,
-  addDemo,
-  addInit,
-  addStart,
-  addLink,
-  addStatus,
-  addPage,
-  addLimits,
-  addPause,
-  addResume,
-  addService,
-  addBackup,
-  addRestore,
-  addDoctor,
-  addLog,
-  addSent,
-  addPolicy,
-  addBest,
-  addAlone,
-  addVerify,
-  addProve,
-  addEval,
-  addGenerate,
-  addChat,
-  addServe,
-  addExport,
-  addModel,
-  addData,
-  addTrainer,
-  addId,
-  addInvite,
-  addExtend,
-  addRelease,
-  addExclude,
-  addRecover,
-  addLeave,
-  addCompletion,
-  addSimulate,
-];
+/** The headings of `murmur --help` with their commands, the everyday ones first. */
+const groups: Readonly<Record<string, readonly ((program: Command) => void)[]>> = {
+  'Train a model:': [addTrain, addJoin, addStart, addInit, addLink, addDemo],
+  'Use and evaluate the model:': [addChat, addGenerate, addServe, addExport, addEval, addBest, addAlone],
+  'Monitor and audit:': [addStatus, addPage, addDoctor, addLog, addSent, addVerify, addProve],
+  'Manage this peer:': [
+    addPause,
+    addResume,
+    addLimits,
+    addService,
+    addBackup,
+    addRestore,
+    addPolicy,
+    addId,
+    addLeave,
+  ],
+  'Manage a run (founders):': [addInvite, addExclude, addExtend, addRelease, addRecover],
+  'Tools:': [addData, addModel, addTrainer, addSimulate, addCompletion],
+};
 
 /**
  * Commander suggests what is spelled alike, such as `start` for `stat`. Whoever types a beginning means what begins so.
@@ -96,23 +74,15 @@ export function refuseBeginning(program: Command, [typed = '']: readonly string[
 /** The command line with all its commands. */
 export function createProgram(): Command {
   const program = new Command('murmur')
-    .description('Train one common model with other peers, each on data that never leaves it. No server.')
-    .version(thisRelease.version)
+    .description('Peer-to-peer federated training of one shared model, without a server.')
+    .version(thisRelease.version, '-V, --version', 'print the version')
+    .helpOption('-h, --help', 'print help')
+    .configureHelp(helpFormat)
     .showHelpAfterError('(see --help)')
-    .exitOverride()
-    .addHelpText(
-      'after',
-      `
-First steps:
-  murmur train MODEL --data chats.jsonl    fine-tune an open model; prints a link
-  murmur join LINK --data ~/texts          train along
-  murmur chat                              talk to the model
-  murmur demo                              four peers on this machine teach one model
-  murmur init --store my-run               found a run and get its link
-  murmur link                              the link for others
-  murmur status · murmur log               where the run is, who contributed what
-  murmur doctor                            can others reach this peer, and what helps`,
-    );
-  for (const add of commands) add(program);
-  return program;
+    .exitOverride();
+  for (const [heading, commands] of Object.entries(groups)) {
+    program.commandsGroup(heading);
+    for (const add of commands) add(program);
+  }
+  return program.helpCommand('help [command]', 'show the options and examples of a command');
 }

@@ -84,14 +84,23 @@ async function runAlone({ store, json, threads }: AloneOptions): Promise<void> {
 
 export function addAlone(program: Command): void {
   withJson(withStore(program.command('alone')))
-    .description("what this peer would be without the others: trains the run's first model on its data only")
-    .option('--threads <count>', 'threads', wholeNumber(1, 256), 1)
+    .summary('train a local-only baseline to compare with the shared model')
+    .description(
+      "Train a local-only baseline: the run's initial model on this peer's data alone. Compare its loss " +
+        'with that of the shared model.',
+    )
+    .option('--threads <count>', 'CPU threads', wholeNumber(1, 256), 1)
     .addHelpText(
       'after',
       `
-It does again what the peer has contributed, as many steps, at the lowest priority, while the peer runs or not. Ctrl-C
-stops it; the next time it goes on from there. The page draws it beside the common model. It takes as much memory as
-training, and reads the peer's text once more. Nothing of it leaves the machine.`,
+Example:
+  murmur alone --store my-run --threads 4
+
+The baseline makes as many steps as the peer has contributed, at the lowest
+priority, whether or not the peer is running. It needs as much memory as
+training, and reads the peer's data again. Ctrl-C stops it, and the next call
+resumes. The dashboard plots it beside the shared model. Nothing leaves this
+machine.`,
     )
     .action(runAlone);
 }

@@ -16,21 +16,25 @@ interface BackupCommandOptions {
 
 export function addBackup(program: Command): void {
   withJson(withStore(program.command('backup')))
-    .argument('<file>', 'where to write it')
-    .description('write a peer into one file, from which murmur restore makes its folder again')
-    .option(
-      '--key-only',
-      "only the peer's key and the run's link: some kilobytes, to keep in a drawer",
-      false,
-    )
-    .option('--replace', 'take the place of an earlier backup of this peer, once the new one is whole', false)
+    .argument('<file>', 'backup file to write')
+    .summary('back up a peer to one file')
+    .description("Back up a peer's data directory to one file, for `murmur restore`.")
+    .option('--key-only', "back up only the peer's key and the run link (a few kB)", false)
+    .option('--replace', 'replace an earlier backup of this peer once the new one is complete', false)
     .addHelpText(
       'after',
       `
-The peer may run meanwhile. The file holds its key, ledger, votes, newest parameters and settings, but not your texts.
-Whoever has the file can be this peer: only its owner can read it, so keep it that way.
-With --key-only the peer keeps its id, its place among the members and its share of the work; the rest comes from the
-other peers. A peer that trains alone has none, and needs a whole backup.`,
+Examples:
+  murmur backup peer.murmur --store my-run
+  murmur backup key.murmur --store my-run --key-only
+
+Works while the peer is running. The backup contains the key, ledger, votes,
+latest parameters and settings, but no training data. Anyone with the file can
+impersonate this peer, so only its owner can read it. Keep it that way.
+
+A --key-only backup restores the peer's id, membership and share of the work,
+and the rest is fetched from other peers. A peer that trains alone needs a full
+backup.`,
     )
     .action(runBackup);
 }

@@ -30,12 +30,18 @@ function print(found: BestRound): void {
 
 export function addBest(program: Command): void {
   withJson(withStore(program.command('best')))
-    .description("which round was best on this peer's held-out data, and its losses over the rounds")
+    .summary('show the validation loss by round, and the best round')
+    .description("Show this peer's validation loss by round, and the round with the lowest loss.")
     .addHelpText(
       'after',
       `
-A peer that trains measures the common model now and then on a part of its data that nobody trains on. That takes
-about 1 % of its time. The state of the best round stays on disk. Nothing of this leaves the machine.`,
+Examples:
+  murmur best --store my-run
+  murmur export our-model --store my-run --best
+
+A training peer periodically evaluates the shared model on its validation split,
+which takes about 1 % of its time. The parameters of the best round are kept on
+disk. The results stay on this machine.`,
     )
     .action(async ({ store, json }: { readonly store: string; readonly json: boolean }) => {
       const found = await bestRound(store);

@@ -45,17 +45,18 @@ function someText(text: string): string {
 
 export function addChat(program: Command): void {
   withNewestModel(program.command('chat'))
-    .description('talk to the newest certified model')
-    .option('--system <text>', 'what the model is told first')
-    .option('--temperature <value>', '0 takes the likeliest token', decimalNumber(0, 10), 0.8)
-    .option('--once <text>', 'print the answer to this, and end', someText)
+    .summary('chat with the model in the terminal')
+    .description('Chat with the shared model as of the latest certified round, or with another model.')
+    .option('--system <text>', 'system prompt')
+    .option('--temperature <value>', 'sampling temperature; 0 is greedy decoding', decimalNumber(0, 10), 0.8)
+    .option('--once <text>', 'print the answer to this prompt and exit', someText)
     .addHelpText(
       'after',
       `
 Examples:
   murmur chat --store my-run
   murmur chat --model SmolLM2-135M-Instruct.gguf --once 'What is a flock?'
-  murmur chat --store my-run < questions.txt          each line is a turn`,
+  murmur chat --store my-run < questions.txt  # each line is a turn`,
     )
     .action(talk);
 }

@@ -12,15 +12,18 @@ const scripts = { bash: bashScript, zsh: zshScript, fish: fishScript } as const 
 export function addCompletion(program: Command): void {
   program
     .command('completion')
-    .addArgument(new Argument('<shell>', 'which shell').choices(Object.keys(scripts)))
-    .description('print a script by which your shell completes commands, options and files')
+    .addArgument(new Argument('<shell>', 'shell to complete in').choices(Object.keys(scripts)))
+    .summary('print a shell completion script')
+    .description('Print a completion script for bash, zsh or fish. It completes commands, options and files.')
     .addHelpText(
       'after',
       `
-Save it where the shell looks, and again after an update:
+Examples:
   murmur completion bash > ~/.local/share/bash-completion/completions/murmur
   murmur completion zsh > "\${fpath[1]}/_murmur"
-  murmur completion fish > ~/.config/fish/completions/murmur.fish`,
+  murmur completion fish > ~/.config/fish/completions/murmur.fish
+
+Save the script again after you update murmur.`,
     )
     .action((shell: keyof typeof scripts) => {
       process.stdout.write(scripts[shell](commandTree(program)));

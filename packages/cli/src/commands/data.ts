@@ -24,15 +24,31 @@ interface DataOptions {
 }
 
 export function addData(program: Command): void {
-  const data = program.command('data').description('look into texts before a peer trains on them');
+  const data = program
+    .command('data')
+    .summary('preview training data: formats, tokens, skipped files')
+    .description('Inspect training data before a peer trains on it.')
+    .addHelpText(
+      'after',
+      `
+Example:
+  murmur data show ~/texts`,
+    );
   withJson(data.command('show'))
-    .argument('<paths...>', 'text files, folders, or patterns such as "texts/*.md"')
-    .description('what would be learned from files, and which are left out and why')
-    .option('-s, --store <folder>', "count the tokens of this peer's run (default: each byte is one)")
+    .argument('<paths...>', 'files, folders, or glob patterns such as "texts/*.md"')
+    .summary('count tokens, and list the files that would be skipped')
+    .description(
+      'Show what a peer would train on: formats, token counts, and the files that would be skipped, ' +
+        'with reasons.',
+    )
+    .option(
+      '-s, --store <directory>',
+      'count with the tokenizer of the run in this data directory (default: one token per byte)',
+    )
     .addOption(
       new Option(
         '--tokenizer <path>',
-        'count those of a tokenizer.json, a model folder or a Hugging Face name',
+        'count with this tokenizer: a tokenizer.json, a model folder or a Hugging Face name',
       ).conflicts('store'),
     )
     .addOption(fieldOption())
@@ -40,20 +56,20 @@ export function addData(program: Command): void {
     .addOption(badRowsOption())
     .option(
       '--privacy <guarantee>',
-      'count the records and privacy units as `start` does; also for a folder of arrays or images',
+      'count records and privacy units as `murmur start` does; also for a folder of NumPy arrays or images',
       guaranteeOf,
     )
     .addHelpText(
       'after',
       `
-Example:
+Examples:
   murmur data show ~/texts
   murmur data show ~/texts --store my-run
   murmur data show answers.csv --field answer
   murmur data show result.json --speaker 'Ada Miller'
   murmur data show notes.csv --privacy epsilon=8,unit=patient
 
-Exit code 1: there is no text, or a peer would refuse it.`,
+The exit code is 1 if there is no text, or if a peer would reject the data.`,
     )
     .action(showData);
 }

@@ -15,25 +15,35 @@ interface DemoCommandOptions {
 
 export function addDemo(program: Command): void {
   withJson(program.command('demo'))
+    .summary('run a demo with four peers on this machine (about 4 minutes)')
     .description(
-      'four peers on this machine, each with text in its own language, teach one model; about four minutes',
+      'Train one model with four peers on this machine, each with text in its own language. Takes about ' +
+        'four minutes.',
     )
     .option(
       '--steps <count>',
-      'inner steps of each peer (default: as many as this machine does in the time)',
+      'inner steps per peer (default: as many as fit into that time on this machine)',
       wholeNumber(20, 1_000_000),
     )
     .addOption(
-      new Option('--solo <who>', 'train peers alone to compare with')
+      new Option('--solo <who>', 'how many peers also train a local-only baseline for comparison')
         .choices(['one', 'all', 'none'])
         .default('one'),
     )
-    .option('--directory <folder>', 'where text, stores and the model go', 'murmuration-demo')
+    .option(
+      '--directory <directory>',
+      'directory for the texts, the data directories and the model',
+      'murmuration-demo',
+    )
     .addHelpText(
       'after',
       `
-What happens: four processes find each other through one address and the DHT, train, exchange compressed deltas,
-certify every round. One is killed and restarted; a fifth joins late. The exit code is 1 if the state roots differ.`,
+Example:
+  murmur demo --solo all
+
+Four processes find each other through one bootstrap address and the DHT, train,
+exchange compressed deltas and certify every round. One is killed and restarted,
+and a fifth joins late. The exit code is 1 if their state roots differ.`,
     )
     .action(runDemo);
 }

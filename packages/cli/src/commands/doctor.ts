@@ -17,19 +17,23 @@ const marks: Readonly<Record<Verdict, string>> = { good: 'ok', poor: 'poor', bad
 
 export function addDoctor(program: Command): void {
   withJson(withStore(program.command('doctor')))
-    .description('whether others can reach this peer, what else keeps it from taking part, and what helps')
-    .option('--link <link>', 'look for the peers of this run, also before you join it')
-    .option('--no-mdns', 'say nothing on the local network, and do not ask the router for a port')
+    .summary('diagnose NAT, connectivity and hardware problems')
+    .description(
+      'Check whether this peer can take part in a run: reachability (NAT, port forwarding), ' +
+        'connections, clock, disk, memory and GPU. Suggests a fix for each problem.',
+    )
+    .option('--link <link>', 'test the connection to the peers of this run, even before you join')
+    .option('--no-mdns', 'disable mDNS discovery and UPnP port mapping')
     .addHelpText(
       'after',
       `
 Examples:
-  murmur doctor --store my-peer            also while its peer runs
-  murmur doctor --link murmur1…            before you join
+  murmur doctor --store my-peer  # works while the peer is running
+  murmur doctor --link murmur1…  # before you join
 
-While the peer runs, this is what it knows. Otherwise murmur connects to the run
-for half a minute at most, without training or voting. Exit code 1: something
-keeps the peer from taking part.`,
+If the peer is running, doctor reports the peer's own findings. Otherwise it
+connects to the run for up to 30 seconds, without training or voting. The exit
+code is 1 if a problem prevents the peer from taking part.`,
     )
     .action(async ({ store: directory, link, json, mdns }: DoctorOptions) => {
       const diagnosis = await diagnose({

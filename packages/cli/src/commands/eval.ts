@@ -77,42 +77,45 @@ const progressInWords = ({ name, number, count, share }: SetProgress): string =>
 
 export function addEval(program: Command): void {
   withJson(withBest(withStore(program.command('eval'))))
+    .summary('evaluate the model on data, benchmarks or prompt tests')
     .description(
-      'measure the common model: bits per byte of text, the loss of other samples (lower is better), answers to questions',
+      'Evaluate the shared model: bits per byte on text, loss on other data (lower is better for both), ' +
+        'and scores on multiple-choice benchmarks and prompt tests.',
     )
     .option(
       '--model <file>',
-      'a model of text instead of the folder of a peer: a Hugging Face name or folder, a GGUF file, an exported ONNX file',
+      'evaluate this language model instead: a Hugging Face name or folder, a GGUF file, or an exported ' +
+        'ONNX file',
     )
     .option(
       '-d, --data <path>',
-      'text file or folder, or a folder of pictures or arrays; may be repeated: one result each',
+      'text file or folder, or a folder of images or NumPy arrays; repeatable, with one result each',
       collect,
     )
     .option(
       '--evaluation <file>',
-      'questions with choices, or prompts with patterns; fluency and manners come with murmur; may be repeated (default: ' +
-        'the sets of the run, unless there is --data)',
+      'evaluation set: a file of multiple-choice questions or prompt tests, or the built-in fluency or ' +
+        "manners; repeatable (default without --data: the run's sets)",
       collect,
     )
     .addOption(fieldOption())
     .addOption(speakerOption())
-    .option('--all', 'all of the data (the default, but for what this peer trains on)')
+    .option('--all', "evaluate on all of the data (default, except for this peer's training data)")
     .addOption(
       new Option(
         '--held-out',
-        'only the part that no peer of the run trains on (the default for what this peer trains on)',
+        "evaluate on the validation split only (default for this peer's training data)",
       ).conflicts(['all', 'model']),
     )
-    .option('--threads <count>', 'threads', wholeNumber(1, 256), 1)
+    .option('--threads <count>', 'CPU threads', wholeNumber(1, 256), 1)
     .addHelpText(
       'after',
       `
-Example:
+Examples:
   murmur eval --store my-run --data texts/fr --data texts/hi
   murmur eval --store my-run --evaluation fluency --evaluation arc.jsonl
 
-To compare models, measure them on data that none of them was trained on.`,
+To compare models, evaluate them on data that none of them was trained on.`,
     )
     .action(
       async ({ store, json, model, best, data, evaluation, all, heldOut, threads, ...how }: EvalOptions) => {

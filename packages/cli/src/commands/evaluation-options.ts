@@ -26,8 +26,9 @@ export const withEvaluationOptions = (command: Command): Command =>
     .optionsGroup('Evaluation:')
     .option(
       '--evaluation <file[:limit]>',
-      'members measure the model on these texts, questions or prompts; beyond a limit, such as arc.jsonl:40% or ' +
-        'novel.txt:2.5, no state is released; fluency and manners come with murmur; may be repeated',
+      'evaluation set that members run on the shared model: text, multiple-choice questions, prompt ' +
+        'tests, or the built-in fluency or manners; a result beyond the limit (arc.jsonl:40%, ' +
+        'novel.txt:2.5) blocks releases until it is reviewed; repeatable',
       collectSets,
     )
-    .option('--evaluate-every <rounds>', 'how often they do', wholeNumber(1, 2 ** 31), 100);
+    .option('--evaluate-every <rounds>', 'rounds between evaluations', wholeNumber(1, 2 ** 31), 100);

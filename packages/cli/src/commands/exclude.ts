@@ -20,16 +20,23 @@ function inWords({ peer, excluded, by, needed }: ExclusionState, readmit: boolea
 
 export function addExclude(program: Command): void {
   withJson(withStore(program.command('exclude')))
-    .argument('<peer id>', 'who is to take part no more')
-    .description('as a founder, exclude a peer from the run, or readmit it')
-    .option('--readmit', 'take it back: the peer may connect again', false)
+    .argument('<peer id>', 'peer to exclude')
+    .summary('ban a peer from the run, or readmit it')
+    .description('Exclude a peer from the run, or readmit it. For founders only.')
+    .option('--readmit', 'lift the exclusion, so that the peer can connect again', false)
     .addHelpText(
       'after',
       `
-Works while the peer of this folder runs, which then tells the others. What the excluded peer contributed stays in the
-model. As a member it falls silent, and a block retires it by the rule for silent members. It can come back under another
-peer id: against that help members by invitation only (init --earned-after 0) and a list of those who may connect (start
---allow). Founders can only be left out by \`murmur recover --keep\`.`,
+Example:
+  murmur exclude 12D3KooW… --store my-run
+
+Works while this peer is running, and the peer notifies the others. Past
+contributions of the excluded peer stay in the model. An excluded member is
+retired like any inactive member (\`murmur init --silent-after\`).
+
+An excluded peer can return under another peer id. Against that, use
+invitation-only membership (\`murmur init --earned-after 0\`) and an allowlist
+(\`murmur start --allow\`). Only \`murmur recover --keep\` can remove a founder.`,
     )
     .action(async (peer: string, { store, json, readmit }: ExcludeCommandOptions) => {
       const state = await exclude({ directory: store, peer, readmit });

@@ -27,35 +27,37 @@ interface ExportCommandOptions {
 
 export function addExport(program: Command): void {
   withJson(withBest(withStore(program.command('export'))))
-    .argument('[path]', 'where to write: a folder, or a file that ends in .onnx or .gguf', 'model.onnx')
+    .argument('[path]', 'output folder, or a file that ends in .onnx or .gguf', 'model.onnx')
+    .summary('export the model: safetensors, LoRA adapters, GGUF or ONNX')
     .description(
-      'write the common model for other programs: a folder for transformers, an ONNX or a GGUF file',
+      'Export the shared model as a Hugging Face folder (safetensors), PEFT LoRA adapters, a GGUF file ' +
+        'or ONNX.',
     )
-    .option('--release', 'the newest state that founders have released, not the newest', false)
-    .option('--adapter', 'only the adapters (--train lora), as a folder for peft', false)
-    .option('--onnx', 'a folder for transformers.js and onnxruntime-genai', false)
+    .option('--release', 'export the latest release instead of the latest round', false)
+    .option('--adapter', 'export only the LoRA adapters (--train lora), as a PEFT folder', false)
+    .option('--onnx', 'export a folder for transformers.js and onnxruntime-genai', false)
     .addOption(
       new Option(
         '--dtype <name>',
-        'how weights are stored (default: float32, as the run has them; in GGUF files float16)',
+        'data type of the weights (default: float32, or float16 for GGUF)',
       ).choices(storages),
     )
     .option(
       '--merge',
-      'make adapters part of the weights of an ONNX file; a folder always has them so',
+      'merge LoRA adapters into the weights of an ONNX file; in a model folder they are always merged',
       false,
     )
     .addHelpText(
       'after',
       `
 Examples:
-  murmur export our-model --store my-run              for transformers and Hugging Face's hub
-  murmur export our-adapter --store my-run --adapter  for peft
-  murmur export our-model --store my-run --onnx       for transformers.js and onnxruntime-genai
-  murmur export model.gguf --store my-run             for llama.cpp
-  murmur export model.onnx --store my-run             for onnxruntime, and murmur generate --model model.onnx
+  murmur export our-model              # transformers, Hugging Face Hub
+  murmur export our-adapter --adapter  # PEFT
+  murmur export our-model --onnx       # transformers.js, onnxruntime-genai
+  murmur export model.gguf             # llama.cpp
+  murmur export model.onnx             # onnxruntime, murmur generate --model
 
-The peer may run meanwhile.`,
+Works while the peer is running.`,
     )
     .action(runExport);
 }

@@ -12,17 +12,22 @@ interface ExtendCommandOptions {
 
 export function addExtend(program: Command): void {
   withJson(withStore(program.command('extend')))
-    .description('as a founder, let the run go on until another round, before its end or after it')
+    .summary('change the last round of the run')
+    .description('Change the last round of the run, before or after the run has ended. For founders only.')
     .requiredOption(
       '--rounds <count>',
-      'the round that is to be the last; an earlier one than before ends the run earlier',
+      'new last round; a lower number than before shortens the run',
       wholeNumber(1, 2 ** 31),
     )
     .addHelpText(
       'after',
       `
-Works while the peer of this folder runs, which then tells the others. It takes as many founders as an invitation: each
-runs this command on its own folder. A run that has ended goes on once enough members are there.`,
+Example:
+  murmur extend --store my-run --rounds 20000
+
+Works while this peer is running, and the peer notifies the others. The change
+needs as many founders as an invitation does: each runs this command on its own
+data directory. A run that has ended resumes once enough members are online.`,
     )
     .action(async ({ store, json, rounds }: ExtendCommandOptions) => {
       const asked: Extension = await extend({ directory: store, rounds });

@@ -15,11 +15,18 @@ interface GenerateOptions extends ModelOptions {
 
 export function addGenerate(program: Command): void {
   withJson(withModel(program.command('generate')))
-    .description('let the common model continue a prompt')
-    .option('--prompt <text>', 'text to continue', '')
-    .option('--bytes <count>', 'bytes to write', wholeNumber(1, 65_536), 200)
-    .option('--temperature <value>', '0 takes the likeliest byte', decimalNumber(0, 10), 0.8)
-    .option('--seed <text>', 'same seed, same text', 'murmuration')
+    .summary('generate text from a prompt')
+    .description('Generate text that continues a prompt, with the shared model or another model.')
+    .option('--prompt <text>', 'prompt to continue', '')
+    .option('--bytes <count>', 'length of the generated text, in bytes', wholeNumber(1, 65_536), 200)
+    .option('--temperature <value>', 'sampling temperature; 0 is greedy decoding', decimalNumber(0, 10), 0.8)
+    .option('--seed <text>', 'sampling seed; the same seed gives the same text', 'murmuration')
+    .addHelpText(
+      'after',
+      `
+Example:
+  murmur generate --store my-run --prompt 'Once upon a time' --bytes 400`,
+    )
     .action(async (typed: GenerateOptions) => {
       const { store, json, model, ...options } = await resolveModelOptions(typed, { kind: 'generation' });
       const text = await whileSaying('writing', () =>

@@ -10,12 +10,22 @@ interface IdOptions {
 
 export function addId(program: Command): void {
   withJson(withStore(program.command('id')))
+    .summary("print this peer's id")
     .description(
-      "print this folder's peer id, making its key first if there is none (founders and guests need it)",
+      "Print this peer's id, and create its key if there is none. A founder needs the id to invite the " +
+        'peer or to name it as a co-founder.',
     )
     .option(
       '--spare <file>',
-      'instead: the id of the spare key in this file, which is made if there is none (see `murmur init --spare`)',
+      'print the id of the spare key in this file instead; creates the file if it is missing (see ' +
+        '`murmur init --spare`)',
+    )
+    .addHelpText(
+      'after',
+      `
+Examples:
+  murmur id --store my-peer
+  murmur id --spare spare.key`,
     )
     .action(({ store, json, spare }: IdOptions) => {
       const { peer, isExposed = false } = spare === undefined ? { peer: peerOf(store) } : spareIn(spare);

@@ -15,7 +15,7 @@ import {
   withStore,
 } from './options.ts';
 import { type StrangersOptions, withStrangersOptions } from './strangers-options.ts';
-import { withTrainingOptions } from './training-options.ts';
+import { trainOption, withModelFileOptions } from './training-options.ts';
 
 export interface InitOptions
   extends Omit<ModelOptions, 'isGiven' | 'frozenBits'>,
@@ -87,87 +87,137 @@ function askedPrivacy(text: string): NonNullable<RunConfigInput['privacy']> {
   return { asked: /(^|,)\s*unit\s*=/.test(text) ? { ...asked, unit } : asked };
 }
 
-/** What people see of the run, and who founds it. */
-const withRun = (command: Command): Command =>
-  withJson(withStore(command.optionsGroup('Run:')))
-    .option('--name <text>', 'what people call the run', shortText(64), 'common model')
-    .option('--founder <peer id>', 'another founder (see `murmur id`); may be repeated', collect)
+/** The options that most runs need. Help lists them first. */
+const withCommon = (command: Command): Command =>
+  withJson(
+    withStore(command)
+      .option(
+        '--model <file>',
+        'pretrained or custom model to train: a Hugging Face name or folder, a GGUF file, ' +
+          'or an ONNX file (see `murmur model show`)',
+      )
+      .addOption(trainOption())
+      .option('--name <text>', 'name of the run', shortText(64), 'common model')
+      .option('--rounds <count>', 'length of the run, in rounds', wholeNumber(1, 2 ** 31), 10_000)
+      .option(
+        '--address <multiaddr>',
+        'public address of this peer, to put in the link; repeatable',
+        collectAddresses,
+      )
+      .option('--closed', 'create a closed run: connecting requires the secret in its link', false),
+  );
+
+/** Who founds the run, who votes, and what peers must guarantee. */
+const withMembership = (command: Command): Command =>
+  command
+    .optionsGroup('Membership and consensus:')
+    .option('--founder <peer id>', 'peer id of a co-founder (see `murmur id`); repeatable', collect)
     .option(
       '--spare <file>',
-      'a key for a drawer, by which one of two founders goes on without the other: its file, which is made if there is ' +
-        'none, or its id (see `murmur id --spare`); may be repeated',
+      'spare key that lets one of two founders recover the run without the other: a key file (created ' +
+        'if missing) or its id (see `murmur id --spare`); repeatable',
       collect,
     )
-    .option(
-      '--address <multiaddr>',
-      'where this peer will be reached, for the link; may be repeated',
-      collectAddresses,
-    )
-    .option('--closed', 'only those can connect who have a link of the run: it carries a secret', false)
-    .option(
-      '--ask-privacy <guarantee>',
-      'take work only from peers that promise as much by their --privacy, such as epsilon=8,delta=1e-6 or with ' +
-        'unit=patient; optional takes all, and each says what it promises',
-      askedPrivacy,
-    )
     .addOption(
-      new Option('--quorum <mode>', 'crash: members may fail (a majority decides); byzantine: some may lie')
+      new Option(
+        '--quorum <mode>',
+        'fault model: crash tolerates offline members (a majority decides), ' +
+          'byzantine also malicious ones',
+      )
         .choices(['crash', 'byzantine'])
         .default('crash'),
     )
-    .option('--rounds <count>', 'the run ends after this many rounds', wholeNumber(1, 2 ** 31), 10_000);
+    .option(
+      '--earned-after <rounds>',
+      'certified rounds that a guest must contribute to before it can become a member; 0: by invitation ' +
+        `only (default: ${earnedAfter})`,
+      wholeNumber(0, 1_000_000),
+    )
+    .option(
+      '--silent-after <rounds>',
+      `retire a member after this many rounds without a contribution; 0: never (default: ${silentAfter})`,
+      wholeNumber(0, 1_000_000),
+    )
+    .option(
+      '--stall <seconds>',
+      'time without a certified round after which the remaining members may continue without a ' +
+        `quorum; 0: never (default: ${stallMs / second})`,
+      decimalNumber(0, 2_000_000),
+    )
+    .option(
+      '--voters <count>',
+      'maximum number of voters; with more members a committee votes, redrawn after each membership change',
+      wholeNumber(1, 128),
+      votersMax,
+    )
+    .optionsGroup('Differential privacy:')
+    .option(
+      '--ask-privacy <guarantee>',
+      'accept contributions only from peers whose --privacy is at least this strong, such as ' +
+        'epsilon=8,delta=1e-6 or epsilon=8,unit=patient; "optional" accepts all peers, and each declares ' +
+        'its guarantee',
+      askedPrivacy,
+    );
 
 const withModel = (command: Command): Command =>
-  withTrainingOptions(
+  withModelFileOptions(
     command
-      .optionsGroup('Model, a fresh transformer:')
-      .option('--width <count>', 'width of the transformer', wholeNumber(8, 16_384), 128)
-      .option('--layers <count>', 'layers of the transformer', wholeNumber(1, 256), 4)
-      .option('--heads <count>', 'attention heads', wholeNumber(1, 256), 4)
+      .optionsGroup('Transformer trained from scratch (without --model):')
+      .option('--width <count>', 'hidden size', wholeNumber(8, 16_384), 128)
+      .option('--layers <count>', 'number of layers', wholeNumber(1, 256), 4)
+      .option('--heads <count>', 'number of attention heads', wholeNumber(1, 256), 4)
       .option(
         '--vocabulary <count>',
-        'make so many tokens out of --texts, fair to all their languages (default: each byte is a token)',
+        'train a tokenizer with this many tokens on --texts, balanced across their languages (default: ' +
+          'one token per byte)',
         wholeNumber(300, 131_072),
       )
       .option(
         '--texts <path>',
-        'with --vocabulary: a file or folder for each language; or one folder with a folder for each',
+        'text for --vocabulary: a file or folder per language (repeatable), or one folder with a ' +
+          'subfolder per language',
         collect,
       )
-      .optionsGroup('Model, from a file:')
-      .option(
-        '--model <file>',
-        'train this model (see `murmur model show`) instead: a Hugging Face name or folder, a GGUF file, or an ONNX file',
-      )
+      .optionsGroup('Model from a file (with --model):')
       .addOption(
         new Option(
           '--frozen-bits <count>',
-          'bits of each weight in the matrices that do not train, on disk and in memory (default: 8, or 4 where a GGUF ' +
-            'file has no more; 32 for an ONNX file)',
+          'quantization of the frozen matrices in bits per weight, on disk and in memory (default: 8; 4 for ' +
+            'a GGUF file of at most 4 bits; 32 for ONNX)',
         ).choices(Object.keys(frozenBitsOf)),
       ),
   );
 
 const withSteps = (command: Command): Command =>
   command
-    .optionsGroup('Inner steps:')
-    .option('--steps <count>', 'inner steps of a peer per round', wholeNumber(1, 100_000), runDefaults.steps)
+    .optionsGroup('Local training (inner steps):')
+    .option(
+      '--steps <count>',
+      'inner (local) optimizer steps per peer and round',
+      wholeNumber(1, 100_000),
+      runDefaults.steps,
+    )
     .option(
       '--overlap <count>',
-      'inner steps while a contribution is being certified',
+      'maximum inner steps while a contribution awaits certification',
       wholeNumber(0, 100_000),
       runDefaults.overlapSteps,
     )
     .option('--batch <count>', 'samples per micro-batch', wholeNumber(1, 65_536), runDefaults.batch)
-    .option('--context <tokens>', 'tokens per sample of text', wholeNumber(2, 65_536), contextDefault)
+    .option(
+      '--context <tokens>',
+      'context length: tokens per text sample',
+      wholeNumber(2, 65_536),
+      contextDefault,
+    )
     .option(
       '--accumulate <count>',
-      'micro-batches per inner step',
+      'gradient accumulation: micro-batches per inner step',
       wholeNumber(1, 1_024),
       runDefaults.inner.accumulate,
     )
     .addOption(
-      new Option('--optimizer <name>', 'adamw, sgd with momentum, or muon for matrices')
+      new Option('--optimizer <name>', 'inner optimizer; sgd has Nesterov momentum, muon applies to matrices')
         .choices(Object.keys(optimizers))
         .default('adamw'),
     )
@@ -185,85 +235,72 @@ const withSteps = (command: Command): Command =>
     )
     .option(
       '--clip <norm>',
-      "largest norm of a step's gradient",
+      'gradient clipping: maximum norm per step',
       decimalNumber(1e-9, 1e9),
       runDefaults.inner.clipNorm,
     )
     .addOption(
-      new Option('--schedule <name>', 'of the learning rate, after a warm-up')
+      new Option('--schedule <name>', 'learning-rate schedule after the warmup; wsd is warmup-stable-decay')
         .choices(['constant', 'cosine', 'wsd'])
         .default('cosine'),
     )
     .option(
       '--decay-rounds <count>',
-      'rounds of the decay at the end of --schedule wsd (default: a fifth)',
+      'length of the final decay of --schedule wsd (default: a fifth of --rounds)',
       wholeNumber(1, 2 ** 31),
     );
 
 /** How much of a round's work is sent, and how long others wait for it. */
 const withRounds = (command: Command): Command =>
   command
-    .optionsGroup('Rounds:')
-    .option('--k <count>', 'values sent of every 4,096', wholeNumber(1, 1_024), runDefaults.k)
+    .optionsGroup('Compression and aggregation:')
+    .option(
+      '--k <count>',
+      'top-k sparsification: values sent per chunk of 4,096',
+      wholeNumber(1, 1_024),
+      runDefaults.k,
+    )
     .option(
       '--k-min <count>',
-      `values that a peer with a slow uplink sends at least (default: ${runDefaults.kMin}, at most --k)`,
+      `smallest k for a peer with a slow uplink, at most --k (default: ${runDefaults.kMin})`,
       wholeNumber(1, 1_024),
     )
     .addOption(
-      new Option('--bits <count>', 'bits per sent value')
+      new Option('--bits <count>', 'quantization: bits per sent value')
         .choices(Object.keys(bitsOf))
         .default(`${runDefaults.bits}`),
     )
     .addOption(
-      new Option('--aggregation <rule>', "how the peers' changes become one")
+      new Option('--aggregation <rule>', "rule that combines the peers' deltas")
         .choices(aggregationRules)
         .default(runDefaults.aggregation),
     )
     .option(
       '--fragments <count>',
-      'send the model in so many parts, one per round: smaller bursts, slower learning (default: 1)',
+      'split the model into this many fragments and send one per round: lower peak bandwidth, slower ' +
+        'convergence (default: 1)',
       wholeNumber(1, 1_024),
     )
     .option(
       '--shift <gain>',
-      'peers learn what they alone keep saying, so much of it per round, and leave it out: 0.005 lowers the loss and costs memory (default: none)',
+      'client-drift correction, gain per round; 0.005 lowers the loss and uses more memory (default: off)',
       decimalNumber(1e-6, 0.25),
     )
     .option(
       '--grace <seconds>',
-      'how long a round waits for a member that contributed lately',
+      'how long a round waits for a straggler: a member that contributed recently',
       decimalNumber(0, 86_400),
       runDefaults.graceMs / second,
     )
     .option(
       '--view-timeout <seconds>',
-      'how long the members wait for a proposer at most',
+      "how long members wait at most for a round's proposer",
       decimalNumber(0.05, 86_400),
       runDefaults.viewTimeoutMs / second,
-    )
-    .option(
-      '--earned-after <rounds>',
-      `a guest may become a member once it is in so many certified rounds; 0: by invitation only (default: ${earnedAfter})`,
-      wholeNumber(0, 1_000_000),
-    )
-    .option(
-      '--silent-after <rounds>',
-      `a member retires that was in none of so many rounds; 0: never (default: ${silentAfter})`,
-      wholeNumber(0, 1_000_000),
-    )
-    .option(
-      '--stall <seconds>',
-      `the survivors may go on without a quorum when nothing was certified for so long; 0: never (default: ${stallMs / second})`,
-      decimalNumber(0, 2_000_000),
-    )
-    .option(
-      '--voters <count>',
-      'with more members than this a committee of so many votes, another one after each change',
-      wholeNumber(1, 128),
-      votersMax,
     );
 
 /** All options of `murmur init`. */
 export const withInitOptions = (command: Command): Command =>
-  withRounds(withSteps(withModel(withEvaluationOptions(withStrangersOptions(withRun(command))))));
+  withEvaluationOptions(
+    withStrangersOptions(withMembership(withRounds(withSteps(withModel(withCommon(command)))))),
+  );

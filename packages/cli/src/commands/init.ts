@@ -29,25 +29,33 @@ const adapterDefaultsText = `--learning-rate ${adapterOptions.learningRate}, --s
 
 export function addInit(program: Command): void {
   withInitOptions(program.command('init'))
-    .description('found a run: write its settings into a new folder and print its link')
+    .summary('create a run with full control over model and settings')
+    .description(
+      'Create a run: write its settings to a new data directory and print its link. Without --model, ' +
+        'the run trains a transformer from scratch. For fine-tuning with automatic settings, use `murmur ' +
+        'train`.',
+    )
     .addHelpText(
       'after',
       `
-Example:
+Examples:
   murmur init --store my-run --address /ip4/203.0.113.7/tcp/4150
   murmur start --store my-run --listen 4150 --data ~/texts
-  murmur init --store lora --model gpt2/model.onnx --samples text --tokenizer gpt2 --loss cross-entropy \\
-    --train lora:r=8,targets=c_attn
-  murmur init --store ours --vocabulary 8192 --texts texts/fr --texts texts/hi
-  murmur init --store photos --model resnet18.onnx --loss cross-entropy
-  murmur init --store invited --earned-after 0     members by invitation only
-  murmur init --store ours --closed                nobody connects without a link
-  murmur init --store ours --evaluation manners:95%
-  murmur init --store open --strangers             anybody may train along
+  murmur init --model HuggingFaceTB/SmolLM2-135M-Instruct --train lora
+  murmur init --model gpt2/model.onnx --samples text --tokenizer gpt2 \\
+    --loss cross-entropy --train lora:r=8,targets=c_attn
+  murmur init --model resnet18.onnx --loss cross-entropy
+  murmur init --vocabulary 8192 --texts texts/fr --texts texts/hi
+  murmur init --earned-after 0          # membership by invitation only
+  murmur init --closed                  # connecting requires the link
+  murmur init --strangers               # tolerate untrusted peers
+  murmur init --evaluation manners:95%  # gate releases on a prompt test
 
-Adapters (--train lora) have defaults of their own: ${adapterDefaultsText}.
+With --train lora the defaults are ${adapterDefaultsText}.
+For a Hugging Face or GGUF model, LoRA also uses --batch 1 --accumulate 8 to
+save memory, unless you pass either.
 
-The settings are the run's identity: to change one is to found another run.`,
+The settings determine the run id. To change a setting, create a new run.`,
     )
     .action(initRun);
 }

@@ -13,19 +13,37 @@ interface InviteCommandOptions {
 
 export function addInvite(program: Command): void {
   withJson(withStore(program.command('invite')))
-    .argument('<peer id>', "the newcomer's id, as `murmur id` prints it")
-    .description('as a founder, sign an invitation that makes a newcomer a member; prints the link to send')
+    .argument('<peer id>', 'peer to invite, as `murmur id` prints it')
+    .summary('invite a peer to become a member')
+    .description(
+      'Sign an invitation that makes a peer a member, and print the link to send to it. For founders only.',
+    )
     .option(
       '--link <link>',
-      "put it into this link; one with an invitation gets one more signature (default: this folder's, see `murmur link`)",
+      'add the invitation to this link, or co-sign the invitation in it (default: the output of `murmur ' +
+        'link`)',
     )
-    .option('--expires <round>', 'last round at which it may be used', wholeNumber(1, 2 ** 31))
+    .option('--expires <round>', 'last round in which the invitation is valid', wholeNumber(1, 2 ** 31))
     .addOption(
-      new Option('--role <role>', 'a member votes; the work of a guest is fetched before that of strangers')
+      new Option(
+        '--role <role>',
+        'a member votes; a guest does not, but its contributions are fetched before those of uninvited peers',
+      )
         .choices(['member', 'guest'])
         .default('member'),
     )
-    .option('--uses <count>', 'how often it may be used, after leaving again', wholeNumber(1, 1_000), 1)
+    .option(
+      '--uses <count>',
+      'how many times the peer can use the invitation, to rejoin after leaving',
+      wholeNumber(1, 1_000),
+      1,
+    )
+    .addHelpText(
+      'after',
+      `
+Example:
+  murmur invite 12D3KooW… --store my-run`,
+    )
     .action(async (guest: string, { store, json, link, expires, role, uses }: InviteCommandOptions) => {
       const terms = { role, uses, ...(expires ? { expires } : {}) };
       const invited = await invite({ directory: store, guest, ...(link && { link }), ...terms });

@@ -1,12 +1,15 @@
 import type { Command } from 'commander';
 import { readLinkArguments } from './link-arguments.ts';
-import { type PeerOptions, withPeerOptions } from './options.ts';
+import { type PeerOptions, savedOptionsNote, withPeerOptions } from './options.ts';
 
 export function addJoin(program: Command): void {
   withPeerOptions(program.command('join'))
-    .argument('<link...>', 'run link that `murmur start` or a member printed')
+    .argument('<link...>', 'run link, as printed by `murmur train`, `murmur start` or `murmur link`')
+    .summary('join a run by its link and train on your own data')
     .description(
-      'join a run and train on your own data. The files stay here; model updates and statistics that leave can reveal their content, unless you pass --privacy (see murmur sent --fields)',
+      'Join a run and train on your own data. Your files stay on this machine. The model updates and ' +
+        'statistics that the peer sends can reveal their content, unless you pass --privacy (see `murmur ' +
+        'sent --fields`).',
     )
     .addHelpText(
       'after',
@@ -14,8 +17,11 @@ export function addJoin(program: Command): void {
 Example:
   murmur join murmur1… --data ~/texts
 
-A link with a checkpoint (see \`murmur status --checkpoint\`) starts from there: the ledger before it is not fetched.
-Ctrl-C stops cleanly; \`murmur start\` goes on from where the peer was.`,
+A link with a trusted block (see \`murmur status --checkpoint\`) starts at that
+block, and the earlier ledger is not fetched. Ctrl-C stops the peer cleanly, and
+\`murmur start\` resumes.
+
+${savedOptionsNote}`,
     )
     .action(async (words: readonly string[], options: PeerOptions) => {
       const link = readLinkArguments(words);

@@ -19,24 +19,34 @@ interface LeaveOptions {
 
 export function addLeave(program: Command): void {
   withStore(program.command('leave'))
-    .description('leave a run: ask the others to retire this member; its folder stays, unless --delete')
-    .option('--delete', 'then delete the folder, key and ledger included', false)
-    .option('--yes', 'do not ask', false)
-    .option('--now', 'do not wait until the others have retired this member', false)
+    .summary('leave the run')
+    .description(
+      'Leave the run: ask the other members to retire this member. The data directory is kept unless ' +
+        'you pass --delete.',
+    )
+    .option('--delete', 'then delete the data directory, including key and ledger', false)
+    .option('--yes', 'skip the confirmation prompt', false)
+    .option('--now', 'do not wait until this member is retired', false)
     .option(
       '--wait <seconds>',
-      'how long to wait for that at most',
+      'how long to wait at most until this member is retired',
       decimalNumber(1, 86_400),
       leaveWaitMs / second,
     )
     .addHelpText(
       'after',
       `
-What the peer contributed stays in the common model. A member is part of the quorum until a block that retires it is
-final, so it runs once more until that is so; with --now the others count on it until they retire it for its silence
-(in byzantine runs they never do).
-The folder can be read and used afterwards, as by murmur log, verify, export and page. murmur start would join again, as
-a guest, and so would a service of the folder (murmur service remove).`,
+Example:
+  murmur leave --store my-peer
+
+Past contributions stay in the shared model. A member counts toward the quorum
+until a block that retires it is final, so the peer runs once more until then.
+With --now it counts until the others retire it as inactive, which never happens
+with --quorum byzantine.
+
+The commands log, verify, export and page still work afterward. \`murmur start\`
+rejoins as a guest, and so does an installed service: remove that with
+\`murmur service remove\`.`,
     )
     .action(async ({ store, yes, now, wait, delete: deletes }: LeaveOptions) => {
       openStore({ directory: store, readOnly: true }).close();

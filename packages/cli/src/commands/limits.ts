@@ -6,15 +6,16 @@ import { withJson, withLimitOptions, withStore } from './options.ts';
 
 export function addLimits(program: Command): void {
   withLimitOptions(withJson(withStore(program.command('limits'))))
-    .description('show or change what a peer may take of this machine, and what that costs')
+    .summary('show or set limits on memory, disk, bandwidth and hours')
+    .description("Show or change a peer's resource limits, and show their effect on training.")
     .addHelpText(
       'after',
       `
 Examples:
   murmur limits --hours 20-7 --up 1MB/s
-  murmur limits --hours none
+  murmur limits --hours none  # remove a limit
 
-Works while the peer of this folder runs, which keeps to it within a second.`,
+A running peer applies a change within a second.`,
     )
     .action(async ({ store, json, ...options }: LimitOptions & { store: string; json: boolean }) => {
       const report = await limitsOf(store, limitsChangeOf(options));

@@ -12,8 +12,17 @@ interface LinkOptions {
 
 export function addLink(program: Command): void {
   withJson(withStore(program.command('link')))
-    .description('print the link by which others join: it names peers of the run that can be reached')
-    .option('--lan', 'with addresses of the local network, too', false)
+    .summary('print the link that others join with')
+    .description(
+      'Print the link that others join the run with. It contains the addresses of reachable peers.',
+    )
+    .option('--lan', 'include local network addresses', false)
+    .addHelpText(
+      'after',
+      `
+Example:
+  murmur link --store my-run`,
+    )
     .action(async ({ store: directory, json, lan }: LinkOptions) => {
       const link = await currentLink(directory, { lan });
       if (link.peers.length === 0)

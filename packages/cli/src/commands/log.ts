@@ -30,25 +30,30 @@ interface LogOptions {
 
 export function addLog(program: Command): void {
   withJson(withStore(program.command('log')))
-    .description('the ledger, readable: who contributed what to each certified round, who came and went')
-    .option('--peer <id>', 'only what this peer did: its id, or the end of it')
-    .option('--from <round>', 'only from this round on', wholeNumber(1, 2 ** 31))
-    .option('--to <round>', 'only up to this round', wholeNumber(1, 2 ** 31))
+    .summary('show contributions and membership changes by round')
+    .description('Show the ledger: the contributions to each certified round, and the membership changes.')
+    .option('--peer <id>', 'show only this peer: its id, or the end of its id')
+    .option('--from <round>', 'first round to show', wholeNumber(1, 2 ** 31))
+    .option('--to <round>', 'last round to show', wholeNumber(1, 2 ** 31))
     .option(
       '--last <count>',
-      `only the last rounds (${lastShown} unless another choice is made)`,
+      `show only this many of the latest rounds (default without other filters: ${lastShown})`,
       wholeNumber(1, 2 ** 31),
     )
-    .option('--summary', 'only what each peer did in all', false)
+    .option('--summary', 'show only the totals per peer', false)
     .addHelpText(
       'after',
       `
 Example:
   murmur log --store my-run --from 100 --to 199 --peer Zk3uVw9q
 
-A contribution's weight is its part of the round's mean; the summary averages it over the rounds that the peer was in.
-clip is the factor by which a long delta was scaled. In runs with
---scores, scores are what these leave of a peer's weight. The ledger has no clock: a round is all it knows of time. Nothing is verified here; see \`murmur verify\`.`,
+Columns:
+  weight  share of the round's mean; the summary averages over the peer's rounds
+  clip    factor by which a delta with a large norm was scaled down
+  scores  with \`init --scores\`: share of the peer's weight left after scoring
+
+The ledger has no timestamps, only rounds. This command verifies nothing: use
+\`murmur verify\` for that.`,
     )
     .action(printLog);
 }

@@ -1,5 +1,5 @@
 import { availableParallelism } from 'node:os';
-import { type Command, InvalidArgumentError } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import { checkModel } from './model-check.ts';
 import { showModel } from './model-show.ts';
 import { collect, decimalNumber, wholeNumber, withJson } from './options.ts';
@@ -13,47 +13,72 @@ function collectSize(text: string, earlier: Readonly<Record<string, number>> = {
 }
 
 export function addModel(program: Command): void {
-  const model = program.command('model').description('inspect a model before it is trained or shared');
+  const model = program
+    .command('model')
+    .summary('inspect a model and check its gradients')
+    .description('Inspect a model before you train or share it.')
+    .addHelpText(
+      'after',
+      `
+Example:
+  murmur model show HuggingFaceTB/SmolLM2-135M-Instruct --train lora`,
+    );
   withJson(withTrainingOptions(model.command('show')))
     .argument('<file>', 'a Hugging Face name or folder, a GGUF file, or an ONNX file')
-    .description('inputs, outputs, operators, and what would train')
+    .summary('list inputs, outputs, operators and trainable parameters')
+    .description("List a model's inputs, outputs, operators and trainable parameters.")
+    .addHelpText(
+      'after',
+      `
+Example:
+  murmur model show resnet18.onnx --loss cross-entropy`,
+    )
     .action(showModel);
   withJson(withTrainingOptions(model.command('check')))
     .argument('<file>', 'a Hugging Face name or folder, a GGUF file, or an ONNX file')
-    .description('gradients against finite differences, operators without a rule, memory and time of a step')
-    .option('--batch <count>', 'samples of the step', wholeNumber(1, 65_536), 2)
+    .summary('check gradients, and measure the memory and time of a step')
+    .description(
+      "Check a model's gradients against finite differences, list operators without a gradient rule, " +
+        'and measure the memory and time of a training step.',
+    )
+    .option('--batch <count>', 'samples per step', wholeNumber(1, 65_536), 2)
     .option(
       '--context <tokens>',
-      'tokens per sample, and size of other symbolic dimensions',
+      'tokens per sample, and the size of other symbolic dimensions',
       wholeNumber(1, 65_536),
       32,
     )
-    .option('--size <name=count>', 'size of one symbolic dimension; may be repeated', collectSize)
-    .option('--threads <count>', 'threads', wholeNumber(1, 256), availableParallelism())
+    .option('--size <name=count>', 'size of one symbolic dimension; repeatable', collectSize)
+    .addOption(
+      new Option('--threads <count>', 'CPU threads')
+        .argParser(wholeNumber(1, 256))
+        .default(availableParallelism(), 'all cores'),
+    )
     .option(
       '-d, --data <path>',
-      'samples as a run would train on, which show more than made-up ones; may be repeated',
+      'check on these training samples, which reveal more than synthetic ones; repeatable',
       collect,
     )
     .option(
       '--thorough',
-      'check the gradient of each weight by itself, however long it takes; otherwise the check of a large model ' +
-        'ends within about a minute, and says which weights it has only checked together with others',
+      'check each weight tensor separately, even if that takes long (default: stop after about a ' +
+        'minute, and list the tensors that were only checked in groups)',
       false,
     )
     .option(
       '--time-limit <seconds>',
-      'the check ends after this long (default: 1800)',
+      'stop the check after this time (default: 1800)',
       decimalNumber(1, 86_400),
     )
     .addHelpText(
       'after',
       `
 Example:
-  murmur model show resnet18.onnx --loss cross-entropy
-  murmur model check gpt2/model.onnx --samples text --tokenizer gpt2 --loss cross-entropy
+  murmur model check gpt2/model.onnx --samples text --tokenizer gpt2 \\
+    --loss cross-entropy
 
-Exit code 1: a gradient is wrong, an operator on the way to the loss has none, or the check came to no end.`,
+The exit code is 1 if a gradient is wrong, an operator on the path to the loss
+has no gradient rule, or the check did not finish.`,
     )
     .action(checkModel);
 }

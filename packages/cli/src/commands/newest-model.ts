@@ -10,17 +10,18 @@ export const withModel = (command: Command): Command =>
   withBest(withStore(command))
     .option(
       '--model <file>',
-      'another model instead: a Hugging Face name (owner/name) or folder, a GGUF file, or what murmur export wrote',
+      'use this model instead: a Hugging Face name (owner/name) or folder, a GGUF file, or the output ' +
+        'of `murmur export`',
     )
     .option(
       '--exact',
-      'with the weights as they are: large models are otherwise rounded to 8 bits, and faster',
+      'use the weights unchanged (default: quantize large models to 8 bits, which is faster)',
     );
 
 /** Options of commands that let a model write while it may still learn. */
 export const withNewestModel = (command: Command): Command =>
   withModel(command).addOption(
-    new Option('--threads <count>', 'threads that compute (default: half of the cores)').argParser(
+    new Option('--threads <count>', 'CPU threads (default: half of the cores)').argParser(
       wholeNumber(1, 256),
     ),
   );

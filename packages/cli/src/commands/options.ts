@@ -83,166 +83,196 @@ function spentEpsilon(text: string): number {
 /** What the owner allows a peer; `join`, `start` and `limits` have these. All of it is remembered. */
 export const withLimitOptions = (command: Command): Command =>
   command
-    .option(
-      '--memory <size>',
-      'what the peer may take of the memory, such as 2GB; none lifts a limit, here and below',
-      limitReaders.memory,
-    )
-    .option('--disk <size>', 'what its folder may take of the disk, such as 20GB', limitReaders.disk)
-    .option('--up <rate>', 'what it may send, such as 1MB/s or 8Mbit/s', limitReaders.up)
-    .option('--down <rate>', 'what it may receive, such as 5MB/s', limitReaders.down)
+    .option('--memory <size>', 'memory limit, such as 2GB, or none', limitReaders.memory)
+    .option('--disk <size>', 'size limit of the data directory, such as 20GB, or none', limitReaders.disk)
+    .option('--up <rate>', 'upload bandwidth limit, such as 1MB/s or 8Mbit/s, or none', limitReaders.up)
+    .option('--down <rate>', 'download bandwidth limit, such as 5MB/s, or none', limitReaders.down)
     .option(
       '--hours <from-to>',
-      'when it may train, such as 20-7; it votes and serves all day',
+      'train only in these hours of local time, such as 20-7, or none; the peer votes and serves all day',
       limitReaders.hours,
     )
-    .option('--when-idle', 'train only while other programs have next to nothing to do (on Linux)')
-    .option('--no-when-idle', 'train beside them, at a lower priority (the default)')
-    .option('--on-battery', 'train also while a laptop runs on its battery')
-    .option('--no-on-battery', 'rest then (the default)');
+    .option('--when-idle', 'train only while the machine is otherwise idle (Linux)')
+    .option('--no-when-idle', 'train alongside other programs, at a lower priority (default)')
+    .option('--on-battery', 'train on battery power, too')
+    .option('--no-on-battery', 'pause training on battery power (default)');
 
 export const withStore = (command: Command): Command =>
   command.option(
-    '-s, --store <folder>',
-    'folder of this peer: its key, ledger, blobs, snapshots',
+    '-s, --store <directory>',
+    "the peer's data directory, with its key, ledger and checkpoints",
     defaultStore,
   );
 
 export const withJson = (command: Command): Command =>
-  command.option('--json', 'print JSON for scripts: one object per line', false);
+  command.option('--json', 'print JSON, one object per line', false);
 
 /** Of every command that reads texts. */
 export const fieldOption = (): Option =>
   new Option(
     '--field <name>',
-    'the column or field with the text, in tables and JSON (default: found by its name and content)',
+    'column or JSON field that contains the text (default: detected by name and content)',
   );
 
 export const speakerOption = (): Option =>
   new Option(
     '--speaker <name>',
-    'whose replies are learned from exports of Telegram, WhatsApp, Discord and Slack (default: the owner of the ' +
-      'export, or else whoever wrote most)',
+    'whose replies to train on in Telegram, WhatsApp, Discord and Slack exports (default: the owner ' +
+      'of the export, or else the most active speaker)',
   );
 
 export const badRowsOption = (): Option =>
   new Option(
     '--bad-rows <percent>',
-    'so many rows of tables, JSON lines, arrays or pictures may be left out as broken (default: 1)',
+    'maximum percentage of invalid rows to skip in tables, JSON Lines, arrays or images (default: 1)',
   ).argParser(decimalNumber(0, 100));
 
-/** Options of a running peer, shared by `join` and `start`. */
-export const withPeerOptions = (command: Command): Command =>
-  withLimitOptions(withJson(withStore(command)))
-    .option(
-      '-d, --data <path>',
-      'text file or folder to train on, or a folder of pictures or arrays; may be repeated; it never leaves this machine',
-      collect,
+/** The options that most peers need. Help lists them first. */
+export const withCommonPeerOptions = (command: Command): Command =>
+  withJson(
+    withStore(
+      command.option(
+        '-d, --data <path>',
+        'training data: a text file or folder, or a folder of images or NumPy arrays; repeatable; the ' +
+          'files stay on this machine',
+        collect,
+      ),
     )
+      .option(
+        '--privacy <guarantee>',
+        'train with differential privacy (DP-SGD), such as epsilon=8,delta=1e-6,unit=document; none turns ' +
+          'it off',
+        (text) => (text === 'none' ? false : guaranteeOf(text)),
+      )
+      .addOption(
+        new Option(
+          '--device <name>',
+          'device to train on: CPU or GPU (default: auto, the best one that works)',
+        ).choices(devices),
+      )
+      .option(
+        '--threads <count>',
+        'CPU threads for training (default: half of the cores)',
+        wholeNumber(1, 256),
+      )
+      .option(
+        '--listen <address>',
+        'TCP port or multiaddr to listen on; repeatable (default: the previous port, at first any free one)',
+        collectListening,
+      ),
+  );
+
+const withDataOptions = (command: Command): Command =>
+  command
+    .optionsGroup('Data and evaluation:')
     .addOption(fieldOption())
     .addOption(speakerOption())
+    .addOption(badRowsOption())
     .option(
       '--evaluate <path>',
-      'measure the common model on this, too, which you do not train on; may be repeated: one curve each (remembered)',
+      'also evaluate the shared model on this data, which must not be training data; repeatable, with ' +
+        'one curve each',
       collect,
     )
-    .option('--no-evaluate', 'measure it on a part of your data only (the default)')
-    .option(
-      '--listen <port or multiaddr>',
-      'TCP port to listen on, or an address; may be repeated (default: the port of the last time, at first any free one)',
-      collectListening,
-    )
-    .option(
-      '--announce <multiaddr>',
-      'where others reach this peer though it does not listen there (a forwarded port, a public address); may be repeated',
-      collectAddresses,
-    )
-    .option(
-      '--allow <file>',
-      'let only these peers connect: a file of peer ids, one a line, # begins a comment; read again when it changes',
-    )
-    .option('--no-allow', 'let anybody connect (the default; the last choice is remembered)')
-    .option(
-      '--privacy <guarantee>',
-      'train with differential privacy (DP-SGD), such as ' +
-        'epsilon=8,delta=1e-6,unit=document; none trains without (remembered)',
-      (text) => (text === 'none' ? false : guaranteeOf(text)),
-    )
+    .option('--no-evaluate', 'evaluate on the validation split only (default)')
+    .optionsGroup('Differential privacy (with --privacy):')
     .option(
       '--privacy-units <count>',
-      'with --privacy: about how many units the data have, a number that may be public (default: one noisy count; remembered)',
+      'approximate number of privacy units in the data; treated as public (default: counted once, with ' +
+        'noise)',
       wholeNumber(1, 2 ** 32),
     )
     .option(
       '--privacy-new-cohort',
-      'with --privacy: the data are of other people than earlier data of this peer or path, and get their own budget (not remembered)',
+      'give the data its own privacy budget, because it is about other people than the earlier data of ' +
+        'this peer or path',
     )
     .option(
       '--privacy-spent <epsilon>',
-      'with --privacy, after a restore: the epsilon that the original peer had spent in all (not remembered)',
+      'after a restore: the total epsilon that the original peer had spent',
       spentEpsilon,
-    )
-    .option('--threads <count>', 'threads of the engine (default: half of the cores)', wholeNumber(1, 256))
-    .addOption(
-      new Option(
-        '--device <name>',
-        'where to train; auto is the best device that starts (default: auto)',
-      ).choices(devices),
-    )
+    );
+
+const withEngineOptions = (command: Command): Command =>
+  command
+    .optionsGroup('Training:')
+    .option('--checkpoint-activations', 'activation checkpointing: less memory, about 10 % slower', false)
     .option(
       '--trainer <program>',
-      'have a program beside the peer train: torch (PyTorch) with its options, or any other (remembered)',
+      'train with an external trainer: torch (PyTorch) with its options, or your own program (see ' +
+        '`murmur trainer --help`)',
       programFromWords,
     )
-    .option('--no-trainer', 'train in the peer itself (the default; the last choice is remembered)')
+    .option('--no-trainer', 'train with the built-in engine (default)')
     .option(
       '--launch <command>',
-      "what starts the trainer, such as 'torchrun --nproc-per-node 8' (default: python3)",
+      "command that launches the trainer, such as 'torchrun --nproc-per-node 8' (default: python3)",
       programFromWords,
     )
     .option(
       '--niceness <value>',
-      'how far the engine gives way to other programs, 0 to 19',
+      'nice value of the training process, from 0 to 19 (default: 10)',
       wholeNumber(0, 19),
     )
-    .addOption(badRowsOption())
-    .option(
-      '--checkpoint-activations',
-      'compute activations again in the backward pass: less memory, about a tenth slower',
-      false,
-    )
-    .option('--archive', 'keep every delta, so that the ledger can be replayed from the first round')
-    .option('--no-archive', 'let old deltas go (the default; the last choice is remembered)')
     .option('--observer', 'follow the run without training')
-    .option('--no-observer', 'train again (the default; the last choice is remembered)')
-    .option('--mdns', 'look for peers on the local network (the default; the last choice is remembered)')
-    .option('--no-mdns', 'do not look for them')
+    .option('--no-observer', 'train (default)');
+
+const withNetworkOptions = (command: Command): Command =>
+  command
+    .optionsGroup('Network:')
+    .option(
+      '--announce <multiaddr>',
+      'public address to advertise, such as a port forwarded through NAT; repeatable',
+      collectAddresses,
+    )
+    .option(
+      '--allow <file>',
+      'allowlist of the peers that may connect: one peer id per line, # starts a comment; reloaded when ' +
+        'it changes',
+    )
+    .option('--no-allow', 'let any peer connect (default)')
+    .option('--mdns', 'discover peers on the local network with mDNS, and map the port with UPnP (default)')
+    .option('--no-mdns', 'disable mDNS and UPnP')
     .addOption(
-      new Option('--dht-client', 'only ask the DHT, as a peer that others cannot reach').implies({
+      new Option('--dht-client', 'only query the DHT, for a peer that is not reachable').implies({
         dht: 'client',
       }),
     )
+    .addOption(new Option('--dht-server', 'also answer DHT queries').implies({ dht: 'server' }))
     .addOption(
-      new Option('--dht-server', 'answer in it, too').implies({
-        dht: 'server',
+      new Option('--dht-auto', 'answer DHT queries if this peer is reachable (default)').implies({
+        dht: 'auto',
       }),
-    )
-    .addOption(
-      new Option(
-        '--dht-auto',
-        'answer in it if others can reach this peer (the default; the last choice is remembered)',
-      ).implies({ dht: 'auto' }),
-    )
+    );
+
+/** All options of a running peer but the common ones, under headings. */
+export const withAdvancedPeerOptions = (command: Command): Command =>
+  withLimitOptions(
+    withNetworkOptions(withEngineOptions(withDataOptions(command))).optionsGroup('Resource limits:'),
+  )
+    .optionsGroup('Dashboard and storage:')
     .addOption(
       new Option(
         '--page <address>',
-        'port, or address with port, of the page that shows the run (default: 127.0.0.1:7645)',
+        'port or host:port of the dashboard (default: 127.0.0.1:7645)',
       ).argParser(parseListening),
     )
-    .option('--no-page', 'show no page (the default with --json)')
-    .option('--until-end', 'stop soon after the last round (the default without a terminal)')
-    .option('--no-until-end', 'serve the model to those who come later (the default in a terminal)')
-    .addOption(new Option('--while-stdin-open', 'stop when standard input ends').default(false).hideHelp());
+    .option('--no-page', 'disable the dashboard (default with --json)')
+    .option('--archive', 'keep every delta, so that the ledger can be replayed from the first round')
+    .option('--no-archive', 'prune old deltas (default)')
+    .optionsGroup('End of the run:')
+    .option('--until-end', 'exit soon after the last round (default without a terminal, and with --json)')
+    .option('--no-until-end', 'keep serving the model to late peers (default in a terminal)')
+    .addOption(new Option('--while-stdin-open', 'exit when standard input closes').default(false).hideHelp());
+
+/** Options of a running peer, shared by `join` and `start`. */
+export const withPeerOptions = (command: Command): Command =>
+  withAdvancedPeerOptions(withCommonPeerOptions(command));
+
+/** For the help of the commands that run a peer. */
+export const savedOptionsNote = `The peer's options are saved in the data directory and apply to later starts,
+except for --json, --[no-]page, --[no-]until-end, --checkpoint-activations,
+--privacy-new-cohort and --privacy-spent.`;
 
 export interface PeerOptions extends LimitOptions {
   readonly store: string;
@@ -287,6 +317,6 @@ export interface PeerOptions extends LimitOptions {
 export const withBest = (command: Command): Command =>
   command.option(
     '--best',
-    'the model after the round that was best on held-out data (see `murmur best`), not the newest',
+    'use the round with the lowest validation loss instead of the latest (see `murmur best`)',
     false,
   );

@@ -118,31 +118,36 @@ export function addPage(program: Command): void {
   withStore(program.command('page'))
     .argument(
       '[link...]',
-      'a run to follow, for everybody who can reach the page; without it that of --store',
+      'run to follow as an observer; anyone who reaches that dashboard can view it (default: the run in ' +
+        '--store)',
     )
-    .description('show a run in the browser')
+    .summary('open the web dashboard')
+    .description('Open the web dashboard of your own peer, or serve a public dashboard of any run.')
     .addOption(
-      new Option('--listen <address>', 'port, or address with port (default: 127.0.0.1:7645)').argParser(
-        parseListening,
-      ),
+      new Option(
+        '--listen <address>',
+        'port or host:port of the dashboard (default: 127.0.0.1:7645)',
+      ).argParser(parseListening),
     )
-    .option('--no-open', 'only print the address')
+    .option('--no-open', 'print the address without opening a browser')
     .option(
-      '--peer-listen <port or multiaddr>',
-      'with a link: let other peers connect, at a TCP port or an address; may be repeated (default: only this one connects to them)',
+      '--peer-listen <address>',
+      'with a link: accept peer connections on this TCP port or multiaddr; repeatable (default: ' +
+        'outbound connections only)',
       collectListening,
     )
     .option(
       '--mdns',
-      'with a link: look for peers on the local network (the default only where the link names none)',
+      'with a link: discover peers on the local network with mDNS (default only if the link has no ' +
+        'addresses)',
     )
-    .option('--no-mdns', 'with a link: do not look for them')
+    .option('--no-mdns', 'with a link: disable mDNS')
     .addHelpText(
       'after',
       `
 Examples:
-  murmur page --store my-run                     of your own peer, also while it does not run
-  murmur page murmur1… --listen 0.0.0.0:8080     of a run, for a projector or a website: read only, without a key`,
+  murmur page --store my-run                  # your peer, running or not
+  murmur page murmur1… --listen 0.0.0.0:8080  # public: read-only, no key`,
     )
     .action((words: readonly string[], options: PageOptions) =>
       words.length === 0 ? showOwn(options) : showRun(words, options),

@@ -5,7 +5,14 @@ import { withJson, withStore } from './options.ts';
 
 export function addPause(program: Command): void {
   withJson(withStore(program.command('pause')))
-    .description('let a peer train nothing until `murmur resume`; it goes on to vote and to serve')
+    .summary('pause training')
+    .description('Pause training until `murmur resume`. The peer keeps voting and serving other peers.')
+    .addHelpText(
+      'after',
+      `
+Example:
+  murmur pause --store my-run`,
+    )
     .action(async ({ store, json }: { store: string; json: boolean }) => {
       const report = await limitsOf(store, {}, true);
       if (json) console.log(JSON.stringify(report));

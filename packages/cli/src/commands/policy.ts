@@ -26,15 +26,20 @@ async function showPolicy({ store, json, example }: PolicyOptions): Promise<void
 
 export function addPolicy(program: Command): void {
   withJson(withStore(program.command('policy')))
-    .description("what the folder's policy.toml allows the peer: runs, models, privacy, hours, ways out")
-    .option('--example', 'print a policy with comments, to begin with', false)
+    .summary("show what the peer's policy.toml allows")
+    .description(
+      'Show what policy.toml in the data directory allows: runs, models, privacy guarantees, hours and ' +
+        'egress.',
+    )
+    .option('--example', 'print a commented example policy', false)
     .addHelpText(
       'after',
       `
 Example:
   murmur policy --example > my-run/policy.toml
 
-A peer that runs keeps to a change within seconds, and stops where it is no longer allowed. murmur sent has each change.`,
+A running peer applies a change within seconds, and stops if the policy forbids
+what it does. The egress log (\`murmur sent\`) records each change.`,
     )
     .action(showPolicy);
 }

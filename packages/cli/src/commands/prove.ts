@@ -14,18 +14,22 @@ interface ProveOptions {
 
 export function addProve(program: Command): void {
   withJson(withStore(program.command('prove')))
-    .description("write a file that shows one peer's share of the certified tokens to a third party")
-    .requiredOption('--peer <id>', 'whose share: a peer id (12D3KooW…)')
-    .option('--out <file>', 'where to write (default: share-<end of the peer id>.proof)')
+    .summary("write a proof of a peer's share of the training")
+    .description(
+      "Write a proof of one peer's share of the certified tokens, which a third party can verify offline.",
+    )
+    .requiredOption('--peer <id>', 'peer whose share to prove (12D3KooW…)')
+    .option('--out <file>', 'proof file to write (default: share-<end of the peer id>.proof)')
     .addHelpText(
       'after',
       `
-Example:
+Examples:
   murmur prove --store my-run --peer 12D3KooW… --out share.proof
   murmur verify --proof share.proof
 
-The file holds the run's settings, the certificates that lead from its founders to today's voters, and the part of the
-last certified state that counts tokens. Whoever has it needs neither the ledger nor the network.`,
+The file contains the run's settings, the chain of certificates from the
+founders to the current voters, and the token counts of the last certified
+state. Verifying it needs neither the ledger nor the network.`,
     )
     .action(prove);
 }

@@ -57,31 +57,33 @@ async function signOnly(opening: string, spare: string, { json, yes }: RecoverCo
 
 export function addRecover(program: Command): void {
   withJson(withStore(program.command('recover')))
-    .argument('[opening]', "what another founder's `murmur recover` printed; without it a new one is made")
+    .argument(
+      '[statement]',
+      "recovery statement that another founder's `murmur recover` printed (default: create one)",
+    )
+    .summary('recover a run that has lost its quorum')
     .description(
-      'as a founder, reopen a run that has lost its quorum: it takes more than two thirds of the founders, or one of ' +
-        'two founders and a spare key',
+      'Recover a run that has lost its quorum. More than two thirds of the founders must sign a ' +
+        'recovery statement, or one of two founders and a spare key.',
     )
     .option(
       '--keep <peer id>',
-      'a member who goes on, for a new opening; may be repeated (default: all; of two with --spare this one)',
+      'member to keep, for a new statement; repeatable (default: all; with two members and --spare, ' +
+        'only this one)',
       collect,
     )
-    .option(
-      '--spare <file>',
-      'sign with this spare key, too (see `murmur id --spare`); may be repeated',
-      collect,
-    )
-    .option('--yes', 'do not ask', false)
+    .option('--spare <file>', 'also sign with this spare key (see `murmur id --spare`); repeatable', collect)
+    .option('--yes', 'skip the confirmation prompt', false)
     .addHelpText(
       'after',
       `
 Examples:
-  murmur recover --store my-run --spare drawer.key    one of two founders goes on alone
-  murmur recover 'AbC…' --spare drawer.key            the key signs where it is kept, without a folder
+  murmur recover --store my-run --spare spare.key  # one of two founders, alone
+  murmur recover 'AbC…' --spare spare.key          # on the key's own machine
 
-Stop the peer of this folder first. The founders sign one after another, on their own machines: each gives what was
-printed to the next. The last one's peer tells the others when it is started again.`,
+Stop this peer first. The founders sign in turn, on their own machines, and each
+passes the printed statement to the next. The last signer's peer notifies the
+others when it starts again.`,
     )
     .action(async (opening: string | undefined, options: RecoverCommandOptions, command: Command) => {
       const { store, json, yes, keep, spare } = options;

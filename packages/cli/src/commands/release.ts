@@ -18,26 +18,30 @@ interface ReleaseCommandOptions {
 
 export function addRelease(program: Command): void {
   withJson(withStore(program.command('release')))
-    .description('as a founder, sign a state of the model as a release, with its evaluations')
-    .option(
-      '--round <n>',
-      'the evaluated round whose state it is; the newest unless given',
-      wholeNumber(1, 2 ** 31),
+    .summary('sign an evaluated round as a model release')
+    .description(
+      'Sign the model of an evaluated round as a release, together with its evaluation results. For ' +
+        'founders only.',
     )
-    .option('--note <text>', 'what you want to say of it')
-    .option('--reviewed <text>', 'what you found when you looked at a model whose results hold the run')
-    .option('--withdraw', 'take it back: the state is no release any more', false)
-    .option('--list', 'only show the releases, also to those who are no founders', false)
+    .option('--round <n>', 'evaluated round to release (default: the latest)', wholeNumber(1, 2 ** 31))
+    .option('--note <text>', 'release note')
+    .option(
+      '--reviewed <text>',
+      'findings of your review; required if evaluation results are beyond their limits',
+    )
+    .option('--withdraw', 'withdraw your signature from the release', false)
+    .option('--list', 'list the releases without signing; works for any peer', false)
     .addHelpText(
       'after',
       `
 Examples:
-  murmur release --store my-run --note "the first one that rhymes"
-  murmur release --store my-run --reviewed "a quotation, and no harm" --round 80
+  murmur release --store my-run --note "first model that rhymes"
+  murmur release --store my-run --round 80 --reviewed "a harmless quotation"
   murmur export our-model --store my-run --release
 
-Works while the peer of this folder runs, which then tells the others. It takes as many founders as an invitation: each
-runs this command on its own folder, with the same --round.`,
+Works while this peer is running, and the peer notifies the others. A release
+needs as many founders as an invitation does: each runs this command on its own
+data directory, with the same --round.`,
     )
     .action(runRelease);
 }

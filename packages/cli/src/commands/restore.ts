@@ -12,12 +12,17 @@ interface RestoreCommandOptions {
 
 export function addRestore(program: Command): void {
   withJson(withStore(program.command('restore')))
-    .argument('<file>', 'a backup, as murmur backup wrote it')
-    .description('make the folder of a peer from a backup; --store names a folder that is new or empty')
+    .argument('<file>', 'backup file written by `murmur backup`')
+    .summary('restore a peer from a backup')
+    .description('Restore a peer from a backup. --store must name a new or empty directory.')
     .addHelpText(
       'after',
       `
-The folder is a copy: never run it beside the original. A backup that was cut or changed is refused, and leaves nothing.`,
+Example:
+  murmur restore peer.murmur --store my-run
+
+The restored peer is a copy: never run it alongside the original. A truncated or
+modified backup is rejected, and nothing is left behind.`,
     )
     .action(async (file: string, { store: directory, json }: RestoreCommandOptions) => {
       const stopping = new AbortController();

@@ -5,7 +5,14 @@ import { withJson, withStore } from './options.ts';
 
 export function addResume(program: Command): void {
   withJson(withStore(program.command('resume')))
-    .description('let a paused peer train again')
+    .summary('resume training after a pause')
+    .description('Resume training after `murmur pause`. To restart a stopped peer, use `murmur start`.')
+    .addHelpText(
+      'after',
+      `
+Example:
+  murmur resume --store my-run`,
+    )
     .action(async ({ store, json }: { store: string; json: boolean }) => {
       const report = await limitsOf(store, {}, false);
       if (json) console.log(JSON.stringify(report));

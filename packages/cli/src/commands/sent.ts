@@ -61,11 +61,14 @@ async function printSent(options: SentCommandOptions): Promise<void> {
 
 export function addSent(program: Command): void {
   withJson(withStore(program.command('sent')))
-    .argument('[hash]', 'open one thing: its hash, or as much of it as tells it from others')
-    .description('everything that ever left this peer: what, when, how much, to how many')
-    .option('--since <time>', 'only from then on: 2h, 7d or 2026-03-09', (text) => momentFromWords(text))
-    .option('--to <peer>', 'only what this peer got: its id, or the end of it')
-    .option('--fields', 'which fields can leave at all, and what makes each safe with --privacy', false)
+    .argument('[hash]', 'show one entry in detail: its hash, or a unique prefix')
+    .summary('show the egress log: everything this peer has sent')
+    .description('Show the egress log: what this peer has sent, when, how many bytes, and to how many peers.')
+    .option('--since <time>', 'show only entries since this time: 2h, 7d or 2026-03-09', (text) =>
+      momentFromWords(text),
+    )
+    .option('--to <peer>', 'show only what this peer received: its id, or the end of its id')
+    .option('--fields', 'list every field that a peer can send, and how --privacy protects it', false)
     .addHelpText(
       'after',
       `
@@ -73,8 +76,9 @@ Examples:
   murmur sent --store my-run --since 2h
   murmur sent --store my-run bafkreihdwdcefgh
 
-What has data in it has a line of its own; votes and the like are summed. Each thing is noted before it leaves. ε is
-what was spent of the privacy budget by then.`,
+Messages derived from your data have one entry each. Votes and similar messages
+are summed. An entry is written before its message is sent. ε is the privacy
+budget spent up to that entry.`,
     )
     .action(async (hash: string | undefined, options: SentCommandOptions) => {
       if (hash !== undefined && (options.since !== undefined || options.to !== undefined || options.fields))

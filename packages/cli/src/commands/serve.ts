@@ -109,30 +109,34 @@ async function serve(options: ServeOptions): Promise<void> {
 
 export function addServe(program: Command): void {
   withJson(withNewestModel(program.command('serve')))
-    .description("answer the clients of OpenAI's interface with the newest certified model")
+    .summary('serve an OpenAI-compatible inference API')
+    .description(
+      'Serve an OpenAI-compatible inference API for the shared model as of the latest certified round, ' +
+        'or for another model.',
+    )
     .addOption(
-      new Option('--listen <address>', 'port, or address with port; from other machines clients need a key')
+      new Option('--listen <address>', 'port or host:port; clients on other machines need an API key')
         .argParser(parseListening)
         .default({ host: '127.0.0.1', port: 8080 }, '127.0.0.1:8080'),
     )
     .addOption(
       new Option(
         '--key <text>',
-        'what clients must send as their API key (default: none on this machine, else a new one)',
+        'API key that clients must send (default: none on localhost, otherwise a generated key)',
       )
         .env('MURMUR_KEY')
         .argParser(parseKey),
     )
-    .addOption(new Option('--while-stdin-open', 'end with the program that started it').hideHelp())
+    .addOption(new Option('--while-stdin-open', 'exit when standard input closes').hideHelp())
     .option(
       '--origin <url>',
-      'let web pages of this origin ask, such as https://example.org; may be repeated',
+      'allow cross-origin (CORS) requests from this origin, such as https://example.org; repeatable',
       collectOrigins,
     )
     .addHelpText(
       'after',
       `
-Example:
+Examples:
   murmur serve --store my-run
   curl http://127.0.0.1:8080/v1/completions -d '{"prompt": "The "}'`,
     )

@@ -179,12 +179,35 @@ function tellStatus(options: ServiceOptions): void {
 export function addService(program: Command): void {
   const service = program
     .command('service')
-    .description('let a peer start by itself, by systemd, launchd or the task scheduler of Windows');
-  const add = (name: string, description: string): Command =>
+    .summary('run a peer as a background service')
+    .description(
+      'Run a peer as a service that starts automatically, with systemd, launchd or the Windows Task ' +
+        'Scheduler.',
+    )
+    .addHelpText('after', '\nExample:\n  murmur service install --store my-run');
+  const add = (name: string, summary: string, description: string): Command =>
     withStore(service.command(name))
+      .summary(summary)
       .description(description)
-      .option('--system', 'for the machine, not only while you are logged in; needs an administrator', false);
-  add('install', 'start the peer of a folder now, and whenever you log in').action(install);
-  add('remove', 'stop it, and start it by itself no more').action(remove);
-  add('status', 'what the system says of it; the exit code is 1 while it does not run').action(tellStatus);
+      .option(
+        '--system',
+        'use a system service, which runs without a login; needs administrator rights',
+        false,
+      )
+      .addHelpText('after', `\nExample:\n  murmur service ${name} --store my-run`);
+  add(
+    'install',
+    'install and start the service',
+    'Install the service: start the peer now and at every login, or at boot with --system.',
+  ).action(install);
+  add(
+    'remove',
+    'stop and remove the service',
+    'Stop and remove the service. The data directory is kept.',
+  ).action(remove);
+  add(
+    'status',
+    'show the status of the service',
+    "Show the service manager's status report. The exit code is 1 if the service is not running.",
+  ).action(tellStatus);
 }

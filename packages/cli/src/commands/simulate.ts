@@ -5,10 +5,18 @@ import type { SimulateOptions } from './run-simulation.ts';
 
 export function addSimulate(program: Command): void {
   withJson(program.command('simulate', { hidden: !isInstalled() }))
-    .description('run a scenario with many simulated peers in virtual time and draw what happened')
-    .argument('[scenario]', 'a name from --list, a file with a scenario as JSON, or the JSON itself')
-    .option('--seed <seed>', 'another course of the same scenario (default: 0)')
-    .option('--list', 'name the scenarios', false)
+    .summary('simulate the protocol with many peers')
+    .description('Run a scenario with many simulated peers in virtual time, and draw its timeline.')
+    .argument('[scenario]', 'a name from --list, a JSON file with a scenario, or inline JSON')
+    .option('--seed <seed>', 'random seed (default: 0)')
+    .option('--list', 'list the built-in scenarios', false)
+    .addHelpText(
+      'after',
+      `
+Examples:
+  murmur simulate --list
+  murmur simulate '{"members": 5}' --seed 3`,
+    )
     .action(async (name: string | undefined, options: SimulateOptions) => {
       const { runSimulation } = await import('./run-simulation.ts').catch(explainMissing);
       runSimulation(name, options);

@@ -1,27 +1,31 @@
 import type { Command } from 'commander';
-import { type PeerOptions, wholeNumber, withPeerOptions } from './options.ts';
+import { type PeerOptions, savedOptionsNote, wholeNumber, withPeerOptions } from './options.ts';
 
 export const withPatience = (command: Command): Command =>
   command
+    .optionsGroup('End of the run:')
     .option(
       '--patience <rounds>',
-      'as a founder, let the run end once so many rounds have brought no lower loss on held-out data',
+      'early stopping, for founders: end the run after this many rounds without a lower validation loss',
       wholeNumber(1, 2 ** 31),
     )
-    .option('--no-patience', 'let it go on all the same (the default; the last choice is remembered)');
+    .option('--no-patience', 'ignore the validation loss (default)');
 
 export function addStart(program: Command): void {
   withPatience(withPeerOptions(program.command('start')))
+    .summary('start a peer, or resume it from its last checkpoint')
     .description(
-      'start the peer of a folder again (or a founder for the first time), from the last certified round',
+      'Start the peer of a data directory: resume from the last certified round, or begin a run that ' +
+        '`murmur init` created.',
     )
     .addHelpText(
       'after',
       `
-Example:
-  murmur start --store my-run
+Examples:
+  murmur start --store my-run --data ~/texts  # first start
+  murmur start --store my-run                 # resume
 
-Data paths and addresses that you gave the last time are remembered.`,
+${savedOptionsNote}`,
     )
     .action(async (options: PeerOptions) => {
       const { runPeer } = await import('./run-peer.ts');

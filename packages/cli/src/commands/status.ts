@@ -128,16 +128,28 @@ const silentMaxMs = 2 * minute;
 
 export function addStatus(program: Command): void {
   withJson(withStore(program.command('status')))
-    .description('where the run of a folder is; works while its peer runs')
+    .summary('show the state of the run and of this peer')
+    .description(
+      'Show the state of the run and of this peer: round, members, loss, privacy budget and traffic. ' +
+        'Works while the peer is running.',
+    )
     .option(
       '--checkpoint',
-      'print a link that begins at the newest snapshot instead of at the first round',
+      'print a link with a trusted block, so that new peers start at the latest snapshot instead of the ' +
+        'first round',
       false,
     )
     .option(
       '--alive',
-      'for health checks: end with code 1 unless its peer runs, and has lately said so',
+      'health check: exit with code 1 unless the peer is running and has saved its status in the last 2 ' +
+        'minutes',
       false,
+    )
+    .addHelpText(
+      'after',
+      `
+Example:
+  murmur status --store my-run`,
     )
     .action(async ({ store: directory, json, checkpoint, alive }: StatusOptions) => {
       if (checkpoint) {

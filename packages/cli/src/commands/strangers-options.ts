@@ -26,32 +26,37 @@ function preparationsOf(text: string): readonly Preparation[] {
 
 export const withStrangersOptions = (command: Command): Command =>
   command
-    .optionsGroup('Strangers:')
+    .optionsGroup('Untrusted peers and poisoning:')
     .option(
       '--strangers',
-      'anybody may train along: a peer counts for the text that it brings, what is unlike all others and copies count ' +
-        'little, members score the work of all, and only whom the founders invite votes',
+      'defend against untrusted peers; short for --quorum byzantine --weights text --before ' +
+        'copies,opposites --scores weigh --liars 0.25; only invited members vote',
       false,
     )
     .option(
       '--liars <share>',
-      'how many of those who train may lie, below 0.5, for rules that must know',
+      'assumed fraction of Byzantine peers, below 0.5; robust aggregation assumes 0.25 by default',
       decimalNumber(0.001, 0.499),
     )
     .option(
       '--before <list>',
-      `what the peers' changes go through before --aggregation: some of ${preparations.join(',')}`,
+      'steps before --aggregation, comma-separated: copies (down-weight near-duplicate deltas), ' +
+        'opposites (drop opposing deltas), buckets (bucketing), neighbours (nearest-neighbor mixing)',
       preparationsOf,
     )
     .addOption(
-      new Option('--weights <what>', 'equal: members count alike; text: each for the text that it brings')
+      new Option(
+        '--weights <what>',
+        'aggregation weights: equal for all members, or by the amount of text that each peer contributes',
+      )
         .choices(['equal', 'text'])
         .default('equal'),
     )
     .addOption(
       new Option(
         '--scores <use>',
-        "members measure what others' work does to their own held-out data; weigh: whose work does harm counts less",
+        "members score other peers' deltas on their own validation split; shown only reports the scores, " +
+          'weigh also down-weights harmful peers',
       )
         .choices(['none', 'shown', 'weigh'])
         .default('none'),

@@ -16,38 +16,50 @@ export interface TrainingOptions {
   readonly tying: boolean;
 }
 
-/** Options of every command that makes a training model of an ONNX file. */
-export const withTrainingOptions = (command: Command): Command =>
+export const trainOption = (): Option =>
+  new Option(
+    '--train <what>',
+    'parameters to train: lora (LoRA of rank 8 on all matrices), lora:r=16,targets=PATTERN,…, ' +
+      'names:PATTERN,… or all (default: all)',
+  ).argParser(parseTrainable);
+
+/** How a model file is trained, apart from `--train`. */
+export const withModelFileOptions = (command: Command): Command =>
   command
     .addOption(
-      new Option('--samples <kind>', 'what the model is trained on (default: arrays)').choices(
-        sampleKindNames,
-      ),
+      new Option(
+        '--samples <kind>',
+        'kind of training data (default: text for a Hugging Face or GGUF model, otherwise arrays)',
+      ).choices(sampleKindNames),
     )
     .option(
       '--loss <loss>',
-      'output[:NAME] (default: the scalar output), or a loss put on an output: ' +
-        'cross-entropy[:smoothing=,ignore=,axis=,output=,mask], mse, bce',
+      'loss function: cross-entropy, mse or bce, with optional settings ' +
+        '(cross-entropy:smoothing=0.1,mask; also ignore=, axis=, output=), or output[:NAME] for a loss ' +
+        'that the model computes (default for ONNX: its scalar output)',
       parseLoss,
-    )
-    .option(
-      '--train <what>',
-      'all (default), names:PATTERN,…, lora (adapters of rank 8 beside all matrices) or lora:r=16,targets=PATTERN,…',
-      parseTrainable,
     )
     .addOption(
       new Option(
         '--mode <mode>',
-        'dropout and batch normalization while training (default: as-exported)',
+        'mode of dropout and batch normalization during training (default: as-exported)',
       ).choices(['as-exported', 'training', 'inference']),
     )
     .option(
       '--tokenizer <path>',
-      "with --samples text: the model's tokenizer.json, its folder or Hugging Face name; or bytes",
+      'tokenizer for text: a tokenizer.json, its folder, a Hugging Face name, or bytes; also works ' +
+        'without --model',
     )
-    .option('--tokens <input>', 'with --samples text: the input that takes the tokens')
-    .option('--targets <input>', 'with --samples text: the input that takes the next tokens, if there is one')
-    .option('--no-tying', 'keep an output head that is a copy of the embedding as a weight of its own');
+    .option('--tokens <input>', 'with --samples text: name of the input for the token ids')
+    .option('--targets <input>', 'with --samples text: name of the input for the next-token labels, if any')
+    .option(
+      '--no-tying',
+      'disable weight tying: keep an output head that equals the embedding as a separate weight',
+    );
+
+/** Options of every command that makes a training model of an ONNX file. */
+export const withTrainingOptions = (command: Command): Command =>
+  withModelFileOptions(command.addOption(trainOption()));
 
 /**
  * What `murmur init` takes for adapters where its founder says nothing; the other defaults suit fresh models. Adapters are

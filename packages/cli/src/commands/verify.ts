@@ -20,28 +20,33 @@ interface VerifyOptions {
 
 export function addVerify(program: Command): void {
   withJson(withStore(program.command('verify')))
-    .description('replay a ledger from its first block: signatures, certificates, and the parameters')
+    .summary('audit the ledger, or check a proof')
+    .description(
+      'Audit a ledger by replaying it from the first block: check signatures and certificates, and ' +
+        'recompute the parameters.',
+    )
     .option(
       '--from <link>',
-      'the ledger of this run, downloaded from the peers of its link, instead of a folder',
+      'download the ledger from the peers in this link instead of reading a data directory',
     )
     .option(
       '--proof <file>',
-      'check a file of `murmur prove` instead; with --from also that it is of that run',
+      'check a proof from `murmur prove` instead; with --from, also check that it belongs to that run',
     )
-    .option('--no-parameters', 'do not compute the parameters from the deltas')
-    .option('--no-mdns', 'with --from: do not look for peers on the local network')
+    .option('--no-parameters', 'do not recompute the parameters from the deltas')
+    .option('--no-mdns', 'with --from: disable mDNS discovery on the local network')
     .addHelpText(
       'after',
       `
 Examples:
-  murmur verify --store my-run             also while its peer runs
+  murmur verify --store my-run  # works while the peer is running
   murmur verify --from murmur1…
   murmur verify --proof share.proof
 
-Every block must follow from the one before. Where the deltas are kept (by an --archive peer, all of them) the
-parameters are computed again from the first round on; where they were pruned, from a snapshot that is kept, and what
-came before rests on the members' certificates. Exit code 1: a block does not follow.`,
+Each block must follow from the previous one. If all deltas are available, as on
+an --archive peer, the parameters are recomputed from the first round. Otherwise
+they are recomputed from a snapshot, and earlier rounds rely on the members'
+certificates. The exit code is 1 if a block is invalid.`,
     )
     .action(async (options: VerifyOptions) => {
       if (options.proof !== undefined) await verifyProof(options.proof, options);

@@ -10,7 +10,7 @@ export interface OptionNode {
   readonly description: string;
   /** Absent for a switch. */
   readonly values?: Values;
-  /** What the value is called, such as `folder`. */
+  /** What the value is called, such as `directory`. */
   readonly valueName: string;
 }
 
@@ -27,7 +27,7 @@ export interface CommandNode {
 /** Options and arguments say by the names of their values whether these are files. */
 function valuesOf({ argChoices }: Pick<Option | Argument, 'argChoices'>, name: string): Values {
   if (argChoices) return argChoices;
-  if (/folder/.test(name)) return 'folders';
+  if (/directory/.test(name)) return 'folders';
   return /file|path/.test(name) ? 'files' : 'none';
 }
 

@@ -1,0 +1,82 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Command } from 'commander';
+import { createProgram } from '../src/program.ts';
+import { textWidth } from '../src/terminal/text-width.ts';
+
+const columns = 80;
+const program = createProgram();
+
+const below = (command: Command): readonly Command[] =>
+  command.commands.flatMap((inner) => [inner, ...below(inner)]);
+
+function helpOf(command: Command): string {
+  let help = '';
+  command
+    .configureOutput({ writeOut: (text) => (help += text), getOutHelpWidth: () => columns })
+    .outputHelp();
+  return help;
+}
+
+test('murmur --help has at most 60 lines, and lists each command on one line under a heading', () => {
+  const lines = helpOf(program).trimEnd().split('\n');
+  assert.ok(lines.length <= 60, `${lines.length} lines`);
+  const rows = lines.map((line) => line.trim().replace(/ +/, ' '));
+  for (const command of program.commands) {
+    assert.ok(command.helpGroup() && lines.includes(command.helpGroup()), command.name());
+    assert.ok(rows.includes(`${command.name()} ${command.summary()}`), command.name());
+  }
+  assert.deepEqual(
+    program.commands.slice(0, 2).map((command) => command.name()),
+    ['train', 'join'],
+  );
+});
+
+test('each command has a summary, a description and an example', () => {
+  for (const command of below(program)) {
+    assert.ok(command.summary(), command.name());
+    assert.match(command.description(), /^[A-Z].*\.$/, command.name());
+    assert.match(helpOf(command), new RegExp(`^Examples?:\\n.*murmur (\\w+ )?${command.name()}\\b`, 'm'));
+  }
+});
+
+test('no line of any help is wider than 80 columns', () => {
+  const lines = [program, ...below(program)].flatMap((command) => helpOf(command).split('\n'));
+  assert.deepEqual(
+    lines.filter((line) => textWidth(line) > columns),
+    [],
+  );
+});
+
+test('commands with many options list the common ones first, and the others under headings', () => {
+  const ofPeer = ['--data', '--store', '--privacy', '--device', '--threads', '--listen', '--json', '--help'];
+  const common: Readonly<Record<string, readonly string[]>> = {
+    train: ofPeer,
+    join: ofPeer,
+    start: ofPeer,
+    init: [
+      '--store',
+      '--model',
+      '--train',
+      '--name',
+      '--rounds',
+      '--address',
+      '--closed',
+      '--json',
+      '--help',
+    ],
+  };
+  for (const [name, flags] of Object.entries(common)) {
+    const command = program.commands.find((each) => each.name() === name);
+    assert.ok(command, name);
+    const [first = '', ...others] = helpOf(command)
+      .split('\n\n')
+      .filter((section) => /^.*:\n {2}-/.test(section));
+    assert.deepEqual(
+      [...first.matchAll(/^ {2}(?:-\w, )?(--[\w-]+)/gm)].map(([, flag]) => flag),
+      flags,
+      name,
+    );
+    assert.ok(others.length >= 5, name);
+  }
+});
