@@ -24,7 +24,7 @@ interface Rule {
 
 const pure: readonly string[] = [];
 
-/** Layers as in packages/README.md. */
+/** Layers as in docs/internals/architecture.md. */
 const rules: Readonly<Record<string, Rule>> = {
   base: { layer: 0, doors: pure },
   files: { layer: 1, doors: ['node:fs'] },

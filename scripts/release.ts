@@ -1,5 +1,5 @@
 /**
- * `npm run release -- VERSION`: see docs/releasing.md. Everything is built in a temporary worktree. The branch, the tag and
+ * `npm run release -- VERSION`: see docs/internals/releasing.md. Everything is built in a temporary worktree. The branch, the tag and
  * `release/` change only after all has been built.
  */
 import { execFileSync, execSync } from 'node:child_process';

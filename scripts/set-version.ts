@@ -11,7 +11,7 @@ export const versionPlaces: Readonly<Record<string, RegExp>> = {
   'packages/base/src/version.ts': /(?<=thisRelease: Release = \{ version: ')[^']+/g,
   'packages/trainer/python/pyproject.toml': /(?<=^version = ")[^"]+/gm,
   'README.md': /(?<=murmuration-peer-)[\d.]+(?=\.tgz)/g,
-  'packages/cli/README.md': /(?<=version +murmur )[\d.]+(?=, Node)/g,
+  'docs/install.md': /(?<=murmuration-peer-)[\d.]+(?=\.tgz)/g,
 };
 
 export function setVersion(root: string, version: string): void {

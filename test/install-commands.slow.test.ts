@@ -1,4 +1,4 @@
-/** The install commands of the READMEs as they are written, with npm 11 and 12, and install scripts allowed or blocked. */
+/** The manual's install commands as they are written, with npm 11 and 12, and install scripts allowed or blocked. */
 import assert from 'node:assert/strict';
 import { cpSync, globSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -14,8 +14,8 @@ after(() => rmSync(scratch, { recursive: true, force: true }));
 const repository = join(scratch, 'repository');
 const model = join(scratch, 'model');
 
-const [install = '', withoutInstalling = '', ...build] = commandsIn('README.md', 'Install');
-const [cuda = ''] = commandsIn('packages/cli/README.md', 'Devices');
+const [install = '', withoutInstalling = '', ...build] = commandsIn('docs/install.md', 'Install');
+const [cuda = ''] = commandsIn('docs/guides/gpus-and-clusters.md', 'CUDA');
 const tarball = basename(install.split(' ').at(-1) ?? '');
 const version = /\d+\.\d+\.\d+/.exec(tarball)?.[0];
 

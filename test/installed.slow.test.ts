@@ -60,9 +60,9 @@ const peerOptions = '--listen /ip4/127.0.0.1/tcp/0 --no-mdns --on-battery --json
 
 describe('the installed package', () => {
   before(async () => {
-    writeFileSync(join(home, text), readFileSync(join(root, 'README.md')));
+    writeFileSync(join(home, text), readFileSync(join(root, 'LICENSE-APACHE')));
     packInto(home);
-    await user.type(commandsIn('README.md', 'Install')[0] ?? '');
+    await user.type(commandsIn('docs/install.md', 'Install')[0] ?? '');
   });
 
   test('has the versions of the lock file, and downloaded nothing else', () => {

@@ -94,7 +94,7 @@ test('release commits and tags the version, and builds a tarball and a wheel wit
   const main = unzipSync(bytesOf(wheel))['murmuration_trainer/__main__.py'] ?? new Uint8Array();
   assert.equal(strFromU8(main), read('packages/trainer/python/murmuration_trainer/__main__.py'));
 
-  const [install = ''] = commandsIn('README.md', 'Install');
+  const [install = ''] = commandsIn('docs/install.md', 'Install');
   await user.type(install.replace(/\d+\.\d+\.\d+/, version), files);
   assert.equal((await user.type('murmur --version')).trim(), version);
   await assertRefused(version, /The tag v99.0.0 exists/);
