@@ -1,0 +1,89 @@
+/**
+ * Follows a tutorial as its reader does. Each `sh` block runs in a shell. A block fenced as `sh keeps-running` has a terminal
+ * of its own, and gets Ctrl-C at the end. A `text` block lists what the block before it must print; `…` stands for any text.
+ */
+import assert from 'node:assert/strict';
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+
+interface Step {
+  readonly script: string;
+  readonly keepsRunning: boolean;
+  readonly prints: RegExp[];
+}
+
+interface Terminal {
+  readonly child: ChildProcess;
+  readonly closed: Promise<unknown>;
+  output: string;
+}
+
+export interface Reader {
+  /** The words that start a shell. */
+  readonly shell: readonly string[];
+  readonly cwd: string;
+  readonly env: NodeJS.ProcessEnv;
+  readonly signal: AbortSignal;
+}
+
+function stepsOf(page: string): Step[] {
+  const text = readFileSync(new URL(`../../${page}`, import.meta.url), 'utf8');
+  const steps: Step[] = [];
+  for (const [, fence, body = ''] of text.matchAll(/^```(.+?)\n(.*?)\n```$/gms)) {
+    if (fence === 'text') {
+      const patternOf = (line: string) => new RegExp(line.split('…').map(RegExp.escape).join('.*'));
+      steps.at(-1)?.prints.push(...body.split('\n').map(patternOf));
+      continue;
+    }
+    assert.match(fence ?? '', /^sh( keeps-running)?$/, `${page} has a block that would not run`);
+    steps.push({ script: body, keepsRunning: fence !== 'sh', prints: [] });
+  }
+  assert.ok(steps.length > 0, `${page} has no commands`);
+  return steps;
+}
+
+function open({ script }: Step, { shell: [program = '', ...words], cwd, env }: Reader): Terminal {
+  const child = spawn(program, [...words, '-e', '-c', script], {
+    cwd,
+    env,
+    detached: true,
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
+  const terminal = { child, closed: once(child, 'close'), output: `$ ${script}\n` };
+  for (const stream of [child.stdout, child.stderr])
+    stream.setEncoding('utf8').on('data', (text: string) => {
+      terminal.output += text;
+      child.emit('printed');
+    });
+  return terminal;
+}
+
+async function interrupt({ child, closed }: Terminal): Promise<void> {
+  if (child.pid && child.exitCode === null && child.signalCode === null) process.kill(-child.pid, 'SIGINT');
+  await closed;
+}
+
+export async function followTutorial(page: string, reader: Reader): Promise<void> {
+  const terminals: Terminal[] = [];
+  const aborted = once(reader.signal, 'abort');
+  const transcript = () => terminals.map(({ output }) => output).join('\n');
+  try {
+    for (const step of stepsOf(page)) {
+      const terminal = open(step, reader);
+      terminals.push(terminal);
+      const printed = () => terminal.output.slice(step.script.length + 3);
+      const missing = () => step.prints.filter((line) => !line.test(printed()));
+      const ready = new Promise((resolve) =>
+        terminal.child.on('printed', () => step.keepsRunning && missing().length === 0 && resolve(undefined)),
+      );
+      await Promise.race([ready, terminal.closed, aborted]);
+      assert.deepEqual(missing(), [], transcript());
+      if (!step.keepsRunning) assert.equal(terminal.child.exitCode, 0, transcript());
+    }
+  } finally {
+    await Promise.all(terminals.map(interrupt));
+  }
+  for (const { child, output } of terminals) assert.equal(child.exitCode, 0, output);
+  if (process.env.SHOW_TRANSCRIPT) console.log(transcript());
+}
