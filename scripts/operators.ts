@@ -1,6 +1,6 @@
 /**
- * Which operators can be trained through. Prints the table of OPERATORS.md; with `--write` puts it there; with `--json`
- * runs ONNX's official models too and prints one line:
+ * Which operators can be trained through. Prints the generated part of docs/reference/onnx-operators.md; `--write`
+ * updates that page; `--json` also runs ONNX's official models and prints one line:
  * `{"rules", "noGradient", "unsupported": [names], "conformanceRun", "conformanceEqual", "gradientsChecked"}`.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -12,7 +12,7 @@ import {
   withOperatorTable,
 } from '../packages/autodiff/test/operators/table.ts';
 
-const page = new URL('../packages/autodiff/OPERATORS.md', import.meta.url);
+const page = new URL('../docs/reference/onnx-operators.md', import.meta.url);
 const { values } = parseArgs({ options: { json: { type: 'boolean' }, write: { type: 'boolean' } } });
 
 if (values.write) writeFileSync(page, withOperatorTable(readFileSync(page, 'utf8')));

@@ -1,18 +1,18 @@
-const notTensors = 'values that are no tensors of numbers are not read';
+const notTensors = 'only numeric tensors are read';
 
 /** What a reader should know about an operator's gradient: limits of its rule, and why there is none. */
 export const remarks: Readonly<Record<string, string>> = {
   AffineGrid: 'constant size',
-  Attention: 'cached keys and values included',
-  BatchNormalization: 'training and inference; running statistics train as averages',
+  Attention: 'supports a KV cache',
+  BatchNormalization: 'training and inference; running statistics are moving averages',
   Col2Im: 'constant block and channels',
   ConcatFromSequence: notTensors,
   ConvTranspose: 'constant kernel; constant sizes with `output_shape`',
   Det: 'matrices of at most 8 rows',
-  Dropout: 'its mask is drawn from a seed',
+  Dropout: 'the mask is drawn from a seed',
   ImageDecoder: notTensors,
-  LayerNormalization: 'no loss on mean and deviation',
-  MaxPool: '`storage_order` 0',
+  LayerNormalization: 'the loss cannot use the mean and deviation outputs',
+  MaxPool: '`storage_order` must be 0',
   MaxUnpool: 'no `output_shape`',
   NegativeLogLikelihoodLoss: 'class weights are not trained',
   Optional: notTensors,
@@ -20,7 +20,7 @@ export const remarks: Readonly<Record<string, string>> = {
   OptionalHasElement: notTensors,
   RegexFullMatch: notTensors,
   Resize: 'constant scales; constant sizes with `cubic` and `antialias`',
-  Scan: 'operator sets 9 and later',
+  Scan: 'opset 9 and later',
   SequenceAt: notTensors,
   SequenceConstruct: notTensors,
   SequenceEmpty: notTensors,
@@ -38,7 +38,7 @@ export const remarks: Readonly<Record<string, string>> = {
 
 /** The same about onnxruntime's own operators. */
 export const runtimeRemarks: Readonly<Record<string, string>> = {
-  Attention: 'no cached keys and values',
-  GroupQueryAttention: 'no cache, no rotation inside, no sink',
-  MultiHeadAttention: 'separate queries, keys and values; no cache',
+  Attention: 'no KV cache',
+  GroupQueryAttention: 'no KV cache, built-in rotary embedding or attention sink',
+  MultiHeadAttention: 'separate queries, keys and values; no KV cache',
 };

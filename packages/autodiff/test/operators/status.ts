@@ -23,8 +23,8 @@ export const history: Readonly<Record<string, OperatorHistory>> = JSON.parse(
 
 /** Operators that are gone before rules are asked, and what takes their place. */
 export const replacements: Readonly<Record<string, string>> = {
-  If: 'by its branch, where the condition is constant',
-  Loop: 'by its turns, where their number is constant',
+  If: 'by its branch, if the condition is constant',
+  Loop: 'by its iterations, if their number is constant',
   Scatter: 'by ScatterElements',
   Upsample: 'by Resize',
 };

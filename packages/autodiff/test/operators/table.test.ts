@@ -6,8 +6,8 @@ import { remarks, runtimeRemarks } from './remarks.ts';
 import { history, replacements, runtimeOperators, runtimeStatusOf, statusOf } from './status.ts';
 import { countOperators, withOperatorTable } from './table.ts';
 
-test('OPERATORS.md has the table that `npm run operators -- --write` makes', () => {
-  const page = readFileSync(new URL('../../OPERATORS.md', import.meta.url), 'utf8');
+test('onnx-operators.md has the lists that `npm run operators -- --write` makes', () => {
+  const page = readFileSync(new URL('../../../../docs/reference/onnx-operators.md', import.meta.url), 'utf8');
   assert.equal(page, withOperatorTable(page));
 });
 

@@ -1,5 +1,6 @@
 /**
- * The table of operators in OPERATORS.md, made from the tables of rules, ONNX's own list, and the conformance models.
+ * The lists in docs/reference/onnx-operators.md, made from the tables of rules, ONNX's own list, and the conformance
+ * models.
  */
 import { casesByOperator } from '../conformance/cases.ts';
 import { isDifferentiable } from '../conformance/check-case.ts';
@@ -14,30 +15,8 @@ import {
   statusOf,
 } from './status.ts';
 
-/** The oldest operator set that is read. */
-const oldest = 7;
-
-const words: Readonly<Record<OperatorStatus, string>> = {
-  rule: 'rule',
-  lowered: 'rule, in parts',
-  replaced: 'replaced',
-  none: 'none by nature',
-  unsupported: 'not supported',
-};
-
-/** The operator sets of the read range from which on an operator has each of its forms. */
-function formsOf(operator: string): string {
-  const { opsets = [], deprecated } = history[operator] ?? {};
-  const first = opsets.findLastIndex((opset) => opset <= oldest);
-  const isGone = deprecated !== undefined && opsets.at(-1) === deprecated;
-  const forms = opsets.slice(Math.max(0, first)).filter((opset) => !isGone || opset !== deprecated);
-  const last = isGone ? ` (to ${deprecated - 1})` : '';
-  return `${forms.join(', ')}${last}`;
-}
-
 interface Row {
   readonly operator: string;
-  readonly forms: string;
   readonly status: OperatorStatus;
   readonly remark: string;
   /** Official models, those that run and give the stored outputs, those whose gradients were checked. */
@@ -59,7 +38,6 @@ function rowsOfStandard(): readonly Row[] {
     );
     return {
       operator,
-      forms: formsOf(operator),
       status,
       remark: (status === 'replaced' ? replacements[operator] : remarks[operator]) ?? '',
       models: all.length,
@@ -72,7 +50,6 @@ function rowsOfStandard(): readonly Row[] {
 const rowsOfRuntime = (): readonly Row[] =>
   runtimeOperators.map((operator) => ({
     operator,
-    forms: '',
     status: runtimeStatusOf(operator),
     remark: runtimeRemarks[operator] ?? '',
     models: 0,
@@ -97,32 +74,6 @@ export function countOperators(): OperatorCounts {
   };
 }
 
-/** A Markdown table with its columns padded, as the formatter has it. */
-function markdown(head: readonly string[], rows: readonly (readonly string[])[]): string {
-  const widths = head.map((title, column) =>
-    Math.max(3, title.length, ...rows.map((row) => row[column]?.length ?? 0)),
-  );
-  const line = (cells: readonly string[]): string =>
-    `| ${cells.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join(' | ')} |`;
-  return [line(head), line(widths.map((width) => '-'.repeat(width))), ...rows.map(line)].join('\n');
-}
-
-const some = (count: number): string => (count === 0 ? '' : String(count));
-
-function standardTable(rows: readonly Row[]): string {
-  return markdown(
-    ['operator', 'forms since opset', 'gradient', 'models', 'checked', 'remarks'],
-    rows.map(({ operator, forms, status, models, equal, checked, remark }) => [
-      operator,
-      forms,
-      words[status],
-      models === equal ? some(models) : `${equal} of ${models}`,
-      some(checked),
-      remark,
-    ]),
-  );
-}
-
 const lineLength = 120;
 
 /** A paragraph in lines of at most 120 characters. */
@@ -136,34 +87,51 @@ function wrapped(paragraph: string): string {
   return lines.join('\n');
 }
 
-/** The generated part of OPERATORS.md. */
+const headings: Readonly<Record<OperatorStatus, string>> = {
+  rule: 'Differentiable',
+  lowered: 'Differentiable by decomposition',
+  replaced: 'Replaced before differentiation',
+  none: 'No gradient by nature',
+  unsupported: 'Not supported',
+};
+
+/** Operators without a remark as one paragraph, then one list item for each distinct remark. */
+function section(heading: string, rows: readonly Row[]): string {
+  const namesWith = (wanted: string): string =>
+    rows
+      .filter(({ remark }) => remark === wanted)
+      .map(({ operator }) => `\`${operator}\``)
+      .join(', ');
+  const distinct = [...new Set(rows.map(({ remark }) => remark))].filter((remark) => remark !== '');
+  const items = distinct.map((remark) =>
+    wrapped(`- ${namesWith(remark)}: ${remark}`).replaceAll('\n', '\n  '),
+  );
+  const parts = [`## ${heading}`, wrapped(namesWith('')), items.join('\n')];
+  return parts.filter((part) => part !== '').join('\n\n');
+}
+
+/** The generated part of the page. */
 export function operatorTable(): string {
   const standard = rowsOfStandard();
-  const runtime = rowsOfRuntime();
   const { rules, noGradient, unsupported } = countOperators();
-  const sum = (count: (row: Row) => number): number => standard.reduce((total, row) => total + count(row), 0);
-  const introduction = [
-    `${rules} operators have a gradient rule, ${noGradient} have no gradient by nature, ${unsupported.length} are not`,
-    'supported. A model of any operator set from 7 to 23 is first brought to 23, so that one rule serves all forms of an',
-    'operator; the second column says since which operator set each form is in use. "Rule, in parts": the operator is',
-    "taken apart into others that have rules. Of ONNX's",
-    `${sum(({ models }) => models)} official single-operator models with float inputs,`,
-    `${sum(({ equal }) => equal)} give their stored outputs in onnxruntime ("models"); in`,
-    `${sum(({ checked }) => checked)} central differences confirm the gradient by every float input ("checked").`,
+  const sum = (count: (row: Row) => number): string =>
+    standard.reduce((total, row) => total + count(row), 0).toLocaleString('en-US');
+  const summary = [
+    `${rules} operators are differentiable, ${noGradient} have no gradient by nature, and ${unsupported.length} are not`,
+    `supported. ONNX has ${sum(({ models }) => models)} official single-operator test models with float inputs. Of these,`,
+    `${sum(({ equal }) => equal)} reproduce their stored outputs in onnxruntime. In ${sum(({ checked }) => checked)},`,
+    'central differences confirm the gradient of every float input.',
   ];
-  const own = runtime.map(({ operator, remark }) => `\`${operator}\`${remark ? ` (${remark})` : ''}`);
   return [
-    wrapped(introduction.join(' ')),
-    '',
-    wrapped(`onnxruntime's own operators that have a rule: ${own.join(', ')}.`),
-    '',
-    '<details>',
-    `<summary>The ${standard.length} operators of ONNX</summary>`,
-    '',
-    standardTable(standard),
-    '',
-    '</details>',
-  ].join('\n');
+    wrapped(summary.join(' ')),
+    ...Object.entries(headings).map(([wanted, heading]) =>
+      section(
+        heading,
+        standard.filter(({ status }) => status === wanted),
+      ),
+    ),
+    section('Differentiable onnxruntime operators', rowsOfRuntime()),
+  ].join('\n\n');
 }
 
 const [begin, end] = ['<!-- operators: begin -->', '<!-- operators: end -->'];
