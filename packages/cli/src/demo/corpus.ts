@@ -145,7 +145,7 @@ async function fetchPages(languages: readonly string[], fetching: FetchOptions):
   const known = languagesOf(pages);
   const unknown = languages.find((language) => !known.includes(language));
   if (unknown !== undefined)
-    throw new CliError(`expected languages among ${known.join(', ')}, got ${unknown}`, {
+    throw new CliError(`The demo has no text in the language ${unknown}. Choose from ${known.join(', ')}.`, {
       code: 'bad-option',
       language: unknown,
     });

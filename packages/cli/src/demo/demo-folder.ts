@@ -16,7 +16,7 @@ export interface DemoFolder {
 const marker = '.murmuration-demo';
 
 const refuse = (directory: string, problem: string): never => {
-  throw new CliError(`${directory} ${problem}: choose another with --directory`, {
+  throw new CliError(`Cannot run the demo in ${directory}: ${problem}. Choose another --directory.`, {
     code: 'store-exists',
     directory,
   });
@@ -28,10 +28,10 @@ export function prepareFolder(directory: string): DemoFolder {
   const stores = join(directory, 'peers');
   const storeOf = (language: string): string => join(stores, language);
   if (existsSync(directory) && !existsSync(join(directory, marker)))
-    refuse(directory, 'exists and was not made by a demo');
+    refuse(directory, 'the directory exists and was not created by a demo');
   for (const language of [...languages.founders, languages.late]) {
     const pid = processUsing(storeOf(language));
-    if (pid !== undefined) refuse(directory, `belongs to a demo that runs already (process ${pid})`);
+    if (pid !== undefined) refuse(directory, `another demo is running there (process ${pid})`);
   }
   removeTree(stores);
   mkdirSync(directory, { recursive: true });

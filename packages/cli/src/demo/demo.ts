@@ -80,7 +80,7 @@ export class Demo {
       for (const peer of this.#peers) peer.killNow();
     };
     const abort = (): void =>
-      this.#failure.reject(new CliError('the demo was interrupted', { code: 'demo-failed' }));
+      this.#failure.reject(new CliError('The demo was interrupted.', { code: 'demo-failed' }));
     this.#options.signal.addEventListener('abort', abort, { once: true });
     process.once('exit', stopAll);
     const stallCheck = setInterval(() => this.#checkStall(), 1_000);
@@ -102,7 +102,7 @@ export class Demo {
     const all = [...languages.founders, languages.late];
     this.#watcher.onEvent(`preparing text in ${all.length} languages`);
     await prepareCorpus(folder.texts, all, {
-      onFetch: () => this.#watcher.onEvent('fetching the text, 9 MB, once: the npm package @intlayer/docs'),
+      onFetch: () => this.#watcher.onEvent('downloading the text (9 MB, once): npm package @intlayer/docs'),
     });
 
     this.#rounds = await this.#chooseRounds(folder);
@@ -167,11 +167,11 @@ export class Demo {
     const address = await this.#createPeer(folder, first, 'start').start();
     const place = { runId, peers: [address] };
     const link = formatRunLink(place);
-    this.#watcher.onEvent(
-      `the ${languageName(first)} peer founded the run and waits; link: ${formatRunWord(place)}`,
-    );
+    this.#watcher.onEvent(`the ${languageName(first)} peer created the run; link: ${formatRunWord(place)}`);
     await Promise.all(others.map((language) => this.#createPeer(folder, language, 'join', link).start()));
-    this.#watcher.onEvent(`${languages.founders.length} peers run; each looks for the others in the DHT`);
+    this.#watcher.onEvent(
+      `${languages.founders.length} peers are running and discover each other through the DHT`,
+    );
     return link;
   }
 
@@ -189,9 +189,9 @@ export class Demo {
     const backAtRound = this.#watch.round;
     const missed = backAtRound - round;
     const seconds = (this.#watch.longestMs / 1_000).toFixed(1);
-    this.#watcher.onEvent(`meanwhile the others waited ${seconds} s for a round at most`);
+    this.#watcher.onEvent(`meanwhile the other peers waited at most ${seconds} s for a round`);
     this.#watcher.onEvent(
-      `starting the ${languageName(victim.language)} peer again from its store, ${missed} ${missed === 1 ? 'round' : 'rounds'} behind`,
+      `restarting the ${languageName(victim.language)} peer from its data directory, ${missed} ${missed === 1 ? 'round' : 'rounds'} behind`,
     );
     await victim.start(['start', ...peerOptions(folder, victim.language)]);
     return { language: victim.language, round, backAtRound };
@@ -223,8 +223,8 @@ export class Demo {
     if (event.kind === 'diverged') {
       const { round, computed, expected } = event;
       const text =
-        `the ${languageName(peer.language)} peer computed ${computed} at round ${round}, ` +
-        `the others certified ${expected}`;
+        `The ${languageName(peer.language)} peer diverged at round ${round}: it computed state root ${computed}, ` +
+        `but the other peers certified ${expected}.`;
       this.#failure.reject(new CliError(text, { code: 'demo-failed', round }));
     }
     const words = wordsFor(event, peer.language, peer === this.#peers[0]);
@@ -235,7 +235,7 @@ export class Demo {
     if (peer.language === languages.late && own && this.#lateFirstContribution === undefined) {
       this.#lateFirstContribution = round;
       this.#watcher.onEvent(
-        `round ${round} is the first with work of the ${languageName(peer.language)} peer`,
+        `round ${round} has the first contribution from the ${languageName(peer.language)} peer`,
       );
     }
     this.#watch.note(round);
@@ -250,10 +250,13 @@ export class Demo {
     const { round, quietMs } = this.#watch;
     if (quietMs > stallTimeoutMs)
       this.#failure.reject(
-        new CliError(`no round was certified for ${stallTimeoutMs / 1_000} s (last: ${round})`, {
-          code: 'demo-failed',
-          round,
-        }),
+        new CliError(
+          `The demo stalled: no round was certified for ${stallTimeoutMs / 1_000} s after round ${round}.`,
+          {
+            code: 'demo-failed',
+            round,
+          },
+        ),
       );
   }
 }

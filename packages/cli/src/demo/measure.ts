@@ -41,7 +41,7 @@ export async function measure(run: DemoRun, options: MeasureOptions): Promise<Me
   try {
     if (offline.round !== run.rounds)
       throw new CliError(
-        `the ${languageName(first.language)} peer's engine stands at round ${offline.round}, not ${run.rounds}`,
+        `Cannot evaluate the shared model: the ${languageName(first.language)} peer's checkpoint is at round ${offline.round}, not ${run.rounds}.`,
         {
           code: 'demo-failed',
           round: offline.round,
@@ -49,7 +49,7 @@ export async function measure(run: DemoRun, options: MeasureOptions): Promise<Me
       );
     const common: Record<string, number> = {};
     for (const language of options.languages) {
-      options.onProgress(`measuring the common model on held-out ${languageName(language)}`);
+      options.onProgress(`evaluating the shared model on ${languageName(language)}`);
       const { bitsPerByte } = await offline.engine.evaluate({
         data: [run.textFolder(language)],
         part: 'held-out',
@@ -97,11 +97,12 @@ async function trainAlone(
       const target = Math.round(((round + 1) * steps) / run.rounds);
       if (target > done) await engine.train({ steps: target - done, round });
       done = Math.max(done, target);
-      if (round % 10 === 0) options.onProgress(`${languageName(language)} alone: step ${done} of ${steps}`);
+      if (round % 10 === 0)
+        options.onProgress(`training a ${languageName(language)}-only baseline: step ${done} of ${steps}`);
     }
     const losses: Record<string, number> = {};
     for (const other of options.languages) {
-      options.onProgress(`measuring ${languageName(language)} alone on held-out ${languageName(other)}`);
+      options.onProgress(`evaluating the ${languageName(language)}-only baseline on ${languageName(other)}`);
       const { bitsPerByte } = await engine.evaluate({
         data: [run.textFolder(other)],
         part: 'held-out',

@@ -85,7 +85,7 @@ export class PeerProcess {
       child.once('exit', (code, signal) => {
         this.#ended();
         const error = new CliError(
-          `the ${this.language} peer ended with ${exitInWords(code, signal)}: ${this.#stderr.join('\n') || '(no message)'}`,
+          `The ${this.language} peer exited with ${exitInWords(code, signal)}: ${this.#stderr.join('\n') || '(no message)'}`,
           { code: 'process-failed', language: this.language, exitCode: code, signal },
         );
         reject(error);

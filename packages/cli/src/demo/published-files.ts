@@ -88,7 +88,7 @@ async function fetchArchive(
     }).catch((cause: Error & { stderr?: string }) => {
       const reason = (cause.stderr || cause.message).trim();
       throw new CliError(
-        `expected to fetch the npm package ${name}@${version}, npm says: ${reason}`,
+        `Cannot download the npm package ${name}@${version}. npm reported: ${reason}`,
         { code: 'not-fetched', package: name },
         { cause },
       );
@@ -97,10 +97,13 @@ async function fetchArchive(
     const bytes = await readFile(join(scratch, file));
     const got = integrityOf(bytes);
     if (got !== integrity)
-      throw new CliError(`expected ${name}@${version} with ${integrity}, got one with ${got}`, {
-        code: 'not-fetched',
-        package: name,
-      });
+      throw new CliError(
+        `The download of ${name}@${version} failed its integrity check: expected ${integrity}, got ${got}. Check which registry npm uses.`,
+        {
+          code: 'not-fetched',
+          package: name,
+        },
+      );
     await whenFree(() => renameSync(join(scratch, file), archive));
     return bytes;
   } finally {

@@ -90,7 +90,7 @@ const digits = (value: number | null): string => (value === null ? '–' : value
 
 export function describeResult(result: DemoResult, alone: readonly string[]): string {
   const losses = formatTable(
-    ['held-out text', 'common model', 'alone, own language', 'alone, never saw it'],
+    ['language', 'shared model', 'baseline, own language', 'baseline, unseen'],
     Object.entries(result.bitsPerByte).map(([language, { common, solo, soloElsewhere }]) => [
       languageName(language),
       digits(common),
@@ -113,16 +113,18 @@ export function describeResult(result: DemoResult, alone: readonly string[]): st
     ? `All ${Object.keys(result.roots).length} peers report the same state root after round ${result.rounds}.`
     : 'THE STATE ROOTS DIFFER: the peers do not hold the same model.';
   const lone =
-    alone.length > 0 ? ` Alone: only ${alone.map(languageName).join(' or ')}, for as many steps.` : '';
+    alone.length > 0
+      ? `\nBaseline: one peer trained alone on ${alone.map(languageName).join(' or ')}, for the same number of steps.`
+      : '';
   return [
-    `Loss in bits per byte.${lone}`,
+    `Validation loss in bits per byte.${lone}`,
     losses,
     '',
     traffic,
     '',
     roots,
-    `${result.bytes.timesSmaller.toFixed(0)} times less was sent than by data-parallel training; ${result.rounds} rounds in ${result.seconds} s.`,
-    `The model: ${result.exported} (stock onnxruntime runs it). Let it write:`,
+    `Peers sent ${result.bytes.timesSmaller.toFixed(0)} times less than data-parallel training would; ${result.rounds} rounds in ${result.seconds} s.`,
+    `Model: ${result.exported} (runs in stock ONNX Runtime). To generate text:`,
     `  ${commandLine(['generate', '--model', result.exported, '--prompt', 'La '])}`,
   ].join('\n');
 }

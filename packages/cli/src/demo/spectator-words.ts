@@ -7,13 +7,13 @@ export function wordsFor(event: PeerEvent, language: string, isFirst: boolean): 
   const peer = `the ${languageName(language)} peer`;
   switch (event.kind) {
     case 'opened':
-      return event.restored ? `${peer} is back, at round ${event.head} of its checkpoint` : undefined;
+      return event.restored ? `${peer} resumed from its checkpoint at round ${event.head}` : undefined;
     case 'installed':
       return `${peer} downloaded and verified the state of round ${event.round}: ${formatBytes(event.bytes)}`;
     case 'engine-restarted':
-      return `${peer} started its engine again: ${event.reason}`;
+      return `${peer} restarted its engine: ${event.reason}`;
     case 'admitted':
-      return isFirst ? `the invited peer is a member from epoch ${event.epoch} on` : undefined;
+      return isFirst ? `the invited peer is a member as of membership epoch ${event.epoch}` : undefined;
     case 'skipped':
       return isFirst ? `view ${event.view} was skipped: its proposer did not answer` : undefined;
     default:
