@@ -27,7 +27,7 @@ export function readRun(store: string): RunGlance {
     const opened = openStore({ directory: store, readOnly: true });
     try {
       if (!opened.runId)
-        return { store, isRunning, round: 0, problem: 'it has a key, and belongs to no run yet' };
+        return { store, isRunning, round: 0, problem: 'has a key, but has not joined a run yet' };
       const saved = lastStatus(opened.getSetting('status'));
       return { store, isRunning, round: opened.lastHeight() ?? 0, saved };
     } finally {

@@ -14,17 +14,17 @@ export type Step = readonly [words: readonly string[], purpose: string];
 
 function headlineOf({ isRunning, round, saved, problem }: RunGlance, nowMs: number): string {
   if (problem !== undefined) return problem;
-  if (!saved) return isRunning ? 'its peer starts' : 'founded; its peer has not been started yet';
+  if (!saved) return isRunning ? 'peer starting' : 'run created; peer not started yet';
   const { run, phase, rounds, rests, trusted } = saved.status;
   const end = phase === 'ended' ? 'the run is over,' : trusted?.converged && 'converged';
   const where = end
     ? `${end} after round ${round}`
     : `round ${round}${trusted?.earlyStopping ? '' : ` of ${rounds}`}`;
   const passedMs = nowMs - saved.timeMs;
-  if (!isRunning) return `${run}, ${where}; its peer stopped ${formatDuration(passedMs)} ago`;
+  if (!isRunning) return `${run}, ${where}; peer stopped ${formatDuration(passedMs)} ago`;
   const isSilent = passedMs > noteMs;
-  const rest = !isSilent && phase !== 'ended' && rests ? `, and ${restInBrief(rests)}` : '';
-  return `${run}, ${where}; its peer runs${isSilent ? ', and has not said yet how it is' : rest}`;
+  const rest = !isSilent && phase !== 'ended' && rests ? `, training ${restInBrief(rests)}` : '';
+  return `${run}, ${where}; peer running${isSilent ? ', no status reported yet' : rest}`;
 }
 
 /** The newest status of a running peer. */
@@ -34,14 +34,13 @@ export const statusNow = ({ isRunning, saved }: RunGlance, nowMs: number): PeerS
 /** What keeps a running peer from its work, or costs it something. */
 function problemOf(status: PeerStatus): string | undefined {
   if (status.phase === 'conflict')
-    return "there are two histories of this run: ask the founders which one is the run's";
-  if (status.phase === 'diverged')
-    return 'this peer computed another state than the others, and takes it anew';
+    return 'the ledger has forked into two histories: ask the founders which one to follow';
+  if (status.phase === 'diverged') return 'this peer diverged from the certified state and is reloading it';
   if (lacksMembers(status))
-    return `only ${status.membersConnected} of ${status.members} members are connected, and no round is certified without more than half of them`;
-  if (status.connected === 0 && status.members !== 1) return 'nobody is connected';
+    return `only ${status.membersConnected} of ${status.members} members are connected; certifying a round needs more than half of them`;
+  if (status.connected === 0 && status.members !== 1) return 'no peers are connected';
   if (status.surroundings?.reachable === false)
-    return 'others cannot reach this peer; it takes part through those that can be reached';
+    return 'this peer is not reachable (NAT or firewall?) and takes part through reachable peers';
   return undefined;
 }
 
@@ -60,14 +59,14 @@ export function runInWords(run: RunGlance, nowMs: number): RunWords {
   if (run.problem !== undefined) return { headline: run.problem, problem, steps: [] };
   const isOver = saved?.status.phase === 'ended' || saved?.status.trusted?.converged;
   const steps: Step[] = [
-    ...(problem ? [[['doctor', ...at], 'what is wrong, and what helps'] as const] : []),
-    ...(status?.rests?.reason === 'paused' ? [[['resume', ...at], 'let its peer train again'] as const] : []),
-    ...(isRunning || isOver ? [] : [[['start', ...at], 'let its peer go on'] as const]),
-    ...(isOver ? [[['best', ...at], 'which round was best'] as const] : []),
-    ...(round > 0 ? [[['chat', ...at], 'talk to the newest model'] as const] : []),
-    ...(isOver ? [[['export', 'our-model', ...at], 'the model for other programs'] as const] : []),
-    [['link', ...at], 'the link by which others join'],
-    [['status', ...at], 'all that is known of it'],
+    ...(problem ? [[['doctor', ...at], 'diagnose the problem'] as const] : []),
+    ...(status?.rests?.reason === 'paused' ? [[['resume', ...at], 'resume training'] as const] : []),
+    ...(isRunning || isOver ? [] : [[['start', ...at], 'start the peer'] as const]),
+    ...(isOver ? [[['best', ...at], 'show the best round'] as const] : []),
+    ...(round > 0 ? [[['chat', ...at], 'chat with the latest model'] as const] : []),
+    ...(isOver ? [[['export', 'our-model', ...at], 'export the model'] as const] : []),
+    [['link', ...at], 'print the link for joining'],
+    [['status', ...at], 'show the full status'],
   ];
   return { headline: headlineOf(run, nowMs), problem, steps };
 }

@@ -10,12 +10,12 @@ import { type RunGlance, readRun } from './read-run.ts';
 import { runInWords, type Step, statusNow } from './run-in-words.ts';
 
 const firstSteps: readonly Step[] = [
-  [['train', 'MODEL', '--data', 'PATH'], 'fine-tune an open model with friends'],
-  [['demo'], 'four peers on this machine teach one model'],
-  [['init', '--store', 'my-run'], 'found a run and get its link'],
-  [['join', 'LINK', '--data', 'PATH'], 'train along in a run'],
+  [['train', 'MODEL', '--data', 'PATH'], 'fine-tune a pretrained model with friends'],
+  [['demo'], 'train one model with four local peers'],
+  [['init', '--store', 'my-run'], 'create a run and print its link'],
+  [['join', 'LINK', '--data', 'PATH'], 'join a run and train on your data'],
 ];
-const help: Step = [['--help'], 'all commands'];
+const help: Step = [['--help'], 'list all commands'];
 
 function saySteps(steps: readonly Step[]): void {
   const commands = steps.map(([words]) => commandLine(words));
@@ -34,7 +34,7 @@ function sayRun(run: RunGlance, nowMs: number): void {
   const { columns = 80 } = process.stdout;
   const rows = status ? statusRows(status).slice(1) : [];
   for (const line of layRows(rows, columns - 1)) console.log(printable(line));
-  if (problem) sayWrapped(`\nNot well: ${problem}.`, 2);
+  if (problem) sayWrapped(`\nProblem: ${problem}.`, 2);
   saySteps([...steps, help]);
 }
 
@@ -42,10 +42,14 @@ function sayRun(run: RunGlance, nowMs: number): void {
 function sayRuns(runs: readonly RunGlance[], nowMs: number): void {
   for (const run of runs) {
     const { headline, problem } = runInWords(run, nowMs);
-    sayWrapped(printable(`${run.store}: ${headline}${problem ? `. Not well: ${problem}` : ''}`), 2);
+    sayWrapped(printable(`${run.store}: ${headline}${problem ? `. Problem: ${problem}` : ''}`), 2);
   }
   const [first] = runs;
-  saySteps([[['status', '--store', first?.store ?? ''], 'all that is known of one'], ...firstSteps, help]);
+  saySteps([
+    [['status', '--store', first?.store ?? ''], 'show the full status of a run'],
+    ...firstSteps,
+    help,
+  ]);
 }
 
 export function tellOverview(): void {
@@ -53,7 +57,7 @@ export function tellOverview(): void {
   const runs = findRuns('.').map((folder) => readRun(relative('', folder) || '.'));
   const [run, ...more] = runs;
   if (!run) {
-    sayWrapped('There is no run in this folder yet.');
+    sayWrapped('There is no run in this directory yet.');
     saySteps([...firstSteps, help]);
   } else if (more.length === 0) sayRun(run, nowMs);
   else sayRuns(runs, nowMs);

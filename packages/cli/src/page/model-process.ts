@@ -60,9 +60,13 @@ async function begin(store: string, key: string): Promise<Served> {
     child.stdout.resume();
     return { process: child, url: (JSON.parse(line) as { readonly url: string }).url };
   }
-  throw new CliError(problem.replace(/^murmur: /, '').trim() || 'the model could not be read', {
-    code: 'process-failed',
-  });
+  throw new CliError(
+    problem.replace(/^murmur: /, '').trim() ||
+      'Cannot load the model: `murmur serve` exited without a message.',
+    {
+      code: 'process-failed',
+    },
+  );
 }
 
 export function createModelProcess(store: string): ModelProcess {
@@ -114,9 +118,12 @@ export function createModelProcess(store: string): ModelProcess {
 
   async function makeSample(): Promise<Sample> {
     if (!served && !(await hasRoom(store)))
-      throw new CliError('the machine has no room for another process with the model', {
-        code: 'process-failed',
-      });
+      throw new CliError(
+        'Cannot generate a sample: there is not enough memory to load a second copy of the model.',
+        {
+          code: 'process-failed',
+        },
+      );
     const pieces: Piece[] = [];
     for await (const piece of answerTo('')) pieces.push(piece);
     return {

@@ -17,12 +17,12 @@ function savedRound(path: string): string | undefined {
 
 /** What the system says of a place where nothing can be written, by its codes. */
 const problems: Readonly<Record<string, string>> = {
-  EACCES: 'this user may not write there. Choose a folder of your own',
-  EPERM: 'this user may not write there. Choose a folder of your own',
-  EROFS: 'that disk can only be read. Choose another folder',
-  ENOENT: 'no folder can be made there. Check the path, or choose another folder',
-  ENAMETOOLONG: 'the name is too long. Choose a shorter one',
-  ENOSPC: 'the disk is full. Make room, or choose a folder on another disk',
+  EACCES: 'permission denied. Choose a folder that you can write to.',
+  EPERM: 'permission denied. Choose a folder that you can write to.',
+  EROFS: 'the file system is read-only. Choose another folder.',
+  ENOENT: 'the folder cannot be created. Check the path, or choose another folder.',
+  ENAMETOOLONG: 'the name is too long. Choose a shorter one.',
+  ENOSPC: 'the disk is full. Free up space, or choose a folder on another disk.',
 };
 
 function toldOf(path: string, error: unknown): unknown {

@@ -9,11 +9,11 @@ export interface CheckView extends Pick<TimedLine, 'tell' | 'close'> {
 function inWords(progress: InspectionProgress): string {
   switch (progress.stage) {
     case 'preparing':
-      return 'reading the model';
+      return 'loading the model';
     case 'stepping':
-      return 'taking first steps';
+      return 'running first training steps';
     case 'checking':
-      return `checking gradients: ${progress.checked === 0 ? 'many at once' : `${progress.checked} of ${progress.parameters}`}`;
+      return `checking gradients: ${progress.checked === 0 ? 'in groups' : `${progress.checked} of ${progress.parameters}`}`;
   }
 }
 

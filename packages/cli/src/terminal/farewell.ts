@@ -7,8 +7,9 @@ import { stopOnSignals } from './signals.ts';
 
 const farewells: Readonly<Record<Farewell, string>> = {
   retired: '',
-  'no-member': 'no member: nobody counts on this peer',
-  'last-member': 'the last member: nobody certifies rounds any more until somebody founds the run anew',
+  'no-member': 'this peer is not a member, so the quorum does not depend on it',
+  'last-member':
+    'this peer is the last member: no more rounds will be certified. To continue training, create a new run',
   'run-ended': 'the run is over',
   interrupted: '',
 };
@@ -32,7 +33,7 @@ async function awaitRetirement(directory: string, waitMs: number): Promise<Farew
       signal: interrupted.signal,
       onWait: (status, waitedMs) =>
         view.show([waitLine(status, `${seconds(waitedMs)} of ${seconds(waitMs)}`)]),
-      onRetired: (peer) => view.tell(`the others go on without ${peer}`),
+      onRetired: (peer) => view.tell(`the run continues without ${peer}`),
     });
   } finally {
     signals.dispose();
@@ -45,7 +46,7 @@ export async function sayFarewell(directory: string, waitMs: number): Promise<bo
   const farewell = await awaitRetirement(directory, waitMs).catch(
     advise(
       'not-retired',
-      '; it is still a member, and nothing was deleted. Try again when more of them are there, or leave with --now: until they retire it for its silence they count on it',
+      ' This peer is still a member, and nothing was deleted. Try again when more members are connected, or pass --now. With --now, the peer counts toward the quorum until it is retired for inactivity.',
     ),
   );
   if (farewells[farewell]) console.log(farewells[farewell]);

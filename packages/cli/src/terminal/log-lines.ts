@@ -46,7 +46,7 @@ export function createLogLines({ output, now, date }: LogLinesInit): LogLines {
         leftOut++;
         return;
       }
-      if (leftOut > 0) put(stamped('warning', `left out ${leftOut} lines, since there were too many`));
+      if (leftOut > 0) put(stamped('warning', `dropped ${leftOut} log lines (rate limit)`));
       leftOut = 0;
       put(line);
     },

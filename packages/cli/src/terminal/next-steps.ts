@@ -60,9 +60,11 @@ export function tellNextSteps(
     if (kind !== 'ended' && kind !== 'converged') return;
     const commands = modelCommands(await settingsOf(store), store);
     if (serves)
-      view.tell('this peer serves the model to those who slept or come late, until you stop it (Ctrl-C)');
+      view.tell(
+        'this peer serves the model to peers that were offline or join late, until you stop it (Ctrl-C)',
+      );
     else if (kind === 'converged')
-      view.tell('this peer stops soon; with --no-until-end it waits for latecomers');
+      view.tell('this peer stops soon; pass --no-until-end to keep it running for peers that join late');
     view.tell(`the model is ready. Next${serves ? ', in another terminal' : ''}:`);
     for (const command of commands) view.give(`  ${command}`);
   });

@@ -6,6 +6,7 @@ import type { PeerEvent, PeerStatus } from '@murmuration/peer';
 import { downloadInWords } from '../words/download-in-words.ts';
 import { EventWords } from '../words/event-words.ts';
 import { peersInWords, shortName } from '../words/peer-names.ts';
+import { runPartInWords } from '../words/run-part-in-words.ts';
 import { type StatusRow, statusRows } from '../words/status-rows.ts';
 import { layRows } from './lay-rows.ts';
 import { createLiveView, type LiveViewInit } from './live-view.ts';
@@ -64,9 +65,9 @@ export function createPeerScreen({ date = () => new Date(), ...init }: PeerScree
     if (event.kind === 'certified') certifiedMs = now();
     if (event.kind === 'status') status = event.status;
     if (event.kind === 'downloading') download = downloadRow(event);
-    if (event.kind === 'waiting') download = { name: 'fetching', parts: [event.for] };
+    if (event.kind === 'waiting') download = { name: 'fetching', parts: [runPartInWords(event.for)] };
     if (event.kind === 'fetching')
-      download = { name: 'fetching', parts: [event.what, downloadInWords(event)] };
+      download = { name: 'fetching', parts: [runPartInWords(event.what), downloadInWords(event)] };
     if (['installed', 'reading', 'documents', 'opened'].includes(event.kind)) download = undefined;
     if (event.kind === 'reading')
       reading =

@@ -13,7 +13,7 @@ const hashShown = 16;
 
 const kinds: Readonly<Record<string, Pick<Leaving, 'what'>>> = {
   ...leavingKinds,
-  policy: { what: 'changes of policy.toml: noted, not sent' },
+  policy: { what: 'changes to policy.toml: logged, not sent' },
 };
 
 const readersOf = (lines: readonly SentLine[]): string =>
@@ -30,14 +30,14 @@ export function notedInWords(
   { sinceMs, to }: { readonly sinceMs?: number | undefined; readonly to?: string | undefined } = {},
 ): string {
   if (notedSince === 'never')
-    return 'Nothing is noted yet: this peer has only run with an earlier murmur. It is from the next start on.';
-  const readers = to === undefined ? '' : ` for everybody or for a peer whose id ends in ${printable(to)}`;
+    return 'The egress log is empty: this peer has only run with an earlier version of murmur. Logging begins at the next start.';
+  const readers = to === undefined ? '' : ` to all peers or to a peer whose ID ends in ${printable(to)}`;
   const fromMs = Math.max(sinceMs ?? 0, notedSince === 'always' ? 0 : notedSince);
   const which =
     fromMs > 0
-      ? `What left this peer${readers} since ${formatMoment(fromMs)}`
-      : `All that ever left this peer${readers}`;
-  const unknown = 'An earlier murmur noted nothing of what left before.';
+      ? `Sent by this peer${readers} since ${formatMoment(fromMs)}`
+      : `Everything ever sent by this peer${readers}`;
+  const unknown = 'Before that, an earlier version of murmur kept no egress log.';
   return notedSince === 'always' || notedSince < fromMs ? `${which}:` : `${which}. ${unknown}`;
 }
 
@@ -50,7 +50,7 @@ export function sentByKind(lines: readonly SentLine[]): string {
     const [times, bytes] = [formatCount(sum(ofKind, 'times')), formatBytes(sum(ofKind, 'bytes'))];
     return [[name, times, bytes, readersOf(ofKind), kinds[name]?.what ?? '']];
   });
-  return formatTable(['kind', 'times', 'bytes', 'to', 'what'], rows, [
+  return formatTable(['kind', 'count', 'bytes', 'to', 'contents'], rows, [
     'left',
     'right',
     'right',
@@ -71,28 +71,28 @@ export function sentThings(lines: readonly SentLine[]): string {
     name.slice(0, hashShown),
     ...(hasBudget ? [spent?.toPrecision(3) ?? ''] : []),
   ]);
-  const header = ['when', 'kind', 'size', 'to', 'round', 'hash', ...(hasBudget ? ['ε spent'] : [])];
+  const header = ['time', 'kind', 'size', 'to', 'round', 'hash', ...(hasBudget ? ['ε spent'] : [])];
   return formatTable(header, rows, ['left', 'left', 'right', 'right', 'right', 'left', 'right']);
 }
 
 const wayInWords = ({ kind, firstMs, to, spent }: SentLine): string => {
-  const readers = to === 'all' ? 'everybody in the run' : peersInWords(to.length);
+  const readers = to === 'all' ? 'all peers in the run' : peersInWords(to.length);
   const budget = spent === undefined ? '' : `; ε ${spent.toPrecision(3)} was spent by then`;
-  return `${kind === 'contribution' ? 'announced' : 'sent'} to ${readers} from ${formatMoment(firstMs)} on${budget}`;
+  return `${kind === 'contribution' ? 'announced' : 'sent'} to ${readers} starting ${formatMoment(firstMs)}${budget}`;
 };
 
 function announcedInWords({ announced, round, unit }: OpenedDelta): string[] {
-  if (!announced) return ['no certified round that is kept here has it'];
+  if (!announced) return ['not in any certified round that this peer stores'];
   const { baseHeight, tokens, steps, loss, norm, claim } = announced;
   const work = `${formatCount(tokens)} ${unit} in ${steps} steps, norm ${norm.toPrecision(3)}`;
   const promise = claim
-    ? `; promises ε ${claim.epsilon}, δ ${claim.delta} to each ${claim.unit}`
+    ? `; claims ε ${claim.epsilon}, δ ${claim.delta} for each ${claim.unit}`
     : claim === null
-      ? '; promises nothing to the people in the data'
+      ? '; claims no privacy guarantee'
       : '';
   return [
-    `trained from round ${baseHeight} on, taken by round ${round}`,
-    `its author says: ${work}, ${loss === 0 ? 'no loss' : `loss ${loss.toPrecision(4)}`}${promise}`,
+    `trained from round ${baseHeight}, included in round ${round}`,
+    `reported by its author: ${work}, ${loss === 0 ? 'no loss' : `loss ${loss.toPrecision(4)}`}${promise}`,
   ];
 }
 
@@ -109,12 +109,10 @@ function deltaInWords(delta: OpenedDelta): string[] {
   return [
     `a delta by ${shortName(author)}, ${formatBytes(bytes)}`,
     `${values} of ${parameters} parameters (${share}), ${bits} ${bits === 1 ? 'bit' : 'bits'} for each value`,
-    moments === 0
-      ? 'no second moments'
-      : `${moments} second moments: how large gradients are, by rows and columns`,
+    moments === 0 ? 'no second moments' : `${moments} second moments: gradient magnitudes by row and column`,
     ...announcedInWords(delta),
     '',
-    formatTable(['tensor', 'shape', 'values', 'of it', 'largest'], rows, [
+    formatTable(['tensor', 'shape', 'values', 'share', 'largest'], rows, [
       ...(['left', 'left', 'right', 'right', 'right'] as const),
     ]),
   ];
@@ -125,7 +123,7 @@ export function thingInWords({ name, lines, delta }: OpenedThing): string {
   const kind = lines.find((line) => line.kind !== 'contribution')?.kind ?? 'delta';
   const rest = delta
     ? deltaInWords(delta)
-    : [kind === 'delta' ? 'a delta that is not kept here any more' : (kinds[kind]?.what ?? kind)];
+    : [kind === 'delta' ? 'a delta that this peer no longer stores' : (kinds[kind]?.what ?? kind)];
   return [name, ...lines.map(wayInWords), ...rest].join('\n');
 }
 

@@ -44,10 +44,10 @@ export function stopOnSignals(
     if (isStopping) process.exit(exitCode);
     isStopping = true;
     process.exitCode = exitCode;
-    tell('stopping; once more to stop at once');
+    tell('stopping; press Ctrl-C again to force quit');
     const timeoutMs = takesLong() ? longStopTimeoutMs : stopTimeoutMs[signal];
     deadline = setTimeout(() => {
-      tell(`not stopped within ${timeoutMs / 1_000} s, ending now`);
+      tell(`not stopped within ${timeoutMs / 1_000} s, exiting now`);
       process.exit(exitCode);
     }, timeoutMs);
     deadline.unref();

@@ -8,8 +8,9 @@ export function peerInWords({ kind, peer, run, round }: Omit<BackupFacts, 'link'
   return `${peer}${place}${round === null ? '' : `, after round ${round}`}`;
 }
 
-const onlyMemberNote = `- It is the run's only member. Start it while others who follow the run are connected: it takes the rounds after
-  the backup from them. Alone it goes on from the backup, and who has later rounds must join again with a new folder.`;
+const onlyMemberNote = `- This peer is the run's only member. Start it while other peers of the run are connected, so that it downloads the
+  rounds after the backup. Otherwise it resumes from the backup, and peers with later rounds must join again with a
+  new data directory.`;
 
 /** What somebody must know who has made a folder of a backup. */
 export function restoredInWords(directory: string, facts: Restored): string {
@@ -20,11 +21,11 @@ export function restoredInWords(directory: string, facts: Restored): string {
       : commandLine(['start', '--store', directory]);
   return `restored ${directory}: ${peerInWords(facts)}, as of ${new Date(madeMs).toISOString()}
 
-This folder is a copy of the peer. One key belongs in one place:
-- Stop the original first, if it still runs, and never start it again beside this one.
-- This peer may have forgotten votes, so it votes by a new key, once the others know that.
-- If the original trained with --privacy, give that option again. On another machine add --privacy-spent EPSILON once.
-${isOnlyMember ? onlyMemberNote : '- What the original did after the backup stays in the run, as far as others have it.'}
+This data directory is a copy of the peer. Never run one key in two places:
+- Stop the original first if it is still running, and never run it alongside this copy.
+- The backup may lack recent votes, so this peer votes with a new key once the other peers have received it.
+- If the original trained with --privacy, pass that option again. On another machine, add --privacy-spent EPSILON once.
+${isOnlyMember ? onlyMemberNote : '- Work that the original did after the backup stays in the run if other peers have it.'}
 
-Next: ${start}${kind === 'key' ? ' PATH' : '     (with --data PATH if your texts lie elsewhere now)'}`;
+Next: ${start}${kind === 'key' ? ' PATH' : '     (add --data PATH if your data has moved)'}`;
 }

@@ -11,10 +11,10 @@ export function comparisonInWords(
     Number((isText ? loss / Math.LN2 : loss).toFixed(2)),
   ) as [number, number];
   const gap = Math.abs(alone - common);
-  const lead = gap === 0 ? 'the same' : `${gap.toFixed(2)} ${alone > common ? 'more' : 'less'}`;
-  const needs = isText
-    ? `needs ${common.toFixed(2)} bits per byte of ${set ?? 'your text'}`
-    : `has a loss of ${common.toFixed(2)} on ${set ?? 'your samples'}`;
+  const lead = gap === 0 ? 'no difference' : `${gap.toFixed(2)} ${alone > common ? 'higher' : 'lower'}`;
+  const sharedLoss = isText
+    ? `${common.toFixed(2)} bits per byte on ${set ?? 'your text'}`
+    : `${common.toFixed(2)} on ${set ?? 'your samples'}`;
   const rounds = comparison.round === 1 ? '1 round' : `${comparison.round} rounds`;
-  return `After ${rounds} the common model ${needs}; alone you would be at ${alone.toFixed(2)}, ${lead}.`;
+  return `After ${rounds} the shared model has a loss of ${sharedLoss}. Training alone gives ${alone.toFixed(2)} (${lead}).`;
 }

@@ -53,6 +53,6 @@ export class ConnectionNews {
 
   get #all(): string {
     const count = this.#connected.size;
-    return count === 0 ? 'nobody is connected' : `${peersInWords(count)} in all`;
+    return count === 0 ? 'no peers connected' : `${peersInWords(count)} in total`;
   }
 }

@@ -23,7 +23,7 @@ export function diagnosisInWords({ directory, machine, network }: Diagnosis): Fi
 
 const networkInWords = (network: NetworkDiagnosis, directory: string): Finding[] => [
   { name: 'reach', ...reachInWords(network, directory) },
-  { name: 'others', ...othersInWords(network) },
+  { name: 'peers', ...othersInWords(network) },
   { name: 'clock', ...clockInWords(network.clock) },
 ];
 
@@ -35,28 +35,28 @@ function reachInWords(network: NetworkDiagnosis, directory: string): Words {
   if (reachable === undefined) {
     const text =
       others.connected === 0
-        ? 'not known: no peer of the run is there to try it'
-        : 'not known: no peer from outside of your network has tried to reach this one';
+        ? 'unknown: no peer of the run is connected to test it'
+        : 'unknown: no peer outside your network has tried to connect';
     return { verdict, text, details: [] };
   }
   const reached = tried.find(({ outcome }) => outcome === 'connected');
   if (reachable) return { verdict, text: reachableInWords(reached?.address), details: [] };
   const [first] = tried;
-  const where = first ? `: at ${first.address} they get ${outcomeInBrief(first.outcome)}` : '';
+  const where = first ? `: ${outcomeInBrief(first.outcome)} at ${first.address}` : '';
   const router =
     reach.mapping && reach.mapping.address === undefined
-      ? ` Opening the port failed: ${reach.mapping.reason}.`
+      ? ` Automatic port forwarding failed: ${reach.mapping.reason}.`
       : '';
   return {
     verdict,
-    text: `others cannot reach this peer${where}.${router} It takes part through those that can be reached. Any one of these helps:`,
+    text: `this peer is not reachable, probably because of NAT or a firewall${where}.${router} It still takes part through reachable peers. Do any one of these:`,
     details: waysToBeReached(network, directory),
   };
 }
 
 /** What a dial gave, without what may be the cause. */
 const outcomeInBrief = (outcome: keyof typeof outcomeInWords): string =>
-  outcome === 'silent' ? 'no answer' : outcome === 'refused' ? 'a refusal' : 'no connection';
+  outcome === 'silent' ? 'no answer' : outcome === 'refused' ? 'connection refused' : 'connection failed';
 
 function waysToBeReached({ peer, reach }: NetworkDiagnosis, directory: string): string[] {
   const { tried, port, behindRouterAt, mapping } = reach;
@@ -64,18 +64,18 @@ function waysToBeReached({ peer, reach }: NetworkDiagnosis, directory: string): 
   const router = mapping?.router === undefined ? 'your router' : `your router (${mapping.router})`;
   const opened =
     behindRouterAt === undefined
-      ? `let TCP port ${chosen} through the firewall`
-      : `on ${router} forward TCP port ${chosen} to ${behindRouterAt} (for a container publish the port)`;
+      ? `open TCP port ${chosen} in the firewall`
+      : `set up port forwarding on ${router}: TCP port ${chosen} to ${behindRouterAt} (for a container, publish the port)`;
   const entering = [...(peer ? ['start'] : ['join', 'LINK']), '--store', directory];
   const listening = commandLine([...entering, '--listen', `${chosen}`]);
   const host = tried[0]?.address.replace(/\/tcp\/.*$/, '') ?? '/ip4/ADDRESS';
   return [
-    ...(port === undefined ? [`${opened}, and let the peer listen there:`, `  ${listening}`] : [opened]),
-    'if another port or address leads here already, say so:',
+    ...(port === undefined ? [`${opened}, and listen on that port:`, `  ${listening}`] : [opened]),
+    'if another public address or port already leads to this peer, announce it:',
     `  ${commandLine([...entering, '--announce', `${host}/tcp/PORT`])}`,
-    'on any small public machine run an observer: it passes on messages and data for those who cannot be reached:',
+    'run an observer on any small public machine, to pass on messages and data for peers behind NAT:',
     `  ${commandLine(['join', 'LINK', '--observer', '--listen', `${examplePort}`])}`,
-    '  then stop this peer once, and join by the link that the observer prints',
+    '  then stop this peer, and join with the link that the observer prints',
   ];
 }
 
@@ -89,23 +89,24 @@ function othersInWords({ others }: NetworkDiagnosis): Words {
     return { verdict, text: 'the founders have excluded this peer: ask them to readmit it', details };
   if (connected > 0) return { verdict, text: `connected to ${peers} of the run`, details };
   if (isOnlyMember) {
-    const text = "nobody is connected; this peer is the run's only member and goes on alone";
+    const text = "no peers connected; this peer is the run's only member and continues alone";
     return { verdict, text, details };
   }
   const text =
     verdict === 'bad'
-      ? 'no peer of the run answers: ask somebody who is in it for a newer link (`murmur link`), and join by that'
-      : 'no other peer is known yet: give others the link (`murmur link`)';
+      ? 'no peer of the run answers: ask a participant for a newer link (`murmur link`), and join with it'
+      : 'no other peer is known yet: share the run link (`murmur link`)';
   return { verdict, text, details };
 }
 
 function clockInWords({ verdict, aheadMs }: NetworkDiagnosis['clock']): Words {
-  if (aheadMs === undefined) return { verdict, text: 'not compared: no peer has told its time', details: [] };
+  if (aheadMs === undefined)
+    return { verdict, text: 'not compared: no peer has reported its time', details: [] };
   const offMs = Math.abs(aheadMs);
   const off = `${formatDuration(offMs)} ${aheadMs > 0 ? 'ahead of' : 'behind'} another peer's`;
   if (verdict === 'good')
     return { verdict, text: offMs < clockExactMs ? "agrees with another peer's" : off, details: [] };
-  return { verdict, text: `${off}: let the system set it (NTP), here or there`, details: [] };
+  return { verdict, text: `${off}: turn on time synchronization (NTP) on both machines`, details: [] };
 }
 
 function machineInWords(
@@ -129,7 +130,7 @@ function machineInWords(
           {
             name: 'speed',
             verdict: 'good' as const,
-            text: `${formatCount(speed.perSecond)} ${speed.unit}/s when this peer trained last`,
+            text: `${formatCount(speed.perSecond)} ${speed.unit}/s when this peer last trained`,
             details: [],
           },
         ]
@@ -148,15 +149,15 @@ function pytorchInWords(pytorch: NonNullable<MachineDiagnosis['pytorch']>): stri
     pytorch.verdict === 'bad' ? 'this peer trains with it' : 'only needed for murmur start --trainer torch';
   if (pytorch.kind === 'missing')
     return pytorch.what === 'python3'
-      ? `there is no python3; ${use}`
+      ? `python3 not found; ${use}`
       : `not installed; ${use} (python3 -m pip install torch numpy onnx transformers)`;
-  if (pytorch.kind === 'failed') return `does not start; ${use}: ${pytorch.reason}`;
+  if (pytorch.kind === 'failed') return `fails to start; ${use}: ${pytorch.reason}`;
   const { version, devices, speed } = pytorch;
   const [device] = devices;
-  if (device === undefined) return `${version}; it sees no graphics processor`;
+  if (device === undefined) return `${version}; no GPU found`;
   const count = devices.length === 1 ? '' : `${devices.length} × `;
   const times = speed === undefined ? '' : `, ${formatCount(speed)} times as fast as the CPU`;
-  return `${version}; it sees ${count}${device}${times}`;
+  return `${version}; found ${count}${device}${times}`;
 }
 
 function diskInWords(
@@ -165,15 +166,15 @@ function diskInWords(
 ): string {
   const free = `${formatBytes(freeBytes)} free`;
   if (networkDrive !== undefined)
-    return `${directory} is on a network drive (${networkDrive}), where the ledger may break: give --store a folder on a disk of this machine`;
+    return `${directory} is on a network drive (${networkDrive}), which can corrupt the ledger: pass --store a directory on a local disk`;
   return verdict === 'good'
     ? free
-    : `${free} where ${directory} lies: make room, or move the folder to a larger disk`;
+    : `${free} on the disk of ${directory}: free up space, or move the data directory to a larger disk`;
 }
 
 function memoryInWords({ verdict, bytes, isLimited, neededBytes = 0 }: MachineDiagnosis['memory']): string {
   const all = `${formatBytes(bytes)}${isLimited ? ', the limit of this container or service' : ''}`;
   if (verdict === 'good') return all;
-  const remedy = isLimited ? 'raise it' : 'use a machine with more';
-  return `${all}; the run's model takes at least ${formatBytes(neededBytes)}: ${remedy}, or follow the run with --observer`;
+  const remedy = isLimited ? 'raise the limit' : 'use a machine with more memory';
+  return `${all}; the run's model needs at least ${formatBytes(neededBytes)}: ${remedy}, or follow the run with --observer`;
 }

@@ -4,18 +4,18 @@ type DialOutcome = Extract<PeerEvent, { kind: 'dialled' }>['outcome'];
 
 /** What an attempt to reach somebody has shown, as a person understands it. */
 export const outcomeInWords: Readonly<Record<DialOutcome, string>> = {
-  connected: 'answers',
-  silent: 'no answer: it is offline, or a firewall or router does not let this peer through',
-  refused: 'refused: the machine is there, but no peer listens on this port',
-  'unknown-name': 'this name has no address (is this machine online?)',
-  'no-route': 'this machine has no way there (is it online?)',
-  'other-peer': 'another peer answers there, not the one in the link',
-  'other-run': 'the peer there follows another run: ask for a newer link',
+  connected: 'connected',
+  silent: 'no answer: the peer is offline, or behind NAT or a firewall',
+  refused: 'connection refused: the host is up, but no peer listens on this port',
+  'unknown-name': 'DNS lookup failed (is this machine online?)',
+  'no-route': 'no route to host (is this machine online?)',
+  'other-peer': 'the peer at this address is not the one in the link',
+  'other-run': 'the peer at this address is in another run: ask for a newer link',
   'no-handshake':
-    'what answers there does not speak with this peer: a closed run needs a link with its secret (`murmur link` prints it), and peers may refuse who is excluded or not on their list',
-  'not-admitted': 'it is not among those that this peer lets connect',
+    'handshake failed: a closed run needs a link with its secret (`murmur link` prints it), and peers may refuse a peer that is excluded or not on their allowlist',
+  'not-admitted': 'this peer does not allow connections with that peer',
   foreign: 'a private address of another network',
-  failed: 'what answers there is no peer of murmur',
+  failed: 'the service at this address is not a murmur peer',
 };
 
 export const withoutPeer = (address: string): string => address.replace(/\/p2p\/[^/]+$/, '');
@@ -27,10 +27,10 @@ export function dialInWords({
   againMs,
 }: Extract<PeerEvent, { kind: 'dialled' }>): string | undefined {
   if (outcome === 'connected') return undefined;
-  const again = againMs === undefined ? '' : '; murmur keeps trying';
+  const again = againMs === undefined ? '' : '; retrying';
   return `${withoutPeer(address)}: ${outcomeInWords[outcome]}${again}`;
 }
 
 /** `address`: where others reach this peer, if one has told. */
 export const reachableInWords = (address: string | undefined): string =>
-  `others can reach this peer${address === undefined ? '' : ` at ${address}`}`;
+  `this peer is reachable${address === undefined ? '' : ` at ${address}`}`;

@@ -34,24 +34,26 @@ function chatsInWords({ speakers: chats = [] }: DocumentsReport): readonly strin
     chats.flatMap((chat) => chat.names),
     chats[0]?.count,
   );
-  return [`learning the replies of ${learned}; --speaker chooses among ${found}`];
+  return [`training on the replies of ${learned}; --speaker chooses among ${found}`];
 }
 
 /** What a peer that starts tells of its texts: what was read, what not and why, and what they look like. */
 export function documentsInWords(report: TextsReport): string {
   const { files, documents, formats, left, guesses, beginning } = report;
   const kinds = Object.entries(formats).map(([name, amount]) => `${name} ${sizeOf(amount)}`);
-  const together = kinds.length > 1 ? `, together ${sizeOf(report)}` : '';
+  const together = kinds.length > 1 ? `, total ${sizeOf(report)}` : '';
   return [
-    `read ${counted(files, 'file')} with ${counted(documents, 'text')}: ${kinds.join(', ')}${together}`,
+    `read ${counted(files, 'file')} with ${counted(documents, 'document')}: ${kinds.join(', ')}${together}`,
     ...(report.unitCount ? [unitsInWords(report.unitCount)] : []),
-    ...(beginning === '' ? [] : [`they begin: ${shortened(beginning)}`]),
+    ...(beginning === '' ? [] : [`preview: ${shortened(beginning)}`]),
     ...chatsInWords(report),
     ...(left.length > 0
-      ? [`left out ${left.length}: ${countReasons(left).map(withoutRemedy).join(', ')}`]
+      ? [`skipped ${left.length}: ${countReasons(left).map(withoutRemedy).join(', ')}`]
       : []),
-    ...(guesses.length > 0 ? [`guessed the code page of ${counted(guesses.length, 'file')}`] : []),
-    ...(left.length + guesses.length > 0 ? ['`murmur data show` with the same paths names them'] : []),
+    ...(guesses.length > 0 ? [`guessed the encoding of ${counted(guesses.length, 'file')}`] : []),
+    ...(left.length + guesses.length > 0
+      ? ['run `murmur data show` with the same paths to list these files']
+      : []),
     ...(report.training?.warnings ?? []),
   ].join('\n');
 }

@@ -30,7 +30,7 @@ export const signersInWords = ({ signers }: Pick<ReleasedRound, 'signers'>): str
 export const releaseInWords = (release: ReleasedRound): string =>
   release.isValid
     ? `round ${release.round}, signed by ${signersInWords(release)}`
-    : `not yet: ${release.signers.length} of ${release.needed} founders release round ${release.round}`;
+    : `pending: ${release.signers.length} of ${release.needed} founders have signed round ${release.round}`;
 
 /** The newest release, and a newer state that too few founders have signed. */
 function releaseRows(releases: RunEvaluations['releases'], newest: RunEvaluations['newest']): string[][] {
@@ -57,8 +57,8 @@ export function evaluationRows({ every, newest, held, waiting, releases }: RunEv
           [
             '',
             waiting.measured < waiting.needed
-              ? `after round ${waiting.round}: ${waiting.measured} of ${waiting.needed} members have measured it`
-              : `after round ${waiting.round}: members differ, and wait for one another`,
+              ? `after round ${waiting.round}: ${waiting.measured} of ${waiting.needed} members have evaluated the model`
+              : `after round ${waiting.round}: the members' results differ; waiting for agreement`,
           ],
         ]
       : []),
@@ -66,7 +66,7 @@ export function evaluationRows({ every, newest, held, waiting, releases }: RunEv
       ? [
           [
             'held',
-            'a result is beyond its limit: training goes on, and no state is released before founders have looked (murmur release --reviewed)',
+            'a result violates its limit: training continues, but releases are on hold until the founders review it (murmur release --reviewed)',
           ],
         ]
       : []),

@@ -2,33 +2,34 @@ import type { PeerEvent } from '@murmuration/peer';
 import { dialInWords, reachableInWords } from './dial-in-words.ts';
 import { documentsInWords } from './documents-in-words.ts';
 import { resultsInWords } from './evaluations-in-words.ts';
-import { formatBytes, formatCount } from './format.ts';
+import { counted, formatBytes, formatCount } from './format.ts';
 import { restInWords } from './limits-in-words.ts';
 import { peersInWords } from './peer-names.ts';
 import { newPromiseInWords, openStepsInWords } from './privacy-in-words.ts';
+import { runPartInWords } from './run-part-in-words.ts';
 import { samplesInWords } from './samples-in-words.ts';
 
 type EventOf<Kind extends PeerEvent['kind']> = Extract<PeerEvent, { kind: Kind }>;
 
 const retirements: Readonly<Record<EventOf<'retired'>['reason'], string>> = {
   leave: 'it asked to leave',
-  silent: 'it was silent for too long',
+  silent: 'it was inactive for too long',
   reopened:
-    'the founders reopened the run without it. It goes on as a guest, and a founder lets it vote again by `murmur invite`',
+    'the founders reopened the run without it. It continues as a guest; a founder can restore its vote with `murmur invite`',
 };
 
 function recoveryInWords({ state, round, listed }: EventOf<'recovery'>): string {
   switch (state) {
     case 'opened':
-      return `too few members are there to certify: ${listed.length} go on provisionally after round ${round}, until enough are back`;
+      return `quorum lost after round ${round}: provisional rounds continue with ${counted(listed.length, 'member')} until enough members are back`;
     case 'adopted':
-      return `enough members are back, and have adopted the provisional rounds after round ${round}`;
+      return `quorum restored: the members have adopted the provisional rounds after round ${round}`;
     case 'abandoned':
-      return `the provisional rounds after round ${round} are given up; what they learned comes in with later contributions`;
+      return `the provisional rounds after round ${round} were discarded; their progress goes into later contributions`;
     case 'reopened':
       return `the founders reopened the run after round ${round}, with ${listed.length} ${listed.length === 1 ? 'member' : 'members'}`;
     case 'overtaken':
-      return `the opening of the founders after round ${round} came to nothing: the run had gone on`;
+      return `the founders' recovery statement after round ${round} had no effect: the run had already continued`;
     default:
       return state satisfies never;
   }
@@ -36,14 +37,15 @@ function recoveryInWords({ state, round, listed }: EventOf<'recovery'>): string 
 
 function resetInWords({ lostSteps, learningRateShare, stuck }: EventOf<'training-reset'>): string {
   if (stuck)
-    return 'training finds nothing finite even from the certified parameters: this peer tries again now and then; look at its data, and at the loss of the others';
-  const lost = lostSteps === 0 ? '' : `, without its last ${lostSteps === 1 ? 'step' : `${lostSteps} steps`}`;
+    return 'loss or gradient is NaN or infinite even with the certified parameters: this peer retries periodically. Check its data, and the loss of the other peers';
+  const lost =
+    lostSteps === 0 ? '' : `, discarding the last ${lostSteps === 1 ? 'step' : `${lostSteps} steps`}`;
   const share = `${Number((100 * learningRateShare).toPrecision(2))} %`;
-  return `training diverged here: it goes on from the certified parameters${lost}, for a while with ${share} of the learning rate`;
+  return `local training diverged: resuming from the certified parameters${lost}, temporarily at ${share} of the learning rate`;
 }
 
 function modelInWords({ parameters, pretrained, restored, head }: EventOf<'opened'>): string {
-  const state = restored ? `as after round ${head}` : pretrained ? 'pretrained' : 'fresh';
+  const state = restored ? `restored at round ${head}` : pretrained ? 'pretrained' : 'newly initialized';
   return pretrained
     ? `${pretrained.name}: ${formatCount(pretrained.frozen)} frozen and ${formatCount(parameters)} trainable parameters, ${state}`
     : `the model has ${formatCount(parameters)} parameters, ${state}`;
@@ -53,8 +55,8 @@ function modelInWords({ parameters, pretrained, restored, head }: EventOf<'opene
 function holdInWords({ isHeld, wasHeld }: EventOf<'evaluated'>): string {
   if (isHeld === wasHeld) return '';
   return isHeld
-    ? '. Training goes on, and no state is released until founders have looked (`murmur release --reviewed`)'
-    : '. All limits are kept again';
+    ? '. Training continues, but releases are on hold until the founders review the results (`murmur release --reviewed`)'
+    : '. All results are within their limits again';
 }
 
 /** What somebody is told of an event; `undefined` where the status says it, or several are told together. */
@@ -63,107 +65,110 @@ export function eventInWords(event: PeerEvent): string | undefined {
     case 'listening':
       return `this peer is ${event.peer}`;
     case 'waiting':
-      return `waiting for a peer that has the ${event.for}`;
+      return `waiting for a peer that has the ${runPartInWords(event.for)}`;
     case 'documents':
       return documentsInWords(event);
     case 'samples':
       return samplesInWords(event);
     case 'opened':
-      if (event.isReading) return 'follows the run and votes while it reads, and trains afterwards';
+      if (event.isReading)
+        return 'this peer follows the run and votes while it reads its data; training starts afterward';
       return (
         modelInWords(event) +
         (event.trainer === undefined
-          ? `\nruns on ${event.device.name}: ${event.device.reason}`
+          ? `\nrunning on ${event.device.name}: ${event.device.reason}`
           : `\ntrained by ${event.trainer}`)
       );
     case 'excluded':
       return event.excluded
-        ? `the founders have excluded ${event.peer}: whoever hears of it refuses its connections`
+        ? `the founders have excluded ${event.peer}: peers that receive the notice refuse its connections`
         : `the founders have readmitted ${event.peer}`;
     case 'allow-list':
       return event.problem === undefined
-        ? `who may connect: ${peersInWords(event.peers)}, listed in ${event.path}`
-        : `${event.problem}; until that is mended the list from before counts, with ${peersInWords(event.peers)}`;
+        ? `allowlist: ${peersInWords(event.peers)} may connect, listed in ${event.path}`
+        : `the previous allowlist (${peersInWords(event.peers)}) applies until this is fixed: ${event.problem}`;
     case 'dialled':
       return dialInWords(event);
     case 'reachable':
       return event.reachable
         ? reachableInWords(event.address)
-        : 'others cannot reach this peer, so it takes part through those that can be reached; `murmur doctor` says what helps';
+        : 'this peer is not reachable (NAT or firewall?) and takes part through reachable peers; run `murmur doctor` for advice';
     case 'outdated':
       return `${event.peer} has murmur ${event.version} and cannot take part: this run needs format ${event.needed}, that version has format ${event.format}. Its owner must update murmur.`;
     case 'admitted':
-      return `${event.peer} is a member from epoch ${event.epoch} on`;
+      return `${event.peer} is a member as of membership epoch ${event.epoch}`;
     case 'retired':
-      return `${event.peer} is no member from epoch ${event.epoch} on: ${retirements[event.reason]}`;
+      return `${event.peer} is not a member as of membership epoch ${event.epoch}: ${retirements[event.reason]}`;
     case 'recovery':
       return recoveryInWords(event);
     case 'convicted':
-      return `${event.peer} signed two things that contradict each other: it is excluded for good from epoch ${event.epoch} on`;
+      return `${event.peer} signed two conflicting messages (equivocation): it is permanently excluded as of membership epoch ${event.epoch}`;
     case 'vote-key-renewed':
       return event.reason === 'restored'
-        ? 'this folder may be a copy or an old backup: from now on this peer votes by a new key, once the others know it'
-        : 'others know votes of this peer that it does not remember (does a copy of it run?): it votes by a new key, once the others know it';
+        ? 'this data directory may be a copy or an old backup: this peer votes with a new key once the other peers have received it'
+        : 'other peers have votes from this peer that it has no record of (is a copy running?): it votes with a new key once the other peers have received it';
     case 'copied':
-      return `a copy of this peer was started: others see it at ${event.address.replace(/\/p2p\/[^/]+$/, '')}. A key belongs in one place, so the copy stops, and this peer goes on`;
+      return `a copy of this peer was started at ${event.address.replace(/\/p2p\/[^/]+$/, '')}. A key must run in one place only, so the copy stops and this peer continues`;
     case 'installed':
       return `downloaded and verified the state of round ${event.round} (${formatBytes(event.bytes)})`;
     case 'diverged':
-      return `DIVERGED at round ${event.round}: the certificate says ${event.expected}, this peer computed ${event.computed || 'nothing: one of its deltas is invalid here'}; ${event.again ? 'for the second time, with a state taken anew: this peer stops' : 'the state is taken anew'}`;
+      return `DIVERGED at round ${event.round}: the certified state root is ${event.expected}, this peer computed ${event.computed || 'nothing: one of its deltas is invalid here'}; ${event.again ? 'this happened again after reloading the state, so this peer stops' : 'reloading the state'}`;
     case 'conflict':
       if (event.reopened)
-        return `the founders reopened the run after round ${event.round - 1} without the round ${event.round} that this peer has. It stops, and can come back with a new folder: \`murmur join LINK --store NEW-FOLDER\``;
-      return `TWO HISTORIES: round ${event.round} is block ${event.ours} here, and block ${event.theirs} ${event.from.length > 0 ? `by ${event.from.join(', ')}` : 'by a certificate'}. Both are certified: ask the founders which one is the run's. This peer stops.`;
+        return `the founders reopened the run after round ${event.round - 1} without this peer's round ${event.round}. This peer stops. Join again with a new data directory: \`murmur join LINK --store NEW-DIRECTORY\``;
+      return `LEDGER FORK: round ${event.round} is block ${event.ours} here, and block ${event.theirs} ${event.from.length > 0 ? `according to ${event.from.join(', ')}` : 'according to a certificate'}. Both are certified, so this peer stops. Ask the founders which history to follow.`;
     case 'samples-skipped':
       return event.count === 1
-        ? `a sample is left out of training: ${event.first}`
-        : `${event.count} samples are left out of training, among them: ${event.first}`;
+        ? `skipped a training sample: ${event.first}`
+        : `skipped ${event.count} training samples, including: ${event.first}`;
     case 'files-missing':
-      return `${event.count === 1 ? 'a file that was read before is' : `${event.count} files that were read before are`} gone, and nothing is learned from ${event.count === 1 ? 'it' : 'them'}: ${event.first}`;
+      return event.count === 1
+        ? `a data file from an earlier start is missing and is not trained on: ${event.first}`
+        : `${event.count} data files from an earlier start are missing and are not trained on, including: ${event.first}`;
     case 'units-miscounted':
-      return `the sampling rate of differential privacy is set for ${event.planned} units, but the data have ${event.count} to train on. The guarantee holds, but training suffers: pass a round number that may be public as --privacy-units`;
+      return `the DP-SGD sampling rate is set for ${event.planned} privacy units, but the training data has ${event.count}. The privacy guarantee holds, but training suffers: pass a round number that may be public as --privacy-units`;
     case 'steps-skipped':
-      return `${event.count === 1 ? 'a training step was' : `${event.count} training steps were`} not taken: loss or gradient was not finite`;
+      return `${event.count === 1 ? 'a training step was' : `${event.count} training steps were`} skipped: loss or gradient was NaN or infinite`;
     case 'loss-risen':
-      return `the loss is more than ${event.count} times as high as it was: steps do harm. If the others see it, too, the run's learning rate is too high: found it anew with a lower --learning-rate`;
+      return `the training loss has risen to more than ${event.count} times its earlier value. If other peers see this too, the run's learning rate is too high: create a new run with a lower --learning-rate`;
     case 'training-reset':
       return resetInWords(event);
     case 'trainer-stopped':
-      return `${event.reason}. It starts again in ${event.secondsToStart} s, from the last state; this peer goes on voting`;
+      return `restarting the trainer from the last state in ${event.secondsToStart} s (this peer keeps voting): ${event.reason}`;
     case 'trainer-restarted':
-      return 'the trainer is there again, and trains';
+      return 'the trainer has restarted and is training';
     case 'trainer-awaited':
       if (event.isAtWork)
-        return `the trainer has said nothing for ${event.seconds} s: it may hang, and is started again if it stays silent. What it writes is in ${event.output}`;
-      return `the trainer ${event.isConnected ? 'gets ready' : 'has not connected yet'}, ${event.seconds} s after its start. What it writes is in ${event.output}`;
+        return `no message from the trainer for ${event.seconds} s: it may be hung, and is restarted if it stays silent. Its output is in ${event.output}`;
+      return `the trainer ${event.isConnected ? 'is still initializing' : 'has not connected yet'}, ${event.seconds} s after its start. Its output is in ${event.output}`;
     case 'faster-trainer':
-      return `PyTorch multiplies matrices ${Math.round(event.speed)} times as fast on ${event.device}: \`murmur start --trainer torch\` trains there`;
+      return `PyTorch multiplies matrices ${Math.round(event.speed)} times as fast on ${event.device}: to train there, run \`murmur start --trainer torch\``;
     case 'set-unreadable':
-      return `the evaluation set ${event.set} cannot be measured until that is mended: ${event.reason}`;
+      return `cannot evaluate on the evaluation set ${event.set} until this is fixed: ${event.reason}`;
     case 'evaluated':
       return `members evaluated round ${event.round}: ${resultsInWords(event)}${holdInWords(event)}`;
     case 'not-evaluated':
-      return `this peer could not evaluate round ${event.round}, and leaves that to the others: ${event.reason}`;
+      return `this peer could not evaluate round ${event.round} and leaves it to the other members: ${event.reason}`;
     case 'released':
-      return `the founders have released the model after round ${event.round}: \`murmur export --release\` writes it`;
+      return `the founders have released the model after round ${event.round}: export it with \`murmur export --release\``;
     case 'withdrawn':
-      return `the model after round ${event.round} is no release any more: founders have withdrawn it`;
+      return `the founders have withdrawn the release of round ${event.round}`;
     case 'engine-restarted':
-      return `the engine died and was started again: ${event.reason}`;
+      return `the engine crashed and was restarted: ${event.reason}`;
     case 'end-wanted':
-      return `the founder ${event.founder} lets the run end with round ${event.rounds}, and others must want the same: \`murmur extend --rounds ${event.rounds}\``;
+      return `${event.founder}, a founder, proposes to end the run at round ${event.rounds}; more founders must agree: \`murmur extend --rounds ${event.rounds}\``;
     case 'end-stays':
       return event.peers.length > 0
-        ? `the end stays at round ${event.rounds} until enough members can follow: ${event.peers.join(', ')} must update murmur`
-        : `the founders have moved the end to round ${event.rounds} meanwhile, so that round ${event.wanted} no longer counts: ask again if you still want it`;
+        ? `the run still ends at round ${event.rounds} until enough members support the change: ${event.peers.join(', ')} must update murmur`
+        : `the founders have moved the end of the run to round ${event.rounds}, which cancels your request for round ${event.wanted}: run \`murmur extend\` again if you still want it`;
     case 'end-moved':
-      return `the founders let the run end with round ${event.rounds}`;
+      return `the founders have moved the end of the run to round ${event.rounds}`;
     case 'ended':
       return `the run is over: round ${event.round}, state root ${event.stateRoot}`;
     case 'converged':
-      return `converged after round ${event.round}: no peer's validation loss improves any more`;
+      return `converged after round ${event.round}: no peer's validation loss is improving (early stopping)`;
     case 'resumed':
-      return 'training resumes: a peer has more to learn';
+      return "training resumes: a peer's validation loss is improving again";
     case 'fetching':
     case 'certified':
     case 'skipped':
@@ -176,7 +181,7 @@ export function eventInWords(event: PeerEvent): string | undefined {
     case 'contributed':
       return undefined;
     case 'disk-low':
-      return `the disk is nearly full: ${formatBytes(event.freeBytes)} are free, and below ${formatBytes(event.restsBelow)} this peer rests. Make room, or let it take less by \`murmur limits --disk\``;
+      return `the disk is nearly full: ${formatBytes(event.freeBytes)} free, and training is paused below ${formatBytes(event.restsBelow)}. Free up space, or limit this peer's disk use with \`murmur limits --disk\``;
     case 'limits':
       return 'the limits of this peer have changed: `murmur limits` shows them';
     case 'privacy':
@@ -184,11 +189,11 @@ export function eventInWords(event: PeerEvent): string | undefined {
     case 'spending-unknown':
       return 'THE PRIVACY BUDGET MAY BE SPENT TWICE: this is a backup or copy from murmur 0.5.0, without the privacy ledger of its original. If the original trained after the backup, stop now, and start once with --privacy-spent and the last ε of the original';
     case 'trained-without-noise':
-      return `what this peer promises does not cover ${openStepsInWords(event.steps)}`;
+      return `the privacy guarantee does not cover ${openStepsInWords(event.steps)}`;
     case 'rests':
       return restInWords(event);
     case 'trains-on':
-      return 'this peer trains again';
+      return 'training has resumed';
     default:
       return event satisfies never;
   }

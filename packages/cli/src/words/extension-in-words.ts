@@ -10,11 +10,11 @@ export function extensionInWords(
   const isOver = round >= before;
   return [
     missing > 0
-      ? `${founders.length} of ${needed} founders let the run end with round ${rounds}: ${missing} more must run \`murmur extend --rounds ${rounds}\``
-      : `the run ${isOver ? 'goes on, and ends' : 'ends'} with round ${rounds} instead of ${before}, as soon as a block has taken that`,
+      ? `${founders.length} of ${needed} founders have agreed to end the run at round ${rounds}: ${missing} more must run \`murmur extend --rounds ${rounds}\``
+      : `the run ${isOver ? 'resumes and ends' : 'ends'} at round ${rounds} instead of ${before}, as soon as a block includes the change`,
     isRunning
-      ? "this folder's peer tells the others"
-      : 'the others are told when `murmur start` runs this peer',
+      ? 'the running peer sends the change to the other peers'
+      : 'the change is sent to the other peers when you run `murmur start`',
     ...(floor
       ? [
           `from round ${floor.fromRound} on the learning rate stays at its floor, ${formatShare(floor.share)} of its peak`,

@@ -29,13 +29,13 @@ function percent(share: number): string {
 const isTooSmall = ({ verdict, norm }: Gradient): boolean => verdict === 'no-gradient' && norm > 0;
 
 function oddLine({ parameter, verdict, relativeError, unresolved, norm }: Gradient): string {
-  const off = `differs from the loss's change by ${percent(relativeError)}`;
+  const off = `differs from finite differences by ${percent(relativeError)}`;
   if (verdict === 'uncertain')
     return unresolved === undefined
-      ? `${parameter}: uncertain, ${off} at first sight, and time was over`
-      : `${parameter}: uncertain, ${off}, and its jumps (kinks) leave ${percent(unresolved)} open`;
-  if (norm === 0) return `${parameter}: wrong, it is zero and the loss changes`;
-  return `${parameter}: wrong, ${Number.isFinite(relativeError) ? off : 'it or the loss is not a finite number'}`;
+      ? `${parameter}: uncertain, ${off} in a first check, and time ran out`
+      : `${parameter}: uncertain, ${off}, and non-differentiable points (kinks) may account for ${percent(unresolved)}`;
+  if (norm === 0) return `${parameter}: wrong, the gradient is zero but the loss changes`;
+  return `${parameter}: wrong, ${Number.isFinite(relativeError) ? off : 'the gradient or the loss is NaN or infinite'}`;
 }
 
 /** What is known of parameters that were not checked by themselves, by the smallest group that they were moved with. */
@@ -45,16 +45,16 @@ function uncheckedLines({ gradients, unchecked, together }: Inspection): readonl
   );
   const agreeing = [...groups].flatMap(([group, names]) => (group?.verdict === 'agrees' ? names : []));
   const lines = [...groups].flatMap(([group, names]) => {
-    if (!group) return [`${names.length} not checked, time was over: ${namesInShort(names)}`];
+    if (!group) return [`${names.length} not checked, time ran out: ${namesInShort(names)}`];
     if (group.verdict === 'agrees') return [];
     return [
-      `${names.length} uncertain, time was over (moved at once they differ by ${percent(group.relativeError)}): ${namesInShort(names)}`,
+      `${names.length} uncertain, time ran out (checked as a group, they differ by ${percent(group.relativeError)}): ${namesInShort(names)}`,
     ];
   });
   return agreeing.length === 0
     ? lines
     : [
-        `${agreeing.length}${gradients.length > 0 ? ' others' : ''} agree when many are moved at once (--thorough: one by one)`,
+        `${agreeing.length}${gradients.length > 0 ? ' others' : ''} agree when checked in groups (--thorough checks each one)`,
         ...lines,
       ];
 }
@@ -70,7 +70,7 @@ export function gradientReport(found: Inspection): readonly string[] {
     .map(({ parameter }) => parameter);
   const parts =
     gradients.length === 0
-      ? ['none was checked by itself']
+      ? ['none was checked individually']
       : [`${count('agrees')} agree with finite differences`];
   if (without.length > 0) parts.push(`${without.length} had no gradient on these samples`);
   if (small.length > 0) parts.push(`${small.length} too small to be checked`);

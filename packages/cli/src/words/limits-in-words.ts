@@ -15,40 +15,40 @@ const clockTime = (timeMs: number): string => {
 };
 
 const reasons: Readonly<Record<Rest['reason'], string>> = {
-  paused: 'it is paused, until `murmur resume`',
-  hours: 'these are not its hours',
-  battery: 'the machine runs on its battery (`murmur limits --on-battery` lets it train all the same)',
-  'in-use': 'other programs use the machine',
+  paused: 'on request, until `murmur resume`',
+  hours: 'outside the training hours',
+  battery: 'the machine is on battery power (`murmur limits --on-battery` allows training on battery)',
+  'in-use': 'other programs are using the machine',
   disk: 'the disk is nearly full',
-  memory: 'a step needs more memory than it may take',
+  memory: 'not enough memory for a training step',
   'budget-spent':
-    'all that it may give away of its data is given away (its privacy budget is spent, see `murmur status`; data of other people get their own with --privacy-new-cohort)',
+    'the privacy budget is spent (see `murmur status`; data about other people gets its own budget with --privacy-new-cohort)',
 };
 
 const shortReasons: Readonly<Record<Rest['reason'], string>> = {
-  paused: 'paused',
-  hours: 'not its hours',
+  paused: 'on request',
+  hours: 'outside training hours',
   battery: 'on battery',
   'in-use': 'machine in use',
   disk: 'disk nearly full',
-  memory: 'too little memory',
+  memory: 'not enough memory',
   'budget-spent': 'privacy budget spent',
 };
 
 /** The same as `restReason` where there is room for some words only. */
 export const restInBrief = ({ reason, until }: Rest): string =>
-  `rests${until === undefined ? '' : ` until ${clockTime(until)}`}: ${shortReasons[reason]}`;
+  `paused${until === undefined ? '' : ` until ${clockTime(until)}`}: ${shortReasons[reason]}`;
 
 /** Why a peer trains nothing at the moment. */
 export function restReason({ reason, until, needs }: Rest): string {
   const begin = until === undefined ? '' : `, which begin at ${clockTime(until)}`;
-  const size = needs === undefined ? '' : `: it would need about ${formatBytes(needs)} in all`;
+  const size = needs === undefined ? '' : `: about ${formatBytes(needs)} needed in total`;
   return `${reasons[reason]}${begin}${size}`;
 }
 
 /** That, and what the peer does all the same. */
 export const restInWords = (rest: Rest): string =>
-  `this peer rests, and goes on to vote and to serve: ${restReason(rest)}`;
+  `training is paused (this peer keeps voting and serving): ${restReason(rest)}`;
 
 /** One line for each limit that holds. */
 function held(limits: PeerLimits): string[] {
@@ -59,11 +59,8 @@ function held(limits: PeerLimits): string[] {
     ['up', upBytesPerSecond && `${formatBytes(upBytesPerSecond)}/s`],
     ['down', downBytesPerSecond && `${formatBytes(downBytesPerSecond)}/s`],
     ['hours', hours && `${clock(hours.from)} to ${clock(hours.to)}`],
-    [
-      'when idle',
-      limits.whenIdle ? 'trains only while other programs have next to nothing to do' : undefined,
-    ],
-    ['on battery', limits.onBattery ? 'trains' : 'rests'],
+    ['when idle', limits.whenIdle ? 'trains only while the machine is idle' : undefined],
+    ['on battery', limits.onBattery ? 'trains' : 'pauses training'],
   ].map(([name, value]) => [name as string, value || undefined]);
   return lines.flatMap(([name, value]) => (value === undefined ? [] : [`${name.padEnd(12)}${value}`]));
 }
@@ -74,7 +71,7 @@ export function excessInWords(
   machineBytes: number = totalmem(),
 ): string | undefined {
   if (!memoryBytesMax || memoryBytesMax <= machineBytes) return undefined;
-  return `This machine has ${formatBytes(machineBytes)} of memory: a limit of ${formatBytes(memoryBytesMax)} changes nothing.`;
+  return `This machine has ${formatBytes(machineBytes)} of memory: a limit of ${formatBytes(memoryBytesMax)} has no effect.`;
 }
 
 const ofRound = (roundSeconds: number | undefined): string =>
@@ -82,41 +79,41 @@ const ofRound = (roundSeconds: number | undefined): string =>
 
 function memoryInWords(steps: Extract<LimitCost, { limit: 'memory' }>['steps']): string {
   if (!steps)
-    return 'Where a training step needs more memory, it is made in smaller parts, which takes longer.';
+    return 'A training step that needs more memory is split into micro-batches, which takes longer.';
   if (steps.parts > 1)
-    return `There is too little memory for a step in one go: it is made in ${steps.parts} parts, which takes longer.`;
+    return `A whole batch does not fit in memory: each step is split into ${steps.parts} micro-batches, which takes longer.`;
   return steps.checkpointActivations
-    ? 'There is too little memory for all that a step computes: some is computed twice, which takes a tenth longer.'
-    : 'A training step fits into the memory.';
+    ? 'The activations of a step do not fit in memory: activation checkpointing is on, which takes about 10 % longer.'
+    : 'A training step fits in memory.';
 }
 
 /** What a limit costs, in one sentence. */
 function costInWords(cost: LimitCost): string {
   switch (cost.limit) {
     case 'hours':
-      return `Hours leave ${formatShare(cost.sharePerDay)} of the day to train in, and the run learns less from this peer.`;
+      return `The training hours cover ${formatShare(cost.sharePerDay)} of the day, so this peer contributes less to the run.`;
     case 'rest':
-      return `After ${cost.rounds} rounds without its work${cost.seconds === undefined ? '' : ` (${formatDuration(1_000 * cost.seconds)})`} a member votes no more, until it has earned that anew.`;
+      return `After ${cost.rounds} rounds without a contribution${cost.seconds === undefined ? '' : ` (${formatDuration(1_000 * cost.seconds)})`}, a member loses its vote until it earns it again.`;
     case 'alone':
-      return 'While this peer rests, the run stands still, since it has no other member.';
+      return 'The run has no other member, so it makes no progress while training is paused.';
     case 'up': {
-      const takes = `A delta takes ${formatDuration(1_000 * cost.seconds)} up the line, for each peer that asks for it${ofRound(cost.roundSeconds)}`;
+      const takes = `Uploading a delta takes ${formatDuration(1_000 * cost.seconds)} for each peer that requests it${ofRound(cost.roundSeconds)}`;
       const isLate = cost.roundSeconds !== undefined && cost.seconds > cost.roundSeconds / 2;
-      return isLate ? `${takes}: its work comes late, and says less.` : `${takes}.`;
+      return isLate ? `${takes}: this peer's contributions arrive late and are less useful.` : `${takes}.`;
     }
     case 'down': {
-      const takes = `The deltas of a round take ${formatDuration(1_000 * cost.seconds)} to come${ofRound(cost.roundSeconds)}`;
+      const takes = `Downloading the deltas of a round takes ${formatDuration(1_000 * cost.seconds)}${ofRound(cost.roundSeconds)}`;
       const isLate = cost.roundSeconds !== undefined && cost.seconds > cost.roundSeconds;
-      return isLate ? `${takes}: this peer falls behind, and others wait for its vote.` : `${takes}.`;
+      return isLate ? `${takes}: this peer falls behind, and other peers wait for its vote.` : `${takes}.`;
     }
     case 'memory':
       return memoryInWords(cost.steps);
     case 'disk':
       if (cost.rounds === undefined)
-        return 'Old deltas go earlier, so that peers which were away longer download a whole state.';
+        return 'Old deltas are deleted sooner; peers that were offline for longer download a snapshot.';
       return cost.rounds >= cost.runRounds
-        ? 'The deltas of all rounds stay.'
-        : `The deltas of ${cost.rounds} rounds stay; who was away longer downloads a whole state.`;
+        ? 'The deltas of all rounds are kept.'
+        : `The deltas of ${cost.rounds} rounds are kept; peers that were offline for longer download a snapshot.`;
     default:
       return cost satisfies never;
   }
@@ -126,7 +123,7 @@ function costInWords(cost: LimitCost): string {
 export function limitsInWords({ limits, paused, isRunning, rests, costs }: LimitsReport): string[] {
   const pausedNow = paused ? [restInWords({ reason: 'paused' })] : [];
   const now = rests && !paused && rests.reason !== 'paused' ? [restInWords(rests)] : pausedNow;
-  const later = isRunning ? [] : ['No peer runs in this folder: the limits hold from its next start on.'];
+  const later = isRunning ? [] : ['The peer is not running. The limits apply from its next start.'];
   const excess = excessInWords(limits);
   return [...held(limits), ...(excess ? [excess] : []), ...costs.map(costInWords), ...now, ...later];
 }
@@ -136,11 +133,13 @@ export function pauseInWords({ paused, isRunning, costs }: LimitsReport): string
   if (paused)
     return [
       isRunning
-        ? 'This peer trains nothing from now on. It goes on to vote and to serve; `murmur resume` ends that.'
-        : 'No peer runs in this folder. It will train nothing when it is started, until `murmur resume`.',
+        ? 'Training is paused until `murmur resume`. This peer keeps voting and serving.'
+        : 'The peer is not running. When it starts, training stays paused until `murmur resume`.',
       ...costs.filter(({ limit }) => limit === 'rest' || limit === 'alone').map(costInWords),
     ];
   return [
-    isRunning ? 'This peer trains again, within its limits.' : 'This peer will train when it is started.',
+    isRunning
+      ? 'Training resumes, within the limits of this peer.'
+      : 'This peer will train when it is started.',
   ];
 }

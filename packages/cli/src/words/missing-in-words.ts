@@ -22,12 +22,12 @@ export function missingInWords(
   );
   const gone = peers.length === 1 ? 'it is' : 'they are';
   return [
-    `${one} ${peers.join(', ')} missing${since}: without ${them} no round is certified`,
+    `${one} ${peers.join(', ')} missing${since}: no round can be certified without ${them}`,
     ...(wayOn?.kind === 'reopen'
-      ? [`if ${gone} gone for good, ${isRunning ? 'stop this peer, and ' : ''}go on without ${them}:`]
+      ? [`if ${gone} gone for good, ${isRunning ? 'stop this peer and ' : ''}continue without ${them}:`]
       : []),
     ...(wayOn?.kind === 'anew'
-      ? [`if ${gone} gone for good, found a new run that begins with the common model:`]
+      ? [`if ${gone} gone for good, create a new run that starts from the shared model:`]
       : []),
     ...(commands ?? []).map((command) => `  ${command}`),
   ];

@@ -6,5 +6,5 @@ export function openingInWords({ height, authority, listed, signers }: AuditedOp
   const names = (peers: readonly string[]): string => peers.map(shortName).join(' ');
   return authority === 'founders'
     ? `after round ${height} by the founders ${names(signers)} for ${names(listed)}: a reset of trust`
-    : `after round ${height} by the survivors ${names(signers)}; their rounds were adopted later`;
+    : `after round ${height} by the remaining members ${names(signers)}; their rounds were adopted later`;
 }

@@ -10,15 +10,15 @@ const listed = (items: readonly string[]): string => (items.length === 0 ? 'none
 const words: Words = {
   approver: (name) => `new runs are approved by: ${name}`,
   runs: (runs) => `only approved runs: ${listed(runs)}`,
-  founders: (founders) => `only runs that these have founded: ${listed(founders)}`,
-  licences: (licences) => `only models with a licence among: ${listed(licences)}`,
-  operators: (operators) => `only models made of: ${listed(operators)}`,
-  privacy: (guarantee) => `promises at least ${guaranteeInWords(guarantee)} to the people in its data`,
+  founders: (founders) => `only runs created by: ${listed(founders)}`,
+  licences: (licences) => `only models with one of these licenses: ${listed(licences)}`,
+  operators: (operators) => `only models with these operators: ${listed(operators)}`,
+  privacy: (guarantee) => `requires differential privacy of at least ${guaranteeInWords(guarantee)}`,
   hours: ([from, to]) => `trains from ${from} to ${to} o'clock only`,
   megabytes_a_day: (megabytes) =>
     `sends at most ${formatBytes(1e6 * megabytes)} a day: ${formatBytes(limitsOfPolicy({ megabytes_a_day: megabytes }).upBytesPerSecond ?? 0)}/s`,
   ways: (allowed) =>
-    `may ${listed(allowed)}; may not ${ways.filter((way) => !allowed.includes(way)).join(', ') || 'do nothing else'}`,
+    `allowed: ${listed(allowed)}; forbidden: ${ways.filter((way) => !allowed.includes(way)).join(', ') || 'nothing'}`,
 };
 
 /** One rule, as people say it. */
@@ -34,17 +34,15 @@ export function policyInWords({ path, policy }: PolicyReport): readonly string[]
   if (!policy)
     return [
       `There is no policy at ${path}: nothing is restricted.`,
-      'murmur policy --example prints one to begin with.',
+      'Run `murmur policy --example` to print a template.',
     ];
   const { rules, values, changedMs, isWritable, refusal } = policy;
   return [
     `${path}, changed ${formatMoment(changedMs)}`,
     ...rules.map(({ key, line }) => `line ${String(line).padEnd(3)} ${ruleInWords(key, values)}`),
     ...(isWritable
-      ? [
-          'This user may change the file. For a policy that binds who runs murmur, it has to belong to another.',
-        ]
+      ? ['The current user can edit this file. To enforce the policy, make another user its owner.']
       : []),
-    ...(refusal === undefined ? [] : [`The peer of this folder would not start: ${refusal}`]),
+    ...(refusal === undefined ? [] : [`This peer would refuse to start: ${refusal}`]),
   ];
 }

@@ -18,8 +18,8 @@ export const spentInBrief = ({ spent, guarantee }: PrivacyStatus): string =>
 
 /** What no promise covers. */
 export const openStepsInWords = (steps: number): string =>
-  `${steps} ${steps === 1 ? 'step' : 'steps'} that it trained without noise before. Others may get their deltas; a run that is ` +
-  'founded anew is free of them';
+  `${steps} ${steps === 1 ? 'step' : 'steps'} trained earlier without differential privacy. Other peers may get ` +
+  'those deltas; a newly created run does not contain them';
 
 /** The same with all that is known. */
 export function privacyInWords(status: PrivacyStatus): string {
@@ -28,10 +28,10 @@ export function privacyInWords(status: PrivacyStatus): string {
   const left =
     roundsLeft > 0
       ? `about ${roundsLeft} more ${roundsLeft === 1 ? 'round' : 'rounds'}`
-      : 'nothing is left to train with';
+      : 'no privacy budget left';
   const said = isClaimed
-    ? 'its contributions say what it promises'
-    : 'its contributions do not say so, since those of this run cannot';
+    ? 'contributions state the guarantee'
+    : 'contributions in this run cannot state the guarantee';
   const open = before > 0 ? `. NOT COVERED: ${openStepsInWords(before)}` : '';
   return `${spentInBrief(status)} is spent (δ ${delta.toExponential()}, for each ${unit}), ${left}; ${said}${open}`;
 }
@@ -40,11 +40,11 @@ export function privacyInWords(status: PrivacyStatus): string {
 export function newPromiseInWords({ before, guarantee }: Extract<PeerEvent, { kind: 'privacy' }>): string {
   if (!guarantee)
     return (
-      'this peer trains WITHOUT NOISE from now on: what it sends can show what is in its data, and nobody can take that ' +
-      `back${before ? `. It had promised ${guaranteeInBrief(before)}: --privacy ${askedInWords(before)} does so again` : ''}`
+      'this peer trains WITHOUT DIFFERENTIAL PRIVACY from now on: its deltas can reveal its training data, and cannot be ' +
+      `taken back${before ? `. The previous guarantee was ${guaranteeInBrief(before)}: to restore it, pass --privacy ${askedInWords(before)}` : ''}`
     );
-  const promise = `this peer trains with noise, and promises ${guaranteeInBrief(guarantee)}`;
+  const promise = `this peer trains with differential privacy (DP-SGD): ${guaranteeInBrief(guarantee)}`;
   if (before && !isAtLeast(guarantee, before))
-    return `${promise}. BEFORE IT PROMISED ${guaranteeInBrief(before)}: what it sends from now on may show more of its data`;
-  return `${promise}. Once that is used up it trains no more`;
+    return `${promise}. THE PREVIOUS GUARANTEE WAS ${guaranteeInBrief(before)}: deltas sent from now on may reveal more of the training data`;
+  return `${promise}. Training stops when this privacy budget is spent`;
 }

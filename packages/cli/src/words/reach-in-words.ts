@@ -4,5 +4,5 @@ import type { CurrentLink } from '@murmuration/run';
 export function reachInWords(reach: CurrentLink['reach']): string | undefined {
   if (reach === 'public') return undefined;
   const place = reach === 'local' ? 'on the local network' : 'on this machine';
-  return `This link works ${place} only: no peer of the run is known by a public address (see murmur start --announce).`;
+  return `This link works ${place} only: no peer of the run has a known public address (see murmur start --announce).`;
 }

@@ -49,14 +49,12 @@ export class RoundSpan {
     return [
       this.#rounds + (status?.trusted ? this.#authorsInWords : (most?.[0] ?? membersInWords(status))),
       ...(status?.trains === false || this.#own === this.#count ? [] : [this.#share]),
-      ...(this.#skipped > 0
-        ? [`${times(this.#skipped)} a member did not answer when it was its turn to propose`]
-        : []),
+      ...(this.#skipped > 0 ? [`${times(this.#skipped)} a member missed its turn to propose`] : []),
       ...(this.#missed > 0
         ? [`${times(this.#missed)} this peer was too busy to propose a round in time`]
         : []),
       ...(this.#expired > 0
-        ? [`${times(this.#expired)} work of this peer came too late; it goes into the next round`]
+        ? [`${times(this.#expired)} this peer's contribution was late and carried over to the next round`]
         : []),
     ].join('; ');
   }
@@ -70,11 +68,11 @@ export class RoundSpan {
   get #authorsInWords(): string {
     if (this.#count === 0) return '';
     const [least, most] = [Math.min(...this.#authors), Math.max(...this.#authors)];
-    return `, with work of ${least < most ? `${least} to ` : ''}${peersInWords(most)}`;
+    return `, with contributions from ${least < most ? `${least} to ` : ''}${peersInWords(most)}`;
   }
 
   get #share(): string {
-    if (this.#own === 0) return "without this peer's work";
-    return `this peer's work is in ${this.#own} of them`;
+    if (this.#own === 0) return 'no contribution from this peer';
+    return `this peer contributed to ${this.#own} of them`;
   }
 }

@@ -9,12 +9,16 @@ export function rulesInWords({ aggregation, scores, quorum }: RunRules): string 
   if (isPlain) return undefined;
   return [
     [rule, ...(before.length > 0 ? [`after ${before.join(' and ')}`] : [])].join(' '),
-    ...(liars === undefined ? [] : [`${formatShare(liars)} of all may lie`]),
-    ...(weights ? ['each counts for its text'] : []),
+    ...(liars === undefined ? [] : [`assumes up to ${formatShare(liars)} Byzantine peers`]),
+    ...(weights ? ['peers are weighted by their amount of text'] : []),
     ...(scores
-      ? [scores.weigh ? 'members score and weigh the work of all' : 'members score the work of all']
+      ? [
+          scores.weigh
+            ? 'members score all contributions, and scores affect weights'
+            : 'members score all contributions',
+        ]
       : []),
-    `guests count ${formatShare(guestShare)} of the members at most`,
-    ...(quorum === 'byzantine' ? ['only the invited vote'] : []),
+    `guests together have at most ${formatShare(guestShare)} of the members' weight`,
+    ...(quorum === 'byzantine' ? ['only invited members vote'] : []),
   ].join('; ');
 }

@@ -8,7 +8,7 @@ function rowsInWords({ count, classes }: SamplesReport): string {
   if (!classes) return `read ${all} samples`;
   const shown = classes.slice(0, classesShown).map((one) => `${one.number} ${one.name} (${one.count})`);
   const more = classes.length > shown.length ? `, and ${classes.length - shown.length} more` : '';
-  return `read ${all} pictures, by class: ${shown.join(', ')}${more}`;
+  return `read ${all} images, by class: ${shown.join(', ')}${more}`;
 }
 
 /** What a peer that starts tells of its arrays or pictures: for these also which class has which number. */

@@ -13,10 +13,10 @@ export interface StatusRow {
 
 const phases: Readonly<Record<PeerStatus['phase'], string | undefined>> = {
   starting: 'starting',
-  syncing: 'catching up with the others',
+  syncing: 'syncing with other peers',
   running: undefined,
-  diverged: 'takes the state anew',
-  conflict: 'stopped: there are two histories',
+  diverged: 'diverged, reloading the state',
+  conflict: 'stopped: ledger fork',
   ended: 'the run is over',
 };
 
@@ -29,7 +29,7 @@ const phaseInWords = ({ phase, members, connected, trusted }: PeerStatus): strin
 /** Members vote, also those that only observe. */
 export function roleInWords({ role, trains, trusted }: PeerStatus): string {
   if (trusted && trains) return role === 'member' ? 'trains and votes' : 'trains';
-  return trains === false && role !== 'observer' ? `${role}, observes` : role;
+  return trains === false && role !== 'observer' ? `${role}, not training` : role;
 }
 
 /** Without more than half of the members no round is certified, whoever has a vote. */
@@ -38,7 +38,7 @@ export const lacksMembers = ({ phase, members, membersConnected, trusted }: Peer
 
 const ownRole = ({ role, trains }: PeerStatus): string =>
   role === 'member'
-    ? `this peer among them${trains === false ? ', as an observer' : ''}`
+    ? `including this peer${trains === false ? ' (observer)' : ''}`
     : `this peer is ${role === 'observer' ? 'an observer' : 'a guest'}`;
 
 /** Rounds that take less would only flicker. */
@@ -62,11 +62,11 @@ function roundRow(status: PeerStatus, certifiedMs: number | undefined): StatusRo
 }
 
 const connectedInWords = ({ connected }: PeerStatus): string =>
-  connected === 0 ? 'nobody connected' : `${peersInWords(connected)} connected`;
+  connected === 0 ? 'no peers connected' : `${peersInWords(connected)} connected`;
 
 /** Older releases did not note it. */
 export const reachParts = ({ surroundings }: Partial<PeerStatus>): readonly string[] =>
-  surroundings?.reachable === false ? ['others cannot reach this peer'] : [];
+  surroundings?.reachable === false ? ['not reachable (NAT?)'] : [];
 
 export const trainingParts = ({
   phase,
@@ -81,7 +81,7 @@ export const trainingParts = ({
 }: PeerStatus): readonly string[] => {
   if (trains === false || phase === 'ended' || trusted?.converged) return [];
   if (rests) return [lossInWords(loss, unit), restInBrief(rests)];
-  if (tokensPerSecond === 0) return [loss === undefined ? 'first step under way' : lossInWords(loss, unit)];
+  if (tokensPerSecond === 0) return [loss === undefined ? 'first step in progress' : lossInWords(loss, unit)];
   return [
     lossInWords(loss, unit),
     `${tokensPerSecond < 10 ? Number(tokensPerSecond.toPrecision(2)) : formatCount(tokensPerSecond)} ${unit}/s`,
@@ -91,7 +91,7 @@ export const trainingParts = ({
 };
 
 const contributorParts = ({ trusted }: PeerStatus): readonly string[] =>
-  trusted?.contributors ? [`${trusted.contributors} in the last round`] : [];
+  trusted?.contributors ? [`${trusted.contributors} contributed to the last round`] : [];
 
 /** Where it decides how long the run trains. */
 const validationParts = ({ trusted, heldOut, unit }: PeerStatus): readonly string[] =>

@@ -26,12 +26,12 @@ test('runInWords says what is wrong with a running peer, and what helps comes fi
 test('runInWords offers to start a peer that is stopped, and believes no old status', () => {
   const stopped = run({ membersConnected: 1 }, { isRunning: false, agoMs: 7_200_000 });
   const { headline, problem } = runInWords(stopped, nowMs);
-  assert.equal(headline, 'birds, round 7 of 100; its peer stopped 2 h ago');
+  assert.equal(headline, 'birds, round 7 of 100; peer stopped 2 h ago');
   assert.equal(problem, undefined);
   assert.equal(commandsOf(stopped)[0], 'start --store my-run');
   const starting = run({ membersConnected: 1 }, { agoMs: 7_200_000 });
   assert.equal(statusNow(starting, nowMs), undefined);
-  assert.match(runInWords(starting, nowMs).headline, /runs, and has not said yet how it is$/);
+  assert.match(runInWords(starting, nowMs).headline, /running, no status reported yet$/);
 });
 
 test('runInWords names no folder that the commands take anyway', () => {
@@ -46,8 +46,8 @@ test('runInWords of a run that is over has what one does with its model', () => 
 
 test('runInWords says that a running peer rests, and ends a pause', () => {
   const paused = run({ rests: { reason: 'paused' } });
-  assert.match(runInWords(paused, nowMs).headline, /its peer runs, and rests: paused$/);
+  assert.match(runInWords(paused, nowMs).headline, /peer running, training paused: on request$/);
   assert.equal(commandsOf(paused)[0], 'resume --store my-run');
   const stopped = run({ rests: { reason: 'battery' } }, { isRunning: false });
-  assert.doesNotMatch(runInWords(stopped, nowMs).headline, /rests/);
+  assert.doesNotMatch(runInWords(stopped, nowMs).headline, /paused/);
 });

@@ -95,5 +95,5 @@ test('openOwnPage replaces a saved model only when it is told so', async (t) => 
   assert.deepEqual(await save({ path }), { path, earlier: '0' });
   assert.deepEqual(await save({ path, replaces: true }), { path, round: '0' });
   const { error } = (await save({ path: `${store}/${'long'.repeat(80)}` })) as Refused;
-  assert.match(error.message, /: the name is too long\. Choose a shorter one$/);
+  assert.match(error.message, /: the name is too long\. Choose a shorter one\.$/);
 });

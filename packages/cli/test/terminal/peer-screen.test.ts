@@ -39,7 +39,7 @@ test('createPeerScreen keeps one line for all rounds until something else happen
     '00:00  another word',
     '',
     'round     120 of 100 · certified just now',
-    'members   3 of 3, this peer among them · 4 peers connected',
+    'members   3 of 3, including this peer · 4 peers connected',
     'training  2.164 bits/byte · 1.20k tokens/s · busy 71 %',
     'traffic   633 kB sent · 0 B received',
     '',

@@ -47,7 +47,7 @@ for (const [signal, expected] of [
     child.kill(signal);
     const { exitCode, errors } = await ended;
     assert.equal(exitCode, expected);
-    assert.match(errors, /once more to stop at once/);
+    assert.match(errors, /press Ctrl-C again to force quit/);
     assert.doesNotMatch(errors, /not stopped within/);
   });
 
@@ -56,7 +56,7 @@ test('stopOnSignals tells that it stops where it is asked to', async (context) =
   const { child, ended } = await start(context, `${stop}, (line) => console.error('told: ' + line)`);
   child.kill('SIGINT');
   const { errors } = await ended;
-  assert.equal(errors, 'told: stopping; once more to stop at once\n');
+  assert.equal(errors, 'told: stopping; press Ctrl-C again to force quit\n');
 });
 
 for (const [signal, expected, takesLong, seconds] of [
@@ -70,7 +70,7 @@ for (const [signal, expected, takesLong, seconds] of [
     child.kill(signal);
     const { exitCode, errors } = await ended;
     assert.equal(exitCode, expected);
-    assert.ok(errors.endsWith(`1 ms left\nnot stopped within ${seconds} s, ending now\n`), errors);
+    assert.ok(errors.endsWith(`1 ms left\nnot stopped within ${seconds} s, exiting now\n`), errors);
   });
 
 test('stopOnSignals ends the process at once on the second signal', async (context) => {

@@ -8,15 +8,15 @@ test('comparisonInWords says who is ahead, and by how much', () => {
   const comparison = { round: 40, common: bits(2.1), alone: bits(2.64) };
   assert.equal(
     comparisonInWords({ comparison }, 'tokens'),
-    'After 40 rounds the common model needs 2.10 bits per byte of your text; alone you would be at 2.64, 0.54 more.',
+    'After 40 rounds the shared model has a loss of 2.10 bits per byte on your text. Training alone gives 2.64 (0.54 higher).',
   );
   assert.match(
     comparisonInWords({ set: 'fr', comparison: { ...comparison, alone: bits(2) } }, 'tokens') ?? '',
-    /2\.10 bits per byte of fr; alone you would be at 2\.00, 0\.10 less\.$/,
+    /2\.10 bits per byte on fr\. Training alone gives 2\.00 \(0\.10 lower\)\.$/,
   );
   assert.equal(
     comparisonInWords({ comparison: { round: 1, common: 0.5, alone: 0.5 } }, 'samples'),
-    'After 1 round the common model has a loss of 0.50 on your samples; alone you would be at 0.50, the same.',
+    'After 1 round the shared model has a loss of 0.50 on your samples. Training alone gives 0.50 (no difference).',
   );
   assert.equal(comparisonInWords({}, 'tokens'), undefined);
 });

@@ -35,14 +35,17 @@ const reachOf = (reach: Partial<NetworkDiagnosis['reach']>): Finding =>
   finding('reach', { network: { ...network, reach: { ...network.reach, ...reach } } });
 
 test('diagnosisInWords says how to be reached: by the router, by its name, or through a firewall', () => {
-  assert.match(reachOf({}).details[0] ?? '', /^let TCP port 4321 through the firewall$/);
+  assert.match(reachOf({}).details[0] ?? '', /^open TCP port 4321 in the firewall$/);
   const mapping = { reason: 'the router does not let programs open ports (UPnP)', router: 'Box 7' };
   const { text, details } = reachOf({ behindRouterAt: '192.168.1.20', mapping });
   assert.match(
     text,
-    /at \/ip4\/82\.2\.3\.4\/tcp\/4321 they get no answer\. Opening the port failed: the router does/,
+    /NAT or a firewall: no answer at \/ip4\/82\.2\.3\.4\/tcp\/4321\. Automatic port forwarding failed: the router does/,
   );
-  assert.match(details[0] ?? '', /^on your router \(Box 7\) forward TCP port 4321 to 192\.168\.1\.20/);
+  assert.match(
+    details[0] ?? '',
+    /^set up port forwarding on your router \(Box 7\): TCP port 4321 to 192\.168\.1\.20/,
+  );
   assert.ok(
     details.some((line) => /start --store my-peer --announce \/ip4\/82\.2\.3\.4\/tcp\/PORT$/.test(line)),
   );
@@ -59,10 +62,10 @@ test('diagnosisInWords gives a remedy for each fault of the machine', () => {
   const on = (parts: Partial<MachineDiagnosis>, name: string): string =>
     finding(name, { machine: { ...machine, ...parts } }).text;
   const disk = { verdict: 'bad', freeBytes: 1e6 } as const;
-  assert.match(on({ disk }, 'disk'), /^1\.00 MB free where my-peer lies: make room/);
+  assert.match(on({ disk }, 'disk'), /^1\.00 MB free on the disk of my-peer: free up space/);
   assert.match(on({ disk: { ...disk, networkDrive: 'NFS' } }, 'disk'), /network drive \(NFS\).*--store/);
   const memory = { verdict: 'bad', bytes: 2e9, isLimited: true, neededBytes: 8e9 } as const;
-  assert.match(on({ memory }, 'memory'), /^2\.00 GB, the limit of this container.*8\.00 GB: raise it/);
+  assert.match(on({ memory }, 'memory'), /^2\.00 GB, the limit of this container.*8\.00 GB: raise the limit/);
 });
 
 test('diagnosisInWords says which way the clock is wrong', () => {
@@ -74,13 +77,13 @@ test('diagnosisInWords says what PyTorch sees, and what to do where it lacks', (
   const wordsOf = (pytorch: NonNullable<MachineDiagnosis['pytorch']>): string =>
     finding('pytorch', { machine: { ...machine, pytorch } }).text;
   const found = { verdict: 'good', kind: 'found', version: '2.13.0' } as const;
-  assert.equal(wordsOf({ ...found, devices: [] }), '2.13.0; it sees no graphics processor');
+  assert.equal(wordsOf({ ...found, devices: [] }), '2.13.0; no GPU found');
   assert.equal(
     wordsOf({ ...found, devices: ['NVIDIA H200', 'NVIDIA H200'], speed: 61.4 }),
-    '2.13.0; it sees 2 × NVIDIA H200, 61 times as fast as the CPU',
+    '2.13.0; found 2 × NVIDIA H200, 61 times as fast as the CPU',
   );
   assert.match(wordsOf({ verdict: 'good', kind: 'missing', what: 'torch' }), /only needed for .*--trainer/);
   assert.match(wordsOf({ verdict: 'bad', kind: 'missing', what: 'torch' }), /this peer trains with it .*pip/);
-  assert.match(wordsOf({ verdict: 'bad', kind: 'missing', what: 'python3' }), /there is no python3/);
+  assert.match(wordsOf({ verdict: 'bad', kind: 'missing', what: 'python3' }), /python3 not found/);
   assert.match(wordsOf({ verdict: 'good', kind: 'failed', reason: 'no libcudart' }), /no libcudart$/);
 });

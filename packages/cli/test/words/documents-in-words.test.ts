@@ -8,7 +8,7 @@ test('documentsInWords says what was read, and nothing of what did not occur', (
   const report = { ...amount, formats: { text: amount }, left: [], guesses: [], beginning: 'नमस्ते\nदुनिया\n' };
   assert.equal(
     documentsInWords(report),
-    'read 1 file with 1 text: text 2.00 kB (500 tokens)\nthey begin: नमस्ते दुनिया',
+    'read 1 file with 1 document: text 2.00 kB (500 tokens)\npreview: नमस्ते दुनिया',
   );
 });
 
@@ -28,10 +28,10 @@ test('documentsInWords counts what was left out by reasons, and leads to the nam
     beginning: 'x'.repeat(200),
   };
   assert.deepEqual(documentsInWords(report).split('\n'), [
-    'read 2 files with 5 texts: text 2.00 kB (500 tokens), JSON 2.00 kB (500 tokens), together 4.00 kB (1.00k tokens)',
-    `they begin: ${'x'.repeat(60)}…`,
-    'left out 3: 2 × the same text as another, 1 × an archive',
-    'guessed the code page of 1 file',
-    '`murmur data show` with the same paths names them',
+    'read 2 files with 5 documents: text 2.00 kB (500 tokens), JSON 2.00 kB (500 tokens), total 4.00 kB (1.00k tokens)',
+    `preview: ${'x'.repeat(60)}…`,
+    'skipped 3: 2 × the same text as another, 1 × an archive',
+    'guessed the encoding of 1 file',
+    'run `murmur data show` with the same paths to list these files',
   ]);
 });

@@ -28,5 +28,5 @@ test('evaluationRows have the newest release with its own results, and what too 
     ['results', 'release', ''],
   );
   assert.match(rows[1]?.[1] ?? '', /^round 40, signed by .*: novel: 3\.000 bits\/byte$/);
-  assert.equal(rows[2]?.[1], 'not yet: 1 of 2 founders release round 60');
+  assert.equal(rows[2]?.[1], 'pending: 1 of 2 founders have signed round 60');
 });

@@ -17,9 +17,9 @@ test('EventWords sums up rounds until they are told', () => {
   assert.equal(words.takeRounds(), 'rounds 100–180 certified, 3 of 3 members');
   assert.equal(words.takeRounds(), undefined);
   words.of(certified(181, false));
-  assert.equal(words.rounds, "round 181 certified, 3 of 3 members; without this peer's work");
+  assert.equal(words.rounds, 'round 181 certified, 3 of 3 members; no contribution from this peer');
   words.of(certified(182));
-  assert.match(words.rounds ?? '', /^rounds 181–182 .*; this peer's work is in 1 of them$/);
+  assert.match(words.rounds ?? '', /^rounds 181–182 .*; this peer contributed to 1 of them$/);
   words.of(status({ membersConnected: 1, trains: false }));
   assert.equal(words.rounds, 'rounds 181–182 certified, 3 of 3 members', 'those that were there; no work');
 });
@@ -30,8 +30,8 @@ test('EventWords says with the rounds what held them up', () => {
   words.of({ kind: 'expired' });
   assert.equal(
     words.rounds,
-    'no round certified; 43 times a member did not answer when it was its turn to propose; ' +
-      'once work of this peer came too late; it goes into the next round',
+    'no round certified; 43 times a member missed its turn to propose; ' +
+      "once this peer's contribution was late and carried over to the next round",
   );
 });
 
@@ -51,9 +51,9 @@ test('EventWords tells who came and went once it has settled', () => {
   assert.equal(after(settledMs), undefined, 'it was never gone');
   words.of({ kind: 'connected', peer: two });
   words.of({ kind: 'connected', peer: three });
-  assert.equal(after(settledMs), 'connected to 2 peers: 3 peers in all');
+  assert.equal(after(settledMs), 'connected to 2 peers: 3 peers in total');
   for (const peer of [one, two, three]) words.of({ kind: 'disconnected', peer });
-  assert.equal(after(settledMs), 'lost 3 peers: nobody is connected');
+  assert.equal(after(settledMs), 'lost 3 peers: no peers connected');
   let told = 0;
   for (let passed = 0; passed < 10 * unsettledMs; passed += 1_000) {
     words.of({ kind: 'connected', peer: peerNumber(passed / 1_000) });
@@ -67,7 +67,7 @@ test('EventWords calls the peer that tells "this peer", once it has said its id'
   const words = new EventWords();
   assert.deepEqual(words.of(listening(self)), [{ level: 'info', text: `this peer is ${self}` }]);
   assert.deepEqual(words.of({ kind: 'admitted', peer: self, epoch: 2 }), [
-    { level: 'info', text: 'this peer is a member from epoch 2 on' },
+    { level: 'info', text: 'this peer is a member as of membership epoch 2' },
   ]);
   assert.deepEqual(words.of({ kind: 'convicted', peer: other, epoch: 3 } as never)[0]?.level, 'warning');
 });
@@ -78,5 +78,5 @@ test('EventWords does not blame a member for a view that this peer missed', () =
   words.of({ kind: 'status', status });
   words.of({ kind: 'skipped', view: 1, proposer: status.peer });
   assert.match(words.rounds ?? '', /once this peer was too busy/);
-  assert.doesNotMatch(words.rounds ?? '', /did not answer/);
+  assert.doesNotMatch(words.rounds ?? '', /missed its turn/);
 });

@@ -60,11 +60,11 @@ test('gradientReport gives the number that makes a gradient wrong or uncertain',
   ];
   assert.deepEqual(report({ gradients }), [
     '0 agree with finite differences, 2 uncertain, 3 wrong',
-    "  off: wrong, differs from the loss's change by 5.2 %",
-    '  endless: wrong, it or the loss is not a finite number',
-    '  lost: wrong, it is zero and the loss changes',
-    "  rough: uncertain, differs from the loss's change by 0.1 %, and its jumps (kinks) leave 3.0 % open",
-    "  late: uncertain, differs from the loss's change by 40 % at first sight, and time was over",
+    '  off: wrong, differs from finite differences by 5.2 %',
+    '  endless: wrong, the gradient or the loss is NaN or infinite',
+    '  lost: wrong, the gradient is zero but the loss changes',
+    '  rough: uncertain, differs from finite differences by 0.1 %, and non-differentiable points (kinks) may account for 3.0 %',
+    '  late: uncertain, differs from finite differences by 40 % in a first check, and time ran out',
   ]);
 });
 
@@ -77,12 +77,12 @@ test('gradientReport says what is known of parameters that were not checked by t
     report({ gradients: [gradient('last', 'agrees')], unchecked: ['w.0', 'w.1', 'b.0', 'b.1'], together }),
     [
       '1 agree with finite differences',
-      '  2 others agree when many are moved at once (--thorough: one by one)',
-      '  2 uncertain, time was over (moved at once they differ by 8.0 %): b.* (2)',
+      '  2 others agree when checked in groups (--thorough checks each one)',
+      '  2 uncertain, time ran out (checked as a group, they differ by 8.0 %): b.* (2)',
     ],
   );
   assert.deepEqual(report({ unchecked: ['a', 'b'] }), [
-    'none was checked by itself',
-    '  2 not checked, time was over: a, b',
+    'none was checked individually',
+    '  2 not checked, time ran out: a, b',
   ]);
 });

@@ -19,33 +19,33 @@ test('limitsInWords tells what holds and what it costs, in a line each', () => {
     'up          50.0 kB/s',
     'hours       20:00 to 07:30',
     'on battery  trains',
-    'After 64 rounds without its work (3 min 12 s) a member votes no more, until it has earned that anew.',
-    'A delta takes 2 s up the line, for each peer that asks for it; a round takes 3 s: its work comes late, and says less.',
-    'There is too little memory for a step in one go: it is made in 4 parts, which takes longer.',
-    'this peer rests, and goes on to vote and to serve: these are not its hours, which begin at 20:00',
+    'After 64 rounds without a contribution (3 min 12 s), a member loses its vote until it earns it again.',
+    "Uploading a delta takes 2 s for each peer that requests it; a round takes 3 s: this peer's contributions arrive late and are less useful.",
+    'A whole batch does not fit in memory: each step is split into 4 micro-batches, which takes longer.',
+    'training is paused (this peer keeps voting and serving): outside the training hours, which begin at 20:00',
   ]);
 });
 
 test('excessInWords tells of a limit above what the machine has, and of no other', () => {
   assert.match(
     excessInWords({ memoryBytesMax: 100e12 }, 16e9) ?? '',
-    /has 16\.0 GB .* limit of 100 TB changes nothing/,
+    /has 16\.0 GB .* limit of 100 TB has no effect/,
   );
   for (const memoryBytesMax of [16e9, null, undefined])
     assert.equal(excessInWords({ memoryBytesMax }, 16e9), undefined);
 });
 
 test('restInWords says what a peer without memory would need', () => {
-  assert.match(restInWords({ reason: 'memory', needs: 3.2e9 }), /needs more memory .* about 3\.20 GB/);
+  assert.match(restInWords({ reason: 'memory', needs: 3.2e9 }), /not enough memory .* about 3\.20 GB/);
 });
 
 test('pauseInWords tells a stopped peer from one that runs', () => {
   const report = { limits: {}, rests: null, costs: [] };
   assert.match(
     pauseInWords({ ...report, paused: true, isRunning: true }).join(),
-    /trains nothing from now on/,
+    /^Training is paused until/,
   );
-  assert.match(pauseInWords({ ...report, paused: true, isRunning: false }).join(), /No peer runs/);
+  assert.match(pauseInWords({ ...report, paused: true, isRunning: false }).join(), /The peer is not running/);
 });
 
 test('limitsInWords counts no more rounds than the run has', () => {
@@ -57,6 +57,6 @@ test('limitsInWords counts no more rounds than the run has', () => {
       rests: null,
       costs: [{ limit: 'disk', rounds, runRounds: 1_000 }],
     }).join('\n');
-  assert.match(linesOf(7_270_363), /The deltas of all rounds stay\.$/);
-  assert.match(linesOf(999), /The deltas of 999 rounds stay; who was away/);
+  assert.match(linesOf(7_270_363), /The deltas of all rounds are kept\.$/);
+  assert.match(linesOf(999), /The deltas of 999 rounds are kept; peers that were offline/);
 });

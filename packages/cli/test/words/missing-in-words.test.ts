@@ -19,13 +19,13 @@ const finding = (found = {}): MissingMembers =>
 test('missingInWords says since when a member is missing, and the commands to go on by', () => {
   const reopen = { kind: 'reopen', commands: [['recover', '--spare', 'FILE'], ['start']] };
   assert.deepEqual(missingInWords(finding({ wayOn: reopen }), 'my-run'), [
-    `member ada missing since ${since}: without it no round is certified`,
-    'if it is gone for good, stop this peer, and go on without it:',
+    `member ada missing since ${since}: no round can be certified without it`,
+    'if it is gone for good, stop this peer and continue without it:',
     '  murmur recover --spare FILE --store my-run',
     '  murmur start --store my-run',
   ]);
   const [, ofStopped] = missingInWords(finding({ wayOn: reopen }), 'my-run', false);
-  assert.equal(ofStopped, 'if it is gone for good, go on without it:');
+  assert.equal(ofStopped, 'if it is gone for good, continue without it:');
   const anew = {
     kind: 'anew',
     commands: [
@@ -38,8 +38,8 @@ test('missingInWords says since when a member is missing, and the commands to go
     wayOn: anew,
   });
   assert.deepEqual(missingInWords(several, 'run'), [
-    `members ada, bo missing since ${since}: without them no round is certified`,
-    'if they are gone for good, found a new run that begins with the common model:',
+    `members ada, bo missing since ${since}: no round can be certified without them`,
+    'if they are gone for good, create a new run that starts from the shared model:',
     '  murmur export model --store run',
     '  murmur init --store new',
   ]);
@@ -47,7 +47,7 @@ test('missingInWords says since when a member is missing, and the commands to go
 
 test('missingInWords leaves out what to do about a member that was never there', () => {
   assert.deepEqual(missingInWords(finding({ sinceMs: undefined }), 'run'), [
-    'member ada missing: without it no round is certified',
+    'member ada missing: no round can be certified without it',
   ]);
 });
 

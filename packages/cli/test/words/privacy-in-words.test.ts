@@ -12,13 +12,13 @@ const status = { guarantee, spent: 3.214, roundsLeft: 412, isClaimed: false };
 test('privacyInWords says what is spent of how much, for whom, and for how many more rounds', () => {
   assert.equal(
     privacyInWords(status),
-    'ε 3.21 of 8 is spent (δ 1e-6, for each patient), about 412 more rounds; its contributions do not say so, since those of this run cannot',
+    'ε 3.21 of 8 is spent (δ 1e-6, for each patient), about 412 more rounds; contributions in this run cannot state the guarantee',
   );
   assert.match(
     privacyInWords({ ...status, roundsLeft: 1, isClaimed: true }),
-    /about 1 more round; its .* say/,
+    /about 1 more round; contributions state the guarantee/,
   );
-  assert.match(privacyInWords({ ...status, roundsLeft: 0 }), /nothing is left to train with/);
+  assert.match(privacyInWords({ ...status, roundsLeft: 0 }), /no privacy budget left/);
   assert.equal(trainingParts({ ...memberStatus, privacy: status }).at(-1), 'ε 3.21 of 8');
 });
 
@@ -32,14 +32,17 @@ test('newPromiseInWords warns of a weaker promise, and of none', () => {
   };
   const first = told(guarantee, null);
   assert.equal(first.level, 'info');
-  assert.match(first.text, /promises ε 8, δ 1e-6 for each patient\. Once that is used up it trains no more$/);
+  assert.match(
+    first.text,
+    /\(DP-SGD\): ε 8, δ 1e-6 for each patient\. Training stops when this privacy budget is spent$/,
+  );
   assert.equal(told({ ...guarantee, epsilon: 4 }, guarantee).level, 'info');
   for (const changes of [{ epsilon: 9 }, { delta: 1e-5 }, { unit: 'document' }]) {
     const weaker = told({ ...guarantee, ...changes }, guarantee);
     assert.equal(weaker.level, 'warning');
-    assert.match(weaker.text, /BEFORE IT PROMISED ε 8, δ 1e-6 for each patient/);
+    assert.match(weaker.text, /THE PREVIOUS GUARANTEE WAS ε 8, δ 1e-6 for each patient/);
   }
   const none = told(null, guarantee);
   assert.equal(none.level, 'warning');
-  assert.match(none.text, /WITHOUT NOISE .* --privacy epsilon=8,delta=1e-6,unit=patient does so again$/);
+  assert.match(none.text, /WITHOUT DIFFERENTIAL PRIVACY .* --privacy epsilon=8,delta=1e-6,unit=patient$/);
 });

@@ -7,7 +7,7 @@ test('samplesInWords counts samples, and pictures by class', () => {
   const classes = Array.from({ length: 12 }, (_, number) => ({ name: `kind-${number}`, number, count: 7 }));
   assert.equal(
     samplesInWords({ count: 14, classes: classes.slice(0, 2) }),
-    'read 14 pictures, by class: 0 kind-0 (7), 1 kind-1 (7)',
+    'read 14 images, by class: 0 kind-0 (7), 1 kind-1 (7)',
   );
   assert.match(samplesInWords({ count: 84, classes }), /9 kind-9 \(7\), and 2 more$/);
 });

@@ -7,7 +7,7 @@ import { memberStatus as status } from '../terminal/peer-status.ts';
 test('statusRows counts members and peers apart, and gives each number its unit', () => {
   assert.deepEqual(layRows(statusRows(status, 75_000), 79), [
     'round     7 of 100 · certified 1 min 15 s ago',
-    'members   2 of 3, this peer among them · 4 peers connected',
+    'members   2 of 3, including this peer · 4 peers connected',
     'training  2.164 bits/byte · 1.20k tokens/s · busy 71 %',
     'traffic   633 kB sent · 0 B received',
   ]);
@@ -26,19 +26,22 @@ test('statusRows says when too few members are there', () => {
 
 test('statusRows tells of a newcomer only what it knows', () => {
   const rows = statusRows({ ...status, phase: 'starting', members: 0, connected: 0 });
-  assert.deepEqual(layRows(rows, 79), ['starting  nobody connected', 'traffic   633 kB sent · 0 B received']);
+  assert.deepEqual(layRows(rows, 79), [
+    'starting  no peers connected',
+    'traffic   633 kB sent · 0 B received',
+  ]);
 });
 
 test('statusRows has a founder that is alone catch up with nobody', () => {
   const alone = { ...status, phase: 'syncing', members: 1, membersConnected: 1, connected: 0 } as const;
   assert.equal(layRows(statusRows(alone), 79)[0], 'round     7 of 100 · preparing the model');
-  assert.match(statusLine({ ...alone, members: 2 }), /^catching up with the others/);
+  assert.match(statusLine({ ...alone, members: 2 }), /^syncing with other peers/);
 });
 
 test('layRows puts what does not fit below the name of its row, and cuts nothing', () => {
   const rows = statusRows({ ...status, connected: 1 });
   assert.deepEqual(layRows(rows, 40).slice(1, 3), [
-    'members   2 of 3, this peer among them',
+    'members   2 of 3, including this peer',
     '          1 peer connected',
   ]);
   const wide = layRows(rows, 200).join(' · ').replaceAll(/ +/g, ' ');
@@ -62,7 +65,7 @@ test('statusLine is one line with the same', () => {
 test('statusRows and statusLine say that a peer rests, and why, in place of a speed', () => {
   const until = new Date(2026, 5, 10, 20).getTime();
   const resting = { ...status, rests: { reason: 'hours', until } } as const;
-  const training = '2.164 bits/byte · rests until 20:00: not its hours';
+  const training = '2.164 bits/byte · paused until 20:00: outside training hours';
   assert.equal(layRows(statusRows(resting), 79)[2], `training  ${training}`);
   assert.ok(statusLine(resting).includes(training));
 });
