@@ -62,7 +62,10 @@ export function createPeerLog({
       hasRounds ||= isFirst;
       for (const { level, text } of news) lines.write(level, text);
     },
-    tell: (line, level = 'info') => lines.write(level, line),
+    tell(line, level = 'info') {
+      if (words.rounds) tellMinute();
+      lines.write(level, line);
+    },
     give: lines.writeBare,
     close() {
       if (words.rounds) tellMinute();

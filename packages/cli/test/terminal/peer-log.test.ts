@@ -112,3 +112,15 @@ test('createPeerLog holds no text of the owner', () => {
   assert.match(line, /read 1 file/);
   assert.doesNotMatch(line, /secret/);
 });
+
+test('createPeerLog writes pending rounds before a line of the command', () => {
+  const { log, take } = startLog();
+  for (const round of [1, 2, 3]) log.show(certified(round));
+  log.tell('stopped after round 3');
+  log.give('  murmur start');
+  log.close();
+  assert.deepEqual(
+    take().map((line) => line.replace(/^.*Z /, '')),
+    ['info round 1 certified', 'info rounds 2–3 certified', 'info stopped after round 3', '  murmur start'],
+  );
+});
