@@ -1,7 +1,7 @@
 /**
  * `npm run simulator-tables`: runs every broken build until a seed of its scenario catches it, and writes these seeds,
- * the tables of scenarios and broken builds, and the drawing in the simulator's README.md. To be run after a change of
- * the protocol. The exit code is 1 when a build was caught by no seed.
+ * the tables of scenarios and broken builds, and the drawing in docs/internals/simulator.md. To be run after a
+ * change of the protocol. The exit code is 1 when a build was caught by no seed.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { draw, scenarioOf, simulate } from '@murmuration/simulator';
@@ -18,7 +18,7 @@ const atOnce = 2;
 function replaceDrawing(text: string): string {
   const [shown = '', json = ''] = /```\n\$ murmur simulate '(.*)'\n/.exec(text) ?? [];
   const from = text.indexOf(shown) + shown.length;
-  if (!shown) throw new Error('README.md: expected a drawing under its command');
+  if (!shown) throw new Error('simulator.md: expected a drawing under its command');
   const drawing = draw(simulate(scenarioOf(JSON.parse(json) as object), { isTraced: true }));
   return `${text.slice(0, from)}${drawing}\n${text.slice(text.indexOf('```', from))}`;
 }
@@ -52,5 +52,5 @@ writeFileSync(
 );
 writeFileSync(new URL('test/mutants/MUTANTS.md', root), mutantTable(seeds));
 writeFileSync(new URL('packages/simulator/SCENARIOS.md', root), scenarioTable());
-const readme = new URL('packages/simulator/README.md', root);
-writeFileSync(readme, replaceDrawing(readFileSync(readme, 'utf8')));
+const page = new URL('docs/internals/simulator.md', root);
+writeFileSync(page, replaceDrawing(readFileSync(page, 'utf8')));

@@ -1,4 +1,7 @@
-/** Writes the wire fixtures anew, one for each format. A change of these bytes changes PROTOCOL.md and the version in the same commit. */
+/**
+ * Writes the wire fixtures anew, one for each format. A change of these bytes changes docs/protocol and the version in
+ * the same commit.
+ */
 import { writeFileSync } from 'node:fs';
 import {
   claimsFixture,

@@ -1,4 +1,4 @@
-/** What others can make a machine keep, and how much of it at most (PROTOCOL.md, G6). */
+/** What others can make a machine keep, and how much of it at most (docs/protocol, G6). */
 import { assert } from '@murmuration/base';
 import {
   bucketsMax,

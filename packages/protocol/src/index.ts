@@ -1,7 +1,7 @@
 /**
  * The replica: one peer's view of a run, as a pure machine. `handle(event, now)` returns effects; time, randomness,
  * hashing and signing come in; sends, timers, fetches, state changes go out as values. It moves digests and
- * decisions, never tensors. PROTOCOL.md is the normative text.
+ * decisions, never tensors. docs/protocol is the normative text.
  *
  * The driver performs the effects of one call in order, and each before the next: a `persist` is durable before the
  * `publish` that follows it. `execute`, `fetch` and `sync` are answered later by events.

@@ -1,4 +1,4 @@
-/** The guarantees of PROTOCOL.md as assertions of the production code: each fires when something breaks it. */
+/** The guarantees of docs/protocol as assertions of the production code: each fires when something breaks it. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

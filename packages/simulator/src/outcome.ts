@@ -44,7 +44,7 @@ export interface Outcome {
   readonly tokensCertified: number;
   /** Honest contributions to a final block that came too late: their work stayed in the local parameters. */
   readonly expired: number;
-  /** Pieces of work that honest peers announced, and those lost or there twice where PROTOCOL.md §10 allows it. */
+  /** Pieces of work that honest peers announced, and those lost or there twice where docs/protocol §10 allows it. */
   readonly pieces: number;
   readonly disputed: number;
   /** Mean squared distance of θ to the mean of the founders' targets, before the first round and at the end. */

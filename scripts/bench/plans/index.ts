@@ -19,7 +19,7 @@ interface PlanFigures {
   readonly commitMsLargest: number;
   readonly roundMs: number;
   readonly goodputPercent: number;
-  /** Pieces of work that are lost or there twice as PROTOCOL.md §10 allows it, and of how many. */
+  /** Pieces of work that are lost or there twice as docs/protocol §10 allows it, and of how many. */
   readonly disputed: number;
   readonly pieces: number;
 }

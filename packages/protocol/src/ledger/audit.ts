@@ -1,6 +1,6 @@
 /**
  * Whether a ledger holds, read from its first block on. A `Walk` takes one stored entry after another and builds each
- * block on the one before by the same rules as a replica (PROTOCOL.md §4, R101 to R107), then checks what a replica
+ * block on the one before by the same rules as a replica (docs/protocol §4, R101 to R107), then checks what a replica
  * checked when the block was new: the signatures of the announcements, and finality by the voters of the epoch. The
  * state after each block says who votes next, so the roster is followed and never believed.
  *

@@ -91,7 +91,7 @@ const pair = fc
     return [first, { ...first, ...second }] as const;
   });
 
-/** PROTOCOL.md's words, written a second time: whether an honest peer never signs both. */
+/** The words of docs/protocol, written a second time: whether an honest peer never signs both. */
 function contradicts(a: Saying, b: Saying): boolean {
   const places = [a, b].map(({ run: of, epoch, opened, view, peer }) =>
     [Buffer.from(of).toString('hex'), epoch, opened, view, peer].join(),

@@ -23,7 +23,7 @@ export interface BoundsWatch {
 
 type Bounded = 'effects' | 'fetches' | 'records' | 'checks';
 
-/** PROTOCOL.md §3: a gossip message. */
+/** docs/protocol §3: a gossip message. */
 const messageBytesMax = 16 * 1_024;
 const statementsMax = 64;
 /** Signature checks are counted in pieces of time so long. */
@@ -36,7 +36,7 @@ const words: Readonly<Record<Bounded, string>> = {
   checks: `signature checks in ${checksWindowMs / 1_000} s`,
 };
 
-/** Lies that cost signature checks for nothing: their budget (PROTOCOL.md §3) holds so many at once and in a window. */
+/** Lies that cost signature checks for nothing: their budget (§3) holds so many at once and in a window. */
 const floods: ReadonlySet<string> = new Set(['phantoms', 'spam', 'replay', 'accuse']);
 const floodChecks = 256 + 16 * (checksWindowMs / 1_000);
 

@@ -1,4 +1,4 @@
-/** What is wrong with a run, in words that begin with the guarantee of PROTOCOL.md that it breaks. */
+/** What is wrong with a run, in words that begin with the guarantee of docs/protocol that it breaks. */
 import { type Outcome, quantile } from '../outcome.ts';
 import type { Plan } from '../scenarios/plan.ts';
 

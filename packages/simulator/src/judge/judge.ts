@@ -1,6 +1,6 @@
 /**
  * Watches everything that honest peers publish, apply and settle, over all their lives, and says which guarantee of
- * PROTOCOL.md was broken. What liars do is their own affair; only what it does to the others counts. The judge reads
+ * docs/protocol was broken. What liars do is their own affair; only what it does to the others counts. The judge reads
  * statements by itself and counts quorums by itself: it shares no rule with the code that it judges.
  */
 import type { PeerId } from '@murmuration/base';

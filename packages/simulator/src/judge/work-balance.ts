@@ -9,7 +9,7 @@ export interface Balance {
   readonly pieces: number;
   readonly twice: number;
   readonly lost: number;
-  /** Pieces that are lost or there twice where PROTOCOL.md §10 allows it. */
+  /** Pieces that are lost or there twice where docs/protocol §10 allows it. */
   readonly disputed: number;
 }
 

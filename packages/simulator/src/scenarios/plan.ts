@@ -26,7 +26,7 @@ export interface Plan {
    * liars may have moved it.
    */
   readonly distanceMax?: number;
-  /** So many pieces of work may be lost or there twice as PROTOCOL.md §10 allows it; by default none. */
+  /** So many pieces of work may be lost or there twice as docs/protocol §10 allows it; by default none. */
   readonly disputedMax?: number;
 }
 

@@ -19,7 +19,7 @@ export interface Patch {
 
 export interface Mutant {
   readonly name: string;
-  /** The guarantee of PROTOCOL.md that it breaks, as problems name it. */
+  /** The guarantee of docs/protocol that it breaks, as problems name it. */
   readonly breaks: string;
   /** @deprecated `simulate` does not apply them. Use the hooks below. */
   readonly patches?: readonly Patch[];

@@ -36,7 +36,7 @@ export interface WorkBook {
   /** A peer gave it up at this block. */
   part(peer: PeerId, fork: BlockId, end: BlockId): void;
   /**
-   * Pieces in blocks of recoveries that not everybody who gave them up knew as final: PROTOCOL.md §10 says that they
+   * Pieces in blocks of recoveries that not everybody who gave them up knew as final: docs/protocol §10 says that they
    * may be lost, or counted twice. Blocks that `final` stands on were given up by nobody.
    */
   disputedBeside(final: BlockId): ReadonlySet<number>;

@@ -54,8 +54,8 @@ test('draw shortens a long run to a few panels', () => {
   assert.ok(draw(long).split('\n').length < 60);
 });
 
-test('README.md shows what its command draws; npm run simulator-tables draws it anew', () => {
-  const readme = readFileSync(new URL('../../README.md', import.meta.url), 'utf8');
-  const [, json = '', shown] = /```\n\$ murmur simulate '(.*)'\n([^`]*)\n```/.exec(readme) ?? [];
+test('simulator.md shows what its command draws; npm run simulator-tables draws it anew', () => {
+  const page = readFileSync(new URL('../../../../docs/internals/simulator.md', import.meta.url), 'utf8');
+  const [, json = '', shown] = /```\n\$ murmur simulate '(.*)'\n([^`]*)\n```/.exec(page) ?? [];
   assert.equal(shown, draw(simulate(scenarioOf(JSON.parse(json) as object), { isTraced: true })));
 });

@@ -1,6 +1,6 @@
 import type { Verdict } from '../interface.ts';
 
-/** A rule of PROTOCOL.md. */
+/** A rule of docs/protocol. */
 export type Rule = `R${number}`;
 
 /** What becomes of a message or statement, and the rule that did not hold. */

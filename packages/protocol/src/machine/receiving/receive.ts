@@ -1,5 +1,5 @@
 /**
- * What comes from the network, judged in PROTOCOL.md's order: cheap rules first, signatures last. A statement changes
+ * What comes from the network, judged in the order of §3: cheap rules first, signatures last. A statement changes
  * nothing before every rule holds; one bad statement condemns its message. Each kind has its file here.
  */
 import { DigestError } from '@murmuration/base';

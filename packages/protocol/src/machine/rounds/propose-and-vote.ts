@@ -1,5 +1,5 @@
 /**
- * The voting rules (PROTOCOL.md): propose, notarize, skip, finalize. Each function takes the one step that is possible
+ * The voting rules (§5): propose, notarize, skip, finalize. Each function takes the one step that is possible
  * now.
  */
 

@@ -12,7 +12,10 @@ const sources = (folder: string): string[] =>
 const namesIn = (text: string, pattern: RegExp): Set<string> =>
   new Set([...text.matchAll(pattern)].map(([, name]) => name as string));
 
-const pages = read('PROTOCOL.md') + read('RECOVERY.md');
+const specification = '../../docs/protocol/';
+const pages = readdirSync(new URL(specification, root))
+  .map((file) => read(`${specification}${file}`))
+  .join('\n');
 const definitions = [...pages.matchAll(/(?:^\| |\*\*)(R\d+)(?: +\||\.)/gm)].map(([, name]) => name);
 const defined = new Set(definitions);
 
@@ -39,7 +42,7 @@ test('every rule that the code cites is in the pages', () => {
 /** R4 is how the others count. `checkCertificate` also tells R54 and R55, under the number of R53. */
 const toldOtherwise = ['R4', 'R54', 'R55'];
 
-test('every verdict names the rule of PROTOCOL.md that decided it', () => {
+test('every verdict names the rule of docs/protocol that decided it', () => {
   const tables = namesIn(pages, /^\| (R\d{1,2}) +\|.*\| (?:ignore|reject) *\|$/gm);
   const judged = namesIn(sources('src/machine/receiving/').join('\n'), /'(R\d+)'/g);
   assert.deepEqual(

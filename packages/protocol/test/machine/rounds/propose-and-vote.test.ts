@@ -41,7 +41,7 @@ const sizesOf = ({ effects }: BusPeer): Map<number, number> =>
   );
 
 test('propose takes no contributions so many blocks above the newest final one, and goes on (G4)', () => {
-  assert.equal(depthMax, 8, 'as PROTOCOL.md says');
+  assert.equal(depthMax, 8, 'as docs/protocol specifies');
   let isFinal = false;
   const bus = createMutedBus(({ body }) => !isFinal && body.choice === 'finalize');
   const [first] = bus.peers as [BusPeer];
@@ -76,7 +76,7 @@ test('start finds all own contributions again that are in blocks which are not f
 });
 
 test('skip gives each view longer than the one before it, up to a maximum (G3)', () => {
-  assert.deepEqual([viewTimeoutGrowth, viewTimeoutMaxMs], [1.5, 60_000], 'as PROTOCOL.md says');
+  assert.deepEqual([viewTimeoutGrowth, viewTimeoutMaxMs], [1.5, 60_000], 'as docs/protocol specifies');
   const bus = createMutedBus(({ kind }) => kind === 'proposal');
   const [first] = bus.peers as [BusPeer];
   bus.round();
@@ -97,7 +97,7 @@ test('skip gives each view longer than the one before it, up to a maximum (G3)',
 });
 
 test('propose waits so long for a delta that no quorum holds, and goes without it then (G3)', () => {
-  assert.equal(proposeGraceMs, 1_000, 'as PROTOCOL.md says');
+  assert.equal(proposeGraceMs, 1_000, 'as docs/protocol specifies');
   const bus = createBus({ members: 4, run: { rounds: 9 } });
   const [proposer, , , author] = bus.peers as [BusPeer, BusPeer, BusPeer, BusPeer];
   bus.outcomeOf = (peer, { input }) =>

@@ -107,7 +107,7 @@ test('skip gives each view longer, up to its timer, where proposals stop to come
   assert.deepEqual(
     [patienceMargin, patienceMinMs, patienceGrowth, proposalWaitsKept, goneAfterMs],
     [3, 3_000, 2, 8, 1_000],
-    'as PROTOCOL.md says',
+    'as docs/protocol specifies',
   );
   let isMute = false;
   const bus = createBus({
