@@ -52,7 +52,11 @@ export function start(machine: Machine, event: Start): void {
     if (tipOf(machine).parent?.state.voters.includes(machine.init.self)) noteOwnVoting(machine);
   } catch (cause) {
     if (!(cause instanceof ProtocolError) && !(cause instanceof DigestError)) throw cause;
-    throw new ProtocolError(`cannot start: ${cause.message}`, { code: 'bad-start' }, { cause });
+    throw new ProtocolError(
+      `Cannot start from the data directory: ${cause.message}. Restore a backup, or join the run with a new data directory.`,
+      { code: 'bad-start' },
+      { cause },
+    );
   }
   reportEnd(machine);
   if (machine.chain.settled !== machine.genesis) sweep(machine);

@@ -151,7 +151,11 @@ function takeOpening(machine: Machine, bytes: Uint8Array): void {
   const problem =
     opening.authority === 'founders'
       ? forgedOpening(opening, machine.rules)
-      : 'opening that founders did not sign';
-  if (problem) throw new ProtocolError(`opening: ${problem}`, { code: 'bad-opening' });
+      : 'recovery statement that founders did not sign';
+  if (problem)
+    throw new ProtocolError(
+      `Cannot reopen the run with a ${problem}. Create a new one with \`murmur recover\`.`,
+      { code: 'bad-opening' },
+    );
   giveOpening(machine, opening);
 }

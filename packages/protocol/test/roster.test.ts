@@ -166,7 +166,7 @@ test('checkChanges lets a roster beyond its committee grow one by one', () => {
 
 test('checkChanges admits no guest that was in none of the last blocks', () => {
   const problemOf = rosterOf(1, 2, 1);
-  assert.match(problemOf(2) ?? '', /none of the last blocks/);
+  assert.match(problemOf(2) ?? '', /without a recent contribution/);
 });
 
 test('mayGrowTo allows what tolerates more failures than one member fewer', () => {

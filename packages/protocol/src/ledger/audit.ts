@@ -191,13 +191,14 @@ function stepOf(
   if (typeof read === 'string') return faulty(read);
   const { entry } = read;
   const { id, header, headerBytes, announcements, certificate } = entry;
-  if (header.height !== height) return faulty(`expected block ${height}, found block ${header.height}`);
+  if (header.height !== height)
+    return faulty(`block ${height} is missing, and block ${header.height} is in its place`);
   if (header.parent !== parent.block.id) {
     const isCertified =
       certificate && !checkFinality(certificate, rules, { id, view: header.view }, parent.next, parent.state);
     return isCertified && parent !== final
-      ? faulty(`block ${height}, which is certified, follows another block`, height - 1)
-      : faulty(`its parent is ${header.parent}, block ${height - 1} is ${parent.block.id}`);
+      ? faulty(`certified block ${height} has a different parent`, height - 1)
+      : faulty(`its parent is ${header.parent}, but block ${height - 1} is ${parent.block.id}`);
   }
   const base = parentOf(rules, parent, entry);
   if (typeof base === 'string') return faulty(base);
@@ -229,7 +230,7 @@ function forgedAnnouncement(
 ): string | undefined {
   for (const { bytes } of entry.announcements) {
     const { signer, signed, signature } = decodeAnnouncement(bytes, run, hash);
-    if (!verify(signer, signed, signature)) return `contribution of ${signer} with a wrong signature`;
+    if (!verify(signer, signed, signature)) return `contribution of ${signer} with an invalid signature`;
   }
   return undefined;
 }

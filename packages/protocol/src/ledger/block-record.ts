@@ -122,18 +122,19 @@ export function checkContribution(
 ): string | undefined {
   const { height } = parent.block;
   if (contribution.baseHeight > height || contribution.baseHeight < height + 1 - run.lateHeights)
-    return `contribution from height ${contribution.baseHeight} in block ${height + 1}`;
+    return `contribution whose base height ${contribution.baseHeight} is out of range for block ${height + 1}`;
   if (ancestorAt(parent, contribution.baseHeight)?.block.id !== contribution.base)
-    return 'contribution whose base is no ancestor';
+    return 'contribution whose base is not an ancestor';
   if (parent.state.convicted.includes(contribution.author)) return 'contribution of a convicted peer';
   const { fork, state } = parent;
   if (fork && contribution.baseHeight <= fork.block.height && !state.voters.includes(contribution.author))
-    return 'contribution of a stranger from before the recovery';
-  if (contribution.blobBytes > run.delta.blobBytesMax) return 'contribution with a blob that is too long';
+    return 'contribution from before the recovery by a peer that is not one of its voters';
+  if (contribution.blobBytes > run.delta.blobBytesMax)
+    return 'contribution whose delta exceeds the size limit';
   const broken = problemOfClaim(run, contribution.claim) ?? problemOfTestimony(run, contribution.testimony);
   if (broken) return broken;
   return isCertified(parent.state, contribution)
-    ? 'contribution that is certified already, or another one of its author on this height'
+    ? 'contribution that is already certified, or a second one by its author on this height'
     : undefined;
 }
 
@@ -148,7 +149,7 @@ function checkList(
   if (contributions.some(({ cid }, index) => index > 0 && cid <= (contributions[index - 1]?.cid ?? '')))
     return 'block with unsorted contributions';
   if (new Set(contributions.map(({ blob }) => blob)).size < contributions.length)
-    return 'block with a payload twice';
+    return 'block that contains a delta twice';
   if (new Set(contributions.map(slotOf)).size < contributions.length)
     return 'block with two contributions of one author on one base';
   const members = contributions.filter(({ author }) => run.trusted || memberOf(parent.state, author)).length;
@@ -184,12 +185,13 @@ function checkRecovery(
 ): string | undefined {
   const { fork } = parent;
   if (!fork) return undefined;
-  if (header.changes.length > 0) return 'block that changes the roster of a recovery';
-  if (adopts) return header.tensors === parent.block.tensors ? undefined : 'adoption that changes θ';
+  if (header.changes.length > 0) return 'block that changes membership during a recovery';
+  if (adopts)
+    return header.tensors === parent.block.tensors ? undefined : 'adoption block that changes the parameters';
   const blocks = header.height - fork.block.height;
   const { rounds } = endOf(run, parent.state);
   return header.height >= rounds || blocks > recoveryBlocksMax
-    ? `block ${blocks} of a recovery, at height ${header.height} of ${rounds}`
+    ? `recovery that is too long: its block ${blocks} is at height ${header.height} of ${rounds}`
     : undefined;
 }
 
@@ -215,15 +217,15 @@ export function buildRecord(
   const contributions = announcements.map(({ contribution }) => contribution);
   if (!equals(header.run, rules.runDigest)) return { problem: 'block of another run' };
   if (header.parent !== parent.block.id || header.height !== height)
-    return { problem: `block of height ${header.height} on one of height ${parent.block.height}` };
+    return { problem: `block of height ${header.height} on a parent of height ${parent.block.height}` };
   const elector = electorOf(parent, header.epoch);
   const adopts = elector !== parent;
   if (header.epoch !== elector.next.epoch)
     return { problem: `block of epoch ${header.epoch}, expected ${parent.state.epoch}` };
   if (elector.block.epoch === header.epoch && header.view <= elector.block.view)
-    return { problem: 'block of a view not after its parent' };
+    return { problem: 'block whose view is not later than that of its parent' };
   if (listBytes.length !== header.listBytes || listCid(listBytes, hash) !== header.list)
-    return { problem: 'block whose list has another name' };
+    return { problem: 'block whose contribution list does not match its header' };
   const changes = readChanges(header);
   if (typeof changes === 'string') return { problem: changes };
   const { rounds } = changes.find((change) => change.kind === 'end')?.ending ?? endOf(run, parent.state);
@@ -237,7 +239,7 @@ export function buildRecord(
   if (!equals(header.root, stateRootOf(header.tensors, state, hash)))
     return { problem: 'block whose state root does not follow from its parent' };
   if (contributions.length === 0 && header.tensors !== parent.block.tensors)
-    return { problem: 'block that changes θ without contributions' };
+    return { problem: 'block that changes the parameters without contributions' };
   const block: Block = {
     id,
     height,

@@ -40,7 +40,7 @@ export interface CheckpointInit {
 const baseBytesMax = stateBytesMax + 17 * entryBytesMax;
 
 const bad = (message: string, facts: Record<string, unknown> = {}): ProtocolError =>
-  new ProtocolError(`checkpoint: ${message}`, { code: 'bad-checkpoint', ...facts });
+  new ProtocolError(`trusted block: ${message}`, { code: 'bad-checkpoint', ...facts });
 
 /** The height of the oldest entry that matters: contributions to come may start from as many blocks before. */
 export const firstEntryOf = ({ lateHeights }: RunConfig, { height }: Checkpoint): number =>
@@ -140,7 +140,7 @@ export function openCheckpoint(
     decoded.slice(0, index).forEach(({ id, header }, place) => {
       const next = decoded[place + 1] as DecodedEntry;
       if (next.header.parent !== id || header.height !== first + place)
-        throw bad(`block ${first + place} is not the one before the next`);
+        throw bad(`block ${first + place} is not the parent of the next block`);
     });
     const state = decodeState(stateBytes);
     if (!equals(stateRootOf(at.header.tensors, state, rules.hash), at.header.root))
@@ -151,13 +151,13 @@ export function openCheckpoint(
   } catch (cause) {
     if (cause instanceof ProtocolError && cause.code === 'bad-checkpoint') throw cause;
     if (!(cause instanceof ProtocolError) && !(cause instanceof DigestError)) throw cause;
-    throw new ProtocolError(`checkpoint: ${cause.message}`, { code: 'bad-checkpoint' }, { cause });
+    throw new ProtocolError(`trusted block: ${cause.message}`, { code: 'bad-checkpoint' }, { cause });
   }
 }
 
 /** The record that a ledger begins with, from bytes that `openCheckpoint` gave. Throws `ProtocolError` `bad-start`. */
 export const readBase = (rules: Rules, bytes: Uint8Array): BlockRecord =>
-  reading('cannot begin', 'bad-start', () => {
+  reading('cannot start from the trusted block', 'bad-start', () => {
     const fields = readFields(decodeCbor(bytes, baseBytesMax), 'base', ['entries', 'opened', 'state']);
     const entries = bytesListField(fields, 'entries', 16).map((entry) =>
       decodeEntry(entry, rules.runDigest, rules.hash),

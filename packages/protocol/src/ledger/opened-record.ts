@@ -35,14 +35,15 @@ export function misplacedOpening(
 ): string | undefined {
   const { next, state, block } = fork;
   if (opening.fork !== block.id || opening.height !== block.height)
-    return `opening at height ${opening.height}, expected one at ${block.height}`;
-  if (opening.epoch !== next.epoch || opening.opened !== next.opened) return 'opening of another epoch';
+    return `recovery statement at height ${opening.height}, expected one at ${block.height}`;
+  if (opening.epoch !== next.epoch || opening.opened !== next.opened)
+    return 'recovery statement for another epoch';
   const entitled = (peer: PeerId): boolean =>
     opening.authority === 'founders' ? memberOf(state, peer) !== undefined : state.voters.includes(peer);
-  if (!opening.listed.every(entitled)) return 'opening that lists somebody who may not vote';
+  if (!opening.listed.every(entitled)) return 'recovery statement that lists a peer that may not vote';
   const signers = opening.signatures.map(({ peer }) => peer);
   if (opening.authority === 'founders' && rivalVoters(run, state.voters, signers).length > 0)
-    return 'opening beside which the voters that have not signed it could go on';
+    return 'recovery statement whose non-signing voters could still form a quorum';
   return staleRekeyIn(opening, state);
 }
 
@@ -95,7 +96,7 @@ export function reopened(rules: Rules, fork: BlockRecord, opening: Opening): Blo
   const missing = signaturesMissing(opening, rules.run);
   return (
     misplacedOpening(opening, fork, rules) ??
-    (missing > 0 ? `opening that lacks ${missing} signatures` : forgedOpening(opening, rules)) ??
+    (missing > 0 ? `recovery statement that lacks ${missing} signatures` : forgedOpening(opening, rules)) ??
     openedRecord(rules, fork, opening)
   );
 }

@@ -121,9 +121,11 @@ const countUse = (state: LedgerState, invitation: Invitation): LedgerState => {
 };
 
 const problemOfNewcomer = (state: LedgerState, peer: PeerId): string | undefined => {
-  if (memberOf(state, peer)) return 'block that admits a member';
+  if (memberOf(state, peer)) return 'block that admits an existing member';
   if (state.convicted.includes(peer)) return 'block that admits a convicted peer';
-  return state.members.length >= membersMax ? `block that admits to ${membersMax} members` : undefined;
+  return state.members.length >= membersMax
+    ? `block that exceeds the limit of ${membersMax} members`
+    : undefined;
 };
 
 const admit: ChangeRule<'admit'> = {
@@ -136,7 +138,7 @@ const admit: ChangeRule<'admit'> = {
     if (height > invitation.expires) return 'block with an expired invitation';
     const name = invitationName(invitation);
     const uses = state.invitations.find((use) => use.invitation === name)?.uses ?? 0;
-    if (uses >= invitation.uses) return 'block with a used invitation';
+    if (uses >= invitation.uses) return 'block with an invitation that has no uses left';
     return problemOfNewcomer(state, peer);
   },
   forged: ({ invitation }, { run, runId, verify }) => checkInvitation(invitation, run, runId, verify),
@@ -154,10 +156,11 @@ const earned: ChangeRule<'earned'> = {
   stale({ peer }, { run }, state) {
     const { earnedAfter } = run.membership;
     const rounds = state.guests.find((guest) => guest.peer === peer)?.rounds ?? 0;
-    if (earnedAfter === 0 || rounds < earnedAfter) return `block that admits a guest of ${rounds} rounds`;
+    if (earnedAfter === 0 || rounds < earnedAfter)
+      return `block that admits a guest that has not earned membership (${rounds} certified rounds)`;
     return recentAuthors(state).has(peer)
       ? problemOfNewcomer(state, peer)
-      : 'block that admits a guest that was in none of the last blocks';
+      : 'block that admits a guest without a recent contribution';
   },
   forged: () => undefined,
   apply: (state, { peer }, height) => withMember(state, peer, height),
@@ -168,7 +171,7 @@ const leave: ChangeRule<'leave'> = {
     const value = bytesOf(fields);
     const request = parseRequest(value);
     if (request.kind !== 'leave')
-      throw new ProtocolError(`change: expected a wish to leave, got ${request.kind}`, {
+      throw new ProtocolError(`change: expected a leave request, got ${request.kind}`, {
         code: 'bad-message',
       });
     return { kind: 'leave', peer: request.peer, value, request };
@@ -186,10 +189,10 @@ const silent: ChangeRule<'silent'> = {
   stale({ peer }, { run }, state, height) {
     const { silentAfter } = run.membership;
     const member = memberOf(state, peer);
-    if (!member) return 'block that retires somebody who is no member';
+    if (!member) return 'block that retires a non-member';
     if (run.trusted) return undefined;
     return silentAfter === 0 || height - member.contributed <= silentAfter
-      ? `block that retires a member of round ${member.contributed} for silence`
+      ? `block that retires as inactive a member last active in round ${member.contributed}`
       : undefined;
   },
   forged: () => undefined,
@@ -220,8 +223,7 @@ const convict: ChangeRule<'convict'> = {
     const evidence = parseEvidence(value);
     return { kind: 'convict', peer: evidence.peer, value, evidence };
   },
-  stale: ({ peer }, _, state) =>
-    memberOf(state, peer) ? undefined : 'block that convicts somebody who is no member',
+  stale: ({ peer }, _, state) => (memberOf(state, peer) ? undefined : 'block that convicts a non-member'),
   forged: ({ evidence }, rules) => checkEvidence(evidence, rules),
   apply(state, { peer }, height) {
     const { convicted } = state;
@@ -246,7 +248,9 @@ export function staleEnding(
   const last = endOf(run, state).number;
   if (number <= last || number > last + endingsAhead)
     return `end number ${number} of the run, expected one from ${last + 1} to ${last + endingsAhead}`;
-  return rounds > height ? undefined : `block ${height} that lets the run end at ${rounds}`;
+  return rounds > height
+    ? undefined
+    : `block ${height} that moves the end of the run to round ${rounds}, which is not later`;
 }
 
 const end: ChangeRule<'end'> = {
@@ -308,7 +312,7 @@ function earlyChange({ kind, peer }: Change, state: LedgerState, height: number)
   const member = memberOf(state, peer);
   const isEarly = kind === 'rekey' && member && member.renewed > 0 && height < member.keySince + rekeyEvery;
   return isEarly
-    ? `block that renews a key of round ${member.keySince}, expected ${rekeyEvery} blocks between renewals`
+    ? `block that renews a vote key from round ${member.keySince}, expected ${rekeyEvery} blocks between renewals`
     : undefined;
 }
 
@@ -336,6 +340,6 @@ export function checkChanges(
   if (length === 0) return 'block that leaves no member';
   if (rules.run.trusted) return undefined;
   return changes.some(({ kind }) => kind === 'earned') && !mayGrowTo(length, rules.run.membership.votersMax)
-    ? `block with which guests earn a roster of ${length}`
+    ? `block whose earned admissions give an invalid member count of ${length}`
     : undefined;
 }

@@ -94,7 +94,11 @@ export function checkShareProof(bytes: Uint8Array, components: AuditComponents):
   } catch (cause) {
     const isTyped = cause instanceof DigestError || cause instanceof RunConfigError;
     if (!isTyped && !(cause instanceof ProtocolError && cause.code !== 'unknown-version')) throw cause;
-    throw new ProtocolError(`share proof: ${cause.message}`, { code: 'bad-proof' }, { cause });
+    throw new ProtocolError(
+      `Invalid share proof: ${cause.message}. Ask the sender for a new proof.`,
+      { code: 'bad-proof' },
+      { cause },
+    );
   }
 }
 
@@ -234,13 +238,13 @@ function passOpening(rules: Rules, at: Standing, step: Fields): Standing {
   const { epoch, listed } = opening;
   const follows = opening.fork === block && opening.height === height && opening.opened === at.epoch.opened;
   if (!follows || epoch !== at.epoch.epoch)
-    bad(`opening at height ${opening.height} that goes on from nowhere`);
+    bad(`recovery statement at height ${opening.height} that does not follow a proven block`);
   const missing = opening.authority === 'founders' ? signaturesMissing(opening, rules.run) : Number.NaN;
-  if (missing !== 0) bad('opening without the founders');
+  if (missing !== 0) bad('recovery statement without a quorum of founders');
   const problem = forgedOpening(opening, rules) ?? staleRekeyIn(opening, { members });
   if (problem) bad(problem);
   const left = rekeyed(members, opening).filter(({ peer }) => listed.includes(peer));
-  if (left.length < listed.length) bad('opening that lists somebody who is no member');
+  if (left.length < listed.length) bad('recovery statement that lists a non-member');
   const electorate = openEpoch(rules.run, { ...genesisState(rules.run), epoch: epoch + 1, members: left });
   return { epoch: { epoch: epoch + 1, opened: openingName(opening) }, block, height, electorate };
 }
@@ -264,7 +268,7 @@ function readPart(rules: Rules, header: Header, step: Fields, key: string, parts
   );
   const pair = part && decodeCbor(leaf, partItemsMax);
   if (!part || !Array.isArray(pair))
-    return bad(`block ${header.height}: its state root does not show these ${parts.join(' or ')}`);
+    return bad(`block ${header.height}: its state root does not prove these ${parts.join(' or ')}`);
   const value: unknown = pair[1];
   checkPart(part, value);
   return { part, value };

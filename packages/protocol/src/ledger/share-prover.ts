@@ -78,10 +78,13 @@ class LedgerProver implements ShareProver {
     const state = this.#newest?.record.state;
     const isMember = state && memberOf(state, peer) !== undefined;
     if (!this.#newest || (!isMember && !state?.guests.some((guest) => guest.peer === peer)))
-      throw new ProtocolError(`share of ${peer}: the ledger knows no such member or guest`, {
-        code: 'no-share',
-        peer,
-      });
+      throw new ProtocolError(
+        `Cannot prove the share of ${peer}: the ledger has no such member or guest. Check the peer id, or wait until one of its contributions is certified.`,
+        {
+          code: 'no-share',
+          peer,
+        },
+      );
     const newest = encodeStep(rules, this.#newest, {
       tokens: 'tokens',
       peers: isMember ? 'members' : 'guests',
@@ -121,7 +124,7 @@ class LedgerProver implements ShareProver {
     const epochs = this.#epochs.length;
     if (bytes > shareProofBytesMax || epochs > proofEpochsMax)
       throw new ProtocolError(
-        `share proof: expected at most ${shareProofBytesMax} bytes and ${proofEpochsMax} epochs, got ${bytes} and ${epochs}`,
+        `Cannot create a share proof: ${bytes} bytes and ${epochs} membership epochs exceed the limit of ${shareProofBytesMax} bytes or ${proofEpochsMax} epochs. Audit the ledger with \`murmur verify\` instead.`,
         { code: 'too-long', bytes, epochs },
       );
   }

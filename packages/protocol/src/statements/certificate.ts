@@ -97,7 +97,7 @@ function checkRekeys(
   if (rekeys.length > renewalsMax(rules.run.quorum, state.voters.length))
     return `certificate with ${rekeys.length} new keys`;
   const signed = new Set(signers.map((signer) => state.voters[signer]));
-  if (rekeys.some(({ peer }) => !signed.has(peer))) return 'certificate with a new key of nobody who signed';
+  if (rekeys.some(({ peer }) => !signed.has(peer))) return 'certificate with a new key of a non-signer';
   for (const rekey of rekeys) {
     const problem = staleRequest(rekey, state) ?? checkRequest(rekey, rules);
     if (problem) return `certificate with a ${problem}`;
@@ -117,7 +117,7 @@ export function checkCertificate(
   const { signers, signatures, rekeys, ...vote } = certificate;
   const { voters } = state;
   const needed = quorumOf(rules.run.quorum, voters.length);
-  if (signers.some((signer) => signer >= voters.length)) return 'certificate signed by nobody of the voters';
+  if (signers.some((signer) => signer >= voters.length)) return 'certificate signed by a non-voter';
   if (signers.length < needed) return `certificate with ${signers.length} signatures, expected ${needed}`;
   const problem = checkRekeys(certificate, rules, state);
   if (problem) return problem;
@@ -128,7 +128,7 @@ export function checkCertificate(
     const key = renewed.get(voter) ?? (keyOf(state, voter) as PeerId);
     return rules.verify(key, signedBytes('vote', body), signatures[index] as Uint8Array);
   });
-  return holds ? undefined : 'certificate with a wrong signature';
+  return holds ? undefined : 'certificate with an invalid signature';
 }
 
 /**
@@ -145,7 +145,7 @@ export function checkFinality(
   const { choice } = certificate;
   if (choice !== 'finalize') return `certificate to ${choice}, expected one to finalize`;
   if (certificate.block !== block.id) return 'certificate of another block';
-  if (!isSameEpoch(certificate, epoch)) return `certificate of another epoch than ${epoch.epoch}`;
+  if (!isSameEpoch(certificate, epoch)) return `certificate of an epoch other than ${epoch.epoch}`;
   if (certificate.view < block.view) return 'certificate of a view before the block';
   return checkCertificate(certificate, rules, state);
 }

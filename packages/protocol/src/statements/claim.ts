@@ -41,9 +41,12 @@ export function problemOfClaim(
   { privacy }: Pick<RunConfig, 'privacy'>,
   claim: PrivacyClaim | null | undefined,
 ): string | undefined {
-  if (!privacy) return claim === undefined ? undefined : 'contribution with a claim in a run without them';
-  if (claim === undefined) return 'contribution that does not say what it promises';
+  if (!privacy)
+    return claim === undefined
+      ? undefined
+      : 'contribution with a privacy claim in a run without differential privacy';
+  if (claim === undefined) return 'contribution without a privacy claim';
   const { asked } = privacy;
   if (!asked || (claim && isAtLeast(claim, asked))) return undefined;
-  return `contribution that does not promise ${askedInWords(asked)}`;
+  return `contribution whose privacy guarantee does not meet ${askedInWords(asked)}`;
 }

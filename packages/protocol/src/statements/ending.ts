@@ -101,10 +101,10 @@ export function checkAgreedEnding(ending: AgreedEnding, rules: Rules): string | 
   const { run, runDigest } = rules;
   if (!equals(ending.run, runDigest)) return 'end of another run';
   if (ending.signatures.some(({ founder }) => !run.founders.includes(founder)))
-    return 'end of the run signed by somebody who is no founder';
+    return 'end of the run signed by a non-founder';
   if (ending.signatures.length < run.invitationSignatures)
     return `end of the run with ${ending.signatures.length} of ${run.invitationSignatures} signatures`;
   return ending.signatures.every((signed) => isSignedEnding(ending, signed, rules))
     ? undefined
-    : 'end of the run with a wrong signature';
+    : 'end of the run with an invalid signature';
 }

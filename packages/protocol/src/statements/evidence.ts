@@ -150,10 +150,10 @@ export function checkEvidence(
   rules: Pick<Rules, 'runDigest' | 'verify'>,
 ): string | undefined {
   if (!equals(run, rules.runDigest)) return 'evidence of another run';
-  if (rekey && rekey.peer !== peer) return 'evidence with a key of somebody else';
+  if (rekey && rekey.peer !== peer) return 'evidence with a key of another peer';
   const problem = rekey && checkRequest(rekey, rules);
   if (problem) return `evidence with a ${problem}`;
   const key = rekey?.key ?? peer;
   const holds = [first, second].every(({ signed, signature }) => rules.verify(key, signed, signature));
-  return holds ? undefined : 'evidence with a wrong signature';
+  return holds ? undefined : 'evidence with an invalid signature';
 }

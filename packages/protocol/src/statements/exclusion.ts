@@ -126,10 +126,10 @@ export class Exclusions {
   #problemOf({ signature, ...terms }: Exclusion): string | undefined {
     const { founders } = this.#init.run;
     if (this.#digest.some((byte, index) => byte !== terms.run[index])) return 'from another run';
-    if (!founders.includes(terms.founder)) return 'by somebody who is no founder';
+    if (!founders.includes(terms.founder)) return 'by a non-founder';
     if (founders.includes(terms.peer)) return 'of a founder';
     return this.#init.verify(terms.founder, signedBytes('exclusion', terms), signature)
       ? undefined
-      : 'with a wrong signature';
+      : 'with an invalid signature';
   }
 }

@@ -109,13 +109,13 @@ export function checkInvitation(
   verify: (signer: PeerId, bytes: Uint8Array, signature: Uint8Array) => boolean,
 ): string | undefined {
   if (runDigest(runId).some((byte, index) => byte !== invitation.run[index]))
-    return 'invitation to another run';
+    return 'invitation for another run';
   if (invitation.signatures.some(({ founder }) => !run.founders.includes(founder)))
-    return 'invitation signed by somebody who is no founder';
+    return 'invitation signed by a non-founder';
   if (invitation.signatures.length < run.invitationSignatures)
     return `invitation with ${invitation.signatures.length} of ${run.invitationSignatures} signatures`;
   const message = termsBytes(invitation);
   return invitation.signatures.every(({ founder, signature }) => verify(founder, message, signature))
     ? undefined
-    : 'invitation with a wrong signature';
+    : 'invitation with an invalid signature';
 }

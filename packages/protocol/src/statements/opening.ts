@@ -133,7 +133,7 @@ export function mergeSignatures(opening: Opening, more: Opening['signatures']): 
 
 /** Reads an opening's structure; nothing is verified. Throws `ProtocolError` `bad-opening`. */
 export const parseOpening = (bytes: Uint8Array): Opening =>
-  reading('opening', 'bad-opening', () => readOpening(decodeCbor(bytes)));
+  reading('recovery statement', 'bad-opening', () => readOpening(decodeCbor(bytes)));
 
 const openingKeys = [
   'run',
@@ -210,17 +210,18 @@ export function forgedOpening(
 ): string | undefined {
   const { run, runDigest: digest, verify } = rules;
   const { authority, listed, rekeys, signatures } = opening;
-  if (!equals(opening.run, digest)) return 'opening of another run';
+  if (!equals(opening.run, digest)) return 'recovery statement for another run';
   if (authority === 'survivors' && (run.quorum !== 'crash' || run.membership.stallMs === 0))
-    return 'opening by survivors in a run that has none';
-  if (authority === 'survivors' && listed.length < 2) return 'opening by a single survivor';
+    return 'recovery statement by survivors in a run that does not allow it';
+  if (authority === 'survivors' && listed.length < 2) return 'recovery statement by a single survivor';
   const signers = authority === 'founders' ? openersOf(run) : listed;
-  if (signatures.some(({ peer }) => !signers.includes(peer))) return 'opening signed by nobody whom it needs';
+  if (signatures.some(({ peer }) => !signers.includes(peer)))
+    return 'recovery statement with an unauthorized signer';
   for (const rekey of rekeys) {
     const problem = checkRequest(rekey, rules);
-    if (problem) return `opening with a ${problem}`;
+    if (problem) return `recovery statement with a ${problem}`;
   }
-  return areSignaturesGood(opening, verify) ? undefined : 'opening with a wrong signature';
+  return areSignaturesGood(opening, verify) ? undefined : 'recovery statement with an invalid signature';
 }
 
 /** Whether each of those who signed an opening has done so; whether it was theirs to sign only the run tells. */
@@ -232,7 +233,7 @@ export function areSignaturesGood(opening: Opening, verify: Rules['verify']): bo
 /** Why a renewal in an opening does not follow the key that these members have. */
 export function staleRekeyIn({ rekeys }: Opening, state: Pick<LedgerState, 'members'>): string | undefined {
   const stale = rekeys.map((rekey) => staleRequest(rekey, state)).find((problem) => problem !== undefined);
-  return stale && `opening with a ${stale}`;
+  return stale && `recovery statement with a ${stale}`;
 }
 
 /** Members as the renewals in an opening make them. */

@@ -177,13 +177,14 @@ export class ReleasedStates {
   #problemOf({ signature, ...terms }: SignedRelease): string | undefined {
     const { founders, evaluation } = this.#init.run;
     if (this.#digest.some((byte, index) => byte !== terms.run[index])) return 'from another run';
-    if (!founders.includes(terms.founder)) return 'by somebody who is no founder';
-    if (terms.values.length !== evaluation?.sets.length) return 'with results that the run does not ask for';
+    if (!founders.includes(terms.founder)) return 'by a non-founder';
+    if (terms.values.length !== evaluation?.sets.length)
+      return 'with results that do not match the evaluation settings of the run';
     const hasBeyond = nameResults(this.#init.run, terms.values).some(({ isBeyond }) => isBeyond);
     if (terms.state === 'released' && hasBeyond && terms.reviewed === '')
-      return 'of results beyond a limit that no founder has looked at';
+      return 'with results beyond a limit and no review by a founder';
     return this.#init.verify(terms.founder, signedBytes('release', terms), signature)
       ? undefined
-      : 'with a wrong signature';
+      : 'with an invalid signature';
   }
 }

@@ -80,7 +80,7 @@ export function parseRequest(bytes: Uint8Array): RosterRequest {
 export function parseRekey(bytes: Uint8Array): RekeyRequest {
   const request = parseRequest(bytes);
   if (request.kind === 'rekey') return request;
-  throw new ProtocolError('request: expected a new key, got a wish to leave', { code: 'bad-message' });
+  throw new ProtocolError('request: expected a new key, got a leave request', { code: 'bad-message' });
 }
 
 /** Why a request comes too early, too late or from nobody; signatures are not looked at. */
@@ -89,9 +89,9 @@ export function staleRequest(
   state: Pick<LedgerState, 'members'>,
 ): string | undefined {
   const member = memberOf(state, request.peer);
-  if (!member) return `${request.kind} of somebody who is no member`;
+  if (!member) return `${request.kind} of a non-member`;
   if (request.since !== member.since)
-    return `${request.kind} of a member since ${request.since}, it is one since ${member.since}`;
+    return `${request.kind} for an admission at height ${request.since}, but the member was admitted at ${member.since}`;
   return request.kind === 'rekey' && request.renewed !== member.renewed + 1
     ? `rekey number ${request.renewed}, expected ${member.renewed + 1}`
     : undefined;
@@ -108,7 +108,7 @@ export function checkRequest(
     signature: Uint8Array;
   };
   if (!equals(request.run, runDigest)) return `${kind} of another run`;
-  if (!verify(peer, signedBytes(kind, body), signature)) return `${kind} with a wrong signature`;
+  if (!verify(peer, signedBytes(kind, body), signature)) return `${kind} with an invalid signature`;
   if (kind === 'leave') return undefined;
   const { proof, ...terms } = body;
   return verify(request.key, signedBytes('rekey-proof', terms), proof)

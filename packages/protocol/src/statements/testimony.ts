@@ -97,5 +97,7 @@ export function problemOfTestimony(
   if (!results) return undefined;
   const isAsked =
     evaluation?.sets.length === results.values.length && results.height % evaluation.every === 0;
-  return isAsked ? undefined : 'contribution with results that the run does not ask for';
+  return isAsked
+    ? undefined
+    : 'contribution with results that do not match the evaluation settings of the run';
 }

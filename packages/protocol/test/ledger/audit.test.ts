@@ -91,7 +91,7 @@ describe('createAudit', () => {
 
   test('finds a missing entry, two in the wrong order, and one of another run', () => {
     const without = faultOf(entries.filter((_, index) => index !== 6));
-    assert.deepEqual(without, { height: 7, reason: 'expected block 7, found block 8' });
+    assert.deepEqual(without, { height: 7, reason: 'block 7 is missing, and block 8 is in its place' });
     const swapped = [...entries];
     [swapped[3], swapped[4]] = [swapped[4] as Uint8Array, swapped[3] as Uint8Array];
     assert.equal(faultOf(swapped)?.height, 4);
@@ -119,7 +119,7 @@ describe('createAudit', () => {
     const byOthers = forgeEntry(ledger, entry, [0, 1, 2], {}, strangers);
     assert.deepEqual(faultOf(withEntry(3, byOthers)), {
       height: 3,
-      reason: 'certificate with a wrong signature',
+      reason: 'certificate with an invalid signature',
     });
     const certificate = (decodeCbor(entries[1] as Uint8Array) as { certificate: unknown }).certificate;
     const foreign = faultOf(
@@ -158,7 +158,7 @@ describe('createAudit', () => {
     const fault = faultOf(withEntry(3, block));
     assert.deepEqual(
       [fault?.height, fault?.reason],
-      [3, `contribution of ${contribution.author} with a wrong signature`],
+      [3, `contribution of ${contribution.author} with an invalid signature`],
     );
   });
 
@@ -174,7 +174,7 @@ describe('createAudit', () => {
     }));
     assert.deepEqual(faultOf(withEntry(10, forged)), {
       height: 10,
-      reason: 'block 11, which is certified, follows another block',
+      reason: 'certified block 11 has a different parent',
     });
   });
 
@@ -264,7 +264,7 @@ describe('createAudit', () => {
       );
       assert.deepEqual(late.fault, {
         height: height + 1,
-        reason: `expected block ${height + 1}, found block ${height + 2}`,
+        reason: `block ${height + 1} is missing, and block ${height + 2} is in its place`,
       });
     }
   });

@@ -76,7 +76,7 @@ test('openCheckpoint refuses what does not follow from the pinned block', () => 
       /not that/,
     ],
     ['no state', () => open(bus, checkpoint, { state: new Uint8Array() }), /state/],
-    ['rubbish', () => open(bus, checkpoint, { state: Uint8Array.of(1, 2, 3) }), /checkpoint/],
+    ['rubbish', () => open(bus, checkpoint, { state: Uint8Array.of(1, 2, 3) }), /trusted block/],
     ['a state with more', () => open(bus, checkpoint, { state: encodeCbor({ ...other, more: 1 }) }), /state/],
     ['too few entries', () => open(bus, checkpoint, { entries: entries.slice(0, 2) }), /expected entries/],
     [
@@ -98,7 +98,7 @@ test('openCheckpoint refuses what does not follow from the pinned block', () => 
             if (certificate) entry.certificate = { ...certificate, opened: checkpoint.block };
           }),
         }),
-      /wrong signature/,
+      /invalid signature/,
     ],
   ];
   for (const [name, act, message] of refused)

@@ -133,12 +133,12 @@ describe('checkShareProof', () => {
     for (const key of ['tokens', 'peers'])
       assert.match(
         refusal(change(proof, { newest: changeStep(newest, key, more) })).message,
-        /state root does not show/,
+        /state root does not prove/,
       );
     for (const key of ['members', 'voters']) {
       const [first, ...others] = epochs;
       const forged = [changeStep(first as Uint8Array, key, more), ...others];
-      assert.match(refusal(change(proof, { epochs: forged })).message, /state root does not show/);
+      assert.match(refusal(change(proof, { epochs: forged })).message, /state root does not prove/);
     }
     const swapped = changeStep(newest, 'peers', () => (decodeCbor(newest) as { tokens: unknown }).tokens);
     assert.equal(refusal(change(proof, { newest: swapped })).code, 'bad-proof');
@@ -179,7 +179,7 @@ describe('checkShareProof', () => {
     const few = reopenLedger(ledger, 3, [peers[0], peers[1]], run.founders.slice(0, 2));
     const prover = createShareProver({ run, runId }, { ...components });
     const faults = few.map((entry) => prover.take(entry)).filter((fault) => fault !== undefined);
-    assert.deepEqual(faults[0], { height: 4, reason: 'opening that lacks 1 signatures' });
+    assert.deepEqual(faults[0], { height: 4, reason: 'recovery statement that lacks 1 signatures' });
   });
 
   test('refuses the share of a peer that the ledger does not know', () => {
@@ -226,7 +226,10 @@ describe('createShareProver', () => {
     const prover = createShareProver({ run, runId }, components);
     prover.take(entries[0] as Uint8Array);
     const bare = changeEntry(entries[2] as Uint8Array, () => ({}));
-    assert.deepEqual(prover.take(bare), { height: 2, reason: 'expected block 2, found block 3' });
+    assert.deepEqual(prover.take(bare), {
+      height: 2,
+      reason: 'block 2 is missing, and block 3 is in its place',
+    });
   });
 
   test('proves up to the newest block with a certificate', () => {

@@ -90,7 +90,7 @@ describe('an opening with new vote keys', () => {
       { peer: (keys[0] as Key).peer, components: other.components },
       newKeys[0] as Key,
     );
-    assert.match(problemOf(survivors(3, [forged])) ?? '', /rekey with a wrong signature/);
+    assert.match(problemOf(survivors(3, [forged])) ?? '', /rekey with an invalid signature/);
   });
 
   test('has another name than one without, and its signatures hold for it alone', () => {
@@ -98,7 +98,7 @@ describe('an opening with new vote keys', () => {
     const { signatures } = parseOpening(plain);
     const withKey = { ...survivors(2, rekeys(1)), signatures };
     assert.equal(problemOf(parseOpening(plain)), undefined);
-    assert.match(problemOf(withKey) ?? '', /wrong signature/);
+    assert.match(problemOf(withKey) ?? '', /invalid signature/);
   });
 });
 
@@ -249,7 +249,7 @@ test('one of two founders goes on with the spare key, and the other one comes ba
   const { height } = a.replica.view.final;
   for (const signers of [[a.key], [spare]]) open(a, signers);
   assert.equal(a.replica.view.final.height, height, 'neither goes on alone');
-  assert.throws(() => open(a, [a.key, createKey(91)]), /signed by nobody whom it needs/);
+  assert.throws(() => open(a, [a.key, createKey(91)]), /with an unauthorized signer/);
   open(a, [a.key, spare]);
   assert.equal(a.replica.view.final.height, height + 2);
   meet();

@@ -216,7 +216,7 @@ test('an opening by founders is refused when one of them signed nothing, or in a
   const forged = parseOpening(bytes);
   const wrong = forged.signatures.map((entry) => ({ ...entry, signature: new Uint8Array(64) }));
   const opening = encodeOpening({ ...forged, signatures: wrong });
-  assert.throws(() => a.handle({ kind: 'opening', opening }), /wrong signature/);
+  assert.throws(() => a.handle({ kind: 'opening', opening }), /invalid signature/);
 });
 
 /** Four to seven members and a guest, who may go on without a quorum after 20 s. */

@@ -51,7 +51,8 @@ test('a run that asks for privacy certifies the work of those who promise as muc
 
 test('a contribution counts in a run with privacy if it claims what is asked for (R75)', () => {
   const asked = { epsilon: 8, delta: 1e-6 };
-  const refuses = /^reject: contribution that does not promise epsilon=8,delta=1e-6.* \(R75\)$/;
+  const refuses =
+    /^reject: contribution whose privacy guarantee does not meet epsilon=8,delta=1e-6.* \(R75\)$/;
   assert.equal(judge(privateBus(asked), claim), 'accept');
   assert.equal(judge(privateBus({ ...asked, unit: 'document' }), claim), 'accept');
   assert.equal(judge(privateBus(null), claim), 'accept');
@@ -63,10 +64,10 @@ test('a contribution counts in a run with privacy if it claims what is asked for
     [{ ...asked, unit: 'patient' }, claim],
   ] as const)
     assert.match(judge(privateBus(wanted), said), refuses);
-  assert.match(judge(privateBus(asked), undefined), /^reject: .*does not say what it promises/);
-  assert.match(judge(privateBus(null), undefined), /^reject: .*does not say what it promises/);
-  assert.match(judge(createBus({ members: 3 }), claim), /^reject: .*without them \(R75\)$/);
-  assert.match(judge(createBus({ members: 3 }), null), /^reject: .*without them \(R75\)$/);
+  assert.match(judge(privateBus(asked), undefined), /^reject: .*without a privacy claim/);
+  assert.match(judge(privateBus(null), undefined), /^reject: .*without a privacy claim/);
+  assert.match(judge(createBus({ members: 3 }), claim), /^reject: .*without differential privacy \(R75\)$/);
+  assert.match(judge(createBus({ members: 3 }), null), /^reject: .*without differential privacy \(R75\)$/);
   assert.equal(judge(createBus({ members: 3 }), undefined), 'accept');
 });
 
@@ -103,8 +104,8 @@ test('no block may have a contribution without the claim that the run asks for (
     return checkContribution(run, genesis, contribution);
   };
   assert.equal(problemOf(claim), undefined);
-  assert.match(problemOf(null) ?? '', /does not promise/);
-  assert.match(problemOf({ ...claim, epsilon: 9 }) ?? '', /does not promise/);
+  assert.match(problemOf(null) ?? '', /guarantee does not meet/);
+  assert.match(problemOf({ ...claim, epsilon: 9 }) ?? '', /guarantee does not meet/);
 });
 
 test('the largest contribution with a claim fits its bound', () => {

@@ -211,7 +211,7 @@ test('checkChanges convicts a member once, and admits it never again (G5)', () =
   );
   assert.deepEqual(after.voters, [bob.peer]);
   assert.equal(after.epoch, 1);
-  assert.match(checkChanges([convict], rules, after, 2) ?? '', /no member/);
+  assert.match(checkChanges([convict], rules, after, 2) ?? '', /non-member/);
   const terms = createInvitation({ runId, guest: alice.peer, role: 'member', expires: 9, uses: 1 });
   const invitation = changeOf('admit', signInvitation(terms, bob.peer, bob.components.sign));
   assert.match(checkChanges([invitation], rules, after, 2) ?? '', /convicted/);

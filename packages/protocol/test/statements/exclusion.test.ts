@@ -35,8 +35,8 @@ const refused = (words: string) => (error: unknown) =>
 test('Exclusions.take believes founders of this run only, and of nobody but them', () => {
   const exclusions = new Exclusions({ run, runId, verify });
   const bad: [Uint8Array, string][] = [
-    [statement('excluded', 1, other), 'no founder'],
-    [statement('excluded', 1, first, {}, second), 'wrong signature'],
+    [statement('excluded', 1, other), 'non-founder'],
+    [statement('excluded', 1, first, {}, second), 'invalid signature'],
     [statement('excluded', 1, first, { run: new Uint8Array(32) }), 'another run'],
     [statement('excluded', 1, first, { peer: second.peer }), 'of a founder'],
     [statement('excluded', 0), 'number'],

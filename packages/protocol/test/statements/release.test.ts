@@ -38,11 +38,11 @@ const statement = (changes: Partial<ReleaseTerms> = {}, founder: Key = first, si
 test('R133: ReleasedStates.take believes founders only, about evaluated states and results that they have looked at', () => {
   const releases = new ReleasedStates({ run, runId, verify });
   const bad: [Uint8Array, RegExp][] = [
-    [statement({}, other), /no founder/],
-    [statement({}, first, second), /wrong signature/],
+    [statement({}, other), /non-founder/],
+    [statement({}, first, second), /invalid signature/],
     [statement({ run: new Uint8Array(32) }), /another run/],
-    [statement({ values: [1, 2] }), /does not ask for/],
-    [statement({ values: [899_999] }), /no founder has looked at/],
+    [statement({ values: [1, 2] }), /do not match the evaluation settings/],
+    [statement({ values: [899_999] }), /no review by a founder/],
     [statement({ note: 'é'.repeat(201) }), /note: expected a text of at most 400 bytes/],
     [encodeCbor({}), /expected a map/],
   ];
@@ -52,7 +52,10 @@ test('R133: ReleasedStates.take believes founders only, about evaluated states a
   assert.equal(releases.take(statement({ values: [899_999], reviewed: 'a quote of a novel' })), true);
   const old = createRun(founders);
   const ofOld = new ReleasedStates({ run: old, runId: runIdOf(old), verify });
-  assert.throws(() => ofOld.take(statement({ run: runDigest(runIdOf(old)) })), /does not ask for/);
+  assert.throws(
+    () => ofOld.take(statement({ run: runDigest(runIdOf(old)) })),
+    /do not match the evaluation settings/,
+  );
 });
 
 test('R134: ReleasedStates come to the same whatever the order: enough founders must say the same of a state', () => {

@@ -40,8 +40,14 @@ test('a contribution says in format 5, and only there, what the run asks for (R7
     { height: 12, values: [5] },
     { height: 16, values: [5, 6] },
   ])
-    assert.match(judge(openBus({ evaluation }), { ...silent, results }), /does not ask for \(R76\)$/);
-  assert.match(judge(openBus(), { ...silent, results: { height: 8, values: [5] } }), /does not ask for/);
+    assert.match(
+      judge(openBus({ evaluation }), { ...silent, results }),
+      /do not match the evaluation settings of the run \(R76\)$/,
+    );
+  assert.match(
+    judge(openBus(), { ...silent, results: { height: 8, values: [5] } }),
+    /do not match the evaluation settings/,
+  );
 });
 
 test('a testimony with other keys or bounds is no statement (R2)', () => {

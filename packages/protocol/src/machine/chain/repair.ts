@@ -79,7 +79,7 @@ export function resumeFrom(machine: Machine, entries: readonly LedgerEntry[]): v
   }
   if (chain.at(-1)?.block.height !== last)
     throw new ProtocolError(
-      `expected the stored ledger up to ${last}, got it up to ${chain.at(-1)?.block.height}`,
+      `the stored ledger ends at block ${chain.at(-1)?.block.height} instead of ${last}`,
       {
         code: 'bad-start',
         height: last,

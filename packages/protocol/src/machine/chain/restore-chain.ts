@@ -85,7 +85,7 @@ export function placeEngine(machine: Machine, chain: readonly BlockRecord[], eve
   while (stack.length > 0 && !isKnown((stack.at(-1) as { block: BlockId }).block)) {
     const { block, height } = stack.pop() as { block: BlockId; height: number };
     if (stack.length === 0 && (event.undoable?.length ?? 0) === 0)
-      throw new ProtocolError(`the engine stands at the unknown block ${block} of height ${height}`, {
+      throw new ProtocolError(`the engine is at the unknown block ${block} of height ${height}`, {
         code: 'bad-start',
         height,
       });

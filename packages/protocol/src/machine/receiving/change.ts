@@ -12,7 +12,7 @@ function judgeChange(machine: Machine, change: Change, bytes: Uint8Array): Judge
   if (knowsChange(machine, change)) return ignore('R61', `known ${change.kind}`);
   const forged = forgedChange(change, machine.rules);
   if (forged) return reject('R62', forged);
-  return noteChange(machine, change, bytes) ? accept : ignore('R63', 'too many changes of the roster');
+  return noteChange(machine, change, bytes) ? accept : ignore('R63', 'too many pending membership changes');
 }
 
 export const judgeInvitation = (

@@ -13,7 +13,7 @@ export function lookForConflict(
   const rival = contradicted(machine, statement);
   if (!rival) return undefined;
   if (!isSigned(machine, statement, rival.key))
-    return reject(rule, `${statement.kind} with a wrong signature`);
+    return reject(rule, `${statement.kind} with an invalid signature`);
   accuseOf(machine, statement, rival);
   return undefined;
 }

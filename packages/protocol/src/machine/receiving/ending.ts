@@ -10,11 +10,11 @@ export function judgeEnding(
   { ending, bytes }: Extract<Statement, { kind: 'ending' }>,
 ): Judgement {
   const { rules } = machine;
-  if (!rules.run.founders.includes(ending.founder))
-    return reject('R64', 'end of the run by somebody who is no founder');
+  if (!rules.run.founders.includes(ending.founder)) return reject('R64', 'end of the run by a non-founder');
   const stale = stalenessOfEnding(machine, ending);
   if (stale) return ignore('R65', stale);
-  if (!isSignedEnding(ending, ending, rules)) return reject('R66', 'end of the run with a wrong signature');
+  if (!isSignedEnding(ending, ending, rules))
+    return reject('R66', 'end of the run with an invalid signature');
   noteEnding(machine, ending, bytes);
   const { founder, rounds } = ending;
   if (!agreedEnd(machine)) report(machine, { kind: 'end-wanted', founder, rounds });

@@ -12,8 +12,7 @@ export function judgeEvidence(
 ): Judgement {
   const { peer } = evidence;
   if (isAccused(machine, peer)) return ignore('R70', 'known evidence');
-  if (!memberOf(tipOf(machine).state, peer))
-    return ignore('R71', 'evidence against somebody who is not a member');
+  if (!memberOf(tipOf(machine).state, peer)) return ignore('R71', 'evidence against a non-member');
   const problem = checkEvidence(evidence, machine.rules);
   if (problem) return reject('R72', problem);
   keepEvidence(machine, evidence);

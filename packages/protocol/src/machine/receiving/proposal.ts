@@ -28,7 +28,7 @@ export function judgeProposal(
   const { notarized, proposal: known } = machine.votes.views.get(proposal.view) ?? {};
   const isChosen = notarized?.block === proposal.block && known?.proposal.block !== proposal.block;
   if (known && !isChosen) return ignore('R35', 'second proposal of a view');
-  if (!isSigned(machine, statement)) return reject('R36', 'proposal with a wrong signature');
+  if (!isSigned(machine, statement)) return reject('R36', 'proposal with an invalid signature');
   if (!known) noteProposal(machine, proposal);
   keepProposed(machine, proposal, bytes);
   return accept;

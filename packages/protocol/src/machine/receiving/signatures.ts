@@ -65,5 +65,5 @@ export function problemOfSignature(
   if (!mayCheck(machine, kind, signer)) return ignore(budgetRule, `${kind} beyond the budget of its sender`);
   const isGood = isSigned(machine, statement);
   chargeCheck(machine, kind, signer, isGood);
-  return isGood ? undefined : reject(signatureRule, `${kind} with a wrong signature`);
+  return isGood ? undefined : reject(signatureRule, `${kind} with an invalid signature`);
 }

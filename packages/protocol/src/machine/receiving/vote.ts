@@ -20,10 +20,10 @@ export function judgeVote(machine: Machine, statement: VoteStatement): Judgement
   if (!isSameEpoch(vote, epochIdOf(machine))) return ofOtherEpoch(machine, vote, statement, 'R41');
   const late = isLateVote(machine, vote);
   if (!late && !isOpenView(machine, vote.view)) return ignore('R42', `vote of view ${vote.view}`);
-  if (!votersOf(machine).includes(vote.voter)) return reject('R43', 'vote by somebody who is not a voter');
+  if (!votersOf(machine).includes(vote.voter)) return reject('R43', 'vote by a non-voter');
   if (vote.voter === machine.init.self) return judgeOwnVote(machine, statement);
   if (machine.votes.views.get(vote.view)?.[vote.choice].has(vote.voter)) return ignore('R46', 'known vote');
-  if (!isSigned(machine, statement)) return reject('R47', 'vote with a wrong signature');
+  if (!isSigned(machine, statement)) return reject('R47', 'vote with an invalid signature');
   if (late) {
     noteVoter(machine, vote);
     return accept;
@@ -37,7 +37,7 @@ export function judgeVote(machine: Machine, statement: VoteStatement): Judgement
 /** A vote in our name may tell that we have forgotten it. One that no key of ours has signed is a forgery. */
 function judgeOwnVote(machine: Machine, statement: VoteStatement): Judgement {
   if (!isSigned(machine, statement, ownVoteKey(machine).key) && !isSigned(machine, statement))
-    return reject('R44', 'vote with a wrong signature');
+    return reject('R44', 'vote with an invalid signature');
   noticeOwn(machine, statement);
   return ignore('R45', 'own vote');
 }

@@ -91,7 +91,7 @@ function resolve(machine: Machine, slot: NonNullable<ViewSlot['proposal']>): boo
   }
   const announcements = announcementsOf(machine, proposal);
   if (!announcements && machine.votes.lists.has(header.list))
-    slot.problem = 'block whose list lacks what it names';
+    slot.problem = 'block whose contribution list does not match the proposal';
   if (!announcements) return slot.problem !== undefined;
   const built = buildRecord(
     machine.rules,

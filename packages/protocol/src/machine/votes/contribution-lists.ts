@@ -16,7 +16,7 @@ export function keepList(machine: Machine, blob: Cid, bytes: Uint8Array): void {
   const announcements = list.map((item: Uint8Array) => {
     const statement = decodeAnnouncement(item, runDigest, hash);
     if (!machine.rules.verify(statement.signer, statement.signed, statement.signature))
-      throw new ProtocolError('list: contribution with a wrong signature', { code: 'bad-message' });
+      throw new ProtocolError('list: contribution with an invalid signature', { code: 'bad-message' });
     return { contribution: statement.contribution, bytes: item };
   });
   writable(machine).lists.set(blob, announcements);

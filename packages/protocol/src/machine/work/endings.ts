@@ -17,7 +17,7 @@ export function stalenessOfEnding(machine: Machine, ending: Ending): string | un
   const { state, block } = tipOf(machine);
   const known = machine.work.endings.get(ending.founder)?.ending.number ?? 0;
   return ending.number <= known
-    ? `end number ${ending.number} of a founder that has said number ${known}`
+    ? `end number ${ending.number} of a founder that already sent number ${known}`
     : staleEnding(ending, machine.rules, state, block.height + 1);
 }
 

@@ -27,8 +27,11 @@ export function takeInvited(machine: Machine, bytes: Uint8Array): void {
   const { run, runId, verify } = machine.rules;
   const problem =
     checkInvitation(invitation, run, runId, verify) ??
-    (invitation.guest === machine.init.self ? undefined : 'invitation of another peer');
-  if (problem) throw new ProtocolError(`invitation: ${problem}`, { code: 'bad-invitation' });
+    (invitation.guest === machine.init.self ? undefined : 'invitation for another peer');
+  if (problem)
+    throw new ProtocolError(`Cannot use the invitation: it is an ${problem}. Ask a founder for a new one.`, {
+      code: 'bad-invitation',
+    });
   const statement = encodeInvitationStatement(invitation);
   writable(machine).gone = false;
   writable(machine).invitation = statement;

@@ -66,9 +66,9 @@ function loserTo(machine: Machine, author: PeerId): PeerId | undefined {
 export function lacksRoom(machine: Machine, { author, sequence }: Contribution): string | undefined {
   const entries = entriesOf(machine, author);
   if (entries.length >= contributionsPerAuthorMax && (entries[0]?.contribution.sequence ?? 0) >= sequence)
-    return 'contribution older than those we have';
+    return 'contribution older than those in the pool';
   if (entries.length > 0 || classOf(machine, author) === 'member') return undefined;
-  return loserTo(machine, author) === author ? 'no place for one more guest' : undefined;
+  return loserTo(machine, author) === author ? 'no pool slot for another guest' : undefined;
 }
 
 /** Gives an author that does not lack room its place. */

@@ -157,8 +157,8 @@ test('receiveMessage rejects signatures by somebody else', () => {
   const bus = createBus({ members: 4 });
   const [peer, author] = bus.peers as [BusPeer, BusPeer];
   const forger = createKey(40);
-  assert.match(judge(peer, announce(bus, author.key, {}, forger)).reason, /wrong signature/);
-  assert.match(judge(peer, vote(bus, author.key, 'skip', {}, forger)).reason, /wrong signature/);
+  assert.match(judge(peer, announce(bus, author.key, {}, forger)).reason, /invalid signature/);
+  assert.match(judge(peer, vote(bus, author.key, 'skip', {}, forger)).reason, /invalid signature/);
 });
 
 test('receiveMessage rejects votes of strangers and ignores those of other views and epochs', () => {
@@ -206,7 +206,7 @@ test('receiveMessage rejects certificates that are forged or too small', () => {
   };
   assert.match(judge(peer, sign([0, 1], 'notarize')).reason, /2 signatures, expected 3/);
   const strangers = [0, 1, 2, 3].map((index) => createKey(60 + index));
-  assert.match(judge(peer, sign([0, 1, 2], 'notarize', strangers)).reason, /wrong signature/);
+  assert.match(judge(peer, sign([0, 1, 2], 'notarize', strangers)).reason, /invalid signature/);
   assert.equal(judge(peer, sign([0, 1, 2], 'finalize', strangers)).verdict, 'reject');
   assert.equal(judge(peer, sign([0, 1, 2], 'notarize')).verdict, 'accept');
 });

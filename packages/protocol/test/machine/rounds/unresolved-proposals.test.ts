@@ -101,7 +101,7 @@ function createDeceived() {
   return { bus, victim, liar, propose, fetches, problems };
 }
 
-const lacking = 'block whose list lacks what it names';
+const lacking = 'block whose contribution list does not match the proposal';
 
 test('resolveProposals fetches the list of a proposal once that names what it lacks (G6)', () => {
   const { bus, victim, liar, propose, fetches, problems } = createDeceived();
