@@ -13,9 +13,9 @@ export interface DrawOptions {
 
 /** Characters and their meaning; what comes first hides what comes later in the same piece of time. */
 const signs: readonly (readonly [Mark, string, string])[] = [
-  ['vanish', '†', 'gone for good'],
+  ['vanish', '†', 'fails permanently'],
   ['stop', 'x', 'stops'],
-  ['restore', 'b', 'back from a backup'],
+  ['restore', 'b', 'restored from a backup'],
   ['start', '^', 'starts'],
   ['install', 'i', 'installs a state'],
   ['admitted', 'a', 'a guest is admitted'],
@@ -27,7 +27,7 @@ const signs: readonly (readonly [Mark, string, string])[] = [
   ['notarize', 'n', 'votes notarize'],
   ['contribute', 'c', 'announces a delta'],
   ['apply', '+', 'applies a block'],
-  ['pause', 'z', 'stands still'],
+  ['pause', 'z', 'suspended'],
 ];
 const rankOf = new Map(signs.map(([mark], rank) => [mark, rank]));
 
@@ -148,7 +148,7 @@ function legendLines(outcome: Outcome, width: number): string[] {
   const words = [
     ...signs.filter(([mark]) => used.has(mark)).map(([, sign, meaning]) => `${sign} ${meaning}`),
     '· runs',
-    ...(used.has('pause') ? ['~ stands still'] : []),
+    ...(used.has('pause') ? ['~ suspended'] : []),
   ];
   const lines: string[] = [];
   for (const word of words) {
@@ -168,6 +168,6 @@ export function draw(outcome: Outcome, { width = widthDefault }: DrawOptions = {
   return [
     ...panels.flatMap((panel) => [...panelLines(panel, outcome), '']),
     ...legendLines(outcome, width),
-    `one character is ${first.bucketMs} ms; what is listed first hides the rest`,
+    `one character is ${first.bucketMs} ms; earlier symbols hide later ones`,
   ].join('\n');
 }

@@ -112,7 +112,7 @@ export function createConvictionWatch(
     weigh(convicted, finalHeight) {
       for (const [liar, { height, peer, place }] of firstDue)
         if (!convicted.has(liar) && height + roundsToConvict <= finalHeight)
-          complain(`G5: ${liar} contradicts itself before peer ${peer} in ${place} and is not convicted`);
+          complain(`G5: ${liar} equivocates in view of peer ${peer} in ${place} and is not convicted`);
     },
     get due() {
       return new Set(firstDue.keys());

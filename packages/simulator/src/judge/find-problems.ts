@@ -33,7 +33,7 @@ export function findProblems(
   const [, distance] = outcome.distance;
   if (distanceMax !== undefined && distance > distanceMax)
     problems.push(
-      `G3: expected θ within ${distanceMax} of what honest peers train, got ${distance.toFixed(4)}`,
+      `G3: expected θ within ${distanceMax} of the target of honest peers, got ${distance.toFixed(4)}`,
     );
   const { commitMs } = outcome;
   const median = quantile(commitMs, 0.5);

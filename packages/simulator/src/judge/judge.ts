@@ -109,11 +109,11 @@ export function createJudge(
       if (report.kind === 'recovery') count(`recovery ${report.state}`);
       if (report.kind === 'recovery' && report.state === 'opened') work.book.enter(id, report.listed[0]);
       if (report.kind === 'forgotten' && restores === 0)
-        complain(`G8: peer ${index} has forgotten what it signed, and its disk was never put back`);
+        complain(`G8: peer ${index} reports forgotten votes, but was never restored from a backup`);
       const said = report as { readonly kind: string; readonly peer?: PeerId };
       if (said.kind !== 'convicted' || !said.peer) return;
       convicted.set(said.peer, (convicted.get(said.peer) ?? new Set()).add(index));
-      if (honest.has(said.peer)) complain(`G5: the honest ${said.peer} is convicted`);
+      if (honest.has(said.peer)) complain(`G5: the honest peer ${said.peer} is convicted`);
     },
     settled(peer, block, rosterSize) {
       watchBlock(peer, block);

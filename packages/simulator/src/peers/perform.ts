@@ -165,7 +165,7 @@ function watchDeltas({ reader, judge }: Life['setting'], { disk, index }: SimPee
     const bytes = disk.blobs.get(blob)?.bytes;
     if (bytes && !reader.isValid(blob, bytes, { author, base, norm }))
       judge.complain(
-        `G4: peer ${index} certifies ${blob} at ${block.height}, which is not what it was announced as`,
+        `G4: peer ${index} certifies ${blob} at ${block.height}, which does not match its announcement`,
       );
   }
 }

@@ -30,11 +30,11 @@ const planOf = (name: AttackName, about: string): Plan => ({
 });
 
 export const attackPlans: readonly Plan[] = [
-  planOf('sign-flip', 'say the opposite of what they learned'),
-  planOf('minus-thousandfold', 'say a thousand times the opposite'),
+  planOf('sign-flip', 'send sign-flipped deltas'),
+  planOf('minus-thousandfold', 'send deltas scaled by -1,000'),
   planOf('constant-direction', 'pull all parameters the same way in every round'),
-  planOf('alie', 'hide a small push among what the others say'),
-  planOf('inner-product', "say the opposite of the others' mean"),
-  planOf('noise', 'say noise'),
-  planOf('huge', 'say the largest numbers there are'),
+  planOf('alie', 'hide a small bias in the honest variance (ALIE)'),
+  planOf('inner-product', 'send the negated mean of the other deltas'),
+  planOf('noise', 'send noise'),
+  planOf('huge', 'send the largest representable values'),
 ];

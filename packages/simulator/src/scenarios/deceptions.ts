@@ -39,21 +39,21 @@ const byOne: readonly Row[] = [
   ],
   [
     'two-proposals',
-    'half of the others get another proposal',
+    'a proposer equivocates: half of the peers get a different proposal',
     { kind: 'equivocate', what: 'proposal' },
     longer,
     convicted,
   ],
   [
     'two-notarizations',
-    'half of the others get a vote for another block',
+    'a voter equivocates: half of the peers get a vote for another block',
     { kind: 'equivocate', what: 'notarize' },
     longer,
     convicted,
   ],
   [
     'skip-and-finalize',
-    'half of the others get skip where the rest gets finalize',
+    'a voter equivocates: half of the peers get skip, the rest finalize',
     { kind: 'equivocate', what: 'finality' },
     longer,
     convicted,
@@ -80,7 +80,7 @@ const byOne: readonly Row[] = [
   ],
   [
     'wrong-execution',
-    'a lying engine: wrong parameters under a root that fits',
+    'a Byzantine engine produces wrong parameters with a matching root',
     { kind: 'rubbish', what: 'execution' },
     { snapshotEvery: 4 },
   ],
@@ -100,7 +100,7 @@ const byOne: readonly Row[] = [
   ],
   [
     'no-promise',
-    'a member promises nothing where the run asks for privacy',
+    'a member claims no privacy guarantee in a run that requires one',
     { kind: 'bad-delta', what: 'unclaimed' },
     { settings: { privacy: { asked: { epsilon: 8, delta: 1e-6 } } } },
   ],
@@ -108,48 +108,48 @@ const byOne: readonly Row[] = [
   ['spam', 'a member sends forty needless statements a second', { kind: 'spam', perSecond: 40 }],
   [
     'phantoms',
-    'free identities announce twenty deltas a second that nobody serves',
+    'Sybil identities announce twenty deltas a second that nobody serves',
     { kind: 'phantoms', perSecond: 20, identities: 40 },
   ],
   [
     'phantoms-drip',
-    'free identities announce twenty deltas a second and serve them slowly',
+    'Sybil identities announce twenty deltas a second and serve them slowly',
     { kind: 'phantoms', perSecond: 20, identities: 40, serves: { afterMs: 4_000 } },
   ],
   [
     'phantoms-for-one',
-    'free identities announce twenty deltas a second and serve one proposer',
+    'Sybil identities announce twenty deltas a second and serve one proposer',
     { kind: 'phantoms', perSecond: 20, identities: 40, serves: { only: 2 } },
   ],
   [
     'identity-flood',
-    'free identities announce two hundred deltas a second that nobody serves',
+    'Sybil identities announce two hundred deltas a second that nobody serves',
     { kind: 'phantoms', perSecond: 200, identities: 1_000 },
   ],
   [
     'forged-accusation',
-    'a member accuses others by votes that they never signed',
+    'a member accuses others with forged votes',
     { kind: 'accuse', what: 'forged', perSecond: 10 },
     {},
     nobody('forged'),
   ],
   [
     'replayed-accusation',
-    'a member accuses others by one vote twice, and by a notarization and a skip',
+    'a member accuses others with a duplicated vote, or a notarize and a skip',
     { kind: 'accuse', what: 'replayed', perSecond: 10 },
     slow,
     nobody('replayed'),
   ],
   [
     'cross-epoch-accusation',
-    'a member accuses others by votes of two epochs',
+    'a member accuses others with votes from two epochs',
     { kind: 'accuse', what: 'cross-epoch', perSecond: 10 },
     { rounds: 10, guests: [{ atMs: 800 }, { atMs: 2_500 }] },
     nobody('cross-epoch'),
   ],
-  ['replay', 'a member repeats what it heard long ago', { kind: 'replay', perSecond: 20 }],
+  ['replay', 'a member replays old messages', { kind: 'replay', perSecond: 20 }],
   ['blind-votes', 'a member votes for everything and claims to hold everything', { kind: 'vote-unseen' }],
-  ['false-heights', 'a member claims to be further than anybody', { kind: 'false-heights', by: 3 }],
+  ['false-heights', 'a member claims to be ahead of all others', { kind: 'false-heights', by: 3 }],
 ];
 
 const planOfRow = ([name, about, lie, changes, checks]: Row): Plan => ({
@@ -178,7 +178,7 @@ export const deceptions: readonly Plan[] = [
   },
   {
     name: 'two-liars-of-seven',
-    about: 'twins and a mute voter in a byzantine quorum of seven',
+    about: 'twins and a mute voter in a Byzantine quorum of seven',
     scenario: {
       ...seven,
       ...passedOn,

@@ -15,14 +15,14 @@ const wish = (atMs: number, rounds: number, ...founders: number[]): Fault => ({
 export const endings: readonly Plan[] = [
   {
     name: 'extended',
-    about: 'founders let the run go on before its end',
+    about: 'founders extend the run before it ends',
     scenario: { ...extended, faults: [wish(1_000, 10, 1, 2)] },
     seeds: { sample: 4, nightly: 60 },
     exercises: ['report end-moved'],
   },
   {
     name: 'extended-late',
-    about: 'the run ended long ago when founders let it go on; a guest comes then',
+    about: 'founders extend the run long after it ended; a guest then joins',
     scenario: { ...extended, guests: [{ atMs: 91_000 }], faults: [wish(90_000, 10, 0, 3)] },
     seeds: { sample: 4, nightly: 60 },
     exercises: ['report end-moved', 'report admitted'],
@@ -40,7 +40,7 @@ export const endings: readonly Plan[] = [
   },
   {
     name: 'extended-by-half',
-    about: 'half of the members are cut off when the run goes on, and come back',
+    about: 'half of the members are partitioned off during an extension, then return',
     scenario: {
       ...extended,
       members: 5,
@@ -55,7 +55,7 @@ export const endings: readonly Plan[] = [
   },
   {
     name: 'extended-in-crashes',
-    about: 'all members die again and again while the end moves twice',
+    about: 'all members crash repeatedly while the end moves twice',
     scenario: {
       ...extended,
       loss: 0.05,
@@ -70,7 +70,7 @@ export const endings: readonly Plan[] = [
   },
   {
     name: 'extended-by-twins',
-    about: 'one of four founders runs twice, and each twin wants another end',
+    about: 'one of four founders runs twice, and each twin requests a different end',
     scenario: {
       ...extended,
       quorum: 'byzantine',

@@ -26,7 +26,7 @@ const longTimers = {
 export const failures: readonly Plan[] = [
   {
     name: 'dead-proposer',
-    about: 'one of four vanishes for good',
+    about: 'one of four members fails permanently',
     scenario: { ...calm, loss: 0.02, faults: [{ kind: 'away', peer: 1, fromMs: 1_500 }] },
     seeds: usual,
     exercises: ['apply', 'report skipped'],
@@ -34,7 +34,7 @@ export const failures: readonly Plan[] = [
   },
   {
     name: 'two-dead-of-seven',
-    about: 'a byzantine quorum with a third minus one dead',
+    about: 'two of seven members fail under a Byzantine quorum',
     scenario: {
       ...calm,
       members: 7,
@@ -52,7 +52,7 @@ export const failures: readonly Plan[] = [
   },
   {
     name: 'three-die-at-once',
-    about: 'three of seven vanish at once, and all timers are long',
+    about: 'three of seven members fail at once, with long timeouts',
     scenario: {
       ...calm,
       members: 7,
@@ -66,7 +66,7 @@ export const failures: readonly Plan[] = [
   },
   {
     name: 'uneven-proposers',
-    about: 'most proposals take two seconds, some half a minute; all timers are long',
+    about: 'most proposals take two seconds, some half a minute; timeouts are long',
     scenario: {
       ...calm,
       rounds: 10,
@@ -80,21 +80,21 @@ export const failures: readonly Plan[] = [
   },
   {
     name: 'away',
-    about: 'a peer sleeps for some rounds and catches up',
+    about: 'a peer is offline for some rounds and catches up',
     scenario: { ...calm, loss: 0.05, rounds: 12, faults: [restart(1, 1_500, 7_000)] },
     seeds: usual,
     exercises: ['sync'],
   },
   {
     name: 'long-away',
-    about: 'a peer sleeps so long that it takes a snapshot',
+    about: 'a peer is offline so long that it syncs from a snapshot',
     scenario: { ...calm, rounds: 45, snapshotEvery: 5, faults: [restart(2, 2_000, 30_000)] },
     seeds: { sample: 4, nightly: 120 },
     exercises: ['sync', 'install'],
   },
   {
     name: 'all-restart',
-    about: 'everybody is killed at about the same time and restarted',
+    about: 'all peers crash at about the same time and restart',
     scenario: {
       ...calm,
       loss: 0.02,
@@ -110,7 +110,7 @@ export const failures: readonly Plan[] = [
   },
   {
     name: 'crashes',
-    about: 'everybody dies again and again between two effects',
+    about: 'all peers crash repeatedly between two effects',
     scenario: {
       ...calm,
       rounds: 8,
@@ -130,7 +130,7 @@ export const failures: readonly Plan[] = [
   },
   {
     name: 'slow-crashes',
-    about: 'the same where messages are slow and lost',
+    about: 'repeated crashes on a slow, lossy network',
     scenario: {
       ...calm,
       members: 5,
@@ -145,7 +145,7 @@ export const failures: readonly Plan[] = [
   },
   {
     name: 'crash-storm',
-    about: 'everybody dies every few effects where messages are slow and lost',
+    about: 'all peers crash every few effects on a slow, lossy network',
     scenario: {
       ...calm,
       latency: [50, 900],
@@ -157,7 +157,7 @@ export const failures: readonly Plan[] = [
   },
   {
     name: 'closed-lids',
-    about: 'laptops stand still for seconds and find everything late',
+    about: 'processes are suspended for seconds and resume behind the others',
     scenario: {
       ...calm,
       members: 5,
@@ -173,7 +173,7 @@ export const failures: readonly Plan[] = [
   },
   {
     name: 'old-backup',
-    about: 'a peer starts again from a copy of its disk that is seconds old',
+    about: 'a peer restarts from a backup that is seconds old',
     scenario: {
       ...calm,
       rounds: 10,
@@ -185,7 +185,7 @@ export const failures: readonly Plan[] = [
   },
   {
     name: 'unnoticed-backup',
-    about: 'the same, and only the replica itself can find out that it has forgotten',
+    about: 'a peer restarts from a backup, and only its replica can detect that',
     scenario: {
       ...calm,
       rounds: 14,
@@ -201,7 +201,7 @@ export const failures: readonly Plan[] = [
   },
   {
     name: 'unnoticed-restart',
-    about: 'four are put back by a second and back at once, and messages are slow',
+    about: 'four peers are rolled back a second and restart at once; slow network',
     scenario: {
       ...calm,
       rounds: 14,
@@ -221,7 +221,7 @@ export const failures: readonly Plan[] = [
   },
   {
     name: 'backup-across-epochs',
-    about: 'slow members are put back, unnoticed, to what they were epochs ago',
+    about: 'slow members are rolled back by several epochs, undetected',
     scenario: {
       ...calm,
       rounds: 16,
@@ -244,7 +244,7 @@ export const failures: readonly Plan[] = [
   },
   {
     name: 'flipped-bit',
-    about: "a bit of one engine's parameters turns over; it takes a state anew",
+    about: "a bit flips in one engine's parameters; the peer reinstalls a state",
     scenario: {
       ...calm,
       rounds: 14,

@@ -20,7 +20,7 @@ const oneFounder: Scenario = {
 export const memberships: readonly Plan[] = [
   {
     name: 'alone',
-    about: 'a roster of one',
+    about: 'a single member',
     scenario: { ...calm, members: 1 },
     seeds: { sample: 10, nightly: 200 },
     exercises: ['apply'],
@@ -28,14 +28,14 @@ export const memberships: readonly Plan[] = [
   },
   {
     name: 'pair',
-    about: 'a roster of two over a lossy link',
+    about: 'two members on a lossy connection',
     scenario: { ...calm, members: 2, loss: 0.1 },
     seeds: { sample: 15, nightly: 220 },
     exercises: ['apply'],
   },
   {
     name: 'three-laptops',
-    about: 'a roster of three that close their lids in turn',
+    about: 'three members that go offline in turn',
     scenario: {
       ...calm,
       members: 3,
@@ -51,7 +51,7 @@ export const memberships: readonly Plan[] = [
   },
   {
     name: 'friends',
-    about: 'a trusted run with a slow friend, a late one, and a sleeping founder',
+    about: 'a trusted run with a slow peer, a late peer and an offline founder',
     scenario: {
       ...calm,
       members: 1,
@@ -98,7 +98,7 @@ export const memberships: readonly Plan[] = [
   },
   {
     name: 'guest-crashes',
-    about: 'a guest dies again and again while it is admitted',
+    about: 'a guest crashes repeatedly during its admission',
     scenario: {
       ...calm,
       rounds: 8,
@@ -139,7 +139,7 @@ export const memberships: readonly Plan[] = [
   },
   {
     name: 'coming-and-going',
-    about: 'twelve members, of whom about one leaves in every round and comes back',
+    about: 'twelve members, of whom about one leaves in every round and returns',
     scenario: {
       ...calm,
       members: 12,
@@ -151,7 +151,7 @@ export const memberships: readonly Plan[] = [
   },
   {
     name: 'leaving-and-earning',
-    about: '12 members; about one retires in every round and earns its place again',
+    about: '12 members; about one retires in every round and earns membership again',
     scenario: {
       ...calm,
       members: 12,
@@ -165,7 +165,7 @@ export const memberships: readonly Plan[] = [
   },
   {
     name: 'lost-farewell',
-    about: 'members retire and go at once where every fourth message is lost',
+    about: 'members leave and disconnect at once; every fourth message is lost',
     scenario: {
       ...calm,
       members: 3,
@@ -196,7 +196,7 @@ export const memberships: readonly Plan[] = [
   },
   {
     name: 'founder-and-visitors',
-    about: 'two guests earn membership beside one founder, and one of them vanishes',
+    about: 'two guests of a sole founder earn membership, and one of them fails',
     scenario: {
       ...oneFounder,
       rounds: 30,
@@ -212,7 +212,7 @@ export const memberships: readonly Plan[] = [
   },
   {
     name: 'founder-and-visitor',
-    about: 'a guest beside one founder earns no membership, and vanishes',
+    about: 'the only guest of a sole founder earns no membership, and fails',
     scenario: {
       ...oneFounder,
       rounds: 20,
@@ -225,7 +225,7 @@ export const memberships: readonly Plan[] = [
   },
   {
     name: 'silent',
-    about: 'two of five vanish and are members no more after four rounds',
+    about: 'two of five fail and lose membership after four rounds',
     scenario: {
       ...calm,
       members: 5,
@@ -257,7 +257,7 @@ export const memberships: readonly Plan[] = [
   },
   {
     name: 'checkpoint-guest',
-    about: 'a guest begins at a pinned checkpoint and is admitted',
+    about: 'a guest starts from a trusted block and is admitted',
     scenario: {
       ...calm,
       rounds: 20,

@@ -7,7 +7,7 @@ const usual = { sample: 15, nightly: 220 };
 export const networks: readonly Plan[] = [
   {
     name: 'calm',
-    about: 'four peers in a quiet network',
+    about: 'four peers on a fault-free network',
     scenario: calm,
     seeds: usual,
     exercises: ['apply', 'settle'],
@@ -15,21 +15,21 @@ export const networks: readonly Plan[] = [
   },
   {
     name: 'loss',
-    about: 'every fifth message is lost, every tenth comes twice',
+    about: 'every fifth message is lost, every tenth is duplicated',
     scenario: { ...calm, loss: 0.2, duplication: 0.1 },
     seeds: usual,
     exercises: ['apply'],
   },
   {
     name: 'overtaking',
-    about: 'a third of the messages is overtaken by up to three seconds',
+    about: 'a third of the messages are reordered by up to three seconds',
     scenario: { ...calm, reordering: 0.3, duplication: 0.2, loss: 0.05 },
     seeds: usual,
     exercises: ['apply'],
   },
   {
     name: 'slow-network',
-    about: 'messages take longer than the view timer',
+    about: 'messages take longer than the view timeout',
     scenario: { ...calm, latency: [100, 2_500], loss: 0.1 },
     seeds: usual,
     exercises: ['undo', 'expire', 'report skipped'],
@@ -57,7 +57,7 @@ export const networks: readonly Plan[] = [
   },
   {
     name: 'slow-trainers',
-    about: 'two of six peers train and execute four times as long',
+    about: 'two of six peers take four times as long to train and execute',
     scenario: {
       ...calm,
       members: 6,
@@ -74,7 +74,7 @@ export const networks: readonly Plan[] = [
   },
   {
     name: 'one-bad-link',
-    about: 'one peer loses half of what it sends and hears',
+    about: 'one peer loses half of what it sends and receives',
     scenario: { ...calm, members: 5, traits: { 2: { loss: 0.5, slowMs: 200 } } },
     seeds: usual,
     exercises: ['apply'],
@@ -98,7 +98,7 @@ export const networks: readonly Plan[] = [
   },
   {
     name: 'mesh',
-    about: 'sixteen members gossip over eight neighbours each',
+    about: 'sixteen members gossip with eight neighbors each',
     scenario: {
       ...calm,
       members: 16,
@@ -113,7 +113,7 @@ export const networks: readonly Plan[] = [
   },
   {
     name: 'wide-mesh',
-    about: 'twenty-four members in a byzantine quorum, long tails, eight neighbours',
+    about: '24 members, Byzantine quorum, long-tail latency, eight neighbors',
     scenario: {
       ...calm,
       members: 24,

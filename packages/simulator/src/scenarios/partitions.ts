@@ -21,14 +21,14 @@ export const partitions: readonly Plan[] = [
   },
   {
     name: 'minority',
-    about: 'two of five are cut off while the others go on',
+    about: 'two of five are partitioned off while the others continue',
     scenario: { ...calm, members: 5, rounds: 12, loss: 0.02, faults: [cut([1, 3], 1_500, 7_000)] },
     seeds: usual,
     exercises: ['apply', 'sync'],
   },
   {
     name: 'one-way',
-    about: 'a peer hears everybody and nobody hears it',
+    about: 'a peer can receive but not send',
     scenario: {
       ...calm,
       rounds: 10,
@@ -56,7 +56,7 @@ export const partitions: readonly Plan[] = [
   },
   {
     name: 'flapping',
-    about: 'the network is cut and joined every second',
+    about: 'the network is partitioned and healed every second',
     scenario: {
       ...calm,
       members: 5,
@@ -70,7 +70,7 @@ export const partitions: readonly Plan[] = [
   },
   {
     name: 'lost-minority',
-    about: 'one of four is cut off for ever; the others end the run',
+    about: 'one of four is partitioned off permanently; the others finish the run',
     scenario: {
       ...calm,
       faults: [{ kind: 'partition', side: [3], fromMs: 1_500 }],
@@ -81,7 +81,7 @@ export const partitions: readonly Plan[] = [
   },
   {
     name: 'cut-from-the-dead',
-    about: 'two of three go on above a block of the third, which is gone',
+    about: 'two of three build on a block from the third, which has failed',
     scenario: {
       ...calm,
       members: 3,
@@ -96,7 +96,7 @@ export const partitions: readonly Plan[] = [
   },
   {
     name: 'forgotten-proposal',
-    about: 'two of three go on above a block of the third; who has it restarts',
+    about: 'two of three build on a block from the third; its holder restarts',
     scenario: {
       ...calm,
       members: 3,
@@ -114,7 +114,7 @@ export const partitions: readonly Plan[] = [
   },
   {
     name: 'cut-from-dead-of-four',
-    about: 'three of four go on above a block of the fourth, which is gone',
+    about: 'three of four build on a block from the fourth, which has failed',
     scenario: {
       ...calm,
       quorum: 'byzantine',

@@ -45,12 +45,12 @@ const fates: readonly (readonly [
   ['all-there', 'messages take up to 200 ms', () => ({})],
   [
     'third-dead',
-    'a third minus one dies in the first round',
+    'just under a third fail in the first round',
     (members) => ({ faults: faulty(members).map((peer) => ({ kind: 'away', peer, fromMs: 400 })) }),
   ],
   [
     'third-lying',
-    'a third minus one lies, each in its way',
+    'just under a third are Byzantine, in different ways',
     (members) => ({
       liars: faulty(members).map((peer, index) => ({ peer, lies: [lies[index % lies.length] as Lie] })),
     }),

@@ -34,14 +34,14 @@ const restored = (peers: readonly number[], atMs: number): Fault[] =>
 export const recoveries: readonly Plan[] = [
   {
     name: 'survivors',
-    about: 'two of five go on provisionally; the others come back and adopt it',
+    about: 'two of five continue provisionally; the others return and adopt the blocks',
     scenario: { ...patient, faults: away([2, 3, 4], 15_000, 2 * minute) },
     seeds: usual,
     exercises: ['fork', 'provision', 'recovery opened', 'report provisional', 'recovery adopted'],
   },
   {
     name: 'survivors-replayed',
-    about: 'two of five go on, though a guest repeats what the dead said before',
+    about: 'two of five continue while a guest replays messages of failed members',
     scenario: {
       ...patient,
       guests: [{ atMs: 1_000, uninvited: true }],
@@ -53,21 +53,21 @@ export const recoveries: readonly Plan[] = [
   },
   {
     name: 'survivors-alone',
-    about: 'two of five cut off go on provisionally; what they did is carried home',
+    about: 'two of five, partitioned off, continue; their work is carried over',
     scenario: { ...patient, loss: 0.02, faults: [cut([0, 1], 15_000, 2 * minute)] },
     seeds: usual,
     exercises: ['fork', 'provision', 'recovery abandoned', 'rewind'],
   },
   {
     name: 'two-recoveries',
-    about: 'two halves without a quorum both go on provisionally, and meet again',
+    about: 'two halves without a quorum both continue provisionally, then reconnect',
     scenario: { ...patient, members: 6, loss: 0.02, faults: [cut([0, 1, 2], 15_000, 2 * minute)] },
     seeds: usual,
     exercises: ['provision', 'recovery abandoned', 'recovery adopted', 'rewind'],
   },
   {
     name: 'recovery-crashes',
-    about: 'survivors die again and again in the recovery, and while it ends',
+    about: 'survivors crash repeatedly during a recovery and as it ends',
     scenario: {
       ...patient,
       members: 6,
@@ -101,7 +101,7 @@ export const recoveries: readonly Plan[] = [
   },
   {
     name: 'reopened',
-    about: 'three of four founders reopen a byzantine run; one dropped comes as a guest',
+    about: 'three of four founders reopen a Byzantine run; the fourth returns as a guest',
     scenario: {
       ...patient,
       members: 4,
@@ -120,7 +120,7 @@ export const recoveries: readonly Plan[] = [
   },
   {
     name: 'spare-key',
-    about: 'one of two founders is gone; the other goes on by a key in a drawer',
+    about: 'one of two founders fails; the other continues with a spare key',
     scenario: {
       ...patient,
       members: 2,
@@ -137,7 +137,7 @@ export const recoveries: readonly Plan[] = [
   },
   {
     name: 'split-pair',
-    about: 'two founders lose each other and both reach for the spare key: one goes on',
+    about: 'two partitioned founders both try the spare key; only one continues',
     scenario: {
       ...patient,
       members: 2,
@@ -155,7 +155,7 @@ export const recoveries: readonly Plan[] = [
   },
   {
     name: 'restored-pair',
-    about: 'two get new vote keys at once and go on until the founders reopen',
+    about: 'two get new vote keys at once and continue until the founders reopen',
     scenario: {
       ...patient,
       members: 2,
@@ -169,7 +169,7 @@ export const recoveries: readonly Plan[] = [
   },
   {
     name: 'restored-survivor',
-    about: 'two of five are away, one gets a new vote key: three go on provisionally',
+    about: 'two of five are offline, one gets a new vote key; three continue provisionally',
     scenario: {
       ...patient,
       rounds: 40,
@@ -180,7 +180,7 @@ export const recoveries: readonly Plan[] = [
   },
   {
     name: 'restored-founders',
-    about: 'two of four founders (byzantine) get new vote keys; all reopen the run',
+    about: 'two of four founders (Byzantine quorum) get new vote keys; all reopen the run',
     scenario: {
       ...patient,
       members: 4,
@@ -197,7 +197,7 @@ export const recoveries: readonly Plan[] = [
   ...[0, 2].map(
     (deaf): Plan => ({
       name: `deaf-survivor-${deaf}`,
-      about: 'of three survivors one hears nothing for minutes; two go on without it',
+      about: 'one of three survivors receives nothing for minutes; the other two continue',
       scenario: {
         ...patient,
         members: 7,

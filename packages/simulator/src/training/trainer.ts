@@ -192,7 +192,7 @@ function apply(trained: Trained, block: Block, own: readonly Cid[], carried: boo
   const { init, stand: before } = trained;
   const { id, height, parent, execution, tensors } = block;
   if (before.block !== parent)
-    init.complain(`apply ${height} on ${parent}, but the trainer stands at ${before.height}`);
+    init.complain(`apply ${height} on ${parent}, but the trainer is at ${before.height}`);
   init.book.note(block);
   if (init.says)
     trained.heard = execution.inputs
@@ -211,7 +211,7 @@ function apply(trained: Trained, block: Block, own: readonly Cid[], carried: boo
   trained.stand = { block: id, height, tensors: executed.tensors };
   const record = { ...trained.stand, undo: executed.undo, before, carried, own: included, taken };
   trained.applied = [...trained.applied, record];
-  if (trained.stand.tensors !== tensors) init.complain(`apply ${height}: θ is not what the header says`);
+  if (trained.stand.tensors !== tensors) init.complain(`apply ${height}: θ does not match the header`);
 }
 
 function undo(trained: Trained, block: BlockId): void {
@@ -219,7 +219,7 @@ function undo(trained: Trained, block: BlockId): void {
   const last = applied.at(-1);
   trained.applied = applied.slice(0, -1);
   if (!last || last.block !== block) {
-    init.complain(`undo ${block}, but the trainer stands at ${last?.block}`);
+    init.complain(`undo ${block}, but the trainer is at ${last?.block}`);
     return;
   }
   if (last.carried) revertUpdate(theta, last.undo);
@@ -228,7 +228,7 @@ function undo(trained: Trained, block: BlockId): void {
   trained.ahead = add(trained.ahead, last.taken);
   trained.stand = last.before;
   if (nameParameters(theta) !== trained.stand.tensors)
-    init.complain(`undo ${last.height}: θ has not the bits that it had`);
+    init.complain(`undo ${last.height}: θ is not restored bit for bit`);
 }
 
 function settle(trained: Trained, block: BlockId): void {

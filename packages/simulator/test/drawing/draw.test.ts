@@ -46,7 +46,7 @@ test('draw keeps to the width', () => {
 test('draw explains the signs that it used and no others', () => {
   const text = draw(outcome);
   assert.ok(text.includes('x stops') && text.includes('# block final'));
-  assert.ok(!text.includes('gone for good'));
+  assert.ok(!text.includes('fails permanently'));
 });
 
 test('draw shortens a long run to a few panels', () => {
