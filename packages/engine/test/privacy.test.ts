@@ -60,7 +60,7 @@ test('a private engine trains until its budget ends, says what was spent, and st
     try {
       await engine.train({ steps: 10, round: height });
     } catch (error) {
-      assert.match((error as Error).message, /budget of these data is used up: [78]\.\d+ of epsilon=8/);
+      assert.match((error as Error).message, /budget of these data is exhausted: [78]\.\d+ of epsilon=8/);
       break;
     }
     const delta = await engine.encode({ base: head, baseHeight: height });
@@ -203,7 +203,7 @@ test('data that were trained on by one unit are known by any other, and other da
   const byPatient = 'epsilon=8,delta=1e-4,unit=patient';
   const refused = (words: string) => ({
     code: 'bad-privacy',
-    message: `these data are protected by unit=${/\w+$/.exec(words)}, and another unit cannot be added to that: use --privacy ${words}, or --privacy-new-cohort for other people`,
+    message: `Cannot change the privacy unit: these data are already protected with unit=${/\w+$/.exec(words)}, and budgets for different units cannot be combined. Use --privacy ${words}, or --privacy-new-cohort if the data are about other people.`,
   });
   await train(here, byVisit);
   await assert.rejects(train(here, byPatient), refused(byVisit));
@@ -213,8 +213,8 @@ test('data that were trained on by one unit are known by any other, and other da
 
 test('promises that cannot be kept are refused with the reason', async (test) => {
   for (const [words, message] of [
-    ['epsilon=8,delta=0.005', /at most one in the 3\d\d units/],
-    ['epsilon=0.001,delta=1e-4', /too small for so few data/],
+    ['epsilon=8,delta=0.005', /too large for 3\d\d privacy units/],
+    ['epsilon=0.001,delta=1e-4', /too small for this data set/],
   ] as const) {
     const init = privacyIn(test, words);
     await assert.rejects(startEngineHere(test, setting, init), { code: 'bad-privacy', message });

@@ -202,5 +202,5 @@ test('a trainer that forgets to clip is stopped before its sum gets noise', boun
   await until(() => troubles.length > 0 || sums.length > 0);
   await engine.pause();
   assert.equal((await training).step, 0);
-  assert.match(JSON.stringify(troubles), /trainer-stopped.*larger than clipped gradients can give/);
+  assert.match(JSON.stringify(troubles), /trainer-stopped.*exceeds the clipping bound/);
 });

@@ -139,7 +139,7 @@ export async function startEngineHere(
     threads: 1,
     niceness: 0,
     ...changes,
-    device: { wish: 'cpu', name: 'cpu', reason: 'as asked for' },
+    device: { wish: 'cpu', name: 'cpu', reason: 'as requested' },
   } as const;
   const engine = await createChildEngine(init, schedule, () => undefined, tell, undefined, randomness);
   const serve = async (call: EngineCall, parameters: readonly unknown[]): Promise<unknown> => {

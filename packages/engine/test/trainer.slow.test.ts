@@ -264,7 +264,7 @@ test('createEngine says why a trainer does not start, and refuses one that canno
   await assert.rejects(starting({ trainer: { command: ['no-such-python', '-m', 'trainer'] } }), {
     name: 'EngineError',
     code: 'trainer-failed',
-    message: /cannot start no-such-python: it is not there: install it/,
+    message: /cannot start no-such-python: program not found\. Install it/,
   });
   await assert.rejects(starting(trainerWith('--refuses')), {
     code: 'trainer-failed',
@@ -273,7 +273,7 @@ test('createEngine says why a trainer does not start, and refuses one that canno
   const privacy = { guarantee: parseGuarantee('epsilon=8,delta=1e-4'), ledger: temporaryFolder(t) };
   await assert.rejects(starting({ ...trainerWith(), privacy }), {
     code: 'bad-privacy',
-    message: /cannot train with differential privacy, since it does not clip .*: use --trainer torch/,
+    message: /cannot train with differential privacy: it does not clip .*\. Use --trainer torch/,
   });
   const follower = await starting({ trainer: { command: ['no-such-python'] }, data: [] });
   assert.equal((await follower.open(genesis)).trainer, undefined);

@@ -278,7 +278,8 @@ export class ChildEngine implements ServedEngine {
 
   async train(plan: { readonly steps: number; readonly round: number }): Promise<TrainProgress> {
     const { training, counters } = this.#required();
-    if (!training) throw new EngineError('expected data to train on, got none', { code: 'no-data' });
+    if (!training)
+      throw new EngineError('Cannot train: this peer has no training data.', { code: 'no-data' });
     const { protection } = this.#parts;
     const allowed = protection?.stepsAfter(counters.stepsSinceEncode) ?? plan.steps;
     const job = training.plan({ ...plan, steps: Math.min(plan.steps, allowed) });

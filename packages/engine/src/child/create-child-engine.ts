@@ -75,8 +75,10 @@ async function firstThatFits(
   const bytes = allowed + missing;
   throw new EngineError(
     missing > 0
-      ? `a training step needs an engine with ${megabytes(bytes)} MB, it may take ${megabytes(allowed)} MB`
-      : `a training step takes more than the ${megabytes(allowed)} MB that the engine may take, however it is made`,
+      ? `Not enough memory to train: a training step needs ${megabytes(bytes)} MB, but the engine is limited ` +
+          `to ${megabytes(allowed)} MB.`
+      : "Not enough memory to train: even the smallest training step exceeds the engine's limit of " +
+          `${megabytes(allowed)} MB.`,
     { code: 'too-much-memory', bytes, bytesMax: allowed },
   );
 }

@@ -220,9 +220,9 @@ class EngineProcess {
     const asked = this.#closing !== undefined && clean;
     const wasReady = this.#ready === undefined;
     this.#ended = asked
-      ? new EngineError('the engine is closed', { code: 'closed' })
+      ? new EngineError('The engine is closed.', { code: 'closed' })
       : new EngineError(
-          `the engine's process ended unexpectedly (${reason})${this.#errorTail ? `: ${this.#errorTail.trim()}` : ''}`,
+          `The engine process exited unexpectedly (${reason})${this.#errorTail ? `: ${this.#errorTail.trim()}` : '.'}`,
           {
             code: 'engine-died',
             reason,
@@ -252,10 +252,10 @@ async function startProcess(init: ProcessInit, device: DeviceChoice): Promise<En
   } catch (error) {
     await child.close().catch(() => undefined);
     if (init.signal?.aborted)
-      throw new EngineError('the engine was stopped before it was ready', { code: 'closed' });
+      throw new EngineError('The engine was stopped before it was ready.', { code: 'closed' });
     const { code, facts } = error as EngineError;
     if (code !== 'engine-died' || device.name === 'cpu') throw error;
-    const reason = `${device.name} ended the engine's process (${facts.reason})`;
+    const reason = `the engine process crashed on ${device.name} (${facts.reason})`;
     return startProcess(init, { wish: device.wish, name: 'cpu', reason });
   }
 }
@@ -268,14 +268,14 @@ function folderOf({ isReader = false, ...init }: EngineInit): ProcessInit & { le
     const leave = (): void => rmSync(directory, { recursive: true, force: true });
     return { ...init, directory, reads: init.directory, leave };
   } catch (error) {
-    throw diskError(error, 'make a folder in', tmpdir());
+    throw diskError(error, 'create a folder in', tmpdir());
   }
 }
 
 /** Where the engine makes inner steps; where it makes none nothing is tried. */
 async function deviceOf({ device: wish = 'cpu', data, trainer }: EngineInit): Promise<DeviceChoice> {
-  if (data.length === 0) return { wish, name: 'cpu', reason: 'there is nothing to train on' };
-  if (trainer) return { wish, name: 'cpu', reason: 'another program trains' };
+  if (data.length === 0) return { wish, name: 'cpu', reason: 'no training data' };
+  if (trainer) return { wish, name: 'cpu', reason: 'an external trainer is in use' };
   return resolveDevice(wish);
 }
 

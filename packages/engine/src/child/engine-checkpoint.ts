@@ -72,7 +72,8 @@ export function restoreEngine({ state, arrays }: LoadedCheckpoint, parts: Engine
   const isSame = saved.optimizer.states.join() === names.join();
   if (!isSame && saved.optimizer.states.length > 0 && names.length > 0)
     throw new EngineError(
-      `checkpoint: expected the optimizer's states ${names.join(', ')}, got ${saved.optimizer.states.join(', ')}`,
+      'Cannot resume from the checkpoint: it contains the optimizer states ' +
+        `${saved.optimizer.states.join(', ')}, but this run uses ${names.join(', ')}.`,
       { code: 'foreign-checkpoint', expected: names, got: saved.optimizer.states },
     );
   const remaining = arrays[Symbol.iterator]();

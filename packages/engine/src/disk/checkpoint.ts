@@ -226,7 +226,8 @@ function newestIn(directory: string, runId: Cid, choose: typeof newestOf = newes
   const newest = choose(fileNames.map((name) => join(directory, name)));
   if (newest && newest.facts.run !== runId)
     throw new EngineError(
-      `${directory}: expected a checkpoint of run ${runId}, got one of ${newest.facts.run}`,
+      `Cannot resume from ${directory}: its checkpoint belongs to run ${newest.facts.run}, not to run ` +
+        `${runId}. Use a separate data directory for each run.`,
       { code: 'foreign-checkpoint', directory, expected: runId, run: newest.facts.run },
     );
   return newest;
@@ -282,7 +283,8 @@ export async function copyCheckpoint(
     if (timesOf(directory) === times) return undefined;
   }
   throw new EngineError(
-    `${directory}: expected a whole checkpoint, its engine writes them faster than they can be copied. Stop the peer first`,
+    `Cannot copy a checkpoint from ${directory}: ` +
+      'the engine writes checkpoints faster than they can be copied. Stop the peer first.',
     { code: 'busy', directory },
   );
 }
@@ -304,7 +306,7 @@ export function openCheckpoints(
   try {
     mkdirSync(directory, { recursive: true });
   } catch (error) {
-    throw diskError(error, 'make the folder', directory);
+    throw diskError(error, 'create the folder', directory);
   }
   const paths = fileNames.map((name) => join(directory, name)) as [string, string];
   const created = new Set<string>();

@@ -9,7 +9,11 @@ function checkMeasured(run: RunConfig, runModel: RunModel): void {
     textContextOf(run, runModel);
   } catch (cause) {
     const { message } = cause as Error;
-    throw new EngineError(`evaluation sets: ${message}`, { code: 'not-a-text-model' }, { cause });
+    throw new EngineError(
+      `Cannot use evaluation sets with this model. ${message}`,
+      { code: 'not-a-text-model' },
+      { cause },
+    );
   }
 }
 

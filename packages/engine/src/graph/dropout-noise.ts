@@ -103,10 +103,14 @@ export function createNoise(inputs: readonly NoiseInput[], seed: string): Noise 
   const places = lengths.map((length) => Math.ceil(length / group) * group);
   const bytes = places.reduce((sum, place) => sum + place, stateBytes);
   if (!(bytes <= noiseBytesMax))
-    throw new EngineError(`dropout masks: expected at most ${noiseBytesMax} bytes, got ${bytes}`, {
-      code: 'bad-graph',
-      bytes,
-    });
+    throw new EngineError(
+      `The dropout masks of a step need ${bytes} bytes, but the limit is ${noiseBytesMax}. ` +
+        'Use a smaller batch or shorter samples.',
+      {
+        code: 'bad-graph',
+        bytes,
+      },
+    );
   const thresholds = inputs.map(({ name, keep }) => {
     const threshold = Math.round(keep * 2 ** 16);
     if (!(threshold > 0 && threshold < 2 ** 16))

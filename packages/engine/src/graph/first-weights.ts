@@ -10,7 +10,7 @@ import type { RunModel } from './run-model.ts';
 type WeightsInit = Pick<EngineInit, 'run' | 'weights'>;
 
 const missing = (what: string, name: string): EngineError =>
-  new EngineError(`expected a file with the run's ${what} (the blob ${name}), got none`, {
+  new EngineError(`Cannot load the run's ${what}: no file was provided for blob ${name}.`, {
     code: 'missing-weights',
     blob: name,
   });
@@ -25,17 +25,20 @@ export function firstParameters(
 ): Float32Array {
   const { seed, tensors } = run.initial;
   if (seed === undefined) {
-    if (weights?.initial === undefined) throw missing('first parameters', tensors);
+    if (weights?.initial === undefined) throw missing('initial parameters', tensors);
     return readVector(weights.initial, layout.length, tensors);
   }
   const values = initializeParameters(declarations, seed);
   const { cid } = nameVector(values);
   if (cid !== tensors)
-    throw new EngineError(`initial state: expected ${tensors}, the seed ${seed} gives ${cid}`, {
-      code: 'bad-initial-state',
-      expected: tensors,
-      got: cid,
-    });
+    throw new EngineError(
+      `Cannot reproduce the run's initial parameters: seed ${seed} gives ${cid}, but the run specifies ${tensors}.`,
+      {
+        code: 'bad-initial-state',
+        expected: tensors,
+        got: cid,
+      },
+    );
   return values;
 }
 

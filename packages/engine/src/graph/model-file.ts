@@ -28,22 +28,27 @@ function readExternal(folder: string, location: string, offset: number, length: 
     const real = realpathSync(path);
     if (!isInside(realpathSync(folder), real))
       throw new EngineError(
-        `external data ${location}: expected a file inside the model's folder, got ${real}`,
+        `Cannot read external data ${location}: it resolves to ${real}, outside the model's folder. ` +
+          "Copy the file into the model's folder.",
         {
           code: 'bad-graph',
           location,
         },
       );
     if (!statSync(real).isFile())
-      throw new EngineError(`external data ${location}: expected a file, got a folder, pipe or device`, {
-        code: 'bad-graph',
-        location,
-      });
+      throw new EngineError(
+        `Cannot read external data ${location}: it is a folder, pipe or device. Replace it with the weights file.`,
+        {
+          code: 'bad-graph',
+          location,
+        },
+      );
     file = openSync(real, 'r');
     const { size } = fstatSync(file);
     if (offset + length > size)
       throw new EngineError(
-        `external data ${location}: expected ${length} bytes at ${offset}, the file has ${size}`,
+        `Cannot read external data ${location}: the model needs ${length} bytes at offset ${offset}, but the ` +
+          `file has ${size} bytes. Download or export the model again.`,
         { code: 'bad-graph', location, size },
       );
     const bytes = new Uint8Array(length);
@@ -99,8 +104,9 @@ export function readModelFile(path: string): Model {
   } catch (error) {
     if (!(error instanceof OnnxError) || error.code !== 'malformed') throw error;
     throw new OnnxError(
-      `${path}: expected an ONNX model, got ${bytes.length === 0 ? 'an empty file' : 'another kind of file, or a part of one'} ` +
-        `(${error.message})`,
+      `${path} is not an ONNX model: the file is ` +
+        `${bytes.length === 0 ? 'empty' : 'truncated or in another format'} (${error.message}). ` +
+        'Check the path, or export the model again.',
       error.facts,
       { cause: error },
     );

@@ -46,7 +46,7 @@ function readParts(graph: Uint8Array, run: RunConfig, bad: Bad): RunModel {
   const frozen = createLayout(still);
   const fed = new Set([...layout.slots, ...frozen.slots].map(({ name }) => name));
   const inputs = model.graph.inputs.filter(({ name }) => !fed.has(name));
-  if (!model.graph.outputs.some(({ name }) => name === 'loss')) throw bad('expected an output loss');
+  if (!model.graph.outputs.some(({ name }) => name === 'loss')) throw bad('it has no output named loss');
   const problem = readerOf(run.data).problemOf?.(inputs);
   if (problem) throw bad(problem);
   if (layout.length !== run.initial.parameters)
@@ -59,7 +59,7 @@ function readParts(graph: Uint8Array, run: RunConfig, bad: Bad): RunModel {
   const moments = momentTensors(declarations, layout, run.inner.optimizer.kind);
   const said = run.delta.moments?.values;
   if (said !== undefined && said !== factorCount(moments))
-    throw bad(`expected ${said} numbers about second moments, got ${factorCount(moments)}`);
+    throw bad(`expected ${said} second-moment factors, got ${factorCount(moments)}`);
   return { model, declarations, layout, averages, moments, frozen, inputs };
 }
 
@@ -71,7 +71,7 @@ function readParts(graph: Uint8Array, run: RunConfig, bad: Bad): RunModel {
  */
 export function readRunModel(graph: Uint8Array, run: RunConfig): RunModel {
   const bad = (problem: string, cause?: unknown): EngineError =>
-    new EngineError(`the run's graph: ${problem}`, { code: 'bad-graph' }, { cause });
+    new EngineError(`The run's model graph is invalid: ${problem}`, { code: 'bad-graph' }, { cause });
   try {
     return readParts(graph, run, bad);
   } catch (error) {

@@ -11,8 +11,8 @@ export function checkGrows({ name, shape }: ValueInfo): void {
   const [rows, columns] = shape ?? [];
   if (typeof columns !== 'number' && (typeof rows !== 'number' || rows === 1)) return;
   throw new EngineError(
-    `generate: expected a model that takes texts of any length, got one whose input ${name} is [${shape}]: ` +
-      `export it with symbolic batch and sequence dimensions`,
+    `The model cannot generate text: its input ${name} has the fixed shape [${shape}]. ` +
+      'Export it with symbolic batch and sequence dimensions.',
     { code: 'not-a-text-model', input: name },
   );
 }
@@ -22,8 +22,8 @@ export function textContextOf({ data }: Pick<RunConfig, 'data'>, { model, inputs
   const { outputs } = model.graph;
   if (data.kind !== 'text' || !outputs.some(({ name }) => name === 'logits'))
     throw new EngineError(
-      `expected a text model with an output logits, got a model on ${data.kind} with ` +
-        outputs.map(({ name }) => name).join(', '),
+      `The model is not a text model with a logits output: it trains on ${data.kind}, and its outputs are ` +
+        `${outputs.map(({ name }) => name).join(', ')}.`,
       { code: 'not-a-text-model' },
     );
   inputs.forEach(checkGrows);

@@ -39,15 +39,16 @@ function problemOf(
   const needed = source?.vocabulary ?? byteTokenizer.end + 1;
   if (choice === undefined && known > byteModelMax)
     return (
-      `${counted(known)} tokens, which are no bytes: give its tokenizer, ` +
-      `--tokenizer ${tokenizerBeside(modelFile)}, or --tokenizer bytes to teach it bytes anew`
+      `${counted(known)} tokens, so it is not a byte-level model. Pass its tokenizer with --tokenizer ` +
+      `${tokenizerBeside(modelFile)}, or retrain it on bytes with --tokenizer bytes`
     );
   if (source ? known < needed || known - needed >= spareRowsMax : known < needed)
     return (
-      `${counted(known)} tokens, and ${source ? 'this tokenizer has' : 'bytes take'} ${counted(needed)}: ` +
-      `give the tokenizer that the model was trained with, --tokenizer ${tokenizerBeside(modelFile)}` +
+      `${counted(known)} tokens, but ${source ? 'this tokenizer has' : 'byte-level text needs'} ` +
+      `${counted(needed)}. Pass the tokenizer that the model was trained with: ` +
+      `--tokenizer ${tokenizerBeside(modelFile)}` +
       (source && known < needed
-        ? ', or make room for added tokens before the export (model.resize_token_embeddings)'
+        ? ', or resize the embeddings for added tokens before the export (model.resize_token_embeddings).'
         : '')
     );
   return undefined;
@@ -66,5 +67,5 @@ export function checkTokenizer(
   const known = vocabularyOf(model);
   const problem = known === undefined ? undefined : problemOf(known, modelFile, choice, source);
   if (problem !== undefined)
-    throw new EngineError(`${modelFile} knows ${problem}`, { code: 'bad-tokenizer', known });
+    throw new EngineError(`${modelFile} has a vocabulary of ${problem}`, { code: 'bad-tokenizer', known });
 }

@@ -101,7 +101,8 @@ export function refuseHuge(
     const needed = outputs + takenShare[checkpointActivations ? 'cuts' : 'costly'] * peak;
     if (needed <= stepBytesMax) return;
     throw new EngineError(
-      `a step takes about ${megabytes(needed)} MB, ${megabytes(stepBytesMax)} MB are left for it`,
+      `Not enough memory to train: a step needs about ${megabytes(needed)} MB, but only ` +
+        `${megabytes(stepBytesMax)} MB are available.`,
       {
         code: 'too-much-memory',
         bytes: needed,
@@ -113,8 +114,8 @@ export function refuseHuge(
   if (wanted < certainlyHuge * bytes) return;
   const gigabytes = (size: number): string => (size / 1e9).toPrecision(3);
   throw new EngineError(
-    `expected a training step that fits into the ${gigabytes(bytes)} GB of this machine, got one of about ` +
-      `${gigabytes(wanted)} GB: a run with smaller batches or shorter samples takes less`,
+    `Not enough memory to train: a step needs about ${gigabytes(wanted)} GB, but this machine has ` +
+      `${gigabytes(bytes)} GB. A run with smaller batches or shorter samples needs less.`,
     { code: 'too-much-memory', bytes: wanted, bytesMax: bytes },
   );
 }
@@ -166,10 +167,14 @@ export function createTrainingGraph(init: TrainingGraphInit): TrainingGraph {
   const inputs = Object.fromEntries(
     runModel.inputs.map(({ name, type }) => {
       if (!isArrayType(type))
-        throw new EngineError(`input ${name}: expected a type that samples have, got ${type}`, {
-          code: 'bad-graph',
-          input: name,
-        });
+        throw new EngineError(
+          `Model input ${name} has the unsupported type ${type}. ` +
+            'Export the model with float32, int64, int32, uint8 or bool inputs.',
+          {
+            code: 'bad-graph',
+            input: name,
+          },
+        );
       return [name, createInput(type, sizes.shapes[name] ?? [])];
     }),
   );

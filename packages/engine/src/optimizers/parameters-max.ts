@@ -23,8 +23,8 @@ export function checkParameterCount(
   const countMax = Math.floor(memoryBytesMax / valueBytes / vectors);
   if (count > countMax)
     throw new EngineError(
-      `expected at most ${countMax.toLocaleString('en')} parameters that train with ${optimizer.kind}, got ` +
-        `${count.toLocaleString('en')}: make the model smaller, or train adapters of it`,
+      `The model is too large: it has ${count.toLocaleString('en')} trainable parameters, but the limit with ` +
+        `${optimizer.kind} is ${countMax.toLocaleString('en')}. Use a smaller model, or fine-tune with LoRA.`,
       { code: 'too-many-parameters', count, countMax },
     );
 }

@@ -36,12 +36,12 @@ function fragmentOf(residual: Float32Array, turn: number, count: number): Fragme
 function hindrance({ position, sent }: Head, counters: TrainingCounters): EngineError | undefined {
   const earlier = sent.find(({ delta }) => delta.base === position.block);
   if (earlier)
-    return new EngineError(`delta ${earlier.delta.blob} from block ${position.block} is on its way already`, {
+    return new EngineError(`delta ${earlier.delta.blob} from block ${position.block} was already sent`, {
       code: 'already-sent',
       blob: earlier.delta.blob,
     });
   if (sent.length >= sentMax)
-    return new EngineError(`expected at most ${sentMax} deltas on their way to a block`, {
+    return new EngineError(`expected at most ${sentMax} pending deltas`, {
       code: 'already-sent',
       sent: sent.length,
     });

@@ -120,10 +120,13 @@ function decodeInputs(
   return execution.inputs.map(({ author, base, blob }) => {
     const bytes = blobs.get(blob);
     if (!bytes)
-      throw new EngineError(`block of height ${execution.height}: blob ${blob} is missing`, {
-        code: 'missing-blob',
-        blob,
-      });
+      throw new EngineError(
+        `Cannot apply the block at height ${execution.height}: blob ${blob} is missing.`,
+        {
+          code: 'missing-blob',
+          blob,
+        },
+      );
     return decode(blob, bytes, author, base).delta;
   });
 }
@@ -154,7 +157,7 @@ export function createExecutor(run: ExecutedRun): Executor {
     } catch (error) {
       if (error instanceof EngineError || !(error instanceof FactError)) throw error;
       throw new EngineError(
-        `block of height ${execution.height}: ${error.message}`,
+        `Cannot apply the block at height ${execution.height}: ${error.message}`,
         { code: 'bad-blob', height: execution.height },
         { cause: error },
       );
@@ -171,7 +174,8 @@ export function createExecutor(run: ExecutedRun): Executor {
         const average = run.averages?.find(({ start, end }) =>
           delta.indices.some((index) => index >= start && index < end),
         );
-        if (average) return `expected nothing of the running statistics from ${average.start} on`;
+        if (average)
+          return `expected no values for the running statistics, which start at index ${average.start}`;
         const norm = deltaNorm(delta);
         return norm === expected.norm ? undefined : `expected norm ${expected.norm}, got ${norm}`;
       } catch (error) {

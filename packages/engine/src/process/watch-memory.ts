@@ -26,7 +26,7 @@ export function watchMemory(child: ChildProcess, bytesMax: number): MemoryWatch 
   const timer = setInterval(() => {
     const bytes = child.pid === undefined ? undefined : residentBytes(child.pid);
     if (bytes === undefined || bytes <= bytesMax) return;
-    exceeded = `it held ${bytes} bytes of memory, at most ${Math.floor(bytesMax)} are allowed`;
+    exceeded = `it used ${bytes} bytes of memory, and the limit is ${Math.floor(bytesMax)}`;
     child.kill('SIGKILL');
   }, memoryWatchMs);
   timer.unref();

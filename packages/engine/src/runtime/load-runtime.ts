@@ -21,13 +21,15 @@ const builds: Readonly<
 > = {
   linux: {
     architectures: ['x64', 'arm64'],
-    needs: 'it needs a Linux with glibc 2.28 or newer, such as Debian 10 or Ubuntu 20.04, and not Alpine',
+    needs:
+      'It requires Linux with glibc 2.28 or newer, such as Debian 10 or Ubuntu 20.04. Alpine is not supported.',
   },
-  darwin: { architectures: ['arm64'], needs: 'it needs macOS 14 or newer' },
+  darwin: { architectures: ['arm64'], needs: 'It requires macOS 14 or newer.' },
   win32: {
     architectures: ['x64', 'arm64'],
     needs:
-      "it needs Microsoft's Visual C++ Redistributable: install https://aka.ms/vs/17/release/vc_redist.{arch}.exe",
+      'It requires the Microsoft Visual C++ Redistributable. ' +
+      'Install https://aka.ms/vs/17/release/vc_redist.{arch}.exe',
   },
 };
 
@@ -35,12 +37,12 @@ function reasonFor(cause: unknown, { platform, arch }: Machine): string | undefi
   const { code = '', message } = cause as NodeJS.ErrnoException;
   const build = builds[platform];
   if (!build?.architectures.includes(arch)) {
-    const here = platform === 'darwin' ? 'Macs with an Intel processor' : `${platform} on ${arch}`;
-    return `which has no build for ${here}: use a Mac with Apple silicon, or Linux or Windows on x64 or arm64`;
+    const here = platform === 'darwin' ? 'Intel Macs' : `${platform} on ${arch}`;
+    return `there is no build for ${here}. Use a Mac with Apple silicon, or Linux or Windows on x64 or arm64.`;
   }
   if (code === 'ERR_DLOPEN_FAILED')
-    return `which does not load; ${build.needs.replace('{arch}', arch)} (${oneLine(message)})`;
-  if (/MODULE_NOT_FOUND$/.test(code)) return 'which is not there as a whole: run `npm install` again';
+    return `${oneLine(message).replace(/\.$/, '')}. ${build.needs.replace('{arch}', arch)}`;
+  if (/MODULE_NOT_FOUND$/.test(code)) return 'the installation is incomplete. Run `npm install` again.';
   return undefined;
 }
 
@@ -57,7 +59,7 @@ export async function loadRuntime(
     if (reason === undefined) throw cause;
     const { platform, arch } = machine;
     throw new EngineError(
-      `the engine needs onnxruntime, ${reason}`,
+      `Cannot load onnxruntime: ${reason}`,
       { code: 'no-runtime', platform, arch },
       { cause },
     );

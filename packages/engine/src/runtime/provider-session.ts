@@ -30,14 +30,14 @@ export async function createProviderSession(
     logSeverityLevel: ownErrorsOnly,
   };
   const session = await InferenceSession.create(writeModel(model), options).catch((error: unknown) => {
-    throw failure('does not take the graph', error);
+    throw failure('cannot load the graph', error);
   });
   return {
     async run(feeds, fetches) {
       try {
         await session.run(feeds, fetches);
       } catch (error) {
-        throw failure('failed in a run', error);
+        throw failure('failed to run the graph', error);
       }
     },
     release: () => session.release(),

@@ -12,7 +12,11 @@ import { EngineError } from '../errors.ts';
 import { ownErrorsOnly } from './load-runtime.ts';
 
 const badGraph = (did: string, error: unknown): EngineError =>
-  new EngineError(`the graph ${did}: ${(error as Error).message}`, { code: 'bad-graph' }, { cause: error });
+  new EngineError(
+    `The model graph ${did}: ${(error as Error).message}`,
+    { code: 'bad-graph' },
+    { cause: error },
+  );
 
 /**
  * onnxruntime loses symbolic sizes at each Reshape. It then finds no buffer to reuse, after a search that is quadratic in

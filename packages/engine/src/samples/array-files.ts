@@ -27,7 +27,7 @@ export interface ArrayFile extends Column {
 }
 
 export const badArrayFile = (path: string, problem: string, cause?: unknown): EngineError =>
-  new EngineError(`data ${path}: ${problem}`, { code: 'bad-data-path', path }, { cause });
+  new EngineError(`Cannot use ${path}: ${problem}`, { code: 'bad-data-path', path }, { cause });
 
 /** Types of values that a graph's type may be made of. Only float32 loses something: it rounds, as NumPy does. */
 const sourcesOf: Readonly<Record<ArrayType, readonly StoredType[]>> = {
@@ -85,14 +85,14 @@ export function openFile(path: string): number {
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     throw code === 'ENOENT'
-      ? badArrayFile(path, 'expected a .npy file, found none', error)
+      ? badArrayFile(path, 'the file does not exist. Provide one .npy file for each model input.', error)
       : diskError(error, 'read', path);
   }
 }
 
 /** How to write an array of a type that an input takes. */
 const remedy = (type: ArrayType): string =>
-  `the input takes ${sourcesOf[type].join(', ')}: write the array with .astype(np.${type})`;
+  `The input accepts ${sourcesOf[type].join(', ')}. Save the array with .astype(np.${type}).`;
 
 function readHeader(file: number, path: string, type: ArrayType): NpyHeader {
   const head = new Uint8Array(npyHeaderBytesMax + 12);
@@ -101,13 +101,17 @@ function readHeader(file: number, path: string, type: ArrayType): NpyHeader {
     if (!sourcesOf[type].includes(header.type))
       throw badArrayFile(
         path,
-        `expected values for an input of ${type}, got ${header.type}; ${remedy(type)}`,
+        `the array is ${header.type}, but the model input is ${type}. ${remedy(type)}`,
       );
     return header;
   } catch (error) {
     if (!(error instanceof DataError)) throw error;
     const isOfAnotherType = error.facts.description !== undefined;
-    throw badArrayFile(path, isOfAnotherType ? `${error.message}; ${remedy(type)}` : error.message, error);
+    throw badArrayFile(
+      path,
+      isOfAnotherType ? `${error.message.replace(/\.$/, '')}. ${remedy(type)}` : error.message,
+      error,
+    );
   }
 }
 
@@ -129,11 +133,12 @@ function openArray(path: string, { input, type, rule: wanted }: Wanted): ArrayFi
     const rowBytes = values * valueBytes[header.type];
     const { size, mtimeMs } = fstatSync(file);
     if (rows * rowBytes === 0)
-      throw badArrayFile(path, `expected values, got none: a dimension of [${header.shape}] is 0`);
+      throw badArrayFile(path, `the array is empty (shape [${header.shape}]). Save at least one sample.`);
     if (size !== header.dataAt + rows * rowBytes)
       throw badArrayFile(
         path,
-        `expected ${header.dataAt + rows * rowBytes} bytes for ${header.type} [${header.shape}], got ${size}`,
+        `the file has ${size} bytes, but ${header.type} [${header.shape}] needs ` +
+          `${header.dataAt + rows * rowBytes}. Save the array again.`,
       );
     const row = new Uint8Array(rowBytes);
 
@@ -142,7 +147,7 @@ function openArray(path: string, { input, type, rule: wanted }: Wanted): ArrayFi
       const wrong = rule?.firstWrong(target, at, end) ?? -1;
       if (!rule || wrong < 0) return undefined;
       const row = first + Math.floor((wrong - at) / values);
-      const problem = `data ${path}: input ${input}, row ${row}: expected ${rule.expected}, got ${target[wrong]}`;
+      const problem = `${path}: input ${input}, row ${row}: expected ${rule.expected}, got ${target[wrong]}`;
       return { row, problem };
     }
 
@@ -150,7 +155,11 @@ function openArray(path: string, { input, type, rule: wanted }: Wanted): ArrayFi
     function readRows(first: number, bytes: Uint8Array<ArrayBuffer>, target: InputArray, at: number): void {
       const read = readAt(file, bytes, header.dataAt + first * rowBytes, path);
       if (read !== bytes.length)
-        throw badArrayFile(path, `expected ${bytes.length} bytes from row ${first} on, got ${read}`);
+        throw badArrayFile(
+          path,
+          `only ${read} of ${bytes.length} bytes could be read from row ${first}. ` +
+            'Check whether the file was truncated.',
+        );
       const stored = viewAs(header.type, bytes.buffer);
       if (header.type === type && type !== 'bool') target.set(stored as never, at);
       else convert(stored, target, at, type);
@@ -224,22 +233,29 @@ export function openArrays(
   rules: ValueRules = new Map(),
 ): readonly ArrayFile[] {
   if (!statSync(folder, { throwIfNoEntry: false })?.isDirectory())
-    throw badArrayFile(folder, 'expected a folder with a .npy file for each input of the model');
+    throw badArrayFile(folder, 'it is not a folder. Pass a folder with one .npy file for each model input.');
   const names = inputs.map(({ name }) => arrayFileName(name));
   const twice = names.find((name, index) => names.indexOf(name) !== index);
   if (twice !== undefined || inputs.length === 0)
     throw new EngineError(
-      `expected inputs with different file names, got ${twice === undefined ? 'no inputs' : `two for ${twice}`}`,
+      twice === undefined
+        ? 'Cannot read arrays: the model has no data inputs.'
+        : `Cannot read arrays: two model inputs map to the file ${twice}. ` +
+            'Rename one input and export the model again.',
       { code: 'bad-graph' },
     );
   const files: ArrayFile[] = [];
   try {
     inputs.forEach(({ name, type }, index) => {
       if (!isArrayType(type))
-        throw new EngineError(`input ${name}: expected a type that arrays have, got ${type}`, {
-          code: 'bad-graph',
-          input: name,
-        });
+        throw new EngineError(
+          `Model input ${name} has the unsupported type ${type}. ` +
+            'Export the model with float32, int64, int32, uint8 or bool inputs.',
+          {
+            code: 'bad-graph',
+            input: name,
+          },
+        );
       files.push(
         openArray(join(folder, names[index] as string), { input: name, type, rule: rules.get(name) }),
       );
@@ -249,7 +265,8 @@ export function openArrays(
     if (first && other)
       throw badArrayFile(
         folder,
-        `expected as many rows in each file, got ${first.rows} for ${first.input} and ${other.rows} for ${other.input}`,
+        `the arrays differ in length (${first.input} has ${first.rows} rows, ${other.input} has ` +
+          `${other.rows}). Save the same number of rows in each file.`,
       );
     return files;
   } catch (error) {

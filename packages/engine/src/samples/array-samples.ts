@@ -16,12 +16,15 @@ import type { ValueRules } from './value-rules.ts';
 function folderOf(paths: readonly string[]): string {
   const [folder, ...more] = paths;
   if (folder === undefined)
-    throw new EngineError('expected a folder of pictures or arrays, got none', { code: 'no-data' });
+    throw new EngineError('No data: this model needs a folder of images or arrays.', { code: 'no-data' });
   if (more.length > 0)
-    throw new EngineError(`data ${paths.join(', ')}: expected one folder of pictures or arrays`, {
-      code: 'bad-data-path',
-      folders: paths,
-    });
+    throw new EngineError(
+      `Cannot use ${paths.join(', ')}: images and arrays are read from a single folder. Pass only one.`,
+      {
+        code: 'bad-data-path',
+        folders: paths,
+      },
+    );
   return folder;
 }
 

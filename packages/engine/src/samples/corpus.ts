@@ -63,7 +63,7 @@ function engineError(error: unknown, paths: readonly string[]): unknown {
     return new EngineError(error.message, { ...error.facts, code: error.code }, { cause: error });
   if (error instanceof DataError)
     return new EngineError(
-      `data ${paths.join(', ')}: ${error.message}`,
+      `Cannot use ${paths.join(', ')}: ${error.message}`,
       { code: 'too-little-text', paths },
       { cause: error },
     );
@@ -142,6 +142,6 @@ function temporaryFolder(directory: string): string {
     mkdirSync(directory, { recursive: true });
     return mkdtempSync(join(directory, measuredPrefix));
   } catch (error) {
-    throw diskError(error, 'make a folder in', directory);
+    throw diskError(error, 'create a folder in', directory);
   }
 }

@@ -73,7 +73,10 @@ function sampleOf(
   { from, below }: IntegerRange,
 ): Tensor {
   const bad = (expected: string, got: string): EngineError =>
-    new EngineError(`input ${name}: expected ${expected}, got ${got}`, { code: 'bad-samples', input: name });
+    new EngineError(
+      `Cannot generate synthetic samples for input ${name}: expected ${expected}, got ${got}.`,
+      { code: 'bad-samples', input: name },
+    );
   if (!shape) throw bad('a declared rank', 'none');
   if (!isArrayType(type)) throw bad('float32, int64, int32, uint8 or bool', type);
   const dimensions = shape.map((dimension) =>

@@ -64,8 +64,7 @@ function engineErrorOf(error: unknown): unknown {
     'no-units': 'bad-privacy',
   };
   const code = codes[error.code] ?? 'bad-data-path';
-  const message = error.code === 'no-decoder' ? error.message : `data ${error.message}`;
-  return new EngineError(message, { code }, { cause: error });
+  return new EngineError(error.message, { code }, { cause: error });
 }
 
 function columnsOf(pictures: Pictures, input: PictureInput, target: ValueInfo): readonly Column[] {
@@ -101,10 +100,7 @@ function columnsOf(pictures: Pictures, input: PictureInput, target: ValueInfo): 
       },
       async scan() {
         try {
-          return (await pictures.check()).map(({ index, problem }) => ({
-            row: index,
-            problem: `data ${problem}`,
-          }));
+          return (await pictures.check()).map(({ index, problem }) => ({ row: index, problem }));
         } catch (error) {
           throw engineErrorOf(error);
         }
@@ -159,9 +155,9 @@ export async function openPictureColumns(
   const target = others.find(takesClasses);
   if (!target || others.length > 1)
     throw new EngineError(
-      `data ${path}: expected a .npy file for each input of the model, found none; folders of pictures are for models ` +
-        `with one more input, int64 [batch] for classes, as \`--loss cross-entropy\` adds it; ` +
-        `this one has ${others.map(({ name, type, shape }) => `${name} ${type} [${shape}]`).join(', ') || 'none'}`,
+      `Cannot use ${path}: it has no .npy file for each model input. An image folder needs a model with one ` +
+        "other input, int64 [batch] for the class, which `--loss cross-entropy` adds. This model's other " +
+        `inputs: ${others.map(({ name, type, shape }) => `${name} ${type} [${shape}]`).join(', ') || 'none'}.`,
       { code: 'bad-data-path', path },
     );
   try {
@@ -172,8 +168,8 @@ export async function openPictureColumns(
     throw engineErrorOf(error);
   }
   throw new EngineError(
-    `data ${path}: expected pictures (a folder for each class, a CSV file with file and label, or IDX files) ` +
-      'or a .npy file for each input of the model, found neither',
+    `No images or arrays found in ${path}. Provide images (a folder for each class, a CSV file with file and ` +
+      'label, or IDX files) or one .npy file for each model input.',
     { code: 'bad-data-path', path },
   );
 }

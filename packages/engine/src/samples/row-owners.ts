@@ -44,10 +44,13 @@ export function ownersIn(
   )
     return undefined;
   if (alike.length === 0)
-    throw new EngineError(`data ${path}: expected whose each row is, found no such file`, {
-      code: 'bad-privacy',
-      path,
-    });
+    throw new EngineError(
+      `Cannot group rows by privacy unit: ${path} does not exist. Save an array there with the unit of each row.`,
+      {
+        code: 'bad-privacy',
+        path,
+      },
+    );
   return valuesIn(path, rows);
 }
 
@@ -55,12 +58,16 @@ function* valuesIn(path: string, rows: number): Generator<unknown> {
   const names = readHeader(path, parseNpyNames);
   const file = openFile(path);
   try {
-    if (names.rows !== rows) throw badArrayFile(path, `expected ${rows} rows, got ${names.rows}`);
+    if (names.rows !== rows)
+      throw badArrayFile(
+        path,
+        `it has ${names.rows} rows, but the data have ${rows}. Save one privacy unit for each row.`,
+      );
     const atOnce = Math.max(1, Math.floor(scanPieceBytes / names.bytes));
     for (let first = 0; first < rows; first += atOnce) {
       const bytes = new Uint8Array(Math.min(atOnce, rows - first) * names.bytes);
       if (readAt(file, bytes, names.dataAt + first * names.bytes, path) !== bytes.length)
-        throw badArrayFile(path, `expected ${rows} values, the file ends before`);
+        throw badArrayFile(path, `the file ends before its ${rows} values. Save the array again.`);
       const view = new DataView(bytes.buffer);
       for (let at = 0; at < bytes.length; at += names.bytes) yield names.read(view, at);
     }

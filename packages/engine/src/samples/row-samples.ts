@@ -75,10 +75,10 @@ export async function readRowData(init: {
   const badMaxOf = (count: number): number => Math.floor(badRowsMax * count);
 
   function tooManyBad(count: number, problem: string): EngineError {
-    const share = `${Number((100 * badRowsMax).toPrecision(3))} %`;
+    const share = `${Number((100 * badRowsMax).toPrecision(3))}%`;
     return new EngineError(
-      `${problem}; more than ${share} of the ${count} rows are like that: ` +
-        'mend them, or let `murmur start --bad-rows` leave more of them out',
+      `More than ${share} of the ${count} rows are invalid. Example: ${problem.replace(/\.$/, '')}. ` +
+        'Fix the rows, or raise the limit with `murmur start --bad-rows`.',
       { code: 'bad-samples', rows: count, badMax: badMaxOf(count) },
     );
   }
@@ -94,7 +94,7 @@ export async function readRowData(init: {
     } catch (error) {
       if (!(error instanceof DataError)) throw error;
       throw new EngineError(
-        `data ${from.join(', ')}: ${error.message}`,
+        `Cannot use ${from.join(', ')}: ${error.message}`,
         { code: 'too-little-data', rows: count },
         { cause: error },
       );
@@ -116,10 +116,11 @@ export async function readRowData(init: {
     if (units.training > 0 && units.heldOut > 0 && bad.size < count)
       return { ...units, count: countOf(marks) };
     throw new EngineError(
-      `data ${from.join(', ')}: expected units to train on and rows to hold out, got ${units.marks.length} and ` +
-        `${units.heldOut}; of 10 units about one is held out: give more of them` +
+      `Cannot make a validation split of ${from.join(', ')}: there are ${units.marks.length} privacy units ` +
+        `to train on and ${units.heldOut} validation rows. ` +
+        'About one unit in 10 is used for validation. Add more units.' +
         (bad.size > 0
-          ? `. ${bad.size} of ${count} rows are left out${first ? `: ${first.problem}` : ''}`
+          ? ` ${bad.size} of ${count} rows were skipped${first ? `: ${first.problem}` : '.'}`
           : ''),
       { code: 'too-little-data', rows: count },
     );
@@ -232,7 +233,7 @@ export async function readRowData(init: {
     },
     sampleShapes: rows && Object.fromEntries(rows.columns.map(({ input, sample }) => [input, sample])),
     source({ seed, position }) {
-      if (!rows) throw new EngineError('expected data to train on, got none', { code: 'no-data' });
+      if (!rows) throw new EngineError('Cannot train: this peer has no training data.', { code: 'no-data' });
       const { columns, split, bad } = rows;
       const sampler = createRowSampler(split, { seed, position });
       const coming = createRowSampler(split, { seed, position });
@@ -258,7 +259,8 @@ export async function readRowData(init: {
           onSkipped?.({ count: bad.size, first: problem });
         }
         throw new EngineError(
-          `data ${paths.join(', ')}: none of the ${rows?.count} rows is left to train on${last && `; ${last}`}`,
+          `Nothing to train on in ${paths.join(', ')}: ` +
+            `none of the ${rows?.count} rows is usable${last ? ` (${last})` : ''}. Fix the rows.`,
           { code: 'bad-samples', rows: rows?.count },
         );
       }
@@ -276,7 +278,7 @@ export async function readRowData(init: {
     },
     async batches(request) {
       if (request.data) return batchesOnce(request.data, request);
-      if (!rows) throw new EngineError('expected data to evaluate on, got none', { code: 'no-data' });
+      if (!rows) throw new EngineError('Cannot evaluate: this peer has no data.', { code: 'no-data' });
       return batchesFrom(rows, paths, request);
     },
   };

@@ -104,7 +104,7 @@ export function sampleUnits(
         if (problem === undefined) return;
         bad.add(row);
       }
-      throw new EngineError(problem ?? `unit ${unit}: expected a row that can be read, found none`, {
+      throw new EngineError(problem ?? `Privacy unit ${unit} has no readable row.`, {
         code: 'bad-samples',
         unit,
       });

@@ -20,10 +20,14 @@ export function openRunTokenizer(data: SampleSettings, path: string | undefined)
   if (data.kind !== 'text' || data.tokenizer === 'bytes') return byteTokenizer;
   const { file, bytes: _, vocabulary, ...marks } = data.tokenizer;
   const bad = (problem: string, cause?: unknown): EngineError =>
-    new EngineError(`the run's tokenizer: ${problem}`, { code: 'bad-tokenizer', blob: file }, { cause });
-  if (path === undefined) throw bad(`expected a file (the blob ${file}), got none`);
+    new EngineError(
+      `Cannot load the run's tokenizer: ${problem}`,
+      { code: 'bad-tokenizer', blob: file },
+      { cause },
+    );
+  if (path === undefined) throw bad(`no file was provided for blob ${file}.`);
   const bytes = readFile(path);
-  if (nameBlob(bytes).cid !== file) throw bad(`expected bytes that hash to ${file} in ${path}`);
+  if (nameBlob(bytes).cid !== file) throw bad(`${path} does not match the hash ${file}.`);
   let tokenizer: Tokenizer;
   try {
     tokenizer = openTokenizer({ file: bytes, ...marks });
@@ -31,6 +35,6 @@ export function openRunTokenizer(data: SampleSettings, path: string | undefined)
     throw bad((error as Error).message, error);
   }
   if (tokenizer.vocabulary !== vocabulary)
-    throw bad(`expected a vocabulary of ${vocabulary}, got ${tokenizer.vocabulary}`);
+    throw bad(`it has ${tokenizer.vocabulary} tokens, but the run specifies ${vocabulary}.`);
   return tokenizer;
 }

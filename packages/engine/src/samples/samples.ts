@@ -112,10 +112,14 @@ export const isArrayType = (type: string): type is ArrayType => Object.hasOwn(ar
 export function createInput(type: ArrayType, shape: readonly number[]): InputValues {
   const length = shape.reduce((product, size) => product * size, 1);
   if (!(length <= inputValuesMax))
-    throw new EngineError(`expected at most ${inputValuesMax} values of an input, got [${shape}]`, {
-      code: 'bad-samples',
-      shape,
-    });
+    throw new EngineError(
+      `An input of shape [${shape}] exceeds the limit of ${inputValuesMax} values. ` +
+        'Use a smaller batch or smaller samples.',
+      {
+        code: 'bad-samples',
+        shape,
+      },
+    );
   return { type, shape, data: arrayTypes[type](length) };
 }
 
@@ -138,15 +142,15 @@ export function sizeInputs(
   const sizes: Record<string, number> = {};
   const shapes = declared.map(({ name, shape }): [string, readonly number[]] => {
     const bad = (expected: string, got: string): never => {
-      throw new EngineError(`input ${name}: expected ${expected}, got ${got}`, {
+      throw new EngineError(`The data do not match model input ${name}: expected ${expected}, got ${got}.`, {
         code: 'bad-samples',
         input: name,
       });
     };
     const sample = Object.hasOwn(sampleShapes, name) ? sampleShapes[name] : undefined;
-    if (!sample) return bad('samples of that name', `${Object.keys(sampleShapes).join(', ') || 'none'}`);
+    if (!sample) return bad('samples with that name', `${Object.keys(sampleShapes).join(', ') || 'none'}`);
     const actual = [batch, ...sample];
-    if (shape && shape.length !== actual.length) bad(`samples for the shape [${shape}]`, `[${actual}]`);
+    if (shape && shape.length !== actual.length) bad(`shape [${shape}]`, `[${actual}]`);
     shape?.forEach((dimension, axis) => {
       const size = actual[axis] as number;
       const wanted = typeof dimension === 'number' ? dimension : (sizes[dimension] ?? size);

@@ -24,8 +24,10 @@ export function evaluationBatches(stream: TokenStream, options: TextEvaluation):
     const isHeldOut = part === 'held-out';
     const cause =
       misfits ||
-      (isHeldOut ? 'the data set is too small for a validation split' : 'no answer is to be learned');
-    const remedy = isHeldOut ? 'Pass --all to include what is trained on' : 'Pass other data';
+      (isHeldOut
+        ? 'the data set is too small for a validation split'
+        : 'the data contain no assistant answer to score');
+    const remedy = isHeldOut ? 'Pass --all to include the training split' : 'Pass other data';
     throw new EngineError(`Nothing to evaluate on: ${cause}. ${remedy}.`, { code: 'too-little-text', part });
   }
   if (misfits) onSkipped?.({ count: skipped + truncated, first: misfits });

@@ -19,12 +19,13 @@ export function misfitsOf({ count, skipped, truncated }: ConversationFit, contex
 }
 
 const noValidation =
-  'No validation split: the data set is too small, consists of near-duplicates, or its held-out conversations do not ' +
-  'fit the context. Training goes on without a validation loss. To get one, add different texts or conversations.';
+  'No validation split: the data set is too small, consists of near-duplicates, or its validation ' +
+  'conversations do not fit the context. Training continues without a validation loss. ' +
+  'To get one, add different texts or conversations.';
 
 const noLossMask =
-  'Conversations are learned as running text, prompts included: the loss of this model has no ignore index. ' +
-  'To learn each one alone, and only its answers, fine-tune a pretrained model (--model).';
+  'Conversations are trained on as plain text, prompts included: the loss of this model has no ignore index. ' +
+  'To train on each conversation separately, and only on its answers, fine-tune a pretrained model (--model).';
 
 const isEmpty = ({ starts, text }: SamplePlan): boolean => starts.length === 0 && text.length < 2;
 
@@ -52,11 +53,11 @@ export function planText(
     contextNeeded: Math.max(own.contextNeeded, other.contextNeeded),
   };
   const misfits = misfitsOf(conversations, context);
-  const remedy = `To train on all, found the run with --context ${conversations.contextNeeded} or more, or shorten them.`;
+  const remedy = `To train on all, create the run with --context ${conversations.contextNeeded} or more, or shorten them.`;
   const warnings = misfits.length > 0 ? [`${misfits.join('; ')}. ${remedy}`] : [];
   if (isEmpty(plan))
     throw new EngineError(
-      `Nothing to train on in ${paths.join(', ')}: ${warnings[0] ?? 'it has no text and no answer that is to be learned. Add some.'}`,
+      `Nothing to train on in ${paths.join(', ')}: ${warnings[0] ?? 'it contains no text and no assistant answer to train on. Add some.'}`,
       { code: 'too-little-text', paths, ...conversations },
     );
   const hasValidation = !isEmpty(validation);

@@ -120,7 +120,7 @@ export async function readTextData(init: TextDataInit): Promise<RunData> {
     const { data, field, speaker, part, bytesMax } = request;
     const from = data ?? paths;
     if (from.length === 0)
-      throw new EngineError('expected data to evaluate on, got none', { code: 'no-data' });
+      throw new EngineError('Cannot evaluate: this peer has no data.', { code: 'no-data' });
     if (corpus && !data && part === 'held-out') return { stream: corpus.heldOut };
     if (part === 'held-out') {
       const files = { ...reading, paths: from, field, speaker };
@@ -152,7 +152,8 @@ export async function readTextData(init: TextDataInit): Promise<RunData> {
     },
     filesRead: () => filesRead(texts)?.map(({ path }) => path),
     source({ seed, position }) {
-      if (!corpus) throw new EngineError('expected data to train on, got none', { code: 'no-data' });
+      if (!corpus)
+        throw new EngineError('Cannot train: this peer has no training data.', { code: 'no-data' });
       const spare = new BigInt64Array(batch * context);
       const sampler = createSampler(corpus.training, { context, batch, seed, position, ignored, plan });
       return {
@@ -185,10 +186,13 @@ export const textReader: SampleReader<SettingsOf<'text'>> = {
       ({ name, type }) => (name !== 'tokens' && name !== 'targets') || type !== 'int64',
     );
     if (other)
-      return `expected the int64 inputs tokens and targets for text, got ${other.type} ${other.name}`;
+      return (
+        `a text model must have only the int64 inputs tokens and targets, but this one has ${other.type} ` +
+        `${other.name}`
+      );
     return inputs.some(({ name }) => name === 'tokens')
       ? undefined
-      : 'expected an int64 input tokens for text';
+      : 'a text model needs an int64 input named tokens';
   },
   contextOf: ({ context }) => context,
 };

@@ -76,7 +76,7 @@ export function textUnits(
         if (writeRows([sample], { tokens, targets, columns: context, ignored }) > 0) return;
       }
       throw new EngineError(
-        `expected a conversation whose first answer fits the context of ${context} tokens`,
+        `A privacy unit has no conversation whose first answer fits the context of ${context} tokens. Shorten them.`,
         {
           code: 'bad-samples',
           unit,

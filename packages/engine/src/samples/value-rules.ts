@@ -34,7 +34,7 @@ const finite = ruleOf('finite values', Number.isFinite);
 
 const classes = ({ count, ignore }: TargetClasses): ValueRule => ({
   ...ruleOf(
-    `classes from 0 to ${count - 1}${ignore === undefined ? '' : `, or ${ignore}, which does not count`}`,
+    `classes from 0 to ${count - 1}${ignore === undefined ? '' : ` or the ignore index ${ignore}`}`,
     (value) => (value >= 0 && value < count) || value === ignore,
   ),
   classes: count,

@@ -96,8 +96,7 @@ export async function compareLearners(
     const { name, error } = worstTensor(gradient, expected, runModel.layout);
     if (canTell && !(error <= deviceErrorMax))
       throw new EngineError(
-        `the device computes another gradient of ${name} than the CPU: ` +
-          `it differs by ${error.toPrecision(2)} of its norm`,
+        `the gradient of ${name} on the device differs from the CPU's (relative error ${error.toPrecision(2)})`,
         { code: 'device-failed', error, parameter: name },
       );
     await learner.update(0, await learner.gradientNorm());

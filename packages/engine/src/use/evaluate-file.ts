@@ -23,7 +23,8 @@ export async function openTextModel(path: string): Promise<ExportedModel> {
   } catch (error) {
     if (!(error instanceof EngineError) || error.code !== 'bad-graph') throw error;
     throw new EngineError(
-      `${error.message}; other models are measured with the folder of a peer, which knows their loss`,
+      `${error.message.replace(/\.$/, '')}. To evaluate another kind of model, use the data directory of a ` +
+        'peer, which defines the loss.',
       { code: 'bad-graph', path },
       { cause: error },
     );

@@ -40,7 +40,7 @@ export interface ExportedFile {
 
 const notExported = (path: string, cause: Error): EngineError =>
   new EngineError(
-    `${path}: expected a model that \`murmur export\` wrote (tokens → logits): ${cause.message}`,
+    `${path} is not a text model from \`murmur export\` (tokens → logits): ${cause.message}`,
     { code: 'bad-graph', path },
     { cause },
   );
@@ -51,7 +51,8 @@ export function readExportedModel(path: string): ExportedFile {
   try {
     const model = readModel(bytes);
     const context = Number(model.metadata[contextKey]);
-    if (!Number.isSafeInteger(context) || context < 1) throw new Error(`it has no metadata ${contextKey}`);
+    if (!Number.isSafeInteger(context) || context < 1)
+      throw new Error(`the metadata key ${contextKey} is missing`);
     return { model, context, tokenizer: tokenizerIn(model.metadata) };
   } catch (error) {
     throw notExported(path, error as Error);

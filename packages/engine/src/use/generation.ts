@@ -26,9 +26,12 @@ export function drawToken(
   );
   const highest = candidates.reduce((high, logit) => Math.max(high, logit), Number.NEGATIVE_INFINITY);
   if (!Number.isFinite(highest))
-    throw new EngineError(`generate: expected logits that are numbers, the highest is ${highest}`, {
-      code: 'not-finite',
-    });
+    throw new EngineError(
+      `Cannot generate text: the logits are not finite (the maximum is ${highest}). Training may have diverged.`,
+      {
+        code: 'not-finite',
+      },
+    );
   if (temperature === 0) return candidates.indexOf(highest);
   const weights = candidates.map((logit) => Math.exp((logit - highest) / temperature));
   let left = unit * weights.reduce((sum, weight) => sum + weight, 0);
@@ -40,7 +43,7 @@ export function drawToken(
 }
 
 const badPrompt = (problem: string): EngineError =>
-  new EngineError(`generate ${problem}`, { code: 'bad-prompt' });
+  new EngineError(`Cannot generate text. Invalid ${problem}.`, { code: 'bad-prompt' });
 
 function checkOptions(prompt: string, { bytes, temperature }: GenerationOptions): void {
   if (!Number.isSafeInteger(bytes) || bytes < 0 || bytes > generateBytesMax)
@@ -56,7 +59,7 @@ const sizeOf = (text: string): number => Buffer.byteLength(text.replaceAll('\uff
 
 function tokensOf(prompt: string, tokenizer: Tokenizer): number[] {
   const tokens = encodePrompt(tokenizer, prompt);
-  if (tokens.length === 0) throw badPrompt('prompt: expected text, got none to begin with');
+  if (tokens.length === 0) throw badPrompt('prompt: it is empty');
   return tokens;
 }
 

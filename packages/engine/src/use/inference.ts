@@ -65,8 +65,8 @@ async function* fitting(
   }
   if (fits === 0)
     throw new EngineError(
-      `expected samples for the graph's inputs ${shapesIn(declared, ({ shape }) => shape)}, ` +
-        `got ${other ? shapesIn(declared, ({ name }) => other?.[name]?.shape ?? '') : 'none'}`,
+      `The samples do not match the model's inputs: expected ${shapesIn(declared, ({ shape }) => shape)}, ` +
+        `got ${other ? shapesIn(declared, ({ name }) => other?.[name]?.shape ?? '') : 'none'}.`,
       { code: 'bad-samples' },
     );
 }

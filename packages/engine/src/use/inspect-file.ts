@@ -68,16 +68,16 @@ function askChild(inspection: FileInspection, { timeoutMs = inspectionTimeoutMs,
     signal?.removeEventListener('abort', kill);
   };
   const ended: Reason = () => {
-    if (signal?.aborted) return new EngineError('the check was stopped', { code: 'closed' });
+    if (signal?.aborted) return new EngineError('The model check was stopped.', { code: 'closed' });
     if (isLate)
-      return new EngineError(`expected the check to end within ${timeoutMs / second} s, and it did not`, {
+      return new EngineError(`The model check timed out after ${timeoutMs / second} s.`, {
         code: 'timed-out',
         timeoutMs,
       });
     const { exceeded } = watch;
     return exceeded === undefined
       ? undefined
-      : new EngineError(`the check's process was ended: ${exceeded}`, { code: 'too-much-memory' });
+      : new EngineError(`The model check was stopped: ${exceeded}.`, { code: 'too-much-memory' });
   };
   return { child, end, ended, errorTail: () => errorTail.trim() };
 }
@@ -100,7 +100,7 @@ export async function inspectFile(
         else resolve(said);
       });
       const die = (reason: string): void => {
-        const died = `the check's process ended unexpectedly (${reason})${errorTail() ? `: ${errorTail()}` : ''}`;
+        const died = `The model check exited unexpectedly (${reason})${errorTail() ? `: ${errorTail()}` : '.'}`;
         reject(ended() ?? new EngineError(died, { code: 'engine-died', reason }));
       };
       child.once('error', ({ message }) => die(message));

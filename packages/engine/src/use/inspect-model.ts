@@ -159,11 +159,14 @@ function firstValues(
   if (given.length > 0) return given;
   const bytes = 4 * length;
   if (bytes > memoryBytesMax)
-    throw new EngineError(`expected parameters of at most ${memoryBytesMax} bytes, got ${length} of them`, {
-      code: 'too-many-parameters',
-      bytes,
-      bytesMax: memoryBytesMax,
-    });
+    throw new EngineError(
+      `The model is too large: its ${length} trainable parameters exceed the limit of ${memoryBytesMax} bytes.`,
+      {
+        code: 'too-many-parameters',
+        bytes,
+        bytesMax: memoryBytesMax,
+      },
+    );
   return initializeParameters(declarations.map(awayFromZero), 'inspection');
 }
 
@@ -239,7 +242,7 @@ function checkedMemory(
   const bytes = estimate.given + estimate.outputs + estimate.peak;
   if (bytes > bytesMax)
     throw new EngineError(
-      `a step: expected at most ${Math.floor(bytesMax)} bytes of memory, got a graph that takes about ${bytes}`,
+      `Not enough memory: a training step needs about ${bytes} bytes, but the limit is ${Math.floor(bytesMax)}.`,
       { code: 'too-much-memory', bytes, bytesMax },
     );
   return estimate;

@@ -33,7 +33,7 @@ function readInto(
  */
 export function readNamed(path: string, length: number, name: Cid): Uint8Array<ArrayBuffer> {
   const bad = (expected: string, got: string): EngineError =>
-    new EngineError(`${path}: expected ${expected}, got ${got}`, {
+    new EngineError(`The state file ${path} is invalid: expected ${expected}, got ${got}.`, {
       code: 'bad-snapshot',
       path,
       expected,

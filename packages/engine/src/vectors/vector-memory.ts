@@ -54,10 +54,10 @@ export function createVectorMemory(lengths: readonly number[]): VectorMemory {
   const bytes = lengths.reduce((sum, length) => sum + bytesFor(length), scratchBytes);
   if (bytes > memoryBytesMax)
     throw new EngineError(
-      `expected vectors of at most ${memoryBytesMax} bytes for parameters, gradient and optimizer state, ` +
-        `got ${bytes}: ` +
-        `${(bytes / (lengths[0] ?? 1)).toFixed(1)} bytes for each of ${lengths[0]} parameters, of which there may be ` +
-        `${Math.floor(((memoryBytesMax - scratchBytes) / bytes) * (lengths[0] ?? 1))}`,
+      `The model is too large: parameters, gradient and optimizer state need ${bytes} bytes, but the limit ` +
+        `is ${memoryBytesMax}. It has ${lengths[0]} trainable parameters at ` +
+        `${(bytes / (lengths[0] ?? 1)).toFixed(1)} bytes each, and at most ` +
+        `${Math.floor(((memoryBytesMax - scratchBytes) / bytes) * (lengths[0] ?? 1))} fit.`,
       { code: 'too-many-parameters', bytes, bytesMax: memoryBytesMax },
     );
   const { memory, functions } = instantiate<SimdFunctions>(simdFunctions, bytes);

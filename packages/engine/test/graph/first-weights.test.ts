@@ -39,7 +39,7 @@ test('Engine begins a run without seed from the file of its first parameters', a
   const start = (path?: string) =>
     startEngineHere(t, setting, { data: [], weights: { initial: path }, directory: join(folder, 'engine') });
   const none = await start();
-  await assert.rejects(none.open(genesis), { code: 'missing-weights', message: /first parameters/ });
+  await assert.rejects(none.open(genesis), { code: 'missing-weights', message: /initial parameters/ });
   const wrong = await start(
     fileOf(
       folder,

@@ -10,6 +10,6 @@ test('checkGrows takes symbolic lengths and refuses a fixed one with its input a
     (error) =>
       error instanceof EngineError &&
       error.code === 'not-a-text-model' &&
-      /input tokens is \[batch,32\]/.test(error.message),
+      /input tokens has the fixed shape \[batch,32\]/.test(error.message),
   );
 });

@@ -186,6 +186,6 @@ for (const optimizer of kinds)
 test('createVectorMemory refuses more than a memory holds, and says how many parameters there may be', () => {
   assert.throws(() => createVectorMemory([3e8, 3e8, 3e8, 3e8]), {
     code: 'too-many-parameters',
-    message: /16\.0 bytes for each of 300000000 parameters, of which there may be 26843\d{4}/,
+    message: /300000000 trainable parameters at 16\.0 bytes each, and at most 26843\d{4} fit/,
   });
 });

@@ -15,7 +15,7 @@ test('watchMemory ends a process that takes too much, and says so', { skip, time
   const [, signal] = await once(child, 'exit');
   watch.stop();
   assert.equal(signal, 'SIGKILL');
-  assert.match(watch.exceeded ?? '', /at most 150000000 are allowed/);
+  assert.match(watch.exceeded ?? '', /the limit is 150000000$/);
 });
 
 test('watchMemory leaves a modest process alone', { skip }, async (t) => {

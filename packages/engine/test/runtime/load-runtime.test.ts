@@ -21,8 +21,8 @@ const noBinding =
 test('loadRuntime says which machines have a build where this one has none', async () => {
   assert.equal(
     await messageOn('darwin', 'x64', 'MODULE_NOT_FOUND', noBinding),
-    'the engine needs onnxruntime, which has no build for Macs with an Intel processor: ' +
-      'use a Mac with Apple silicon, or Linux or Windows on x64 or arm64',
+    'Cannot load onnxruntime: there is no build for Intel Macs. ' +
+      'Use a Mac with Apple silicon, or Linux or Windows on x64 or arm64.',
   );
   assert.match(await messageOn('freebsd', 'x64', 'MODULE_NOT_FOUND', ''), /no build for freebsd on x64/);
 });
@@ -34,14 +34,17 @@ test('loadRuntime names the missing part of the system and where to get it', asy
     'ERR_DLOPEN_FAILED',
     'The specified module could not be found.\r\n\\\\?\\C:\\onnxruntime_binding.node',
   );
-  assert.match(windows, /Visual C\+\+ Redistributable: install https:\S+vc_redist\.x64\.exe \(The specified/);
+  assert.match(
+    windows,
+    /The specified.*Visual C\+\+ Redistributable\. Install https:\S+vc_redist\.x64\.exe$/,
+  );
   const linux = await messageOn(
     'linux',
     'arm64',
     'ERR_DLOPEN_FAILED',
     "libm.so.6: version `GLIBC_2.27' not found",
   );
-  assert.match(linux, /glibc 2\.28 or newer.*GLIBC_2\.27/);
+  assert.match(linux, /GLIBC_2\.27.*glibc 2\.28 or newer/);
   assert.match(await messageOn('darwin', 'arm64', 'ERR_DLOPEN_FAILED', 'dlopen'), /macOS 14/);
 });
 

@@ -137,7 +137,7 @@ test('arrayReader names file, input and row of a wrong value before the first st
   const read = () => readRows({ paths: [folder], splitSeed: 's', batch: 3, inputs }, rules);
   await assert.rejects(read, {
     code: 'bad-samples',
-    message: /x\.npy: input x, row 10: expected small ones, got 10; more than 1 % of the 20 rows /,
+    message: /More than 1% of the 20 rows .*x\.npy: input x, row 10: expected small ones, got 10\. /,
   });
 });
 
@@ -160,12 +160,12 @@ test('arrayReader finds the few rows that it leaves out before the first step, a
     });
   write(299, 17, 18);
   await read();
-  const first = `data ${join(folder, 'x.npy')}: input x, row 17: expected finite values, got NaN`;
+  const first = `${join(folder, 'x.npy')}: input x, row 17: expected finite values, got NaN`;
   assert.deepEqual(told, [{ count: 3, first }]);
   write(299, 17, 18, 19);
   await assert.rejects(read(), {
     code: 'bad-samples',
-    message: /row 17: .*, got NaN; more than 1 % of the 300 rows/,
+    message: /More than 1% of the 300 rows .*row 17: .*, got NaN\. /,
   });
   await read(0.02);
   assert.deepEqual(told.at(-1), { count: 4, first });
@@ -204,11 +204,11 @@ test('arrayReader goes on without rows that a file loses after it was opened, an
   }
   assert.ok(seen.size > 4 && Math.max(...seen) < 8, `${[...seen]}`);
   assert.equal(told.at(-1)?.count, 18 - seen.size);
-  assert.match(told[0]?.first ?? '', /x\.npy: expected 8 bytes from row \d+ on, got 0/);
+  assert.match(told[0]?.first ?? '', /x\.npy: only 0 of 8 bytes could be read from row \d+/);
   truncateSync(path, size - 8 * rows);
   await assert.rejects(async () => source.fill(target), {
     code: 'bad-samples',
-    message: /none of the 20 rows is left to train on; data .*x\.npy: expected 8 bytes/,
+    message: /none of the 20 rows is usable \(.*x\.npy: only \d+ of 8 bytes/,
   });
 });
 
@@ -234,31 +234,33 @@ test('openArrays refuses folders that are not those of the inputs', (t) => {
     assert.throws(() => openArrays(folder, wanted), { code, message: expected });
   };
   assert.throws(() => openArrays(join(folder, 'missing'), inputs), { code: 'bad-data-path' });
-  refuses(/x\.npy: expected a \.npy file, found none/);
+  refuses(/x\.npy: the file does not exist/);
   writeRows(folder);
   const x = readFileSync(join(folder, 'x.npy'));
   const write = (bytes: Uint8Array): void => writeFileSync(join(folder, 'x.npy'), bytes);
   write(x.subarray(0, x.length - 1));
-  refuses(/expected 288 bytes for float32 \[20,2\], got 287/);
+  refuses(/has 287 bytes, but float32 \[20,2\] needs 288/);
   write(Buffer.concat([x, Buffer.of(0)]));
-  refuses(/got 289/);
+  refuses(/has 289 bytes/);
   write(Buffer.from('not an array'));
   refuses(/magic/);
   write(npyFile('<f4', [1, 2], bytesOf(Float32Array.of(1, 2))));
-  refuses(/1 for x and 20 for y/);
+  refuses(/x has 1 rows, y has 20/);
   write(npyFile('<f4', [20, 0], new Uint8Array()));
-  refuses(/expected values, got none: a dimension of \[20,0\] is 0/);
+  refuses(/the array is empty \(shape \[20,0\]\)/);
   write(npyFile('<f4', [0, 2 ** 40], new Uint8Array()));
-  refuses(/expected values, got none/);
+  refuses(/the array is empty/);
   write(x);
   writeFileSync(join(folder, 'y.npy'), npyFile('<f4', [1], bytesOf(Float32Array.of(1))));
-  refuses(/an input of int64, got float32; the input takes int64, int32, uint8: .*\.astype\(np\.int64\)/);
+  refuses(
+    /is float32, but the model input is int64\. The input accepts int64, int32, uint8\. .*\.astype\(np\.int64\)/,
+  );
   writeFileSync(join(folder, 'y.npy'), npyFile('<u2', [20], new Uint8Array(40)));
-  refuses(/got "<u2"; the input takes int64, int32, uint8: .*\.astype\(np\.int64\)/);
-  refuses(/no inputs/, 'bad-graph', []);
+  refuses(/got "<u2"\. The input accepts int64, int32, uint8\. .*\.astype\(np\.int64\)/);
+  refuses(/no data inputs/, 'bad-graph', []);
   refuses(/float64/, 'bad-graph', [{ name: 'x', type: 'float64' }]);
   const twins = ['a/b', 'a:b'].map((name): ValueInfo => ({ name, type: 'float32' }));
-  refuses(/two for a_b\.npy/, 'bad-graph', twins);
+  refuses(/two model inputs map to the file a_b\.npy/, 'bad-graph', twins);
 });
 
 test('arrayFileName never names a path', () => {

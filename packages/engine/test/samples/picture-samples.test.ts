@@ -80,7 +80,7 @@ test('arrayReader trains on without pictures that break or vanish, and goes on a
   writeFileSync(join(folder, 'cat', '0.png'), 'broken');
   const data = await read(folder, inputs, more);
   assert.equal(told[0]?.count, 1);
-  assert.match(told[0]?.first, /^data .*0\.png: expected a picture that can be read, got: /);
+  assert.match(told[0]?.first, /0\.png: expected a picture that can be read, got: /);
   const target = { image: createInput('uint8', [4, 2, 3, 3]), targets: createInput('int64', [4]) };
   const next = async (source: ReturnType<typeof data.source>): Promise<readonly number[]> => {
     await source.fill(target);
@@ -107,7 +107,7 @@ test('arrayReader refuses folders where too many pictures cannot be read, and un
   writeFileSync(join(folder, 'cat', '0.png'), 'broken');
   await assert.rejects(read(folder, inputs), {
     code: 'bad-samples',
-    message: /more than 1 % of the 10 rows/,
+    message: /More than 1% of the 10 rows/,
   });
   await assert.rejects(read(folder, inputs, { rules: new Map() }), {
     code: 'bad-data-path',
@@ -119,11 +119,11 @@ test('arrayReader prefers arrays that are named after an input, and asks for the
   const folder = await writePictures(t, 4);
   await assert.rejects(read(folder, inputsOf('float32', ['n', 6])), {
     code: 'bad-data-path',
-    message: /image\.npy: expected a \.npy file, found none/,
+    message: /image\.npy: the file does not exist/,
   });
   await assert.rejects(read(temporaryFolder(t), inputsOf('float32', ['n', 3, 2, 3])), {
     code: 'bad-data-path',
-    message: /expected pictures .* or a \.npy file for each input of the model, found neither/,
+    message: /No images or arrays found in .* or one \.npy file for each model input/,
   });
   const floats = [
     ...inputsOf('float32', ['n', 3, 2, 3]).slice(0, 1),
@@ -131,7 +131,7 @@ test('arrayReader prefers arrays that are named after an input, and asks for the
   ];
   await assert.rejects(read(folder, floats), {
     code: 'bad-data-path',
-    message: /this one has targets float32 \[n\]/,
+    message: /other inputs: targets float32 \[n\]/,
   });
   const column = [...inputsOf('uint8', ['n', 3, 2, 3]).slice(0, 1), { ...targets, shape: ['n', 1] }];
   assert.deepEqual((await read(folder, column)).sampleShapes?.targets, [1]);

@@ -111,6 +111,6 @@ test('readRowData measures the same rows without the bad ones, unless there are 
   assert.deepEqual(skipped.at(-1), { count: 2, first: 'row 3 is bad' });
   await assert.rejects(evaluate([3, 4, 5]), {
     code: 'bad-samples',
-    message: /row 3 is bad; more than 1 % of the 200/,
+    message: /More than 1% of the 200 .*row 3 is bad\. /,
   });
 });

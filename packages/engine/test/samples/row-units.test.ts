@@ -158,10 +158,10 @@ test('an array beside the others says whose each row is, in numbers or in text',
   assert.deepEqual(found[0], found[1]);
   await assert.rejects(readUnits(t, folder, { unit: 'person' }), {
     code: 'bad-privacy',
-    message: /person\.npy: expected whose each row is, found no such file/,
+    message: /by privacy unit: .*person\.npy does not exist/,
   });
   writeFileSync(join(folder, 'patient.npy'), npyFile('<i8', [3], bytesOf(new BigInt64Array(3))));
-  await assert.rejects(readUnits(t, folder, { unit: 'patient' }), /expected 200 rows, got 3/);
+  await assert.rejects(readUnits(t, folder, { unit: 'patient' }), /has 3 rows, but the data have 200/);
 });
 
 test('an array called row groups the rows for unit=row, and all rows are counted', async (t) => {
@@ -240,7 +240,7 @@ test('pictures are units by themselves, or by a column of their table', async (t
       try {
         await units.fill(index, given, 0, () => 0.5);
       } catch (error) {
-        assert.match((error as Error).message, /expected a row that can be read/);
+        assert.match((error as Error).message, /has no readable row/);
         continue;
       }
       const grey = Number(given.image.data[0]);

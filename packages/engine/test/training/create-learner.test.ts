@@ -26,7 +26,7 @@ async function host() {
     sizes: sizeInputs(runModel.inputs, 4, { pixels: [6], label: [] }),
     noiseSeed: 'noise',
     checkpointActivations: false,
-    device: { wish: 'cpu', name: 'cpu', reason: 'as asked for' },
+    device: { wish: 'cpu', name: 'cpu', reason: 'as requested' },
   });
   return { learner, optimizer };
 }
@@ -53,6 +53,6 @@ test('compareLearners refuses a learner with one wrong tensor in its gradient', 
   };
   await assert.rejects(compareLearners(wrong, learner, { optimizer, runModel }), {
     code: 'device-failed',
-    message: /another gradient of wide than the CPU/,
+    message: /gradient of wide on the device differs from the CPU's/,
   });
 });

@@ -60,7 +60,7 @@ test('an engine keeps its steps to the memory that it may take, and says what it
   const huge = createSetting({ model: { width: 512, layers: 4, heads: 4 } });
   await assert.rejects(startEngine(t, huge, { memoryMaxBytes: 250e6 }), {
     code: 'too-much-memory',
-    message: /needs an engine with \d+ MB, it may take 250 MB/,
+    message: /needs \d+ MB, but the engine is limited to 250 MB/,
   });
 });
 

@@ -54,6 +54,7 @@ test('Inference evaluate says which shapes a graph with fixed sizes wants, and w
   });
   await assert.rejects(evaluate(), {
     code: 'bad-samples',
-    message: "expected samples for the graph's inputs pixels [4,6], label [4], got pixels [2,6], label [2]",
+    message:
+      "The samples do not match the model's inputs: expected pixels [4,6], label [4], got pixels [2,6], label [2].",
   });
 });

@@ -55,7 +55,7 @@ async function load(
       ),
     });
   } catch (error) {
-    throw failure('does not take the graph', error);
+    throw failure('cannot load the graph', error);
   }
 }
 
@@ -74,7 +74,7 @@ export async function createDeviceSession(
       try {
         return (await session.run(feeds)) as Record<string, Tensor>;
       } catch (error) {
-        throw failure('failed in a run', error);
+        throw failure('failed to run the graph', error);
       }
     },
   };
@@ -173,7 +173,7 @@ export class DeviceVector {
     try {
       return await (fetches ? session.run(feeds, fetches) : session.run(feeds));
     } catch (error) {
-      throw failure('failed in a copy', error);
+      throw failure('failed to copy a tensor', error);
     }
   }
 }

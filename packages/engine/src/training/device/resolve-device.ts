@@ -49,7 +49,7 @@ function attempt(device: AcceleratorName, size: number): Promise<TrialResult> {
     child.once('close', (code, signal) => {
       clearTimeout(timer);
       process.off('exit', kill);
-      resolve({ kind: 'failed', reason: `its process ended (${signal ?? `exit code ${code}`})` });
+      resolve({ kind: 'failed', reason: `the device test exited (${signal ?? `exit code ${code}`})` });
     });
   });
 }
@@ -64,16 +64,19 @@ const factsHere = async (): Promise<DeviceFacts> => ({
 /** Why a device does not start, and what helps where that is known. */
 function startFailure(device: AcceleratorName, reason: string): string {
   if (device === 'cuda' && /load shared library/.test(reason))
-    return 'cuda does not start: it needs CUDA 12, cuDNN 9, and the libraries that ONNXRUNTIME_NODE_INSTALL=true downloads (see Devices in the manual); --trainer torch needs only PyTorch';
+    return (
+      'cuda failed to start: it needs CUDA 12, cuDNN 9, and the libraries that ONNXRUNTIME_NODE_INSTALL=true ' +
+      'downloads (see docs/guides/gpus-and-clusters.md); --trainer torch needs only PyTorch'
+    );
   if (/Failed to get a WebGPU adapter/.test(reason))
-    return 'webgpu does not start: it finds no graphics processor with a driver that it can use';
-  return `${device} does not start: ${oneLine(reason)}`;
+    return 'webgpu failed to start: no GPU with a supported driver found';
+  return `${device} failed to start: ${oneLine(reason)}`;
 }
 
 async function best(facts: DeviceFacts): Promise<DeviceChoice> {
   const offered = acceleratorNames.filter((name) => facts.backends.includes(name));
   const refused: string[] = [];
-  if (offered.length > 0 && !facts.hasGraphics) refused.push('this machine shows no graphics device');
+  if (offered.length > 0 && !facts.hasGraphics) refused.push('no GPU found');
   for (const name of facts.hasGraphics ? offered : []) {
     const result = await facts.attempt(name, trialSizes.speed);
     if (result.kind === 'failed') refused.push(startFailure(name, result.reason));
@@ -91,16 +94,16 @@ async function best(facts: DeviceFacts): Promise<DeviceChoice> {
 /** Finds the device for a wish; what does not work becomes the CPU, with the reason. Throws only `no-runtime`. */
 export async function resolveDevice(wish: DeviceWish, given?: DeviceFacts): Promise<DeviceChoice> {
   const facts = given ?? (await factsHere());
-  if (wish === 'cpu') return { wish, name: 'cpu', reason: 'as asked for' };
+  if (wish === 'cpu') return { wish, name: 'cpu', reason: 'as requested' };
   if (wish === 'auto') return best(facts);
   if (!facts.backends.includes(wish))
     return {
       wish,
       name: 'cpu',
-      reason: `onnxruntime has no ${wish} on this system, only ${facts.backends.join(', ')}`,
+      reason: `onnxruntime has no ${wish} backend on this system (available: ${facts.backends.join(', ')})`,
     };
   const result = await facts.attempt(wish, trialSizes.start);
   return result.kind === 'failed'
     ? { wish, name: 'cpu', reason: startFailure(wish, result.reason) }
-    : { wish, name: wish, reason: 'as asked for' };
+    : { wish, name: wish, reason: 'as requested' };
 }

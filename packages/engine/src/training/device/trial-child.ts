@@ -52,7 +52,7 @@ async function attempt(device: AcceleratorName, size: number): Promise<TrialResu
   if (!(Math.abs(mean - expected) <= 1e-2 * Math.abs(expected)))
     return {
       kind: 'failed',
-      reason: `products of matrices are wrong: expected a mean of ${expected}, got ${mean}`,
+      reason: `matrix multiplication gave a wrong result: expected a mean of ${expected}, got ${mean}`,
     };
   return { kind: 'ran', speed: cpuMs / deviceMs };
 }

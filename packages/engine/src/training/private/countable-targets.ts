@@ -11,7 +11,8 @@ import { fillerTarget } from '../../samples/unit-samples.ts';
 function withIgnoredTarget(model: Model): Model {
   if (!model.graph.outputs.some(({ name }) => name === 'logits'))
     throw new EngineError(
-      'training with privacy needs a model whose loss can leave out targets: found the run with --loss cross-entropy',
+      'Cannot train this model with differential privacy: ' +
+        'its loss cannot ignore targets. Create the run with --loss cross-entropy',
       { code: 'bad-privacy' },
     );
   const forward = pruneModel(model, ['logits']);

@@ -65,7 +65,7 @@ export async function createLearnerByUnits(
     lotSize,
     randomness,
   });
-  const reason = 'steps with noise run on the processor';
+  const reason = 'DP-SGD steps run on the CPU';
   return {
     learner,
     lots,

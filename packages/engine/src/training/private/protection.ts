@@ -53,8 +53,8 @@ export function openProtection(init: {
   function plan(count: number): StepPlan {
     if (guarantee.delta * count > 1)
       throw new EngineError(
-        `privacy ${guaranteeInWords(guarantee)}: expected a delta of at most one in the ${count} units, ` +
-          'since a larger one allows to give away one of them as a whole',
+        `The delta in ${guaranteeInWords(guarantee)} is too large for ${count} privacy units: ` +
+          `it would allow a whole unit to be revealed. Use a delta of at most 1/${count}.`,
         { code: 'bad-privacy', units: count, ...guarantee },
       );
     const rate = Math.min(1, lotSize / count);

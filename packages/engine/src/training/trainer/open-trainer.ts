@@ -75,11 +75,12 @@ function problemOf({ name, clips, samples }: Trainer, message: RunMessage, kind:
   if (message.private)
     return clips
       ? undefined
-      : `${name} cannot train with differential privacy, since it does not clip per-sample gradients: ` +
-          'use --trainer torch or --no-trainer, or add the order `clip` of PROTOCOL.md to it';
+      : `${name} cannot train with differential privacy: it does not clip per-sample gradients. ` +
+          'Use --trainer torch or --no-trainer, or implement the `clip` order of PROTOCOL.md.';
   return samples === 'given' || message.text
     ? undefined
-    : `${name} reads only text by itself, and this run trains on ${kind}: it has to ask for samples`;
+    : `${name} cannot train this run: it reads only text, and the run trains on ${kind}. ` +
+        'The trainer must request samples from the peer (see PROTOCOL.md).';
 }
 
 const frozenIn = (file: string, { frozen }: RunModel): { readonly frozen?: TensorFile } =>
@@ -106,7 +107,7 @@ function makeFolder(path: string): void {
   try {
     mkdirSync(path, { recursive: true, mode: 0o700 });
   } catch (error) {
-    throw new TrainerError(`cannot make the folder ${path}: ${(error as Error).message}`, {
+    throw new TrainerError(`Cannot create the folder ${path}: ${(error as Error).message}`, {
       code: 'disk',
       path,
     });
@@ -257,9 +258,9 @@ export async function openTrainer(
     remove();
     if (!(error instanceof TrainerError)) throw error;
     const { message, facts } = error;
-    const output = typeof facts.output === 'string' ? `. All that it wrote is in ${facts.output}` : '';
+    const withLog = `${message.replace(/\.$/, '')}. The trainer's full output is in ${facts.output}`;
     throw new EngineError(
-      `${message}${output}`,
+      typeof facts.output === 'string' ? withLog : message,
       { ...facts, code: facts.lacks === 'clip' ? 'bad-privacy' : 'trainer-failed', reason: facts.code },
       { cause: error },
     );

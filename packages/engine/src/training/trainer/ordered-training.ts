@@ -92,7 +92,7 @@ export function createOrderedTraining(init: OrderedTrainingInit): Training {
         const isEarly = trained.steps < wanted && !stop.signal.aborted && tookSeconds < seconds;
         const isDiverged = isEarly && trained.skipped >= skippedStepsMax;
         if (isEarly && trained.steps === 0 && !isDiverged)
-          throw new TrainerError('the trainer answered at once, without a step', { code: 'nonsense' });
+          throw new TrainerError('The trainer replied without running a step.', { code: 'nonsense' });
         if (trained.steps === 0 && !isEarly) seconds = Math.min(orderSecondsMax, 2 * seconds);
         const outcome = vectors.takeIn(trained.steps);
         if (outcome === 'given-up') return false;

@@ -48,8 +48,8 @@ function checkSum(sum: Float32Array, { trained, unitNorm, weights }: RemoteProgr
   const normMax = clippingMargin * unitNorm * weights.reduce((all, weight) => all + weight, 0);
   if (!(Math.sqrt(squares) <= normMax))
     throw new TrainerError(
-      'the trainer returned a sum that is not finite, or larger than clipped gradients can give: ' +
-        'it must clip each sample, as PROTOCOL.md describes',
+      'The trainer returned a gradient sum that is not finite or exceeds the clipping bound. ' +
+        'It must clip each sample, as PROTOCOL.md describes.',
       { code: 'nonsense' },
     );
 }

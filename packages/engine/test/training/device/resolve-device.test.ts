@@ -29,7 +29,7 @@ test('resolveDevice auto takes the first that starts and is faster than the CPU,
     wish: 'auto',
     name: 'webgpu',
     reason:
-      'webgpu multiplies matrices at 20.0 times the speed of the CPU; cuda does not start: no library; ' +
+      'webgpu multiplies matrices at 20.0 times the speed of the CPU; cuda failed to start: no library; ' +
       'coreml multiplies matrices at 0.50 times the speed of the CPU',
     speed: 20,
   });
@@ -46,7 +46,7 @@ test('resolveDevice auto stays on the CPU where a driver only imitates, and trie
   assert.deepEqual(await resolveDevice('auto', bare), {
     wish: 'auto',
     name: 'cpu',
-    reason: 'this machine shows no graphics device',
+    reason: 'no GPU found',
   });
   assert.deepEqual(bare.attempts, []);
   assert.equal((await resolveDevice('auto', machine({}))).name, 'cpu');
@@ -57,7 +57,7 @@ test('resolveDevice takes the device that is asked for if it starts, however slo
   assert.deepEqual(await resolveDevice('webgpu', facts), {
     wish: 'webgpu',
     name: 'webgpu',
-    reason: 'as asked for',
+    reason: 'as requested',
   });
 });
 
@@ -78,10 +78,10 @@ test('resolveDevice makes the CPU of what is not offered or does not start, in o
   assert.deepEqual(missing, {
     wish: 'dml',
     name: 'cpu',
-    reason: 'onnxruntime has no dml on this system, only cpu, webgpu',
+    reason: 'onnxruntime has no dml backend on this system (available: cpu, webgpu)',
   });
   assert.equal(broken.name, 'cpu');
-  assert.match(broken.reason, /^webgpu does not start: No adapter/);
+  assert.match(broken.reason, /^webgpu failed to start: No adapter/);
   assert.ok(broken.reason.length < 400 && !broken.reason.includes('\n'));
 });
 
@@ -104,6 +104,6 @@ test('resolveDevice tries a real device in a process of its own', async () => {
 test('resolveDevice cuts the reason of a driver that says much behind a word', async () => {
   const facts = machine({ webgpu: failed('No supported adapters. '.repeat(50)) });
   const { reason } = await resolveDevice('webgpu', facts);
-  assert.match(reason, /^webgpu does not start: (No supported adapters\. )+(No |No supported )?…$/);
+  assert.match(reason, /^webgpu failed to start: (No supported adapters\. )+(No |No supported )?…$/);
   assert.ok(reason.length < 400);
 });

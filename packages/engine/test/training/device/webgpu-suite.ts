@@ -58,9 +58,9 @@ async function onBoth(model: Model, shapes: Shapes, changes: Partial<Inner> = {}
       checkpointActivations: false,
       frozen: openFrozenWeights(runModel.model),
       sizes: sizeInputs(inputs, batch, shapes),
-      device: { wish: name, name, reason: 'as asked for' },
+      device: { wish: name, name, reason: 'as requested' },
     });
-    assert.deepEqual([device.name, device.reason], [name, 'as asked for']);
+    assert.deepEqual([device.name, device.reason], [name, 'as requested']);
     optimizer.parameters.set(initializeParameters(declarations, 'seed'));
     learner.push('parameters');
     return { learner, optimizer, layout };
@@ -188,7 +188,7 @@ test('Engine whose process the device ends starts again on the CPU, and says so'
     assert.deepEqual((await engine.open(genesis)).device, {
       wish: 'webgpu',
       name: 'cpu',
-      reason: "webgpu ended the engine's process (SIGABRT)",
+      reason: 'the engine process crashed on webgpu (SIGABRT)',
     });
     assert.equal((await engine.train({ steps: 2, round: 0 })).step, 2);
   } finally {
@@ -219,7 +219,7 @@ if (isThorough)
       const engine = await start(device);
       t.after(() => engine.close().catch(() => undefined));
       const opened = await engine.open(genesis);
-      assert.deepEqual(opened.device, { wish: device, name: device, reason: 'as asked for' });
+      assert.deepEqual(opened.device, { wish: device, name: device, reason: 'as requested' });
       const first = await engine.train({ steps: 3, round: 0 });
       const delta = await engine.encode({ base: genesis, baseHeight: 0 });
       const { execution, blobs } = executionOf(genesis, 1, [{ author: peer(1), delta }]);
