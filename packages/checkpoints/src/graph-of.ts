@@ -11,8 +11,9 @@ export function architectureOf({ model_type: type }: Config): Architecture {
   if (typeof type === 'string' && Object.hasOwn(architectures, type))
     return architectures[type] as Architecture;
   throw new CheckpointError(
-    `config.json, model_type: expected one of ${Object.keys(architectures).join(', ')}, got ` +
-      `${type === undefined ? 'none' : JSON.stringify(type)}`,
+    'config.json: ' +
+      `${type === undefined ? 'model_type is missing' : `model_type ${JSON.stringify(type)} is not supported`} ` +
+      `(supported: ${Object.keys(architectures).join(', ')}). Choose another text generation model.`,
     { code: 'unknown-architecture', type, known: Object.keys(architectures) },
   );
 }

@@ -115,38 +115,38 @@ const refused: Readonly<Record<string, readonly [Checkpoint, CheckpointErrorCode
   'another architecture': [
     withSettings(llama, { model_type: 'mamba' }),
     'unknown-architecture',
-    /expected one of llama, mistral, .*olmo2, got "mamba"$/,
+    /"mamba" is not supported \(supported: llama, mistral, .*olmo2\)/,
   ],
-  'no architecture': [withConfig(llama, {}), 'unknown-architecture', /got none$/],
+  'no architecture': [withConfig(llama, {}), 'unknown-architecture', /model_type is missing/],
   'a name that every object has': [
     withSettings(llama, { model_type: 'constructor' }),
     'unknown-architecture',
-    /got "constructor"$/,
+    /model_type "constructor" is not supported/,
   ],
   'another activation': [
     withSettings(llama, { hidden_act: 'mish' }),
     'unknown-architecture',
-    /one of the activations silu, .* got mish$/,
+    /activation mish is not supported \(supported: silu, /,
   ],
   'another way to turn': [
     withSettings(llama, { rope_parameters: { rope_type: 'mrope', rope_theta: 100 } }),
     'unknown-architecture',
-    /known kind \(default, .*\) .* got mrope on 8 of 8$/,
+    /mrope on 8 of 8 channels is not supported \(supported: default, /,
   ],
   'rotary embeddings on a part of the channels where transformers has all': [
     withSettings(llama, { partial_rotary_factor: 0.5 }),
     'unknown-architecture',
-    /all of them, got default on 4 of 8$/,
+    /default on 4 of 8 channels .* covers the whole head/,
   ],
   'layers of another kind': [
     withSettings(gemma2, { layer_types: ['full_attention', 'chunked_attention'] }),
     'unknown-architecture',
-    /got chunked_attention$/,
+    /layer type chunked_attention is not supported/,
   ],
   'attention that looks ahead': [
     withSettings(gemma2, { use_bidirectional_attention: true }),
     'unknown-architecture',
-    /use_bidirectional_attention: expected false, got true/,
+    /use_bidirectional_attention=true is not supported \(supported: false\)/,
   ],
   'attention to another text': [
     withSettings(gpt2, { add_cross_attention: true }),
@@ -156,37 +156,37 @@ const refused: Readonly<Record<string, readonly [Checkpoint, CheckpointErrorCode
   'weights without a place': [
     withWeight(llama, 'model.layers.0.self_attn.q_norm.weight'),
     'unknown-architecture',
-    /got model\.layers\.0\.self_attn\.q_norm\.weight, too$/,
+    /weight model\.layers\.0\.self_attn\.q_norm\.weight is not part of/,
   ],
   'fewer layers than there are': [
     withSettings(llama, { num_hidden_layers: 1 }),
     'unknown-architecture',
-    /got model\.layers\.1\..*, too$/,
+    /weight model\.layers\.1\..* is not part of/,
   ],
   'more layers than there are': [
     withSettings(llama, { num_hidden_layers: 3 }),
     'bad-checkpoint',
-    /expected the weight model\.layers\.2\.input_layernorm\.weight, got none/,
+    /has no weight model\.layers\.2\.input_layernorm\.weight\./,
   ],
   'no head': [
     renamed(llama, (name) => (name === 'lm_head.weight' ? undefined : name)),
     'bad-checkpoint',
-    /expected the weight lm_head\.weight/,
+    /has no weight lm_head\.weight/,
   ],
   'another width': [
     withSettings(llama, { intermediate_size: 32 }),
     'bad-checkpoint',
-    /mlp\.up_proj\.weight: expected the shape \[32,16\] by config.json, got \[24,16\]$/,
+    /mlp\.up_proj\.weight has shape \[24,16\], but config.json implies \[32,16\]/,
   ],
   'heads that do not divide the width': [
     withSettings(llama, { num_attention_heads: 3, head_dim: null }),
     'bad-checkpoint',
-    /got 3 heads/,
+    /: 3 attention heads/,
   ],
   'a text where a number belongs': [
     withSettings(gpt2, { n_layer: '2' }),
     'bad-checkpoint',
-    /config\.json, n_layer: expected a positive integer, got "2"$/,
+    /config\.json: n_layer must be a positive integer, got "2"\./,
   ],
 };
 

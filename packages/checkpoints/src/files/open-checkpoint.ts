@@ -18,11 +18,14 @@ export function openCheckpoint(path: string): Checkpoint {
   const found = statSync(path, { throwIfNoEntry: false });
   if (found?.isDirectory()) return openFolder(path);
   if (found?.isFile() && !isPartOfFolder(path)) return openGguf(path);
-  const problem = found ? 'found one file of a folder: name the folder' : 'found nothing';
-  throw new CheckpointError(`expected a model's folder or a .gguf file at ${path}, ${problem}`, {
-    code: 'no-checkpoint',
-    path,
-  });
+  const problem = found ? 'it is a single file, not a whole model' : 'the path does not exist';
+  throw new CheckpointError(
+    `Cannot load a model from ${path}: ${problem}. Pass the model's folder or a .gguf file.`,
+    {
+      code: 'no-checkpoint',
+      path,
+    },
+  );
 }
 
 const isPartOfFolder = (path: string): boolean => /\.(safetensors|json|bin)$/.test(path);

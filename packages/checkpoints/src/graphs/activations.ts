@@ -27,7 +27,8 @@ export function activationOf(name: string): Activation {
   const activation = Object.hasOwn(activations, name) ? activations[name] : undefined;
   if (activation) return activation;
   throw new CheckpointError(
-    `config.json: expected one of the activations ${Object.keys(activations).join(', ')}, got ${name}`,
+    `config.json: the activation ${name} is not supported (supported: ` +
+      `${Object.keys(activations).join(', ')}). Choose another model.`,
     { code: 'unknown-architecture', activation: name },
   );
 }

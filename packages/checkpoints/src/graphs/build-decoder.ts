@@ -21,10 +21,13 @@ function bordersOf({ architecture, isTied }: Decoder, weights: Weights) {
   const table = `${root}${embedding}.weight`;
   const own = heads.map((head) => `${head}.weight`).find(weights.has);
   if (isTied === false && own === undefined)
-    throw new CheckpointError(`expected the weight ${heads[0]}.weight, got none of that name`, {
-      code: 'bad-checkpoint',
-      name: `${heads[0]}.weight`,
-    });
+    throw new CheckpointError(
+      `The model has no weight ${heads[0]}.weight. Check that the weights and config.json belong to the same model.`,
+      {
+        code: 'bad-checkpoint',
+        name: `${heads[0]}.weight`,
+      },
+    );
   return { root, table, head: isTied ? table : (own ?? table) };
 }
 
@@ -34,10 +37,13 @@ function checkLeft({ architecture }: Decoder, weights: Weights): void {
   const left = weights.left().filter((name) => !heads.includes(name.replace(/\.weight$/, '')));
   const strange = left.find((name) => !beside?.test(name));
   if (strange !== undefined)
-    throw new CheckpointError(`expected weights of the architecture in config.json, got ${strange}, too`, {
-      code: 'unknown-architecture',
-      name: strange,
-    });
+    throw new CheckpointError(
+      `The weight ${strange} is not part of the architecture in config.json. Choose a model without such additions.`,
+      {
+        code: 'unknown-architecture',
+        name: strange,
+      },
+    );
 }
 
 /** The stream after one layer: both of its blocks add to it. The last perceptron reads only the tokens that predict. */

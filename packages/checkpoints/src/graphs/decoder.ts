@@ -40,7 +40,7 @@ function checkOnly(settings: Settings, only: Architecture['only'] = {}): void {
     const value = settings.optionalFlag(name) ?? expected;
     if (value !== expected)
       throw new CheckpointError(
-        `config.json, ${name}: expected ${expected}, got ${value}, which is not known`,
+        `config.json: ${name}=${value} is not supported (supported: ${expected}). Choose another model.`,
         {
           code: 'unknown-architecture',
           setting: name,
@@ -55,15 +55,20 @@ function kindsOf(settings: Settings, { slides }: Architecture): readonly LayerKi
   const count = settings.count('num_hidden_layers');
   const listed = slides && settings.optionalTexts('layer_types');
   if (listed && listed.length < count)
-    throw new CheckpointError(`config.json, layer_types: expected ${count} layers, got ${listed.length}`, {
-      code: 'bad-checkpoint',
-      layers: listed.length,
-    });
+    throw new CheckpointError(
+      `config.json: layer_types lists ${listed.length} layers, but the model has ${count}. ` +
+        'Fix the file, or download it again.',
+      {
+        code: 'bad-checkpoint',
+        layers: listed.length,
+      },
+    );
   return Array.from({ length: count }, (_, layer): LayerKind => {
     const kind = listed?.[layer] ?? (slides?.(settings, layer) ? 'sliding_attention' : 'full_attention');
     if (kind === 'full_attention' || kind === 'sliding_attention') return kind;
     throw new CheckpointError(
-      `config.json, layer_types: expected full_attention or sliding_attention, got ${kind}`,
+      `config.json: the layer type ${kind} is not supported (supported: ` +
+        'full_attention, sliding_attention). Choose another model.',
       { code: 'unknown-architecture', kind },
     );
   });
@@ -105,8 +110,8 @@ export function decoderOf(architecture: Architecture, settings: Settings): Decod
   const headWidth = settings.optionalNumber('head_dim') ?? width / heads;
   if (!Number.isSafeInteger(headWidth) || !Number.isSafeInteger(heads / keyHeads))
     throw new CheckpointError(
-      `config.json: expected heads that divide the width and that heads of keys divide, got ${heads} heads, ` +
-        `${keyHeads} of keys, width ${width}`,
+      `config.json: ${heads} attention heads do not fit ${keyHeads} key-value heads and hidden size ` +
+        `${width}. The heads must divide the hidden size and be a multiple of the key-value heads.`,
       { code: 'bad-checkpoint', width, heads, keyHeads },
     );
   const scoreMax = architecture.capsScores ? settings.optionalNumber('attn_logit_softcapping') : undefined;

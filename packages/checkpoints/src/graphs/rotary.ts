@@ -66,7 +66,8 @@ function longRope({ plain, parameters, lengthMax, originalLength }: Scaled): Rot
     const divisors = parameters.optionalNumbers(name);
     if (divisors?.length !== plain.length)
       throw new CheckpointError(
-        `config.json, ${name}: expected ${plain.length} numbers, got ${divisors?.length ?? 'none'}`,
+        `config.json: ${name} must have ${plain.length} numbers, got ${divisors?.length ?? 'none'}. ` +
+          'Fix the file, or download it again.',
         { code: 'bad-checkpoint', setting: name },
       );
     return plain.map((frequency, index) => frequency / (divisors[index] as number));
@@ -151,8 +152,9 @@ export function rotaryOf(
   const isWhole = width > 0 && width % 2 === 0 && width <= headWidth;
   if (!scale || !isWhole || (share !== 1 && !turnsPartly))
     throw new CheckpointError(
-      `config.json: expected rotary embeddings of a known kind (${Object.keys(scalings).join(', ')}) on an even ` +
-        `number of channels${turnsPartly ? '' : ', all of them'}, got ${type} on ${width} of ${headWidth}`,
+      `config.json: RoPE of type ${type} on ${width} of ${headWidth} channels is not supported (supported: ` +
+        `${Object.keys(scalings).join(', ')}, on an even number of ` +
+        `channels${turnsPartly ? '' : ' that covers the whole head'}). Choose another model.`,
       { code: 'unknown-architecture', type, width },
     );
   const lengthMax = (): number => settings.count('max_position_embeddings');

@@ -49,11 +49,14 @@ export function createSettings(config: Config, { names = {}, defaults = {} }: Se
   const bad = (name: string, expected: string): CheckpointError => {
     const value = given(name);
     const shown = value === undefined ? 'none' : JSON.stringify(value);
-    return new CheckpointError(`config.json, ${ownName(name)}: expected ${expected}, got ${shown}`, {
-      code: 'bad-checkpoint',
-      setting: ownName(name),
-      value,
-    });
+    return new CheckpointError(
+      `config.json: ${ownName(name)} must be ${expected}, got ${shown}. Fix the file, or download it again.`,
+      {
+        code: 'bad-checkpoint',
+        setting: ownName(name),
+        value,
+      },
+    );
   };
   const read =
     <Value>(expected: string, holds: (value: unknown) => value is Value) =>
@@ -66,8 +69,8 @@ export function createSettings(config: Config, { names = {}, defaults = {} }: Se
   return {
     optionalNumber,
     optionalFlag: read('true or false', isFlag),
-    optionalText: read('a text', isText),
-    optionalTexts: read('a list of texts', listOf(isText)),
+    optionalText: read('a string', isText),
+    optionalTexts: read('a list of strings', listOf(isText)),
     optionalNumbers: read('a list of positive numbers', listOf(isPositive)),
     number(name) {
       const value = given(name);

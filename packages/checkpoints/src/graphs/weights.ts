@@ -25,16 +25,20 @@ export function createWeights({ tensors }: Checkpoint, graph: GraphBuilder): Wei
   const find = (name: string) => {
     const tensor = tensors.get(name);
     if (tensor) return tensor;
-    throw new CheckpointError(`expected the weight ${name}, got none of that name`, {
-      code: 'bad-checkpoint',
-      name,
-    });
+    throw new CheckpointError(
+      `The model has no weight ${name}. Check that the weights and config.json belong to the same model.`,
+      {
+        code: 'bad-checkpoint',
+        name,
+      },
+    );
   };
   const read = (name: string, shape: readonly number[]): Float32Array => {
     const tensor = find(name);
     if (tensor.shape.join() !== shape.join())
       throw new CheckpointError(
-        `weight ${name}: expected the shape [${shape}] by config.json, got [${tensor.shape}]`,
+        `The weight ${name} has shape [${tensor.shape}], but config.json implies [${shape}]. ` +
+          'Check that both belong to the same model.',
         { code: 'bad-checkpoint', name, shape: tensor.shape, expected: shape },
       );
     taken.add(name);

@@ -59,8 +59,9 @@ function checkRange(name: string, values: Float32Array, { name: encoding, larges
   const beyond = values.find((value) => !Number.isFinite(value) || Math.abs(value) > largest);
   if (beyond === undefined) return;
   throw new CheckpointError(
-    `${name}: expected finite values, and at most ${largest.toLocaleString('en')} for ${encoding}, got ${beyond}` +
-      (Number.isFinite(beyond) ? ': choose float32 or bfloat16' : ''),
+    `Cannot save ${name} as ${encoding}: it contains ${beyond}, but values must be finite and at most ` +
+      `${largest.toLocaleString('en')}.` +
+      (Number.isFinite(beyond) ? ' Choose float32 or bfloat16.' : ''),
     { code: 'unfit', name, value: beyond },
   );
 }

@@ -59,7 +59,10 @@ export async function saveAdapters(
 ): Promise<void> {
   const { adapters, tensors } = usualForm(checkpoint);
   if (adapters.length === 0)
-    throw new CheckpointError('expected a model with adapters, got one without', { code: 'unfit' });
+    throw new CheckpointError(
+      'Cannot export LoRA adapters: the model has none. Export the full model instead.',
+      { code: 'unfit' },
+    );
   const ranks = commonOf(adapters, rankOf);
   const alphas = commonOf(adapters, (adapter) => adapter.scale * rankOf(adapter));
   await writeJson(join(folder, 'adapter_config.json'), {

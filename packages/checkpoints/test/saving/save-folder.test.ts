@@ -75,7 +75,7 @@ test('numbers that a way to store them does not hold are refused', async (t) => 
   const tensors = new Map([...checkpoint.tensors, [name, tensor as never]]);
   await assert.rejects(saveFolder(temporaryFolder(t), { ...checkpoint, tensors }, { storage: 'float16' }), {
     code: 'unfit',
-    message: /at most 65,504 for float16, got 70000: choose float32 or bfloat16$/,
+    message: /as float16: it contains 70000, .* at most 65,504\. Choose float32 or bfloat16\.$/,
   });
 });
 

@@ -47,10 +47,9 @@ function weightsOf(
 export function checkNotQuantized(folder: string, config: Checkpoint['config']): void {
   const settings = config.quantization_config;
   if (!isObject(settings)) return;
-  const method = String(settings.quant_method ?? 'a way that is not named');
+  const method = String(settings.quant_method ?? 'an unspecified method');
   throw new CheckpointError(
-    `${folder}: expected weights as they were trained, these are quantized by ${method}. Get the model that this one ` +
-      'was made from, or a .gguf file',
+    `${folder}: weights quantized with ${method} are not supported. Use the unquantized base model or a .gguf file.`,
     { code: 'unknown-architecture', path: folder, method },
   );
 }

@@ -30,8 +30,7 @@ export function safetensorsIn(file: FileBytes): ReadonlyMap<string, CheckpointTe
   const start = new Uint8Array(lengthBytes);
   file.read(0, start);
   const length = Number(new DataView(start.buffer).getBigUint64(0, true));
-  if (length > headerBytesMax)
-    throw damagedError(path, 'expected a safetensors file, this one begins like something else');
+  if (length > headerBytesMax) throw damagedError(path, 'not a safetensors file');
   if (lengthBytes + length > file.size) throw cutError(path, lengthBytes + length, file.size);
   const header = new Uint8Array(length);
   file.read(lengthBytes, header);
@@ -74,7 +73,7 @@ const isNumbers = (value: unknown): value is readonly number[] =>
 
 const unknownType = (path: string, name: string, type: string): CheckpointError =>
   new CheckpointError(
-    `${path}: expected weights of ${Object.keys(storages).join(', ')}; ${name} is stored as ${type}. Get the model ` +
-      'as its makers trained it, not a quantized one',
+    `${path}: ${name} has the unsupported dtype ${type} (supported: ` +
+      `${Object.keys(storages).join(', ')}). Use the unquantized model.`,
     { code: 'unknown-architecture', path, name, type },
   );

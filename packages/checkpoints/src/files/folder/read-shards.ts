@@ -14,10 +14,10 @@ import { readSafetensors } from './read-safetensors.ts';
 export function shardNames(path: string): readonly string[] {
   const { weight_map: fileOfWeight } = readJsonObject(path);
   const names = isObject(fileOfWeight) ? [...new Set(Object.values(fileOfWeight))] : [];
-  if (names.length === 0) throw damagedError(path, 'expected a "weight_map"');
+  if (names.length === 0) throw damagedError(path, '"weight_map" is missing or empty');
   return names.map((name) => {
     if (typeof name === 'string' && basename(name) === name && !name.includes('\\')) return name;
-    throw damagedError(path, `expected names of files beside it, got ${JSON.stringify(name)}`);
+    throw damagedError(path, `the shard ${JSON.stringify(name)} is not a file name in the same folder`);
   });
 }
 
@@ -31,7 +31,7 @@ export function readShards(folder: string, list: string): ReadonlyMap<string, Ch
   for (const name of shardNames(join(folder, list))) {
     const shard = join(folder, name);
     if (!existsSync(shard))
-      throw new CheckpointError(`${shard} is missing, which ${list} names: download it, too`, {
+      throw new CheckpointError(`${shard} is missing, but ${list} lists it. Download the missing shard.`, {
         code: 'bad-checkpoint',
         path: shard,
       });

@@ -29,7 +29,7 @@ function modelOf(gguf: Gguf): Model {
 /** What every config has. */
 function readCommon({ gguf: { metadata, tensors } }: Model): Config {
   const embedding = tensors.get('token_embd.weight');
-  if (!embedding) throw damagedError(metadata.path, 'expected token_embd.weight among its tensors');
+  if (!embedding) throw damagedError(metadata.path, 'the tensor token_embd.weight is missing');
   return {
     vocab_size: embedding.shape[0],
     tie_word_embeddings: !tensors.has('output.weight'),
@@ -80,11 +80,15 @@ function readScaling(model: Model): Config | undefined {
       beta_fast: model.optionalNumber('rope.scaling.yarn_beta_fast'),
       beta_slow: model.optionalNumber('rope.scaling.yarn_beta_slow'),
     });
-  throw new CheckpointError(`${metadata.path}: expected positions scaled by linear or yarn, got ${type}`, {
-    code: 'unknown-architecture',
-    path: metadata.path,
-    type,
-  });
+  throw new CheckpointError(
+    `${metadata.path}: RoPE scaling ${type} is not supported (supported: ` +
+      "linear, yarn). Use the model's Hugging Face folder, or another model.",
+    {
+      code: 'unknown-architecture',
+      path: metadata.path,
+      type,
+    },
+  );
 }
 
 const withoutAbsent = (config: Config): Config =>

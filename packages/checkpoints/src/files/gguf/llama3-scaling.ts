@@ -22,7 +22,7 @@ export function llama3Scaling(
   });
   if (isExpected) return { rope_type: 'llama3', factor, ...settings };
   throw new CheckpointError(
-    `${path}: expected the factors of Llama 3 for its positions, got others. Get the model's folder from Hugging Face`,
+    `${path}: the RoPE scaling factors do not match those of Llama 3. Use the model's Hugging Face folder.`,
     { code: 'unknown-architecture', path },
   );
 }

@@ -34,15 +34,16 @@ export function createMetadata(path: string, values: ReadonlyMap<string, Metadat
       const value = optional(key);
       if (value !== undefined) return value;
       throw new CheckpointError(
-        `${path} does not say ${key}. Get the model as another .gguf file, or its folder from Hugging Face`,
+        `${path}: the metadata key ${key} is missing. ` +
+          'Use another .gguf file of the model, or its Hugging Face folder.',
         { code: 'bad-checkpoint', path, key },
       );
     };
   const isListOf = (type: string) => (value: MetadataValue) =>
     Array.isArray(value) && value.every((element) => typeof element === type);
   const optionalNumber = read<number>('a number', (value) => typeof value === 'number');
-  const optionalText = read<string>('a text', (value) => typeof value === 'string');
-  const optionalTexts = read<readonly string[]>('a list of texts', isListOf('string'));
+  const optionalText = read<string>('a string', (value) => typeof value === 'string');
+  const optionalTexts = read<readonly string[]>('a list of strings', isListOf('string'));
   return {
     path,
     optionalNumber,
@@ -50,7 +51,7 @@ export function createMetadata(path: string, values: ReadonlyMap<string, Metadat
     optionalTexts,
     optionalFlag: read<boolean>('true or false', (value) => typeof value === 'boolean'),
     optionalNumbers: read<readonly number[]>('a list of numbers', isListOf('number')),
-    optionalFlags: read<readonly boolean[]>('a list of true and false', isListOf('boolean')),
+    optionalFlags: read<readonly boolean[]>('a list of booleans', isListOf('boolean')),
     number: required(optionalNumber),
     text: required(optionalText),
     texts: required(optionalTexts),

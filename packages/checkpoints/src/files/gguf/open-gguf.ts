@@ -21,7 +21,8 @@ export function ggufHeader(gguf: Gguf): ModelHeader {
   const architecture = Object.hasOwn(architectures, name) ? architectures[name] : undefined;
   if (!architecture)
     throw new CheckpointError(
-      `${path}: expected a model of ${Object.keys(architectures).join(', ')}, got ${name}`,
+      `${path}: the architecture ${name} is not supported (supported: ` +
+        `${Object.keys(architectures).join(', ')}). Choose another model.`,
       { code: 'unknown-architecture', path, architecture: name },
     );
   const config = architecture.config(gguf);
@@ -31,8 +32,8 @@ export function ggufHeader(gguf: Gguf): ModelHeader {
     const weight = findWeight(architecture, given);
     if (!weight)
       throw new CheckpointError(
-        `${path}: expected the weights of a usual ${name}, got ${given}, too. Models with experts and other ` +
-          'additions are not known',
+        `${path}: the tensor ${given} is not part of a standard ${name} model. ` +
+          'Mixture-of-experts models and other variants are not supported. Choose another model.',
         { code: 'unknown-architecture', path, weight: given },
       );
     const restore = architecture.restores?.[weight.part];

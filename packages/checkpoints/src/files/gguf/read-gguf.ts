@@ -54,7 +54,7 @@ export function ggufIn(file: FileBytes): Gguf {
   for (let index = 0; index < tensorCount; index++) places.push(readPlace(path, cursor));
   const alignment = metadata.optionalNumber('general.alignment') ?? defaultAlignment;
   if (!Number.isSafeInteger(alignment) || alignment < 1)
-    throw damagedError(path, `expected an alignment in bytes, got ${alignment}`);
+    throw damagedError(path, `the alignment ${alignment} is invalid`);
   const start = Math.ceil(cursor.position / alignment) * alignment;
   return {
     metadata,
@@ -67,13 +67,14 @@ export function ggufIn(file: FileBytes): Gguf {
 function checkVersion({ path, size }: FileBytes, cursor: HeaderCursor): void {
   if (size < 8 || cursor.uint32() !== magic)
     throw new CheckpointError(
-      `expected a .gguf file or a model's folder at ${path}, this file begins like something else`,
+      `${path} is not a GGUF file. Pass a .gguf file or a Hugging Face model folder.`,
       { code: 'no-checkpoint', path },
     );
   const version = cursor.uint32();
   if (versions.includes(version)) return;
   throw new CheckpointError(
-    `${path}: expected version ${versions.join(' or ')} of GGUF for usual processors, got ${version}. Get a newer file of the model`,
+    `${path}: GGUF version ${version} is not supported (supported: ` +
+      `${versions.join(' and ')}, little-endian). Download a newer file of the model.`,
     { code: 'bad-checkpoint', path, version },
   );
 }
@@ -83,8 +84,8 @@ function checkWhole(metadata: Metadata): void {
   const count = metadata.optionalNumber('split.count') ?? 1;
   if (count <= 1) return;
   throw new CheckpointError(
-    `${metadata.path} is one of ${count} files of a model. Join them with llama.cpp: llama-gguf-split --merge ` +
-      'the-first.gguf whole.gguf',
+    `${metadata.path} is one of ${count} shards of a model. ` +
+      'Merge them with llama.cpp: llama-gguf-split --merge the-first.gguf whole.gguf',
     { code: 'bad-checkpoint', path: metadata.path, count },
   );
 }
@@ -102,8 +103,7 @@ function readPlace(path: string, cursor: HeaderCursor): Place {
   if (storage) return { name, shape, storage, from };
   const known = [...storages.values()].map((each) => each.name).join(', ');
   throw new CheckpointError(
-    `${path}: ${name} is stored in a way that is not known, number ${type} of ggml. Get the model as a .gguf file ` +
-      `with weights of ${known}`,
+    `${path}: ${name} has the unsupported ggml type ${type}. Use a .gguf file with one of these types: ${known}.`,
     { code: 'unknown-architecture', path, name, type },
   );
 }

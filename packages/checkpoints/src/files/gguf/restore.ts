@@ -21,9 +21,13 @@ const sameShape = (shape: readonly number[]): readonly number[] => shape;
 function transposeEach(values: Float32Array, { rows, columns, stretch }: Places): Float32Array {
   const size = rows * columns * stretch;
   if (![rows, columns, stretch].every(Number.isInteger) || values.length % size !== 0)
-    throw new CheckpointError(`expected weights that the heads divide, got ${values.length} for ${columns}`, {
-      code: 'bad-checkpoint',
-    });
+    throw new CheckpointError(
+      `A tensor of ${values.length} values and ${columns} columns cannot be split into attention heads. ` +
+        'Download the model again.',
+      {
+        code: 'bad-checkpoint',
+      },
+    );
   const transposed = new Float32Array(values.length);
   for (let start = 0; start < values.length; start += size)
     for (let row = 0; row < rows; row++)

@@ -13,7 +13,8 @@ export function checkPointer(file: FileBytes): void {
   file.read(0, start);
   if (new TextDecoder('latin1').decode(start) !== pointerStart) return;
   throw new CheckpointError(
-    `${file.path} is a pointer of Git LFS, not the file itself. Run in its folder: git lfs install && git lfs pull`,
+    `${file.path} is a Git LFS pointer, not the file itself. ` +
+      'Run this in its folder: git lfs install && git lfs pull',
     { code: 'bad-checkpoint', path: file.path },
   );
 }

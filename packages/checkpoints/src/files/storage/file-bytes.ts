@@ -37,14 +37,14 @@ export function withFile<Result>(path: string, use: (file: FileBytes) => Result)
 /** A file that should have more bytes. */
 export const cutError = (path: string, expected: number, size: number): CheckpointError =>
   new CheckpointError(
-    `${path}: expected at least ${expected.toLocaleString('en')} bytes, it has ${size.toLocaleString('en')}. It is ` +
-      'damaged or not all there: download it again',
+    `${path} is truncated or damaged: it has ${size.toLocaleString('en')} bytes, but needs at least ` +
+      `${expected.toLocaleString('en')}. Download it again.`,
     { code: 'bad-checkpoint', path, expected, size },
   );
 
 /** A file that says what cannot be. */
 export const damagedError = (path: string, problem: string): CheckpointError =>
-  new CheckpointError(`${path}: ${problem}. The file is damaged: download it again`, {
+  new CheckpointError(`${path} is damaged: ${problem}. Download it again.`, {
     code: 'bad-checkpoint',
     path,
   });

@@ -9,7 +9,7 @@ import { damagedError, withFile } from './file-bytes.ts';
 export function readJsonObject(path: string): Readonly<Record<string, unknown>> {
   return withFile(path, (file) => {
     if (file.size > jsonBytesMax)
-      throw damagedError(path, `expected at most ${jsonBytesMax} bytes of JSON, it has ${file.size}`);
+      throw damagedError(path, `it has ${file.size} bytes, and the limit for JSON is ${jsonBytesMax}`);
     const bytes = new Uint8Array(file.size);
     file.read(0, bytes);
     return parseJsonObject(path, bytes);

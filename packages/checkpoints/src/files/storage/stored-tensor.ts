@@ -26,7 +26,7 @@ export function storedTensor(
   const blocks = count / storage.blockValues;
   const rowIsWhole = (shape.at(-1) ?? 1) % storage.blockValues === 0;
   if (!shape.every(isSize) || !isSize(blocks) || !isSize(from) || !rowIsWhole)
-    throw damagedError(path, `${name} has the impossible shape [${shape}] at byte ${from}`);
+    throw damagedError(path, `${name} has the invalid shape [${shape}] at byte ${from}`);
   const end = from + blocks * storage.blockBytes;
   if (end > size) throw cutError(path, end, size);
   return {

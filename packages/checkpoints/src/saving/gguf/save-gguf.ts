@@ -28,9 +28,12 @@ export interface SaveGgufOptions {
 const fileTypes = { float32: 0, float16: 1, q8_0: 7, bfloat16: 32 } as const;
 
 const unfit = (what: string): CheckpointError =>
-  new CheckpointError(`expected a model that a GGUF file holds, got ${what}. Export a folder instead`, {
-    code: 'unfit',
-  });
+  new CheckpointError(
+    `Cannot export to GGUF: ${what} cannot be stored in this format. Export a folder instead.`,
+    {
+      code: 'unfit',
+    },
+  );
 
 /** Tensors by llama.cpp's names, as it has them. */
 function tensorsOf(
@@ -134,7 +137,7 @@ function checkSettings(
       throw error;
     }
   };
-  if (comparable(checkpoint) !== readBack()) throw unfit(`settings of ${name} that such files do not have`);
+  if (comparable(checkpoint) !== readBack()) throw unfit(`some settings of this ${name} model`);
 }
 
 /**
@@ -148,7 +151,7 @@ export async function saveGguf(
 ): Promise<void> {
   const plain = { ...usualForm(checkpoint), tokenizer: checkpoint.tokenizer, adapters: [] };
   const form = forms[String(plain.config.model_type)];
-  if (!form) throw unfit(`a model of ${plain.config.model_type}`);
+  if (!form) throw unfit(`the architecture ${plain.config.model_type}`);
   const settings = createSettings(plain.config, architectureOf(plain.config).settings);
   const decoder = decoderIn(plain);
   const { license, languages, repository } = checkpoint.origin ?? {};

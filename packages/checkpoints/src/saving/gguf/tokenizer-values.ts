@@ -27,8 +27,8 @@ interface TokenizerJson {
 
 const unfit = (what: string): CheckpointError =>
   new CheckpointError(
-    `tokenizer.json: expected one that llama.cpp knows, got ${what}. Export a folder: programs for that have the ` +
-      'tokenizer as it is',
+    `Cannot export to GGUF: tokenizer.json uses ${what}, which this export cannot convert for llama.cpp. ` +
+      'Export a folder instead, which keeps the tokenizer unchanged.',
     { code: 'unfit' },
   );
 
@@ -57,7 +57,7 @@ function splitNameOf({ pre_tokenizer: steps, normalizer, model }: TokenizerJson)
   const composes = stepsOf(normalizer).length > 0;
   const found = alike.find(([, split]) => (split.normalizer !== undefined) === composes) ?? alike[0];
   if (found) return found[0];
-  throw unfit('words that are split in another way');
+  throw unfit('an unknown pre-tokenizer');
 }
 
 const kinds = { normal: 1, unknown: 2, control: 3, user: 4, unused: 5, byte: 6 } as const;
@@ -114,7 +114,7 @@ export function tokenizerValues(
 ): Readonly<Record<string, GgufValue | undefined>> {
   const json = JSON.parse(new TextDecoder().decode(source.file)) as TokenizerJson;
   const { model } = json;
-  if (model.type !== 'BPE') throw unfit(`a model of the type ${model.type}`);
+  if (model.type !== 'BPE') throw unfit(`the model type ${model.type}`);
   const { texts, types, unknown } = tokensOf(json, rows);
   const [answerEnd] = endsOf(source);
   const settings = tokenizerSettings(source);

@@ -62,7 +62,7 @@ describe('openCheckpoint of a folder', () => {
     ]);
     const tensor = openCheckpoint(folder).tensors.get('a');
     writeFileSync(join(folder, 'model.safetensors'), safetensorsOf({ a: weight }, 20));
-    assert.throws(() => tensor?.read(), { code: 'bad-checkpoint', message: /not all there/ });
+    assert.throws(() => tensor?.read(), { code: 'bad-checkpoint', message: /truncated/ });
   });
 });
 
@@ -82,16 +82,20 @@ describe('openCheckpoint says what to do with a folder of', () => {
     renameSync(join(folder, 'pytorch_model.bin'), join(folder, 'pytorch_model-00001-of-00002.bin'));
     assertRefused(folder, 'no-checkpoint', /save_pretrained/);
     rmSync(join(folder, 'config.json'));
-    assertRefused(folder, 'no-checkpoint', /expected config.json .* Download the rest/);
+    assertRefused(folder, 'no-checkpoint', /has no config.json\. Download the remaining files/);
   });
 
   it('a GGUF file, an adapter, nothing, or no folder at all', (test) => {
     assertRefused(folderOf(test, [['tiny.gguf', config]]), 'no-checkpoint', /tiny\.gguf/);
     const adapter = folderOf(test, [['adapter_model.safetensors', safetensorsOf({})]]);
     assertRefused(adapter, 'no-checkpoint', /merge_and_unload/);
-    assertRefused(folderOf(test, []), 'no-checkpoint', /expected config.json/);
-    assertRefused(join(adapter, 'nothing'), 'no-checkpoint', /found nothing/);
-    assertRefused(join(adapter, 'adapter_model.safetensors'), 'no-checkpoint', /name the folder/);
+    assertRefused(folderOf(test, []), 'no-checkpoint', /has no config.json/);
+    assertRefused(join(adapter, 'nothing'), 'no-checkpoint', /does not exist/);
+    assertRefused(
+      join(adapter, 'adapter_model.safetensors'),
+      'no-checkpoint',
+      /a single file.* Pass the model's folder/,
+    );
   });
 
   it('weights that are no numbers to train', (test) => {
@@ -99,28 +103,28 @@ describe('openCheckpoint says what to do with a folder of', () => {
     assertRefused(
       withWeights(test, safetensorsOf({}), settings),
       'unknown-architecture',
-      /quantized by gptq/,
+      /quantized with gptq/,
     );
     const eight = safetensorsOf({ a: { ...weight, dtype: 'F8_E4M3' } }, 24);
-    assertRefused(withWeights(test, eight), 'unknown-architecture', /a is stored as F8_E4M3/);
+    assertRefused(withWeights(test, eight), 'unknown-architecture', /a has the unsupported dtype F8_E4M3/);
   });
 
   it('files that are damaged, cut or something else', (test) => {
     const cases: readonly (readonly [Uint8Array, RegExp])[] = [
-      [Buffer.alloc(0), /expected at least 8 bytes/],
+      [Buffer.alloc(0), /needs at least 8\./],
       [Buffer.from('version https://git-lfs.github.com/spec/v1\noid sha256:0'), /git lfs pull/],
-      [Buffer.from('<!DOCTYPE html><html>'), /begins like something else/],
-      [safetensorsOf({ a: weight }).subarray(0, 20), /not all there/],
-      [safetensorsOf({ a: weight }, 23), /not all there/],
+      [Buffer.from('<!DOCTYPE html><html>'), /not a safetensors file/],
+      [safetensorsOf({ a: weight }).subarray(0, 20), /truncated/],
+      [safetensorsOf({ a: weight }, 23), /truncated/],
       [safetensorsOf({ a: { ...weight, data_offsets: [0, 20] } }, 24), /a has 20 bytes, expected 24/],
-      [safetensorsOf({ a: { ...weight, shape: [2 ** 40, 2 ** 40] } }, 24), /impossible shape/],
+      [safetensorsOf({ a: { ...weight, shape: [2 ** 40, 2 ** 40] } }, 24), /invalid shape/],
       [safetensorsOf({ a: { ...weight, shape: [-1] } }, 24), /a has no dtype, shape/],
       [safetensorsOf({ a: 1 }, 24), /a has no dtype, shape/],
       [safetensorsOf([weight], 24), /expected a JSON object/],
     ];
     for (const [bytes, message] of cases) assertRefused(withWeights(test, bytes), 'bad-checkpoint', message);
     const noJson = withWeights(test, safetensorsOf({}), Buffer.from('{"a":'));
-    assertRefused(noJson, 'bad-checkpoint', /config.json: expected JSON/);
+    assertRefused(noJson, 'bad-checkpoint', /config.json is damaged: expected JSON/);
   });
 
   it('shards that lie elsewhere', (test) => {
@@ -129,7 +133,7 @@ describe('openCheckpoint says what to do with a folder of', () => {
       ['config.json', config],
       ['model.safetensors.index.json', list],
     ]);
-    assertRefused(folder, 'bad-checkpoint', /names of files beside it/);
+    assertRefused(folder, 'bad-checkpoint', /not a file name in the same folder/);
   });
 
   it('a tokenizer of an earlier format', (test) => {

@@ -72,16 +72,24 @@ describe('openCheckpoint of a GGUF file', () => {
     const said = (key: string, ...value: readonly Uint8Array[]): Buffer =>
       Buffer.concat([magic, uint32(3), uint64(0n), uint64(1n), text(key), ...value]);
     const cases: readonly (readonly [Uint8Array, string, RegExp])[] = [
-      [Buffer.from('PK\u0003\u0004 and more'), 'no-checkpoint', /begins like something else/],
+      [Buffer.from('PK\u0003\u0004 and more'), 'no-checkpoint', /is not a GGUF file/],
       [Buffer.from('version https://git-lfs.github.com/spec/v1\n'), 'bad-checkpoint', /git lfs pull/],
-      [Buffer.concat([magic, uint32(1), Buffer.alloc(16)]), 'bad-checkpoint', /version 2 or 3/],
+      [
+        Buffer.concat([magic, uint32(1), Buffer.alloc(16)]),
+        'bad-checkpoint',
+        /version 1 is not supported \(supported: 2 and 3/,
+      ],
       [
         said('split.count', uint32(4), uint32(3)),
         'bad-checkpoint',
-        /one of 3 files.*llama-gguf-split --merge/,
+        /one of 3 shards.*llama-gguf-split --merge/,
       ],
-      [said('general.architecture', uint32(8), text('mamba')), 'unknown-architecture', /llama.*got mamba/],
-      [said('general.architecture', uint32(4), uint32(7)), 'bad-checkpoint', /expected a text/],
+      [
+        said('general.architecture', uint32(8), text('mamba')),
+        'unknown-architecture',
+        /mamba is not supported.*llama/,
+      ],
+      [said('general.architecture', uint32(4), uint32(7)), 'bad-checkpoint', /expected a string/],
     ];
     for (const [bytes, code, message] of cases)
       assert.throws(() => open(bytes), { name: 'CheckpointError', code, message });

@@ -15,8 +15,9 @@ export function readByteLevel(metadata: Metadata): GgufTokenizer {
   const split = Object.hasOwn(wordSplits, name) ? wordSplits[name] : undefined;
   if (!split)
     throw new CheckpointError(
-      `${metadata.path}: expected a tokenizer that splits words like ${Object.keys(wordSplits).join(', ')}, got ` +
-        `${name}. Get the model's folder from Hugging Face, which has its tokenizer.json`,
+      `${metadata.path}: the pre-tokenizer ${name} is not supported (supported: ` +
+        `${Object.keys(wordSplits).join(', ')}). Use the model's Hugging Face folder, which contains ` +
+        'tokenizer.json.',
       { code: 'unknown-architecture', path: metadata.path, split: name },
     );
   const { ids, added } = readTokens(metadata, { spell: (text) => text, isNormalized: false });

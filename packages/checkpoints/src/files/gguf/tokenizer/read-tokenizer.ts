@@ -37,8 +37,8 @@ export function readTokenizer(metadata: Metadata): TokenizerSource | undefined {
   const read = Object.hasOwn(kinds, kind) ? kinds[kind] : undefined;
   if (!read)
     throw new CheckpointError(
-      `${metadata.path}: expected a tokenizer of ${Object.keys(kinds).join(' or ')}, got ${kind}. Get the model's ` +
-        'folder from Hugging Face, which has its tokenizer.json',
+      `${metadata.path}: the tokenizer type ${kind} is not supported (supported: ` +
+        `${Object.keys(kinds).join(', ')}). Use the model's Hugging Face folder, which contains tokenizer.json.`,
       { code: 'unknown-architecture', path: metadata.path, tokenizer: kind },
     );
   const { begins, json } = read(metadata);
