@@ -56,7 +56,8 @@ export function readArray(path: string, target: ArrayBufferView, start = 0): voi
   withFile(path, 'r', (file) => {
     for (let at = 0; at < bytes.length; ) {
       const read = readSync(file, bytes, at, Math.min(pieceBytes, bytes.length - at), start + at);
-      if (read === 0) throw new Error(`expected ${start + bytes.length} bytes, it ends after ${start + at}`);
+      if (read === 0)
+        throw new Error(`expected ${start + bytes.length} bytes, but the file ends after ${start + at}`);
       at += read;
     }
   });

@@ -46,7 +46,7 @@ export function makeSocketFolder(socket: string): string {
   try {
     return makeAnew(folder);
   } catch (error) {
-    throw diskError(error, 'make the folder', folder);
+    throw diskError(error, 'create the folder', folder);
   }
 }
 
@@ -68,7 +68,7 @@ export function makeArrayFolder(directory: string, bytes: number): string {
     mkdirSync(directory, { recursive: true, mode: 0o700 });
     return makeAnew(onDisk);
   } catch (error) {
-    throw diskError(error, 'make the folder', onDisk);
+    throw diskError(error, 'create the folder', onDisk);
   }
 }
 

@@ -55,7 +55,10 @@ export function lookForPyTorch({ measures = false, signal }: LookOptions = {}): 
       if (error.code === 'ENOENT') return resolve({ kind: 'missing', what: 'python3' });
       if (/No module named 'torch'/.test(stderr)) return resolve({ kind: 'missing', what: 'torch' });
       const reason = stderr.trim().split('\n').at(-1) || error.message;
-      resolve({ kind: 'failed', reason: error.killed ? `no answer in ${lookTimeoutMs / 1_000} s` : reason });
+      resolve({
+        kind: 'failed',
+        reason: error.killed ? `timed out after ${lookTimeoutMs / 1_000} s` : reason,
+      });
     });
   });
 }

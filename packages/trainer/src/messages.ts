@@ -154,7 +154,7 @@ export function onOneLine(text: string): string {
 /** For what does not follow the protocol. */
 export const nonsense = (expected: string, got: string): TrainerError =>
   new TrainerError(
-    `the trainer does not speak as PROTOCOL.md says: expected ${expected}, got ${onOneLine(got)}`,
+    `The trainer violated the protocol (PROTOCOL.md): expected ${expected}, got ${onOneLine(got)}`,
     { code: 'nonsense' },
   );
 
@@ -169,7 +169,7 @@ export function parseSaid(line: string): Said {
   const { success, data, error } = saidSchema.safeParse(json);
   if (success) return data;
   const [issue] = error.issues;
-  throw nonsense(`a message of the protocol (${issue?.path.join('.')}: ${issue?.message})`, line);
+  throw nonsense(`a valid message (${issue?.path.join('.')}: ${issue?.message})`, line);
 }
 
 /** Gives whole lines of what comes in pieces. Throws `TrainerError` `nonsense` for one that is too long. */

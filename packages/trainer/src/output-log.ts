@@ -24,7 +24,7 @@ const killedPattern = /Signal \d+ \((SIG\w+)\) received by PID/g;
 /** What a signal often means that nobody in the program has sent; nothing where it means much. */
 export const meaningOf = (signal: string): string =>
   signal === 'SIGKILL'
-    ? 'systems do that when memory runs out, and fewer samples at once take less (torch --micro-batch)'
+    ? 'the system may have run out of memory. Try a smaller micro-batch (torch --micro-batch).'
     : '';
 
 const hasWord = (line: string): boolean => /[\p{L}\p{N}]/u.test(line);
@@ -61,7 +61,7 @@ export function openOutputLog(path: string): OutputLog {
       const error = own.findLast((line) => errorPattern.test(line));
       const [, signal] = [...tail.matchAll(killedPattern)].at(-1) ?? [];
       if (error || !signal) return error ?? own.at(-1) ?? '';
-      return [`${signal} has ended one of its processes`, meaningOf(signal)].filter(Boolean).join(': ');
+      return [`one of its processes was killed by ${signal}`, meaningOf(signal)].filter(Boolean).join(': ');
     },
   };
 }

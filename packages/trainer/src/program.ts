@@ -69,12 +69,16 @@ function started(child: ChildProcess, program: string): Promise<void> {
     child.once('error', (cause: NodeJS.ErrnoException) => {
       const why =
         cause.code === 'ENOENT'
-          ? `it is not there: ${/^pytorch$/i.test(program) ? 'the trainer that comes along is called torch' : 'install it, or check its name and path'}`
+          ? `program not found. ${/^pytorch$/i.test(program) ? 'The bundled trainer is named torch.' : 'Install it, or check its name and path.'}`
           : cause.code === 'EACCES'
-            ? 'it may not be run: chmod +x makes a script a program'
+            ? 'permission denied. Make it executable with chmod +x'
             : cause.message;
       reject(
-        new TrainerError(`cannot start ${program}: ${why}`, { code: 'not-started', program }, { cause }),
+        new TrainerError(
+          `The peer cannot start ${program}: ${why}`,
+          { code: 'not-started', program },
+          { cause },
+        ),
       );
     });
   });
@@ -85,7 +89,7 @@ export async function startProgram(init: ProgramInit): Promise<Program> {
   const { command, environment, socket, log } = init;
   const [program = '', ...words] = command;
   if (program === '')
-    throw new TrainerError('expected a program that trains, got no command', { code: 'not-started' });
+    throw new TrainerError('The trainer command is empty. Specify a program.', { code: 'not-started' });
   const child = spawn(program, words, {
     env: { ...process.env, ...environment, [socketVariable]: socket },
     detached: true,

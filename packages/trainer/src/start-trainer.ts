@@ -62,7 +62,7 @@ function openDoor(path: string): Promise<Door> {
     removeTree(dirname(path));
   };
   return new Promise((resolve, reject) => {
-    server.once('error', (error) => reject(diskError(error, 'listen at', path)));
+    server.once('error', (error) => reject(diskError(error, 'listen on', path)));
     server.listen(path, () => resolve({ server, close }));
   });
 }
@@ -109,7 +109,7 @@ class TrainerLife {
   /** Ends it at once. */
   abort(): void {
     this.#isClosing = true;
-    this.#end('ended', 'the trainer was told to end');
+    this.#end('ended', 'The trainer was stopped');
   }
 
   #connect(socket: Socket): void {
@@ -129,7 +129,7 @@ class TrainerLife {
     socket.on('error', () => undefined);
     // A program that ends hangs up first, and says why afterwards.
     socket.once('close', () => {
-      this.#expectWithin(hungUpMs, 'hung up, and did not end');
+      this.#expectWithin(hungUpMs, 'disconnected and did not exit');
       this.#hasHungUp = true;
     });
     const { run, directory } = this.#init;
@@ -142,9 +142,9 @@ class TrainerLife {
 
   #hear(said: Said): void {
     if (said.kind === 'failed')
-      throw new TrainerError(`the trainer cannot train this run: ${said.message}`, { code: 'refused' });
+      throw new TrainerError(`The trainer cannot train this run: ${said.message}`, { code: 'refused' });
     if (said.kind === 'ready') {
-      if (this.#isReady) throw nonsense('one ready', 'another one');
+      if (this.#isReady) throw nonsense('one ready message', 'a second one');
       this.#isReady = true;
       clearTimeout(this.#timer);
       this.#ready.resolve(said);
@@ -158,7 +158,10 @@ class TrainerLife {
   #take(answer: Answer): void {
     const order = this.#order;
     if (answer.id !== order?.id)
-      throw nonsense(order ? `an answer to ${order.id}` : 'nothing without an order', `one to ${answer.id}`);
+      throw nonsense(
+        order ? `an answer to ${order.id}` : 'no answer without a request',
+        `one to ${answer.id}`,
+      );
     if (answer.kind === 'trained') progressOf(answer, order.stepsMax);
     clearTimeout(this.#timer);
     this.#silence.end();
@@ -169,11 +172,11 @@ class TrainerLife {
   #expectWithin(ms: number, otherwise: string): void {
     if (this.#over || this.#hasHungUp) return;
     clearTimeout(this.#timer);
-    const what = `the trainer ${otherwise} within ${Math.round(ms / 1_000)} s`;
+    const what = `The trainer ${otherwise} within ${Math.round(ms / 1_000)} s`;
     this.#timer = setTimeout(() => {
       // What it wrote last may be hours old.
       const hangs = this.#isReady && !this.#hasHungUp;
-      this.#end('silent', what, hangs ? 'one of its processes may hang' : '');
+      this.#end('silent', what, hangs ? 'one of its processes may be hung.' : '');
     }, ms);
   }
 
@@ -182,8 +185,8 @@ class TrainerLife {
     this.#end(
       'ended',
       isSpeechless
-        ? `the trainer ended without having connected to the socket that MURMURATION_TRAINER names, see ${protocolFile}`
-        : `the trainer ended (${how})`,
+        ? `The trainer exited without connecting to the socket in MURMURATION_TRAINER (see ${protocolFile})`
+        : `The trainer exited (${how})`,
       meaningOf(how),
     );
   }
@@ -192,15 +195,13 @@ class TrainerLife {
     const { log } = this.#init;
     const lastLine = meaning || log.lastLine();
     this.#fail(
-      new TrainerError(`${what}${lastLine && `: ${lastLine}`}`, { code, lastLine, output: log.path }),
+      new TrainerError(`${what}${lastLine ? `: ${lastLine}` : '.'}`, { code, lastLine, output: log.path }),
     );
   }
 
   #fail(error: TrainerError): void {
     if (this.#over) return;
-    this.#over = this.#isClosing
-      ? new TrainerError('the trainer was told to end', { code: 'closed' })
-      : error;
+    this.#over = this.#isClosing ? new TrainerError('The trainer was stopped.', { code: 'closed' }) : error;
     clearTimeout(this.#timer);
     this.#silence.end();
     this.#ready.reject(this.#over);
@@ -218,7 +219,7 @@ class TrainerLife {
     const id = this.#nextId++;
     const answer = Promise.withResolvers<Answer>();
     this.#order = { ...order, id, answer };
-    this.#expectWithin(seconds * 1_000 + this.#limits.lateMs, 'gave no answer');
+    this.#expectWithin(seconds * 1_000 + this.#limits.lateMs, 'did not respond');
     this.#silence.begin();
     this.#tell(toldAs(id));
     return answer.promise;
@@ -241,7 +242,7 @@ class TrainerLife {
   async clip(order: ClipOrder): Promise<number> {
     const onProgress = (): void => {
       if (!this.#isClosing)
-        this.#expectWithin(clipSilenceSeconds * 1_000 + this.#limits.lateMs, 'gave no answer');
+        this.#expectWithin(clipSilenceSeconds * 1_000 + this.#limits.lateMs, 'did not respond');
     };
     const toldAs = (id: number): Told => ({ kind: 'clip', id, ...order });
     const answer = await this.#give({ stepsMax: 0, onProgress }, clipSilenceSeconds, toldAs);
@@ -267,7 +268,7 @@ class TrainerLife {
     this.#isClosing = true;
     if (!this.#over) {
       this.#tell({ kind: 'close' });
-      this.#expectWithin(this.#limits.closeMs, 'did not end');
+      this.#expectWithin(this.#limits.closeMs, 'did not exit');
       await program.ended;
     }
     await program.end();
@@ -282,13 +283,13 @@ export async function startTrainer(init: TrainerInit): Promise<Trainer> {
   const { directory, signal, platform = process.platform } = init;
   if (platform === 'win32')
     throw new TrainerError(
-      'expected Linux or macOS for a program that trains, got Windows: start the peer in WSL 2, or without a trainer',
+      'External trainers require Linux or macOS, not Windows. Start the peer in WSL 2, or without a trainer.',
       { code: 'wrong-system', platform },
     );
   try {
     mkdirSync(directory, { recursive: true, mode: 0o700 });
   } catch (error) {
-    throw diskError(error, 'make the folder', directory);
+    throw diskError(error, 'create the folder', directory);
   }
   const socket = socketPathOf(directory);
   endLeftProcesses(socket);

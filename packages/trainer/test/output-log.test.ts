@@ -21,7 +21,7 @@ test('OutputLog finds the error before the table that torchrun writes', (t) => {
     '=====',
   ];
   for (const error of [
-    'another process of the trainer has ended',
+    'Another trainer process exited.',
     '[rank3]: torch.OutOfMemoryError: CUDA out of memory',
     "ModuleNotFoundError: No module named 'torch'",
   ])
@@ -34,8 +34,8 @@ test('OutputLog says which signal has ended a process of torchrun', (t) => {
     'Root Cause (first observed failure):',
     '  traceback : Signal 9 (SIGKILL) received by PID 812',
   ];
-  const lastLine = lastLineOf(t, 'another process of the trainer has ended', ...table);
-  assert.match(lastLine, /^SIGKILL has ended one of its processes: .*memory/);
+  const lastLine = lastLineOf(t, 'Another trainer process exited.', ...table);
+  assert.match(lastLine, /^one of its processes was killed by SIGKILL: .*memory/);
   const error = 'RuntimeError: no such thing';
   assert.equal(lastLineOf(t, error, ...table), error);
 });

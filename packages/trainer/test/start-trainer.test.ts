@@ -138,7 +138,7 @@ test('a trainer that is killed, hangs or speaks nonsense says so, and its proces
   const { directory } = init;
   const killed = await start(t, init, '--holds-at', '2');
   const dying = killed.train(order, ({ steps }) => steps === 2 && process.kill(pidIn(directory), 'SIGKILL'));
-  await assert.rejects(dying, { code: 'ended', message: /ended \(SIGKILL\)/ });
+  await assert.rejects(dying, { code: 'ended', message: /exited \(SIGKILL\)/ });
   await assert.rejects(killed.train(order), { code: 'ended' });
   const limits = { lateMs: 100 };
   const hanging = await start(t, { ...init, limits }, '--hangs-at', '2');
@@ -174,7 +174,7 @@ test('a trainer that falls silent is told of long before its time is over, and d
   const answer = trainer.train({ ...order, changed: false, seconds: 3_600 });
   assert.match((await told.promise).output, /output\.log$/);
   trainer.stop();
-  await assert.rejects(answer, { code: 'silent', message: /did not stop within \d\d? s: .* may hang/ });
+  await assert.rejects(answer, { code: 'silent', message: /did not stop within \d\d? s: .* may be hung/ });
 });
 
 test('startTrainer says why a program does not start', async (t) => {
@@ -182,7 +182,7 @@ test('startTrainer says why a program does not start', async (t) => {
   const starting = (...command: string[]): Promise<Trainer> => startTrainer({ ...init, command });
   await assert.rejects(starting('no-such-program'), {
     code: 'not-started',
-    message: /no-such-program.*install/,
+    message: /no-such-program.*Install/,
   });
   await assert.rejects(starting(), { code: 'not-started' });
   await assert.rejects(starting(process.execPath, program, '--refuses'), {
@@ -194,13 +194,13 @@ test('startTrainer says why a program does not start', async (t) => {
     '-e',
     'console.error("\\u001b[31mno torch\\u001b[0m"); process.exit(3)',
   );
-  await assert.rejects(failing, { code: 'ended', message: 'the trainer ended (exit code 3): no torch' });
+  await assert.rejects(failing, { code: 'ended', message: 'The trainer exited (exit code 3): no torch' });
   assert.match(readFileSync(join(init.directory, 'output.log'), 'utf8'), /no torch/);
   const silent = startTrainer({ ...init, command: ['sleep', '60'], limits: { startMs: 200 } });
   await assert.rejects(silent, { code: 'silent' });
   await assert.rejects(starting('true'), {
     code: 'ended',
-    message: /MURMURATION_TRAINER names.*PROTOCOL\.md/,
+    message: /MURMURATION_TRAINER \(see .*PROTOCOL\.md/,
   });
   const aborted = startTrainer({ ...init, command: ['sleep', '60'], signal: AbortSignal.timeout(100) });
   await assert.rejects(aborted, { code: 'closed' });

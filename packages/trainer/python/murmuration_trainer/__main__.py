@@ -12,7 +12,7 @@ from .options import parse_options
 def main() -> None:
     """Trains for the peer whose socket is in MURMURATION_TRAINER until it has no more orders."""
     if sys.version_info < (3, 10):  # noqa: UP036 (macOS brings 3.9 along)
-        sys.exit(f"murmuration_trainer: expected Python 3.10 or newer, got {sys.version.split()[0]}")
+        sys.exit(f"murmuration_trainer: Python 3.10 or newer is required, found {sys.version.split()[0]}")
     options = parse_options()
     # Threads that spin while they wait make steps on a busy processor five times as long.
     os.environ.setdefault("OMP_WAIT_POLICY", "PASSIVE")
@@ -22,7 +22,7 @@ def main() -> None:
         serve(options)
     except ModuleNotFoundError as error:
         install = f"{sys.executable} -m pip install torch numpy onnx transformers"
-        sys.exit(f"murmuration_trainer: {sys.executable} has no {error.name}: `{install}`")
+        sys.exit(f"murmuration_trainer: {error.name} is not installed. Run `{install}`")
     except TrainerError as error:
         sys.exit(f"murmuration_trainer: {error}")
 

@@ -53,18 +53,18 @@ def build(run: Run) -> nn.Module:
     """The checkpoint's model; raises `TrainerError` where the run trains other parameters than it has."""
     if run.frozen and run.frozen.tensors:
         raise TrainerError(
-            "--model transformers: expected a run that trains all weights, got one with frozen ones, "
-            "as adapters have: leave --model out"
+            "--model transformers: this run has frozen weights (as with LoRA), but all weights must be "
+            "trainable. Omit --model."
         )
     if run.checkpoint is None:
         raise TrainerError(
-            "--model transformers: expected a run that began with a checkpoint of transformers"
+            "--model transformers: this run was not created from a Transformers checkpoint. Omit --model."
         )
     try:
         from transformers import AutoConfig, AutoModelForCausalLM
     except ImportError as error:
         raise TrainerError(
-            "--model transformers: expected the library transformers: pip install it"
+            "--model transformers: the library is not installed. Run `pip install transformers`"
         ) from error
     config = AutoConfig.from_pretrained(str(run.checkpoint), local_files_only=True, trust_remote_code=False)
     with _WithoutDrawing():
@@ -78,7 +78,7 @@ def build(run: Run) -> nn.Module:
     differing = [name for name in {**wanted, **own} if wanted.get(name) != own.get(name)]
     if differing:
         raise TrainerError(
-            f"--model transformers: expected the checkpoint's parameters in the run, {differing[0]} differs"
+            f"--model transformers: {differing[0]} differs between checkpoint and run. Omit --model."
         )
     return model
 

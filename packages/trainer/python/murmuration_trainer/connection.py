@@ -23,15 +23,15 @@ class Connection:
         path = os.environ.get(ADDRESS)
         if not path:
             raise TrainerError(
-                f"expected a peer's socket in {ADDRESS}: murmur start --trainer torch starts this program; "
-                "of several machines under torchrun, the peer's one has --node-rank 0"
+                f"{ADDRESS} is not set. Start this program with `murmur start --trainer torch`. "
+                "With torchrun on several machines, the peer's machine must have --node-rank 0."
             )
         self._socket = socket.socket(socket.AF_UNIX, socket.SOCK_STREAM)
         try:
             self._socket.connect(path)
         except OSError as error:
             raise TrainerError(
-                f"{Path(path)}: expected a peer that listens there, got {error.strerror}"
+                f"Cannot connect to the peer at {Path(path)}: {error.strerror}. Check that it is running."
             ) from error
         self._messages: SimpleQueue[dict[str, object]] = SimpleQueue()
         self._newest_order: object = None
@@ -70,5 +70,5 @@ class Connection:
                 if self._is_closing:
                     return
         except (OSError, ValueError, KeyError, TypeError, AttributeError) as error:
-            print(f"what the peer says cannot be read: {error}", file=sys.stderr, flush=True)
+            print(f"Cannot read a message from the peer: {error}", file=sys.stderr, flush=True)
         os._exit(1)

@@ -68,7 +68,7 @@ class KeptState:
             try:
                 self._write(facts, values)
             except OSError as error:
-                print(f"the optimizer's state is not kept: {error}", file=sys.stderr, flush=True)
+                print(f"Cannot save the optimizer state: {error}", file=sys.stderr, flush=True)
         for _ in values:
             pass
         self._next = monotonic() + max(EVERY_SECONDS, (monotonic() - begun) / TIME_SHARE_MAX)
@@ -108,7 +108,7 @@ class KeptState:
             return {"steps": int(facts["steps"]), "position": int(facts["position"])}, values
         except (OSError, ValueError, KeyError, TypeError, TrainerError) as error:
             print(
-                f"{self._file} is broken, so the optimizer begins anew: {error}", file=sys.stderr, flush=True
+                f"{self._file} is damaged, so the optimizer is reset: {error}", file=sys.stderr, flush=True
             )
             return {}, None
 

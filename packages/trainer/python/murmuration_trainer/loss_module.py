@@ -45,8 +45,8 @@ class LossModule(nn.Module):
         if options.checkpoint_activations:
             if not self.blocks:
                 raise TrainerError(
-                    "--checkpoint-activations: expected a model with several layers, or one of your own that "
-                    "names its blocks: leave the option out"
+                    "--checkpoint-activations: no repeated layers were found in the model. Omit the option, "
+                    "or use a custom model that defines its blocks."
                 )
             for block in self.blocks:
                 _recompute(block)

@@ -53,7 +53,7 @@ def load_model(name: str, run: Run) -> Model:
     missing = [each for each in ("build", "parameters", "loss") if not callable(getattr(module, each, None))]
     if missing:
         raise TrainerError(
-            f"--model {name}: expected the functions build, parameters and loss, got no {missing[0]}"
+            f"--model {name}: {missing[0]} is missing. Define the functions build, parameters and loss."
         )
     return cast(Model, module)
 
@@ -62,7 +62,7 @@ def _read(path: Path) -> ModuleType:
     spec = spec_from_file_location(f"model_{path.stem}", path) if path.is_file() else None
     if spec is None or spec.loader is None:
         raise TrainerError(
-            f"--model {path}: expected auto, graph, transformers or a Python file, got no such file"
+            f"--model {path}: no such file. Pass auto, graph, transformers or a Python file."
         )
     sys.path.insert(0, str(path.resolve().parent))  # As for a script: it imports what lies beside it.
     module = module_from_spec(spec)
@@ -92,8 +92,8 @@ def choose_model(choice: str, run: Run) -> str:
     if differing := _differing(expected, found, SIMILAR):
         own, other = differing[0]
         raise TrainerError(
-            f"--model {choice}: expected the loss that the run's graph has on a trial sample, {own:.6g}, "
-            f"got {other:.6g}"
+            f"--model {choice}: the loss on a test sample is {other:.6g}, but the run's graph gives "
+            f"{own:.6g}. Use a model that computes the same loss, or --model graph."
         )
     return choice
 
@@ -121,7 +121,7 @@ def placed_parameters(model: Model, module: nn.Module, run: Run) -> Iterator[tup
         weight = weights.get(slot.name)
         if weight is None or tuple(weight.shape) != slot.shape:
             got = "none" if weight is None else f"{list(weight.shape)}"
-            raise TrainerError(f"expected a parameter {slot.name} of {list(slot.shape)}, the model has {got}")
+            raise TrainerError(f"The run needs {slot.name} of shape {list(slot.shape)}, the model has {got}.")
         yield slot, weight
 
 

@@ -22,7 +22,7 @@ class Options:
 
 def _count(text: str) -> int:
     if not text.isdecimal() or int(text) < 1:
-        raise ArgumentTypeError(f"expected a number from 1 on, got {text}")
+        raise ArgumentTypeError(f"expected a positive integer, got {text}")
     return int(text)
 
 
@@ -31,44 +31,44 @@ def parse_options(arguments: Sequence[str] | None = None) -> Options:
     parser = ArgumentParser(
         prog="murmuration_trainer",
         allow_abbrev=False,
-        description="Trains a Murmuration peer's model with PyTorch. murmur start --trainer torch starts it.",
+        description="PyTorch trainer for a Murmuration peer. Start it with `murmur start --trainer torch`.",
     )
     parser.add_argument(
         "--model",
         default="auto",
         metavar="auto|graph|transformers|FILE.py",
-        help="whose code the model is (default: transformers if it computes the same, else the graph)",
+        help="model implementation (default: transformers if it matches the run's graph, otherwise graph)",
     )
     parser.add_argument(
         "--parallel",
         default="auto",
         choices=["auto", "ddp", "fsdp"],
-        help="each GPU has the whole model (ddp), or a share of it (fsdp); default: ddp where it fits",
+        help="replicate the model on each GPU (ddp) or shard it (fsdp) (default: ddp if the model fits)",
     )
     parser.add_argument(
         "--precision",
         default="auto",
         choices=["auto", "float32", "bf16"],
-        help="of the computation; parameters are kept in float32 (default: bf16 on GPUs that have it)",
+        help="compute precision; parameters stay in float32 (default: bf16 on GPUs that support it)",
     )
     parser.add_argument(
         "--samples",
         type=_count,
         metavar="N",
-        help="samples of a step, over all GPUs together (default: as many as each peer of the run takes)",
+        help="samples per step across all GPUs (default: the run's samples per step and peer)",
     )
     parser.add_argument(
         "--micro-batch",
         type=_count,
         metavar="N",
-        help="samples that a GPU computes at once (default: the run's batch)",
+        help="micro-batch size per GPU (default: the run's batch size)",
     )
     parser.add_argument(
         "--checkpoint-activations",
         action="store_true",
-        help="compute activations a second time instead of keeping them: less memory, a third more time",
+        help="use activation checkpointing: less memory, about a third more time",
     )
     parser.add_argument(
-        "--compile", action="store_true", help="torch.compile: a slow start, then faster steps"
+        "--compile", action="store_true", help="use torch.compile: slower start, faster steps"
     )
     return Options(**vars(parser.parse_args(arguments)))

@@ -44,7 +44,7 @@ def _check(options: Options) -> None:
     }
     for option, (is_given, cause) in refused.items():
         if is_given:
-            raise TrainerError(f"{option} does not work with --privacy, since {cause}: leave the option out")
+            raise TrainerError(f"{option} does not work with --privacy: {cause}. Omit the option.")
 
 
 def _micro_batch_of(run: Run, device: torch.device) -> int:

@@ -198,8 +198,8 @@ def parse_run(message: object) -> Run:
     fields = Fields(message, "run")
     if fields.integer("version") != VERSION:
         raise TrainerError(
-            f"expected version {VERSION} of the trainer's protocol, got {fields.integer('version')}: "
-            "use the trainer that came with this murmur"
+            f"The peer uses trainer protocol {fields.integer('version')}, but this trainer uses {VERSION}. "
+            "Use the trainer that ships with this version of murmur."
         )
     settings = fields.object("run")
     inner = settings.object("inner")

@@ -58,7 +58,7 @@ class TextReader:
         shapes = {entry.name: entry.shape for entry in run.inputs}
         if set(shapes) != {"tokens", "targets"} or len(shapes["tokens"]) != 1:
             raise TrainerError(
-                f"expected the inputs tokens and targets of a text model, got {', '.join(shapes)}"
+                f"A text model needs the inputs tokens and targets, but this one has {', '.join(shapes)}."
             )
         self._windows = Windows(text, shapes["tokens"][0], run.seed, position)
         self._samples = samples

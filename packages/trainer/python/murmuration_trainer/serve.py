@@ -25,7 +25,7 @@ PROGRESS_SECONDS = 0.25
 
 
 OUT_OF_MEMORY = (
-    "out of memory: try a smaller --micro-batch, --checkpoint-activations, or --parallel fsdp on several GPUs"
+    "Out of memory. Try a smaller --micro-batch, --checkpoint-activations or --parallel fsdp on several GPUs."
 )
 
 
@@ -141,4 +141,4 @@ def serve(options: Options) -> None:
     except RuntimeError as error:
         if not _has_lost_another(error):
             raise
-        sys.exit("another process of the trainer has ended")
+        sys.exit("Another trainer process exited.")

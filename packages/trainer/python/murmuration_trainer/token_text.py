@@ -105,7 +105,7 @@ class Windows:
         self._spare = min(context, self._stream.length - context)
         if self._spare < 1:
             raise TrainerError(
-                f"expected more than {context} tokens (one window) to train on, got {self._stream.length}"
+                f"Not enough text: {self._stream.length} tokens, but training needs more than {context}."
             )
         self.count = (self._stream.length - self._spare) // context
         """Of one pass."""
@@ -123,7 +123,7 @@ class Windows:
                 if self._ignored is None or not is_unlearned[1:].all():
                     break
             else:
-                raise TrainerError("expected text with something to learn, found only what is read")
+                raise TrainerError("Nothing to train on: all tokens are masked. Add answers or text.")
             tokens[row] = window[:-1]
             targets[row] = window[1:]
             if self._ignored is not None:

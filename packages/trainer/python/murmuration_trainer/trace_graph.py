@@ -25,7 +25,7 @@ from .operators.layout import stack
 OLDEST_OPERATOR_SET = 18
 """The first in which sizes and axes are inputs of all operators."""
 
-_remedy = "train this run without --trainer, or with a module of your own"
+_remedy = "Train this run with --no-trainer, or pass your own module with --model FILE.py."
 
 
 class TracedGraph:
@@ -85,7 +85,7 @@ def trace_graph(
     )
     if version < OLDEST_OPERATOR_SET:
         raise TrainerError(
-            f"the run's graph: expected operator set {OLDEST_OPERATOR_SET} or later, got {version}; {_remedy}"
+            f"The run's graph has opset {version}, but {OLDEST_OPERATOR_SET} or later is needed. {_remedy}"
         )
     tracer = GraphTracer(training=training)
     with torch.no_grad():
@@ -144,8 +144,8 @@ class GraphTracer:
                 raise
             except Exception as error:
                 raise TrainerError(
-                    f"the trainer cannot compute {_name_of(node)} (node {node.name or node.output[0]}): "
-                    f"{_in_short(error)}; {_remedy}"
+                    f"The trainer cannot compute {_name_of(node)} (node {node.name or node.output[0]}): "
+                    f"{_in_short(error)}. {_remedy}"
                 ) from error
             named = zip(node.output, outputs, strict=False)
             values.update({name: output for name, output in named if name and output is not None})
@@ -158,7 +158,7 @@ class GraphTracer:
             return self.structures[name](inputs, attributes, values)
         entry = operators.get(name)
         if entry is None:
-            raise TrainerError(f"the trainer does not know the operator {name}; {_remedy}")
+            raise TrainerError(f"The trainer does not support the operator {name}. {_remedy}")
         given = [
             each.tolist() if place in entry.numbers and isinstance(each, Tensor) else each
             for place, each in enumerate(inputs)
@@ -220,7 +220,7 @@ class GraphTracer:
         """All turns of a `Loop`, whose number is constant."""
         count, condition = [*inputs, None][:2]
         states = [each for each in inputs[2:] if each is not None]
-        turns, turn = None if count is None else int(_known(count, "the number of turns")), 0
+        turns, turn = None if count is None else int(_known(count, "the trip count")), 0
         rows: list[list[Value]] = []
         while (turns is None or turn < turns) and (condition is None or _known(condition, "the condition")):
             start = torch.tensor(True) if condition is None else condition

@@ -72,13 +72,13 @@ def _samples_of(run: Run, options: Options, processes: int) -> int:
     """Of a step, over all processes."""
     usual = run.batch * run.accumulate
     if options.samples and not _own_text(run):
-        raise TrainerError(f"--samples: the samples of this run come from the peer, {usual} for each step")
+        raise TrainerError(f"--samples: the peer supplies this run's samples, {usual} per step. Omit it.")
     samples = options.samples or usual
     if samples < processes:
-        remedy = f"say --samples {processes * run.batch}, or start" if _own_text(run) else "start"
+        remedy = f"Pass --samples {processes * run.batch}, or start" if _own_text(run) else "Start"
         raise TrainerError(
-            f"expected a sample of each step for each of {processes} processes, got {samples} samples: "
-            f"{remedy} fewer processes"
+            f"A step has {samples} samples, too few for {processes} processes. "
+            f"{remedy} fewer processes."
         )
     return samples
 

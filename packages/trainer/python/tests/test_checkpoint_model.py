@@ -31,10 +31,10 @@ def test_checkpoint_model_has_the_loss_and_gradients_of_onnxruntime(name: str) -
 
 
 def test_checkpoint_model_refuses_adapters() -> None:
-    with pytest.raises(TrainerError, match="expected the checkpoint's parameters"):
+    with pytest.raises(TrainerError, match="differs between checkpoint and run"):
         checkpoint_model.build(engine_run("llama-adapters").run)
 
 
 def test_checkpoint_model_refuses_other_models() -> None:
-    with pytest.raises(TrainerError, match="a run that began with a checkpoint"):
+    with pytest.raises(TrainerError, match="not created from a Transformers checkpoint"):
         checkpoint_model.build(engine_run("gpt").run)

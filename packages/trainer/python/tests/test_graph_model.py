@@ -107,6 +107,6 @@ def test_an_unknown_operator_is_named() -> None:
     assert isinstance(module, GraphModel)
     module.graph.graph.node[5].op_type = "Strange"
     with pytest.raises(
-        TrainerError, match="does not know the operator Strange; train this run without --trainer"
+        TrainerError, match=r"does not support the operator Strange\. Train this run with --no-trainer"
     ):
         trace_graph(module.graph, {**known.batch, **module.shapes})

@@ -50,7 +50,7 @@ def test_a_module_imports_what_lies_beside_it(tmp_path: Path) -> None:
 
 
 def test_a_module_with_another_loss_is_refused_with_both_numbers(tmp_path: Path) -> None:
-    with pytest.raises(TrainerError, match=r"expected the loss .* on a trial sample, (\S+), got (\S+)$"):
+    with pytest.raises(TrainerError, match=r"on a test sample is \S+, but the run's graph gives \S+\. Use"):
         choose_model(own_module(tmp_path, 1.1), engine_run("gpt").run)
 
 
@@ -68,7 +68,7 @@ def test_a_module_with_shifted_targets_is_refused(tmp_path: Path) -> None:
     np.arange(50, dtype="<u2").tofile(text)
     known = engine_run("gpt").run
     run = replace(known, text=Text(text, bits=16, parts=(TextPart(0, 50),), ignored=None))
-    with pytest.raises(TrainerError, match="on a trial sample"):
+    with pytest.raises(TrainerError, match="on a test sample"):
         choose_model(str(path), run)
     assert choose_model(own_module(tmp_path, 1), run) == str(path)
 
@@ -76,10 +76,10 @@ def test_a_module_with_shifted_targets_is_refused(tmp_path: Path) -> None:
 def test_a_module_without_a_function_is_refused(tmp_path: Path) -> None:
     path = tmp_path / "mine.py"
     path.write_text("def build(run): ...\n")
-    with pytest.raises(TrainerError, match="got no parameters"):
+    with pytest.raises(TrainerError, match="parameters is missing"):
         load_model(str(path), engine_run("gpt").run)
 
 
 def test_a_missing_file_is_named() -> None:
-    with pytest.raises(TrainerError, match=r"--model nothing\.py: expected .* got no such file"):
+    with pytest.raises(TrainerError, match=r"--model nothing\.py: no such file"):
         load_model("nothing.py", engine_run("gpt").run)

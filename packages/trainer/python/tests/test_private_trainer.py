@@ -170,7 +170,7 @@ def test_batch_normalization_of_a_module_of_ones_own_is_frozen(peer: Peer) -> No
 
 @pytest.mark.parametrize("option", ["--samples=8", "--parallel=fsdp", "--compile"])
 def test_options_that_do_not_apply_are_refused(peer: Peer, option: str) -> None:
-    with pytest.raises(TrainerError, match=r"does not work with --privacy, since .*: leave the option out"):
+    with pytest.raises(TrainerError, match=r"does not work with --privacy: .*\. Omit the option"):
         PrivateTrainer(parse_run(peer.run), parse_options([option]), Ranks())
 
 

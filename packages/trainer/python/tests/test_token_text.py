@@ -53,5 +53,5 @@ def test_windows_ignore_what_is_only_read(tmp_path: Path) -> None:
 
 
 def test_windows_need_one_window(tmp_path: Path) -> None:
-    with pytest.raises(TrainerError, match="expected more than 8 tokens"):
+    with pytest.raises(TrainerError, match="training needs more than 8"):
         Windows(text_of(tmp_path, [1] * 8, (0, 8)), 8, "seed")

@@ -105,7 +105,7 @@ def test_a_new_life_goes_on_where_the_last_one_was(peer: Peer, twelve_steps: Flo
     kept.write_bytes(kept.read_bytes()[:-4])
     peer.start()
     peer.train(steps=1)
-    assert "is broken, so the optimizer begins anew" in peer.close()
+    assert "is damaged, so the optimizer is reset" in peer.close()
 
 
 @pytest.mark.slow
@@ -182,7 +182,7 @@ def test_it_says_what_cannot_be_trained(peer: Peer) -> None:
     peer.run["parameters"]["tensors"][0]["shape"] = [2]
     failed = peer.start()
     assert failed["kind"] == "failed"
-    assert failed["message"] == "expected a parameter unused of [2], the model has [3]"
+    assert failed["message"] == "The run needs unused of shape [2], the model has [3]."
 
 
 def _output_of(*command: str) -> str:
@@ -196,8 +196,8 @@ def _output_of(*command: str) -> str:
 
 def test_people_are_told_what_is_missing() -> None:
     """Without site packages there is no PyTorch."""
-    assert "has no torch: " in _output_of("-S", "-m", "murmuration_trainer")
+    assert "torch is not installed. " in _output_of("-S", "-m", "murmuration_trainer")
     assert "murmur start --trainer torch" in _output_of("-m", "murmuration_trainer")
-    assert "argument --samples: expected a number from 1 on, got 0" in _output_of(
+    assert "argument --samples: expected a positive integer, got 0" in _output_of(
         "-m", "murmuration_trainer", "--samples=0"
     )

@@ -34,7 +34,7 @@ def rotate_from(
 
 def _refuse_past(*values: Tensor | None) -> None:
     if any(value is not None for value in values):
-        raise ValueError("keys or values of earlier runs")
+        raise ValueError("past keys or values (a KV cache)")
 
 
 def group_query_attention(
