@@ -94,7 +94,10 @@ const decoders: Readonly<Record<string, (settings: DecoderSettings) => Decode>> 
 
 export function readDecoder(settings: DecoderSettings): Decode {
   const read = decoders[settings.type];
-  if (!read) throw new Error(`expected a decoder of ${Object.keys(decoders)}, got ${settings.type}`);
+  if (!read)
+    throw new Error(
+      `the decoder ${settings.type} is not supported (supported: ${Object.keys(decoders).join(', ')})`,
+    );
   return read(settings);
 }
 

@@ -27,7 +27,7 @@ export function openTokenizer(init: TokenizerInit): Tokenizer {
   } catch (cause) {
     if (cause instanceof TokenizerError) throw cause;
     throw new TokenizerError(
-      `this tokenizer.json cannot be used: ${cause instanceof Error ? cause.message : cause}`,
+      `Cannot use this tokenizer.json: ${cause instanceof Error ? cause.message : cause}`,
       { code: 'bad-tokenizer' },
       { cause },
     );
@@ -40,7 +40,7 @@ function arrangerOf(init: Parameters<typeof createArranger>[0]): Arranger {
     return createArranger(init);
   } catch (cause) {
     throw new TokenizerError(
-      `the tokenizer's chat template cannot be used: ${cause instanceof Error ? cause.message : cause}`,
+      `Cannot use the tokenizer's chat template: ${cause instanceof Error ? cause.message : cause}`,
       { code: 'bad-tokenizer' },
       { cause },
     );

@@ -34,14 +34,13 @@ export function parseTokenizerJson(file: Uint8Array): TokenizerJson {
     json = parseJson(file) as typeof json;
   } catch (cause) {
     throw new TokenizerError(
-      'expected a tokenizer.json, got a file that is no JSON',
+      'The file is not a tokenizer.json: it is not valid JSON.',
       { code: 'bad-tokenizer' },
       { cause },
     );
   }
   if (typeof json?.model === 'object' && typeof json.model?.vocab === 'object') return json as TokenizerJson;
-  throw new TokenizerError(
-    'expected a tokenizer.json, which has a "model" with a "vocab"; this JSON is something else',
-    { code: 'bad-tokenizer' },
-  );
+  throw new TokenizerError('The file is not a tokenizer.json: it has no "model" with a "vocab".', {
+    code: 'bad-tokenizer',
+  });
 }

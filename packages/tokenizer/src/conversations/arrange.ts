@@ -67,7 +67,7 @@ export function createArranger(init: ArrangerInit): Arranger {
         if (error instanceof TemplateLimit) break;
       }
     const error = new TokenizerError(
-      `the tokenizer's template refuses a conversation: ${(refusal as Error).message}`,
+      `The chat template rejected a conversation: ${(refusal as Error).message}`,
       { code: 'bad-conversation' },
       { cause: refusal },
     );

@@ -90,11 +90,11 @@ class LimitedInterpreter extends PythonInterpreter {
 
   private countStep(): void {
     if (++this.steps > renderStepsMax)
-      throw new TemplateLimit(`expected a template of at most ${renderStepsMax} steps`);
+      throw new TemplateLimit(`the template exceeds the limit of ${renderStepsMax} steps`);
   }
 }
 
-const tooMuch = `expected a template that writes at most ${renderedCharactersMax} characters`;
+const tooMuch = `the template's output exceeds the limit of ${renderedCharactersMax} characters`;
 
 /** What a template writes for some variables. */
 export type RenderTemplate = (variables: Readonly<Record<string, unknown>>) => string;

@@ -9,7 +9,7 @@ function range(start: number, stop?: number, step = 1): readonly number[] {
   const from = stop === undefined ? 0 : start;
   const count = Math.max(0, Math.ceil(((stop ?? start) - from) / step));
   if (!(count <= rangeMax))
-    throw new TemplateLimit(`expected a range of at most ${rangeMax} numbers, got ${count}`);
+    throw new TemplateLimit(`a range of ${count} numbers exceeds the limit of ${rangeMax}`);
   return Array.from({ length: count }, (_, at) => from + at * step);
 }
 

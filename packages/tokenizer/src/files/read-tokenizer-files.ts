@@ -23,9 +23,12 @@ export function readTokenizerFiles(path: string): TokenizerSource {
 function findTokenizer(path: string): string {
   const found = statSync(path, { throwIfNoEntry: false });
   if (!found)
-    throw new TokenizerError(`expected a tokenizer.json or a model's folder, found nothing at ${path}`, {
-      code: 'no-tokenizer',
-    });
+    throw new TokenizerError(
+      `No tokenizer at ${path}: the path does not exist. Pass a tokenizer.json or a model's folder.`,
+      {
+        code: 'no-tokenizer',
+      },
+    );
   if (!found.isDirectory()) {
     const format = oldFormatOf([basename(path)]);
     if (format) throw oldFormatError(path, format);
@@ -36,7 +39,7 @@ function findTokenizer(path: string): string {
   const format = oldFormatOf(names);
   if (format) throw oldFormatError(path, format);
   throw new TokenizerError(
-    `expected ${tokenizerName} in ${path}, found neither that nor ${oldFormats.join(' nor ')}`,
+    `No tokenizer in ${path}: the folder contains none of ${[tokenizerName, ...oldFormats].join(', ')}.`,
     { code: 'no-tokenizer' },
   );
 }
@@ -48,8 +51,8 @@ const oldFormatOf = (names: readonly string[]): string | undefined =>
 
 const oldFormatError = (path: string, name: string): TokenizerError =>
   new TokenizerError(
-    `expected a ${tokenizerName}, found ${name}, an earlier format, at ${path}. Convert it in Python: ` +
-      `transformers.AutoTokenizer.from_pretrained("the model's folder").save_pretrained("a new folder")`,
+    `Cannot load the tokenizer at ${path}: ${name} is a legacy format. Convert it to ${tokenizerName} in ` +
+      'Python: transformers.AutoTokenizer.from_pretrained("MODEL_FOLDER").save_pretrained("NEW_FOLDER")',
     { code: 'old-format' },
   );
 
@@ -57,8 +60,8 @@ function readLimited(path: string): Uint8Array {
   const { size } = statSync(path);
   if (size <= tokenizerBytesMax) return readFileSync(path);
   throw new TokenizerError(
-    `expected a tokenizer of at most ${tokenizerBytesMax.toLocaleString('en')} bytes, ` +
-      `${path} has ${size.toLocaleString('en')}`,
+    `${path} is too large for a tokenizer: it has ${size.toLocaleString('en')} bytes, and the limit is ` +
+      `${tokenizerBytesMax.toLocaleString('en')}.`,
     { code: 'bad-tokenizer' },
   );
 }
@@ -74,7 +77,7 @@ function readBeside(folder: string): ModelFiles {
       return bytes ? Object(parseJson(bytes)) : {};
     } catch (cause) {
       throw new TokenizerError(
-        `expected JSON in ${join(folder, name)}: mend it or remove it`,
+        `${join(folder, name)} is not valid JSON. Fix or remove the file.`,
         { code: 'bad-tokenizer' },
         { cause },
       );

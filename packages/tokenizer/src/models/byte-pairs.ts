@@ -64,7 +64,7 @@ function readMerges(settings: BytePairSettings, ids: ReadonlyMap<string, number>
   const merges = new Merges(settings.merges.length);
   const idOf = (token: string): number => {
     const id = ids.get(token);
-    if (id === undefined) throw new Error(`expected the token ${JSON.stringify(token)} of a merge in vocab`);
+    if (id === undefined) throw new Error(`the merge token ${JSON.stringify(token)} is not in vocab`);
     return id;
   };
   for (const [rank, merge] of settings.merges.entries()) {

@@ -24,7 +24,8 @@ const models: Readonly<Record<string, (settings: never, isOfBytes: boolean) => M
 export function readModel(settings: ModelSettings, isOfBytes: boolean): Model {
   const type = settings.type ?? guessType(settings);
   const read = models[type];
-  if (!read) throw new Error(`expected a model of ${Object.keys(models)}, got ${type}`);
+  if (!read)
+    throw new Error(`the model type ${type} is not supported (supported: ${Object.keys(models).join(', ')})`);
   const hasSigns = Boolean(settings.end_of_word_suffix || settings.continuing_subword_prefix);
   const takesBytes = isOfBytes && type === 'BPE' && !hasSigns;
   const model = read(settings as never, takesBytes);

@@ -56,8 +56,7 @@ export function createUnigramModel(settings: UnigramSettings): Model {
         if (end - start === size) hasCharacter = true;
       }
       if (!hasCharacter) {
-        if (unknown === absent)
-          throw new Error('expected no character without a token, as there is no unk_id');
+        if (unknown === absent) throw new Error('a character has no token, and the tokenizer has no unk_id');
         offer(start + size, start, unknown, unknownScore + soFar);
       }
       start += size;

@@ -11,7 +11,7 @@ export function createWordLevelModel({ vocab, unk_token }: WordLevelSettings): M
   const unknown = ids.get(unk_token);
   return (text, from, to, tokens) => {
     const id = ids.get(text.slice(from, to)) ?? unknown;
-    if (id === undefined) throw new Error(`expected ${unk_token} in vocab`);
+    if (id === undefined) throw new Error(`the unknown token ${unk_token} is not in vocab`);
     tokens.push(id);
   };
 }

@@ -15,7 +15,7 @@ export function createWordPieceModel(settings: WordPieceSettings): Model {
   const continued = trie.walk(prefix);
   const canContinue = prefix === '' || continued !== root;
   const unknown = settings.vocab[settings.unk_token];
-  if (unknown === undefined) throw new Error(`expected ${settings.unk_token} in vocab`);
+  if (unknown === undefined) throw new Error(`the unknown token ${settings.unk_token} is not in vocab`);
   const charactersMax = settings.max_input_chars_per_word;
 
   return (text, from, to, tokens) => {

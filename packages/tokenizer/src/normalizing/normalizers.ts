@@ -53,6 +53,9 @@ const normalizers: Readonly<Record<string, (settings: NormalizerSettings) => Nor
 
 export function readNormalizer(settings: NormalizerSettings): Normalize {
   const read = normalizers[settings.type];
-  if (!read) throw new Error(`expected a normalizer of ${Object.keys(normalizers)}, got ${settings.type}`);
+  if (!read)
+    throw new Error(
+      `the normalizer ${settings.type} is not supported (supported: ${Object.keys(normalizers).join(', ')})`,
+    );
   return read(settings);
 }

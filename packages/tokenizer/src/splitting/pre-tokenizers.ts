@@ -109,7 +109,10 @@ export function readPreTokenizer(settings: PreTokenizerSettings | null | undefin
       if (step.type === 'WhitespaceSplit' && next && signsAllWords(next)) return [splitWordsWithSigns(next)];
       if (steps[at - 1]?.type === 'WhitespaceSplit' && signsAllWords(step)) return [];
       const read = splitters[step.type];
-      if (!read) throw new Error(`expected a pre-tokenizer of ${Object.keys(splitters)}, got ${step.type}`);
+      if (!read)
+        throw new Error(
+          `the pre-tokenizer ${step.type} is not supported (supported: ${Object.keys(splitters).join(', ')})`,
+        );
       const isInside = step.type === 'ByteLevel' && at < steps.length - 1;
       return isInside ? [...read(step), toLetters] : read(step);
     }),

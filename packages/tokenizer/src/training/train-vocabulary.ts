@@ -67,7 +67,8 @@ export interface Vocabulary {
 export function trainVocabulary({ vocabulary, groups }: VocabularyInit): Vocabulary {
   if (!Number.isInteger(vocabulary) || vocabulary < vocabularyMin || vocabulary > vocabularyMax) {
     throw new VocabularyError(
-      `expected a vocabulary of ${inWords(vocabularyMin)} to ${inWords(vocabularyMax)} tokens, got ${vocabulary}`,
+      `The vocabulary size must be ${inWords(vocabularyMin)} to ${inWords(vocabularyMax)} tokens, got ` +
+        `${vocabulary}.`,
       { code: 'bad-vocabulary-size', vocabulary, vocabularyMin, vocabularyMax },
     );
   }
@@ -84,7 +85,8 @@ export function trainVocabulary({ vocabulary, groups }: VocabularyInit): Vocabul
   const possible = fixedTokens + merges.length;
   if (possible < vocabulary) {
     throw new VocabularyError(
-      `expected text for ${inWords(vocabulary)} tokens, got text for ${inWords(possible)}: give more text or make a smaller vocabulary`,
+      `Not enough text for a vocabulary of ${inWords(vocabulary)} tokens: ` +
+        `the text yields only ${inWords(possible)}. Add text, or choose a smaller vocabulary.`,
       { code: 'too-little-text', vocabulary, possible },
     );
   }

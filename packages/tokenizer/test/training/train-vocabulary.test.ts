@@ -109,7 +109,7 @@ test('trainVocabulary says how many tokens a short text gives', () => {
     (error: VocabularyError) => {
       possible = Number(error.facts.possible);
       assert.equal(error.code, 'too-little-text');
-      assert.match(error.message, new RegExp(`expected text for 8,192 tokens, got text for ${possible}: `));
+      assert.match(error.message, new RegExp(`of 8,192 tokens: the text yields only ${possible}\\. `));
       return true;
     },
   );
