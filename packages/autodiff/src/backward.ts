@@ -91,10 +91,14 @@ const createLookups = ({ known, constants, producers }: KnownGraph): Lookups => 
   shapeOf(value) {
     const shape = known.get(value)?.shape;
     if (!shape)
-      throw new AutodiffError(`value ${value}: expected a known rank, shape inference found none`, {
-        code: 'unknown-shape',
-        value,
-      });
+      throw new AutodiffError(
+        `Cannot differentiate the model: shape inference found no rank for ${value}. ` +
+          'Export the model with declared input shapes.',
+        {
+          code: 'unknown-shape',
+          value,
+        },
+      );
     return shape;
   },
   knownShape: (value) => known.get(value)?.shape,
@@ -154,10 +158,13 @@ function createDerived({ shapeOf, knownShape, typeOf }: Lookups, building: Build
       const type = typeOf(like);
       if (type === 'float32') return graph.float32(value);
       if (type === 'float64') return graph.float64(value);
-      throw new AutodiffError(`expected float32 or float64 values, got ${type}`, {
-        code: 'unsupported',
-        type,
-      });
+      throw new AutodiffError(
+        `Cannot differentiate ${type} values: only float32 and float64 are supported. Export the model in float32.`,
+        {
+          code: 'unsupported',
+          type,
+        },
+      );
     },
     castLike(value, like) {
       const type = typeOf(like);

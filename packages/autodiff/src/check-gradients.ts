@@ -101,7 +101,8 @@ export async function checkGradients(
     const relativeError = error / size;
     if (!(relativeError <= tolerance))
       throw new AutodiffError(
-        `gradient of ${parameter}: expected within ${tolerance} of the central differences, got a relative error of ${relativeError}`,
+        `The gradient of ${parameter} failed the finite-difference check: ` +
+          `its relative error is ${relativeError}, and the tolerance is ${tolerance}.`,
         { code: 'wrong-gradient', parameter, relativeError, gradient: given, differences },
       );
     checked.push({ parameter, relativeError, coordinates: coordinates.length });

@@ -29,10 +29,13 @@ export function differentiate(model: Model, request: DifferentiateRequest): Mode
   const backward = createBackward(forward);
   const lossShape = backward.knownShape(loss) ?? [];
   if (lossShape.length !== 0)
-    throw new AutodiffError(`loss ${loss}: expected a scalar, got shape [${lossShape}]`, {
-      code: 'bad-request',
-      loss,
-    });
+    throw new AutodiffError(
+      `The loss ${loss} must be a scalar, but has shape [${lossShape}]. Reduce it to a mean or a sum.`,
+      {
+        code: 'bad-request',
+        loss,
+      },
+    );
   const gradients = appendGradients(backward, {
     nodes: forward.graph.nodes,
     seeds: new Map([[loss, backward.number(1, loss)]]),
@@ -42,7 +45,7 @@ export function differentiate(model: Model, request: DifferentiateRequest): Mode
   const named = parameters.map((parameter): Gradient => {
     const value = gradients.get(parameter);
     if (value === undefined)
-      throw new AutodiffError(`parameter ${parameter}: the loss ${loss} does not depend on it`, {
+      throw new AutodiffError(`Cannot train ${parameter}: the loss ${loss} does not depend on it.`, {
         code: 'no-path',
         parameter,
         loss,

@@ -41,8 +41,8 @@ export function checkOperators(model: Model): void {
   const foreign = allNodes(model).find((node) => operatorSupport(node) === 'foreign');
   if (foreign)
     throw new AutodiffError(
-      `${describeNode(foreign)}: expected an operator that murmur knows, got ${operatorKey(foreign)}; ` +
-        'a shared graph has no others',
+      `The model uses the unsupported operator ${operatorKey(foreign)} in ${describeNode(foreign)}. ` +
+        'A shared model may contain only supported operators. Export the model without it.',
       { code: 'foreign-operator', node: foreign.name, operator: foreign.operator, domain: foreign.domain },
     );
 }

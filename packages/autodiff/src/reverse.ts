@@ -62,12 +62,12 @@ function requireRule(
   if (subgraphsOf(node).length > 0)
     throw unsupported(
       node,
-      'expected a branch or trip count that is constant, so that the body can take the place of the node; got one ' +
-        'that is known only when the graph runs, and only constant branches can be differentiated',
+      'the branch condition or trip count is known only at run time, and only constant control flow is supported',
     );
   const path = pathFrom(node);
   throw new AutodiffError(
-    `${describeNode(node)} has no gradient rule; it lies on the path ${path.join(' → ')}`,
+    `Cannot differentiate ${describeNode(node)}: the operator has no gradient rule. ` +
+      `It is on the path ${path.join(' → ')}. Replace the operator, or freeze the weights before it.`,
     { code: 'no-rule', operator: node.operator, node: node.name, path },
   );
 }

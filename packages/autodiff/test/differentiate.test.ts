@@ -107,7 +107,7 @@ test('differentiate carries a gradient through a cast to another precision, and 
   const rounded = modelOf((builder, a, b) =>
     builder.node('Mul', [castTo(builder, castTo(builder, a, int64), float32), b]),
   );
-  assert.throws(() => differentiate(rounded, request), refused('no-path', /parameter a/));
+  assert.throws(() => differentiate(rounded, request), refused('no-path', /Cannot train a:/));
 });
 
 test('differentiate of a product is right where one factor or two are zero', async () => {
@@ -136,7 +136,7 @@ test('differentiate names operator, node and path when a rule is missing', () =>
     (error) => {
       refused(
         'no-rule',
-        /node "odd" \(Riddle\) has no gradient rule.* Riddle odd → Mul product → ReduceSum loss → loss/,
+        /node "odd" \(Riddle\): the operator has no gradient rule.* Riddle odd → Mul product → ReduceSum loss → loss/,
       )(error);
       const { facts } = error as AutodiffError;
       assert.deepEqual(
@@ -154,7 +154,10 @@ test('differentiate says of an unnamed node what it makes', () => {
   const unnamed = { ...model, graph: { ...model.graph, nodes } };
   assert.throws(
     () => differentiate(unnamed, request),
-    refused('no-rule', /^an unnamed Riddle that makes "odd" has no gradient rule.* Riddle odd → /),
+    refused(
+      'no-rule',
+      /^Cannot differentiate an unnamed Riddle with output "odd": the operator has no gradient rule.* Riddle odd → /,
+    ),
   );
 });
 
@@ -169,9 +172,9 @@ test('differentiate does not take a foreign operator for one of its own name', (
 
 test('differentiate refuses a parameter that the loss does not depend on', () => {
   const unused = modelOf((builder, a) => builder.node('Exp', [a]));
-  assert.throws(() => differentiate(unused, request), refused('no-path', /parameter b/));
+  assert.throws(() => differentiate(unused, request), refused('no-path', /Cannot train b:/));
   const jump = modelOf((builder, a, b) => builder.node('Add', [builder.node('Floor', [a]), b]));
-  assert.throws(() => differentiate(jump, request), refused('no-path', /parameter a/));
+  assert.throws(() => differentiate(jump, request), refused('no-path', /Cannot train a:/));
 });
 
 test('differentiate refuses what is no request', () => {

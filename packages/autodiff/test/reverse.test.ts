@@ -52,7 +52,7 @@ function chosenBy(condition: (builder: GraphBuilder) => string): Model {
 
 test('differentiate refuses a branch that is known only at run time', () => {
   const model = chosenBy((builder) => builder.input('condition', 'bool', []));
-  assert.throws(() => differentiate(model, request), refused('unsupported', /If.*constant branches/));
+  assert.throws(() => differentiate(model, request), refused('unsupported', /If.*constant control flow/));
 });
 
 test('differentiate takes the branch of a constant condition', async () => {

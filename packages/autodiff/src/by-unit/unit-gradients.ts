@@ -40,7 +40,7 @@ const demand = (
     parameters.map((parameter) => {
       const gradient = gradientOf(parameter);
       if (gradient !== undefined) return [parameter, gradient];
-      throw new AutodiffError(`parameter ${parameter}: the loss ${loss} does not depend on it`, {
+      throw new AutodiffError(`Cannot train ${parameter}: the loss ${loss} does not depend on it.`, {
         code: 'no-path',
         parameter,
         loss,

@@ -84,7 +84,7 @@ export function activationsOf(
   const all = names.map((given): Activation => {
     const name = given.toLowerCase();
     const row = Object.hasOwn(activations, name) ? activations[name] : undefined;
-    if (!row) return context.refuse(`expected a known activation, got ${given}`);
+    if (!row) return context.refuse(`the activation ${given} is not supported`);
     const alpha = row.alpha === undefined ? 0 : (alphas.shift() ?? row.alpha);
     const beta = row.beta === undefined ? 0 : (betas.shift() ?? row.beta);
     return { name, alpha, beta };

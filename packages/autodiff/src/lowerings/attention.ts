@@ -46,7 +46,7 @@ export function splitHeads(context: LoweringContext, value: string, heads: numbe
   const width = shapeOf(value)[2];
   const each = typeof width === 'number' ? width / heads : -1;
   if (!Number.isInteger(each))
-    context.refuse(`expected a width that ${heads} heads share evenly, got ${width}`);
+    context.refuse(`expected a hidden size divisible by ${heads} heads, got ${width}`);
   const split = op('Reshape', [value, backward.graph.int64s([0, 0, heads, each])]);
   return op('Transpose', [split], { perm: ints([0, 2, 1, 3]) });
 }
@@ -147,7 +147,7 @@ export function refusePast(context: LoweringContext, indices: readonly number[])
   for (const index of indices) {
     const past = context.input(index);
     if (past !== '' && context.shapeOf(past)[2] !== 0)
-      context.refuse('expected no keys and values of earlier runs, got some; they have no gradient');
+      context.refuse('past keys and values (a KV cache) are not supported, since they have no gradient');
   }
 }
 
@@ -160,7 +160,7 @@ export function scaleOf(context: LoweringContext, query: string): number {
 /** ONNX's Attention, with keys and values of earlier runs where they are given. */
 export function attention(context: LoweringContext): readonly (string | undefined)[] {
   const { node, shapeOf, input, backward } = context;
-  if (input(6) !== '') context.refuse('expected no lengths of unpadded keys, got some');
+  if (input(6) !== '') context.refuse('the input nonpad_kv_seqlen is not supported');
   const joined = shapeOf(input(0)).length === 3;
   const headsOf = (index: number, attribute: string): number =>
     joined ? intOf(node, attribute, 0) : context.sizeOf(input(index), 1);

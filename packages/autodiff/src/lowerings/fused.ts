@@ -26,7 +26,7 @@ function activated(context: LoweringContext, x: string, settings: readonly numbe
     case 'Clip':
       return op(name, [x, context.number(first), context.number(second)]);
     default:
-      return context.refuse(`expected a known activation, got ${name}`);
+      return context.refuse(`the activation ${name} is not supported`);
   }
 }
 

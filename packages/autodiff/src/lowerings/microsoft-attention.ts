@@ -89,7 +89,7 @@ export function multiHeadAttention(context: LoweringContext): readonly (string |
   const { node, input, shapeOf } = context;
   refusePast(context, [6, 7]);
   if (input(1) === '' || input(2) === '' || shapeOf(input(1)).length === 5)
-    context.refuse('expected separate queries, keys and values, got packed ones');
+    context.refuse('packed queries, keys and values are not supported');
   const heads = intOf(node, 'num_heads', 0);
   const queryWidth = context.sizeOf(input(0), 2);
   const widthOf = (value: string): number =>
@@ -106,8 +106,8 @@ export function multiHeadAttention(context: LoweringContext): readonly (string |
 /** Attention that also multiplies its input with the weights of queries, keys and values. */
 export function packedAttention(context: LoweringContext): readonly (string | undefined)[] {
   const { node, input, op } = context;
-  if (input(4) !== '') context.refuse('expected no keys and values of earlier runs, got some');
-  if (intOf(node, 'do_rotary', 0) === 1) context.refuse('expected no rotation inside');
+  if (input(4) !== '') context.refuse('past keys and values (a KV cache) are not supported');
+  if (intOf(node, 'do_rotary', 0) === 1) context.refuse('do_rotary=1 is not supported');
   const heads = intOf(node, 'num_heads', 0);
   const third = context.sizeOf(input(1), 1) / 3;
   const widths = intsOf(node, 'qkv_hidden_sizes') ?? [third, third, third];
@@ -138,7 +138,7 @@ export function groupQueryAttention(context: LoweringContext): readonly (string 
   const { node, input } = context;
   refusePast(context, [3, 4]);
   if (input(11) !== '' || intOf(node, 'smooth_softmax', 0) === 1)
-    context.refuse('expected a softmax without a sink, got one with');
+    context.refuse('a softmax with an attention sink is not supported');
   const heads = intOf(node, 'num_heads', 0);
   const keyHeads = intOf(node, 'kv_num_heads', 0);
   const packed = input(1) === '';

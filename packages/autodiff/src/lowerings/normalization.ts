@@ -30,7 +30,8 @@ const skip =
   (biasIndex: number, normalize: (context: LoweringContext, sum: string) => string): Lowering =>
   (context) => {
     const { op, input } = context;
-    if (context.has(1) || context.has(2)) context.refuse('expected nobody to read mean and deviation');
+    if (context.has(1) || context.has(2))
+      context.refuse('the outputs for mean and inverse standard deviation must be unused');
     const bias = input(biasIndex);
     const first = bias === '' ? input(0) : op('Add', [input(0), bias]);
     const sum = op('Add', [first, input(1)]);

@@ -131,7 +131,7 @@ function gridSample(context: LoweringContext): readonly string[] {
   const mode = textOf(node, 'mode', 'linear');
   const padding = textOf(node, 'padding_mode', 'zeros');
   if (!modes.has(mode) || !paddings.has(padding))
-    context.refuse(`expected a known way of sampling, got ${mode} with ${padding}`);
+    context.refuse(`the mode ${mode} with padding ${padding} is not supported`);
   const count = shapeOf(input(0)).length - 2;
   const axes = Array.from({ length: count }, (_, index) => axisOf(context, index, count));
   const corners = axes.reduce<readonly Corner[]>((sofar, axis) => {

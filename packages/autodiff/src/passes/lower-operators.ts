@@ -40,7 +40,8 @@ function createContext(
       const size = backward.shapeOf(value).at(axis);
       if (typeof size === 'number') return size;
       throw new AutodiffError(
-        `${describeNode(node)}: expected a number as dimension ${axis} of ${value}, got ${size}`,
+        `Cannot differentiate ${describeNode(node)}: dimension ${axis} of ${value} must be a fixed number, ` +
+          `got ${size}. Export the model with a fixed size there.`,
         { code: 'unknown-shape', node: node.name, value },
       );
     },

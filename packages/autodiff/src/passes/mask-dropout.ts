@@ -86,11 +86,15 @@ function masked(node: Node, keep: number, masking: Masking): readonly Node[] {
   if (type !== 'float32' && type !== 'float64')
     throw unsupported(node, `expected float32 or float64, got ${type}`);
   if (!shape || shape.some((dimension: Dimension) => dimension === '?'))
-    throw new AutodiffError(`${describeNode(node)}: expected a known shape of ${x}, got [${shape ?? '?'}]`, {
-      code: 'unknown-shape',
-      node: node.name,
-      value: x,
-    });
+    throw new AutodiffError(
+      `Cannot train ${describeNode(node)}: the shape of ${x} is unknown ([${shape ?? '?'}]). ` +
+        'Export the model with declared input shapes.',
+      {
+        code: 'unknown-shape',
+        node: node.name,
+        value: x,
+      },
+    );
   const [y = '', mask = ''] = node.outputs;
   const noise = masking.fresh(`noise:${y || mask}`);
   masking.inputs.push({ name: noise, type: 'bool', shape });

@@ -85,12 +85,12 @@ export interface WithAdapters {
 
 function checkSizes({ rank, alpha }: Lora): void {
   if (!Number.isSafeInteger(rank) || rank < 1 || rank > loraRankMax)
-    throw new AutodiffError(`lora: expected a rank from 1 to ${loraRankMax}, got ${rank}`, {
+    throw new AutodiffError(`The LoRA rank must be 1 to ${loraRankMax}, got ${rank}.`, {
       code: 'bad-request',
       rank,
     });
   if (alpha !== undefined && !(alpha > 0 && alpha < Number.POSITIVE_INFINITY))
-    throw new AutodiffError(`lora: expected a positive alpha, got ${alpha}`, { code: 'bad-request', alpha });
+    throw new AutodiffError(`The LoRA alpha must be positive, got ${alpha}.`, { code: 'bad-request', alpha });
 }
 
 /** What `mergeAdapters` goes by must be ours alone: no other adapters, and no other nodes of such a name. */
@@ -98,7 +98,8 @@ function checkNames({ graph }: Model): void {
   const clash = graph.nodes.find(({ name }) => name.startsWith(insertedPrefix));
   if (clash)
     throw new AutodiffError(
-      `lora: expected no nodes with names that begin with ${insertedPrefix}, got ${clash.name}`,
+      `Cannot add LoRA adapters: node ${clash.name} uses the reserved prefix ${insertedPrefix}. ` +
+        'Use a model without adapters, or rename the node.',
       { code: 'bad-request', node: clash.name },
     );
 }
@@ -118,7 +119,7 @@ function chooseProducts(model: Model, targets: readonly string[] | undefined): r
   const idle = targets?.find((pattern) => !all.some((product) => matches(product, pattern)));
   if (!targets || targets.length === 0 || idle !== undefined)
     throw new AutodiffError(
-      `lora: expected targets among the matrix products' weights, got ${JSON.stringify(idle ?? '')}; there are ` +
+      `The LoRA target ${JSON.stringify(idle ?? '')} matches no weight of a matrix product. Choose from: ` +
         firstNames(new Set(all.map(({ weight }) => weight.name))),
       { code: 'bad-request', targets },
     );
@@ -143,7 +144,8 @@ export function attachAdapters(model: Model, lora: Lora): WithAdapters {
     const known = adapters.get(product.weight.name);
     if (known && known.transposed !== product.transposed)
       throw new AutodiffError(
-        `lora: weight ${product.weight.name} is used both as [in, out] and as [out, in]: expected one of them`,
+        `Cannot add a LoRA adapter to ${product.weight.name}: ` +
+          'the weight is used both as [in, out] and as [out, in]. Remove it from the targets.',
         { code: 'bad-request', weight: product.weight.name },
       );
     if (known) return known;
@@ -152,10 +154,13 @@ export function attachAdapters(model: Model, lora: Lora): WithAdapters {
     const declare = (suffix: string, shape: readonly number[], limit: number): string => {
       const parameter = `lora.${name}.${suffix}`;
       if (names.has(parameter))
-        throw new AutodiffError(`lora: expected the name ${parameter} to be free, got a value of that name`, {
-          code: 'bad-request',
-          name: parameter,
-        });
+        throw new AutodiffError(
+          `Cannot add LoRA adapters: the model already has a value named ${parameter}. Rename that value.`,
+          {
+            code: 'bad-request',
+            name: parameter,
+          },
+        );
       const initial =
         limit === 0 ? ({ kind: 'constant', value: 0 } as const) : ({ kind: 'uniform', limit } as const);
       declarations.push({ name: parameter, shape, initial, decays: true });

@@ -76,19 +76,21 @@ function crossEntropy(context: LossContext, loss: NamedLoss & { readonly kind: '
   const smoothing = loss.labelSmoothing ?? 0;
   if (rank < 2 || !(axis >= 1 && axis < rank) || typeof classes !== 'number')
     throw badRequest(
-      `loss cross-entropy: expected logits with a known number of classes on axis ${axis}, ` +
-        `got ${output} of shape [${shape}]`,
+      `Cannot attach cross-entropy: output ${output} of shape [${shape}] has no fixed number of classes on ` +
+        `axis ${axis}. Choose another axis or output.`,
       { output, shape },
     );
   if (!(smoothing >= 0 && smoothing < 1))
-    throw badRequest(`loss cross-entropy: expected label smoothing from 0 to below 1, got ${smoothing}`, {
-      smoothing,
-    });
-  if (loss.ignoreIndex !== undefined && !Number.isSafeInteger(loss.ignoreIndex))
     throw badRequest(
-      `loss cross-entropy: expected a whole number as the target to ignore, got ${loss.ignoreIndex}`,
-      { ignoreIndex: loss.ignoreIndex },
+      `The label smoothing of cross-entropy must be at least 0 and below 1, got ${smoothing}.`,
+      {
+        smoothing,
+      },
     );
+  if (loss.ignoreIndex !== undefined && !Number.isSafeInteger(loss.ignoreIndex))
+    throw badRequest(`The ignore index of cross-entropy must be an integer, got ${loss.ignoreIndex}.`, {
+      ignoreIndex: loss.ignoreIndex,
+    });
   const others = shape.toSpliced(axis, 1);
   const targets = graph.input('targets', 'int64', others);
   const permutation = [...shape.keys()].filter((each) => each !== axis);
@@ -172,8 +174,9 @@ function ownLoss(model: Model, known: ReadonlyMap<string, KnownValue>, wanted: s
   if (found) return found.name;
   const outputs = model.graph.outputs.map(({ name }) => `${name} [${known.get(name)?.shape ?? 'any shape'}]`);
   throw badRequest(
-    `expected ${wanted === undefined ? 'one output' : `the output ${wanted}`} to be a float32 scalar, ` +
-      `got ${outputs.join(', ')}; name a loss for an output that is none, such as cross-entropy`,
+    `Cannot find the loss: ${wanted === undefined ? 'exactly one output' : `the output ${wanted}`} must be a ` +
+      `float32 scalar, but the outputs are ${outputs.join(', ')}. ` +
+      'Specify a loss to attach, such as cross-entropy.',
     { outputs },
   );
 }
@@ -204,13 +207,18 @@ export function attachLoss(model: Model, settings: LossSettings): WithLoss {
   const declared = model.graph.outputs.some(({ name }) => name === output);
   if (!declared || !value?.shape || value.type !== 'float32')
     throw badRequest(
-      `loss ${settings.kind}: expected a float32 output of known rank, ` +
-        `got ${declared ? `${output} (${value?.type} [${value?.shape ?? 'any shape'}])` : `no output ${output}`}`,
+      `Cannot attach ${settings.kind}: it needs a float32 output of known rank, but the model has ` +
+        `${declared ? `${output} (${value?.type} [${value?.shape ?? 'any shape'}])` : `no output ${output}`}. ` +
+        'Choose another output.',
       { output },
     );
   const taken = ['targets', ...(settings.mask ? ['mask'] : [])].find((name) => known.has(name));
   if (taken !== undefined)
-    throw badRequest(`loss ${settings.kind}: expected the name ${taken} to be free for its input`, { taken });
+    throw badRequest(
+      `Cannot attach ${settings.kind}: its input is named ${taken}, and the model already uses that name. ` +
+        "Rename the model's value.",
+      { taken },
+    );
   const made = build({ graph, output, shape: value.shape }, settings);
   const { kind } = settings;
   const classes = kind === 'cross-entropy' ? targetClasses(settings, value.shape) : undefined;

@@ -78,8 +78,8 @@ const mapNodes = (model: Model, change: (node: Node) => Node): Model => ({
 function checkHasModes({ graph }: Model): void {
   if (graph.nodes.some(({ operator }) => operator === 'Dropout' || operator === 'BatchNormalization')) return;
   throw new AutodiffError(
-    'mode training: expected a Dropout or a BatchNormalization, got none: if the model had one, its exporter left it ' +
-      'out or folded it into the weights, and must be told to export in training mode',
+    'Cannot use training mode: the model has no Dropout or BatchNormalization node. ' +
+      'The exporter may have removed them or folded them into the weights. Export the model in training mode.',
     { code: 'bad-request' },
   );
 }
@@ -107,10 +107,13 @@ function renamed(model: Model, names: ReadonlyMap<string, string>): Model {
   ]);
   const clash = [...names].find(([from, to]) => from !== to && taken.has(to))?.[1];
   if (clash !== undefined)
-    throw new AutodiffError(`expected the name ${clash} to be free, got a value of that name in the file`, {
-      code: 'bad-request',
-      name: clash,
-    });
+    throw new AutodiffError(
+      `Cannot prepare the model for training: it uses the reserved name ${clash}. Rename that value.`,
+      {
+        code: 'bad-request',
+        name: clash,
+      },
+    );
   return { ...model, graph: renameGraph(model.graph, (name) => names.get(name) ?? name) };
 }
 
@@ -161,7 +164,10 @@ export function prepareTraining(given: Model, request: TrainingRequest): Prepare
   const outputs = model.graph.outputs.map(({ name }) => name).filter((name) => name !== 'loss');
   const declarations = declareWeights(model, chosen, outputs.length > 0 ? outputs : ['loss']);
   if (declarations.length === 0)
-    throw new AutodiffError('expected weights on which the loss depends, got none', { code: 'bad-request' });
+    throw new AutodiffError(
+      'Nothing to train: the loss depends on no trainable weight. Choose another loss or other weights.',
+      { code: 'bad-request' },
+    );
   const constants = [...candidates.constants]
     .filter(([tensor]) => !chosen.includes(tensor))
     .map(([{ name, shape }, kind]) => ({ name, shape, kind }));

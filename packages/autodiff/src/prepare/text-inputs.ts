@@ -47,8 +47,9 @@ export function tokensOf(model: Model, wanted: string | undefined): ValueInfo {
   const found = inputs.find((input) => isTokens(input) && (wanted === undefined || input.name === wanted));
   if (found) return found;
   throw badRequest(
-    `expected ${wanted === undefined ? 'an integer input' : `the input ${wanted}`} of shape [batch, context] ` +
-      `for the tokens, got ${inputs.map(describe).join(', ')}`,
+    'Cannot find the token input: the model needs ' +
+      `${wanted === undefined ? 'an integer input' : `the integer input ${wanted}`} of shape [batch, context], ` +
+      `but its inputs are ${inputs.map(describe).join(', ')}.`,
     { wanted },
   );
 }
@@ -73,9 +74,12 @@ const isFillable = (type: string): type is keyof typeof typeCodes => Object.hasO
 /** Computes an input from the tokens' shape, ahead of all nodes. */
 function fill(model: Model, input: ValueInfo, filling: InputFilling): Model {
   if (!isFillable(input.type) || (input.shape && input.shape.length !== 2))
-    throw badRequest(`input ${describe(input)}: expected the shape of the tokens to fill it`, {
-      input: input.name,
-    });
+    throw badRequest(
+      `Cannot fill the input ${describe(input)}: it must have a supported type and the same shape as the tokens.`,
+      {
+        input: input.name,
+      },
+    );
   const inputs = model.graph.inputs.filter(({ name }) => name !== input.name);
   const builder = createGraphBuilder(model.graph.name, {
     ...model,
@@ -103,8 +107,8 @@ function fedInputs(model: Model, inputs: TextInputs): ReadonlyMap<string, string
     const targets = model.graph.inputs.find((input) => input.name === inputs.targets);
     if (!targets || !isTokens(targets) || fed.has(targets.name))
       throw badRequest(
-        `expected the input ${inputs.targets} to be another integer one of shape [batch, context], ` +
-          `got ${targets ? describe(targets) : 'no such input'}`,
+        `Cannot use ${inputs.targets} for the targets: it must be a second integer input of shape [batch, ` +
+          `context], but the model has ${targets ? describe(targets) : 'no such input'}.`,
         { wanted: inputs.targets },
       );
     fed.set(targets.name, 'targets');
@@ -112,7 +116,10 @@ function fedInputs(model: Model, inputs: TextInputs): ReadonlyMap<string, string
   const taken = new Set([...model.graph.inputs, ...model.graph.initializers].map(({ name }) => name));
   const clash = [...fed].find(([from, to]) => from !== to && taken.has(to))?.[1];
   if (clash !== undefined)
-    throw badRequest(`expected the name ${clash} to be free, got an input or weight of that name`, { clash });
+    throw badRequest(
+      `Cannot prepare the model for text: an input or weight uses the reserved name ${clash}. Rename it.`,
+      { clash },
+    );
   return fed;
 }
 
@@ -139,8 +146,8 @@ export function bindTextInputs(model: Model, inputs: TextInputs): Model {
   const unknown = model.graph.inputs.find(({ name }) => !fed.has(name) && !Object.hasOwn(fillings, name));
   if (unknown)
     throw badRequest(
-      `input ${describe(unknown)}: expected ones, zeros or positions as its filling, got none; ` +
-        `samples go to ${[...fed.keys()].join(', ')}`,
+      `The input ${describe(unknown)} has no data: samples go to ${[...fed.keys()].join(', ')}, and it is ` +
+        'not filled with ones, zeros or positions. Export the model without this input.',
       { input: unknown.name },
     );
   const [rows = '', columns = ''] = tokensOf(model, inputs.tokens).shape ?? [];

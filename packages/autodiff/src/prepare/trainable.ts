@@ -134,8 +134,8 @@ export function chooseWeights(
   const idle = [...including, ...excluding].find((pattern) => matching(pattern).length === 0);
   if (idle !== undefined || patterns.length === 0)
     throw new AutodiffError(
-      `expected patterns that match weights, got ${idle === undefined ? 'none' : JSON.stringify(idle)}; ` +
-        `the weights are ${firstNames(new Set(weights.map(({ name }) => name)))}`,
+      `${idle === undefined ? 'No weight pattern was given' : `The pattern ${JSON.stringify(idle)} matches no weight`}. ` +
+        `Choose from: ${firstNames(new Set(weights.map(({ name }) => name)))}`,
       { code: 'bad-request', patterns },
     );
   const chosen = including.length === 0 ? weights : [...new Set(including.flatMap(matching))];

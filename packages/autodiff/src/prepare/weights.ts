@@ -32,9 +32,12 @@ function checkValues({ name, data }: Tensor, trains: boolean): void {
   const values = data as Float32Array;
   const wrong = firstWrong(values, !trains);
   if (wrong < 0) return;
-  const remedy = trains ? `; a table that should not train can be excluded by the pattern !${name}` : '';
+  const remedy = trains
+    ? ` If it is a constant table, exclude it from training with the pattern !${name}`
+    : '';
   throw new AutodiffError(
-    `weight ${name}: expected ${trains ? 'finite values' : 'numbers'}, got ${values[wrong]} at index ${wrong}${remedy}`,
+    `The weight ${name} contains ${values[wrong]} at index ${wrong}, but must contain only ` +
+      `${trains ? 'finite values' : 'numbers'}.${remedy}`,
     { code: 'bad-request', name, index: wrong },
   );
 }

@@ -101,7 +101,7 @@ const byBatch: GradientRule = (context) => {
   const { node, backward, op, gradients } = context;
   const dy = gradients[0];
   if (dy === undefined || gradients.slice(1).some((gradient) => gradient !== undefined))
-    throw unsupported(node, 'expected running statistics that do not enter the loss');
+    throw unsupported(node, 'the loss must not depend on the running statistics');
   const rank = context.shape(0).length;
   const wide = (value: string): string => perChannel(backward, value, rank);
   const { centered, mean, variance, inverse } = batchStatistics(backward, node);

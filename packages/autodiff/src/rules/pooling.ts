@@ -10,7 +10,7 @@ function poolingWindow(context: RuleContext): {
 } {
   const { node, backward } = context;
   const kernel = intsOf(node, 'kernel_shape');
-  if (!kernel) throw unsupported(node, 'expected kernel_shape');
+  if (!kernel) throw unsupported(node, 'kernel_shape is missing');
   const sizes = context.shape(0).slice(spatialFrom);
   const window = windowOf(node, kernel, sizes);
   const none = kernel.map(() => 0);
@@ -156,7 +156,7 @@ const maximum: GradientRule = (context) => {
 
 const unpool: GradientRule = (context) => {
   const { backward, op, node } = context;
-  if (context.input(2) !== '') throw unsupported(node, 'expected no output_shape');
+  if (context.input(2) !== '') throw unsupported(node, 'the input output_shape is not supported');
   const taken = op('GatherElements', [flat(context, context.gradient), flat(context, context.input(1))]);
   return [op('Reshape', [taken, backward.shapeValue(context.input(0))])];
 };

@@ -6,7 +6,7 @@ function reducedAxes({ node, backward, input }: RuleContext): readonly number[] 
   const rank = backward.shapeOf(input(0)).length;
   const axesInput = node.inputs[1];
   const given = axesInput ? backward.numbersOf(axesInput) : (intsOf(node, 'axes') ?? []);
-  if (!given) throw unsupported(node, 'expected constant axes, got axes known only when the graph runs');
+  if (!given) throw unsupported(node, 'the axes must be constant, but are known only at run time');
   if (given.length > 0) return given.map((axis) => fromFront(axis, rank));
   return intOf(node, 'noop_with_empty_axes', 0) === 1 ? [] : Array.from({ length: rank }, (_, axis) => axis);
 }

@@ -40,7 +40,8 @@ function constantNumbers({ backward, node }: RuleContext, value: string): readon
 function sizeOf({ node }: RuleContext, value: string, size: unknown): number {
   if (typeof size === 'number') return size;
   throw new AutodiffError(
-    `${describeNode(node)}: expected numbers as resized sizes of ${value}, got ${size}`,
+    `Cannot differentiate ${describeNode(node)}: the resized dimensions of ${value} must be fixed numbers, ` +
+      `got ${size}. Export the model with fixed sizes there.`,
     {
       code: 'unknown-shape',
       node: node.name,
@@ -107,7 +108,7 @@ function resizedAxes(context: RuleContext): readonly ResizedAxis[] {
   if (strange)
     throw unsupported(
       node,
-      `expected a known way of resizing, got ${strange.mode} with ${strange.coordinates} and ${strange.rounding}`,
+      `the mode ${strange.mode} with ${strange.coordinates} and ${strange.rounding} is not supported`,
     );
   return changed.toSorted((a, b) => a.axis - b.axis);
 }

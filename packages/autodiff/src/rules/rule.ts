@@ -61,8 +61,11 @@ export const fromFront = (axis: number, rank: number): number => (axis < 0 ? axi
 
 /** The error of a rule that cannot differentiate its node as it is set: says what was expected and what came. */
 export const unsupported = (node: Node, what: string): AutodiffError =>
-  new AutodiffError(`${describeNode(node)}: ${what}`, {
-    code: 'unsupported',
-    operator: node.operator,
-    node: node.name,
-  });
+  new AutodiffError(
+    `Cannot differentiate ${describeNode(node)}: ${what}. Change this operation in the model and export it again.`,
+    {
+      code: 'unsupported',
+      operator: node.operator,
+      node: node.name,
+    },
+  );

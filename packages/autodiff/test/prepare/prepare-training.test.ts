@@ -180,11 +180,11 @@ test('prepareTraining refuses weights that are no numbers, and trains no infinit
   const frozen: TrainingRequest = { ...all, trains: { kind: 'pattern', patterns: ['!a'] } };
   throwsRequest(
     all,
-    /weight a: expected finite values, got NaN at index 7; .* !a$/,
+    /weight a contains NaN at index 7, .* finite values\. .* !a$/,
     products(Number.NaN, 0.1),
   );
-  throwsRequest(all, /weight b: expected finite values, got -Infinity at index 3/, products(0.1, -1 / 0));
-  throwsRequest(frozen, /weight a: expected numbers, got NaN at index 7$/, products(Number.NaN, 0.1));
+  throwsRequest(all, /weight b contains -Infinity at index 3, .* finite values/, products(0.1, -1 / 0));
+  throwsRequest(frozen, /weight a contains NaN at index 7, .* only numbers\.$/, products(Number.NaN, 0.1));
   assert.equal(
     prepareTraining(products(-1 / 0, 0.1), frozen).frozen.tensor('a')[7],
     Number.NEGATIVE_INFINITY,
@@ -192,7 +192,7 @@ test('prepareTraining refuses weights that are no numbers, and trains no infinit
 });
 
 test('prepareTraining refuses to train in a mode that changes nothing', () => {
-  throwsRequest({ ...textRequest, mode: 'training' }, /expected a Dropout or a BatchNormalization, got none/);
+  throwsRequest({ ...textRequest, mode: 'training' }, /has no Dropout or BatchNormalization node/);
   prepareTraining(normalizing(), { loss: { kind: 'mse' }, trains: { kind: 'all' }, mode: 'training' });
 });
 
@@ -273,7 +273,7 @@ test('exportModel uses running statistics and no dropout', async () => {
 });
 
 test('prepareTraining refuses what does not fit the file', () => {
-  throwsRequest({ ...textRequest, text: { tokens: 'ids' } }, /the input ids/);
+  throwsRequest({ ...textRequest, text: { tokens: 'ids' } }, /the integer input ids/);
   throwsRequest({ ...textRequest, text: { targets: 'labels' } }, /no such input/);
   throwsRequest({ ...textRequest, trains: { kind: 'pattern', patterns: ['fourth'] } }, /"fourth"/);
   throwsRequest({ ...textRequest, trains: { kind: 'lora', rank: 2, targets: ['norm'] } }, /"norm"/);
