@@ -36,8 +36,8 @@ function orderProblem(graph: Graph, outside: (name: string) => boolean): string 
     const early = node.inputs.find((input) => input !== '' && !isGiven(input));
     if (early !== undefined)
       return all.has(early)
-        ? `${describeNode(node)} uses ${early} before it is computed: expected an order without cycles`
-        : `${describeNode(node)} uses ${early}, which nothing gives`;
+        ? `${describeNode(node)} uses ${early} before it is computed (the nodes are unsorted or form a cycle)`
+        : `${describeNode(node)} uses the undefined value ${early}`;
     for (const inner of subgraphsOf(node)) {
       const problem = orderProblem(inner, isGiven);
       if (problem !== undefined) return problem;
@@ -45,7 +45,7 @@ function orderProblem(graph: Graph, outside: (name: string) => boolean): string 
     for (const output of node.outputs) before.add(output);
   }
   const missing = graph.outputs.find(({ name }) => !isGiven(name));
-  return missing && `output ${missing.name}: nothing gives it`;
+  return missing && `output ${missing.name} is undefined`;
 }
 
 function outputProblem(model: Model): string | undefined {
@@ -88,7 +88,7 @@ const requirements: readonly Requirement[] = [
     problem: (model) => {
       const repeated = anywhere(model, (graph) => {
         const name = firstRepeated(givenNames(graph));
-        return name === undefined ? undefined : `${name} is given twice`;
+        return name === undefined ? undefined : `${name} is defined twice`;
       });
       const output = firstRepeated(model.graph.outputs.map(({ name }) => name));
       return repeated ?? (output === undefined ? undefined : `output ${output} is declared twice`);
@@ -116,6 +116,9 @@ export function checkModel(model: Model): void {
   for (const { name, problem } of requirements) {
     const found = problem(model);
     if (found !== undefined)
-      throw new OnnxError(`ONNX model: ${found}`, { code: 'invalid-model', requirement: name });
+      throw new OnnxError(`Invalid ONNX model: ${found}. Export the model again.`, {
+        code: 'invalid-model',
+        requirement: name,
+      });
   }
 }

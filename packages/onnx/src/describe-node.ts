@@ -8,5 +8,5 @@ export function describeNode({
 }: Pick<Node, 'name' | 'operator' | 'outputs'>): string {
   if (name !== '') return `node ${JSON.stringify(name)} (${operator})`;
   const made = outputs.find((output) => output !== '');
-  return `an unnamed ${operator}${made === undefined ? '' : ` that makes ${JSON.stringify(made)}`}`;
+  return `an unnamed ${operator}${made === undefined ? '' : ` with output ${JSON.stringify(made)}`}`;
 }

@@ -28,7 +28,8 @@ export function checkExternalLocation(location: string): void {
   const refusal = refusals.find(([, applies]) => applies(location));
   if (refusal)
     throw new OnnxError(
-      `external data: expected ${refusal[0]}, got ${JSON.stringify(location.slice(0, 200))}`,
+      `The model's external data location ${JSON.stringify(location.slice(0, 200))} is not allowed: ` +
+        `expected ${refusal[0]}. Save the model with its weights in the same folder.`,
       { code: 'unsafe-location', location: location.slice(0, 200) },
     );
 }

@@ -69,7 +69,7 @@ function inferAt(node: Node, known: KnownValues, depth: number): readonly KnownV
   const inputs = node.inputs.map((input) => (input === '' ? undefined : known.get(input)));
   const missing = node.inputs.find((input, index) => input !== '' && !inputs[index]);
   if (missing !== undefined)
-    throw new OnnxError(`${where}: expected input ${missing} to be given before`, {
+    throw new OnnxError(`${where}: input ${missing} is not defined before this node`, {
       code: 'invalid-model',
       input: missing,
     });

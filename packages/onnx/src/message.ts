@@ -115,7 +115,7 @@ function readField(
       malformed(`field ${name}: expected a message, got wire type ${wireType}`);
     const nesting = type.message === 'Graph' ? 1 : 0;
     allowance.graphs -= nesting;
-    if (allowance.graphs < 0) malformed(`expected at most ${graphDepthMax} graphs inside each other`);
+    if (allowance.graphs < 0) malformed(`expected at most ${graphDepthMax} levels of nested graphs`);
     const value = decode(reader.bytes(), type.message, allowance);
     allowance.graphs += nesting;
     if (repeated) append(into, name, [value]);
@@ -160,7 +160,7 @@ export function decodeModel(
   } catch (cause) {
     if (cause instanceof OnnxError) throw cause;
     throw new OnnxError(
-      `ONNX model: expected protobuf, got ${bytes.length} bytes that are not: ${(cause as Error).message}`,
+      `ONNX model: the ${bytes.length} bytes are not valid protobuf: ${(cause as Error).message}`,
       { code: 'malformed', length: bytes.length },
       { cause },
     );

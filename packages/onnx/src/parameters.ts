@@ -90,10 +90,13 @@ export function initializeParameters(
     if (!slot) return;
     const values = tensorView(vector, slot);
     if (initial.kind === 'given')
-      throw new OnnxError(`parameter ${name}: expected first values to draw, they are given elsewhere`, {
-        code: 'bad-parameters',
-        name,
-      });
+      throw new OnnxError(
+        `parameter ${name}: cannot be initialized from a seed, since its initial values come from a file`,
+        {
+          code: 'bad-parameters',
+          name,
+        },
+      );
     if (initial.kind === 'constant') {
       values.fill(Math.fround(initial.value));
       return;

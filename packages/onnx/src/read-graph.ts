@@ -261,7 +261,8 @@ function charge(count: number, reading: Reading, { stack }: Call): void {
   reading.inlined -= count;
   if (reading.inlined < 0)
     throw new OnnxError(
-      `functions: expected calls to bring at most ${inlinedValuesMax} nodes, inputs, outputs and attributes in all`,
+      `The model's functions are too large to inline: the limit is ${inlinedValuesMax} nodes, inputs, ` +
+        'outputs and attributes in total. Export the model without functions.',
       { code: 'unsupported' },
     );
 }
@@ -274,7 +275,8 @@ function readNodes(message: Message, reading: Reading, call: Call): readonly Nod
   charge(1 + node.inputs.length + node.outputs.length + attributes, reading, call);
   if (body && (call.stack.includes(key) || call.stack.length >= functionDepthMax))
     throw new OnnxError(
-      `function ${node.operator}: expected no recursion and at most ${functionDepthMax} calls inside each other`,
+      `Cannot inline function ${node.operator}: it is recursive or nested more than ${functionDepthMax} ` +
+        'calls deep. Export the model without functions.',
       { code: 'unsupported', operator: node.operator },
     );
   return body ? inlineCall(body, node, reading, [...call.stack, key]) : [node];

@@ -31,8 +31,8 @@ function allOpsets(message: Message): Opsets {
       const known = Object.hasOwn(opsets, domain) ? opsets[domain] : undefined;
       if (known !== undefined && known !== version)
         throw new OnnxError(
-          `function ${nameOf(each, 'name')}: expected opset ${known} of domain "${domain}" as in the model, ` +
-            `got ${version}`,
+          `Function ${nameOf(each, 'name')} uses opset ${version} of domain "${domain}", but the model uses ` +
+            `opset ${known}. Export the model with a single opset.`,
           { code: 'unsupported', domain, version },
         );
       opsets[domain] = version;
@@ -57,10 +57,13 @@ function withoutFunctionDomains(model: Model, functions: readonly Message[]): Mo
  */
 export function readModel(bytes: Uint8Array, { external }: ReadModelInit = {}): Model {
   if (bytes.length > modelBytesMax)
-    throw new OnnxError(`ONNX model: expected at most ${modelBytesMax} bytes, got ${bytes.length}`, {
-      code: 'too-long',
-      length: bytes.length,
-    });
+    throw new OnnxError(
+      `The ONNX model is too large: it has ${bytes.length} bytes, and the limit is ${modelBytesMax}.`,
+      {
+        code: 'too-long',
+        length: bytes.length,
+      },
+    );
   const message = decodeModel(bytes);
   const graph = message.graph as Message | undefined;
   if (!graph) throw new OnnxError('ONNX model: expected a graph, got none', { code: 'malformed' });

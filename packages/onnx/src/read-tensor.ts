@@ -66,10 +66,14 @@ function readExternalBytes(
   checkExternalLocation(location);
   const { external } = reading;
   if (!external)
-    throw new OnnxError(`${where}: its data lies in the file ${location}, and no way to read it was given`, {
-      code: 'unsupported',
-      location,
-    });
+    throw new OnnxError(
+      `Cannot read ${where}: its data is in the external file ${location}, and no reader for external data ` +
+        'was provided.',
+      {
+        code: 'unsupported',
+        location,
+      },
+    );
   const offset = Number(facts.get('offset') ?? 0);
   const length = Number(facts.get('length') ?? bytes);
   if (!Number.isSafeInteger(offset) || offset < 0 || length !== bytes || bytes > modelBytesMax)
@@ -79,9 +83,12 @@ function readExternalBytes(
     );
   reading.externalBytes -= bytes;
   if (reading.externalBytes < 0)
-    throw new OnnxError(`ONNX model: expected at most ${externalBytesMax} bytes of external data`, {
-      code: 'too-long',
-    });
+    throw new OnnxError(
+      `The ONNX model is too large: its external data exceeds the limit of ${externalBytesMax} bytes.`,
+      {
+        code: 'too-long',
+      },
+    );
   const data = external(location, offset, bytes);
   if (data.length !== bytes)
     throw new OnnxError(`${where}: expected ${bytes} bytes of ${location} at ${offset}, got ${data.length}`, {

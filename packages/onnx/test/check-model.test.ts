@@ -34,14 +34,14 @@ const invalid: Readonly<Record<string, readonly [Model, RegExp]>> = {
   ],
   'a cycle': [
     withNode(0, { inputs: ['y', 'b'] }),
-    /uses y before it is computed: expected an order without cycles/,
+    /uses y before it is computed \(the nodes are unsorted or form a cycle\)/,
   ],
-  'a value that nothing gives': [withNode(0, { inputs: ['c', 'b'] }), /uses c, which nothing gives/],
-  'a name given twice': [withNode(1, { outputs: ['sum'] }), /sum is given twice/],
-  'an output that shadows an input': [withNode(0, { outputs: ['a'] }), /a is given twice/],
+  'a value that nothing gives': [withNode(0, { inputs: ['c', 'b'] }), /uses the undefined value c\./],
+  'a name given twice': [withNode(1, { outputs: ['sum'] }), /sum is defined twice/],
+  'an output that shadows an input': [withNode(0, { outputs: ['a'] }), /a is defined twice/],
   'an output that nothing gives': [
     withGraph(() => ({ outputs: [{ name: 'z', type: 'float32' }] })),
-    /output z: nothing gives it/,
+    /output z is undefined/,
   ],
   'an output declared twice': [
     withGraph(({ outputs }) => ({ outputs: [...outputs, ...outputs] })),

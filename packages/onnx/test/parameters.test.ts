@@ -103,7 +103,7 @@ test('parametersOf keeps what is said of updates; initializeParameters refuses v
   assert.deepEqual(parametersOf(declared(JSON.stringify([given]))), [given]);
   assert.throws(() => initializeParameters([given], 's'), {
     code: 'bad-parameters',
-    message: /given elsewhere/,
+    message: /cannot be initialized from a seed/,
   });
 });
 

@@ -102,7 +102,7 @@ const refused = (bytes: Uint8Array, code: OnnxError['code'], text: RegExp): void
 
 test('readModel refuses functions that call themselves', () => {
   const loop = [functionOf('f', [call('g', 'x', 'y')]), functionOf('g', [call('f', 'x', 'y')])];
-  refused(modelOf(loop, [call('f', 'a', 'b')]), 'unsupported', /no recursion/);
+  refused(modelOf(loop, [call('f', 'a', 'b')]), 'unsupported', /is recursive/);
 });
 
 test('readModel refuses functions that multiply without end', () => {
@@ -116,11 +116,11 @@ test('readModel refuses functions that multiply without end', () => {
       [4, 'Neg'],
     ]),
   ]);
-  refused(modelOf([...doubling, leaf], [call('f0', 'a', 'b')]), 'unsupported', /at most 300000 nodes/);
+  refused(modelOf([...doubling, leaf], [call('f0', 'a', 'b')]), 'unsupported', /limit is 300000 nodes/);
   const deep = Array.from({ length: 40 }, (_, level) =>
     functionOf(`f${level}`, [call(`f${level + 1}`, 'x', 'y')]),
   );
-  refused(modelOf(deep, [call('f0', 'a', 'b')]), 'unsupported', /at most 32 calls/);
+  refused(modelOf(deep, [call('f0', 'a', 'b')]), 'unsupported', /more than 32 calls/);
 });
 
 /** A graph as an attribute. */
@@ -158,18 +158,18 @@ test('readModel refuses functions that multiply the graphs in their attributes',
     Array.from({ length: 1_000 }, () => branch),
   );
   const callWithGraph = Buffer.concat([call('f', 'a', 'b'), message([[5, graph]])]);
-  refused(modelOf([branches], [callWithGraph]), 'unsupported', /at most 300000 nodes/);
+  refused(modelOf([branches], [callWithGraph]), 'unsupported', /limit is 300000 nodes/);
   const withDefault = Buffer.concat([functionOf('f', [neg]), message([[11, graph]])]);
   const calls = Array.from({ length: 1_000 }, () => call('f', 'a', 'b'));
-  refused(modelOf([withDefault], calls), 'unsupported', /at most 300000 nodes/);
+  refused(modelOf([withDefault], calls), 'unsupported', /limit is 300000 nodes/);
 });
 
 test('readModel refuses functions that call themselves in a default of an attribute', () => {
   const own = graphAttribute('g', [call('f', 'x', 'y')]);
   const recursive = Buffer.concat([functionOf('f', [neg]), message([[11, own]])]);
-  refused(modelOf([recursive], [call('f', 'a', 'b')]), 'unsupported', /no recursion/);
+  refused(modelOf([recursive], [call('f', 'a', 'b')]), 'unsupported', /is recursive/);
 });
 
 test('readModel refuses functions of another opset than the model', () => {
-  refused(modelOf([functionOf('f', [], 18)], []), 'unsupported', /expected opset 20 .* got 18/);
+  refused(modelOf([functionOf('f', [], 18)], []), 'unsupported', /uses opset 18 .* uses opset 20/);
 });

@@ -121,21 +121,21 @@ test('checkModel looks inside graphs', () => {
   checkModel(choice());
   refused(
     choice((branch) => branch.node('Neg', ['nowhere'])),
-    /nowhere, which nothing gives/,
+    /the undefined value nowhere/,
   );
   refused(
     choice((branch) => branch.node('Neg', ['y'])),
-    /uses y, which nothing gives/,
+    /uses the undefined value y\./,
   );
   refused(
     choice(() => 'nothing'),
-    /output nothing: nothing gives it/,
+    /output nothing is undefined/,
   );
   refused(
     choice((branch, doubled) =>
       branch.initializer({ name: doubled, type: 'bool', shape: [], data: Uint8Array.of(1) }),
     ),
-    /sum_1 is given twice/,
+    /sum_1 is defined twice/,
   );
 });
 
@@ -151,5 +151,5 @@ test('readModel refuses graphs nested without end', () => {
     return { ...builder.model(), graph: inner };
   };
   assert.deepEqual(readModel(writeModel(nest(16))), nest(16));
-  assert.throws(() => readModel(writeModel(nest(17))), /at most 16 graphs inside each other/);
+  assert.throws(() => readModel(writeModel(nest(17))), /at most 16 levels of nested graphs/);
 });

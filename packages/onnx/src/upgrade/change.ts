@@ -54,9 +54,13 @@ export function withInput(node: Node, index: number, value: string): Node {
 
 /** Throws `OnnxError` `unsupported` for an old form that has no counterpart. */
 export function refuse(node: Node, expected: string): never {
-  throw new OnnxError(`${describeNode(node)}: expected ${expected}`, {
-    code: 'unsupported',
-    node: node.name,
-    operator: node.operator,
-  });
+  throw new OnnxError(
+    `Cannot upgrade ${describeNode(node)} to a supported opset: ` +
+      `expected ${expected}. Export the model with a newer opset.`,
+    {
+      code: 'unsupported',
+      node: node.name,
+      operator: node.operator,
+    },
+  );
 }

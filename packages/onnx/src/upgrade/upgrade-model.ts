@@ -136,7 +136,7 @@ function checkedOpset(model: Model): number {
   const version = model.opsets[''] ?? canonicalOpset;
   if (version < oldestOpset || version > canonicalOpset)
     throw new OnnxError(
-      `ONNX model: expected opset ${oldestOpset} to ${canonicalOpset} of the default domain, got ${version}`,
+      `ONNX opset ${version} is not supported. Export the model with opset ${oldestOpset} to ${canonicalOpset}.`,
       { code: 'unsupported', opset: version },
     );
   return version;

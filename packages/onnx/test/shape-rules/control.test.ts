@@ -57,5 +57,5 @@ test('inferShapes refuses two branches that both contradict themselves, and one 
   const model = squeezedOrFirst(1, input);
   const nodes = model.graph.nodes.map((node) => renameValues(node, (name) => (name === 'x' ? 'z' : name)));
   const missing = { ...model, graph: { ...model.graph, nodes } };
-  assert.throws(() => inferShapes(missing), { code: 'invalid-model', message: /to be given before/ });
+  assert.throws(() => inferShapes(missing), { code: 'invalid-model', message: /is not defined before/ });
 });

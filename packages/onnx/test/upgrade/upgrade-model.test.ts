@@ -98,8 +98,8 @@ test('upgradeModel lets onnxruntime open a file of a newer ONNX than it knows', 
 });
 
 test('upgradeModel refuses opsets and old forms that it does not know', () => {
-  unsupported(single('Relu', 6, ['x'], ['y']), /opset 7 to 23 .*, got 6/);
-  unsupported(single('Relu', 24, ['x'], ['y']), /opset 7 to 23 .*, got 24/);
+  unsupported(single('Relu', 6, ['x'], ['y']), /opset 6 is not supported.* opset 7 to 23/);
+  unsupported(single('Relu', 24, ['x'], ['y']), /opset 24 is not supported.* opset 7 to 23/);
   unsupported(single('Scan', 8, ['', 'x'], ['y']), /batched one of opset 8/);
   const statistics = ['x', 'scale', 'bias', 'mean', 'variance'];
   const outputs = ['y', 'newMean', 'newVariance', 'savedMean', 'savedVariance'];
