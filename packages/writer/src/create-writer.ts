@@ -15,12 +15,13 @@ function checkOptions(prompts: readonly Prompt[], options: WriteOptions): void {
   if (prompts.length < 1 || prompts.length > promptsMax)
     throw badOption(`expected 1 to ${promptsMax} prompts at once, got ${prompts.length}`);
   if (!(temperature >= 0 && Number.isFinite(temperature)))
-    throw badOption(`temperature: expected a number from 0 on, got ${temperature}`);
-  if (!(topP > 0 && topP <= 1)) throw badOption(`top_p: expected a number above 0, at most 1, got ${topP}`);
+    throw badOption(`temperature: expected a number of at least 0, got ${temperature}`);
+  if (!(topP > 0 && topP <= 1))
+    throw badOption(`top_p: expected a number above 0 and at most 1, got ${topP}`);
   if (!Number.isSafeInteger(tokensMax) || tokensMax < 0)
     throw badOption(`tokens: expected a whole number, got ${tokensMax}`);
   if (stop.length > stopsMax || stop.some((text) => text === '' || text.length > stopCharactersMax))
-    throw badOption(`stop: expected up to ${stopsMax} texts of 1 to ${stopCharactersMax} characters`);
+    throw badOption(`stop: expected up to ${stopsMax} strings of 1 to ${stopCharactersMax} characters`);
 }
 
 /** One text under way. */
@@ -64,7 +65,8 @@ export function createWriter(model: LanguageModel, tokenizer: Tokenizer): Writer
     const room = slides ? Number.POSITIVE_INFINITY : context - longest;
     if (room < 1)
       throw new WriterError(
-        `expected a prompt of less than ${context} tokens, which is all that the model can look back, got ${longest}`,
+        `The prompt is too long: it has ${longest} tokens, and the model's context length is ${context}. ` +
+          `Use fewer than ${context} tokens.`,
         { code: 'too-long', tokens: longest, context },
       );
     const most: Most = {
@@ -102,7 +104,7 @@ export function createWriter(model: LanguageModel, tokenizer: Tokenizer): Writer
     async write(prompts, options) {
       checkOptions(prompts, options);
       const turn = last.then(() => {
-        if (isClosed) throw new WriterError('the model was closed meanwhile', { code: 'closed' });
+        if (isClosed) throw new WriterError('The model was closed during generation.', { code: 'closed' });
         options.signal?.throwIfAborted();
         return write(prompts, options);
       });

@@ -41,9 +41,13 @@ export function drawToken(
     if (logit > (logits[best] ?? Number.NEGATIVE_INFINITY) && mayDraw(token)) best = token;
   const highest = logits[best];
   if (highest === undefined || !Number.isFinite(highest))
-    throw new WriterError(`expected logits that are numbers, the highest is ${highest ?? 'none'}`, {
-      code: 'not-finite',
-    });
+    throw new WriterError(
+      `Cannot generate text: the logits are not finite (the maximum is ${highest ?? 'none'}). ` +
+        'Training may have diverged.',
+      {
+        code: 'not-finite',
+      },
+    );
   if (temperature === 0) return best;
   const weights = Float64Array.from(logits, (logit, token) =>
     mayDraw(token) ? Math.exp((logit - highest) / temperature) : 0,

@@ -6,7 +6,7 @@ import type { Prompt } from './writer.ts';
 export function promptOfText(tokenizer: Tokenizer, text: string): Prompt {
   const tokens = encodePrompt(tokenizer, text);
   if (tokens.length > 0) return { tokens, ends: tokenizer.end === undefined ? [] : [tokenizer.end] };
-  throw new WriterError('prompt: expected text, got none to begin with', { code: 'bad-option' });
+  throw new WriterError('prompt: must not be empty', { code: 'bad-option' });
 }
 
 /** Of a tokenizer that has `arrange` alone: all that stands before an answer. */
@@ -26,7 +26,7 @@ function tokensBeforeAnswer({ arrange, begin }: Tokenizer, turns: readonly Turn[
 export function promptOfTurns(tokenizer: Tokenizer, turns: readonly Turn[]): Prompt {
   if (!tokenizer.arrange)
     throw new WriterError(
-      'expected a model that knows conversations, got one whose tokenizer has no chat template: let it continue a text',
+      'This model does not support chat: its tokenizer has no chat template. Use text completion instead.',
       { code: 'no-conversations' },
     );
   return {
