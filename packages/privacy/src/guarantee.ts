@@ -24,7 +24,9 @@ const epsilonMax = 100;
 const deltaMax = 1e-2;
 
 const bad = (text: string, problem: string): PrivacyError =>
-  new PrivacyError(`privacy ${JSON.stringify(text)}: ${problem}, as in ${example}`, { code: 'bad-settings' });
+  new PrivacyError(`Invalid privacy guarantee ${JSON.stringify(text)}: ${problem}. Example: ${example}`, {
+    code: 'bad-settings',
+  });
 
 /** Unless it says otherwise: delta 1e-6, and each document for itself. Throws `PrivacyError` `bad-settings`. */
 export function parseGuarantee(text: string): Guarantee {
@@ -33,18 +35,19 @@ export function parseGuarantee(text: string): Guarantee {
     const [key = '', ...value] = part.split('=');
     const name = key.trim();
     if (!['epsilon', 'delta', 'unit'].includes(name) || value.length === 0 || words.has(name))
-      throw bad(text, 'expected epsilon, delta and unit, each once');
+      throw bad(text, 'the keys are epsilon, delta and unit, each at most once');
     words.set(name, value.join('=').trim());
   }
   const epsilon = Number(words.get('epsilon') || Number.NaN);
   const delta = Number(words.get('delta') ?? 1e-6);
   const unit = words.get('unit') ?? 'document';
-  if (!words.has('epsilon')) throw bad(text, 'expected an epsilon');
+  if (!words.has('epsilon')) throw bad(text, 'epsilon is missing');
   if (!(epsilon > 0 && epsilon <= epsilonMax))
-    throw bad(text, `expected an epsilon above 0 and up to ${epsilonMax}, got ${words.get('epsilon')}`);
+    throw bad(text, `epsilon must be above 0 and at most ${epsilonMax}, got ${words.get('epsilon')}`);
   if (!(delta > 0 && delta <= deltaMax))
-    throw bad(text, `expected a delta above 0 and up to ${deltaMax}, got ${words.get('delta')}`);
-  if (!/^[^\p{C},=]{1,64}$/u.test(unit)) throw bad(text, 'expected a unit of at most 64 letters');
+    throw bad(text, `delta must be above 0 and at most ${deltaMax}, got ${words.get('delta')}`);
+  if (!/^[^\p{C},=]{1,64}$/u.test(unit))
+    throw bad(text, 'unit must be 1 to 64 printable characters without "="');
   return { epsilon, delta, unit };
 }
 

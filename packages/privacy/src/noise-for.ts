@@ -34,8 +34,8 @@ function leastNoise(
   const level = lastWithin(excess, { min: 0, max: noiseLevels, guess: noiseLevels / 2 });
   if (level >= 0) return noiseAt(level);
   throw new PrivacyError(
-    `epsilon ${epsilon} is too small for so few data: expected a larger epsilon, or more data (a step takes ` +
-      `${(100 * rate).toPrecision(2)} % of them, and ${steps} steps are planned)`,
+    `Epsilon ${epsilon} is too small for this data set: each of the ${steps} planned steps samples ` +
+      `${(100 * rate).toPrecision(2)}% of it. Use a larger epsilon or more data.`,
     { code: 'bad-settings' },
   );
 }

@@ -82,7 +82,7 @@ test('noiseFor finds the least noise that keeps to a goal', () => {
     assert.ok(epsilonOf([{ ...goal, noise }], delta) <= epsilon);
     assert.ok(epsilonOf([{ ...goal, noise: 0.995 * noise }], delta) > epsilon);
   }
-  assert.throws(() => noiseFor({ epsilon: 1e-9, delta, rate: 1, steps: 1e6 }), /expected a larger epsilon/);
+  assert.throws(() => noiseFor({ epsilon: 1e-9, delta, rate: 1, steps: 1e6 }), /Use a larger epsilon/);
 });
 
 test('stepsWithin and noiseFor count what was spent before', () => {
