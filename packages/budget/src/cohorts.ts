@@ -22,7 +22,8 @@ export interface Link {
 export const linksOf = (folder: string, id: string): JsonLines<Link> =>
   new JsonLines<Link>(join(folder, id, 'links'), {
     isValid: ({ paths, same, other }) => Array.isArray(paths ?? same ?? other),
-    remedy: 'Delete the line: the next start restores it from the copy in the data directory or the ledger',
+    remedy:
+      'Delete the line. The next start restores it from the copy in the data directory or the privacy ledger.',
   });
 
 /** Changes whenever a collection or a link is added. */

@@ -14,9 +14,9 @@ export function expectSameGrouping(
   if (largestGroup <= 1 || spendings.every(({ isGrouped, count }) => isGrouped || count !== undefined))
     return;
   throw new BudgetError(
-    `cannot add to the privacy budget of these data: their column "${unit}" groups up to ${largestGroup} records, but ` +
-      'earlier steps were charged for each record alone (murmur 0.5.0 ignored that column), so the recorded ε does not ' +
-      'hold for a group. To continue with a guarantee for each record only, rename the column',
+    `Cannot charge the privacy budget of these data: column "${unit}" groups up to ${largestGroup} records, ` +
+      'but earlier steps were charged per record (murmur 0.5.0 ignored that column), so the recorded ε does ' +
+      'not hold for a group. To continue with a per-record guarantee only, rename the column.',
     { code: 'other-unit', unit, wanted: unit },
   );
 }

@@ -156,8 +156,9 @@ class DataBudget implements Budget {
   #end(): BudgetError {
     const { guarantee } = this.#init;
     return new BudgetError(
-      `the privacy budget of these data is used up: ${this.spent.toFixed(2)} of ${guaranteeInWords(guarantee)}, ` +
-        'by all peers of this machine that have trained on them, or on earlier data of the same peer or path',
+      `The privacy budget of these data is exhausted: ${this.spent.toFixed(2)} of ` +
+        `${guaranteeInWords(guarantee)} is spent. This includes all peers on this machine that trained on ` +
+        'these data, or on earlier data of the same peer or path.',
       { code: 'budget-spent', spent: this.spent, ...guarantee },
     );
   }
@@ -224,8 +225,10 @@ class DataBudget implements Budget {
       return;
     }
     throw new BudgetError(
-      `these data are protected by unit=${other.unit}, and another unit cannot be added to that: ` +
-        `use --privacy ${guaranteeInWords({ ...guarantee, unit: other.unit })}, or --privacy-new-cohort for other people`,
+      `Cannot change the privacy unit: these data are already protected with unit=${other.unit}, and budgets ` +
+        'for different units cannot be combined. Use --privacy ' +
+        `${guaranteeInWords({ ...guarantee, unit: other.unit })}, or --privacy-new-cohort if the data are ` +
+        'about other people.',
       { code: 'other-unit', unit: other.unit, wanted: guarantee.unit },
     );
   }

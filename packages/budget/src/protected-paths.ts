@@ -28,7 +28,8 @@ interface Line extends Omit<ProtectedPath, 'copy'> {
 const linesIn = (ledger: string): JsonLines<Line> =>
   new JsonLines<Line>(join(ledger, 'protected.jsonl'), {
     isValid: ({ path, privacy }) => typeof path === 'string' && typeof privacy === 'string',
-    remedy: 'It named protected data: delete the line, then start their peer with --privacy',
+    remedy:
+      'It listed protected data. Delete the line, then start the peer that uses the data with --privacy',
   });
 
 /** Records that these files, folders and patterns are protected; durable when it returns. Throws `BudgetError` `disk`. */

@@ -21,7 +21,8 @@ const isSpending = ({ name, unit, rate, noise, steps }: Partial<Spending>): bool
   [rate, noise, steps].every((number) => typeof number === 'number' && number >= 0);
 
 const remedy =
-  'Its charge is unknown: delete the line, then start with --privacy-spent EPSILON, the last ε that murmur status showed';
+  'Its charge is unknown. Delete the line, then start with --privacy-spent EPSILON, using the last ε that ' +
+  'murmur status showed.';
 
 export class Spendings {
   readonly #lines: JsonLines<Spending>;

@@ -153,7 +153,7 @@ test('data are known by their records, whatever counts as a unit', () =>
     const known = open();
     const together = open({ ...byPatient, contents: marksFrom(999, 5), own: at('at the same time') });
     known.charge(1);
-    const refused = { code: 'other-unit', message: /use --privacy epsilon=4,.*unit=document/ };
+    const refused = { code: 'other-unit', message: /Use --privacy epsilon=4,.*unit=document/ };
     assert.throws(() => together.charge(1), refused);
     known.charge(1);
     for (const contents of [marksFrom(0, 1_000), marksFrom(999, 500)])
@@ -175,7 +175,7 @@ test('other units and data too few for the promise are refused with what to do',
     open().charge(1);
     assert.throws(
       () => open({ guarantee: { ...guarantee, unit: 'patient' } }),
-      /use --privacy .*unit=document/,
+      /Use --privacy .*unit=document/,
     );
   }));
 
