@@ -23,7 +23,7 @@ function checkInputs(inputs: readonly WeightedDelta[], { kappa, length, liars = 
       kappa,
     });
   if (!(liars >= 0 && liars < 0.5))
-    throw new DeltaError(`aggregate: expected a share of liars in [0, 0.5), got ${liars}`, {
+    throw new DeltaError(`aggregate: expected a fraction of Byzantine peers in [0, 0.5), got ${liars}`, {
       code: 'bad-input',
       liars,
     });

@@ -139,7 +139,7 @@ export function readHeader(
       length: bytes.length,
     });
   if (magic.some((byte, index) => bytes[index] !== byte))
-    throw new DeltaError('delta: expected to begin with "md"', { code: 'bad-magic' });
+    throw new DeltaError('delta: the magic bytes "md" are missing', { code: 'bad-magic' });
   if (bytes[2] !== formatVersion)
     throw new DeltaError(`delta: expected format version ${formatVersion}, got ${bytes[2]}`, {
       code: 'unknown-version',
@@ -166,7 +166,7 @@ export function readHeader(
     const digest = bytes.slice(digestsAt + index * digestLength, digestsAt + (index + 1) * digestLength);
     const expected = limits.expected?.[field];
     if (expected && digest.some((byte, at) => byte !== expected[at]))
-      throw new DeltaError(`delta header: names another ${field} than expected`, {
+      throw new DeltaError(`delta header: ${field} does not match`, {
         code: 'wrong-header',
         field,
       });

@@ -46,7 +46,7 @@ export function readIndices(
       const quotient = reader.readUnary(free >>> parameter);
       const gap = (quotient << parameter) | reader.read(parameter);
       if (gap > free)
-        throw new DeltaError(`delta: index ${next + gap} leaves no room in its chunk of ${length}`, {
+        throw new DeltaError(`delta: index ${next + gap} is out of range for its chunk of ${length}`, {
           code: 'index-range',
           index: next + gap,
           length,
