@@ -22,35 +22,37 @@ const gauge = (name: string, help: string, read: (picture: RunPicture) => number
 
 /** Names are for ever: dashboards and alarms go by them. */
 const metrics: readonly Metric[] = [
-  gauge('murmur_running', 'Whether the process of the peer runs', ({ isRunning }) => Number(isRunning)),
+  gauge('murmur_running', '1 while the peer process is running, otherwise 0', ({ isRunning }) =>
+    Number(isRunning),
+  ),
   {
     name: 'murmur_finding',
-    help: 'What the page says first: 1 for each thing that is so',
+    help: 'Health conditions; 1 while active. The weight is bad, notice or good',
     type: 'gauge',
     values: ({ findings }) => findings.map(({ kind, weight }) => [{ kind, weight }, 1]),
   },
-  gauge('murmur_round', 'Newest certified round', ({ round }) => round),
-  gauge('murmur_rounds', 'Round with which the run ends', ({ run }) => run.rounds),
+  gauge('murmur_round', 'Latest certified round', ({ round }) => round),
+  gauge('murmur_rounds', 'Round at which the run ends', ({ run }) => run.rounds),
   gauge(
     'murmur_certified_timestamp_seconds',
-    'When this peer heard of the newest certified round',
+    'Unix time at which this peer received the latest certified round',
     ({ certifiedMs }) => certifiedMs && certifiedMs / 1_000,
   ),
-  gauge('murmur_members', 'Members of the run', ({ status }) => status?.members),
+  gauge('murmur_members', 'Number of members in the run', ({ status }) => status?.members),
   gauge(
     'murmur_members_connected',
-    'Members that are connected, this peer included if it is one',
+    'Number of connected members, including this peer if it is a member',
     ({ status }) => status?.membersConnected,
   ),
-  gauge('murmur_peers_connected', 'Peers of the run that are connected', ({ status }) => status?.connected),
+  gauge('murmur_peers_connected', 'Number of connected peers', ({ status }) => status?.connected),
   gauge(
     'murmur_training_loss',
-    'Mean loss of the latest steps; of text in nats per byte',
+    'Mean training loss over recent steps; nats per byte for text',
     ({ status }) => status?.loss,
   ),
   {
     name: 'murmur_held_out_loss',
-    help: 'Loss of the common model on what nobody trains on, and on each evaluation set; of text in nats per byte',
+    help: 'Validation loss of the shared model, or its loss on the evaluation set in the set label; nats per byte for text',
     type: 'gauge',
     values: ({ status }) => [
       [{}, status?.heldOut?.loss],
@@ -59,28 +61,28 @@ const metrics: readonly Metric[] = [
   },
   gauge(
     'murmur_tokens_per_second',
-    'Tokens or samples that this peer trains on per second',
+    'Training throughput of this peer in tokens or samples per second',
     ({ status }) => status?.tokensPerSecond,
   ),
   gauge(
     'murmur_privacy_epsilon_spent',
-    'What was given away of the data of this peer, if it trains with noise',
+    'Privacy budget (epsilon) spent on the data of this peer; only with differential privacy',
     ({ status }) => status?.privacy?.spent,
   ),
   gauge(
     'murmur_privacy_rounds_left',
-    'About how many rounds it can still train',
+    'Estimated rounds until the privacy budget is exhausted',
     ({ status }) => status?.privacy?.roundsLeft,
   ),
   {
     name: 'murmur_trainer_stops_total',
-    help: 'How often the program has ended or hung that trains for this peer, if one does',
+    help: 'Number of times the external trainer exited or hung; only with a trainer',
     type: 'counter',
     values: ({ status }) => one(status?.trainer && (status.trainer.stopped?.count ?? 0)),
   },
   {
     name: 'murmur_traffic_bytes_total',
-    help: 'Bytes since the start of the peer',
+    help: 'Network traffic in bytes since the peer started',
     type: 'counter',
     values: ({ status }) => [
       [{ direction: 'sent' }, status?.traffic.sent],
@@ -89,17 +91,21 @@ const metrics: readonly Metric[] = [
   },
   {
     name: 'murmur_memory_bytes',
-    help: 'Resident memory',
+    help: 'Resident memory of the peer and engine processes in bytes',
     type: 'gauge',
     values: ({ status }) => [
       [{ process: 'peer' }, status?.memory.peer],
       [{ process: 'engine' }, status?.memory.engine],
     ],
   },
-  gauge('murmur_blobs_bytes', 'Deltas on the disk', ({ status }) => status?.blobs.bytes),
+  gauge(
+    'murmur_blobs_bytes',
+    'Disk space used by stored blobs in bytes, excluding snapshots',
+    ({ status }) => status?.blobs.bytes,
+  ),
   {
     name: 'murmur_engine_seconds_total',
-    help: 'Time since the first step of the engine, and what of it went into training',
+    help: 'Seconds since the first step of the engine, in total and spent on training',
     type: 'counter',
     values: ({ status }) => [
       [{ part: 'all' }, status?.time?.wallSeconds],
