@@ -23,8 +23,13 @@ export const blobChunkBytes: number = 256 * KiB;
 /** A manifest fits into one chunk: 7,700 digests of 34 encoded bytes, almost 2 GB. */
 export const blobChunksMax = 7_700;
 
-/** A manifest that is none (`bad-manifest`), or chunks that are not those of a blob (`too-long`: too many, too few). */
-export class BlobError extends FactError<'bad-manifest' | 'too-long'> {}
+/** A blob's manifest is invalid. */
+export class BlobError extends FactError<
+  /** The manifest is malformed. */
+  | 'bad-manifest'
+  /** The blob has too many or too few chunks. */
+  | 'too-long'
+> {}
 
 /** The chunks of a blob of `size` bytes, in order. */
 export interface BlobManifest {

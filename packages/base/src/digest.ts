@@ -13,8 +13,15 @@ export type Cid = string & { readonly cid: unique symbol };
 /** A libp2p peer id of an Ed25519 key, in base58btc text (`12D3KooW…`). */
 export type PeerId = string & { readonly peerId: unique symbol };
 
-/** A text that is no CID or peer id, or bytes that are no canonical dag-cbor. */
-export class DigestError extends FactError<'bad-cid' | 'bad-peer-id' | 'bad-cbor'> {}
+/** An identifier or encoding is invalid. */
+export class DigestError extends FactError<
+  /** The text is not a supported CID. */
+  | 'bad-cid'
+  /** The text is not an Ed25519 peer ID. */
+  | 'bad-peer-id'
+  /** The bytes are not canonical DAG-CBOR. */
+  | 'bad-cbor'
+> {}
 
 const rawCodec = 0x55;
 const sha256Code = 0x12;

@@ -14,8 +14,13 @@ export interface ParameterLayout {
   readonly length: number;
 }
 
-/** Two tensors of one name, or a shape that cannot be counted. */
-export class LayoutError extends FactError<'duplicate-name' | 'bad-dimension'> {}
+/** A model's tensor layout is invalid. */
+export class LayoutError extends FactError<
+  /** Two tensors have the same name. */
+  | 'duplicate-name'
+  /** A dimension is not a positive integer, or the tensor is too large. */
+  | 'bad-dimension'
+> {}
 
 /** Lays tensors out one after another in the given order, without gaps. Throws `LayoutError`. */
 export function createLayout(

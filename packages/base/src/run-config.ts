@@ -46,8 +46,13 @@ export type EvaluationKind = (typeof evaluationKinds)[number];
 /** So many sets a run may name: each contribution has room for their results. */
 export const evaluationSetsMax = 8;
 
-/** Settings that make no run (`invalid`), or one of another version of murmur (`unknown-version`). */
-export class RunConfigError extends FactError<'invalid' | 'unknown-version'> {}
+/** A run's settings cannot be used. */
+export class RunConfigError extends FactError<
+  /** A setting is invalid. */
+  | 'invalid'
+  /** The run requires a different version of murmur. */
+  | 'unknown-version'
+> {}
 
 /** So many signatures fit into an opening. */
 const signersMax = 64;

@@ -1,15 +1,16 @@
 import { FactError } from '@murmuration/base';
 
 export type BudgetErrorCode =
-  /** The guarantee would not hold after another step. */
+  /** Another step would exceed the privacy budget. */
   | 'budget-spent'
-  /** The same records are protected by another unit already: the two cannot be added up. */
+  /** The same records are already protected with a different privacy unit. */
   | 'other-unit'
-  /** The guarantee cannot be kept for these data. */
+  /** The privacy guarantee cannot be met for this data. */
   | 'bad-settings'
-  /** What was spent cannot be read or kept. */
+  /** The privacy ledger cannot be read or written. */
   | 'disk';
 
+/** The privacy budget cannot be opened or charged. */
 export class BudgetError extends FactError<BudgetErrorCode> {}
 
 const unwritable: readonly (string | undefined)[] = ['EACCES', 'EPERM', 'EROFS', 'ENOENT', 'ENOTDIR'];
@@ -19,10 +20,10 @@ export function diskError(cause: unknown, path: string): BudgetError {
   if (cause instanceof BudgetError) return cause;
   const { code, message } = cause as NodeJS.ErrnoException;
   const remedy = unwritable.includes(code)
-    ? '. Set MURMUR_PRIVACY_LEDGER to a folder that this user can write'
+    ? '. Set MURMUR_PRIVACY_LEDGER to a directory that this user can write to.'
     : '';
   return new BudgetError(
-    `cannot keep what was spent of the privacy budget in ${path}: ${message}${remedy}`,
+    `Cannot update the privacy ledger in ${path}: ${message}${remedy}`,
     { code: 'disk', path },
     { cause },
   );

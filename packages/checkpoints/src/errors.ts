@@ -1,14 +1,14 @@
 import { FactError } from '@murmuration/base';
 
 export type CheckpointErrorCode =
-  /** Nothing at the path, or another kind of file. */
+  /** The path does not contain a model checkpoint. */
   | 'no-checkpoint'
-  /** A file that is damaged, or not all there. */
+  /** A file is damaged or incomplete. */
   | 'bad-checkpoint'
-  /** An architecture or a way to store weights that is not known. */
+  /** The architecture or weight format is not supported. */
   | 'unknown-architecture'
-  /** What a file that is to be written cannot hold. */
+  /** The output format cannot represent this model. */
   | 'unfit';
 
-/** Why a model on disk cannot be read, or one cannot be written. */
+/** A model on disk cannot be read or written. */
 export class CheckpointError extends FactError<CheckpointErrorCode> {}

@@ -1,12 +1,12 @@
 import { FactError } from '@murmuration/base';
 
 export type CorpusErrorCode =
-  /** The disk has no room for the tokens. */
+  /** The disk has no space for the tokens. */
   | 'disk-full'
-  /** The disk fails in another way. */
+  /** A file operation failed. */
   | 'disk';
 
-/** Why tokens cannot be kept. */
+/** Tokenized text cannot be stored. */
 export class CorpusError extends FactError<CorpusErrorCode> {}
 
 export function diskError(cause: unknown, action: string, path: string): CorpusError {
@@ -14,7 +14,9 @@ export function diskError(cause: unknown, action: string, path: string): CorpusE
   const { code: errno, message } = cause as NodeJS.ErrnoException;
   const isFull = errno === 'ENOSPC' || errno === 'EDQUOT';
   return new CorpusError(
-    isFull ? `no space left to ${action} ${path}` : `cannot ${action} ${path}: ${message}`,
+    isFull
+      ? `Cannot ${action} ${path}: no space left on the disk. Free some space and try again.`
+      : `Cannot ${action} ${path}: ${message}`,
     { code: isFull ? 'disk-full' : 'disk', path, errno },
     { cause },
   );

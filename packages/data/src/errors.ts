@@ -1,17 +1,16 @@
 import { FactError } from '@murmuration/base';
 
-/** Reasons to refuse text, arrays or options. */
 export type DataErrorCode =
-  /** There is not one byte of text. */
+  /** The text is empty. */
   | 'no-text'
-  /** There is text, but not enough for the split, a window, or a sample. */
+  /** The text is too short for the validation split or for one sample. */
   | 'too-little-text'
-  /** There are too few rows to train on one and hold one out. */
+  /** There are too few rows for a training and a validation split. */
   | 'too-little-data'
-  /** Bytes that are no `.npy` file of a known type in row-major, little-endian order. */
+  /** The file is not a row-major, little-endian `.npy` array of a supported type. */
   | 'bad-array'
-  /** An option, a position or an array is out of range. */
+  /** An option, position or array is out of range. */
   | 'bad-input';
 
-/** Why text or arrays cannot be trained on or evaluated. */
+/** Text or arrays cannot be used for training or evaluation. */
 export class DataError extends FactError<DataErrorCode> {}

@@ -1,27 +1,32 @@
 import { FactError } from '@murmuration/base';
 
-/** Reasons to refuse a vector, bytes, or inputs. */
 export type DeltaErrorCode =
-  /** The bytes end before what their header promises. */
+  /** The delta is incomplete. */
   | 'truncated'
-  /** Bytes or set bits follow the last chunk. */
+  /** Data follows the last chunk. */
   | 'trailing'
+  /** The bytes are not a delta. */
   | 'bad-magic'
+  /** The format version is unknown. */
   | 'unknown-version'
-  /** k or bits is outside what the format or the caller allows. */
+  /** `k` or `bits` is out of range. */
   | 'bad-settings'
+  /** The parameter count differs from the model's. */
   | 'wrong-parameters'
-  /** The header names another run, base or author than expected. */
+  /** The header names a different run, base block or author. */
   | 'wrong-header'
+  /** An index is outside its chunk. */
   | 'index-range'
+  /** The scales are not positive, finite and ascending. */
   | 'bad-scale'
-  /** The bytes decode, but no encoder writes them so. */
+  /** The encoding is not canonical. */
   | 'not-canonical'
-  /** Nothing but zeros. */
+  /** All values are zero. */
   | 'zero'
+  /** A value is NaN or infinite. */
   | 'not-finite'
-  /** An argument of aggregation or application is out of range. */
+  /** An argument for aggregating or applying deltas is out of range. */
   | 'bad-input';
 
-/** What is wrong with a vector to encode, with bytes to decode, or with deltas to aggregate. */
+/** A delta cannot be encoded, decoded or aggregated. */
 export class DeltaError extends FactError<DeltaErrorCode> {}

@@ -1,15 +1,16 @@
 import { FactError } from '@murmuration/base';
 
 export type DocumentsErrorCode =
-  /** Paths where nothing is, or without any text. */
+  /** The paths do not exist or contain no text. */
   | 'no-documents'
+  /** There are too many files or too much text. */
   | 'too-much-text'
-  /** A file that was to have records. */
+  /** A file that should contain records has none. */
   | 'no-records'
-  /** A text that nothing says of whose it is, though people named a field for that. */
+  /** A record lacks the field that identifies its privacy unit. */
   | 'no-unit';
 
-/** Why there is nothing to read, or too much. */
+/** Documents cannot be read. */
 export class DocumentsError extends FactError<DocumentsErrorCode> {}
 
 /** Thrown by readers: a file without text that can be read. The message is the reason that people are told. */

@@ -1,71 +1,86 @@
 import { FactError } from '@murmuration/base';
 
 export type EngineErrorCode =
-  /**
-   * A data path that is missing, unreadable, a folder without text files, or without the arrays of a model's inputs.
-   */
+  /** A data path is missing, unreadable or contains no usable data. */
   | 'bad-data-path'
-  /** The texts hold too few bytes for one sample. */
+  /** The text is too short for one sample. */
   | 'too-little-text'
+  /** There are too many files or too much text. */
   | 'too-much-text'
-  /** The arrays hold too few rows to train on one and hold one out. */
+  /** There are too few rows for a training and a validation split. */
   | 'too-little-data'
-  /** Samples do not fit the graph's inputs. */
+  /** The samples do not match the model's inputs. */
   | 'bad-samples'
-  /** `train` or `evaluate` on an engine without data. */
+  /** Training or evaluation was requested without data. */
   | 'no-data'
+  /** The model's graph cannot be loaded or run. */
   | 'bad-graph'
-  /** The run's tokenizer is missing, damaged, or of a kind that is not known. */
+  /** The tokenizer is missing, damaged, unsupported or does not match the model. */
   | 'bad-tokenizer'
-  /** onnxruntime has no build for this machine, or does not load. */
+  /** ONNX Runtime cannot be loaded on this machine. */
   | 'no-runtime'
-  /** A device that does not take a step's graphs, or fails in a run. */
+  /** The device cannot run the model, or computes wrong gradients. */
   | 'device-failed'
-  /** Its vectors do not fit into the memory that a step works in. */
+  /** The model has too many trainable parameters. */
   | 'too-many-parameters'
-  /** `generate` with a model that is not for text. */
+  /** The operation requires a text model. */
   | 'not-a-text-model'
-  /** A file of weights that the run needs was not given. */
+  /** A weights file that the run requires was not supplied. */
   | 'missing-weights'
-  /** θ₀ from the seed does not have the run's name. */
+  /** The initial parameters do not match the run's hash. */
   | 'bad-initial-state'
-  /** The folder's checkpoint belongs to another run. */
+  /** The checkpoint belongs to a different run or optimizer. */
   | 'foreign-checkpoint'
-  /** An engine writes its checkpoints faster than they can be copied. */
+  /** Checkpoints are written faster than they can be copied. */
   | 'busy'
-  /** The local parameters are not finite, so that there is no delta of them. Or logits are not. */
+  /** Parameters or logits are NaN or infinite. */
   | 'not-finite'
-  /** An `encode` without inner steps, or a second one from the same block. */
+  /** No inner step was taken since the last delta. */
   | 'nothing-to-encode'
+  /** A delta from this block is pending, or too many deltas are. */
   | 'already-sent'
+  /** The call refers to a block other than the current one. */
   | 'unknown-parent'
+  /** Only the newest applied block can be undone. */
   | 'not-undoable'
+  /** Too many applied blocks are not final yet. */
   | 'undo-limit'
+  /** A delta that a block requires is missing. */
   | 'missing-blob'
+  /** A delta in a block is invalid. */
   | 'bad-blob'
+  /** A snapshot has the wrong size or hash. */
   | 'bad-snapshot'
+  /** The prompt or a generation setting is invalid. */
   | 'bad-prompt'
+  /** The engine is not open yet. */
   | 'not-open'
+  /** The engine is already open. */
   | 'already-open'
+  /** The engine is closed. */
   | 'closed'
+  /** Too many calls are pending. */
   | 'too-many-calls'
+  /** The disk is full. */
   | 'disk-full'
+  /** A file operation failed. */
   | 'disk'
+  /** The engine exited unexpectedly. */
   | 'engine-died'
-  /** What would need more memory than the machine has, by its sizes or because it was seen to. */
+  /** The operation needs more memory than is available or allowed. */
   | 'too-much-memory'
-  /** A check of a model that did not end in its time. */
+  /** A model check exceeded its time limit. */
   | 'timed-out'
-  /** The program that should do the inner steps does not start, or cannot train this run. */
+  /** The trainer does not start or cannot train this run. */
   | 'trainer-failed'
-  /** Steps or a delta would give away more of the data than was promised. */
+  /** Another step or delta would exceed the privacy budget. */
   | 'budget-spent'
-  /** A promise that cannot be kept for these data. */
+  /** The privacy guarantee cannot be met for this data or model. */
   | 'bad-privacy'
-  /** A defect: the child met an error that has no code of its own. */
+  /** An unexpected error occurred: a bug. */
   | 'internal';
 
-/** What goes wrong between a peer and its tensors. */
+/** The engine (the training process) failed or rejected a call. */
 export class EngineError extends FactError<EngineErrorCode> {}
 
 /** A file operation's error as facts: a full disk has its own code. */
@@ -74,12 +89,14 @@ export function diskError(cause: unknown, action: string, path: string): EngineE
   const full = errno === 'ENOSPC' || errno === 'EDQUOT';
   const reason =
     errno === 'ENOENT'
-      ? 'nothing is there; check the path'
+      ? 'no such file or directory. Check the path.'
       : errno === 'EISDIR'
-        ? 'expected a file, found a folder'
+        ? 'it is a directory. Specify a file.'
         : message;
   return new EngineError(
-    full ? `no space left to ${action} ${path}` : `cannot ${action} ${path}: ${reason}`,
+    full
+      ? `Cannot ${action} ${path}: no space left on the disk. Free some space and try again.`
+      : `Cannot ${action} ${path}: ${reason}`,
     { code: full ? 'disk-full' : 'disk', path, errno },
     { cause },
   );

@@ -1,9 +1,10 @@
 import { FactError } from '@murmuration/base';
 
 export type EvaluationErrorCode =
-  /** A file that has no evaluation set, or a record in it that is wrong. */
+  /** The file is not an evaluation set, or contains an invalid record. */
   | 'bad-set'
-  /** What should be found in continuations, and cannot be looked for. */
+  /** A pattern for matching generated text is invalid. */
   | 'bad-pattern';
 
+/** An evaluation set is invalid. */
 export class EvaluationError extends FactError<EvaluationErrorCode> {}

@@ -1,19 +1,20 @@
 import { FactError } from '@murmuration/base';
 
 export type HubErrorCode =
-  /** No such repository, revision or file. */
+  /** The repository, revision or file does not exist. */
   | 'not-found'
-  /** A gated repository, or a token that is refused. */
+  /** The repository is gated, or the token was rejected. */
   | 'no-access'
-  /** A repository without files that can be read. */
+  /** The repository contains no supported model files. */
   | 'unsupported'
-  /** No answer, a broken connection, or a server's error: another try may work. */
+  /** The connection or the server failed. A retry may succeed. */
   | 'unreachable'
-  /** Not in the cache, and offline mode is on. */
+  /** Offline mode is on and the model is not cached. */
   | 'offline'
-  /** An answer that no hub gives, or a file with another hash. */
+  /** The response is invalid, or a file has the wrong hash. */
   | 'bad-answer'
+  /** The disk is full. */
   | 'disk-full';
 
-/** Why a model cannot be downloaded. */
+/** A model cannot be downloaded from the Hugging Face Hub. */
 export class HubError extends FactError<HubErrorCode> {}

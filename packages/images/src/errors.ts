@@ -1,18 +1,20 @@
 import { FactError } from '@murmuration/base';
 
 export type ImagesErrorCode =
-  /** A path where nothing is, or nothing that could be read. */
+  /** The path does not exist or contains no readable images. */
   | 'no-pictures'
+  /** There are too many images. */
   | 'too-many-pictures'
-  /** Pictures without a class: in no folder, or in a table that does not say which column it is. */
+  /** The images have no class folder or label column. */
   | 'no-labels'
-  /** Pictures of which nothing says whose they are, though people named a column for that. */
+  /** The images lack the column that identifies their privacy unit. */
   | 'no-units'
-  /** Names whose numbers cannot be known. */
+  /** Class names cannot be mapped to class numbers. */
   | 'unknown-classes'
-  /** One picture that is broken, empty, gone, too large, or of a kind that is not read. */
+  /** An image is damaged, empty, missing, too large or in an unsupported format. */
   | 'unreadable-picture'
-  /** The library that decodes pictures has no build for this machine, or was not installed. */
+  /** The image decoder is not installed or does not support this machine. */
   | 'no-decoder';
 
+/** Images cannot be read. */
 export class ImagesError extends FactError<ImagesErrorCode> {}

@@ -1,23 +1,28 @@
 import { FactError } from '@murmuration/base';
 
-/**
- * What goes wrong between peers. `bad-address`: a multiaddr that cannot be parsed, listened on or dialled;
- * `port-in-use`: a listen address is taken; `unavailable`: no source delivered; `too-long`: more bytes than allowed;
- * `bad-message`: bytes that break a protocol; `bad-seed`: not 32 bytes; `timeout`, `aborted`, `stopped`: as they say.
- */
 export type NetworkErrorCode =
+  /** A multiaddr cannot be parsed, listened on or dialed. */
   | 'bad-address'
+  /** The secret of a closed run has the wrong length. */
   | 'bad-secret'
+  /** The key seed is not 32 bytes long. */
   | 'bad-seed'
+  /** Another program uses the port. */
   | 'port-in-use'
+  /** No peer delivered the requested data. */
   | 'unavailable'
+  /** A message or blob exceeds its size limit. */
   | 'too-long'
+  /** A message violates the protocol. */
   | 'bad-message'
+  /** A transfer made no progress in time. */
   | 'timeout'
+  /** The operation was canceled. */
   | 'aborted'
+  /** The network is stopped. */
   | 'stopped';
 
-/** Whatever goes wrong between peers. */
+/** Communication between peers failed. */
 export class NetworkError extends FactError<NetworkErrorCode> {}
 
 /** The text of anything that was thrown. */

@@ -1,27 +1,41 @@
 import { FactError } from '@murmuration/base';
 
+/** A peer cannot start, continue or complete a request. */
 export class PeerError extends FactError<
+  /** A peer setting is invalid. */
   | 'bad-settings'
+  /** An evaluation set cannot be used. */
   | 'bad-evaluation-set'
+  /** The invitation is for a different run or peer. */
   | 'bad-invitation'
+  /** No best round is available. */
   | 'no-best'
+  /** The requested release is not available. */
   | 'no-release'
+  /** The data directory does not belong to a run yet. */
   | 'no-run'
+  /** The run's settings or files have the wrong hash or size. */
   | 'bad-run'
+  /** The link's trusted block cannot be verified. */
   | 'bad-checkpoint'
+  /** The peer was stopped. */
   | 'stopped'
+  /** No peer of the run responded in time. */
   | 'unreachable'
+  /** Other peers have votes from this peer that it has no record of. */
   | 'forgotten'
+  /** This data directory is a copy of a peer that is already running. */
   | 'copy-runs'
-  /** The folder's policy does not allow it, or has a mistake. */
+  /** The policy forbids the action. */
   | 'forbidden'
+  /** The policy file is invalid or misnamed. */
   | 'bad-policy'
-  /** The run takes work only from peers that promise more to the people in their data. */
+  /** The run requires a stronger privacy guarantee. */
   | 'privacy-asked'
-  /** Data that another peer of this machine protects, on which this one would train without noise. */
+  /** The peer would train without differential privacy on data that a peer on this machine protects. */
   | 'data-protected'
-  /** A restored peer, or one whose privacy ledger is missing, could spend its budget again. */
+  /** The spent privacy budget is unknown: the peer was restored, or its privacy ledger is missing. */
   | 'spending-unknown'
-  /** The engine would train without the noise that was promised. */
+  /** The engine would train without the configured differential privacy. */
   | 'privacy-not-kept'
 > {}

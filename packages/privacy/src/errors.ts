@@ -1,3 +1,7 @@
 import { FactError } from '@murmuration/base';
 
-export class PrivacyError extends FactError<'bad-settings'> {}
+/** Differential privacy cannot be configured. */
+export class PrivacyError extends FactError<
+  /** The privacy guarantee or a DP-SGD setting is invalid. */
+  'bad-settings'
+> {}

@@ -1,22 +1,33 @@
 import { FactError } from '@murmuration/base';
 
-/** What this package throws: bytes that are not what they claim to be, or a start from a state that does not fit. */
+/** Protocol data is invalid. */
 export class ProtocolError extends FactError<
+  /** A message is invalid. */
   | 'bad-message'
+  /** A block header is invalid. */
   | 'bad-header'
+  /** A ledger entry is invalid. */
   | 'bad-entry'
+  /** An invitation is invalid. */
   | 'bad-invitation'
+  /** An exclusion is invalid. */
   | 'bad-exclusion'
+  /** A release statement is invalid. */
   | 'bad-release'
+  /** A recovery statement is invalid. */
   | 'bad-opening'
+  /** Unused. */
   | 'bad-record'
+  /** The stored ledger, records and parameters are inconsistent. */
   | 'bad-start'
-  /** What a peer says of a pinned checkpoint does not follow from it. */
+  /** A peer's data does not match the trusted block. */
   | 'bad-checkpoint'
-  /** A file that should show a peer's share and does not, or one of another release. */
+  /** A proof of a peer's share is invalid. */
   | 'bad-proof'
+  /** A proof has an unsupported format version. */
   | 'unknown-version'
-  /** The ledger knows no tokens of a peer. */
+  /** The ledger records no tokens for the peer. */
   | 'no-share'
+  /** Data exceeds a size limit. */
   | 'too-long'
 > {}

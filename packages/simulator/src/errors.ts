@@ -1,4 +1,7 @@
 import { FactError } from '@murmuration/base';
 
-/** A scenario that cannot be run. */
-export class SimulatorError extends FactError<'bad-scenario'> {}
+/** A simulation cannot run. */
+export class SimulatorError extends FactError<
+  /** The scenario is invalid. */
+  'bad-scenario'
+> {}

@@ -1,31 +1,40 @@
 import { FactError } from '@murmuration/base';
 
-/** What can be wrong with a folder, its files, or a change of them. */
 export type StoreErrorCode =
-  /** Another process uses the folder; `pid` names it. */
+  /** Another process is using the data directory; `facts.pid` identifies it. */
   | 'locked'
+  /** The data directory belongs to a different run. */
   | 'other-run'
-  /** The key is not the one that the ledger was written with. */
+  /** The key differs from the one that the ledger was written with. */
   | 'other-peer'
-  /** Opened read-only, and there is nothing to read. */
+  /** The data directory has no ledger to read. */
   | 'missing'
+  /** The key file is invalid, or contains a spare key. */
   | 'bad-key'
+  /** Other users can read the key file. */
   | 'key-permissions'
+  /** A file is damaged. */
   | 'corrupt'
+  /** The data directory has an unsupported format version. */
   | 'unknown-version'
+  /** The disk is full. */
   | 'disk-full'
+  /** Access was denied. */
   | 'no-access'
+  /** The data directory is read-only. */
   | 'read-only'
-  /** An entry that does not follow the last one. */
+  /** A ledger entry does not follow the last one. */
   | 'gap'
-  /** An entry that differs from the one stored at its height. */
+  /** A different ledger entry is already stored for this round. */
   | 'conflict'
-  /** Bytes that do not hash to the CID they came with. */
+  /** A blob does not match its hash. */
   | 'bad-blob'
+  /** The data directory was closed. */
   | 'closed'
+  /** A file operation failed. */
   | 'io';
 
-/** Whatever goes wrong with a peer's folder. */
+/** A data directory cannot be read or written. */
 export class StoreError extends FactError<StoreErrorCode> {}
 
 const codesOfSystem: Readonly<Record<string, StoreErrorCode>> = {
@@ -47,11 +56,11 @@ const codesOfSqlite: Readonly<Record<number, StoreErrorCode>> = {
 };
 
 const advice: Partial<Record<StoreErrorCode, string>> = {
-  'disk-full': 'the disk is full; nothing that was stored before is lost. Make room and start again',
-  'no-access': 'this user may not do that there: work as the owner of the folder, or name another one',
+  'disk-full': 'The disk is full; no stored data was lost. Free some space and start again.',
+  'no-access': 'This user has no access. Run as the owner of the data directory, or use another directory.',
   'read-only':
-    'this user may not write there, which SQLite must also to read: work as the owner of the folder, or use a copy of it',
-  corrupt: 'the file is damaged: restore it from a copy, or join the run anew with an empty folder',
+    'SQLite needs write access, even to read. Run as the owner of the data directory, or use a copy of it.',
+  corrupt: 'The file is damaged. Restore a backup, or join the run again with an empty data directory.',
 };
 
 /** Says what an error of the file system or of SQLite means for the file at `path`. */
@@ -66,7 +75,7 @@ export function storeErrorOf(cause: unknown, path: string): StoreError {
         : (codesOfSystem[code ?? ''] ?? 'io');
   const hint = advice[meaning];
   return new StoreError(
-    `${path}: ${message ?? String(cause)}${hint ? ` (${hint})` : ''}`,
+    `Cannot use ${path}: ${message ?? String(cause)}${hint ? `. ${hint}` : ''}`,
     { code: meaning, path },
     { cause },
   );

@@ -1,14 +1,14 @@
 import { FactError } from '@murmuration/base';
 
 export type TokenizerErrorCode =
-  /** No tokenizer where one was looked for. */
+  /** No tokenizer was found. */
   | 'no-tokenizer'
-  /** Files of a tokenizer in a form that has to be converted first. */
+  /** The tokenizer's files must be converted first. */
   | 'old-format'
-  /** A file that is too large, or that is something else. */
+  /** The file is too large or is not a supported tokenizer. */
   | 'bad-tokenizer'
-  /** A conversation that the tokenizer's template refuses, or a template that does not end. */
+  /** The chat template rejects the conversation or does not terminate. */
   | 'bad-conversation';
 
-/** Why there is no tokenizer, or no text of a conversation. */
+/** A tokenizer cannot be loaded or applied. */
 export class TokenizerError extends FactError<TokenizerErrorCode> {}

@@ -1,24 +1,26 @@
 import { FactError } from '@murmuration/base';
 
 export type TrainerErrorCode =
-  /** The program cannot be started. */
+  /** The trainer cannot be started. */
   | 'not-started'
-  /** It says that it cannot train this run. */
+  /** The trainer reports that it cannot train this run. */
   | 'refused'
-  /** It ended without being asked to. */
+  /** The trainer exited unexpectedly. */
   | 'ended'
-  /** It said nothing for too long. */
+  /** The trainer did not respond in time. */
   | 'silent'
-  /** It said what no trainer says. */
+  /** The trainer violated the trainer protocol. */
   | 'nonsense'
-  /** This system has no Unix sockets and signals. */
+  /** The operating system lacks Unix sockets and signals. */
   | 'wrong-system'
+  /** The disk is full. */
   | 'disk-full'
+  /** A file operation failed. */
   | 'disk'
-  /** Nobody can be asked any more, since it was told to end. */
+  /** The trainer was closed. */
   | 'closed';
 
-/** Why a program does not train. */
+/** An external trainer failed. */
 export class TrainerError extends FactError<TrainerErrorCode> {}
 
 export function diskError(cause: unknown, action: string, path: string): TrainerError {
@@ -26,7 +28,9 @@ export function diskError(cause: unknown, action: string, path: string): Trainer
   const { code: errno, message } = cause as NodeJS.ErrnoException;
   const isFull = errno === 'ENOSPC' || errno === 'EDQUOT';
   return new TrainerError(
-    isFull ? `no space left to ${action} ${path}` : `cannot ${action} ${path}: ${message}`,
+    isFull
+      ? `Cannot ${action} ${path}: no space left on the disk. Free some space and try again.`
+      : `Cannot ${action} ${path}: ${message}`,
     { code: isFull ? 'disk-full' : 'disk', path, errno },
     { cause },
   );

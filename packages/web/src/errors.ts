@@ -1,9 +1,10 @@
 import { FactError } from '@murmuration/base';
 
 export type WebErrorCode =
+  /** A server option is invalid. */
   | 'bad-option'
-  /** Another program has the port, or the machine has no such address. */
+  /** The port is in use, or the address does not belong to this machine. */
   | 'not-listening';
 
-/** Why there is no server. */
+/** An HTTP server cannot start. */
 export class WebError extends FactError<WebErrorCode> {}

@@ -1,14 +1,16 @@
 import { FactError } from '@murmuration/base';
 
 export type WriterErrorCode =
+  /** The prompt or a sampling option is invalid. */
   | 'bad-option'
-  /** The model's tokenizer has no form for conversations. */
+  /** The tokenizer has no chat template. */
   | 'no-conversations'
-  /** The model gives no number, or infinite ones. */
+  /** The logits are NaN or infinite. */
   | 'not-finite'
-  /** A prompt that leaves no room to write. */
+  /** The prompt fills the context window. */
   | 'too-long'
+  /** The model was closed. */
   | 'closed';
 
-/** Why a model writes nothing. */
+/** Text cannot be generated. */
 export class WriterError extends FactError<WriterErrorCode> {}

@@ -1,10 +1,10 @@
 import { FactError } from '@murmuration/base';
 
 export type VocabularyErrorCode =
-  /** A number of tokens that no vocabulary has. */
+  /** The vocabulary size is out of range. */
   | 'bad-vocabulary-size'
-  /** Less text than so many tokens can be made from. */
+  /** There is too little text for the vocabulary size. */
   | 'too-little-text';
 
-/** Why no vocabulary was made. */
+/** A tokenizer cannot be trained. */
 export class VocabularyError extends FactError<VocabularyErrorCode> {}
