@@ -158,19 +158,23 @@ export interface TextsReport extends DocumentsReport {
 
 /** What keeps an engine from some of its steps. It trains on. */
 export type TrainingTrouble =
-  /** So many files that were read at an earlier start are gone, with what they taught; `first` is one of them. */
+  /** `count` files that were read at an earlier start are missing; `first` is one of them. */
   | { readonly kind: 'files-missing'; readonly count: number; readonly first: string }
-  /** The data have `count` units to train on, and the sampling rate is made for a very different number. */
+  /**
+   * The data has `count` privacy units, but the sampling rate is set for a very different number, `planned`.
+   */
   | { readonly kind: 'units-miscounted'; readonly count: number; readonly planned: number }
-  /** So many samples have been left out so far; `first` says what is wrong with one of them. */
+  /** `count` samples have been skipped so far; `first` describes the problem with one of them. */
   | { readonly kind: 'samples-skipped'; readonly count: number; readonly first: string }
-  /** So many steps have not been taken so far, since their loss or gradient was not finite; the next one was. */
+  /**
+   * `count` steps have been skipped so far because their loss or gradient was not finite. The next step succeeded.
+   */
   | { readonly kind: 'steps-skipped'; readonly count: number; readonly step: number }
-  /** The loss is more than `count` times as high as it was, though steps are finite. */
+  /** The loss is finite, but has risen by a factor of more than `count`. */
   | { readonly kind: 'loss-risen'; readonly count: number; readonly step: number }
   /**
-   * The program that trains has ended, for the `count`-th time, or was ended since it hung or spoke nonsense; `reason` has
-   * its last words. It is started again after so many seconds. What it had not given back is lost.
+   * The trainer exited, hung or violated the protocol for the `count`-th time, and restarts in `secondsToStart`
+   * seconds. Progress that it had not returned is lost.
    */
   | {
       readonly kind: 'trainer-stopped';
@@ -178,11 +182,11 @@ export type TrainingTrouble =
       readonly reason: string;
       readonly secondsToStart: number;
     }
-  /** It trains again, after so many ends. */
+  /** The trainer is training again after `count` stops. */
   | { readonly kind: 'trainer-restarted'; readonly count: number }
   /**
-   * It is not ready so many seconds after its start; until it has connected, it may never be. Or it `isAtWork`, and has said
-   * nothing for so long. `output`: all that it writes.
+   * The trainer is not ready `seconds` after its start or, with `isAtWork`, has been silent for that long. `output`
+   * is the path of its log.
    */
   | {
       readonly kind: 'trainer-awaited';
@@ -193,9 +197,9 @@ export type TrainingTrouble =
       readonly output: string;
     }
   /**
-   * That happened in several steps in a row. What was trained since the last delta is given up, and the engine goes on
-   * from the certified parameters, for a while with this share of the run's learning rate. `count`: how often so far.
-   * `stuck`: there, too, nothing is finite, so it tries again now and then.
+   * Several steps in a row were not finite, for the `count`-th time. Training restarts from the certified
+   * parameters, temporarily at `learningRateShare` of the learning rate. With `stuck`, that fails too and is retried
+   * periodically.
    */
   | {
       readonly kind: 'training-reset';

@@ -205,6 +205,7 @@ async function tellLink(
       });
     });
   const link = await currentLink(store);
+  /** Only from `murmur train`: the link that other peers join with. */
   if (json) console.log(JSON.stringify({ kind: 'link', link: formatRunWord(link) }));
   view?.tell('others join by');
   view?.give(formatRunWord(link));

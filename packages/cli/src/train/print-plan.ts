@@ -70,6 +70,7 @@ export function planRows(founded: FoundedPlan): readonly StatusRow[] {
 
 export function printPlan({ json, ...founded }: FoundedPlan & { readonly json: boolean }): void {
   const { run, plan } = founded;
+  /** Only from `murmur train`: the settings chosen for a new run, with its estimated duration and memory use. */
   if (json)
     console.log(
       JSON.stringify({

@@ -1,5 +1,6 @@
 /**
- * What a peer tells while it runs. `murmur start --json` prints these events, one a line: their fields are for ever.
+ * The events of a running peer. `murmur start --json` prints one per line, so their fields never change.
+ * `npm run reference` copies the comment on each variant to docs/reference/events.md.
  */
 import type { Cid, PeerId } from '@murmuration/base';
 import type {
@@ -39,15 +40,24 @@ export type RunPart =
   | 'checkpoint';
 
 export type PeerEvent =
+  /** The peer has started its network and listens on `addresses`. */
   | {
       readonly kind: 'listening';
       readonly peer: PeerId;
       readonly runId: Cid;
       readonly addresses: readonly string[];
     }
+  /**
+   * The peer is waiting for another peer to supply a part of the run. `checkpoint` is the link's trusted block.
+   */
   | { readonly kind: 'waiting'; readonly for: RunPart }
-  /** How much of it has come. */
+  /** A part of the run is downloading: `bytes` of `size` have arrived. */
   | { readonly kind: 'fetching'; readonly what: RunPart; readonly bytes: number; readonly size: number }
+  /**
+   * The model is loaded. `parameters` counts trainable parameters; `restored` means that they come from a
+   * checkpoint, at round `head`. With `isReading`, the peer only follows and votes while it tokenizes, and a second
+   * `opened` follows.
+   */
   | {
       readonly kind: 'opened';
       readonly head: number;
@@ -62,35 +72,52 @@ export type PeerEvent =
       /** The peer reads text for long, follows and votes meanwhile, and is opened again when it trains. */
       readonly isReading?: true;
     }
-  /** PyTorch would train several times as fast on a graphics processor of this machine. */
+  /**
+   * PyTorch multiplies matrices `speed` times as fast on the GPU `device`; `--trainer torch` would use it.
+   */
   | ({ readonly kind: 'faster-trainer' } & FasterTrainer)
-  /** How far a peer is that makes tokens of its text; not told where that takes no time. */
+  /** Tokenization is in progress. Not sent if it finishes quickly. */
   | ({ readonly kind: 'reading' } & ReadingProgress)
-  /** What a peer that trains on text has read, told before `opened`. */
+  /**
+   * The peer has read its text data; `left` lists the skipped files. Sent before the `opened` that starts training.
+   */
   | ({ readonly kind: 'documents' } & TextsReport)
-  /** The same of a peer that trains on arrays or pictures. */
+  /** The peer has read its arrays or images. */
   | ({ readonly kind: 'samples' } & SamplesReport)
+  /**
+   * The state of the peer, sent once per second. `round` is the latest certified round, `head` the latest applied
+   * round, `rounds` the last round of the run, and `epoch` the membership epoch. `loss` is the training loss and
+   * `heldOut` the validation loss, in nats per byte for text. `rests` is present while training is paused.
+   */
   | { readonly kind: 'status'; readonly status: PeerStatus }
+  /** A peer of the run connected or disconnected. */
   | { readonly kind: 'connected' | 'disconnected'; readonly peer: PeerId }
-  /** An address of the link was dialled; told again when something else comes of it. */
+  /**
+   * The peer dialed an address from the link. Sent again when the outcome changes; `againMs` is the delay until the
+   * next attempt.
+   */
   | ({ readonly kind: 'dialled' } & DialReport)
-  /** Whether peers beyond this one's network can dial it, and where. */
+  /** Reports whether peers outside the local network can connect to this peer, and at which address. */
   | { readonly kind: 'reachable'; readonly reachable: boolean; readonly address?: string }
-  /** Founders have excluded a peer, perhaps this one, or readmitted it; `by`: those who exclude it. */
+  /**
+   * The founders excluded or readmitted a peer, possibly this one. `by` lists the founders who exclude it.
+   */
   | {
       readonly kind: 'excluded';
       readonly peer: PeerId;
       readonly excluded: boolean;
       readonly by: readonly PeerId[];
     }
-  /** Only so many peers may connect, those of a file; after a `problem` with it they are those from before. */
+  /** The allowlist was read and admits `peers` peers. After a `problem`, the previous list still applies. */
   | {
       readonly kind: 'allow-list';
       readonly path: string;
       readonly peers: number;
       readonly problem?: string;
     }
-  /** A connected peer whose murmur is too old for the run: `needed` is the run's format, `format` the newest it has. */
+  /**
+   * A connected peer's version is too old: the run requires format `needed`, and that peer supports up to `format`.
+   */
   | {
       readonly kind: 'outdated';
       readonly peer: PeerId;
@@ -98,6 +125,10 @@ export type PeerEvent =
       readonly format: number;
       readonly needed: number;
     }
+  /**
+   * This peer produced a delta of `bytes` bytes from `steps` inner steps. `loss` is absent under differential
+   * privacy.
+   */
   | {
       readonly kind: 'contributed';
       readonly round: number;
@@ -106,7 +137,10 @@ export type PeerEvent =
       /** As in `PeerStatus`; absent where the peer trains with noise, and does not say it. */
       readonly loss?: number | undefined;
     }
-  /** `authors`: whose work the round took, each once; `own`: whether this peer is one of them. */
+  /**
+   * A round is final. `authors` lists the peers whose contributions it contains; `own` is true if this peer is one
+   * of them.
+   */
   | {
       readonly kind: 'certified';
       readonly round: number;
@@ -114,22 +148,40 @@ export type PeerEvent =
       readonly stateRoot: string;
       readonly own: boolean;
     }
-  /** Early stopping: no peer's validation loss improves any more; or one does again, such as a latecomer's. */
-  | { readonly kind: 'converged' | 'resumed'; readonly round: number }
-  | Reported<
-      | 'skipped'
-      | 'admitted'
-      | 'retired'
-      | 'convicted'
-      | 'diverged'
-      | 'conflict'
-      | 'end-wanted'
-      | 'end-moved'
-      | 'ended'
-    >
   /**
-   * The run does not end with round `wanted`, as this founder's owner asked, but with `rounds`: too many members have an
-   * older murmur, those among `peers`; or nobody, and the founders have moved the end meanwhile, which voids the wish.
+   * Early stopping: no peer's validation loss is improving (`converged`), or one is improving again (`resumed`).
+   */
+  | { readonly kind: 'converged' | 'resumed'; readonly round: number }
+  /** A view ended without a block. */
+  | Reported<'skipped'>
+  /** A peer is a member from membership epoch `epoch` on. */
+  | Reported<'admitted'>
+  /**
+   * A peer stops being a member at `epoch`: it left, was silent too long, or the founders reopened the run without
+   * it.
+   */
+  | Reported<'retired'>
+  /** A member signed contradictory messages and is excluded permanently from `epoch` on. */
+  | Reported<'convicted'>
+  /**
+   * This peer computed a state root that differs from the certified one. It downloads the state again, or stops if
+   * `again` is true.
+   */
+  | Reported<'diverged'>
+  /**
+   * Two different blocks are certified for one round, and this peer stops. With `reopened`, the founders reopened
+   * the run before this peer's block.
+   */
+  | Reported<'conflict'>
+  /** A founder proposes to end the run at round `rounds`; more founders must agree. */
+  | Reported<'end-wanted'>
+  /** The founders moved the end of the run to round `rounds`. */
+  | Reported<'end-moved'>
+  /** The run has reached its last round. */
+  | Reported<'ended'>
+  /**
+   * The run still ends at round `rounds`, not at `wanted` as this founder requested. Either `peers` must upgrade
+   * first or, if that list is empty, the founders moved the end in the meantime.
    */
   | {
       readonly kind: 'end-stays';
@@ -137,17 +189,23 @@ export type PeerEvent =
       readonly rounds: number;
       readonly peers: readonly PeerId[];
     }
-  /** What becomes of a recovery that began after this round; `height` is the same number, for older programs. */
+  /**
+   * A quorum recovery that began after `round` changed its state. `listed` are its voters; `height` repeats `round`
+   * for older programs.
+   */
   | (Reported<'recovery'> & { readonly height?: number })
   /**
-   * This peer may have forgotten what it voted for: its folder may be a copy, or others know votes that it does not.
+   * This peer switched to a new vote key: its data directory may be a copy (`restored`), or other peers have votes
+   * that it has no record of (`forgotten`).
    */
   | { readonly kind: 'vote-key-renewed'; readonly reason: 'restored' | 'forgotten' }
-  /** A copy of this peer was started elsewhere; it has been shown that this one runs, and stops. */
+  /** A copy of this peer was started at `address`. The copy stops, and this peer continues. */
   | ({ readonly kind: 'copied' } & StartedCopy)
+  /** The peer downloaded and verified the snapshot of `round`. */
   | { readonly kind: 'installed'; readonly round: number; readonly bytes: number }
+  /** A contribution of this peer will not enter a block. Its progress stays in the local parameters. */
   | { readonly kind: 'expired' }
-  /** A state on its way, from so many peers so far. */
+  /** A snapshot is downloading: `bytes` of `size` have arrived from `sources` peers. */
   | {
       readonly kind: 'downloading';
       readonly round: number;
@@ -155,13 +213,12 @@ export type PeerEvent =
       readonly size: number;
       readonly sources: number;
     }
-  /** What this peer could not train on, and what it did about that. */
   | TrainingTrouble
-  /** An evaluation set cannot be measured, told once until it can; the peer trains on. */
+  /** An evaluation set cannot be read. Sent once until it is readable again; training continues. */
   | { readonly kind: 'set-unreadable'; readonly set: string; readonly path: string; readonly reason: string }
   /**
-   * What members agreed on about the run's evaluation sets; whether a result beyond its limit holds the run's releases, and
-   * did so before.
+   * The members agreed on evaluation results; each `value` is in millionths. `isHeld` means that a result beyond its
+   * limit blocks releases; `wasHeld` is the previous state.
    */
   | {
       readonly kind: 'evaluated';
@@ -170,23 +227,30 @@ export type PeerEvent =
       readonly isHeld: boolean;
       readonly wasHeld: boolean;
     }
-  /** This peer could not measure the run's evaluation sets after this round. */
+  /** This peer could not evaluate `round` on the run's evaluation sets. */
   | { readonly kind: 'not-evaluated'; readonly round: number; readonly reason: string }
-  /** Enough founders have signed the state after this round as a release. */
+  /** Enough founders have signed the model of `round` as a release. */
   | { readonly kind: 'released'; readonly round: number; readonly by: readonly PeerId[] }
-  /** Founders took that back, so that too few are left. */
+  /** Founders withdrew the release of `round`. */
   | { readonly kind: 'withdrawn'; readonly round: number; readonly by: readonly PeerId[] }
+  /** The engine (the training process) died and was restarted. */
   | { readonly kind: 'engine-restarted'; readonly reason: string }
-  /** So little is free on the disk; below `restsBelow` bytes the peer rests. Old blobs have gone before. */
+  /** Disk space is low, even after old blobs were deleted. Training pauses below `restsBelow` free bytes. */
   | { readonly kind: 'disk-low'; readonly freeBytes: number; readonly restsBelow: number }
-  /** The peer promises something else to the people in its data than the last time; `null`: nothing. */
+  /** The privacy guarantee differs from that of the previous start; `null` means no differential privacy. */
   | { readonly kind: 'privacy'; readonly guarantee: Guarantee | null; readonly before: Guarantee | null }
-  /** The peer makes a promise, and has trained so many steps without noise, which it does not cover. */
+  /** This peer trained `steps` steps without differential privacy, which its guarantee does not cover. */
   | { readonly kind: 'trained-without-noise'; readonly steps: number }
-  /** The data directory is a backup or copy from version 0.5.0, and lacks what its original has spent since. */
+  /**
+   * The data directory is a backup or copy from version 0.5.0, and lacks the privacy budget that its original spent
+   * afterward.
+   */
   | { readonly kind: 'spending-unknown' }
-  /** The owner allows the peer something else. */
+  /** The resource limits changed. */
   | { readonly kind: 'limits'; readonly limits: PeerLimits }
-  /** Why the peer trains nothing from now on, as in `PeerStatus`; and that it trains again. */
+  /**
+   * Training is paused. `until` is the expected end in Unix milliseconds; `needs` is the required memory in bytes.
+   */
   | ({ readonly kind: 'rests' } & Rest)
+  /** Training resumed after a pause. */
   | { readonly kind: 'trains-on' };
