@@ -61,7 +61,8 @@ function isPrinted({ parent }: Node): boolean {
   return isArrowFunction(parent);
 }
 
-interface Printed {
+export interface Printed {
+  readonly value: Node;
   readonly type: Type;
   /** Of `{ kind: 'link', … }`, whose type only has `string` there. */
   readonly kind?: string | undefined;
@@ -76,9 +77,10 @@ function kindOf(value: Node): string | undefined {
 /** The types of a value. For the `unknown` parameter of a function that only prints, those of what it is given. */
 function typesOf(checker: Checker, value: Node, reached: readonly Node[]): Printed[] {
   const type = checker.getTypeAtLocation(value) as Type;
-  if (!(type.flags & (TypeFlags.Unknown | TypeFlags.NonPrimitive))) return [{ type, kind: kindOf(value) }];
+  if (!(type.flags & (TypeFlags.Unknown | TypeFlags.NonPrimitive)))
+    return [{ value, type, kind: kindOf(value) }];
   const parameter = checker.getSymbolAtLocation(value)?.valueDeclaration?.resolve();
-  if (!parameter || !isParameterDeclaration(parameter)) return [{ type }];
+  if (!parameter || !isParameterDeclaration(parameter)) return [{ value, type }];
   const printer = parameter.parent;
   const { name } = (isArrowFunction(printer) ? printer.parent : printer) as Node & { readonly name: Node };
   const uses = reached.filter(isIdentifier).filter((use) => use !== name && use.text === name.getText());
@@ -89,7 +91,7 @@ function typesOf(checker: Checker, value: Node, reached: readonly Node[]): Print
     const callback = checker.getNonNullableType(checker.getContextualType(use) ?? type) as Type;
     return checker
       .getSignaturesOfType(callback, SignatureKind.Call)
-      .map((signature) => ({ type: checker.getParameterType(signature, 0) as Type }));
+      .map((signature) => ({ value, type: checker.getParameterType(signature, 0) as Type }));
   });
 }
 
@@ -108,17 +110,39 @@ function numbered(line: string, known: ReadonlySet<string>): string {
   return unique;
 }
 
+interface Action {
+  readonly command: string;
+  /** The nodes of all code that it can run. */
+  reach(): Node[];
+}
+
+function actionsOf({ checker, filesWith }: Sources): Action[] {
+  const files = filesWith(/\.action\(|^(?!\s*\*).*(console\.log|stdout\.write)\(/m);
+  const reach = createReach(checker, files);
+  return calls(files.flatMap(descendants), /\.action$/).map((action) => ({
+    command: ['murmur', ...commandOf(checker, action)].join(' '),
+    reach: () => reach(action.arguments[0] as Node),
+  }));
+}
+
+const printedIn = (checker: Checker, reached: readonly Node[]): Printed[] =>
+  calls(reached, /^JSON\.stringify$/)
+    .filter(isPrinted)
+    .flatMap((call) => typesOf(checker, call.arguments[0] as Node, reached));
+
+/** The values that these commands can print as JSON. */
+export const printedBy = (sources: Sources, commands: readonly string[]): Printed[] =>
+  actionsOf(sources)
+    .filter(({ command }) => commands.includes(command))
+    .flatMap(({ reach }) => printedIn(sources.checker, reach()));
+
 export function commandOutputs(sources: Sources): Record<'json' | 'exitCodes', string[]> {
   const { checker } = sources;
-  const files = sources.filesWith(/\.action\(|^(?!\s*\*).*(console\.log|stdout\.write)\(/m);
-  const reach = createReach(checker, files);
   const [json, exitCodes] = [new Set<string>(), new Set<string>()];
-  for (const action of calls(files.flatMap(descendants), /\.action$/)) {
-    const command = ['murmur', ...commandOf(checker, action)].join(' ');
-    const reached = reach(action.arguments[0] as Node);
-    for (const call of calls(reached, /^JSON\.stringify$/).filter(isPrinted))
-      for (const printed of typesOf(checker, call.arguments[0] as Node, reached))
-        for (const line of new Set(jsonLines(sources, command, printed))) json.add(numbered(line, json));
+  for (const { command, reach } of actionsOf(sources)) {
+    const reached = reach();
+    for (const printed of printedIn(checker, reached))
+      for (const line of new Set(jsonLines(sources, command, printed))) json.add(numbered(line, json));
     for (const node of reached.filter(isPropertyAccessExpression))
       if (isIdentifier(node.expression) && node.expression.text === 'exitCodes')
         exitCodes.add(`${command} sets ${checker.typeToString(checker.getTypeAtLocation(node) as Type)}`);

@@ -11,7 +11,9 @@ const everything: unknown = new Proxy(() => undefined, {
   },
 });
 
+export const allMetricsText = (): string => metricsText(everything as RunPicture);
+
 export function metricLines(): string[] {
-  const lines = metricsText(everything as RunPicture).match(/^(# TYPE|[^#\n]).*/gm) ?? [];
+  const lines = allMetricsText().match(/^(# TYPE|[^#\n]).*/gm) ?? [];
   return lines.map((line) => line.replace(/^# TYPE | 1$| [\d.]+$|="1"/g, ''));
 }

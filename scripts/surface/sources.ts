@@ -82,14 +82,22 @@ export function openSources(root: string): Sources {
   const { checker, rootFiles } = project;
   const filesWith = (pattern: RegExp): SourceFile[] =>
     rootFiles.filter((path) => pattern.test(readFileSync(path, 'utf8'))).map(file);
-  const inferred = filesWith(inference)
-    .flatMap(({ statements }) => statements.filter(isTypeAliasDeclaration))
-    .filter((alias) => inference.test(alias.getText()))
-    .map(({ name }) => checker.getSymbolAtLocation(name) as Declared)
-    .sort((a, b) => (a.name < b.name ? 1 : -1));
+  const findInferred = (): ReadonlyMap<Type, Declared> =>
+    new Map(
+      filesWith(inference)
+        .flatMap(({ statements }) => statements.filter(isTypeAliasDeclaration))
+        .filter((alias) => inference.test(alias.getText()))
+        .map(({ name }) => checker.getSymbolAtLocation(name) as Declared)
+        .sort((a, b) => (a.name < b.name ? 1 : -1))
+        .map((symbol) => [checker.getDeclaredTypeOfSymbol(symbol), symbol]),
+    );
+  let inferred: ReadonlyMap<Type, Declared> | undefined;
   return {
     checker,
-    inferred: new Map(inferred.map((symbol) => [checker.getDeclaredTypeOfSymbol(symbol), symbol])),
+    get inferred() {
+      inferred ??= findInferred();
+      return inferred;
+    },
     entryPoints: new Map([root, ...packages].flatMap(entryPointsOf)),
     file,
     filesWith,
