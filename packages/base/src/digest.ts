@@ -96,13 +96,10 @@ export function publicKeyOf(peer: string): Uint8Array {
   }
   const prefixHolds = ed25519Prefix.every((byte, index) => bytes[index] === byte);
   if (!prefixHolds || bytes.length !== ed25519Prefix.length + 32)
-    throw new DigestError(
-      `expected an Ed25519 peer id (12D3KooW…), got ${JSON.stringify(peer.slice(0, 80))}`,
-      {
-        code: 'bad-peer-id',
-        peer: peer.slice(0, 80),
-      },
-    );
+    throw new DigestError(`${JSON.stringify(peer.slice(0, 80))} is not an Ed25519 peer id (12D3KooW…)`, {
+      code: 'bad-peer-id',
+      peer: peer.slice(0, 80),
+    });
   return bytes.slice(ed25519Prefix.length);
 }
 

@@ -324,19 +324,19 @@ export const describeIssues = (error: z.ZodError, checked?: unknown): string =>
 export function parseRunConfig(value: unknown): RunConfig {
   const format = (value as { protocol?: unknown } | null)?.protocol;
   if (typeof format === 'number' && (format < protocolVersion || format > thisRelease.runFormat))
-    throw new RunConfigError(otherFormat('this run', format, thisRelease.runFormat), {
+    throw new RunConfigError(otherFormat('This run', format, thisRelease.runFormat), {
       code: 'unknown-version',
       format,
     });
   const result = runConfigSchema.safeParse(value);
   if (!result.success)
-    throw new RunConfigError(`run settings: ${describeIssues(result.error, value)}`, {
+    throw new RunConfigError(`Invalid run settings: ${describeIssues(result.error, value)}`, {
       code: 'invalid',
       issues: result.error.issues,
     });
   const run = result.data;
   const problem = problemBetween(run);
-  if (problem) throw new RunConfigError(`run settings: ${problem}`, { code: 'invalid' });
+  if (problem) throw new RunConfigError(`Invalid run settings: ${problem}`, { code: 'invalid' });
   return run;
 }
 
@@ -430,8 +430,8 @@ export function decodeRunConfig(bytes: Uint8Array): RunConfig {
   } catch (error) {
     if (!(error instanceof RunConfigError) || error.code !== 'invalid') throw error;
     throw new RunConfigError(
-      `another version of murmur founded this run, and murmur ${thisRelease.version} does not understand its settings: ` +
-        `use the version that its founder has (${error.message})`,
+      `Another version of murmur created this run, and murmur ${thisRelease.version} cannot read its ` +
+        `settings (${error.message}). Use the same version as the founder.`,
       { ...error.facts, code: 'unknown-version' },
       { cause: error },
     );

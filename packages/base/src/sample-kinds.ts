@@ -65,7 +65,7 @@ export const sampleKinds: { readonly [Kind in SampleKind]: SampleWords<SettingsO
     choose: ({ context, tokenizer }) => ({ kind: 'text', tokenizer: tokenizer ?? 'bytes', context }),
   },
   arrays: {
-    files: 'folder of pictures or .npy files',
+    files: 'folder of images or .npy files',
     unit: 'samples',
     unitsPerSample: () => 1,
     choose: () => ({ kind: 'arrays' }),

@@ -19,8 +19,8 @@ export const storeFormat = 1;
 
 /** For whoever has something of a format that this program does not know: what it needs, what this is, what to do. */
 export const otherFormat = (what: string, needed: number, known: number): string =>
-  `${what} needs format ${needed} of murmur; this is murmur ${thisRelease.version}, which has format ${known}: ` +
-  (needed > known ? 'update murmur' : 'use the version that made it');
+  `${what} needs format ${needed}, but murmur ${thisRelease.version} has format ${known}. ` +
+  (needed > known ? 'Update murmur.' : 'Use the version that created it.');
 
 /** The format that runs are founded with. They need a later one once they have something that came with it. */
 export const protocolVersion = 1;

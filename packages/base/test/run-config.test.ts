@@ -177,14 +177,14 @@ test('parseRunConfig says which format a run needs and which one this murmur has
   for (const format of [runFormat + 1, 99])
     assert.throws(() => parseRunConfig({ protocol: format, somethingNew: true }), {
       code: 'unknown-version',
-      message: `this run needs format ${format} of murmur; this is murmur ${version}, which has format ${runFormat}: update murmur`,
+      message: `This run needs format ${format}, but murmur ${version} has format ${runFormat}. Update murmur.`,
     });
   assert.throws(() => parseRunConfig({ protocol: 0 }), { code: 'unknown-version', message: /format 0/ });
 });
 
 test('decodeRunConfig takes settings that it does not understand for those of another version, and says so', () => {
   const founded = new RegExp(
-    `another version of murmur founded this run, and murmur ${thisRelease.version} `,
+    `Another version of murmur created this run, and murmur ${thisRelease.version} `,
   );
   const { kMin: _, ...lessDelta } = input.delta;
   for (const [settings, key] of [

@@ -12,7 +12,7 @@ test("thisRelease has the version of the root's package.json", () => {
 test('otherFormat says what to do: update, or use what an earlier version left with that version', () => {
   assert.match(
     otherFormat('this run', 3, 2),
-    /^this run needs format 3 of murmur; .* has format 2: update murmur$/,
+    /^this run needs format 3, but murmur .* has format 2\. Update murmur\.$/,
   );
-  assert.match(otherFormat('this run', 1, 2), /needs format 1 .*: use the version that made it$/);
+  assert.match(otherFormat('this run', 1, 2), /needs format 1, .*\. Use the version that created it\.$/);
 });

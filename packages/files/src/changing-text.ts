@@ -23,7 +23,8 @@ export function changingText(path: string, bytesMax: number): ChangingText {
       const state = [mtimeMs, ctimeMs, size, ino].join(' ');
       if (state === last) return undefined;
       last = state;
-      if (size > bytesMax) throw new RangeError(`${path}: expected at most ${bytesMax} bytes, found ${size}`);
+      if (size > bytesMax)
+        throw new RangeError(`${path} is too large: ${size} bytes, and the limit is ${bytesMax}`);
       return decode(readFileSync(path));
     },
   };
