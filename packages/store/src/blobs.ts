@@ -166,7 +166,7 @@ async function putBlob(
   }
   const named = await nameInSlices(bytes);
   if (named.cid !== cid)
-    throw new StoreError(`expected bytes named ${cid}, got ${bytes.length} bytes named ${named.cid}`, {
+    throw new StoreError(`Cannot store blob ${cid}: its ${bytes.length} bytes hash to ${named.cid}.`, {
       code: 'bad-blob',
       expected: cid,
       got: named.cid,
@@ -217,7 +217,8 @@ async function adoptSnapshot(
   const found = statSync(path, { throwIfNoEntry: false })?.size;
   if (named.cid !== tensors || found !== size)
     throw new StoreError(
-      `snapshot ${path}: expected ${size} bytes named ${tensors}, got ${found ?? 'no'} bytes named ${named.cid}`,
+      `Snapshot ${path} does not match: expected ${size} bytes with the hash ${tensors}, got ` +
+        `${found ?? 'no'} bytes with the hash ${named.cid}.`,
       { code: 'bad-blob', path, expected: tensors, got: named.cid },
     );
   const target = index.place(tensors, 'snapshot');
@@ -243,5 +244,8 @@ async function adoptSnapshot(
 
 function requireWritable({ readOnly, directory }: BlobsInit): void {
   if (readOnly)
-    throw new StoreError(`${directory} is open for reading only`, { code: 'read-only', directory });
+    throw new StoreError(`Cannot write to ${directory}: it was opened read-only.`, {
+      code: 'read-only',
+      directory,
+    });
 }

@@ -67,7 +67,8 @@ export function openDatabase(path: string, readOnly: boolean): Database {
   try {
     if (readOnly && !statSync(path, { throwIfNoEntry: false }))
       throw new StoreError(
-        `${dirname(path)}: expected the folder of a peer, as murmur train, join and init make it, found no ledger there`,
+        `${dirname(path)} is not a data directory: it contains no ledger. ` +
+          '`murmur train`, `murmur join` and `murmur init` create one.',
         { code: 'missing', path },
       );
     const durable = connect('FULL');
@@ -85,13 +86,13 @@ function checkOrCreate(connection: DatabaseSync, path: string, readOnly: boolean
     Object.values(connection.prepare(`PRAGMA ${name}`).get() ?? {})[0];
   const isNew = pragma('schema_version') === 0;
   if (isNew && readOnly)
-    throw new StoreError(`${path}: expected a ledger to read, found an empty file`, {
+    throw new StoreError(`Cannot read the ledger ${path}: the file is empty.`, {
       code: 'missing',
       path,
     });
   if (isNew) connection.exec(`BEGIN IMMEDIATE; ${schema} ${sentSchema} COMMIT;`);
   if (pragma('application_id') !== applicationId)
-    throw new StoreError(`${path}: expected a ledger of murmur, found another program's SQLite file`, {
+    throw new StoreError(`${path} is not a murmur ledger: it is another program's SQLite file.`, {
       code: 'corrupt',
       path,
     });
@@ -101,7 +102,10 @@ function checkOrCreate(connection: DatabaseSync, path: string, readOnly: boolean
   if (statSync(path).size > checkedBytesMax) return;
   const verdict = pragma('quick_check(1)');
   if (verdict !== 'ok')
-    throw new StoreError(`${path}: the file is damaged: ${verdict}`, { code: 'corrupt', path, verdict });
+    throw new StoreError(
+      `${path} is damaged (${verdict}). Restore a backup, or join the run again with an empty data directory.`,
+      { code: 'corrupt', path, verdict },
+    );
 }
 
 /** What a folder of an earlier release lacks. Its format stays the same: that release still opens it. */

@@ -172,10 +172,10 @@ class FileDownload implements Download {
       this.#file ??= openSync(path, isThere ? 'r+' : 'wx+', 0o600);
       const written = writeSync(this.#file, bytes, 0, bytes.length, position * blobChunkBytes);
       if (written < bytes.length)
-        throw new StoreError(`${path}: expected room for ${bytes.length} bytes, found it for ${written}`, {
-          code: 'disk-full',
-          path,
-        });
+        throw new StoreError(
+          `Cannot write ${path}: the disk had room for only ${written} of ${bytes.length} bytes. Free some space.`,
+          { code: 'disk-full', path },
+        );
       if (!this.#manifest) this.#size = bytes.length;
       this.#held.add(position);
     });
@@ -187,10 +187,10 @@ class FileDownload implements Download {
     const chunks = this.#manifest ? parseManifest(this.#manifest, size).chunks : [digestOfCid(cid)];
     const missing = chunks.length - this.#held.size;
     if (missing > 0)
-      throw new StoreError(`${path}: expected all ${chunks.length} chunks, ${missing} are missing`, {
-        code: 'bad-blob',
-        path,
-      });
+      throw new StoreError(
+        `The download ${path} is incomplete: ${missing} of ${chunks.length} chunks are missing.`,
+        { code: 'bad-blob', path },
+      );
     this.close();
     await adopt({ path, height, tensors: cid, size, chunks });
     removeFile(path + manifestSuffix);

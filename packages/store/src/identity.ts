@@ -42,10 +42,10 @@ export const spareHeading = 'SPARE KEY';
 export function readIdentity(path: string): Identity {
   const text = readKeyText(path);
   if (text.startsWith(spareHeading))
-    throw new StoreError(
-      `${path}: expected the key of a peer, found a spare key, which runs none. Put it back into its drawer`,
-      { code: 'bad-key', path },
-    );
+    throw new StoreError(`${path} is a spare key, which cannot run a peer. Move it back to its safe place.`, {
+      code: 'bad-key',
+      path,
+    });
   return identityIn(text, path);
 }
 
@@ -65,17 +65,18 @@ export function identityIn(text: string, path: string): Identity {
 
 function readKeyText(path: string): string {
   const file = lstatSync(path, { throwIfNoEntry: false });
-  if (!file)
-    throw new StoreError(`${path}: expected the peer's key, found no file`, { code: 'missing', path });
+  if (!file) throw new StoreError(`The peer's key file ${path} is missing.`, { code: 'missing', path });
   if (!file.isFile() || file.size === 0 || file.size > keyFileBytesMax)
     throw new StoreError(
-      `${path}: expected a key file of at most ${keyFileBytesMax} bytes, found ${file.isFile() ? `${file.size} bytes` : 'no ordinary file'}`,
+      `${path} is not a key file: ` +
+        `${file.isFile() ? `it has ${file.size} bytes` : 'it is not a regular file'}. ` +
+        `A key file has 1 to ${keyFileBytesMax} bytes.`,
       { code: 'bad-key', path, size: file.size },
     );
   if (process.platform !== 'win32' && (file.mode & othersMayRead) !== 0) {
     const mode = (file.mode & 0o777).toString(8).padStart(4, '0');
     throw new StoreError(
-      `${path}: expected mode 0600, found ${mode}: others could read this key. Run: chmod 600 ${path}`,
+      `Other users can access the key ${path}: its mode is ${mode}, not 0600. Run: chmod 600 ${path}`,
       { code: 'key-permissions', path, mode },
     );
   }
@@ -95,7 +96,8 @@ function privateKeyIn(text: string, path: string): KeyObject {
   }
   if (key?.asymmetricKeyType !== 'ed25519')
     throw new StoreError(
-      `${path}: expected an Ed25519 private key in PEM (PKCS #8), found ${key?.asymmetricKeyType ?? 'something else'}`,
+      `${path} is not an Ed25519 private key in PEM (PKCS #8) ` +
+        `format${key ? `: its type is ${key.asymmetricKeyType}` : ''}.`,
       { code: 'bad-key', path },
     );
   return key;

@@ -127,7 +127,7 @@ export function createLedger(database: Database, directory: string): Ledger {
       const bound = runId();
       if (bound === run) return;
       if (bound !== undefined)
-        throw new StoreError(`${directory}: expected a folder of run ${run}, found run ${bound}`, {
+        throw new StoreError(`${directory} belongs to run ${bound}, not to run ${run}.`, {
           code: 'other-run',
           directory,
           expected: run,
@@ -262,13 +262,13 @@ function putEntry(database: Database, { height, bytes }: StoredEntry, last: numb
   }
   const there = database.row('SELECT bytes FROM entries WHERE height = ?', height)?.bytes;
   if (!there)
-    throw new StoreError(`expected the ledger entry of height ${next}, got that of height ${height}`, {
+    throw new StoreError(`Cannot append the ledger entry of height ${height}: the next height is ${next}.`, {
       code: 'gap',
       expected: next,
       height,
     });
   if (!equal(there as Uint8Array, bytes))
-    throw new StoreError(`another entry is already certified at height ${height}`, {
+    throw new StoreError(`Another ledger entry is already certified at height ${height}.`, {
       code: 'conflict',
       height,
     });

@@ -40,7 +40,8 @@ export function lockFolder(directory: string): Lock {
     database?.close();
     if (!isBusy) throw storeErrorOf(error, path);
     throw new StoreError(
-      `${directory} is in use by process ${pid ?? '(unknown)'}: one process at a time; stop that one first`,
+      `${directory} is in use by process ${pid ?? '(unknown)'}. Only one process can use a data directory. ` +
+        'Stop that process first.',
       { code: 'locked', directory, pid },
     );
   }

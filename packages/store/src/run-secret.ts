@@ -20,11 +20,8 @@ export function readRunSecret(directory: string): Uint8Array | undefined {
   const secret = new Uint8Array(Buffer.from(text, 'hex'));
   if (secret.length === secretLength && text.length === 2 * secretLength) return secret;
   throw new StoreError(
-    `${path}: expected the run's secret, ${2 * secretLength} hex digits, found something else`,
-    {
-      code: 'corrupt',
-      path,
-    },
+    `${path} is damaged: it must contain the run's secret as ${2 * secretLength} hex digits.`,
+    { code: 'corrupt', path },
   );
 }
 

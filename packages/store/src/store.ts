@@ -145,7 +145,7 @@ function storeOf(init: StoreInit, database: Database, release: () => void): Stor
 
 function refuseReadOnly({ directory, readOnly }: StoreInit): void {
   if (readOnly)
-    throw new StoreError(`${directory}: expected a folder to write to, it was opened read-only`, {
+    throw new StoreError(`Cannot write to ${directory}: it was opened read-only.`, {
       code: 'read-only',
       directory,
     });
@@ -165,12 +165,16 @@ function identityOf(directory: string, database: Database, readOnly: boolean): I
   const identity = readIdentity(path);
   if (owner === undefined && !readOnly) putFact(database, 'peer', identity.peer);
   if (owner !== undefined && owner !== identity.peer)
-    throw new StoreError(`${path}: expected the key of ${owner}, found that of ${identity.peer}`, {
-      code: 'other-peer',
-      directory,
-      expected: owner,
-      found: identity.peer,
-    });
+    throw new StoreError(
+      `${path} is the key of ${identity.peer}, but this data directory belongs to ${owner}. ` +
+        'Restore the original key file.',
+      {
+        code: 'other-peer',
+        directory,
+        expected: owner,
+        found: identity.peer,
+      },
+    );
   return identity;
 }
 
@@ -179,7 +183,10 @@ function openFolder(directory: string): void {
     makeFolder(directory, 0o700);
   } catch (error) {
     if (statSync(directory, { throwIfNoEntry: false })?.isFile())
-      throw new StoreError(`${directory}: expected a folder, found a file`, { code: 'io', path: directory });
+      throw new StoreError(`Cannot use ${directory} as a data directory: it is a file.`, {
+        code: 'io',
+        path: directory,
+      });
     throw storeErrorOf(error, directory);
   }
 }

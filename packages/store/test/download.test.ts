@@ -26,7 +26,7 @@ test('Store.openDownload keeps chunks over a restart, but for those that are dam
   assert.deepEqual([...download.begin(manifest)], []);
   for (const position of [3, 0, 4]) download.write(position, chunkOf(bytes, position));
   assert.equal(download.bytesHere, 2 * blobChunkBytes + 100);
-  await assert.rejects(download.finish(64), { code: 'bad-blob', message: /2 are missing/ });
+  await assert.rejects(download.finish(64), { code: 'bad-blob', message: /2 of 5 chunks are missing/ });
   download.close();
   first.close();
 

@@ -161,7 +161,7 @@ test('openStore refuses the folder of a later format, says which murmur it needs
   const before = contents();
   const refusal = storeError(
     'unknown-version',
-    `${directory} needs format ${storeFormat + 1} of murmur; this is murmur ${thisRelease.version}`,
+    `${directory} needs format ${storeFormat + 1}, but murmur ${thisRelease.version}`,
   );
   assert.throws(() => openStore({ directory }), refusal);
   assert.throws(() => openStore({ directory, readOnly: true }), refusal);
