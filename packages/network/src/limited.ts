@@ -8,7 +8,7 @@ export async function limited<T>(
   work: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
   const either = new AbortController();
-  const late = (): void => either.abort(new DOMException(`not done within ${ms} ms`, 'TimeoutError'));
+  const late = (): void => either.abort(new DOMException(`timed out after ${ms} ms`, 'TimeoutError'));
   const stop = (): void => either.abort(signal.reason);
   const timer = setTimeout(late, ms).unref();
   if (signal.aborted) stop();

@@ -296,7 +296,7 @@ class RunNetwork implements Network {
     await Promise.race([stopped, waitAtMost(stopMs, late.signal)]);
     late.abort();
     for (const connection of this.#node.getConnections())
-      connection.abort(new NetworkError('the node stops', { code: 'stopped' }));
+      connection.abort(new NetworkError('the node is stopping', { code: 'stopped' }));
     await stopped;
   }
 

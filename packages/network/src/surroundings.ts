@@ -131,7 +131,7 @@ export class SurroundingsWatch {
       mesh.reset();
     }
     const isNew = isElsewhere || Math.abs(sinceMs) > sleptMs;
-    if (isNew) log(() => (isElsewhere ? 'on another network' : `no look at the clock for ${sinceMs} ms`));
+    if (isNew) log(() => (isElsewhere ? 'network changed' : `clock jumped by ${sinceMs} ms (suspended?)`));
     if (isNew || this.#isSilent()) await this.#begin(isNew);
     if (await this.own.refresh()) this.reachability.hurry();
     await this.#serveDht();
@@ -188,9 +188,9 @@ export class SurroundingsWatch {
     this.#mappedMs = now;
     this.#mapping = await mapPort(port, this.#init.signal);
     const { address, reason } = this.#mapping;
-    if (address === undefined) log(() => `no port at the router: ${reason}`);
+    if (address === undefined) log(() => `no port forwarding: ${reason}`);
     if (address === undefined) return;
-    this.own.learn(multiaddr(address), `the router forwards it (${reason})`);
+    this.own.learn(multiaddr(address), `forwarded by the router (${reason})`);
     if (await this.own.refresh()) this.reachability.hurry();
   }
 }

@@ -75,14 +75,16 @@ test('a node tells whom it dialled, what it heard and fetched, and why it ignore
     until(`a line like ${pattern}`, () => lines.some((line) => pattern.test(line)));
   const name = `…${first.network.peer.slice(-8)}`;
   await told(/^murmuration:network:dial given \/ip4\/127\.0\.0\.1\/tcp\/\d+\/p2p\/\w+: connected$/);
-  await told(new RegExp(`^murmuration:network:peers ${name} is of this run$`));
-  await told(new RegExp(`^murmuration:network:meeting ${name} sees us at /ip4/127\\.0\\.0\\.1/tcp/`));
-  await told(/^murmuration:network:gossip published 3 bytes to 1 neighbours$/);
+  await told(new RegExp(`^murmuration:network:peers ${name} is in this run$`));
+  await told(
+    new RegExp(`^murmuration:network:meeting ${name} observed this peer at /ip4/127\\.0\\.0\\.1/tcp/`),
+  );
+  await told(/^murmuration:network:gossip published 3 bytes to 1 neighbors$/);
   await told(
     new RegExp(
-      `^murmuration:network:gossip 3 bytes by ${name} from ${name}: ignore, its judge failed: no judge today$`,
+      `^murmuration:network:gossip 3 bytes by ${name} from ${name}: ignore, validation failed: no judge today$`,
     ),
   );
   await told(new RegExp(`^murmuration:network:blobs …${cid.slice(-8)}: 1000 bytes from ${name} in \\d+ ms$`));
-  await told(new RegExp(`^murmuration:network:ledger ${name} gave 1 entries from 0, \\d+ bytes, \\d+ ms$`));
+  await told(new RegExp(`^murmuration:network:ledger ${name} sent 1 entries from 0, \\d+ bytes, \\d+ ms$`));
 });

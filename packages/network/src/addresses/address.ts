@@ -8,7 +8,7 @@ export function parseAddress(text: string): Multiaddr {
     return multiaddr(text);
   } catch (cause) {
     throw new NetworkError(
-      `expected a multiaddr such as /ip4/127.0.0.1/tcp/4001, got ${JSON.stringify(text.slice(0, 200))}`,
+      `Invalid address ${JSON.stringify(text.slice(0, 200))}. Use a multiaddr such as /ip4/127.0.0.1/tcp/4001`,
       { code: 'bad-address', address: text.slice(0, 200) },
       { cause },
     );

@@ -89,7 +89,7 @@ export class OwnAddresses {
 
   /** An address that others have tried in vain: nobody is sent there. */
   forget(address: Multiaddr): void {
-    log(() => `${bare(address)}: others do not reach it`);
+    log(() => `${bare(address)}: not reachable`);
     if (this.#unreached.size < ownAddressesMax) this.#unreached.add(bare(address));
   }
 
@@ -100,7 +100,7 @@ export class OwnAddresses {
 
   /** Nothing that was learned on another network holds on this one. */
   forgetAll(): void {
-    log(() => 'another network: what was learned is forgotten');
+    log(() => 'network changed: discarding discovered addresses');
     this.#learned.clear();
     this.#unreached.clear();
   }
@@ -111,7 +111,7 @@ export class OwnAddresses {
     const told = texts(addresses);
     if (told === this.#told || !this.#components) return false;
     this.#told = told;
-    log(() => `told to others: ${addresses.map(bare).join(' ') || 'none'}`);
+    log(() => `announced addresses: ${addresses.map(bare).join(' ') || 'none'}`);
     const { peerStore, peerId } = this.#components;
     await peerStore.patch(peerId, { multiaddrs: addresses.map((address) => multiaddr(bare(address))) });
     return true;

@@ -33,7 +33,7 @@ export function hostBehindRouter(): string | undefined {
 const mapped = (host: string, port: number, how: string): PortMapping =>
   isPrivateIp(host) === false
     ? { address: `/ip4/${host}/tcp/${port}`, reason: how }
-    : { reason: `the router is behind another one: it has the address ${host}` };
+    : { reason: `the router is behind another NAT: its external address is ${host}` };
 
 async function byPmp(port: number, signal: AbortSignal): Promise<PortMapping> {
   const { gateway } = await gateway4async();
@@ -81,7 +81,7 @@ async function byUpnp(port: number, signal: AbortSignal): Promise<PortMapping> {
     );
   } catch (error) {
     if (router === undefined) throw error;
-    return { reason: 'the router does not let programs open ports (UPnP)', router };
+    return { reason: 'the router does not allow port forwarding by UPnP', router };
   } finally {
     await client.destroy().catch(() => undefined);
   }
@@ -101,5 +101,5 @@ export async function mapPort(port: number, signal: AbortSignal): Promise<PortMa
     } catch {
       // The other way is tried; most routers know one of them.
     }
-  return { reason: 'the router forwards no ports by itself (NAT-PMP, UPnP)' };
+  return { reason: 'the router offers no automatic port forwarding (NAT-PMP, UPnP)' };
 }

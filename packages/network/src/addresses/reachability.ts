@@ -101,7 +101,7 @@ export class ReachabilityWatch {
       news.some(({ address }) => old.by === by && bare(old.address) === bare(address));
     this.#attempts = [...news, ...this.#attempts.filter((old) => !isNews(old))].slice(0, triedMax);
     for (const { address, outcome } of tried)
-      if (outcome === 'connected') this.#own.learn(address, `${shortName(by)} has reached it`);
+      if (outcome === 'connected') this.#own.learn(address, `reached by ${shortName(by)}`);
       else if (!this.#wasDialled && this.#failures(address) >= 2) this.#own.forget(address);
     this.#dueMs = now + (this.#isReached() ? reachAgainMs : reachRetryMs);
     return true;

@@ -31,7 +31,7 @@ export async function closeIfDead(connection: Connection, signal: AbortSignal): 
     });
     return true;
   } catch {
-    if (!signal.aborted) connection.abort(new Error('the other end does not answer'));
+    if (!signal.aborted) connection.abort(new Error('the remote peer does not respond'));
     return false;
   }
 }

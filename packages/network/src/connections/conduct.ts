@@ -49,13 +49,13 @@ export class Conduct {
       known && now - known.lastMs < refusalMs ? known : { offences: 0, lastMs: now, refusedUntilMs: 0 };
     record.offences++;
     record.lastMs = now;
-    log(() => `${shortName(peer)} sent a broken message, its ${record.offences}. within a minute`);
+    log(() => `${shortName(peer)} sent a malformed message (${record.offences} within a minute)`);
     this.#records.delete(peer);
     this.#records.set(peer, record);
     evictOldest(this.#records);
     if (record.offences < offencesMax || record.refusedUntilMs > now) return;
     record.refusedUntilMs = now + refusalMs;
-    log(() => `${shortName(peer)} is refused for a minute`);
+    log(() => `${shortName(peer)} is blocked for a minute`);
     this.#onRefuse(peer);
   }
 

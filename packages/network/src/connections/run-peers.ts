@@ -123,7 +123,7 @@ export class RunPeers {
     for (const peer of subscribed)
       if (!this.#connected.has(peer) && this.#isConnected(peer)) {
         this.#connected.add(peer);
-        log(() => `${shortName(peer)} is of this run`);
+        log(() => `${shortName(peer)} is in this run`);
         void this.#remember(peer);
         this.#init.onConnect(peer);
         const release = this.#releases.get(peer);
@@ -139,7 +139,7 @@ export class RunPeers {
 
   #remove(peer: PeerId): void {
     if (!this.#connected.delete(peer)) return;
-    log(() => `${shortName(peer)} has gone`);
+    log(() => `${shortName(peer)} disconnected`);
     this.#init.onDisconnect(peer);
   }
 

@@ -91,7 +91,7 @@ export class CopyGuard {
       await closeIfDead(first.connection, this.#signal);
       return false;
     }
-    log(() => `two copies of ${shortName(peer)} run: disconnecting the later one`);
+    log(() => `two copies of ${shortName(peer)} are running: disconnecting the later one`);
     await this.#show(second, first, ofFirst).catch(() => undefined);
     await second.connection.close().catch(() => undefined);
     return true;

@@ -97,7 +97,7 @@ export async function fetchBlob(init: FetchInit, components: FetchComponents): P
   const bytesFrom = new Map<PeerId, number>();
   const done = new AbortController();
   const begin = (source: PeerId): void => {
-    log(() => `${shortName(cid)}: asking ${shortName(source)}`);
+    log(() => `${shortName(cid)}: requesting from ${shortName(source)}`);
     const begunMs = performance.now();
     const stop = new AbortController();
     const signal = AbortSignal.any([init.signal, done.signal, stop.signal]);
@@ -115,7 +115,7 @@ export async function fetchBlob(init: FetchInit, components: FetchComponents): P
         const code = error instanceof NetworkError ? error.code : 'unavailable';
         const reason = stop.signal.aborted ? 'much slower than the others' : reasonOf(error);
         failures.push({ source, code, reason });
-        if (!pieces.settled) log(() => `${shortName(cid)}: ${shortName(source)} left: ${reason}`);
+        if (!pieces.settled) log(() => `${shortName(cid)}: dropped source ${shortName(source)}: ${reason}`);
       })
       .finally(() => {
         active.delete(source);
@@ -194,7 +194,8 @@ async function pullFrom(
   const receive = async (answers: AsyncIterable<Uint8ArrayList>): Promise<void> => {
     for await (const answer of answers) {
       const [piece] = outstanding;
-      if (!piece) throw new NetworkError('an answer came without a request', { code: 'bad-message', source });
+      if (!piece)
+        throw new NetworkError('received a response without a request', { code: 'bad-message', source });
       const chunk = decodeAnswer(plainBytes(answer));
       if (chunk) {
         pieces.put(piece, chunk);
@@ -204,7 +205,7 @@ async function pullFrom(
       if (pieces.settled || (outstanding.length === 0 && !pieces.mayServe(source))) return;
     }
     if (outstanding.length > 0)
-      throw new NetworkError(`the stream ended with ${outstanding.length} answers missing`, {
+      throw new NetworkError(`the stream ended with ${outstanding.length} responses missing`, {
         code: 'unavailable',
         source,
       });
@@ -225,7 +226,7 @@ async function pullFrom(
       receive,
     );
     if (!pieces.settled)
-      throw new NetworkError(`${source} has not all of ${init.cid}`, { code: 'unavailable', source });
+      throw new NetworkError(`${source} does not have all of ${init.cid}`, { code: 'unavailable', source });
   } catch (error) {
     throw judged(error, source, answerMax, duplex.failure(), conduct);
   } finally {
@@ -271,7 +272,7 @@ function judged(
   if (lied) conduct.offend(source);
   if (error instanceof NetworkError) return error;
   return new NetworkError(
-    `${source} sent a broken answer: ${reasonOf(error)}`,
+    `${source} sent a malformed response: ${reasonOf(error)}`,
     { code: lied ? 'bad-message' : 'unavailable', source },
     { cause: error },
   );
@@ -289,7 +290,7 @@ function unavailable(init: FetchInit, failures: readonly Failure[]): NetworkErro
       },
     );
   const tried = failures.map(({ source, reason }) => `${source.slice(-8)}: ${reason}`).join('; ');
-  return new NetworkError(`no source delivered ${init.cid} (${tried || 'no peer to ask'})`, {
+  return new NetworkError(`cannot download ${init.cid} from any peer (${tried || 'no peer to ask'})`, {
     code: 'unavailable',
     cid: init.cid,
     failures,

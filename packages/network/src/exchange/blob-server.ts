@@ -46,7 +46,7 @@ export function createBlobProtocol(
       const chunk = await read(wanted);
       log(
         () =>
-          `${shortName(peer)} asks for ${shortName(wanted)}: ${chunk ? `${chunk.length} bytes` : 'not here'}`,
+          `${shortName(peer)} requests ${shortName(wanted)}: ${chunk ? `${chunk.length} bytes` : 'not found'}`,
       );
       const waitMs = conduct.spend(peer, chunk ? chunk.length : lookupBytes);
       await waitAtMost(waitMs, signal);

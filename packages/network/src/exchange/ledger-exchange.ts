@@ -95,9 +95,7 @@ export function decodeEntries(answer: Uint8Array, from: number, countMax: number
     if (height !== from + index || !(bytes instanceof Uint8Array))
       throw new NetworkError(
         `ledger answer: expected height ${from + index} and bytes, got ${String(height)}`,
-        {
-          code: 'bad-message',
-        },
+        { code: 'bad-message' },
       );
     return { height, bytes };
   });
@@ -105,8 +103,8 @@ export function decodeEntries(answer: Uint8Array, from: number, countMax: number
 
 const wishOf = (wish: { readonly state: number } | Range): string =>
   'state' in wish
-    ? `asks for the state after ${wish.state}`
-    : `asks for ${wish.count} entries from ${wish.from}`;
+    ? `requests the state after ${wish.state}`
+    : `requests ${wish.count} entries from ${wish.from}`;
 
 /** The answering side of `/murmuration/ledger/1`; `wait` slows down a peer that has used up its budget. */
 export function createLedgerProtocol(
@@ -180,13 +178,13 @@ export async function fetchEntries(
     components,
   ).catch((error: unknown) => {
     if (performance.now() - askedMs > answerSeconds * second) size?.halve();
-    log(() => `${shortName(init.peer)} gave no entries from ${init.from}: ${reasonOf(error)}`);
+    log(() => `${shortName(init.peer)} sent no entries from ${init.from}: ${reasonOf(error)}`);
     throw error;
   });
   const tookMs = performance.now() - askedMs;
   log(
     () =>
-      `${shortName(init.peer)} gave ${entries.length} entries from ${init.from}, ${bytes} bytes, ${Math.round(tookMs)} ms`,
+      `${shortName(init.peer)} sent ${entries.length} entries from ${init.from}, ${bytes} bytes, ${Math.round(tookMs)} ms`,
   );
   size?.note(bytes, tookMs / second);
   // One entry alone may be longer than what we asked for.

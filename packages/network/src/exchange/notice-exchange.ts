@@ -48,7 +48,7 @@ export const createNoticeProtocol = (
     const told = noticesIn(message);
     const answer = encodeCbor({ notices: notices.list() });
     if (!notices.take(peer as PeerId, told))
-      throw new NetworkError('notices: expected those of this run', { code: 'bad-message', peer });
+      throw new NetworkError('received notices of another run', { code: 'bad-message', peer });
     await spend(peer, answer.length);
     return answer;
   },
@@ -65,10 +65,10 @@ export function exchangeNotices(
     { protocol: noticeProtocol, request, answerMax: noticeBytesMax, peer, signal },
     (answer) => {
       const message = decodeObject(answer, 'notice answer');
-      log(() => `${shortName(peer)} gave ${answer.length} bytes of notices`);
+      log(() => `${shortName(peer)} sent ${answer.length} bytes of notices`);
       if (message.refused === 'other-run') return;
       if (!notices.take(peer, noticesIn(message)))
-        throw new NetworkError('notices: expected those of this run', { code: 'bad-message', peer });
+        throw new NetworkError('received notices of another run', { code: 'bad-message', peer });
     },
     components,
   );

@@ -153,7 +153,7 @@ export class Pieces {
     if (!this.#missing.has(piece.cid)) return;
     const lengthHolds = piece.length === undefined || bytes.length === piece.length;
     if (!lengthHolds || !matchesCid(bytes, piece.cid, sha256))
-      throw new NetworkError(`${bytes.length} bytes came that are not ${piece.cid}`, {
+      throw new NetworkError(`received ${bytes.length} bytes that do not hash to ${piece.cid}`, {
         code: 'bad-message',
         cid: piece.cid,
         length: bytes.length,
@@ -213,7 +213,7 @@ export class Pieces {
     } catch (cause) {
       if (cause instanceof BlobError)
         this.#fatal = new NetworkError(
-          `${cid} names no blob: ${cause.message}`,
+          `${cid} is not a valid blob: ${cause.message}`,
           { code: 'unavailable', cid },
           { cause },
         );

@@ -90,7 +90,7 @@ export class RunGossip {
       );
     if (this.#gossip.getSubscribers(this.#topic).length > 0) this.#onSend?.({ protocol: 'gossip', bytes });
     const { recipients } = await this.#gossip.publish(this.#topic, bytes);
-    log(() => `published ${bytes.length} bytes to ${recipients.length} neighbours`);
+    log(() => `published ${bytes.length} bytes to ${recipients.length} neighbors`);
   }
 
   async #judge(sender: Libp2pPeerId, message: Message): Promise<TopicValidatorResult> {
@@ -102,12 +102,12 @@ export class RunGossip {
     };
     if (length > gossipBytesMax) return decide('reject', `, expected at most ${gossipBytesMax} bytes`);
     if (message.type !== 'signed') return decide('reject', ', expected a signature');
-    if (!(await this.#enter(sender.toString()))) return decide('ignore', ', too many wait to be judged');
+    if (!(await this.#enter(sender.toString()))) return decide('ignore', ', the validation queue is full');
     try {
       const verdict = await this.#onMessage(message.from.toString() as PeerId, plainBytes(message.data));
       return decide(verdict, '');
     } catch (error) {
-      return decide('ignore', `, its judge failed: ${reasonOf(error)}`);
+      return decide('ignore', `, validation failed: ${reasonOf(error)}`);
     } finally {
       this.#leave();
     }

@@ -78,8 +78,8 @@ export class MeshWatch {
     log(() => {
       const { wanted, min, max, isListening } = this.#size;
       const { neighbours, dependent, isCongested } = neighbourhood;
-      const of = `${neighbours} neighbours of ${connected.length} peers, ${dependent} depend on us`;
-      const line = isCongested ? ', the line is full' : '';
+      const of = `${neighbours} neighbors of ${connected.length} peers, ${dependent} depend on this peer`;
+      const line = isCongested ? ', the connection is congested' : '';
       return `${of}${line}; ${isListening ? `wanted ${wanted}, from ${min} to ${max}` : 'not listening'}`;
     });
     gossip.resize(this.#size);

@@ -54,10 +54,10 @@ export function createMeetingProtocol({
     backlogBytesMax: 2 * meetingBytesMax,
     async respond(peer, bytes) {
       const { run, near, reach } = decodeMeetingRequest(bytes);
-      log(() => `${shortName(peer)} asks${run === runId ? '' : ' for another run'}`);
+      log(() => `${shortName(peer)} requests addresses${run === runId ? '' : ' for another run'}`);
       if (run !== runId) return encodeOtherRun();
       const [connection] = node.getConnections(peerIdFromString(peer));
-      if (!connection) throw new NetworkError(`${peer} has gone`, { code: 'unavailable', peer });
+      if (!connection) throw new NetworkError(`${peer} disconnected`, { code: 'unavailable', peer });
       const observed = connection.remoteAddr;
       const isNear = !isPublic(observed);
       if (isNear) noteNear(peer, near);

@@ -37,7 +37,7 @@ export interface MeetingsComponents extends AskComponents {
 
 const inWords = ({ observed, peers, reached }: MeetingAnswer): string => {
   const tried = reached.map(({ address, outcome }) => `, ${address}: ${outcome}`);
-  return `sees us at ${observed} and names ${peers.length} addresses${tried.join('')}`;
+  return `observed this peer at ${observed} and sent ${peers.length} addresses${tried.join('')}`;
 };
 
 export class Meetings {
@@ -118,7 +118,7 @@ export class Meetings {
       log(() => `${shortName(peer)} ${answer ? inWords(answer) : 'follows another run'}`);
       return answer;
     } catch (error) {
-      log(() => `${shortName(peer)} gave no answer: ${reasonOf(error)}`);
+      log(() => `${shortName(peer)} did not respond: ${reasonOf(error)}`);
       throw error;
     }
   }

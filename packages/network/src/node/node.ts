@@ -164,12 +164,16 @@ function listenError(listen: readonly string[], cause: unknown): NetworkError {
   const address = listen.find((candidate) => reason.includes(`${candidate}:`)) ?? listen.join(', ');
   if (reason.includes('EADDRINUSE'))
     return new NetworkError(
-      `cannot listen on ${address}: another program uses this port; choose another port, or 0 for any free one`,
+      `Cannot listen on ${address}: another program is using this port.`,
       { code: 'port-in-use', address },
       { cause },
     );
   const why = reason.includes('EADDRNOTAVAIL')
     ? 'this machine does not have that address'
     : (/ Error: (.*)/.exec(reason)?.[1] ?? reason);
-  return new NetworkError(`cannot listen on ${address}: ${why}`, { code: 'bad-address', address }, { cause });
+  return new NetworkError(
+    `Cannot listen on ${address}: ${why}.`,
+    { code: 'bad-address', address },
+    { cause },
+  );
 }

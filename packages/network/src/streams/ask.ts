@@ -68,7 +68,7 @@ export async function ask<Answer>(
       (answer) => decode(answer, { maxDataLength: answerMax, maxLengthLength: framingBytesMax }),
       async (answers: AsyncIterable<Uint8ArrayList>) => {
         for await (const answer of answers) return read(plainBytes(answer));
-        throw new NetworkError('the stream ended without an answer', {
+        throw new NetworkError('the stream ended without a response', {
           code: 'unavailable',
           peer,
         });
@@ -80,7 +80,7 @@ export async function ask<Answer>(
     if (isOffence(error)) conduct.offend(peer);
     if (error instanceof NetworkError) throw error;
     throw new NetworkError(
-      `${peer} sent a broken answer: ${reasonOf(error)}`,
+      `${peer} sent a malformed response: ${reasonOf(error)}`,
       { code: isOffence(error) ? 'bad-message' : 'unavailable', peer },
       { cause: error },
     );

@@ -133,7 +133,7 @@ class Flow {
       this.#buffer.consume(length);
       const { bufferMax } = this.#options;
       const failure = new NetworkError(
-        `expected at most ${bufferMax} bytes ahead of what was asked for, got ${length}`,
+        `received ${length} unrequested bytes, and the buffer limit is ${bufferMax}`,
         { code: 'too-long', length, lengthMax: bufferMax },
       );
       this.#failure ??= failure;
@@ -155,7 +155,7 @@ class Flow {
   readonly #onClose = (event: StreamCloseEvent): void => {
     if (event.error)
       this.#failure ??= new NetworkError(
-        `the stream broke: ${event.error.message}`,
+        `the stream failed: ${event.error.message}`,
         { code: 'unavailable', reason: event.error.name },
         { cause: event.error },
       );

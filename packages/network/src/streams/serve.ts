@@ -59,7 +59,7 @@ export function createHandler(
     const peer = connection.remotePeer.toString();
     const own = streamsOf.get(peer) ?? 0;
     if (conduct.isRefused(peer) || own >= limits.servedStreamsPerPeer || streams >= limits.servedStreamsMax) {
-      stream.abort(new NetworkError(`too many streams of ${peer}`, { code: 'unavailable', peer }));
+      stream.abort(new NetworkError(`too many streams from ${peer}`, { code: 'unavailable', peer }));
       return;
     }
     streamsOf.set(peer, own + 1);
