@@ -144,7 +144,7 @@ async function withSplit<Result extends Corpus<unknown> | undefined>(
     if (!('other' in result)) return { ...result, missing };
     split = result.other;
   }
-  throw diskError(new Error('the texts change all the time'), 'read', init.directory);
+  throw diskError(new Error('the data files keep changing'), 'read', init.directory);
 }
 
 /**

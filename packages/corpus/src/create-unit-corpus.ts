@@ -82,8 +82,8 @@ function openUnits(
   const [{ units }, measured] = chosen;
   if (units.marks.length === 0 || (share > 0 && units.marks.length + measured.units.marks.length < 2))
     throw new DataError(
-      `expected several units of text to train on and to hold out, got ${units.marks.length} and ` +
-        `${measured.units.marks.length}; of 10 about one is held out: give more of them`,
+      `too few privacy units: ${units.marks.length} for training and ${measured.units.marks.length} for ` +
+        'validation. About 1 in 10 goes to the validation split. Add more units.',
       { code: 'too-little-text', units: units.marks.length },
     );
   const hasConversations = files.some(({ conversations }) => conversations > 0);

@@ -23,8 +23,9 @@ export function checkRoom(directory: string, kept: number, { path, written, left
   const needed = left + Math.min(roomLeftBytes, kept + left) - free;
   if (needed <= 0) return;
   throw new CorpusError(
-    `${directory}: the tokens of ${path} take about ${inGiB(written + left)}, and the disk lacks ` +
-      `${inGiB(needed)} for them; make room, or give less text. What was read before is kept`,
+    `Not enough disk space in ${directory}: the tokens of ${path} need about ${inGiB(written + left)}, ` +
+      `and the disk is ${inGiB(needed)} short. Free some space, or use less text. ` +
+      'Files that are already tokenized are kept.',
     { code: 'disk-full', path: directory, free, needed },
   );
 }

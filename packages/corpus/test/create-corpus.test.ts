@@ -256,7 +256,7 @@ test('createCorpus ends at once where a file does not fit on the disk, whatever 
   const init = { directory, seed, tokenizer: byteTokenizer };
   await assert.rejects(createCorpus(init, read(1e15, 0)), {
     code: 'disk-full',
-    message: /tokens: the tokens of huge take about \d+\.\d GiB, and the disk lacks \d+\.\d GiB/,
+    message: /tokens: the tokens of huge need about \d+\.\d GiB, and the disk is \d+\.\d GiB short/,
   });
   (await createCorpus(init, read(200_000, 1e15))).close();
   assert.deepEqual((await corpusOf(t, directory, [a])).report, []);

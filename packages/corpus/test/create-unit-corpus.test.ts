@@ -188,7 +188,7 @@ test('createUnitCorpus puts together what belongs to one, whatever files it is i
 test('createUnitCorpus refuses a single unit, and trains on few of which none is held out', async (t) => {
   await assert.rejects(unitsOf(t, temporaryFolder(t), [{ path: 'one', texts: ['one'] }]), {
     code: 'too-little-text',
-    message: /to hold out, got 1 and 0/,
+    message: /1 for training and 0 for validation/,
   });
   for (const changes of [{}, { heldOut: 0 }]) {
     const { units, heldOut } = await unitsOf(

@@ -98,7 +98,7 @@ export function* evaluationWindows(
   const { context, batch, bytesMax = Number.POSITIVE_INFINITY, ignored } = options;
   checkShape({ context, batch });
   if (stream.length < 2 || stream.bytes < 1)
-    throw new DataError(`expected text to evaluate on, got ${stream.bytes} bytes`, {
+    throw new DataError(`too little text to evaluate on (${stream.bytes} bytes).`, {
       code: 'too-little-text',
       bytes: stream.bytes,
     });

@@ -49,5 +49,5 @@ export function parseNpyNames(bytes: Uint8Array): NpyNames {
   if (number) return { rows, dataAt, bytes: length, read: number };
   if (kind === 'U') return { rows, dataAt, bytes: 4 * length, read: lettersOf(length) };
   if (kind === 'S') return { rows, dataAt, bytes: length, read: bytesOf(length) };
-  throw badArray('numbers or texts, as .astype(str) makes them', JSON.stringify(description));
+  throw badArray('numbers or strings (convert with .astype(str))', JSON.stringify(description));
 }

@@ -34,10 +34,10 @@ export interface RowSampler {
 export function splitRows(rows: number, seed: string): RowSplit {
   checkShape({ rows });
   if (rows < 2)
-    throw new DataError(`expected at least 2 rows, one to train on and one to hold out, got ${rows}`, {
-      code: 'too-little-data',
-      rows,
-    });
+    throw new DataError(
+      `too few rows (${rows}). At least 2 are needed, one for training and one for validation.`,
+      { code: 'too-little-data', rows },
+    );
   const heldOut = Math.max(1, Math.floor(rows * heldOutShare));
   const permute = createPermutation(rows, `${seed}/held-out`);
   return { training: rows - heldOut, heldOut, rowOf: permute };

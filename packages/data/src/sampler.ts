@@ -149,7 +149,7 @@ export function createSampler(source: TokenStream | TokenRecord, options: Sample
   const textWindows = spare < 1 ? Number(text.length > 1) : Math.floor((text.length - spare) / context);
   const windows = textWindows + starts.length;
   if (windows === 0)
-    throw new DataError(`expected a sample of at most ${context} tokens to train on, got none`, {
+    throw new DataError(`no training sample fits the context of ${context} tokens.`, {
       code: 'too-little-text',
       tokens: stream.length,
       context,
@@ -183,7 +183,7 @@ export function createSampler(source: TokenStream | TokenRecord, options: Sample
       const length = learnedLength(sample);
       if (length > 0) return sample.subarray(0, length);
     }
-    throw new DataError('expected text with something to learn, found only what is read', {
+    throw new DataError('nothing to train on: every token is masked from the loss.', {
       code: 'too-little-text',
       tokens: stream.length,
     });

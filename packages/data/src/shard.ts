@@ -50,12 +50,12 @@ type Side = 'training' | 'held-out' | 'dropped';
 function checkSize(documents: readonly Document[]): void {
   const size = documents.reduce((sum, { bytes }) => sum + bytes.length, 0);
   if (size === 0)
-    throw new DataError(`expected text, got ${documents.length} documents without a byte`, {
+    throw new DataError(`no text: all ${documents.length} documents are empty.`, {
       code: 'no-text',
       documents: documents.length,
     });
   if (size > textBytesMax)
-    throw new DataError(`expected at most ${textBytesMax} bytes of text, got ${size}`, {
+    throw new DataError(`too much text: ${size} bytes, and the limit is ${textBytesMax}.`, {
       code: 'bad-input',
       size,
     });
@@ -152,7 +152,7 @@ export function createShard(documents: readonly Document[], options: ShardOption
   const heldOut = segments.filter((_, index) => sides[index] === 'held-out');
   if (share > 0 && heldOut.length === 0)
     throw new DataError(
-      `expected held-out text that training lacks; all ${segments.length} segments repeat each other's lines: add texts that differ`,
+      `cannot make a validation split: all ${segments.length} segments are near-duplicates. Add different documents.`,
       { code: 'too-little-text', segments: segments.length },
     );
   return {

@@ -30,7 +30,8 @@ export function thresholdOf(share: number, { segments, lowest, highest }: DrawnS
   if (share === 0) return 0;
   if (segments === 0 || lowest === highest)
     throw new DataError(
-      `expected at least 2 different segments of text to hold one out, got ${segments} of one kind; give more text (4 KiB or more)`,
+      `cannot make a validation split: it needs at least 2 different segments of text (found ${segments}, ` +
+        'all alike). Add more text (4 KiB or more).',
       { code: 'too-little-text', segments },
     );
   return Math.min(Math.max(share, lowest + Number.EPSILON), highest);

@@ -77,5 +77,6 @@ export function unitValueOf(value: unknown): string | undefined {
 /** Completes "record 3 has". */
 export const noUnitInWords = ({ problem }: NoUnit, field: string): string =>
   problem === 'empty'
-    ? `nothing in the field "${field}"`
-    : `a rounded or ambiguous number in the field "${field}" (like 9.43E+09 or 1.000, so export it as text with all digits)`;
+    ? `no value in the field "${field}"`
+    : `a rounded or ambiguous number in the field "${field}" (such as 9.43E+09 or 1.000, so export it as ` +
+      'text with all digits)';

@@ -36,7 +36,7 @@ test('parseNpyNames reads numbers and texts of any width', () => {
 
 test('parseNpyNames refuses objects, and more than one value for a row', () => {
   const nothing = new Uint8Array();
-  assert.throws(() => parseNpyNames(fileOf('|O', '2,', nothing)), /as \.astype\(str\) makes them/);
+  assert.throws(() => parseNpyNames(fileOf('|O', '2,', nothing)), /convert with \.astype\(str\)/);
   assert.throws(() => parseNpyNames(fileOf('<i4', '2, 3', nothing)), /one value for each row, got \[2,3\]/);
   assert.throws(() => parseNpyNames(nothing), { code: 'bad-array' });
 });

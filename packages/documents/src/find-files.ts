@@ -21,10 +21,10 @@ export interface FoundFiles {
 
 /** Names that are no one's text, and why. */
 const passedOver: readonly (readonly [name: RegExp, reason: string])[] = [
-  [/^~\$|^\.~lock\./, 'lock file of an editor'],
+  [/^~\$|^\.~lock\./, 'editor lock file'],
   [/^\./, 'hidden'],
   [/~$|\.(bak|backup|old|orig|swp|tmp)$/i, 'backup or temporary file'],
-  [/^(thumbs\.db|desktop\.ini|__MACOSX)$/i, 'made by the system'],
+  [/^(thumbs\.db|desktop\.ini|__MACOSX)$/i, 'system file'],
 ];
 
 const join = (folder: Buffer, name: Buffer): Buffer =>
@@ -32,8 +32,8 @@ const join = (folder: Buffer, name: Buffer): Buffer =>
 
 const reasonOf = (error: unknown): string => {
   const { code, message } = error as NodeJS.ErrnoException;
-  if (code === 'EACCES' || code === 'EPERM') return 'not readable: this user has no permission';
-  return code === 'ENOENT' ? 'a link to nothing' : `not readable: ${message}`;
+  if (code === 'EACCES' || code === 'EPERM') return 'not readable: permission denied';
+  return code === 'ENOENT' ? 'broken symbolic link' : `not readable: ${message}`;
 };
 
 /** A file or folder is one, whatever names lead to it. */
@@ -58,7 +58,7 @@ class Search {
       const known = this.#known.get(identityOf(stats));
       // Some file systems number nothing: all their files have 0.
       if (known !== undefined && stats.ino !== 0n) {
-        if (known !== name) this.leave(path, `the same as ${known}`);
+        if (known !== name) this.leave(path, `same file as ${known}`);
         return;
       }
       this.#known.set(identityOf(stats), name);
@@ -74,14 +74,14 @@ class Search {
   #takeFile(path: FilePath | SlackFolder, size: bigint | number): void {
     this.bytes += Number(size);
     if (this.files.push(path) > filesMax)
-      throw new DocumentsError(`expected at most ${filesMax} files, got more; give fewer folders`, {
+      throw new DocumentsError(`Too many files: the limit is ${filesMax}. Pass fewer folders.`, {
         code: 'too-much-text',
       });
   }
 
   #takeFolder(folder: Buffer, depth: number, isInExport: boolean): void {
     if (depth > folderDepthMax) {
-      this.leave(folder, `more than ${folderDepthMax} folders within each other`);
+      this.leave(folder, `folders nested more than ${folderDepthMax} deep`);
       return;
     }
     const slack = slackFolderAt(folder.toString(), depth === 0);
@@ -129,12 +129,12 @@ export function findFiles(paths: readonly string[]): FoundFiles {
   const search = new Search();
   const named = paths.map((path) => ({ path, found: namedBy(path) }));
   if (paths.length > 0 && named.every(({ found }) => found.length === 0))
-    throw new DocumentsError(
-      `data ${paths.join(', ')}: expected a text file or a folder of text files, found nothing there; check the path`,
-      { code: 'no-documents', paths },
-    );
+    throw new DocumentsError(`Cannot read ${paths.join(', ')}: no such file or folder. Check the path.`, {
+      code: 'no-documents',
+      paths,
+    });
   for (const { path, found } of named) {
-    if (found.length === 0) search.leave(Buffer.from(path), 'nothing is there');
+    if (found.length === 0) search.leave(Buffer.from(path), 'no such file or folder');
     for (const each of found) search.take(Buffer.from(each));
   }
   search.followLinks();

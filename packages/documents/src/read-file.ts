@@ -91,8 +91,8 @@ async function takeTexts(
     speakers ??= texts.speakers;
     if (unitField !== undefined && !texts.units)
       throw new WithoutUnit(
-        `it is ${mark.format}, which has no field "${unitField}": give only tables and records, ` +
-          'or count each document for itself',
+        `${mark.format} files have no field "${unitField}". ` +
+          'Pass only tables and records, or use the document as the privacy unit.',
       );
     if (bytes > 0 && !goesOn) {
       digest.update('\n');
@@ -103,12 +103,12 @@ async function takeTexts(
     bytes += texts.bytes.length;
     documents += (texts.ends?.length ?? 1) - (goesOn ? 1 : 0);
     goesOn = texts.isContinued === true;
-    if (bytes > bytesMax) throw new LeftOut(`has more than ${packedRatioMax} times as much text as its size`);
+    if (bytes > bytesMax) throw new LeftOut(`expands to more than ${packedRatioMax} times its size`);
     await handOn(cutter.cut(texts), taker);
     options.signal?.throwIfAborted();
   }
   await handOn(cutter.end(), taker);
-  if (bytes === 0) throw new LeftOut('no text in it');
+  if (bytes === 0) throw new LeftOut('contains no text');
   const skipped = options.rows.end();
   const { dropped } = options.rows;
   return {

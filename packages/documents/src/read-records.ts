@@ -21,7 +21,7 @@ function parsed(place: string, json: string): PlacedRecord {
   try {
     return { place, value: JSON.parse(json) };
   } catch (error) {
-    return { place, problem: `no valid JSON: ${inOneLine((error as Error).message)}` };
+    return { place, problem: `invalid JSON: ${inOneLine((error as Error).message)}` };
   }
 }
 
@@ -93,7 +93,7 @@ export async function readRecords(named: string): Promise<FileRecords> {
     return await recordsOf(await unpack(source, file.size));
   } catch (cause) {
     const code = cause instanceof TooLong ? 'too-much-text' : 'no-records';
-    throw new DocumentsError(`data ${path}: ${reasonOf(cause)}`, { code, path }, { cause });
+    throw new DocumentsError(`Cannot read ${path}: ${reasonOf(cause)}`, { code, path }, { cause });
   } finally {
     await file?.close();
   }

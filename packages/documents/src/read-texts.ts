@@ -69,7 +69,7 @@ class Reading {
       const { signal } = this.#options;
       if (error instanceof TakerFailed && !signal?.aborted) throw error.cause;
       if (error instanceof WithoutUnit)
-        throw new DocumentsError(`data ${name}: ${error.message}`, { code: 'no-unit', path: name });
+        throw new DocumentsError(`Cannot use ${name}: ${error.message}`, { code: 'no-unit', path: name });
       this.#taker.drop();
       signal?.throwIfAborted();
       this.report.leave(name, reasonOf(error));
@@ -86,7 +86,7 @@ class Reading {
       if (double === undefined) this.report.add(read, this.#taker.keep(read));
       else {
         this.#taker.drop(read);
-        this.report.leave(name, `the same text as ${double}`);
+        this.report.leave(name, `same text as ${double}`);
       }
     } catch (cause) {
       throw new TakerFailed('', { cause });

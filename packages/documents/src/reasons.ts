@@ -8,7 +8,7 @@ const kindOf = (reason: string): string => reason.replace(/(; there are)?: .*/s,
 
 /** How often each reason occurs, the most frequent first: `3 × hidden`, `1 × an archive: unpack it`. */
 export function countReasons(left: readonly LeftFile[]): string[] {
-  const reasons = left.map(({ reason }) => reason.replace(/^(the same (text )?as) .*/s, '$1 another'));
+  const reasons = left.map(({ reason }) => reason.replace(/^(same (?:file|text) as) .*/s, '$1 another'));
   return [...Map.groupBy(reasons, kindOf)]
     .sort(([, one], [, other]) => other.length - one.length)
     .map(([kind, all]) => `${all.length} × ${new Set(all).size === 1 ? all[0] : kind}`);
@@ -18,10 +18,12 @@ export function countReasons(left: readonly LeftFile[]): string[] {
 export function noText(paths: readonly string[], left: readonly LeftFile[]): DocumentsError {
   const [first, ...more] = left;
   const found =
-    more.length > 0 ? `none in ${left.length} files: ${countReasons(left).join('; ')}` : first?.reason;
+    more.length > 0
+      ? `all ${left.length} files were skipped: ${countReasons(left).join('; ')}`
+      : first?.reason;
   const names = formats.map(({ name }) => name).join(', ');
   return new DocumentsError(
-    `data ${paths.join(', ')}: expected text, found ${found ?? 'no files'}. These kinds of files are read: ${names}`,
+    `No text found in ${paths.join(', ')} (${found ?? 'no files'}). Supported formats: ${names}.`,
     { code: 'no-documents', paths },
   );
 }

@@ -10,17 +10,17 @@ interface UnreadKind {
 const postScript = '%!PS';
 
 const kinds: readonly UnreadKind[] = [
-  { reason: 'a picture', magics: ['\xff\xd8\xff', '\x89PNG', 'GIF8', 'II*\0', 'MM\0*'] },
-  { reason: 'a picture', magics: ['WEBP'], at: 8 },
-  { reason: 'a picture', magics: ['ftyphei', 'ftypavif', 'ftypmif1'], at: 4 },
-  { reason: 'sound', magics: ['ID3', '\xff\xfb', '\xff\xfa', '\xff\xf3', '\xff\xf2', 'OggS', 'fLaC'] },
-  { reason: 'sound', magics: ['WAVE'], at: 8 },
-  { reason: 'sound', magics: ['ftypM4A'], at: 4 },
-  { reason: 'a film', magics: ['ftyp'], at: 4 },
-  { reason: 'a film', magics: ['\x1aE\xdf\xa3'] },
-  { reason: 'a document of an old Office: save it as .docx', magics: ['\xd0\xcf\x11\xe0'] },
+  { reason: 'an image', magics: ['\xff\xd8\xff', '\x89PNG', 'GIF8', 'II*\0', 'MM\0*'] },
+  { reason: 'an image', magics: ['WEBP'], at: 8 },
+  { reason: 'an image', magics: ['ftyphei', 'ftypavif', 'ftypmif1'], at: 4 },
+  { reason: 'audio', magics: ['ID3', '\xff\xfb', '\xff\xfa', '\xff\xf3', '\xff\xf2', 'OggS', 'fLaC'] },
+  { reason: 'audio', magics: ['WAVE'], at: 8 },
+  { reason: 'audio', magics: ['ftypM4A'], at: 4 },
+  { reason: 'a video', magics: ['ftyp'], at: 4 },
+  { reason: 'a video', magics: ['\x1aE\xdf\xa3'] },
+  { reason: 'a legacy Office document: save it as .docx', magics: ['\xd0\xcf\x11\xe0'] },
   {
-    reason: 'a spreadsheet: save the one with the texts as CSV',
+    reason: 'a spreadsheet: save the sheet with the text as CSV',
     magics: ['xl/workbook', 'opendocument.spreadsheet'],
     at: 'anywhere',
   },
@@ -30,13 +30,13 @@ const kinds: readonly UnreadKind[] = [
     at: 'anywhere',
   },
   {
-    reason: 'an archive: unpack it',
+    reason: 'an archive: extract it',
     magics: ['PK\x03\x04', 'PK\x05\x06', 'Rar!', '7z\xbc\xaf', '\xfd7zXZ', 'BZh'],
   },
-  { reason: 'an archive: unpack it', magics: ['ustar'], at: 257 },
+  { reason: 'an archive: extract it', magics: ['ustar'], at: 257 },
   { reason: 'PostScript: save it as PDF', magics: [postScript] },
-  { reason: 'a database: export its texts as CSV', magics: ['SQLite format 3\0'] },
-  { reason: 'a program', magics: ['\x7fELF', 'MZ', '\xca\xfe\xba\xbe', '\xcf\xfa\xed\xfe', '\0asm'] },
+  { reason: 'a database: export its text as CSV', magics: ['SQLite format 3\0'] },
+  { reason: 'an executable', magics: ['\x7fELF', 'MZ', '\xca\xfe\xba\xbe', '\xcf\xfa\xed\xfe', '\0asm'] },
 ];
 
 function kindOf(head: Buffer): UnreadKind | undefined {
@@ -53,5 +53,4 @@ export const isPostScript = (head: Buffer): boolean => head.toString('latin1', 0
 export const isUnread = (head: Buffer): boolean => kindOf(head) !== undefined;
 
 /** Why nothing reads a file that begins like this. */
-export const reasonUnread = (head: Buffer): string =>
-  kindOf(head)?.reason ?? 'a binary file of a kind that is not read';
+export const reasonUnread = (head: Buffer): string => kindOf(head)?.reason ?? 'an unsupported binary file';

@@ -46,11 +46,11 @@ test('readTexts leaves out what is no text of its own, and says why', async (t) 
     '.git': 'hidden',
     'a.txt~': 'backup or temporary file',
     'b.bak': 'backup or temporary file',
-    'copy of a.txt': 'the same text as a.txt',
+    'copy of a.txt': 'same text as a.txt',
     'empty.txt': 'empty',
-    'image.png': 'a picture',
-    unknown: 'a binary file of a kind that is not read',
-    '~$a.docx': 'lock file of an editor',
+    'image.png': 'an image',
+    unknown: 'an unsupported binary file',
+    '~$a.docx': 'editor lock file',
   });
   assert.deepEqual(await textsOf(join(folder, 'a.txt~')), [mill.german.trimEnd()], 'what is named is read');
 });
@@ -66,10 +66,10 @@ test('readTexts follows links once, after the files that are there', async (t) =
   symlinkSync(join(folder, 'm.txt'), join(folder, 'b.txt'));
   assert.deepEqual(await textsOf(folder), ['here', 'far']);
   assert.deepEqual(await leftIn(folder), {
-    'b.txt': 'the same as m.txt',
-    circle: `the same as ${folder}`,
-    dead: 'a link to nothing',
-    'z.txt': 'the same as m.txt',
+    'b.txt': 'same file as m.txt',
+    circle: `same file as ${folder}`,
+    dead: 'broken symbolic link',
+    'z.txt': 'same file as m.txt',
   });
 });
 
@@ -91,7 +91,7 @@ test('readTexts goes on without files that it may not read', { skip: isRoot }, a
   writeFileSync(join(folder, 'a.txt'), 'mine');
   writeFileSync(join(folder, 'b.txt'), 'yours');
   chmodSync(join(folder, 'b.txt'), 0);
-  assert.deepEqual(await leftIn(folder), { 'b.txt': 'not readable: this user has no permission' });
+  assert.deepEqual(await leftIn(folder), { 'b.txt': 'not readable: permission denied' });
 });
 
 test('readTexts does not read the whole of a large file to find that it is none', async (t) => {
@@ -108,13 +108,16 @@ test('readTexts goes on without a path that is gone', async (t) => {
   writeFileSync(join(folder, 'a.txt'), 'here');
   const gone = join(folder, 'unplugged');
   const { texts, report } = await readAll(gone, folder);
-  assert.deepEqual([texts, report.left], [['here'], [{ path: gone, reason: 'nothing is there' }]]);
+  assert.deepEqual([texts, report.left], [['here'], [{ path: gone, reason: 'no such file or folder' }]]);
 });
 
 test('readTexts refuses paths where nothing is', async (t) => {
   const folder = temporaryFolder(t);
   const refusal = (message: RegExp) => ({ name: 'DocumentsError', code: 'no-documents', message });
   const taker = new MemoryTaker();
-  await assert.rejects(readTexts([join(folder, 'missing')], taker), refusal(/missing: expected a text file/));
-  await assert.rejects(readTexts([join(folder, '*.txt')], taker), refusal(/found nothing there/));
+  await assert.rejects(
+    readTexts([join(folder, 'missing')], taker),
+    refusal(/missing: no such file or folder/),
+  );
+  await assert.rejects(readTexts([join(folder, '*.txt')], taker), refusal(/no such file or folder/));
 });

@@ -26,7 +26,7 @@ test('readTexts hands over the texts of one file after another, and counts them'
   assert.equal(report.tokens, bytes + 7);
   assert.deepEqual(
     report.left.map(({ reason }) => reason),
-    [`the same text as ${join(folder, 'a.txt')}`, 'empty'],
+    [`same text as ${join(folder, 'a.txt')}`, 'empty'],
   );
   const { doneBytes, totalBytes, doneFiles } = progress.at(-1) as ReadingProgress;
   assert.deepEqual([doneBytes, doneFiles], [totalBytes, 4]);
@@ -101,7 +101,7 @@ test('readTexts goes on where files change, shrink and vanish under its hands', 
   const report = await readTexts([folder], taker);
   assert.deepEqual(taker.texts, ['first\n', `1${long}`]);
   assert.deepEqual(report.left, [
-    { path: shrunk, reason: 'became shorter while it was read' },
+    { path: shrunk, reason: 'truncated while it was read' },
     { path: gone, reason: 'vanished before it was read' },
   ]);
 });

@@ -87,7 +87,7 @@ function namedRows(
       : {
           place,
           fields,
-          problem: `${width + 1} cells, not ${names.length}: text with a delimiter needs quotation marks`,
+          problem: `${width + 1} cells, not ${names.length}: quote text that contains the delimiter`,
         };
   });
 }

@@ -46,7 +46,7 @@ export function createPattern(written: string): Pattern {
   const bad = (problem: string, cause?: unknown): EvaluationError =>
     new EvaluationError(`pattern ${written.slice(0, 60)}: ${problem}`, { code: 'bad-pattern' }, { cause });
   if (written.length > patternLettersMax)
-    throw bad(`expected at most ${patternLettersMax} letters, got ${written.length}: make two of it`);
+    throw bad(`too long (${written.length} characters, at most ${patternLettersMax}): split it in two`);
   const [, expression, flags = ''] = /^\/(.+)\/([a-z]*)$/su.exec(written) ?? [];
   if (expression === undefined) {
     if (written.trim() === '') throw bad('expected words, or a regular expression between slashes');
@@ -64,6 +64,6 @@ export function createPattern(written: string): Pattern {
   } catch (cause) {
     if (!(cause instanceof RE2JSException)) throw cause;
     const reason = cause.message.replace('error parsing regexp: ', '');
-    throw bad(`${reason}. Expressions are those of RE2, without (?=…), (?<=…) and \\1`, cause);
+    throw bad(`${reason}. Patterns use RE2 syntax, which has no (?=…), (?<=…) or \\1`, cause);
   }
 }

@@ -120,13 +120,15 @@ function goldOf(fields: Fields, choices: Choices): number {
   if (answer === undefined || answer === '' || more.length > 0)
     throw new NoQuestion(
       more.length > 0
-        ? 'expected one right answer, found several'
-        : 'expected the right answer, found none: the test part of many data sets keeps it secret, take the validation part',
+        ? 'more than one correct answer'
+        : 'no correct answer (many datasets withhold the answers of the test split; use the validation split)',
     );
   const gold = placeOf(answer, choices);
   const isAlsoText = typeof only === 'string' && /^\d+$/.test(answer) && !labels.includes(answer);
   if (isAlsoText && texts.includes(answer) && texts.indexOf(answer) !== gold)
-    throw new NoQuestion(`the answer ${answer} is a number and the text of another choice: write its letter`);
+    throw new NoQuestion(
+      `the answer ${answer} is both an index and the text of another choice: use its letter`,
+    );
   if (gold >= 0 && gold < texts.length) return gold;
   const expected = labels.length > 0 ? labels.join(', ') : `0 to ${texts.length - 1}, or a letter`;
   throw new NoQuestion(`expected an answer among ${expected}, got ${answer.slice(0, 40)}`);
@@ -135,9 +137,9 @@ function goldOf(fields: Fields, choices: Choices): number {
 /** Throws `NoQuestion`. */
 export function questionOf(fields: Fields): Question {
   const query = queryOf(fields);
-  if (query === undefined) throw new NoQuestion('expected a question, in a field question, query or ctx');
+  if (query === undefined) throw new NoQuestion('no question in a field "question", "query" or "ctx"');
   const choices = choicesOf(fields);
-  if (!choices || choices.texts.length < 2) throw new NoQuestion('expected two choices or more');
+  if (!choices || choices.texts.length < 2) throw new NoQuestion('fewer than two choices');
   const empty = choices.texts.indexOf('');
   if (empty >= 0) throw new NoQuestion(`choice ${empty + 1} has no text`);
   const isEnding = fields.query === undefined && fields.ctx !== undefined;

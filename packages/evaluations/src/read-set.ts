@@ -46,7 +46,7 @@ const isAbout = ({ fields }: FileItem): boolean =>
   typeof fields.about === 'string' && !readers.some(({ matches }) => matches(fields));
 
 const badRecord = (path: string, place: string, problem?: string): EvaluationError =>
-  new EvaluationError(`${path}, ${place}: ${problem}. Correct it or take it out`, { code: 'bad-set', path });
+  new EvaluationError(`${path}, ${place}: ${problem}. Fix or remove the record.`, { code: 'bad-set', path });
 
 /** Throws `EvaluationError` with the place, what is wrong there, and what to do. */
 function setOfItems(path: string, { records, guess }: FileRecords): EvaluationSet | undefined {
@@ -58,7 +58,7 @@ function setOfItems(path: string, { records, guess }: FileRecords): EvaluationSe
   if (!reader && broken) throw badRecord(path, broken.place, broken.problem);
   if (!reader) return undefined;
   if (guess !== undefined)
-    throw new EvaluationError(`${path}: its letters may be ${guess}, or others: save it as UTF-8`, {
+    throw new EvaluationError(`${path} is not valid UTF-8 (it may be ${guess}). Save it as UTF-8.`, {
       code: 'bad-set',
       path,
     });
@@ -66,7 +66,7 @@ function setOfItems(path: string, { records, guess }: FileRecords): EvaluationSe
   const items = all.filter((item) => item !== about);
   const placeOf = (index: number): string => `${path}, ${items[index]?.place}`;
   const bad = (index: number, problem: string): EvaluationError =>
-    new EvaluationError(`${placeOf(index)}: ${problem}. Correct it or take it out`, {
+    new EvaluationError(`${placeOf(index)}: ${problem}. Fix or remove the record.`, {
       code: 'bad-set',
       path,
     });
@@ -101,7 +101,7 @@ class Texts implements TextTaker {
     this.#bytes += bytes.length;
     if (this.#bytes > textBytesMax)
       throw new EvaluationError(
-        `${this.#path}: expected at most ${textBytesMax / MiB} MiB of text: name a part of it`,
+        `${this.#path} contains more than ${textBytesMax / MiB} MiB of text. Use a subset.`,
         { code: 'bad-set', path: this.#path },
       );
     this.#pieces.push(Uint8Array.from(bytes));

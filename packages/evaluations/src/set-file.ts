@@ -29,7 +29,7 @@ export function checkedSet(
     if (!result.success) throw bad(`${placeOf(index)}: ${describeIssues(result.error, item)}`);
     return result.data;
   });
-  if (checked.length === 0) throw bad('expected something to measure, found nothing');
+  if (checked.length === 0) throw bad('the evaluation set is empty');
   const set = { kind, ...(about !== undefined && { about }), items: checked } as EvaluationSet;
   if (set.kind === 'prompts')
     for (const [index, { must, mustNot }] of set.items.entries())
@@ -47,7 +47,7 @@ function parsed(line: string, place: string): unknown {
   try {
     return JSON.parse(line);
   } catch (cause) {
-    throw bad(`${place} is no valid JSON`, cause);
+    throw bad(`${place} is invalid JSON`, cause);
   }
 }
 

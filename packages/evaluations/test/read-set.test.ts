@@ -131,23 +131,20 @@ test('readSet says where a record is wrong, why, and what to do', async (test) =
   const wrong: readonly (readonly [unknown, RegExp])[] = [
     [
       { ...good, gold: 2 },
-      /a\.jsonl, line 2: expected an answer among 0 to 1, or a letter, got 2\. Correct it/,
+      /a\.jsonl, line 2: expected an answer among 0 to 1, or a letter, got 2\. Fix or remove/,
     ],
-    [
-      { ...good, gold: undefined },
-      /line 2: expected the right answer, found none: .* take the validation part/,
-    ],
+    [{ ...good, gold: undefined }, /line 2: no correct answer .* use the validation split/],
     [{ ...good, choices: ['a', ''] }, /line 2: choice 2 has no text/],
     [
       { query: 'Two and two are', choices: ['4', '3', '5', '6', '7'], answer: '4' },
-      /line 2: the answer 4 is a number and/,
+      /line 2: the answer 4 is both an index and/,
     ],
   ];
   for (const [record, message] of wrong)
     await assert.rejects(readSet(write('a.jsonl', lines(good, record))), { code: 'bad-set', message });
   await assert.rejects(readSet(write('a.jsonl', `${lines(good)}{"query": "It`)), {
     code: 'bad-set',
-    message: /a\.jsonl, line 2: no valid JSON/,
+    message: /a\.jsonl, line 2: invalid JSON/,
   });
 });
 

@@ -58,12 +58,12 @@ export function createNumbering(
     });
   const numbersOf = (ordered: readonly string[], where: string): ((label: string) => ClassNumber) => {
     const numbers = new Map(ordered.map((name, number) => [name, number]));
-    return (label) => numbers.get(label) ?? `expected a class of ${where}, got ${label}`;
+    return (label) => numbers.get(label) ?? `class ${label} is not in ${where}`;
   };
   if (names) {
     if (count !== undefined && names.length !== count)
       throw unknown(
-        `expected ${count} names in ${classNamesFile}, one for each class of the model, got ${names.length}`,
+        `${classNamesFile} lists ${names.length} classes, but the model has ${count}. List one name for each class.`,
       );
     return numbersOf(names, classNamesFile);
   }
@@ -72,19 +72,21 @@ export function createNumbering(
       const number = Number(label);
       return count === undefined || number < count
         ? number
-        : `expected a class from 0 to ${count - 1}, got ${label}; ` +
-            `where classes begin at 1, write them into ${classNamesFile}, one a line`;
+        : `class ${label} is outside the range 0 to ${count - 1}; if classes start at 1, list them in ` +
+            `${classNamesFile}, one per line`;
     };
   if (isPrivate && found.some((label) => wholeNumber.test(label)))
     throw unknown(
-      `cannot number the classes for differential privacy: some are numbers and some are names (${some(found)}). ` +
-        `Write a file ${classNamesFile} into the folder, with each class on a line of its own, class 0 first`,
+      'cannot number the classes for differential privacy: some are numbers and some are names ' +
+        `(${some(found)}). ` +
+        `Add a file ${classNamesFile} to the folder, with one class per line, class 0 first.`,
     );
   if (found.length === count) return numbersOf(found, folder);
   throw unknown(
-    `the model has ${count ?? 'an unknown number of'} classes, these pictures ${found.length}: ${some(found)}. ` +
-      `So that all peers number them alike, write a file ${classNamesFile} into the folder, the same for all peers: ` +
-      `the name of each class on a line of its own, class 0 first, such as\n${found.slice(0, 3).join('\n')}`,
+    `the model has ${count ?? 'an unknown number of'} classes, but the images have ${found.length}: ` +
+      `${some(found)}. All peers must number the classes alike. Add the same file ${classNamesFile} to the ` +
+      'folder on every peer, with one class name per line, class 0 first, such ' +
+      `as\n${found.slice(0, 3).join('\n')}`,
   );
 }
 

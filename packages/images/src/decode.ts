@@ -25,8 +25,9 @@ async function loadSharp(): Promise<CreateSharp> {
     return sharp;
   } catch (error) {
     throw new ImagesError(
-      'cannot decode pictures: the package sharp does not load on this machine; `npm install sharp` beside murmur may ' +
-        'help. Arrays (.npy) need no decoder, nor do IDX files in the size that the model wants',
+      'Cannot decode images: the sharp package does not load on this machine. ' +
+        'Try `npm install sharp` where murmur is installed. ' +
+        "Arrays (.npy) and IDX files of the model's input size need no decoder.",
       { code: 'no-decoder' },
       { cause: error },
     );
@@ -83,5 +84,5 @@ export async function decodePicture(picture: string | GreyPicture, frame: Frame)
 export async function checkPicture(path: string): Promise<void> {
   loading ??= loadSharp();
   const { format, compression } = await open(await loading, path).metadata();
-  if (format === 'heif' && compression === 'hevc') throw new Error('HEIC is not read: save it as JPEG');
+  if (format === 'heif' && compression === 'hevc') throw new Error('HEIC is not supported: save it as JPEG');
 }

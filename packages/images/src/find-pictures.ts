@@ -36,7 +36,7 @@ export function findPictures(root: string): readonly string[] {
       const kind = kindOf(entry, join(root, path));
       if (kind === 'folder' && depth < folderDepthMax) search(path, depth + 1);
       if (kind === 'file' && pictureName.test(entry.name) && found.push(path) > picturesMax)
-        throw new ImagesError(`${root}: expected at most ${picturesMax} pictures, got more`, {
+        throw new ImagesError(`${root}: too many images. The limit is ${picturesMax}.`, {
           code: 'too-many-pictures',
           root,
         });

@@ -21,10 +21,10 @@ function chosenOf<Found extends { readonly path: string }>(found: readonly Found
   const training = found.filter(({ path }) => /(^|[^a-z])train/i.test(path));
   if (training.length === 1) return training[0];
   const paths = found.map(({ path }) => path);
-  throw new ImagesError(`expected one of ${paths.join(', ')}: name the file itself as data`, {
-    code: 'no-labels',
-    paths,
-  });
+  throw new ImagesError(
+    `${paths.join(', ')}: only one of these files can be used. Pass that file instead of its folder.`,
+    { code: 'no-labels', paths },
+  );
 }
 
 /** Tables beside or above the pictures. What is wrong with one counts only where no other says the classes. */
@@ -65,8 +65,8 @@ function collectionIn(folder: string, unitField: string | undefined): Collection
   throw (
     problem ??
     new ImagesError(
-      `${folder}: found ${paths.length} pictures without classes; expected a folder for each class, or a CSV file ` +
-        'with the columns file and label',
+      `${folder}: the ${paths.length} images have no labels. ` +
+        'Use one folder per class, or add a CSV file with the columns "file" and "label".',
       { code: 'no-labels', folder },
     )
   );
@@ -82,8 +82,8 @@ function collectionAt(path: string, unitField: string | undefined): Collection |
 
 const problemOf = (name: string, error: unknown): string =>
   existsSync(name)
-    ? `${name}: expected a picture that can be read, got: ${(error as Error).message.replace(`${name}: `, '')}`
-    : `${name}: expected a picture, found none`;
+    ? `${name}: unreadable image: ${(error as Error).message.replace(`${name}: `, '')}`
+    : `${name}: no such image`;
 
 /** Reads the first bytes of some files, spread over all, and says which are no pictures. */
 async function checkFiles({ labels, pictureAt }: Collection): Promise<readonly PictureProblem[]> {
@@ -109,14 +109,10 @@ async function checkFiles({ labels, pictureAt }: Collection): Promise<readonly P
 /** Whose each picture is. Throws `ImagesError` `no-units` where no table says it. */
 function unitsIn({ table }: Collection, path: string, { field, isOptional }: UnitColumn): Pictures['units'] {
   if (table?.units || isOptional) return table?.units;
-  const found = table ? `one with ${table.fields.join(', ') || 'no names above its columns'}` : 'none';
+  const found = table ? `the table has ${table.fields.join(', ') || 'no header'}` : 'there is no table';
   throw new ImagesError(
-    `${path}: expected a table of the pictures with the column "${field}", found ${found}`,
-    {
-      code: 'no-units',
-      path,
-      field,
-    },
+    `${path}: privacy units need a table of the images with the column "${field}", but ${found}.`,
+    { code: 'no-units', path, field },
   );
 }
 

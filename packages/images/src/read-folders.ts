@@ -23,5 +23,5 @@ export function readFolders(root: string, paths: readonly string[]): Collection 
   );
   if (labels.every((label) => label === '')) return undefined;
   const nameOf = (index: number): string => join(root, paths[index] as string);
-  return { labels, pictureAt: nameOf, nameOf, withoutLabel: 'expected it in the folder of a class' };
+  return { labels, pictureAt: nameOf, nameOf, withoutLabel: 'not in a class folder' };
 }

@@ -22,7 +22,7 @@ function bytesOf(path: string): Buffer {
   try {
     return isPacked ? gunzipSync(bytes, { maxOutputLength: idxBytesMax }) : bytes;
   } catch (error) {
-    throw bad(path, `cannot be unpacked: ${(error as Error).message}`, error);
+    throw bad(path, `cannot decompress: ${(error as Error).message}`, error);
   }
 }
 
@@ -30,12 +30,12 @@ function bytesOf(path: string): Buffer {
 function readIdx(path: string, dimensions: number): Idx {
   const bytes = bytesOf(path);
   if (bytes.length < 4 + 4 * dimensions || bytes.readUInt32BE() !== 0x0800 + dimensions)
-    throw bad(path, `expected an IDX file of bytes in ${dimensions} dimensions`);
+    throw bad(path, `not an IDX file of bytes with ${dimensions} dimensions`);
   const sizes = Array.from({ length: dimensions }, (_, axis) => bytes.readUInt32BE(4 + 4 * axis));
   const values = bytes.subarray(4 + 4 * dimensions);
   const expected = sizes.reduce((product, size) => product * size, 1);
   if (values.length !== expected)
-    throw bad(path, `expected ${expected} bytes for [${sizes}], got ${values.length}`);
+    throw bad(path, `the shape [${sizes}] needs ${expected} bytes, but the file has ${values.length}`);
   return { sizes, values };
 }
 
@@ -50,7 +50,7 @@ function labelsBeside(pictures: string): string {
   const plain = wanted.replace(/\.gz$/i, '');
   const found = [wanted, plain, `${plain}.gz`].find((path) => existsSync(path));
   if (found === undefined)
-    throw bad(wanted, `expected the classes of ${basename(pictures)}, found no such file`);
+    throw bad(wanted, `no such file. It must contain the labels of ${basename(pictures)}`);
   return found;
 }
 
@@ -60,13 +60,12 @@ export function readIdxPair(path: string): Collection {
   const [count = 0, height = 0, width = 0] = sizes;
   const beside = labelsBeside(path);
   const classes = readIdx(beside, 1).values;
-  if (classes.length !== count)
-    throw bad(beside, `expected classes for ${count} pictures, got ${classes.length}`);
+  if (classes.length !== count) throw bad(beside, `${classes.length} labels for ${count} images`);
   const length = height * width;
   return {
     labels: Array.from(classes, String),
     pictureAt: (index) => ({ data: values.subarray(index * length, (index + 1) * length), width, height }),
-    nameOf: (index) => `${path}, picture ${index}`,
+    nameOf: (index) => `${path}, image ${index}`,
     withoutLabel: '',
   };
 }

@@ -134,7 +134,9 @@ export function readTable(
   const label = labelColumnOf(header, listed, [files, unit]);
   if (label === undefined)
     throw new ImagesError(
-      `${table}: expected one column beside the files, or one named label; got ${header.join(', ') || `${listed[0]?.length} columns without names`}`,
+      `${table}: cannot find the label column among ` +
+        `${header.join(', ') || `${listed[0]?.length} unnamed columns`}. ` +
+        'Name it "label", or keep only one column besides the file names.',
       { code: 'no-labels', table },
     );
   const found = listed.map((row) => {
@@ -146,7 +148,7 @@ export function readTable(
     labels: listed.map((row) => row[label] ?? ''),
     pictureAt: nameOf,
     nameOf,
-    withoutLabel: `expected a label in ${basename(table)}`,
+    withoutLabel: `no label in ${basename(table)}`,
     table: { fields: header, units: unit < 0 ? undefined : listed.map((row) => row[unit] ?? '') },
   };
 }

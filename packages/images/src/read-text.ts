@@ -13,7 +13,7 @@ function encodingOf(bytes: Uint8Array): string {
 export function readText(path: string, bytesMax: number): string {
   const { size } = statSync(path);
   if (size > bytesMax)
-    throw new ImagesError(`${path}: expected at most ${bytesMax} bytes, got ${size}`, {
+    throw new ImagesError(`${path}: the file is too large (${size} bytes). The limit is ${bytesMax} bytes.`, {
       code: 'no-labels',
       path,
     });

@@ -59,24 +59,27 @@ test('openPictures takes whole numbers for what they are, and names in the order
   const beyond = await open(folder, 10);
   assert.match(
     (await beyond.check())[0]?.problem ?? '',
-    /10.a\.png: expected a class from 0 to 9, got 10; where/,
+    /10.a\.png: class 10 is outside the range 0 to 9; if/,
   );
   writeFileSync(join(folder, 'classes.txt'), '\ufeff1\r\n2\r\n10\r\n\r\n');
   assert.deepEqual(await classesIn(await open(folder, 3)), { 10: 2, 20: 1 });
-  await assert.rejects(open(folder, 4), { code: 'unknown-classes', message: /expected 4 names .*got 3/ });
+  await assert.rejects(open(folder, 4), {
+    code: 'unknown-classes',
+    message: /lists 3 classes, but the model has 4/,
+  });
 });
 
 test('openPictures makes no numbers up where a peer may lack a class', async (t) => {
   const folder = await writeFiles(temporaryFolder(t), { 'dog/1.png': 10, 'cat/1.png': 20 });
   const message =
-    /the model has 3 classes, these pictures 2: cat, dog\..* classes\.txt .* such as\ncat\ndog$/;
+    /the model has 3 classes, but the images have 2: cat, dog\..* classes\.txt .* such as\ncat\ndog$/;
   await assert.rejects(open(folder, 3), { code: 'unknown-classes', message });
   await assert.rejects(open(folder), { code: 'unknown-classes', message: /an unknown number of classes/ });
   await writeFiles(folder, { 'classes.txt': 'dog\nfox\ncat' });
   assert.deepEqual(await classesIn(await open(folder, 3)), { 10: 0, 20: 2 });
   await writeFiles(folder, { 'cow/1.png': 30 });
   const [problem] = await (await open(folder, 3)).check();
-  assert.match(problem?.problem ?? '', /cow.1\.png: expected a class of classes\.txt, got cow/);
+  assert.match(problem?.problem ?? '', /cow.1\.png: class cow is not in classes\.txt/);
 });
 
 const listed = { 'images/1.png': 10, 'images/2.png': 20, 'images/sub/1.png': 30 };
@@ -112,8 +115,8 @@ test('openPictures takes numbers from a table, and says which rows have no label
   const pictures = await open(folder, 10);
   assert.equal(pictures.classOf(0), 3);
   assert.deepEqual(await pictures.check(), [
-    { index: 1, problem: `${join(folder, '2.png')}: expected a label in a.csv` },
-    { index: 2, problem: `${join(folder, '7')}: expected a picture, found none` },
+    { index: 1, problem: `${join(folder, '2.png')}: no label in a.csv` },
+    { index: 2, problem: `${join(folder, '7')}: no such image` },
   ]);
 });
 
@@ -121,17 +124,20 @@ test('openPictures says which table or column it cannot choose', async (t) => {
   const folder = await writeFiles(temporaryFolder(t), { '1.png': 10, '2.png': 20 });
   await assert.rejects(open(folder, 2), {
     code: 'no-labels',
-    message: /2 pictures without classes; expected a fo/,
+    message: /2 images have no labels\. Use one folder per class/,
   });
   await writeFiles(folder, { 'a.csv': 'file,width,height\n1.png,4,4\n2.png,4,4\n' });
   await assert.rejects(open(folder, 2), {
     code: 'no-labels',
-    message: /a\.csv: .* label; got file, width, height/,
+    message: /a\.csv: .* label column among file, width, height/,
   });
   await writeFiles(folder, { 'b.csv': '1.png,cat\n2.png,dog\n' });
   assert.equal((await open(folder, 2)).count, 2);
   await writeFiles(folder, { 'c.csv': '1.png,dog\n2.png,cat\n' });
-  await assert.rejects(open(folder, 2), { code: 'no-labels', message: /expected one of .*b\.csv, .*c\.csv/ });
+  await assert.rejects(open(folder, 2), {
+    code: 'no-labels',
+    message: /b\.csv, .*c\.csv: only one of these files/,
+  });
   assert.deepEqual(await classesIn(await open(join(folder, 'c.csv'), 2)), { 10: 1, 20: 0 });
   await writeFiles(folder, { 'train.csv': '1.png,dog\n' });
   assert.equal((await open(folder, 1)).count, 1);
@@ -172,13 +178,13 @@ test('openPictures reads pairs of IDX files, plain and packed, the ones to train
     writeFileSync(join(folder, path), bytes);
     await assert.rejects(open(folder, 10), { code: 'no-pictures', message });
   };
-  await refuses('train-labels-idx1-ubyte', otherLabels, /expected classes for 3 pictures, got 1/);
-  await refuses('train-labels-idx1-ubyte', images, /expected an IDX file of bytes in 1 dim/);
-  await refuses('train-images-idx3-ubyte.gz', gzipSync(images).subarray(0, 30), /cannot be unpacked/);
+  await refuses('train-labels-idx1-ubyte', otherLabels, /1 labels for 3 images/);
+  await refuses('train-labels-idx1-ubyte', images, /not an IDX file of bytes with 1 dim/);
+  await refuses('train-images-idx3-ubyte.gz', gzipSync(images).subarray(0, 30), /cannot decompress/);
   await refuses(
     'train-images-idx3-ubyte.gz',
     images.subarray(0, 30),
-    /expected 48 bytes for \[3,4,4\], got 14/,
+    /\[3,4,4\] needs 48 bytes, but the file has 14/,
   );
 });
 
@@ -191,16 +197,13 @@ test('openPictures leaves broken pictures to who reads them, also those that cha
     problems.map(({ index }) => index),
     [2, 3],
   );
-  assert.match(
-    problems[1]?.problem ?? '',
-    /4\.png: expected a picture that can be read, got: .*unsupported/i,
-  );
+  assert.match(problems[1]?.problem ?? '', /4\.png: unreadable image: .*unsupported/i);
   pictures.expect(0);
   assert.equal((await pictures.read(0))[0], 10);
   rmSync(join(folder, 'a/1.png'));
   rmSync(join(folder, 'a/2.png'));
   assert.equal((await pictures.read(0))[0], 10);
-  await assert.rejects(pictures.read(1), { code: 'unreadable-picture', message: /2\.png: .* found none/ });
+  await assert.rejects(pictures.read(1), { code: 'unreadable-picture', message: /2\.png: no such image/ });
   await assert.rejects(pictures.read(3), { code: 'unreadable-picture' });
   assert.equal((await pictures.read(4))[0], 30);
 });
@@ -223,12 +226,12 @@ test('openPictures says whose pictures are where a column of their table does', 
   assert.equal((await open(folder, 2)).units, undefined);
   await assert.rejects(open(folder, 2, { unit: { field: 'person', isOptional: false } }), {
     code: 'no-units',
-    message: `${folder}: expected a table of the pictures with the column "person", found one with file, label, patient, site`,
+    message: `${folder}: privacy units need a table of the images with the column "person", but the table has file, label, patient, site.`,
   });
   const folders = await writeFiles(temporaryFolder(t), { 'cat/1.png': 10, 'dog/1.png': 20 });
   await assert.rejects(
     open(folders, 2, { unit: { field: 'patient', isOptional: false } }),
-    /with the column "patient", found none$/,
+    /with the column "patient", but there is no table\.$/,
   );
 });
 

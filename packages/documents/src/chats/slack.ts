@@ -32,7 +32,7 @@ function listIn(name: string, json: string): readonly Fields[] {
   try {
     return [JSON.parse(json)].flat().filter(isFields);
   } catch (error) {
-    throw new LeftOut(`no valid JSON: in ${name}, ${inOneLine((error as Error).message)}`);
+    throw new LeftOut(`invalid JSON: in ${name}, ${inOneLine((error as Error).message)}`);
   }
 }
 

@@ -67,7 +67,7 @@ function isBadMark(flag: string, value: unknown): boolean {
     return [unquoted(value)].flat().some((each) => truthOf(each) === false);
   if (flag === 'mask' && /^[01](,[01])*$/.test(String(value)))
     throw new UnknownShape(
-      'a "mask" of 0 or 1, which data sets use in both senses: rename it to "loss_mask" (0 is not learned) or "masked" (1 is not learned)',
+      'an ambiguous "mask" of 0 or 1: rename it to "loss_mask" (0 is not trained on) or "masked" (1 is not trained on)',
     );
   return (excludingFlags.has(flag) || complaints.has(flag)) && truthOf(value) === true;
 }

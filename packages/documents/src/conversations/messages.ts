@@ -62,7 +62,7 @@ function callsIn(value: unknown): readonly ToolCall[] {
     if (!isGiven(call)) return [];
     const called = isFields(call) && isFields(call.function) ? call.function : call;
     if (!isFields(call) || !isFields(called) || typeof called.name !== 'string')
-      throw new UnknownShape('a tool call that is no JSON with "name" and "arguments": correct or remove it');
+      throw new UnknownShape('a tool call that is not JSON with "name" and "arguments": fix or remove it');
     const id = stringIn(call.id);
     const given = called.arguments ?? called.input ?? called.parameters ?? called.args ?? {};
     return [
@@ -187,7 +187,7 @@ export function saidInField(given: unknown, role: string): Said[] {
   if (isFields(given)) return saidInMessage({ ...given, role: speakerOf(given) ?? role });
   if (typeof given !== 'string') return [];
   if (/^\s*\[\{'(role|from|content|value)': /.test(given))
-    throw new UnknownShape('messages in the notation of Python: save the file as JSON lines or Parquet');
+    throw new UnknownShape('messages written as Python literals: save the file as JSON Lines or Parquet');
   const value = /^\s*[[{].*"(role|from)"/s.test(given) ? unquoted(given) : given;
   const said = isMessages(value) ? saidInMessages([value].flat()) : [];
   return said.some((each) => isKnownRole(each.role) && !isEmpty(each)) ? said : saidBy(role, given);

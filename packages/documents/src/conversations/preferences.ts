@@ -156,7 +156,7 @@ export function preferenceIn(given: Given, isStrict: boolean): Preference | unde
     preferredOfPair(given, isStrict && candidates.length < 2);
   if (!preference && isStrict && candidates.length > 1)
     throw new UnknownShape(
-      'several answers, and no known field that marks the good one: name the fields "prompt" and "chosen"',
+      'several answers, and no recognized field that marks the preferred one: name the fields "prompt" and "chosen"',
     );
   return preference;
 }

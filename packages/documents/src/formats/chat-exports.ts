@@ -32,8 +32,8 @@ const tidied = ({ chats, owner }: ChatExport): ChatExport => ({
 export function* textsOfChats(read: ChatExport, { speaker, units, rows }: FormatOptions): Generator<Texts> {
   if (units)
     throw new LeftOut(
-      'a chat export, in which one message changes the conversations around it: for differential privacy, ' +
-        'convert it to JSON lines with one conversation in each',
+      'a chat export, unsupported with differential privacy: one message affects the conversations around ' +
+        'it. Convert it to JSON Lines with one conversation per line',
     );
   const all = tidied(read);
   const speakers = chooseSpeaker(all, speaker);
@@ -54,10 +54,10 @@ export function* textsOfChats(read: ChatExport, { speaker, units, rows }: Format
   }
   if (learned === 0)
     throw new LeftOut(
-      `no replies by "${speakers.learned}": choose another \`--speaker\` of ${speakersInWords(speakers)}`,
+      `no replies by "${speakers.learned}": choose another \`--speaker\` from ${speakersInWords(speakers)}`,
     );
   rows.good(written);
-  rows.drop('messages by the speaker that are no reply', written - learned);
+  rows.drop('messages by the speaker that are not replies', written - learned);
   yield { ...batch.take(), speakers };
 }
 

@@ -58,7 +58,7 @@ export const epub: Format = {
     const chapters = chaptersIn(packagePath, packages.get(packagePath) ?? '');
     const locked = elementsIn(about.get(encryption) ?? '', 'CipherReference');
     if (locked.some(({ attributes }) => chapters.has(pathOf('', attributes.URI))))
-      throw new LeftOut('a book that is protected against copying');
+      throw new LeftOut('a DRM-protected book');
     const pages = await readZip(file, (name) => chapters.has(name));
     const text = Array.from(chapters)
       .map((chapter) => textOfHtml(pages.get(chapter) ?? ''))

@@ -33,7 +33,7 @@ async function* recordsIn({ chunks }: TextContent, rows: RowCheck): AsyncGenerat
       rows.good();
       return record;
     } catch (error) {
-      rows.bad(`line ${number} is no valid JSON: ${inOneLine((error as Error).message)}`);
+      rows.bad(`line ${number} is invalid JSON: ${inOneLine((error as Error).message)}`);
       return undefined;
     }
   }

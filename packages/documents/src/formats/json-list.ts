@@ -41,7 +41,7 @@ function cutElements({ rest: text, at: from, depth: open }: Omit<Cut, 'elements'
     }
     at = end + 1;
     if (what === '[' || what === '{') depth++;
-    if (depth > markupDepthMax) throw new LeftOut(`more than ${markupDepthMax} lists within each other`);
+    if (depth > markupDepthMax) throw new LeftOut(`lists nested more than ${markupDepthMax} deep`);
     if (what === ']' || what === '}') depth--;
     if (depth < 0 || (depth === 0 && what === ',')) {
       elements.push(text.slice(start, index));
@@ -68,11 +68,11 @@ export async function* elementsIn(chunks: AsyncIterable<Buffer>): AsyncGenerator
     cut = cutElements(cut);
     yield cut.elements;
     if (cut.rest.length > rowCharactersMax)
-      throw new LeftOut(`a record of more than ${rowCharactersMax} letters`);
+      throw new LeftOut(`a record of more than ${rowCharactersMax} characters`);
     if (cut.depth < 0 && cut.rest.trim() !== '') break;
     wanted = 2 * cut.rest.length;
   }
   const { elements, rest, depth } = cutElements(cut);
-  if (depth < 0 && rest.trim() !== '') throw new LeftOut('no valid JSON: something follows the list');
+  if (depth < 0 && rest.trim() !== '') throw new LeftOut('invalid JSON: unexpected content after the list');
   yield [...elements, rest];
 }

@@ -50,7 +50,7 @@ async function wholeText(text: TextContent): Promise<Buffer> {
   try {
     return await text.whole(jsonBytesMax);
   } catch (error) {
-    throw error instanceof LeftOut ? new LeftOut(`${error.message}: save it as JSON lines`) : error;
+    throw error instanceof LeftOut ? new LeftOut(`${error.message}: save it as JSON Lines`) : error;
   }
 }
 
@@ -59,7 +59,7 @@ async function parsed(text: TextContent): Promise<unknown> {
   try {
     return JSON.parse(bytes.toString());
   } catch (error) {
-    throw new LeftOut(`no valid JSON: ${inOneLine((error as Error).message)}`);
+    throw new LeftOut(`invalid JSON: ${inOneLine((error as Error).message)}`);
   }
 }
 
@@ -80,7 +80,7 @@ async function* recordsOfLongList(text: TextContent, rows: RowCheck): AsyncGener
       rows.good();
       return [value];
     } catch (error) {
-      rows.bad(`record ${number} is no valid JSON: ${inOneLine((error as Error).message)}`);
+      rows.bad(`record ${number} is invalid JSON: ${inOneLine((error as Error).message)}`);
       return [];
     }
   };

@@ -33,7 +33,7 @@ async function* lettersIn(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer>
   let wanted = 0;
   for await (const chunk of chunks) {
     rest += chunk.toString('latin1');
-    if (rest.length > rowCharactersMax) throw new LeftOut(`a letter of more than ${rowCharactersMax} bytes`);
+    if (rest.length > rowCharactersMax) throw new LeftOut(`an email of more than ${rowCharactersMax} bytes`);
     if (rest.length < wanted) continue;
     const letters = rest.split(separator);
     // The last one may go on.
@@ -53,7 +53,7 @@ async function* textsInMbox(chunks: AsyncIterable<Buffer>, { rows }: FormatOptio
       batch.add((await textOfLetter(letter)).replace(/^>(>*From )/gm, '$1'));
       rows.good();
     } catch (error) {
-      rows.bad(`letter ${number}: ${inOneLine((error as Error).message)}`);
+      rows.bad(`email ${number}: ${inOneLine((error as Error).message)}`);
     }
     if (batch.isFull) yield batch.take();
   }

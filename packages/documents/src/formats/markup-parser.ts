@@ -17,8 +17,7 @@ export function markupParser(handler: MarkupHandler, options?: ParserOptions): P
   return new Parser(
     {
       onopentag(name, attributes) {
-        if (++depth > markupDepthMax)
-          throw new LeftOut(`more than ${markupDepthMax} elements within each other`);
+        if (++depth > markupDepthMax) throw new LeftOut(`elements nested more than ${markupDepthMax} deep`);
         handler.onopentag(name, attributes);
       },
       ontext: (text) => handler.ontext?.(text),
@@ -46,7 +45,7 @@ export async function* proseIn(text: TextContent, parser: Parser, prose: Prose):
     const markup = decoder.decode(chunk, { stream: true });
     written += markup.length;
     parser.write(markup);
-    if (written - parser.endIndex > markupBytesMax) throw new LeftOut('a tag or comment without end');
+    if (written - parser.endIndex > markupBytesMax) throw new LeftOut('an unclosed tag or comment');
     const some = prose.take();
     if (some !== '') yield { bytes: Buffer.from(some), isContinued: true };
   }

@@ -52,7 +52,7 @@ async function openParquet(file: SourceFile): Promise<ParquetFile> {
   });
   const groups = metadata.row_groups;
   if (groups.some(({ columns }) => columns.some((column) => column.meta_data?.codec === 'LZO')))
-    throw new LeftOut('Parquet with LZO compression: write it again with Snappy or zstd');
+    throw new LeftOut('Parquet with LZO compression: rewrite it with Snappy or zstd');
   const compressors = { ...zlibCompressors, LZ4: decompressLz4, LZ4_RAW: decompressLz4Raw };
   return { parts, schema: parquetSchema(metadata), groups, compressors };
 }
@@ -139,7 +139,7 @@ export const parquet: Format = {
       return;
     }
     const candidates = children.filter(mayHaveText);
-    if (candidates.length === 0) throw new LeftOut('numbers, no text');
+    if (candidates.length === 0) throw new LeftOut('no text columns');
     const found = textFieldsOf(await firstOf(recordsOf(file, candidates)));
     const columns = children.filter(
       ({ element: { name } }) =>

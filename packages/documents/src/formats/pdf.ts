@@ -18,6 +18,6 @@ export const pdf: Format = {
       hasText = true;
       yield { bytes, isContinued: true };
     }
-    if (!hasText) throw new LeftOut('pictures of pages: make text of them first (OCR)');
+    if (!hasText) throw new LeftOut('scanned pages without text: run OCR first');
   },
 };

@@ -90,7 +90,7 @@ export const flattened = (record: FileRecord, depth = 0): FileRecord =>
   );
 
 const textMaybeIn = (field: string): LeftOut =>
-  new LeftOut(`no field that is called text: \`--field ${field}\` may have it`);
+  new LeftOut(`no recognized text field: try \`--field ${field}\``);
 
 /** Text within other fields counts where it is called so. Throws `LeftOut` if people have to say that it is one. */
 function nestedTextFieldOf(records: readonly FileRecord[]): string | undefined {
@@ -100,8 +100,7 @@ function nestedTextFieldOf(records: readonly FileRecord[]): string | undefined {
 }
 
 /** Why a table or a list is left out. */
-export const withoutText =
-  'numbers and short values: a field with text may be called text, content or messages';
+export const withoutText = 'numbers and short values: name the text field "text", "content" or "messages"';
 
 /** What a field says, also one within others: `data.text`. */
 export function valueIn(record: FileRecord, field: string): unknown {
@@ -179,7 +178,7 @@ function chooseText(first: readonly FileRecord[], field: string | undefined): Te
   if (field !== undefined) {
     if (field.split('.').some((name) => isRejectedField(name) && /reject|preferred/i.test(name)))
       throw new LeftOut(
-        `the field "${field}" has rejected answers, which are never learned: omit \`--field\``,
+        `the field "${field}" contains rejected answers, which are never trained on: omit \`--field\``,
       );
     return (record) => namedFieldIn(record, field);
   }
@@ -199,13 +198,13 @@ function chooseText(first: readonly FileRecord[], field: string | undefined): Te
     return (record) => conversation(record) ?? namedOrUnanswered(record);
   if (fields.length > 1)
     throw new LeftOut(
-      `several fields with text: ${fields.join(', ').slice(0, shownNamesMax)}. Choose one with \`--field\`, ` +
-        'or name a pair "prompt" and "completion"',
+      `several text fields: ${fields.join(', ').slice(0, shownNamesMax)}. ` +
+        'Choose one with `--field`, or name a pair "prompt" and "completion"',
     );
   if (found !== undefined && names.length > 1 && isQuestions(first, found))
     throw new LeftOut(
-      `the field "${found}" has questions, and no field is known to have their answers. Name the two "question" and ` +
-        '"answer", or choose one with `--field`',
+      `the field "${found}" contains questions, but no answer field was recognized. ` +
+        'Name the fields "question" and "answer", or choose one with `--field`',
     );
   return text;
 }
@@ -259,12 +258,12 @@ export async function* textsOfRecords(
     if (found instanceof UnknownShape) {
       // The first records show what the file is, unless each one counts for itself.
       if (!units && count <= sampledRecords)
-        throw new LeftOut(`a shape that is not understood: record ${count} has ${found.message}`);
-      rows.drop('records of a shape that is not understood');
+        throw new LeftOut(`unsupported record format: record ${count} has ${found.message}`);
+      rows.drop('records in an unsupported format');
     } else if ('dropped' in found) rows.drop(droppedInWords[found.dropped]);
     else if (found.turns && hasLowGrade(record)) rows.drop('answers with a low rating');
     else {
-      if (found.hasBadAnswer) rows.drop('bad answers, in conversations that are learned otherwise');
+      if (found.hasBadAnswer) rows.drop('bad answers in otherwise usable conversations');
       batch.add(found.text, { ...owner, turns: found.turns, identity: found.identity });
     }
   };
@@ -297,7 +296,7 @@ export async function* textsOfRecords(
       hasTexts = true;
       yield batch.take();
     }
-  if (!textOf && first.length === 0) throw new LeftOut('no records in it');
+  if (!textOf && first.length === 0) throw new LeftOut('no records');
   if (!textOf) choose();
   if (!batch.isEmpty) yield batch.take();
   else if (hasTexts) return;

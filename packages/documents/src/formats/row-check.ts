@@ -3,17 +3,17 @@ import { badRowsShareMax } from '../defaults.ts';
 import { LeftOut } from '../errors.ts';
 
 export const skippedInWords = ({ count, of, first }: SkippedRows): string =>
-  `only its broken rows: ${count} of ${of}; ${first}`;
+  `only its malformed rows: ${count} of ${of}; ${first}`;
 
 export const droppedInWords = ({ what, count, of }: DroppedRows): string =>
   `only its ${what}: ${count} of ${of}`;
 
 export const nothingLeftInWords = (dropped: readonly DroppedRows[]): string =>
-  `nothing to learn: it has only ${dropped.map(({ what, count }) => `${what} (${count})`).join(' and ')}`;
+  `nothing to train on: it has only ${dropped.map(({ what, count }) => `${what} (${count})`).join(' and ')}`;
 
 const refusedInWords = ({ count, of, first }: SkippedRows): string =>
-  `all of it, since too many rows are broken: ${count} of ${of}; ${first}. ` +
-  `\`--bad-rows ${Math.ceil((100 * count) / of)}\` allows as many`;
+  `too many malformed rows: ${count} of ${of}; ${first}. ` +
+  `Pass \`--bad-rows ${Math.ceil((100 * count) / of)}\` to skip them`;
 
 /** One may always be broken, such as the last one of a program that was stopped; unless none may. */
 export const isTooMany = ({ count, of }: SkippedRows, shareMax: number = badRowsShareMax): boolean =>
@@ -48,7 +48,7 @@ export class RowCheck {
   bad(first: string): void {
     if (this.#bad++ === 0) this.#first = first;
     if (this.#shareMax !== 1 && this.#bad > 10 && this.#bad > this.#good)
-      throw new LeftOut(`most rows are broken: ${this.#first}`);
+      throw new LeftOut(`most rows are malformed: ${this.#first}`);
   }
 
   /** At the end of the file. Throws `LeftOut` for more broken rows than people allow. */

@@ -30,8 +30,8 @@ const linesLikeRows = 5;
 
 const runawayRow = (): WithoutUnit =>
   new WithoutUnit(
-    'cannot tell which rows belong to which privacy unit: a quotation mark is not closed, or not doubled, so one row ' +
-      'takes in the lines after it. Save the table again with a spreadsheet or a CSV library',
+    'cannot assign rows to privacy units: an unclosed or unescaped quotation mark merges several lines ' +
+      'into one row. Save the table again with a spreadsheet or a CSV library.',
   );
 
 class RowParser {
@@ -135,7 +135,7 @@ export async function* rowsIn(
   for await (const chunk of chunks()) {
     rest += decoder.decode(chunk, { stream: true });
     if (rest.length > rowCharactersMax)
-      throw new LeftOut('a row without end: a quotation mark is opened and never closed');
+      throw new LeftOut('an unterminated row: a quotation mark is never closed');
     if (rest.length < wanted) continue;
     const { rows, end } = parser.parse(rest.slice(start), false);
     yield rows;

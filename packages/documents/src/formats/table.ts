@@ -93,7 +93,7 @@ async function* recordsIn(text: TextContent, options: FormatOptions): AsyncGener
       if (row === unclosed) rows.bad(`row ${number} has a quotation mark that is never closed`);
       else if (count > columns.count)
         rows.bad(
-          `row ${number} has ${count} cells, not ${columns.count}: text with a delimiter needs quotation marks`,
+          `row ${number} has ${count} cells, not ${columns.count}: quote text that contains the delimiter`,
         );
       else if (count > 0) {
         rows.good();

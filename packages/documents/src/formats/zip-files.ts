@@ -35,7 +35,7 @@ export async function namesInZip(file: SourceFile): Promise<readonly string[]> {
       },
     });
   } catch {
-    if (isDocument(file)) throw new LeftOut('a damaged document: its end may be missing, so copy it again');
+    if (isDocument(file)) throw new LeftOut('a damaged document: it may be truncated, so copy it again');
     return [];
   }
   return names;

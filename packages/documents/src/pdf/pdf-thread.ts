@@ -56,10 +56,10 @@ class Request {
       }
       throw this.#isLate
         ? new LeftOut(`page ${this.#pages + 1} takes more than ${pdfPageTimeMaxMs / second} s to read`)
-        : new Error('the thread that read it ended');
+        : new Error('the PDF reader thread exited');
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
-      throw code === 'ERR_WORKER_OUT_OF_MEMORY' ? new LeftOut('takes too much memory') : error;
+      throw code === 'ERR_WORKER_OUT_OF_MEMORY' ? new LeftOut('needs too much memory') : error;
     } finally {
       clearTimeout(this.#timer);
       this.#worker.off('message', this.#note);

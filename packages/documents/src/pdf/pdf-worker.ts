@@ -13,7 +13,7 @@ parentPort?.on('message', async (bytes: Uint8Array) => {
   } catch (error) {
     const { name, message } = error as Error;
     if (error instanceof LeftOut) say({ kind: 'left-out', reason: message });
-    else if (name === 'PasswordException') say({ kind: 'left-out', reason: 'protected by a password' });
+    else if (name === 'PasswordException') say({ kind: 'left-out', reason: 'password-protected' });
     else say({ kind: 'damaged', message });
   }
 });

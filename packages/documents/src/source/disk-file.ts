@@ -43,7 +43,7 @@ export class DiskFile {
     const bytes = Buffer.allocUnsafeSlow(end - start);
     for (let at = 0; at < bytes.length; ) {
       const { bytesRead } = await readAsync(this.#file, bytes, at, bytes.length - at, start + at);
-      if (bytesRead === 0) throw new LeftOut('became shorter while it was read');
+      if (bytesRead === 0) throw new LeftOut('truncated while it was read');
       at += bytesRead;
     }
     return bytes;

@@ -59,7 +59,7 @@ export async function readSlackFolder(
 ): Promise<ReadonlyMap<string, string>> {
   if (size > unpackedBytesMax)
     throw new LeftOut(
-      `a Slack export of more than ${unpackedBytesMax / MiB} MiB: name the folders of its channels`,
+      `a Slack export of more than ${unpackedBytesMax / MiB} MiB: pass its channel folders instead`,
     );
   const files = new Map<string, string>();
   for (const name of names) {

@@ -49,7 +49,7 @@ async function gather(chunks: AsyncIterable<Buffer>, bytesMax: number): Promise<
   let size = 0;
   for await (const chunk of chunks) {
     size += chunk.length;
-    if (size > bytesMax) throw new TooLong(`more than ${bytesMax / MiB} MiB in one piece`);
+    if (size > bytesMax) throw new TooLong(`too large to read at once (over ${bytesMax / MiB} MiB)`);
     all.push(chunk);
   }
   return all.length === 1 ? (all[0] as Buffer) : Buffer.concat(all);

@@ -28,7 +28,7 @@ const packings: readonly Packing[] = [
       return magic === 0xfd2fb528 || magic >>> 4 === 0x184d2a5;
     },
     unpack() {
-      if (!createZstdDecompress) throw new LeftOut('packed with zstd, which needs Node 22.15 or newer');
+      if (!createZstdDecompress) throw new LeftOut('compressed with zstd, which needs Node 22.15 or newer');
       return createZstdDecompress({ chunkSize: readBytes });
     },
   },
@@ -45,7 +45,7 @@ async function* unpackChunks(packing: Packing, chunks: ChunksFrom, bytesMax: num
       pipeline(Readable.from(chunks(start)), unpacking).catch(() => undefined);
       for await (const chunk of unpacking as AsyncIterable<Buffer>) {
         size += chunk.length;
-        if (size > bytesMax) throw new LeftOut(`unpacks to more than ${packedRatioMax} times its size`);
+        if (size > bytesMax) throw new LeftOut(`decompresses to more than ${packedRatioMax} times its size`);
         yield chunk;
       }
       start += unpacking.bytesWritten;
@@ -79,7 +79,7 @@ async function headOf(chunks: AsyncIterable<Buffer>): Promise<Buffer> {
 export async function unpack(file: SourceFile, fileBytes: number, times = 0): Promise<SourceFile> {
   const packing = packings.find(({ matches }) => matches(file.head));
   if (!packing) return file;
-  if (times === packedTimesMax) throw new LeftOut(`packed more than ${packedTimesMax} times`);
+  if (times === packedTimesMax) throw new LeftOut(`compressed more than ${packedTimesMax} times`);
   const bytesMax = unpackedBytesMaxOf(fileBytes);
   const chunks = (start = 0): AsyncIterable<Buffer> =>
     skipTo(start, unpackChunks(packing, file.chunks, bytesMax));

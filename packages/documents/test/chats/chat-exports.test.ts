@@ -188,7 +188,7 @@ test('speaker chooses the assistant; a name that is unknown lists the names', as
     const { turns, reasons } = await readFiles(t, files, { speaker: ' ada' });
     assert.deepEqual(
       [turns, reasons],
-      [thanks, ['only its messages by the speaker that are no reply: 1 of 2']],
+      [thanks, ['only its messages by the speaker that are not replies: 1 of 2']],
     );
     const unknown = await readFiles(t, files, { speaker: 'Eve' });
     assert.match(

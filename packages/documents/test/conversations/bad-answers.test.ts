@@ -197,7 +197,7 @@ test('a bad answer within a conversation is masked, and is not in the text', asy
       JSON.stringify(record),
     );
     assert.deepEqual(texts, [`user: ${ask}\n\nuser: Please be polite.\n\nassistant: ${good}\n`]);
-    assert.deepEqual(reasons, ['only its bad answers, in conversations that are learned otherwise: 1 of 1']);
+    assert.deepEqual(reasons, ['only its bad answers in otherwise usable conversations: 1 of 1']);
   }
 });
 
@@ -220,7 +220,7 @@ test('a conversation ends with its last good answer, and is dropped without one'
     'only its records without a preferred answer: 2 of 7',
   ]);
   assert.deepEqual((await readRecords(t, records.slice(1, 2))).reasons, [
-    'nothing to learn: it has only records that are marked as bad (1)',
+    'nothing to train on: it has only records that are marked as bad (1)',
   ]);
 });
 
@@ -258,23 +258,23 @@ test('a field that people name is read without its bad answers', async (t) => {
     for (const files of filesOf(records))
       assert.deepEqual((await readFiles(t, files, { field })).texts, [good]);
   const { reasons } = await readRecords(t, [preferences.TRL], { field: 'rejected' });
-  assert.match(reasons.join(), /^the field "rejected" has rejected answers/);
+  assert.match(reasons.join(), /^the field "rejected" contains rejected answers/);
 });
 
 test('a file whose shape is not understood is left out with the reason', async (t) => {
   const unknown: readonly (readonly [record: unknown, reason: RegExp])[] = [
-    [{ prompt: ask, response_a: good, response_b: bad }, /record 1 has several answers, and no known field/],
+    [
+      { prompt: ask, response_a: good, response_b: bad },
+      /record 1 has several answers, and no recognized field/,
+    ],
     [{ prompt: ask, response_a: good, response_b: bad, label: 1 }, /several answers/],
     [{ prompt: ask, response_1: bad, response_2: good, label: 1 }, /several answers/],
     [{ prompt: ask, responses: [good, bad], chosen: '2' }, /several answers/],
     [{ messages: [user, answer(bad, { mask: 1 })] }, /"mask" of 0 or 1/],
-    [{ messages: `[{'role': 'assistant', 'content': '${bad}', 'weight': 0}]` }, /notation of Python/],
-    [{ Frage: 'Wie heisst das Boot von uns allen?', Antwort: 'Marzipan' }, /"Frage" has questions/],
+    [{ messages: `[{'role': 'assistant', 'content': '${bad}', 'weight': 0}]` }, /Python literals/],
+    [{ Frage: 'Wie heisst das Boot von uns allen?', Antwort: 'Marzipan' }, /"Frage" contains questions/],
     [{ segments: [{ label: false, text: bad }] }, /labelled "segments"/],
-    [
-      { frage: ask, gut: good, schlecht: bad },
-      /^several fields with text: schlecht, gut, frage\. Choose one/,
-    ],
+    [{ frage: ask, gut: good, schlecht: bad }, /^several text fields: schlecht, gut, frage\. Choose one/],
   ];
   for (const [record, reason] of unknown) {
     const { texts, reasons } = await readRecords(t, [record]);
@@ -284,7 +284,7 @@ test('a file whose shape is not understood is left out with the reason', async (
   const own = await readRecords(t, [unknown[0]?.[0], preferences.TRL], { units: {} });
   assert.deepEqual(
     [own.texts, own.reasons],
-    [[learned], ['only its records of a shape that is not understood: 1 of 2']],
+    [[learned], ['only its records in an unsupported format: 1 of 2']],
   );
 });
 

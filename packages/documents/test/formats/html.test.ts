@@ -24,9 +24,9 @@ test('html reads files with parts of pages, and leaves out pages without text', 
 
 test('html ends at a limit where a million tags are never closed', async (t) => {
   const page = `<html>${'<div><b>'.repeat(300_000)}inside${'</i></u>'.repeat(300_000)}`;
-  assert.equal(await reasonFor(t, 'deep.html', page), 'more than 4000 elements within each other');
+  assert.equal(await reasonFor(t, 'deep.html', page), 'elements nested more than 4000 deep');
   const comment = `<html>a<!--${'no end\n'.repeat(20 * MiB)}`;
-  assert.equal(await reasonFor(t, 'a.html', comment), 'a tag or comment without end');
+  assert.equal(await reasonFor(t, 'a.html', comment), 'an unclosed tag or comment');
   const sloppy = `<html>${'<p><font>word'.repeat(1_000)}`;
   assert.equal((await readAs(t, 'sloppy.html', sloppy)).texts[0]?.match(/word/g)?.length, 1_000);
 });

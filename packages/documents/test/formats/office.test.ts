@@ -70,12 +70,12 @@ test('epub gives the chapters in the order of the book', async (t) => {
 test('epub leaves out books that are protected', async (t) => {
   const encryption = '<encryption><enc:CipherReference URI="OPS/one.xhtml"/></encryption>';
   const file = zipOf({ ...book, 'META-INF/encryption.xml': encryption });
-  assert.equal(await reasonFor(t, 'book.epub', file), 'a book that is protected against copying');
+  assert.equal(await reasonFor(t, 'book.epub', file), 'a DRM-protected book');
 });
 
 test('documents of endless depth are left out, and a chapter is read once', async (t) => {
   const deep = zipOf({ 'word/document.xml': '<w:p>'.repeat(1_000_000) });
-  assert.equal(await reasonFor(t, 'a.docx', deep), 'more than 4000 elements within each other');
+  assert.equal(await reasonFor(t, 'a.docx', deep), 'elements nested more than 4000 deep');
   const again = book['OPS/book.opf'].replace('</spine>', '<itemref idref="a"/></spine>');
   assert.deepEqual((await readAs(t, 'a.epub', zipOf({ ...book, 'OPS/book.opf': again }))).texts, [
     `${mill.korean}\n${mill.thai}`,
@@ -83,7 +83,7 @@ test('documents of endless depth are left out, and a chapter is read once', asyn
 });
 
 test('zip files of other kinds, damaged ones and bombs are left out', async (t) => {
-  assert.equal(await reasonFor(t, 'a.zip', zipOf({ 'a.txt': 'text' })), 'an archive: unpack it');
+  assert.equal(await reasonFor(t, 'a.zip', zipOf({ 'a.txt': 'text' })), 'an archive: extract it');
   assert.match(await reasonFor(t, 'a.xlsx', zipOf({ 'xl/workbook.xml': '<workbook/>' })), /^a spreadsheet: /);
   const bomb = zipSync({ 'word/document.xml': new Uint8Array(257 * MiB) });
   assert.match(await reasonFor(t, 'a.docx', bomb), /more than 268435456 bytes when unpacked/);

@@ -21,5 +21,5 @@ test('parquet names the remedy for LZO', async (t) => {
     codec: 'LZO',
     compressors: { LZO: (bytes) => bytes },
   });
-  assert.match(await reasonFor(t, 'a.parquet', new Uint8Array(file)), /LZO.*again with Snappy or zstd/);
+  assert.match(await reasonFor(t, 'a.parquet', new Uint8Array(file)), /LZO.*rewrite it with Snappy or zstd/);
 });

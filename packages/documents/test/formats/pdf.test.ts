@@ -29,7 +29,7 @@ test('pdf reads the next file after one that was given up', async (t) => {
 });
 
 test('pdf says why there is no text', async (t) => {
-  assert.match(await reasonFor(t, 'scan.pdf', pdfOf(['0 0 100 100 re f'])), /^pictures of pages/);
+  assert.match(await reasonFor(t, 'scan.pdf', pdfOf(['0 0 100 100 re f'])), /^scanned pages/);
   assert.match(await reasonFor(t, 'part.pdf', '%PDF-1.4\n1 0 obj <<'), /^not readable: /);
 });
 

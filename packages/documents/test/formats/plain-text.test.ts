@@ -17,7 +17,7 @@ test('a text is the same however editors end its lines and its last one', async 
   ])
     assert.deepEqual(await readAs(t, 'a.txt', written), { format: 'text', texts: [text] });
   assert.deepEqual((await readAs(t, 'a.md', 'one  \ntwo \n  \n')).texts, ['one  \ntwo\n']);
-  assert.equal(await reasonFor(t, 'a.txt', ' \n\n'), 'no text in it');
+  assert.equal(await reasonFor(t, 'a.txt', ' \n\n'), 'contains no text');
 });
 
 test('tidyLines gives the same wherever its chunks end', async () => {

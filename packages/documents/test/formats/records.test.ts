@@ -38,7 +38,7 @@ test('jsonLines goes on after a broken line', async (t) => {
   assert.deepEqual((await readAs(t, 'a.jsonl', broken)).texts, texts);
   assert.match(
     await reasonFor(t, 'a.jsonl', mill.french.repeat(20)),
-    /^most rows are broken: line 1 is no valid JSON/,
+    /^most rows are malformed: line 1 is invalid JSON/,
   );
 });
 
@@ -51,15 +51,15 @@ test('broken rows are skipped and named, up to a share that people choose', asyn
     const { left } = await readTexts([path], taker, { badRowsMax });
     return { documents: taker.texts.length, reasons: left.map(({ reason }) => reason), kept: taker.kept };
   };
-  const cause = 'row 9 has 3 cells, not 2: text with a delimiter needs quotation marks';
+  const cause = 'row 9 has 3 cells, not 2: quote text that contains the delimiter';
   writeFileSync(path, written.join(''));
   const { kept, ...found } = await readWith();
-  assert.deepEqual(found, { documents: 300, reasons: [`only its broken rows: 1 of 301; ${cause}`] });
+  assert.deepEqual(found, { documents: 300, reasons: [`only its malformed rows: 1 of 301; ${cause}`] });
   assert.deepEqual((await readWith(undefined, kept)).reasons, found.reasons);
   assert.deepEqual((await readWith(0, kept)).documents, 0);
   writeFileSync(path, [...written, ...Array(9).fill('9,c, d\n')].join(''));
   const refused = await readWith();
-  const refusal = `all of it, since too many rows are broken: 10 of 310; ${cause}. \`--bad-rows 4\` allows as many`;
+  const refusal = `too many malformed rows: 10 of 310; ${cause}. Pass \`--bad-rows 4\` to skip them`;
   assert.deepEqual([refused.documents, refused.reasons], [0, [refusal]]);
   assert.equal((await readWith(0.05)).documents, 300);
 });
@@ -68,12 +68,12 @@ test('json leaves out settings, numbers, endless depth and what is too large, an
   const settings = { name: 'mill', files: ['dist'], scripts: { build: 'tsc -b' }, private: true };
   assert.match(await reasonFor(t, 'a.json', JSON.stringify(settings)), /^numbers and short values/);
   const described = { name: 'mill', description: 'Finds the letters of the miller and reads them.' };
-  assert.equal(await reasonFor(t, 'package.json', JSON.stringify(described)), 'no records in it');
+  assert.equal(await reasonFor(t, 'package.json', JSON.stringify(described)), 'no records');
   assert.match(await reasonFor(t, 'a.json', '[1, 2, 3]'), /^numbers and short values/);
-  assert.match(await reasonFor(t, 'a.json', '{"a": '), /^no valid JSON: /);
-  assert.match(await reasonFor(t, 'a.json', '['.repeat(MiB)), /^more than 4000 lists/);
+  assert.match(await reasonFor(t, 'a.json', '{"a": '), /^invalid JSON: /);
+  assert.match(await reasonFor(t, 'a.json', '['.repeat(MiB)), /^lists nested more than 4000 deep/);
   assert.match(await reasonFor(t, 'a.json', `["${'a'.repeat(129 * MiB)}"]`), /^a record of more than/);
-  assert.match(await reasonFor(t, 'a.json', `{"a": "${'a'.repeat(129 * MiB)}"}`), /save it as JSON lines/);
+  assert.match(await reasonFor(t, 'a.json', `{"a": "${'a'.repeat(129 * MiB)}"}`), /save it as JSON Lines/);
 });
 
 test('a list of JSON is cut where its elements end, wherever its chunks do', async () => {
@@ -105,7 +105,7 @@ test('json skips broken records of a list, and an end that is cut off', async (t
   const list = JSON.stringify(rows, null, 1);
   assert.deepEqual((await readAs(t, 'a.json', list.slice(0, -10))).texts, texts.slice(0, -1));
   assert.deepEqual((await readAs(t, 'a', list.replace('\n]', ',\n]'))).texts, texts);
-  assert.match(await reasonFor(t, 'a.json', `${list}${list}`), /something follows the list/);
+  assert.match(await reasonFor(t, 'a.json', `${list}${list}`), /unexpected content after the list/);
 });
 
 test('text that only begins like JSON is text', async (t) => {
@@ -147,7 +147,7 @@ test('json finds text within other fields, or says how to name it', async (t) =>
   assert.deepEqual((await readAs(t, 'a.json', JSON.stringify(nested[0]))).texts, [texts[0]]);
   assert.deepEqual((await readAs(t, 'a.json', JSON.stringify({ response: { docs: rows } }))).texts, texts);
   const unnamed = rows.map(({ id, text }) => ({ id, data: { remark: text } }));
-  assert.match(await reasonFor(t, 'a.jsonl', lines(unnamed)), /`--field data\.remark` may have it/);
+  assert.match(await reasonFor(t, 'a.jsonl', lines(unnamed)), /try `--field data\.remark`/);
 });
 
 test('json reads a list of messages, and those of ChatGPT, as a conversation', async (t) => {
@@ -315,7 +315,7 @@ test('parquet finds the column with the text', async (t) => {
   const url = { name: 'url', data: rows.map((row) => row.url), type: 'STRING' } as const;
   const text = { name: 'content', data: texts, type: 'STRING' } as const;
   assert.deepEqual(await readAs(t, 'a.parquet', fileOf([id, url, text])), { format: 'Parquet', texts });
-  assert.equal(await reasonFor(t, 'a.parquet', fileOf([id])), 'numbers, no text');
+  assert.equal(await reasonFor(t, 'a.parquet', fileOf([id])), 'no text columns');
   assert.match(await reasonFor(t, 'a.parquet', fileOf([id, url])), /^numbers and short values/);
   assert.match(await reasonFor(t, 'a.parquet', fileOf([id, text]).subarray(0, 500)), /^not readable: /);
 });

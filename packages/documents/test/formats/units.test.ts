@@ -80,10 +80,10 @@ test('a file in which nothing says whose its texts are ends the reading, with it
   ] as const)
     await refusal(
       { [name]: content },
-      new RegExp(`^data .*${name}: no field "person"; there are: patient, text$`),
+      new RegExp(`^Cannot use .*${name}: no field "person"; there are: patient, text$`),
     );
   const good = lines(visits.map(({ patient: person, text }) => ({ person, text })));
-  await refusal({ 'a.jsonl': good, 'b.txt': mill.french }, /b\.txt: it is text, which has no field "person"/);
+  await refusal({ 'a.jsonl': good, 'b.txt': mill.french }, /b\.txt: text files have no field "person"/);
 });
 
 test('a record that is nobody’s is left out alone, however many there are', async (t) => {
@@ -109,7 +109,7 @@ test('a record that is nobody’s is left out alone, however many there are', as
     assert.deepEqual(read.units, units, name);
     assert.deepEqual(
       read.reasons,
-      ['only its broken rows: 30 of 33; record 4 has nothing in the field "patient"'],
+      ['only its malformed rows: 30 of 33; record 4 has no value in the field "patient"'],
       name,
     );
   }
@@ -130,7 +130,7 @@ test('where records count for themselves, none decides where others have their t
   assert.deepEqual(new Set(all.units), new Set([undefined]));
   const unnamed = lines(visits.map(({ text }) => ({ remark: text })));
   const { documents, reasons } = await readUnits(t, { 'a.jsonl': unnamed }, { units: {} });
-  assert.deepEqual([documents, reasons], [0, ['no field that is called text: `--field remark` may have it']]);
+  assert.deepEqual([documents, reasons], [0, ['no recognized text field: try `--field remark`']]);
   const named = await readUnits(t, { 'a.jsonl': unnamed }, { units: {}, field: 'remark' });
   assert.equal(named.documents, 3);
 });
@@ -202,7 +202,10 @@ test('a broken row neither changes the delimiter of a table nor takes in the row
   for (const first of ['new;a, b; c; d; e; f; g; h, i\n', 'new\n'.repeat(3), '77;"open\n'])
     assert.deepEqual((await read(first)).texts, texts, first);
   for (const first of ['new;"open\n', '77;"open\nin two lines\n'])
-    await assert.rejects(read(first), { code: 'no-unit', message: /a\.csv: .*quotation mark is not closed/ });
+    await assert.rejects(read(first), {
+      code: 'no-unit',
+      message: /a\.csv: .*unclosed or unescaped quotation mark/,
+    });
 });
 
 /** What tables and JSON are made of, and other formats begin with. */

@@ -22,7 +22,7 @@ test('unpack leaves out damaged files, and those that were made to be endless', 
   const packed = gzipSync(mill.hindi);
   assert.equal(await reasonFor(t, 'a.gz', packed.subarray(0, 40)), 'damaged gzip: unexpected end of file');
   const thrice = gzipSync(gzipSync(gzipSync('deep')));
-  assert.equal(await reasonFor(t, 'a.gz', thrice), 'packed more than 2 times');
+  assert.equal(await reasonFor(t, 'a.gz', thrice), 'compressed more than 2 times');
   const bomb = gzipSync('a\n'.repeat(unpackedBytesMin / 2 + MiB));
-  assert.equal(await reasonFor(t, 'a.gz', bomb), 'unpacks to more than 250 times its size');
+  assert.equal(await reasonFor(t, 'a.gz', bomb), 'decompresses to more than 250 times its size');
 });
