@@ -21,8 +21,8 @@ export async function createEndpoint(init: EndpointInit): Promise<Endpoint> {
     key,
     origins,
     remedies: {
-      origin: (origin) => `start it with --origin ${origin} to allow that`,
-      key: 'send it as "Authorization: Bearer KEY"; clients call it the API key',
+      origin: (origin) => `To allow it, start the server with --origin ${origin}`,
+      key: 'send the API key as "Authorization: Bearer KEY"',
     },
     routes: await createModelRoutes(init, model),
     refusalOf,

@@ -31,7 +31,8 @@ export async function createModelRoutes(
     const longest = Math.max(...prompts.map(({ tokens }) => tokens.length));
     if (longest < context) return;
     throw new Refusal(
-      `the model reads and writes at most ${context} tokens together, got ${longest}: send less text`,
+      `The model's context length is ${context} tokens for prompt and completion together, got ${longest}. ` +
+        'Shorten the prompt.',
       { status: 400, code: 'context_length_exceeded' },
     );
   }

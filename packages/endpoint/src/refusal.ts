@@ -15,7 +15,7 @@ export function refusalOf(error: unknown): Refusal {
   const facts = error instanceof FactError ? faultsOfRequests[error.code] : undefined;
   if (facts) return new Refusal((error as Error).message, { status: 400, ...facts }, { cause: error });
   return new Refusal(
-    'the model wrote nothing because of a fault on its machine, where the reason is printed',
+    "Text generation failed because of a server error. See the server's log.",
     { status: 500, type: 'server_error' },
     { cause: error },
   );

@@ -149,8 +149,8 @@ describe('the endpoint, asked by the official client', () => {
     assert.equal((await create(model)).model, 'common-model@round-43');
     assert.equal((await create('common-model@round-43')).model, 'common-model@round-43');
     for (const [name, remedy] of [
-      ['common-model@round-42', /ask for "common-model", which is common-model@round-43/],
-      ['gpt-5', /ask for "common-model"/],
+      ['common-model@round-42', /Use "common-model", currently common-model@round-43/],
+      ['gpt-5', /Use "common-model"/],
     ] as const)
       await assert.rejects(create(name), (error) => {
         assert.ok(error instanceof OpenAI.NotFoundError);
@@ -176,9 +176,9 @@ describe('the endpoint, asked by the official client', () => {
     };
     const image = [{ type: 'image_url', image_url: { url: 'https://example.org/a.png' } }];
     await refused({ temperature: 3 }, 'temperature', /temperature: expected a number from 0 to 2, got 3/);
-    await refused({ max_tokens: '9' }, 'max_tokens', /expected a whole number from 1 to \d+, got "9"/);
+    await refused({ max_tokens: '9' }, 'max_tokens', /expected an integer from 1 to \d+, got "9"/);
     await refused({ n: 129 }, 'n', /from 1 to 128, got 129/);
-    await refused({ stop: [''] }, 'stop[0]', /none of them empty, got ""/);
+    await refused({ stop: [''] }, 'stop[0]', /non-empty string, .*, got ""/);
     await refused({ messages: [] }, 'messages', /expected at least one message/);
     await refused(
       { messages: [{ role: 'tool', content: '' }] },
@@ -186,11 +186,15 @@ describe('the endpoint, asked by the official client', () => {
       /tools are not supported/,
     );
     await refused({ messages: [{ role: 'user', content: image }] }, 'messages[0].content', /pictures/);
-    await refused({ tools: [{ type: 'function' }] }, 'tools', /does not support it: leave it out/);
-    await refused({ logprobs: true }, 'logprobs', /does not support it/);
-    await refused({ response_format: { type: 'json_object' } }, 'response_format', /does not support it/);
+    await refused({ tools: [{ type: 'function' }] }, 'tools', /is not supported\. Omit it/);
+    await refused({ logprobs: true }, 'logprobs', /is not supported/);
+    await refused({ response_format: { type: 'json_object' } }, 'response_format', /is not supported/);
     const long = [{ role: 'user', content: 'a'.repeat(600) }];
-    await refused({ messages: long }, null, /at most 512 tokens together, got 619: send less text/);
+    await refused(
+      { messages: long },
+      null,
+      /is 512 tokens for prompt and completion together, got 619\. Shorten the prompt/,
+    );
     assert.equal(
       scripted.asked.at(-1)?.prompts[0]?.includes('aaa'),
       false,

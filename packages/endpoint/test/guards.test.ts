@@ -48,7 +48,7 @@ describe('the endpoint lets in', () => {
     for (const host of ['example.org', '127.0.0.1.example.org:8080', '192.168.1.2', 'a b']) {
       const { status, text } = await ask(models, { headers: { host } });
       assert.equal(status, 403, host);
-      assert.match(text, /Host: expected localhost or 127.0.0.1/);
+      assert.match(text, /Host .* is not allowed\. Use localhost or 127.0.0.1/);
     }
   });
 
@@ -106,11 +106,15 @@ describe('the endpoint refuses', () => {
     const { endpoint, models } = await start(t);
     const at = (path: string): string => `${endpoint.url}${path}`;
     for (const [answer, status, message] of [
-      [await ask(at('/embeddings'), { body: '{}' }), 404, /expected GET \/v1\/models, POST \/v1\/chat/],
-      [await ask(models, { body: '{}' }), 405, /expected GET \/v1\/models, got POST/],
-      [await ask(at('/completions'), { body: '{"prompt":' }), 400, /expected a request in JSON: /],
-      [await ask(at('/completions'), { body: '' }), 400, /got nothing/],
-      [await ask(at('/completions'), { body: '[1]' }), 400, /as a JSON object, got \[1\]/],
+      [
+        await ask(at('/embeddings'), { body: '{}' }),
+        404,
+        /Available routes: GET \/v1\/models, POST \/v1\/chat/,
+      ],
+      [await ask(models, { body: '{}' }), 405, /Method POST is not allowed\. Use GET \/v1\/models/],
+      [await ask(at('/completions'), { body: '{"prompt":' }), 400, /is not valid JSON: /],
+      [await ask(at('/completions'), { body: '' }), 400, /it is empty/],
+      [await ask(at('/completions'), { body: '[1]' }), 400, /must be a JSON object, got \[1\]/],
     ] as const) {
       assert.equal(answer.status, status, answer.text);
       assert.match((JSON.parse(answer.text) as { error: { message: string } }).error.message, message);
@@ -123,7 +127,7 @@ describe('the endpoint refuses', () => {
     for (const headers of [{}, { 'transfer-encoding': 'chunked' }]) {
       const { status, text } = await ask(`${endpoint.url}/completions`, { body, headers });
       assert.equal(status, 413);
-      assert.match(text, /at most 2097152 bytes/);
+      assert.match(text, /limit of 2097152 bytes/);
     }
   });
 
@@ -174,7 +178,7 @@ describe('the endpoint stops writing', () => {
     const [streamed, waited] = [
       assert.rejects(async () => {
         for await (const _ of stream);
-      }, /the endpoint is closing/),
+      }, /The endpoint is shutting down/),
       assert.rejects(whole, { status: 503 }),
     ];
     // Once a later request is answered, the second one waits for its turn.
@@ -192,7 +196,7 @@ test('an endpoint whose port is taken says so', async (t) => {
   const port = Number(new URL(endpoint.url).port);
   await assert.rejects(createEndpoint({ model: createScriptedModel(), port }), {
     code: 'not-listening',
-    message: `cannot listen on 127.0.0.1:${port}: that port is taken`,
+    message: `Cannot listen on 127.0.0.1:${port}: the port is in use.`,
   });
 });
 

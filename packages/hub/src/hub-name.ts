@@ -41,7 +41,7 @@ export function hubNameOf(text: string): HubName | undefined {
   if (name || model === undefined || filePattern.test(text)) return name;
   const cause = tag
     ? `${text} looks like an Ollama name, and models are downloaded from Hugging Face`
-    : `${text} is no file or folder here, and no Hugging Face name`;
+    : `${text} is not a local file or folder, or a Hugging Face model name`;
   throw new HubError(
     `${cause}. Pass owner/name, such as HuggingFaceTB/SmolLM2-135M-Instruct; search at https://huggingface.co/models?search=${model}`,
     { code: 'not-found', name: text },

@@ -63,7 +63,7 @@ function problemOf(
     return 'has only GGUF files that are split into parts. Choose the repository of the original model';
   if (tags.length > 0)
     return `has no GGUF file for ${quantization ?? quantizations.join(' or ')}. Pass ${repository}:TAG with one of ${tags.filter((tag) => !/^\d+$/.test(tag)).join(', ')}`;
-  if (quantization !== undefined) return `has no GGUF files. Leave out :${quantization}`;
+  if (quantization !== undefined) return `has no GGUF files. Omit :${quantization}`;
   if (isTokenizer || (names.includes(configName) && has(/^model\.safetensors/)))
     return `has no ${tokenizerName}. ${inPython('AutoTokenizer')}${isTokenizer ? '' : ', and the same with AutoModelForCausalLM'}`;
   if (has(/^adapter_(model|config)\./))

@@ -42,7 +42,7 @@ export function refusalOf(
   if (status === 401 || status === 404)
     return error(
       'not-found',
-      `${repository} is no file or folder here, and no model at ${endpoint}. Check the spelling at ` +
+      `${repository} is not a local file or folder, or a model at ${endpoint}. Check the spelling at ` +
         `${endpoint}/models?search=${repository.split('/')[1]}. For a private model, ${login}`,
     );
   return error(

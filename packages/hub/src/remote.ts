@@ -43,7 +43,7 @@ function beginCall(name: HubName, settings: HubSettings, signal: AbortSignal): C
   const { endpoint, token, timeoutMs } = settings;
   const controller = new AbortController();
   const timer = setTimeout(
-    () => controller.abort(new Error(`no answer for ${timeoutMs / 1_000} s`)),
+    () => controller.abort(new Error(`no response for ${timeoutMs / 1_000} s`)),
     timeoutMs,
   );
   let status = 0;

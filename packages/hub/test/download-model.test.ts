@@ -193,9 +193,9 @@ test('downloadModel explains a gated model, and sends the token to the hub alone
 
 const noWeights = { 'model.safetensors': undefined };
 const refusals: readonly (readonly [name: string, changes: Files, message: RegExp])[] = [
-  ['us/tinny', {}, /no model at .*Check the spelling/],
+  ['us/tinny', {}, /not a local file or folder, or a model at .*Check the spelling/],
   ['us/tiny@v9', {}, /no revision v9/],
-  ['us/tiny:Q8_0', {}, /no GGUF files\. Leave out :Q8_0/],
+  ['us/tiny:Q8_0', {}, /no GGUF files\. Omit :Q8_0/],
   [
     'us/tiny',
     { 'config.json': configWith({ model_type: 'bert' }) },

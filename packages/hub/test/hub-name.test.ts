@@ -38,7 +38,7 @@ test('hubNameOf takes no path for a name, so that none is sent to the hub', () =
   ])
     assert.equal(hubNameOf(text), undefined, text);
   assert.throws(() => hubNameOf('llama3.2:1b'), /Ollama name.*search=llama3\.2/);
-  assert.throws(() => hubNameOf('SmolLM2'), /no file or folder.*owner\/name/);
+  assert.throws(() => hubNameOf('SmolLM2'), /not a local file or folder.*owner\/name/);
 });
 
 test('hubNameOf prefers an existing path; hubSettings follows the variables of Python', (t) => {

@@ -3,7 +3,7 @@ import { bodyBytesMax } from './defaults.ts';
 import { Refusal } from './refusal.ts';
 
 const tooLarge = (): Refusal =>
-  new Refusal(`expected a request of at most ${bodyBytesMax} bytes: send less text`, {
+  new Refusal(`The request body exceeds the limit of ${bodyBytesMax} bytes. Send less text.`, {
     status: 413,
     code: 'request_too_large',
   });
@@ -27,7 +27,7 @@ export async function readJson(request: IncomingMessage): Promise<unknown> {
   try {
     return JSON.parse(text);
   } catch (error) {
-    const problem = text.trim() === '' ? 'got nothing' : (error as Error).message;
-    throw new Refusal(`expected a request in JSON: ${problem}`, { status: 400, code: 'bad_json' });
+    const problem = text.trim() === '' ? 'it is empty' : (error as Error).message;
+    throw new Refusal(`The request body is not valid JSON: ${problem}`, { status: 400, code: 'bad_json' });
   }
 }

@@ -42,7 +42,8 @@ function checkHost({ headers: { host = 'localhost' } }: IncomingMessage): void {
   const url = `http://${host}`;
   if (URL.canParse(url) && isLoopback(new URL(url).hostname)) return;
   throw new Refusal(
-    `Host: expected localhost or 127.0.0.1, got ${JSON.stringify(host)}: ask by one of these names, or let the proxy in front send one`,
+    `Host ${JSON.stringify(host)} is not allowed. ` +
+      'Use localhost or 127.0.0.1, or configure your reverse proxy to send one of them as the Host header.',
     { status: 403, code: 'host_not_allowed' },
   );
 }
@@ -58,20 +59,20 @@ export function createGate({ name, isLocal, key, origins, remedies }: GateInit):
   /** Browsers send an origin with all that pages ask of others, and do as much without reading the answer. */
   function checkOrigin({ headers: { origin, host } }: IncomingMessage): void {
     if (origin === undefined || allows(origin) || isOwn(origin, host)) return;
-    const remedy = remedies.origin ? `: ${remedies.origin(origin)}` : '';
-    throw new Refusal(`Origin: this ${name} answers no web page of ${JSON.stringify(origin)}${remedy}`, {
-      status: 403,
-      code: 'origin_not_allowed',
-    });
+    const remedy = remedies.origin ? ` ${remedies.origin(origin)}` : '';
+    throw new Refusal(
+      `This ${name} does not accept requests from the origin ${JSON.stringify(origin)}.${remedy}`,
+      { status: 403, code: 'origin_not_allowed' },
+    );
   }
 
   function checkKey({ headers: { authorization = '' } }: IncomingMessage): void {
     if (!expected) return;
     const [, given = ''] = /^Bearer +(.*)$/i.exec(authorization) ?? [];
     if (timingSafeEqual(digestOf(given), expected)) return;
-    const got = given === '' ? 'none' : 'another one';
+    const problem = given === '' ? 'Missing' : 'Incorrect';
     throw new Refusal(
-      `expected the ${name}'s key, got ${got}: ${remedies.key ?? 'send it as "Authorization: Bearer KEY"'}`,
+      `${problem} key for this ${name}: ${remedies.key ?? 'send it as "Authorization: Bearer KEY"'}.`,
       { status: 401, code: 'invalid_api_key' },
     );
   }

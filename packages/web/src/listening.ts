@@ -3,10 +3,10 @@ import { createServer, type Server } from 'node:http';
 import { WebError } from './errors.ts';
 
 const remedies: Readonly<Record<string, string>> = {
-  EADDRINUSE: 'that port is taken',
-  EACCES: 'this user may not have that port: choose one above 1023',
+  EADDRINUSE: 'the port is in use',
+  EACCES: 'permission denied. Choose a port above 1023',
   EADDRNOTAVAIL: 'this machine does not have that address',
-  ENOTFOUND: 'no such name is known',
+  ENOTFOUND: 'unknown host name',
 };
 
 /** As URLs have it: IPv6 in brackets. */
@@ -18,7 +18,7 @@ export async function listen(server: Server, host: string, port: number): Promis
     await once(server.listen(port, host), 'listening');
   } catch (error) {
     const { code = '', message } = error as NodeJS.ErrnoException;
-    throw new WebError(`cannot listen on ${hostInUrl(host)}:${port}: ${remedies[code] ?? message}`, {
+    throw new WebError(`Cannot listen on ${hostInUrl(host)}:${port}: ${remedies[code] ?? message}.`, {
       code: 'not-listening',
       host,
       port,

@@ -39,13 +39,13 @@ export function findRoute(
   const route = routeAt(routes, request);
   if (!route) {
     const known = routes.filter((one) => !isFolder(one)).map((one) => `${one.method} ${one.path}`);
-    throw new Refusal(`there is nothing at ${path}: expected ${known.join(', ')}`, {
+    throw new Refusal(`Not found: ${path}. Available routes: ${known.join(', ')}`, {
       status: 404,
       code: 'unknown_url',
     });
   }
   if (request.method !== route.method)
-    throw new Refusal(`expected ${route.method} ${route.path}, got ${request.method}`, {
+    throw new Refusal(`Method ${request.method} is not allowed. Use ${route.method} ${route.path}`, {
       status: 405,
       code: 'method_not_allowed',
     });

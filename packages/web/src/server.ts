@@ -35,7 +35,7 @@ export interface WebServer {
   close(): Promise<void>;
 }
 
-const gone = new Error('the client has gone');
+const gone = new Error('the client disconnected');
 
 /** Short enough for an address that ends in it to fit into a narrow terminal. */
 export const makeKey = (): string => randomBytes(keyBytes).toString('base64url');
@@ -44,7 +44,7 @@ const faultOf = (error: unknown): Refusal =>
   error instanceof Refusal
     ? error
     : new Refusal(
-        'there is no answer because of a fault on this machine, where the reason is printed',
+        "Internal server error. See the server's log.",
         { status: 500, type: 'server_error' },
         { cause: error },
       );
@@ -52,7 +52,10 @@ const faultOf = (error: unknown): Refusal =>
 /** Letters that a header can carry. */
 function checkKey(key: string): void {
   if (/^[\x21-\x7e]+$/.test(key)) return;
-  throw new WebError('key: expected ASCII characters without blanks', { code: 'bad-option', option: 'key' });
+  throw new WebError('key: must consist of ASCII characters without spaces.', {
+    code: 'bad-option',
+    option: 'key',
+  });
 }
 
 /** Throws `WebError`. */
@@ -63,7 +66,10 @@ export async function createWebServer(init: WebServerInit): Promise<WebServer> {
   /** Requests that have no whole answer yet. */
   const open = new Map<AbortController, Promise<void>>();
   const closing = (): Refusal =>
-    new Refusal(`the ${name} is closing: ask again when it is back`, { status: 503, type: 'server_error' });
+    new Refusal(`The ${name} is shutting down. Retry when it is running again.`, {
+      status: 503,
+      type: 'server_error',
+    });
 
   async function answer(
     request: IncomingMessage,

@@ -15,9 +15,9 @@ export const fullNameOf = (name: string, { round }: Pick<ModelNow, 'round'>): st
 export function checkName(wanted: string | undefined, name: string, now?: ModelNow): void {
   if (wanted === undefined || wanted === name) return;
   if (now ? wanted === fullNameOf(name, now) : wanted.startsWith(`${name}@round-`)) return;
-  const there = now ? `, which is ${fullNameOf(name, now)}` : '';
+  const there = now ? `, currently ${fullNameOf(name, now)}` : '';
   throw new Refusal(
-    `there is no model ${JSON.stringify(wanted)} here: ask for ${JSON.stringify(name)}${there}`,
+    `The model ${JSON.stringify(wanted)} does not exist. Use ${JSON.stringify(name)}${there}.`,
     { status: 404, code: 'model_not_found', param: 'model' },
   );
 }

@@ -30,7 +30,7 @@ export function createWaitingLine(): WaitingLine {
     async enter(work, signal) {
       if (size >= answersMax)
         throw new Refusal(
-          `${size} answers are being written or wait already: ask again in ${retrySeconds} seconds`,
+          `The server is busy: ${size} requests are running or queued. Retry in ${retrySeconds} seconds.`,
           {
             status: 429,
             type: 'rate_limit_error',

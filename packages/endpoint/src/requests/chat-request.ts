@@ -8,7 +8,8 @@ import { samplingFields, samplingOf } from './sampling.ts';
 const roles = { error: 'expected "system", "developer", "user" or "assistant"; tools are not supported' };
 const contents = {
   error:
-    'expected text, or a list of parts such as {"type": "text", "text": "…"}; pictures, sound and calls of tools are not read',
+    'expected a string, or a list of parts such as {"type": "text", "text": "…"}; images, audio and tool ' +
+    'calls are not supported',
 };
 
 const part = z.object({ type: z.literal('text', contents), text: z.string(contents) }, contents);

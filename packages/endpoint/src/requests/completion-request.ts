@@ -8,8 +8,7 @@ import { readFields } from './read-fields.ts';
 import { samplingFields, samplingOf } from './sampling.ts';
 
 const expected = {
-  error:
-    'expected a text, a list of texts, a list of tokens, or a list of such lists, and none of them empty',
+  error: 'expected a non-empty string, list of strings, list of tokens, or list of token lists',
 };
 const tokens = z.array(z.int(expected).min(0, expected)).min(1, expected);
 
@@ -32,7 +31,7 @@ function promptOf(tokenizer: Tokenizer, text: Text): Prompt {
   const { vocabulary, end } = tokenizer;
   const stranger = text.find((token) => token >= vocabulary);
   if (stranger === undefined) return { tokens: text, ends: end === undefined ? [] : [end] };
-  throw badPrompt(`expected tokens below ${vocabulary}, as the model has them, got ${stranger}`);
+  throw badPrompt(`token ids must be below the vocabulary size ${vocabulary}, got ${stranger}`);
 }
 
 const badPrompt = (problem: string): Refusal =>
@@ -49,7 +48,7 @@ export function readCompletionRequest(request: unknown, tokenizer: Tokenizer): O
   const count = fields.n ?? 1;
   if (texts.length * count > choicesMax)
     throw badPrompt(
-      `expected at most ${choicesMax} answers in all, got ${texts.length} texts with n = ${count}`,
+      `a request can have at most ${choicesMax} completions, got ${texts.length} prompts with n = ${count}`,
     );
   const sources = texts.map((text) => ({
     prompt: promptOf(tokenizer, text),

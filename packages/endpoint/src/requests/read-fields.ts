@@ -27,7 +27,7 @@ export function readFields<Schema extends z.ZodObject>(schema: Schema, request: 
   }
   const [{ path, message }] = error.issues as [z.core.$ZodIssue];
   if (path.length === 0)
-    throw new Refusal(`expected a request as a JSON object, got ${quote(request)}`, { status: 400 });
+    throw new Refusal(`The request body must be a JSON object, got ${quote(request)}.`, { status: 400 });
   const param = nameOf(path);
   throw new Refusal(`${param}: ${message}, got ${quote(valueAt(request, path))}`, {
     status: 400,

@@ -5,7 +5,7 @@ import { choicesMax, stopsMax, temperatureDefault, temperatureMax } from '../def
 import type { Order } from './order.ts';
 
 const wholeNumber = (min: number, max: number) => {
-  const error = `expected a whole number from ${min} to ${max}`;
+  const error = `expected an integer from ${min} to ${max}`;
   return z.int({ error }).min(min, { error }).max(max, { error });
 };
 
@@ -17,7 +17,7 @@ const numberUpTo = (max: number) => {
 const yesOrNo = z.boolean({ error: 'expected true or false' });
 
 /** A union tells the error of its only member that fits by type: so each has the same one. */
-const stop = { error: `expected a text, or a list of at most ${stopsMax}, none of them empty` };
+const stop = { error: `expected a non-empty string, or a list of at most ${stopsMax} of them` };
 const stopText = z.string(stop).min(1, stop);
 
 /** Clients send `null` for what they do not set. */
@@ -27,7 +27,7 @@ export const samplingFields = {
   top_p: numberUpTo(1).nullish(),
   max_tokens: wholeNumber(1, Number.MAX_SAFE_INTEGER).nullish(),
   n: wholeNumber(1, choicesMax).nullish(),
-  seed: z.int({ error: 'expected a whole number' }).nullish(),
+  seed: z.int({ error: 'expected an integer' }).nullish(),
   stop: z.union([stopText, z.array(stopText).max(stopsMax, stop)], stop).nullish(),
   stream: yesOrNo.nullish(),
   stream_options: z

@@ -28,7 +28,7 @@ export function refuseUnsupported(request: Readonly<Record<string, unknown>>): v
     const value = request[field] ?? null;
     const text = JSON.stringify(value);
     if (value === null || harmless.some((same) => JSON.stringify(same) === text)) continue;
-    throw new Refusal(`${field}: this endpoint does not support it: leave it out`, {
+    throw new Refusal(`${field}: this parameter is not supported. Omit it.`, {
       status: 400,
       code: 'unsupported_parameter',
       param: field,

@@ -42,7 +42,7 @@ test('any request is read, or refused with a reason that its client can mend', (
           if (error instanceof assert.AssertionError) throw error;
           const { facts, message } = refusalOf(error);
           assert.equal(facts.status, 400, String(error));
-          assert.match(message, /expected|leave it out/);
+          assert.match(message, /expected|must be|can have at most|Omit it/);
         }
       }),
       { numRuns: 2_000 },
