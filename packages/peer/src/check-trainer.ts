@@ -6,9 +6,9 @@ function problemOf({ trainer, launch }: PeerConfig, platform: NodeJS.Platform): 
   if (trainer === null)
     return launch === null
       ? undefined
-      : 'launch: expected the trainer that it starts, too, such as --trainer torch; got none';
+      : 'launch: there is no trainer to launch. Add one, such as --trainer torch.';
   if (platform === 'win32')
-    return 'trainer: expected Linux or macOS, since peer and trainer speak by a Unix socket: leave it out here (--no-trainer)';
+    return 'trainer: an external trainer needs Linux or macOS, because it connects through a Unix socket. Pass --no-trainer.';
   return undefined;
 }
 

@@ -30,19 +30,20 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
   for (const address of addresses) if (!isPort(address)) parseAddress(address);
   const runId = init.runId ?? known;
   if (!runId)
-    throw new PeerError(`${directory} belongs to no run yet: expected a run link or an initialised folder`, {
-      code: 'no-run',
-      directory,
-    });
+    throw new PeerError(
+      `${directory} does not belong to a run yet. Join a run with its link, or create one.`,
+      { code: 'no-run', directory },
+    );
   if (config.data.length === 0 && config.role !== 'observer')
     throw new PeerError(
-      'data: expected text to train on (--data) or the role of an observer (--observer), got none',
+      'data: no training data. Pass --data, or --observer to follow the run without training.',
       { code: 'bad-settings' },
     );
   if (typeof config.patience === 'number' && !trainsWith(config))
-    throw new PeerError('patience: expected a peer that trains, since it measures with a part of its data', {
-      code: 'bad-settings',
-    });
+    throw new PeerError(
+      "patience: early stopping needs a peer that trains, because it uses the peer's validation split.",
+      { code: 'bad-settings' },
+    );
   checkTrainer(config);
   runDigest(runId);
   // Before others hear of a peer that could do nothing.

@@ -107,10 +107,10 @@ export async function openOffline(options: OfflineOptions): Promise<OfflineRun> 
     const run = settings && decodeRunConfig(settings);
     const graph = run && (await store.getBlob(run.model.graph));
     if (!runId || !run || !graph)
-      throw new PeerError(
-        `${options.directory}: expected a folder whose peer has entered a run, found none`,
-        { code: 'no-run', directory: options.directory },
-      );
+      throw new PeerError(`${options.directory} does not belong to a run yet.`, {
+        code: 'no-run',
+        directory: options.directory,
+      });
     const saved = savedConfig(store);
     const directory = `${options.directory}/engine`;
     const engine = await createEngine({

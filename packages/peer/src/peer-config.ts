@@ -100,7 +100,7 @@ export function savedConfig(store: Pick<Store, 'getSetting'>): Partial<PeerConfi
 export function parsePeerConfig(value: unknown): PeerConfig {
   const result = peerConfigSchema.safeParse(value);
   if (result.success) return result.data;
-  throw new PeerError(`peer settings: ${describeIssues(result.error, value)}`, {
+  throw new PeerError(`Invalid peer settings: ${describeIssues(result.error, value)}`, {
     code: 'bad-settings',
     issues: result.error.issues,
   });

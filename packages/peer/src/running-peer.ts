@@ -380,13 +380,14 @@ export class RunningPeer implements Peer {
 
   #checkPatience({ founders }: RunConfig): void {
     if (this.#config.patience !== null && !founders.includes(this.id))
-      throw new PeerError("patience: expected a founder's peer, since only founders move the end of a run", {
-        code: 'bad-settings',
-      });
+      throw new PeerError(
+        "patience: early stopping needs a founder's peer, because only founders can change the end of a run.",
+        { code: 'bad-settings' },
+      );
     if (this.#config.patience !== null && this.#config.privacy)
       throw new PeerError(
-        'patience: it would end the run by the loss on your held-out data, and tell of them what --privacy keeps here: ' +
-          'add --no-patience, and end the run with murmur extend',
+        'patience: early stopping depends on your validation loss, which would leak data that --privacy ' +
+          'protects. Add --no-patience, and end the run with `murmur extend`.',
         { code: 'bad-settings' },
       );
   }
@@ -400,9 +401,10 @@ export class RunningPeer implements Peer {
         ? checkInvitation(invitation, run, this.#runId, verifySignature)
         : `invitation for ${invitation.guest}`;
     if (problem)
-      throw new PeerError(`expected an invitation of this run for ${this.id}, got an ${problem}`, {
-        code: 'bad-invitation',
-      });
+      throw new PeerError(
+        `Peer ${this.id} cannot use an ${problem}. Ask a founder of this run for a valid invitation.`,
+        { code: 'bad-invitation' },
+      );
   }
 
   /** What was interrupted by `stop` is no failure. */

@@ -5,7 +5,7 @@ export function sleep(durationMs: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve, reject) => {
     const stop = (): void => {
       clearTimeout(timer);
-      reject(new PeerError('the peer was stopped', { code: 'stopped' }));
+      reject(new PeerError('The peer was stopped.', { code: 'stopped' }));
     };
     if (signal.aborted) return stop();
     const timer = setTimeout(() => {

@@ -15,9 +15,9 @@ test('checkTrainer refuses what no program can do, and says what to leave out', 
   const privacy = { epsilon: 8, delta: 1e-6, unit: 'document' };
   check({ trainer, launch: ['torchrun'] });
   check({ trainer: null, launch: null });
-  assert.throws(() => check({ launch: ['torchrun'] }), /launch: expected the trainer .* --trainer torch/);
+  assert.throws(() => check({ launch: ['torchrun'] }), /launch: there is no trainer .* --trainer torch/);
   check({ trainer, privacy });
-  assert.throws(() => check({ trainer }, 'win32'), /expected Linux or macOS/);
+  assert.throws(() => check({ trainer }, 'win32'), /needs Linux or macOS/);
 });
 
 test('checkTrainer has nothing against the trainer of a peer that only follows', () => {

@@ -18,7 +18,7 @@ test('A copy of a running peer stops when it meets the run, and costs the origin
   await assert.rejects(late.peer.finished, (error: unknown) => {
     assert.ok(error instanceof PeerError);
     assert.equal(error.code, 'copy-runs');
-    assert.match(error.message, /runs already, since .*Z; others see it at \/ip4\/127\.0\.0\.1/);
+    assert.match(error.message, /has been running at \/ip4\/127\.0\.0\.1.* since .*Z\./);
     return true;
   });
   await late.peer.stop();

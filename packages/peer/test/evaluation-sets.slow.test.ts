@@ -67,7 +67,7 @@ test(
       [path('none.txt'), /none\.txt/],
       [path('empty.txt'), /empty\.txt/],
       [path('photo.png'), /photo\.png/],
-      [run.text, /trains on it/],
+      [run.text, /overlaps this peer's training data/],
     ] as const) {
       const { peer } = await start({ evaluate: [set] });
       await assert.rejects(peer.finished, { code: 'bad-evaluation-set', message: problem });

@@ -21,7 +21,7 @@ function checkLine(line: string, place: string): void {
   } catch (error) {
     if (!(error instanceof DigestError)) throw error;
     throw new PeerError(
-      `${place}: expected a peer id such as 12D3KooW… (see \`murmur id\`), got ${JSON.stringify(line.slice(0, 80))}`,
+      `${place}: ${JSON.stringify(line.slice(0, 80))} is not a peer id. Use an id as \`murmur id\` prints it (12D3KooW…).`,
       { code: 'bad-settings', place },
       { cause: error },
     );
@@ -62,7 +62,7 @@ export class AllowList {
       return this.#text.read();
     } catch (cause) {
       throw new PeerError(
-        `expected a file of the peer ids that may connect: ${(cause as Error).message}`,
+        `Cannot read the allowlist: ${(cause as Error).message}`,
         { code: 'bad-settings', path: this.path },
         { cause },
       );

@@ -37,7 +37,9 @@ export class Copies {
       const since = new Date(startedMs).toISOString();
       this.#onEarlier(
         new PeerError(
-          `${this.#peer} runs already, since ${since}; others see it at ${address}. This folder is a copy, and a key belongs in one place. To move the peer here, stop it there first`,
+          `Peer ${this.#peer} has been running at ${address} since ${since}. ` +
+            'This data directory is a copy, and a key can be used in only one place. ' +
+            'To move the peer here, stop it there first.',
           { code: 'copy-runs', address, startedMs },
         ),
       );

@@ -39,7 +39,7 @@ export class OtherReleases {
     const [other] = this.#releases.values();
     if (!other) return error;
     return new RunConfigError(
-      `${error.message}. Another peer of the run has murmur ${other.version}.`,
+      `${error.message} Another peer of the run has murmur ${other.version}.`,
       { ...error.facts, other: other.version },
       { cause: error },
     );

@@ -31,6 +31,6 @@ async function hear(listening: Listening, event: PeerEvent): Promise<void> {
     if (listening.hasFailed) return;
     listening.hasFailed = true;
     const detail = error instanceof Error ? (error.stack ?? error.message) : String(error);
-    process.emitWarning(`a listener failed at the event "${event.kind}"; the peer goes on`, { detail });
+    process.emitWarning(`A listener for the event "${event.kind}" failed. The peer continues.`, { detail });
   }
 }

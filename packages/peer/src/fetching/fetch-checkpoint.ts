@@ -35,7 +35,8 @@ export function pinCheckpoint(store: Pick<Store, 'putSetting'>, checkpoint: Chec
 
 const wrong = (checkpoint: Checkpoint, reason: string): PeerError =>
   new PeerError(
-    `expected block ${checkpoint.block} at round ${checkpoint.height}, as the link says: ${reason}`,
+    `Cannot use the link's trusted block ${checkpoint.block} at round ${checkpoint.height}: ${reason}. ` +
+      'Ask a member for a new link.',
     { code: 'bad-checkpoint', ...checkpoint },
   );
 
@@ -44,7 +45,7 @@ function compareWithStore(runId: Cid, checkpoint: Checkpoint, store: Store): voi
   const [entry] = store.entries(checkpoint.height, 1);
   if (!entry) return;
   const { id } = readLedgerEntry(entry.bytes, runId);
-  if (id !== checkpoint.block) throw wrong(checkpoint, `this folder has ${id}`);
+  if (id !== checkpoint.block) throw wrong(checkpoint, `this data directory has block ${id} there`);
 }
 
 /**
@@ -123,7 +124,7 @@ async function askAll(
     if (contradicted.size > 0 || (isBeyond && peers.length > 0)) sinceMs ??= performance.now();
     if (sinceMs !== undefined && performance.now() - sinceMs > checkpointPatienceMs) {
       if (contradicted.size === 0)
-        throw wrong(init.checkpoint, `no peer has it, and the run was founded for ${rounds} rounds`);
+        throw wrong(init.checkpoint, `no peer has it, and the run was created with ${rounds} rounds`);
       const [[peer, reason] = ['', '']] = contradicted;
       throw wrong(init.checkpoint, `${contradicted.size} of the peers contradict it; ${peer}: ${reason}`);
     }

@@ -98,10 +98,10 @@ async function haveBlob(
 
 function checkSize(what: RunPart, bytes: number, bytesMax: number): void {
   if (bytes > bytesMax)
-    throw new PeerError(`${what}: expected at most ${bytesMax} bytes, the run has ${bytes}`, {
-      code: 'bad-run',
-      bytes,
-    });
+    throw new PeerError(
+      `Cannot download the run's ${what}: ${bytes} bytes exceed the limit of ${bytesMax}.`,
+      { code: 'bad-run', bytes },
+    );
 }
 
 /**
@@ -116,7 +116,7 @@ export async function fetchRun(
 ): Promise<{ run: RunConfig; graph: Uint8Array }> {
   const settings = await haveBlob(runId, runConfigBytesMax, 'run settings', components, signal);
   if (!matchesCid(settings, runId))
-    throw new PeerError(`run settings: expected bytes that hash to ${runId}`, { code: 'bad-run', runId });
+    throw new PeerError(`The run settings do not match the run id ${runId}.`, { code: 'bad-run', runId });
   const run = decodeRunConfig(settings);
   checkSize('model graph', run.model.bytes, graphBytesMax);
   const files = filesOf(run);
@@ -130,7 +130,10 @@ export async function fetchRun(
     }
     const found = await haveBlob(cid, bytes, part, components, signal);
     if (found.length !== bytes)
-      throw new PeerError(`${part}: expected ${bytes} bytes, got ${found.length}`, { code: 'bad-run' });
+      throw new PeerError(
+        `Wrong size of the run's ${part}: ${found.length} bytes, but the run settings declare ${bytes}.`,
+        { code: 'bad-run' },
+      );
   }
   return { run, graph };
 }

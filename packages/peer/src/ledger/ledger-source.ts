@@ -46,7 +46,7 @@ export async function openStoredLedger(directory: string): Promise<LedgerSource>
     const { runId } = store;
     const settings = runId && (await store.getBlob(runId));
     if (!runId || !settings)
-      throw new PeerError(`${directory}: expected a folder whose peer has entered a run, found none`, {
+      throw new PeerError(`${directory} does not belong to a run yet.`, {
         code: 'no-run',
         directory,
       });

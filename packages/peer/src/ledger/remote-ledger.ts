@@ -56,14 +56,14 @@ export async function openRemoteLedger(init: RemoteLedgerInit): Promise<LedgerSo
     const signal = init.signal ? AbortSignal.any([init.signal, late]) : late;
     const settings = await answered(network, runId, signal).catch((error: unknown) => {
       if (!late.aborted) throw error;
-      throw new PeerError(`no peer of run ${runId} answered within ${connectMs / 1_000} s`, {
-        code: 'unreachable',
-        runId,
-        peers,
-      });
+      throw new PeerError(
+        `No peer of run ${runId} responded within ${connectMs / 1_000} s. ` +
+          'Check that a peer in the link is running and reachable.',
+        { code: 'unreachable', runId, peers },
+      );
     });
     if (!matchesCid(settings, runId, hashBytes))
-      throw new PeerError(`run settings: expected bytes that hash to ${runId}`, { code: 'bad-run', runId });
+      throw new PeerError(`The run settings do not match the run id ${runId}.`, { code: 'bad-run', runId });
     const run = decodeRunConfig(settings);
     return {
       run,
@@ -145,10 +145,10 @@ async function nextPage(
     }
     if (answers > 0) return { from: undefined, entries: [] };
     if (performance.now() > deadline)
-      throw new PeerError(`block ${height}: no peer of the run answered within ${connectMs / 1_000} s`, {
-        code: 'unreachable',
-        height,
-      });
+      throw new PeerError(
+        `Cannot download block ${height}: no peer of the run responded within ${connectMs / 1_000} s. Try again.`,
+        { code: 'unreachable', height },
+      );
     await sleep(delayMs, signal ?? new AbortController().signal);
   }
 }

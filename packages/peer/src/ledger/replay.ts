@@ -114,14 +114,18 @@ class ThetaReplay implements Replay {
       aggregation: this.#rules.aggregation,
       hash: hashBytes,
     });
-    return name === tensors ? undefined : `its deltas give the parameters ${name}, it says ${tensors}`;
+    return name === tensors
+      ? undefined
+      : `its deltas produce the parameters ${name}, but it records ${tensors}`;
   }
 
   #decode({ author, base, norm }: AggregationInput, bytes: Uint8Array): SparseDelta | string {
     try {
       const { delta } = readDelta(bytes, this.#rules, { author, base });
       const found = deltaNorm(delta);
-      return found === norm ? delta : `the delta of ${author} has the norm ${found}, it announced ${norm}`;
+      return found === norm
+        ? delta
+        : `the delta of ${author} has the norm ${found}, but ${norm} was announced`;
     } catch (error) {
       if (error instanceof FactError) return `the delta of ${author}: ${error.message}`;
       throw error;
@@ -153,5 +157,5 @@ export async function createReplay(source: LedgerSource, checkpoint?: Block): Pr
   const name = theta && nameOf(theta);
   return name === undefined || name === tensors
     ? new ThetaReplay(source, theta)
-    : `the seed gives the parameters ${name}, the run says ${tensors}`;
+    : `the seed produces the parameters ${name}, but the run settings declare ${tensors}`;
 }

@@ -24,7 +24,7 @@ const wishSchema: z.ZodType<OwnersWish> = z.object({ limits: limitsSchema, pause
 export function writeWish(directory: string, wish: OwnersWish): void {
   const checked = wishSchema.safeParse(wish);
   if (!checked.success)
-    throw new PeerError(`limits: ${describeIssues(checked.error, wish)}`, {
+    throw new PeerError(`Invalid limits: ${describeIssues(checked.error, wish)}`, {
       code: 'bad-settings',
       issues: checked.error.issues,
     });

@@ -12,8 +12,8 @@ import { limitsOfPolicy, type PolicyKey, type Way } from './policy-keys.ts';
 
 function forbidden({ path, values, lineOf }: Policy, key: PolicyKey, problem: string): PeerError {
   const { line, text } = lineOf(key);
-  const ask = values.approver === undefined ? '' : `. Ask: ${values.approver}`;
-  return new PeerError(`${problem}, which ${path}:${line} forbids: ${text}${ask}`, {
+  const ask = values.approver === undefined ? '' : ` To change the policy, ask: ${values.approver}`;
+  return new PeerError(`Forbidden by policy: ${problem}. See ${path}:${line} (${text}).${ask}`, {
     code: 'forbidden',
     path,
     line,
@@ -25,7 +25,7 @@ function forbidden({ path, values, lineOf }: Policy, key: PolicyKey, problem: st
 export function checkWay(directory: string, way: Way): void {
   const policy = readPolicy(directory);
   const { ways } = policy?.values ?? {};
-  if (policy && ways && !ways.includes(way)) throw forbidden(policy, 'ways', `this is to ${way}`);
+  if (policy && ways && !ways.includes(way)) throw forbidden(policy, 'ways', `"${way}" is not allowed`);
 }
 
 /** What is known before a peer says a word to others. Throws `PeerError` `forbidden`. */
@@ -36,25 +36,22 @@ export function checkPeer(
   const { runs, privacy, ways } = policy.values;
   if (runs && !runs.includes(runId)) throw forbidden(policy, 'runs', `run ${runId} is not approved`);
   if (!trainsWith(config)) return;
-  if (ways && !ways.includes('train')) throw forbidden(policy, 'ways', 'this peer would train');
+  if (ways && !ways.includes('train')) throw forbidden(policy, 'ways', '"train" is not allowed');
   if (!privacy || (config.privacy && isAtLeast(config.privacy, privacy))) return;
-  const promise = config.privacy ? `only ${guaranteeInWords(config.privacy)}` : 'nothing';
-  throw forbidden(
-    policy,
-    'privacy',
-    `this peer would promise ${promise} to the people in its data (--privacy)`,
-  );
+  const promise = config.privacy ? `only ${guaranteeInWords(config.privacy)}` : 'no privacy guarantee';
+  throw forbidden(policy, 'privacy', `this peer would train with ${promise} (--privacy)`);
 }
 
 /** What the run's settings and model say. Throws `PeerError` `forbidden`. */
 export function checkRun(policy: Policy, run: RunConfig, graph: Uint8Array): void {
   const { founders, operators, licences } = policy.values;
   const stranger = founders && run.founders.find((founder) => !founders.includes(founder));
-  if (stranger) throw forbidden(policy, 'founders', `${stranger} has founded the run`);
+  if (stranger) throw forbidden(policy, 'founders', `founder ${stranger} is not approved`);
   if (!operators && !licences) return;
   const model = readModel(graph);
   const operator = operators && allNodes(model).find(({ operator: name }) => !operators.includes(name));
-  if (operator) throw forbidden(policy, 'operators', `the run's model has the operator ${operator.operator}`);
+  if (operator)
+    throw forbidden(policy, 'operators', `the run's model uses the operator ${operator.operator}`);
   // What begins with random numbers is nobody's work.
   const hasWeights = run.initial.seed === undefined || run.model.frozen !== undefined;
   if (!licences || !hasWeights) return;
@@ -63,7 +60,7 @@ export function checkRun(policy: Policy, run: RunConfig, graph: Uint8Array): voi
     throw forbidden(
       policy,
       'licences',
-      `the run's model has ${licence ? `the licence ${licence}` : 'no known licence'}`,
+      `the run's model has ${licence ? `the license ${licence}` : 'no known license'}`,
     );
 }
 
@@ -77,10 +74,10 @@ const isWithin = (inner: { from: number; to: number }, outer: { from: number; to
 export function checkLimits(policy: Policy, { hours, upBytesPerSecond }: LimitsChange): void {
   const allowed = limitsOfPolicy(policy.values);
   if (allowed.hours && (hours === null || (hours && !isWithin(hours, allowed.hours))))
-    throw forbidden(policy, 'hours', 'these hours are longer');
+    throw forbidden(policy, 'hours', 'these training hours are outside the allowed hours');
   const up = allowed.upBytesPerSecond;
   if (up !== undefined && (upBytesPerSecond === null || (upBytesPerSecond ?? 0) > up))
-    throw forbidden(policy, 'megabytes_a_day', `more than ${Math.floor(up / 1_000)} kB/s would leave`);
+    throw forbidden(policy, 'megabytes_a_day', `the upload rate would exceed ${Math.floor(up / 1_000)} kB/s`);
 }
 
 /** What `checkPeer` says by the policy of a folder. Throws `PeerError` `bad-policy`, too. */

@@ -32,7 +32,7 @@ const listOf = <Item extends z.ZodType>(item: Item, what: string) => z.array(ite
 export const policySchema = z.strictObject({
   approver: z.string('expected a name in quotes').min(1).max(200),
   runs: listOf(
-    readBy(parseCid, 'expected the id of a run, as murmur status prints it'),
+    readBy(parseCid, 'expected a run id, as murmur status prints it'),
     'expected a list of run ids',
   ),
   founders: listOf(
@@ -63,33 +63,33 @@ export const limitsOfPolicy = ({ hours, megabytes_a_day: megabytes }: PolicyValu
 });
 
 /** A policy with everything that one can have, for people to begin with. */
-export const examplePolicy = `# What this peer may do. The file lies in the peer's folder, as policy.toml.
-# Whoever may write it approves. What is not said here is not restricted.
+export const examplePolicy = `# Policy for this peer. Save it as policy.toml in the data directory.
+# Anyone who can write this file can approve runs. An omitted key restricts nothing.
 
-# Whom to ask for a new run. Refusals name them.
+# Who approves new runs. Policy errors include this name.
 approver = "Data protection office"
 
-# The runs that are approved, by their ids (murmur status, murmur link).
+# The approved runs, by id (murmur status, murmur link).
 runs = [
-  # "bafkreic7ozlagyugiaa755bbuzhyrbkx42mcnsjallyrj5452o64n55yle",  # approved 2026-03-09, J. Doe
+  # "bafkreic7ozlagyugiaa755bbuzhyrbkx42mcnsjallyrj5452o64n55yle",  # approved on DATE by NAME
 ]
 
-# All founders of a run must be among these (murmur id).
+# Every founder of a run must be in this list (murmur id).
 # founders = ["12D3KooWFUK21Wm3BU9jg1VF3tRCQzVpF8EWfiMccV8Ct9rGVgH3"]
 
-# Licences of models that a run may begin with. New models without weights need none.
+# Allowed licenses of pretrained models. A model trained from scratch needs none.
 licences = ["apache-2.0", "mit"]
 
-# Operators that a model may have; murmur knows none that could read files or reach others.
+# Allowed ONNX operators. No operator that murmur supports can access files or the network.
 # operators = ["Add", "Gemm", "MatMul", "Mul", "Softmax"]
 
-# The least that this peer promises to the people in its data (--privacy).
+# The weakest differential privacy guarantee that this peer may train with (--privacy).
 privacy = "epsilon=8,delta=1e-6,unit=document"
 
-# When it may train, by this machine's clock, and how much it may send, as a steady rate.
+# Training hours in local time, and the daily upload limit, applied as a constant rate.
 hours = [20, 7]
 megabytes_a_day = 2_000
 
-# Ways on which something may leave: train (start, join), serve (to other machines), export, backup.
+# Allowed kinds of egress: train (start, join), serve (to other machines), export, backup.
 ways = ["train", "backup"]
 `;

@@ -26,7 +26,7 @@ export const policyPath = (directory: string): string => join(directory, 'policy
 
 const badPolicy = (place: string, problem: string, cause?: unknown): PeerError =>
   new PeerError(
-    `${place}: ${problem}. Until that is right this policy allows nothing (murmur policy --example has all keys)`,
+    `${place}: ${problem}. The policy allows nothing until this is fixed. \`murmur policy --example\` shows all keys.`,
     { code: 'bad-policy', place },
     { cause },
   );
@@ -50,7 +50,7 @@ function findLine(text: string, key: string): { readonly line: number; readonly 
 function meantBy(key: string): string {
   const beginning = key.toLowerCase().slice(0, 3);
   const meant = policyKeys.find((known) => known.startsWith(beginning));
-  return meant ? `perhaps ${meant} is meant` : `expected one of ${policyKeys.join(', ')}`;
+  return meant ? `did you mean ${meant}?` : `valid keys: ${policyKeys.join(', ')}`;
 }
 
 /** Reads a policy. Throws `PeerError` `bad-policy` that names the line with the mistake, and what was expected. */
@@ -61,12 +61,12 @@ export function parsePolicy(text: string, path: string): Policy {
   } catch (error) {
     if (!(error instanceof TomlError)) throw error;
     const [problem = ''] = error.message.replace('Invalid TOML document: ', '').split('\n');
-    throw badPolicy(`${path}:${error.line}`, `expected TOML, got a line that is none: ${problem}`, error);
+    throw badPolicy(`${path}:${error.line}`, `invalid TOML: ${problem}`, error);
   }
   for (const [key, value] of Object.entries(said)) {
     const place = `${path}:${findLine(text, key).line}`;
     if (!Object.hasOwn(policySchema.shape, key))
-      throw badPolicy(place, `no key is called ${JSON.stringify(key)}: ${meantBy(key)}`);
+      throw badPolicy(place, `unknown key ${JSON.stringify(key)} (${meantBy(key)})`);
     const read = policySchema.shape[key as PolicyKey].safeParse(value);
     if (!read.success)
       throw badPolicy(place, `${key}: ${read.error.issues[0]?.message}, got ${JSON.stringify(value)}`);
@@ -101,7 +101,8 @@ export class PolicyFile {
     if (misnamed !== undefined) {
       const place = join(dirname(this.#path), misnamed);
       throw new PeerError(
-        `${place} looks like a policy, but only policy.toml is read. Rename it to that, or move it out of the data directory`,
+        `${place} looks like a policy, but only policy.toml is read. ` +
+          'Rename it to that, or move it out of the data directory.',
         { code: 'bad-policy', place },
       );
     }

@@ -14,16 +14,17 @@ export function checkAskedPrivacy(
 ): void {
   if (trusted?.earlyStopping && config.privacy && trainsWith(config))
     throw new PeerError(
-      '--privacy needs a run of fixed length, and this one stops by validation losses, which would leak your data. ' +
-        'Ask its founder for a run made by `murmur train --rounds N`',
+      '--privacy needs a run of fixed length. ' +
+        'This run uses early stopping, and its validation losses would leak your data. ' +
+        'Ask the founder for a run created with `murmur train --rounds N`.',
       { code: 'bad-settings' },
     );
   const asked = privacy?.asked;
   if (!asked || !trainsWith(config) || (config.privacy && isAtLeast(config.privacy, asked))) return;
   const got = config.privacy ? askedInWords(config.privacy) : 'none';
   throw new PeerError(
-    `this run takes work only from peers that protect their data by ${askedInWords(asked)} or better, and this peer has ` +
-      `${got}: add --privacy ${askedInWords(asked)} (or --observer, to follow without training)`,
+    `This run requires differential privacy of ${askedInWords(asked)} or stronger, and this peer has ` +
+      `${got}. Add --privacy ${askedInWords(asked)}, or --observer to follow the run without training.`,
     { code: 'privacy-asked', asked },
   );
 }

@@ -9,8 +9,8 @@ export function checkBestMayLeave(directory: string): void {
   store.close();
   if (privacy)
     throw new PeerError(
-      `${directory} trains with --privacy, and the best round is chosen by a validation loss without noise, which would ` +
-        'leak your data. Leave out --best',
+      `Cannot use the best round: ${directory} trains with --privacy, and the best round is chosen by a ` +
+        'validation loss without noise, which would leak your data. Omit --best.',
       { code: 'no-best', directory },
     );
 }

@@ -55,8 +55,8 @@ export function checkLedgerIsRemembered(directory: string): void {
   store.close();
   if (privacy && ledger !== privacyLedger())
     throw new PeerError(
-      `a service would use the privacy ledger ${ledger}, not MURMUR_PRIVACY_LEDGER. Start the peer once with that ` +
-        'variable, so that it is remembered',
+      `A service would use the privacy ledger ${ledger}, not MURMUR_PRIVACY_LEDGER. ` +
+        'Start the peer once with that variable set, so that the path is saved.',
       { code: 'spending-unknown', path: ledger },
     );
 }
@@ -89,11 +89,12 @@ export class ProtectedData {
     const guarantee = trainsWith(config) ? config.privacy : null;
     if (!guarantee && (newCohort || spent !== undefined))
       throw new PeerError(
-        `${newCohort ? '--privacy-new-cohort' : '--privacy-spent'} applies to a peer that trains with differential privacy: add --privacy`,
+        `${newCohort ? '--privacy-new-cohort' : '--privacy-spent'} applies only to a peer that trains with ` +
+          'differential privacy. Add --privacy.',
         { code: 'bad-settings' },
       );
     if (spent !== undefined && !(spent >= 0 && spent <= spentMax))
-      throw new PeerError(`--privacy-spent: expected an epsilon from 0 to ${spentMax}, got ${spent}`, {
+      throw new PeerError(`--privacy-spent must be an epsilon from 0 to ${spentMax}, got ${spent}.`, {
         code: 'bad-settings',
       });
     if (store.isRestored && isInUse(this.#own)) markRestored(this.#own);
@@ -122,8 +123,8 @@ export class ProtectedData {
       if (!found) continue;
       const copy = found.copy === undefined ? '' : ` (${found.copy} has the contents of one of its files)`;
       throw new PeerError(
-        `a peer protects the people in ${found.path}${copy}, and this start would train on them without noise: ` +
-          `add --privacy ${found.privacy}, or --privacy none if that is what you want`,
+        `${found.path} is protected by differential privacy${copy}, and this peer would train on it without ` +
+          `noise. Add --privacy ${found.privacy}, or --privacy none to train without protection.`,
         { code: 'data-protected', path: found.path },
       );
     }
@@ -137,7 +138,8 @@ export class ProtectedData {
       if (isMarkedRestored(own)) this.#change({ ledger: undefined });
       else if (!process.env.MURMUR_PRIVACY_LEDGER)
         throw new PeerError(
-          `the privacy ledger of this peer is missing: ${before}. Mount its disk, or set MURMUR_PRIVACY_LEDGER to another folder`,
+          `The privacy ledger of this peer is missing: ${before}. ` +
+            'Mount its disk, or set MURMUR_PRIVACY_LEDGER to another folder.',
           { code: 'spending-unknown', path: before },
         );
     }
@@ -152,9 +154,10 @@ export class ProtectedData {
       clearRestored(own);
     } else if (isUnknown)
       throw new PeerError(
-        `cannot tell how much of the privacy budget is spent: ${config.directory} is a restored backup or a copy, and ` +
-          `${ledger} is not the ledger that its original used. Pass --privacy-spent EPSILON once, with the last ε that ` +
-          `murmur status showed for the original: 0 if it never trained with --privacy, ${guarantee.epsilon} if you do not know`,
+        `Cannot determine how much of the privacy budget is spent: ${config.directory} is a restored backup ` +
+          `or a copy, and ${ledger} is not the privacy ledger that the original used. Pass --privacy-spent ` +
+          'EPSILON once, with the last ε that `murmur status` showed for the original: 0 if it never trained ' +
+          `with --privacy, ${guarantee.epsilon} if you do not know.`,
         { code: 'spending-unknown', path: ledger },
       );
     declare(own, { newCohort, spent });

@@ -25,8 +25,8 @@ function releasedState(store: Store, run: RunConfig): KeptState {
   if (release && path !== undefined)
     return { round: release.height, block: release.block, tensors: release.tensors, path };
   const why = release
-    ? `round ${release.height} is released, but this peer does not have its state: ask a member that has evaluated it`
-    : 'founders have released no state of this run yet (murmur release)';
+    ? `round ${release.height} is released, but this peer does not have its parameters. Ask a member that evaluated it.`
+    : 'this run has no release yet. Founders create one with `murmur release`.';
   throw new PeerError(`${store.directory}: ${why}`, { code: 'no-release', directory: store.directory });
 }
 
@@ -41,8 +41,8 @@ export function keptState(
   const state = store.bestState();
   if (state) return state;
   throw new PeerError(
-    `${store.directory}: no best round is kept. A peer that trains measures the common model now and then, the first ` +
-      'time after a few rounds',
+    `${store.directory} has no best round yet. ` +
+      'A training peer evaluates the shared model periodically, starting after a few rounds.',
     { code: 'no-best', directory: store.directory },
   );
 }

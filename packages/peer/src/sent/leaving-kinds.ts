@@ -8,11 +8,11 @@
 
 /** What a field is, seen from the data. */
 export const safeties = {
-  unrelated: 'no function of the data: keys, names, addresses, heights, clocks, settings',
-  public: 'made of what every peer of the run has anyway',
-  noised: 'made of noised gradients and nothing else of the data',
-  constant: 'the same whatever the data are',
-  unprotected: 'depends on the data, and no noise protects it',
+  unrelated: 'independent of the training data: keys, names, addresses, heights, clocks, settings',
+  public: 'derived from what every peer of the run already has',
+  noised: 'depends on the training data only through noised gradients',
+  constant: 'the same for any training data',
+  unprotected: 'depends on the training data, and is not protected by noise',
 } as const;
 
 export type Safety = keyof typeof safeties;
@@ -44,7 +44,7 @@ const opening =
 
 export const leavingKinds = {
   contribution: {
-    what: 'announces a delta, and the work in it',
+    what: 'announcement of a delta and its training work',
     hasLines: true,
     fields: {
       unrelated: `kind signature ${within('body', 'run author base baseHeight sequence')} ${within('body.claim', 'epsilon delta unit mechanism')}`,
@@ -54,78 +54,77 @@ export const leavingKinds = {
       unprotected: 'body.testimony.improving',
     },
     notes: {
-      'body.blobBytes': 'also follows the speed of the line',
-      'body.claim.unit': 'a word that the owner chooses, such as patient',
+      'body.blobBytes': 'also depends on the bandwidth',
+      'body.claim.unit': 'a label chosen by the owner, such as patient',
       'body.loss': 'always 0',
       'body.testimony.improving': 'only in runs with early stopping, which refuse peers with --privacy',
-      'body.testimony.scores': 'never said',
-      'body.testimony.text': 'the declared or noisy number of units, in tokens, as a power of two',
-      'body.steps': 'steps whose noised gradients were finite numbers',
+      'body.testimony.scores': 'never sent',
+      'body.testimony.text': 'the declared or noisy number of privacy units, in tokens, as a power of two',
+      'body.steps': 'steps whose noised gradients were finite',
     },
   },
   delta: {
-    what: 'what this peer has trained, compressed',
+    what: "this peer's compressed model update",
     hasLines: true,
     fields: {
       unrelated: 'header.runDigest header.base header.author settings.k settings.bits delta.length',
       noised: 'delta.indices delta.values moments',
     },
-    notes: { 'settings.k': 'follows the speed of the line and of the machine' },
+    notes: { 'settings.k': "depends on the bandwidth and the machine's speed" },
   },
   state: {
-    what: 'the common model after a round',
+    what: 'the shared model after a round',
     hasLines: true,
     fields: { public: 'bytes' },
-    notes: { bytes: 'of this peer there are its deltas in it' },
+    notes: { bytes: "includes the effect of this peer's deltas" },
   },
   weights: {
-    what: 'weights that the run began with',
+    what: "the run's initial weights",
     hasLines: true,
     fields: { unprotected: 'bytes' },
     notes: {
-      bytes: 'random numbers, or the model that the founder gave: whatever that was trained on is in it',
+      bytes: "random values, or the founder's pretrained model, which reflects the data it was trained on",
     },
   },
   vocabulary: {
-    what: 'the tokenizer of the run',
+    what: "the run's tokenizer",
     hasLines: true,
     fields: { unprotected: 'bytes' },
     notes: {
-      bytes:
-        'one that the founder made with --vocabulary has the frequent words of --texts in it, names among them',
+      bytes: 'a tokenizer trained with --vocabulary contains frequent words of --texts, including names',
     },
   },
   ending: {
-    what: 'that the run ends with another round',
+    what: "a change of the run's last round",
     hasLines: true,
     fields: { unrelated: 'kind signature body.run body.founder body.number body.rounds' },
     notes: {
       'body.rounds':
-        'with --patience, which goes without --privacy only, it follows the loss on held-out data',
+        'with --patience, which cannot be combined with --privacy, it depends on the validation loss',
     },
   },
   export: {
-    what: 'a file of the common model',
+    what: 'an export of the shared model',
     hasLines: true,
     fields: { public: 'bytes' },
-    notes: { bytes: 'noted when it is written, whether it leaves or not' },
+    notes: { bytes: 'logged when the file is written, even if it stays on this machine' },
   },
   backup: {
-    what: 'a file from which this peer can go on',
+    what: 'a backup of this peer',
     hasLines: true,
     fields: { unprotected: 'bytes' },
     notes: {
       bytes:
-        'has the key, names of data files, what was measured on them, and with --privacy 8 bytes by which each record is known',
+        'contains the key, names of data files, evaluation results on them, and with --privacy an 8-byte fingerprint of each record',
     },
   },
   answer: {
-    what: 'what the common model wrote for others',
+    what: 'text generated by the shared model for clients',
     hasLines: false,
     fields: { unrelated: 'id created usage', public: 'model text' },
   },
   settings: {
-    what: 'the settings of the run',
+    what: 'the run settings',
     hasLines: false,
     fields: {
       unrelated: [
@@ -153,12 +152,12 @@ export const leavingKinds = {
     },
   },
   graph: {
-    what: 'the model, without its weights',
+    what: 'the model graph, without weights',
     hasLines: false,
     fields: { unrelated: 'bytes' },
   },
   presence: {
-    what: 'where this peer stands, what it has',
+    what: "this peer's progress and what it stores",
     hasLines: false,
     fields: {
       unrelated: `kind signature ${within('body', 'run peer life count epoch view')}`,
@@ -166,7 +165,7 @@ export const leavingKinds = {
     },
   },
   proposal: {
-    what: 'rounds, as this peer proposes them',
+    what: 'blocks proposed by this peer',
     hasLines: false,
     fields: {
       unrelated: 'kind signature',
@@ -174,7 +173,7 @@ export const leavingKinds = {
     },
   },
   vote: {
-    what: 'votes for rounds',
+    what: 'votes on blocks',
     hasLines: false,
     fields: {
       unrelated: 'kind signature',
@@ -182,24 +181,24 @@ export const leavingKinds = {
     },
   },
   certificate: {
-    what: 'the votes of many for a round',
+    what: "a quorum's votes on a block",
     hasLines: false,
     fields: { unrelated: 'kind', public: within('body', certificate) },
   },
   invitation: {
-    what: 'whom founders invite',
+    what: 'invitations signed by founders',
     hasLines: false,
     fields: {
       unrelated: `kind ${within('body', `run guest role expires uses ${signatures}`)}`,
     },
   },
   evidence: {
-    what: 'that a peer has contradicted itself',
+    what: 'proof that a peer signed conflicting messages',
     hasLines: false,
     fields: { unrelated: 'kind', public: within('body', 'run peer rekey') },
   },
   opening: {
-    what: 'who goes on after a lost quorum',
+    what: 'recovery statement after a lost quorum',
     hasLines: false,
     fields: {
       unrelated: 'kind',
@@ -207,17 +206,17 @@ export const leavingKinds = {
     },
   },
   leave: {
-    what: 'that this peer will be no member',
+    what: "this peer's request to leave",
     hasLines: false,
     fields: { unrelated: 'kind signature body.run body.peer body.since' },
   },
   rekey: {
-    what: 'a new key for votes',
+    what: 'a new vote key',
     hasLines: false,
     fields: { unrelated: `kind signature ${within('body', 'run peer since renewed key proof')}` },
   },
   ledger: {
-    what: 'certified rounds, for those without them',
+    what: 'certified rounds, for peers that catch up',
     hasLines: false,
     fields: {
       unrelated: 'refused',
@@ -238,17 +237,17 @@ export const leavingKinds = {
     },
   },
   relay: {
-    what: 'deltas and lists of others, passed on',
+    what: 'deltas and lists relayed for other peers',
     hasLines: false,
     fields: { public: 'bytes' },
   },
   question: {
-    what: 'what this peer lacks and asks for',
+    what: 'requests for data that this peer lacks',
     hasLines: false,
     fields: { unrelated: 'bytes run from count opening state' },
   },
   notice: {
-    what: 'whom the founders exclude, and which states they release',
+    what: "founders' exclusions and releases",
     hasLines: false,
     fields: {
       unrelated: `run refused ${within('notices', 'run founder peer state number signature reviewed note')}`,
@@ -256,22 +255,22 @@ export const leavingKinds = {
     },
   },
   meeting: {
-    what: 'addresses of peers, and the time',
+    what: 'peer addresses and the time',
     hasLines: false,
     fields: { unrelated: 'run near reach time observed peers reached refused' },
   },
   copy: {
-    what: 'whether two peers run with one key',
+    what: 'check for two peers with the same key',
     hasLines: false,
     fields: { unrelated: 'run other address proof refused' },
   },
   gossip: {
-    what: 'signed messages as they cross the line',
+    what: 'signed messages in transit',
     hasLines: false,
     fields: { public: 'messages', unrelated: 'subscriptions control' },
   },
   dht: {
-    what: 'which peers are in which run, and where',
+    what: 'peer discovery: runs, peers, addresses',
     hasLines: false,
     fields: { unrelated: 'key providers addresses' },
   },
@@ -282,9 +281,9 @@ export const leavingKinds = {
       unrelated: 'protocolVersion agentVersion publicKey listenAddrs observedAddr protocols signedPeerRecord',
     },
   },
-  ping: { what: 'random bytes, to see who is there', hasLines: false, fields: { unrelated: 'bytes' } },
+  ping: { what: 'random bytes for liveness checks', hasLines: false, fields: { unrelated: 'bytes' } },
   negotiation: {
-    what: 'which protocol a stream speaks',
+    what: 'protocol negotiation for a stream',
     hasLines: false,
     fields: { unrelated: 'protocol' },
   },
@@ -295,33 +294,33 @@ export type LeavingKind = keyof typeof leavingKinds;
 /** What can leave beside the peer's connections, or be seen of them. The book does not have it. */
 export const leavingElsewhere = {
   conduct: {
-    what: 'what others can see of this peer without reading a message',
+    what: 'traffic metadata, visible without reading a message',
     hasLines: false,
     fields: { unprotected: 'time length', noised: 'size' },
     notes: {
-      time: 'the first delta comes when all data are read, and a step takes longer where its lot is among the few that exceed the padding',
-      length: 'that of a delta follows the speed of the line',
-      size: 'the declared or noisy number of units decides how much noise a step needs, and after how many the budget ends',
+      time: 'the first delta is sent after all data is read, and a step takes longer in the rare case that its sampled batch exceeds the padding',
+      length: 'the length of a delta depends on the bandwidth',
+      size: 'the declared or noisy number of privacy units determines the noise per step, and how many steps the privacy budget allows',
     },
   },
   mdns: {
-    what: 'on the local network: who is there, unless --no-mdns',
+    what: 'peer discovery on the local network, unless --no-mdns',
     hasLines: false,
     fields: { unrelated: 'run peer addresses' },
   },
   router: {
-    what: 'to the router of a home: the wish to forward a port, unless --no-mdns',
+    what: 'port forwarding requests to the router, unless --no-mdns',
     hasLines: false,
     fields: { unrelated: 'port description' },
   },
   page: {
-    what: 'to those who have the address of the page and its key: how this peer is',
+    what: "this peer's status, for anyone with the dashboard's address and key",
     hasLines: false,
     fields: { public: 'run round peers findings', unprotected: 'status curves sets' },
     notes: {
-      status: 'speed, training loss, held-out loss, how much was read',
-      curves: 'losses of this peer, and of the common model on its held-out data',
-      sets: 'evaluation sets, by the names of their files',
+      status: 'speed, training loss, validation loss, amount of data read',
+      curves: "this peer's losses, and the shared model's loss on this peer's validation split",
+      sets: 'evaluation sets, by file name',
     },
   },
 } as const satisfies Readonly<Record<string, Leaving>>;

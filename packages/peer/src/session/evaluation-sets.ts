@@ -47,13 +47,13 @@ export async function checkSets(
 ): Promise<void> {
   for (const path of evaluate) {
     const bad = (problem: string, cause?: unknown): PeerError =>
-      new PeerError(`evaluation set ${path}: ${problem}`, { code: 'bad-evaluation-set', path }, { cause });
+      new PeerError(`Evaluation set ${path}: ${problem}`, { code: 'bad-evaluation-set', path }, { cause });
     const { part } = await engine
       .evaluate({ data: [path], bytesMax: 1, ...(field !== null && { field }), ...(speaker && { speaker }) })
       .catch((error: Error & { readonly code?: string }) => {
         throw error.code === 'engine-died' ? error : bad(error.message, error);
       });
     if (part === 'held-out')
-      throw bad('expected something that nobody trains on, but this peer trains on it or on a part of it');
+      throw bad("it overlaps this peer's training data. Use data that no peer trains on.");
   }
 }

@@ -176,7 +176,7 @@ export class HeldOutLoss {
     const known = getJson<number>(store, sizeSetting) ?? 0;
     if (known > 0) return known;
     // An engine that this takes too much memory from dies. It is not tried for ever.
-    if (known <= -heldOutTrialsMax) throw new Error('no engine came back from a measurement');
+    if (known <= -heldOutTrialsMax) throw new Error('the engine died during every attempt to evaluate');
     putJson(store, sizeSetting, known - 1);
     try {
       // The first one prepares the model.

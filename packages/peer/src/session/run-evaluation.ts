@@ -142,7 +142,7 @@ export class RunEvaluation {
     return Promise.all(
       sets.map(async ({ name, kind, file }) => {
         const bytes = await this.#components.store.getBlob(file);
-        if (!bytes) throw new Error(`the evaluation set ${name} is gone from this folder`);
+        if (!bytes) throw new Error(`the evaluation set ${name} is missing from the data directory`);
         return decodeSet(kind, bytes);
       }),
     );

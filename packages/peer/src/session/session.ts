@@ -104,9 +104,10 @@ const trainerOf = (config: PeerConfig): EngineInit['trainer'] =>
 /** Nobody may take a promise for kept that the engine does not keep. */
 function checkKept(config: PeerConfig, { privacy }: EngineState): void {
   if (config.privacy && trainsWith(config) && !privacy)
-    throw new PeerError('expected an engine that trains with the promised noise, got one that does not', {
-      code: 'privacy-not-kept',
-    });
+    throw new PeerError(
+      'Cannot keep the privacy guarantee: the engine does not train with differential privacy.',
+      { code: 'privacy-not-kept' },
+    );
 }
 
 export class Session {
@@ -427,7 +428,8 @@ export class Session {
   /** Judges one gossip message; what follows from it happens on the way. */
   receive(from: PeerId, bytes: Uint8Array): Promise<Verdict> {
     if (this.#failed) return Promise.resolve(ignored(from, bytes, 'the session has failed'));
-    if (this.#pump.waiting >= eventsMax) return Promise.resolve(ignored(from, bytes, 'too many events wait'));
+    if (this.#pump.waiting >= eventsMax)
+      return Promise.resolve(ignored(from, bytes, 'too many events are queued'));
     return new Promise((settle) => this.#pump.post({ event: { kind: 'message', from, bytes }, settle }));
   }
 
@@ -588,7 +590,9 @@ export class Session {
     if (report.kind === 'certified') putRoundMetrics(store, report, { self, time: this.#progress?.time });
     if (report.kind === 'forgotten')
       this.#fail(
-        new PeerError('expected to know all that our vote key has signed, heard more', { code: 'forgotten' }),
+        new PeerError("This peer's vote key signed a message that this data directory has no record of.", {
+          code: 'forgotten',
+        }),
       );
     const event = eventOfReport(report, self);
     if (event) onEvent(event);

@@ -47,7 +47,7 @@ test('AllowList reads what Windows saves, and the file anew when it has changed'
 
 test('AllowList keeps the list from before a mistake', () => {
   const path = join(folder, 'edited.txt');
-  assert.throws(() => new AllowList(path), says('expected a file of the peer ids', path));
+  assert.throws(() => new AllowList(path), says('Cannot read the allowlist', path));
   writeFileSync(path, anna);
   const list = new AllowList(path);
   writeFileSync(path, `${anna}\n${ben.slice(0, 9)}`);

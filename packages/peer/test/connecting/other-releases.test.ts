@@ -70,8 +70,8 @@ test(
       name: 'RunConfigError',
       code: 'unknown-version',
       message:
-        `this run needs format ${needed} of murmur; this is murmur ${thisRelease.version}, which has format ` +
-        `${thisRelease.runFormat}: update murmur. Another peer of the run has murmur 7.1.0.`,
+        `This run needs format ${needed}, but murmur ${thisRelease.version} has format ` +
+        `${thisRelease.runFormat}. Update murmur. Another peer of the run has murmur 7.1.0.`,
     });
   },
 );

@@ -44,5 +44,5 @@ test('Listeners that fail, at once or later, are told of once and keep nobody fr
   await new Promise((resolve) => setImmediate(resolve));
   process.off('warning', note);
   assert.equal(warnings.length, 2);
-  assert.match(warnings[0] ?? '', /a listener failed at the event "skipped"; the peer goes on/);
+  assert.match(warnings[0] ?? '', /A listener for the event "skipped" failed\. The peer continues/);
 });

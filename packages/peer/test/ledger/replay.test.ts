@@ -69,7 +69,7 @@ describe('createReplay', () => {
     );
     const problems = await problemsIn(replay, forged.slice(0, 7));
     assert.deepEqual(problems.slice(0, 6), new Array(6).fill(undefined));
-    assert.match(problems[6] ?? '', /its deltas give the parameters bafk\w+, it says bafk/);
+    assert.match(problems[6] ?? '', /its deltas produce the parameters bafk\w+, but it records bafk/);
   });
 
   test('says which author sent another delta than it announced, or none', async () => {
@@ -94,7 +94,7 @@ describe('createReplay', () => {
     }));
     assert.match(
       (await problemsIn(await started(source), norms.slice(0, 1)))[0] ?? '',
-      /has the norm .* it announced/,
+      /has the norm .* was announced/,
     );
   });
 
@@ -120,6 +120,6 @@ describe('createReplay', () => {
     await problemsIn(blind, blocks);
     assert.deepEqual(blind.ranges, []);
     const run = { ...source.run, initial: { ...source.run.initial, tensors: graph } };
-    assert.match(String(await createReplay({ ...source, run })), /the seed gives the parameters/);
+    assert.match(String(await createReplay({ ...source, run })), /the seed produces the parameters/);
   });
 });

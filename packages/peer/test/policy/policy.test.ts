@@ -27,9 +27,9 @@ const promise = { epsilon: 8, delta: 1e-6, unit: 'document' };
 
 test('parsePolicy names the line of each mistake, and what helps', () => {
   for (const [text, expected] of [
-    ['# fine\nruns = [', /^my-run\/policy\.toml:\d: expected TOML/],
-    ['\nrun = ["x"]', /^my-run\/policy\.toml:2: no key is called "run": perhaps runs is meant/],
-    ['[training]\nhours = [20, 7]', /^my-run\/policy\.toml:1: no key is called "training": expected one of/],
+    ['# fine\nruns = [', /^my-run\/policy\.toml:\d: invalid TOML/],
+    ['\nrun = ["x"]', /^my-run\/policy\.toml:2: unknown key "run" \(did you mean runs\?\)/],
+    ['[training]\nhours = [20, 7]', /^my-run\/policy\.toml:1: unknown key "training" \(valid keys: /],
     [
       `runs = [\n  "${runId}",\n]\nhours = "20-7"`,
       /toml:4: hours: expected two hours, as in \[20, 7\], got "20-7"/,
@@ -52,11 +52,14 @@ test('checkPeer refuses what a line forbids, and names whom to ask', () => {
     checkPeer(policy, { runId: id, config: { ...trains, privacy } });
   assert.throws(check(other, promise), {
     code: 'forbidden',
-    message: `run ${other} is not approved, which my-run/policy.toml:2 forbids: runs = ["${runId}"]. Ask: J. Doe`,
+    message: `Forbidden by policy: run ${other} is not approved. See my-run/policy.toml:2 (runs = ["${runId}"]). To change the policy, ask: J. Doe`,
   });
-  assert.throws(check(runId, null), /would promise nothing .*policy\.toml:3 forbids: privacy = "epsilon=8"/);
-  assert.throws(check(runId, { ...promise, epsilon: 9 }), /would promise only epsilon=9/);
-  assert.throws(check(runId, { ...promise, unit: 'row' }), /would promise only/);
+  assert.throws(
+    check(runId, null),
+    /would train with no privacy guarantee .*policy\.toml:3 \(privacy = "epsilon=8"/,
+  );
+  assert.throws(check(runId, { ...promise, epsilon: 9 }), /would train with only epsilon=9/);
+  assert.throws(check(runId, { ...promise, unit: 'row' }), /would train with only/);
   check(runId, { ...promise, epsilon: 2 })();
   // Who trains nothing gives nothing of any data away.
   checkPeer(policy, { runId, config: { ...trains, role: 'observer' } });
@@ -69,14 +72,14 @@ test('checkRun knows founders, operators and licences', () => {
   checkRun(of(`founders = ["${founder}"]\nlicences = ["mit"]`), run, graph);
   assert.throws(
     () => checkRun(of('founders = []'), run, graph),
-    new RegExp(`${founder} has founded the run.*:1`),
+    new RegExp(`founder ${founder} is not approved.*:1`),
   );
   assert.throws(
     () => checkRun(of('operators = ["Add"]'), run, graph),
-    /the run's model has the operator \w+, which/,
+    /the run's model uses the operator \w+\. See/,
   );
   const { seed: _, ...initial } = run.initial;
-  assert.throws(() => checkRun(of('licences = ["mit"]'), { ...run, initial }, graph), /has no known licence/);
+  assert.throws(() => checkRun(of('licences = ["mit"]'), { ...run, initial }, graph), /has no known license/);
 });
 
 test('limits may be stricter than the policy, not looser; ways that are not listed are closed', (t) => {
@@ -84,9 +87,9 @@ test('limits may be stricter than the policy, not looser; ways that are not list
   checkLimits(policy, { hours: { from: 22, to: 6 }, upBytesPerSecond: 50_000 });
   checkLimits(policy, {});
   for (const change of [{ hours: { from: 19, to: 6 } }, { hours: null }])
-    assert.throws(() => checkLimits(policy, change), /policy\.toml:1 forbids: hours/);
+    assert.throws(() => checkLimits(policy, change), /policy\.toml:1 \(hours/);
   for (const change of [{ upBytesPerSecond: 100_001 }, { upBytesPerSecond: null }])
-    assert.throws(() => checkLimits(policy, change), /more than 100 kB\/s would leave.*toml:2/);
+    assert.throws(() => checkLimits(policy, change), /would exceed 100 kB\/s.*toml:2/);
   const directory = folderWith(t, 'ways = ["export"]');
   checkWay(directory, 'export');
   assert.throws(() => checkWay(directory, 'backup'), { code: 'forbidden' });
@@ -137,7 +140,7 @@ test('a running peer keeps to a changed policy, notes the change, and stops wher
   writeFileSync(path, 'megabytes_a_day = 8_640\n');
   await until(() => peer.limits().upBytesPerSecond === 100_000);
   appendFileSync(path, `runs = ["${other}"]\n`);
-  await assert.rejects(peer.finished, { code: 'forbidden', message: /policy\.toml:2 forbids: runs/ });
+  await assert.rejects(peer.finished, { code: 'forbidden', message: /policy\.toml:2 \(runs/ });
   await peer.stop();
   const store = openStore({ directory: run.store(0), readOnly: true });
   t.after(() => store.close());

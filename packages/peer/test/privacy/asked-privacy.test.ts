@@ -24,13 +24,16 @@ test('checkAskedPrivacy says what the run asks for, what the peer has, and what 
       (error: Error & { code?: string }) => {
         assert.equal(error.code, 'privacy-asked');
         assert.match(error.message, got);
-        assert.match(error.message, /add --privacy epsilon=4,delta=1e-6,unit=patient \(or --observer/);
+        assert.match(error.message, /Add --privacy epsilon=4,delta=1e-6,unit=patient, or --observer/);
         return true;
       },
     );
-  refused({}, /this peer has none:/);
-  refused({ privacy: { ...guarantee, epsilon: 2 } }, /this peer has epsilon=2,delta=1e-6,unit=document:/);
-  refused({ privacy: { ...guarantee, unit: 'patient' } }, /this peer has epsilon=8,delta=1e-6,unit=patient:/);
+  refused({}, /this peer has none\./);
+  refused({ privacy: { ...guarantee, epsilon: 2 } }, /this peer has epsilon=2,delta=1e-6,unit=document\./);
+  refused(
+    { privacy: { ...guarantee, unit: 'patient' } },
+    /this peer has epsilon=8,delta=1e-6,unit=patient\./,
+  );
 });
 
 test('parsePeerConfig refuses a guarantee that is none', () => {

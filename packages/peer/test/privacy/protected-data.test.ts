@@ -42,7 +42,7 @@ test('a privacy: null that nobody gave at this start does not unprotect', async 
   putJson(store, configSetting, { privacy: null, data: [run.text] });
   store.close();
   noteProtected(at('ledger'), [run.text], privacy);
-  await assert.rejects(begin(), { code: 'data-protected', message: /add --privacy epsilon=8/ });
+  await assert.rejects(begin(), { code: 'data-protected', message: /Add --privacy epsilon=8/ });
   await begin({ privacy: null });
 });
 
@@ -102,6 +102,6 @@ test('a ledger that the environment named is not replaced without a word', async
 
 test('declarations need a promise', async (t) => {
   const { begin } = await createFolder(t);
-  await assert.rejects(begin({}, { privacyNewCohort: true }), /--privacy-new-cohort .* add --privacy/);
-  await assert.rejects(begin({ privacy }, { privacySpent: -1 }), /--privacy-spent: expected an epsilon/);
+  await assert.rejects(begin({}, { privacyNewCohort: true }), /--privacy-new-cohort .* Add --privacy/);
+  await assert.rejects(begin({ privacy }, { privacySpent: -1 }), /--privacy-spent must be an epsilon/);
 });
