@@ -178,10 +178,10 @@ async function openEngine(
   const { runId, directory, identity } = store;
   const graph = await store.getBlob(run.model.graph);
   if (config.data.length === 0 || !graph || !runId)
-    throw new RunError(
-      `${directory}: expected a peer that trains on data of its own, found one that has none. Start it with --data first`,
-      { code: 'no-data', directory },
-    );
+    throw new RunError(`The peer in ${directory} has no training data. Start it with --data first.`, {
+      code: 'no-data',
+      directory,
+    });
   return createEngine({
     run,
     runId,

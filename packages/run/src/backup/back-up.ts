@@ -84,10 +84,10 @@ class BackupFile {
       for (let at = 0; at < size; ) {
         const { bytesRead } = await source.read(buffer, 0, Math.min(buffer.length, size - at), at);
         if (bytesRead === 0)
-          throw new RunError(`${path}: expected ${size} bytes, the file ends after ${at}. Try again`, {
-            code: 'bad-file',
-            path,
-          });
+          throw new RunError(
+            `Cannot back up ${path}: the file shrank from ${size} to ${at} bytes while it was read. Try again.`,
+            { code: 'bad-file', path },
+          );
         await this.#write(buffer.subarray(0, bytesRead));
         at += bytesRead;
       }

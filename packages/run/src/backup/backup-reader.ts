@@ -23,7 +23,7 @@ export class BackupReader {
   }
 
   damaged(): RunError {
-    return this.#refuse('the backup is damaged: it is not as it was written');
+    return this.#refuse('the backup is damaged');
   }
 
   async facts(): Promise<BackupFacts> {
@@ -31,7 +31,7 @@ export class BackupReader {
     const { bytesRead } = await this.#file.read(header, 0, header.length, 0);
     const entry = bytesRead === header.length ? readTarHeader(header) : undefined;
     if (entry?.name !== factsName || entry.size > factsBytesMax)
-      throw new RunError(`${this.#path}: expected a file that murmur backup wrote, found something else`, {
+      throw new RunError(`${this.#path} is not a backup. Pass a file written by \`murmur backup\`.`, {
         code: 'bad-file',
         path: this.#path,
       });
@@ -83,7 +83,7 @@ export class BackupReader {
     const bytes = new Uint8Array(length);
     for (let filled = 0; filled < length; ) {
       const { bytesRead } = await this.#file.read(bytes, filled, length - filled, this.#at);
-      if (bytesRead === 0) throw this.#refuse(`the backup is cut: it ends after ${this.#at} bytes`);
+      if (bytesRead === 0) throw this.#refuse(`the backup is truncated after ${this.#at} bytes`);
       filled += bytesRead;
       this.#at += bytesRead;
     }
@@ -93,11 +93,8 @@ export class BackupReader {
 
   #refuse(problem: string): RunError {
     return new RunError(
-      `${this.#path}: ${problem}. Copy it again from where it was made, or take another one`,
-      {
-        code: 'bad-file',
-        path: this.#path,
-      },
+      `${this.#path}: ${problem}. Copy it again from the original, or use another backup.`,
+      { code: 'bad-file', path: this.#path },
     );
   }
 }

@@ -22,14 +22,14 @@ async function factsOfFile(path: string): Promise<BackupFacts | undefined> {
 
 /** What would be lost if a backup took the place of another file; `undefined`: nothing. */
 function lossOf(before: BackupFacts | undefined, next: BackupFacts): string | undefined {
-  if (!before) return 'a file that is no backup of murmur';
-  if (before.peer !== next.peer) return `a backup of another peer, ${before.peer}`;
+  if (!before) return 'it is not a murmur backup';
+  if (before.peer !== next.peer) return `it is a backup of another peer, ${before.peer}`;
   if (before.runId !== null && before.runId !== next.runId)
-    return `a backup of another run, ${before.run ?? before.runId}`;
+    return `it is a backup of another run, ${before.run ?? before.runId}`;
   if (before.kind === 'key') return undefined;
-  if (next.kind === 'key') return 'a whole backup, of which only the key would be left';
+  if (next.kind === 'key') return 'it is a full backup, and the new one contains only the key';
   return (before.round ?? 0) > (next.round ?? 0)
-    ? `a backup of a later round, ${before.round}, while this folder is at ${next.round ?? 0}`
+    ? `it is a backup of round ${before.round}, and this data directory is only at round ${next.round ?? 0}`
     : undefined;
 }
 
@@ -38,18 +38,19 @@ export async function checkTarget(file: string, next: BackupFacts, replaces: boo
   const folder = missingFolders(dirname(file)).at(-1);
   if (folder !== undefined)
     throw new RunError(
-      `${file}: there is no folder ${folder}. If it is on another disk, mount that first; or else make the folder`,
+      `Cannot write ${file}: the folder ${folder} does not exist. Create it, or mount its disk.`,
       { code: 'no-folder', path: folder },
     );
   const found = statSync(file, { throwIfNoEntry: false });
   if (!found) return;
   const facts = { code: 'store-exists', path: file } as const;
-  if (!found.isFile()) throw new RunError(`${file}: expected a new file, found something else`, facts);
-  if (!replaces) throw new RunError(`${file}: expected a new file, there is one already`, facts);
+  if (!found.isFile())
+    throw new RunError(`Cannot write ${file}: it exists and is not a regular file.`, facts);
+  if (!replaces) throw new RunError(`Cannot write ${file}: the file already exists.`, facts);
   const loss = lossOf(await factsOfFile(file), next);
   if (loss !== undefined)
     throw new RunError(
-      `${file}: expected an earlier backup of the same peer and run, found ${loss}. It stays as it was: name another file, or move this one away`,
+      `Cannot replace ${file}: ${loss}. The file is unchanged. Choose another name, or move the file.`,
       facts,
     );
 }

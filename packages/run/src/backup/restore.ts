@@ -30,7 +30,8 @@ function checkPlace(directory: string): void {
     : [];
   if (found && (!found.isDirectory() || first !== undefined))
     throw new RunError(
-      `${directory}: expected a new or an empty folder, found ${first === undefined ? 'a file' : `one with ${first}`}`,
+      `Cannot restore into ${directory}: it ` +
+        `${first === undefined ? 'is a file' : `already contains ${first}`}. Choose a new or empty directory.`,
       { code: 'store-exists', path: directory },
     );
 }

@@ -14,7 +14,8 @@ export async function diagnose(options: DiagnoseOptions): Promise<Diagnosis> {
     const runId = folder?.store.runId;
     if (runId && link && link.runId !== runId)
       throw new RunError(
-        `${directory} belongs to run ${runId}, the link is of run ${link.runId}: name another folder, which need not exist yet`,
+        `${directory} belongs to run ${runId}, but the link is for run ${link.runId}. ` +
+          'Choose another data directory; it need not exist yet.',
         { code: 'other-run', directory, expected: runId, got: link.runId },
       );
     const { lookAtNetwork } = await import('./look-at-network.ts');

@@ -8,9 +8,9 @@ const numbers = {
   prompts: (value: number): string => `${((100 * value) / millionths).toFixed(1)} %`,
 } as const;
 
-const units = { text: 'bits/byte', choices: 'right', prompts: 'good replies' } as const;
+const units = { text: 'bits/byte', choices: 'correct', prompts: 'good replies' } as const;
 
-/** What a state reaches on a set: `2.345 bits/byte`, `62.5 % right`, `98.0 % good replies`. */
+/** What a state reaches on a set: `2.345 bits/byte`, `62.5 % correct`, `98.0 % good replies`. */
 export const valueInWords = ({ kind, value }: Pick<NamedResult, 'kind' | 'value'>): string =>
   `${numbers[kind](value)} ${units[kind]}`;
 

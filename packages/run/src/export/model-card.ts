@@ -70,8 +70,8 @@ function usageOf({ kind, origin }: CardInit): string {
     return `\`\`\`js
 import { pipeline } from "@huggingface/transformers";
 
-const write = await pipeline("text-generation", "this folder");
-console.log(await write("Once", { max_new_tokens: 40 }));
+const generate = await pipeline("text-generation", "this folder");
+console.log(await generate("Once", { max_new_tokens: 40 }));
 \`\`\``;
   const open =
     kind === 'peft'
@@ -97,9 +97,9 @@ const counted = (count: number, one: string, several: string): string =>
 function originText({ kind, origin }: CardInit): string {
   const name = origin?.name ?? origin?.repository;
   if (name === undefined) return '';
-  const what = kind === 'peft' ? 'These are changes to' : 'It began as';
+  const what = kind === 'peft' ? 'It is a LoRA adapter for' : 'Its base model is';
   const license = origin?.license;
-  return ` ${what} ${inMarkdown(name)}${license === undefined ? '' : `, whose licence is ${inMarkdown(license)}`}.`;
+  return ` ${what} ${inMarkdown(name)}${license === undefined ? '' : ` (license: ${inMarkdown(license)})`}.`;
 }
 
 function trainingTable({ facts, storage }: CardInit): string {
@@ -108,22 +108,24 @@ function trainingTable({ facts, storage }: CardInit): string {
   const rows: readonly (readonly [string, string | undefined])[] = [
     ['run', `\`${runId}\``],
     ['certified rounds', `${round.toLocaleString('en')} of ${rounds.toLocaleString('en')}`],
-    ['peers that trained', `${peers.toLocaleString('en')}${ofLedger}`],
+    ['training peers', `${peers.toLocaleString('en')}${ofLedger}`],
     [`certified ${unit}`, `${tokens.toLocaleString('en')}${ofLedger}`],
     [
-      'training loss of the last round',
-      loss === undefined ? undefined : `${(loss / Math.LN2).toFixed(3)} bits per byte, as its peers say`,
+      'training loss (last round)',
+      loss === undefined
+        ? undefined
+        : `${(loss / Math.LN2).toFixed(3)} bits per byte, as reported by the peers`,
     ],
     [
-      'loss on held-out data',
+      'validation loss',
       heldOut &&
-        `${(heldOut.loss / Math.LN2).toFixed(3)} bits per byte after round ${heldOut.round.toLocaleString('en')}, on data ` +
-          'of the peer that exported it',
+        `${(heldOut.loss / Math.LN2).toFixed(3)} bits per byte after round ` +
+          `${heldOut.round.toLocaleString('en')}, on the exporting peer's validation split`,
     ],
     [
       'differential privacy',
       privacy &&
-        `ε ≤ ${privacy.epsilon}, δ ≤ ${privacy.delta.toExponential()} for each ${privacy.unit === undefined ? 'unit' : inMarkdown(privacy.unit)} in a peer's data, as the peers promise`,
+        `ε ≤ ${privacy.epsilon}, δ ≤ ${privacy.delta.toExponential()} per ${privacy.unit === undefined ? 'privacy unit' : inMarkdown(privacy.unit)} in a peer's data, as declared by the peers`,
     ],
     ['state root', stateRoot === null ? undefined : `\`${stateRoot}\``],
     ['weights', storage],
@@ -134,19 +136,19 @@ function trainingTable({ facts, storage }: CardInit): string {
 
 /** Which state was measured, and by whom. */
 function measuredText({ evaluated, release }: StateEvaluation, round: number): string {
-  if (!evaluated) return 'No state of the run was evaluated up to here.';
+  if (!evaluated) return 'The model was not evaluated at or before this round.';
   if (evaluated.round !== round)
-    return `This state was not evaluated. That of round ${evaluated.round.toLocaleString('en')} was, by members of the run:`;
+    return `This round was not evaluated. Members of the run evaluated round ${evaluated.round.toLocaleString('en')}:`;
   return release?.isAgreed === false
-    ? 'The founders who signed this state have measured it on the evaluation sets of the run:'
-    : 'Members of the run have measured this state on its evaluation sets, and agreed on the results:';
+    ? "The founders who signed this release evaluated it on the run's evaluation sets:"
+    : "Members evaluated this model on the run's evaluation sets and agreed on the results:";
 }
 
 const resultRow = (result: NamedResult): string =>
   `| ${inMarkdown(result.name)} | ${valueInWords(result)} | ${limitInWords(result)}${result.isBeyond ? ', **missed**' : ''} |`;
 
 function signerLine({ founder, reviewed, note, timeMs }: ReleasedRound['signers'][number]): string {
-  const texts = [...(reviewed ? [`looked at the results: “${inMarkdown(reviewed)}”`] : [])];
+  const texts = [...(reviewed ? [`reviewed the results: “${inMarkdown(reviewed)}”`] : [])];
   if (note) texts.push(`“${inMarkdown(note)}”`);
   return `- ${[`\`${founder}\``, new Date(timeMs).toISOString().slice(0, 10), ...texts].join(', ')}`;
 }
@@ -162,23 +164,23 @@ function evaluationText({ facts: { evaluation, round } }: CardInit): string {
     ...(evaluated ? [['| set | result | limit |', '| --- | --- | --- |', ...rows].join('\n')] : []),
     ...(release
       ? ['This is a release, signed by founders of the run:', release.signers.map(signerLine).join('\n')]
-      : ['This is no release: the founders of the run have not signed this state.']),
+      : ["This is not a release: the run's founders have not signed this model."]),
   ];
   return parts.map((part) => `${part}\n\n`).join('');
 }
 
 function proofText({ facts: { round, stateRoot, runId } }: CardInit): string {
-  if (stateRoot === null) return 'No round is certified yet: these are the weights that the run begins with.';
+  if (stateRoot === null) return "No round is certified yet: these are the run's initial weights.";
   const shown = `murmur log --from ${round} --to ${round}`;
-  return `The members of the run have signed the state root. Whoever has a link of the run can check it from the first round
-on, and find the root in the ledger:
+  return `The run's members signed the state root. Anyone with the run link can verify the ledger from the first round
+and look up the root:
 
 \`\`\`sh
-${'murmur verify --from LINK'.padEnd(shown.length)}    # says the run's id, ${runId.slice(0, 16)}…
-${shown}    # in a peer's folder: root ${stateRoot.slice(0, 16)}
+${'murmur verify --from LINK'.padEnd(shown.length)}    # prints the run id, ${runId.slice(0, 16)}…
+${shown}    # on a peer, prints root ${stateRoot.slice(0, 16)}
 \`\`\`
 
-A peer that exports the same round gets the same weights, byte by byte.`;
+Every peer that exports this round gets byte-identical weights.`;
 }
 
 /** A README.md with the head that Hugging Face reads. Texts of people, such as the run's name, stay texts. */
@@ -186,15 +188,16 @@ export function modelCard(init: CardInit): string {
   const { facts } = init;
   const trained =
     facts.peers > 0
-      ? `${counted(facts.peers, 'peer has', 'peers have')} trained with Murmuration, peer to peer, each on data that never left it`
-      : 'is to be trained with Murmuration, peer to peer';
+      ? `trained by ${counted(facts.peers, 'peer', 'peers')} with Murmuration (peer-to-peer federated ` +
+        'training). Each peer kept its data local'
+      : 'to be trained with Murmuration (peer-to-peer federated training)';
   return `---
 ${headOf(init).join('\n')}
 ---
 
 # ${inMarkdown(facts.name) || 'A model'}
 
-A language model that ${trained}.${originText(init)}
+A language model ${trained}.${originText(init)}
 
 ${usageOf(init)}
 

@@ -35,8 +35,7 @@ export interface SavedModel extends RunFacts {
   readonly path: string;
 }
 
-const refused = (expected: string): RunError =>
-  new RunError(`expected ${expected}`, { code: 'no-checkpoint' });
+const refused = (message: string): RunError => new RunError(message, { code: 'no-checkpoint' });
 
 /** A model with the tokenizer that its run has. */
 async function checkpointOf(
@@ -48,13 +47,14 @@ async function checkpointOf(
   const beside = state.checkpoint({ adapters: 'beside' });
   if (!beside)
     throw refused(
-      'a run that began with an open language model or a fresh transformer. This one began with an ONNX file, which ' +
-        'does not say what others need: export it as an ONNX file, such as model.onnx',
+      'Cannot export this format: the run was created from an ONNX file, which does not describe its ' +
+        'architecture. Only pretrained language models and transformers trained from scratch do. ' +
+        'Export to an ONNX file instead, such as model.onnx',
     );
   if (kind === 'peft' && !beside.adapters)
     throw refused(
-      'a run that trains adapters (murmur init --train lora), this one trains the weights themselves: export the whole ' +
-        'model',
+      'Cannot export LoRA adapters: this run trains the full weights (it was created without --train ' +
+        'lora). Export the whole model instead.',
     );
   const found = kind === 'peft' ? beside : (state.checkpoint({ adapters: 'merged' }) ?? beside);
   const hasBytes = run.data.kind === 'text' && run.data.tokenizer === 'bytes';
@@ -102,10 +102,8 @@ export async function saveModel(options: SaveModelOptions): Promise<SavedModel> 
   if (kind !== 'gguf') checkPlace(path);
   if (kind !== 'gguf' && storage === 'q8_0')
     throw new RunError(
-      'expected float32, bfloat16 or float16 for a folder, got q8_0: that is for .gguf files',
-      {
-        code: 'bad-option',
-      },
+      'Cannot export q8_0 to a folder: only .gguf files support it. Choose float32, bfloat16 or float16.',
+      { code: 'bad-option' },
     );
   const { checkBestMayLeave, checkWay } = await import('@murmuration/peer');
   checkWay(directory, 'export');

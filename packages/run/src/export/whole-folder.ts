@@ -58,10 +58,10 @@ function lookAt(path: string): Stats | undefined {
     return lstatSync(path, { throwIfNoEntry: false });
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOTDIR') throw error;
-    throw new RunError(`${path}: expected folders on the way there, found a file. Choose another place`, {
-      code: 'store-exists',
-      path,
-    });
+    throw new RunError(
+      `Cannot export to ${path}: a parent of that path is a file. Choose another location.`,
+      { code: 'store-exists', path },
+    );
   }
 }
 
@@ -70,19 +70,18 @@ export function checkPlace(path: string): void {
   const found = lookAt(path);
   if (!found) return;
   const refuse = (what: string): RunError =>
-    new RunError(`${path}: ${what}. Choose another folder, or move that away`, {
+    new RunError(`Cannot export to ${path}: ${what}. Choose another folder, or move this one.`, {
       code: 'store-exists',
       path,
     });
-  if (!found.isDirectory()) throw refuse('expected a folder to write to, found something else');
+  if (!found.isDirectory()) throw refuse('it is not a folder');
   const [first] = readdirSync(path).filter((name) => !ofSystems.includes(name));
   if (first === undefined) return;
   const list = readList(path);
-  if (!list) throw refuse(`expected a new folder or an earlier export, found a folder with ${first}`);
+  if (!list) throw refuse(`it contains ${first} and is not an earlier export`);
   const files = listFiles(path);
   const changed = Object.keys(files).find((name) => files[name] !== list[name]);
-  if (changed !== undefined)
-    throw refuse(`an earlier export is there, and somebody has added or changed ${changed} in it since`);
+  if (changed !== undefined) throw refuse(`${changed} was added or changed since the earlier export`);
 }
 
 /** Puts a finished folder into its place. */

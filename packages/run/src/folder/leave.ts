@@ -95,6 +95,7 @@ function outcomeOf({ phase, role, members }: PeerStatus, endedMs: number): Farew
 
 const lateError = ({ members, membersConnected }: PeerStatus, waitMs: number): RunError =>
   new RunError(
-    `no block retired this peer within ${Math.round(waitMs / second)} s (${membersConnected} of ${members} members connected)`,
+    `The run did not retire this peer within ${Math.round(waitMs / second)} s (${membersConnected} of ` +
+      `${members} members connected).`,
     { code: 'not-retired', members, membersConnected },
   );

@@ -15,10 +15,10 @@ export function removeFolder(directory: string): void {
   openStore({ directory, readOnly: true }).close();
   const pid = processUsing(directory);
   if (pid !== undefined)
-    throw new RunError(`${directory}: expected a folder whose peer does not run, process ${pid} runs it`, {
-      code: 'not-stopped',
-      pid,
-    });
+    throw new RunError(
+      `Cannot delete ${directory}: its peer is running as process ${pid}. Stop the peer first.`,
+      { code: 'not-stopped', pid },
+    );
   for (const name of readdirSync(directory)) if (isOurs.test(name)) removeTree(join(directory, name));
   if (readdirSync(directory).length === 0) rmdirSync(directory);
 }

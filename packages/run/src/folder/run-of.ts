@@ -6,7 +6,8 @@ import { RunError } from '../errors.ts';
 export async function runOf(store: Store): Promise<{ readonly run: RunConfig; readonly runId: Cid }> {
   const { runId, directory } = store;
   const settings = runId && (await store.getBlob(runId));
-  if (!settings) throw new RunError(`${directory} belongs to no run`, { code: 'no-store', path: directory });
+  if (!settings)
+    throw new RunError(`${directory} does not belong to a run.`, { code: 'no-store', path: directory });
   return { run: decodeRunConfig(settings), runId };
 }
 

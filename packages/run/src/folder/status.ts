@@ -44,7 +44,8 @@ export async function statusOf(directory: string): Promise<RunStatus> {
   const store = openStore({ directory, readOnly: true });
   try {
     const { runId } = store;
-    if (!runId) throw new RunError(`${directory} belongs to no run yet`, { code: 'no-store', directory });
+    if (!runId)
+      throw new RunError(`${directory} does not belong to a run yet.`, { code: 'no-store', directory });
     const settings = await store.getBlob(runId);
     const run = settings && decodeRunConfig(settings);
     const round = store.lastHeight() ?? 0;

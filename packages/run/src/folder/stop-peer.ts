@@ -16,7 +16,7 @@ export async function stopPeer(directory: string): Promise<void> {
   const startedMs = performance.now();
   while (processUsing(directory) !== undefined) {
     if (performance.now() - startedMs > stopWaitMs)
-      throw new RunError(`process ${pid} did not stop within ${stopWaitMs / second} s`, {
+      throw new RunError(`Process ${pid} did not stop within ${stopWaitMs / second} s.`, {
         code: 'not-stopped',
         pid,
       });

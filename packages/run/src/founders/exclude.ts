@@ -42,12 +42,15 @@ export async function exclude({ directory, peer, readmit = false }: ExcludeOptio
     const { identity } = store;
     const founder = identity.peer;
     if (!run.founders.includes(founder))
-      throw new RunError(`expected the folder of a founder, ${directory} is that of ${founder}`, {
-        code: 'bad-option',
-      });
+      throw new RunError(
+        'Only a founder can exclude or readmit peers. ' +
+          `${directory} belongs to ${founder}, which is not a founder. Use a founder's data directory.`,
+        { code: 'bad-option' },
+      );
     if (run.founders.includes(excluded))
       throw new RunError(
-        `${peer} is a founder: founders are left out by reopening the run without them (murmur recover --keep)`,
+        `Cannot exclude ${peer}: it is a founder. ` +
+          'To remove a founder, recover the run without it: `murmur recover --keep`',
         { code: 'bad-option', peer },
       );
     const exclusions = loadExclusions(store, run);
@@ -88,7 +91,8 @@ function mayStall(run: RunConfig, last: SavedStatus | undefined, excluded: reado
 function checkRoom(exclusions: Exclusions, founder: PeerId, isNew: boolean): void {
   if (isNew && exclusions.countOf(founder) >= exclusions.countMax)
     throw new RunError(
-      `a founder of this run can exclude ${exclusions.countMax} peers, and has: a closed run or an allow-list keeps strangers out`,
+      `Cannot exclude another peer: this founder has reached the limit of ${exclusions.countMax}. ` +
+        'Use a closed run or an allowlist to keep untrusted peers out.',
       { code: 'bad-option' },
     );
 }

@@ -34,14 +34,16 @@ const floorOf = ({ rounds, inner: { schedule } }: RunConfig, end: number): Exten
 function checkRounds(rounds: number, before: number, round: number, floor: Extension['floor']): void {
   if (rounds < round + 3)
     throw new RunError(
-      `expected an end from round ${round + 3} on, since round ${round} is certified and a block must carry it; got ${rounds}`,
+      `The last round must be ${round + 3} or later, got ${rounds}. ` +
+        `Round ${round} is already certified, and a later block must record the change.`,
       { code: 'bad-option', rounds, round },
     );
   if (rounds === before)
-    throw new RunError(`the run ends with round ${rounds} already`, { code: 'bad-option', rounds });
+    throw new RunError(`The run already ends at round ${rounds}.`, { code: 'bad-option', rounds });
   if (floor?.share === 0)
     throw new RunError(
-      `this run's learning rate is 0 from round ${floor.fromRound} on, so nothing would be learned: found a new run from its model (murmur export, murmur init --model)`,
+      `Cannot extend the run: its learning rate is 0 from round ${floor.fromRound} on. ` +
+        'Create a new run from its model with `murmur export` and `murmur init --model`.',
       { code: 'bad-option', rounds },
     );
 }
@@ -58,9 +60,11 @@ export async function extend({ directory, rounds }: ExtendOptions): Promise<Exte
     const { run } = await runOf(store);
     const founder = store.identity.peer;
     if (!run.founders.includes(founder))
-      throw new RunError(`expected the folder of a founder, ${directory} is that of ${founder}`, {
-        code: 'bad-option',
-      });
+      throw new RunError(
+        'Only a founder can change the end of a run. ' +
+          `${directory} belongs to ${founder}, which is not a founder. Use a founder's data directory.`,
+        { code: 'bad-option' },
+      );
     const { rounds: before, number, wanted } = knownEnd(store, run);
     const round = store.lastHeight() ?? 0;
     const floor = floorOf(run, rounds);

@@ -44,7 +44,7 @@ export async function found(options: FoundOptions): Promise<FoundedRun> {
   const store = openStore({ directory });
   try {
     if (store.runId)
-      throw new RunError(`${directory} belongs to run ${store.runId} already`, { code: 'store-exists' });
+      throw new RunError(`${directory} already belongs to run ${store.runId}.`, { code: 'store-exists' });
     const { peer } = store.identity;
     const founders = [peer, ...(coFounders as readonly PeerId[])];
     const created = createRun({

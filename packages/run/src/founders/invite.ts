@@ -41,16 +41,19 @@ export async function invite(options: InviteOptions): Promise<InvitedLink> {
     const { invitation, ...place } = given ?? (await linkOf(store));
     const { runId } = place;
     if (store.runId !== runId)
-      throw new RunError(`the link is for run ${runId}, ${directory} belongs to ${store.runId ?? 'none'}`, {
-        code: 'bad-link',
-      });
+      throw new RunError(
+        `The link is for run ${runId}, but ${directory} belongs to ${store.runId ?? 'no run'}.`,
+        { code: 'bad-link' },
+      );
     const settings = await store.getBlob(runId);
     const run = settings && decodeRunConfig(settings);
     const { identity } = store;
     if (!run?.founders.includes(identity.peer))
-      throw new RunError(`expected the folder of a founder, ${directory} is that of ${identity.peer}`, {
-        code: 'bad-option',
-      });
+      throw new RunError(
+        `Only a founder can invite peers. ${directory} belongs to ${identity.peer}, which is not a founder. ` +
+          "Use a founder's data directory.",
+        { code: 'bad-option' },
+      );
     const unsigned =
       invitation ??
       createInvitation({
@@ -62,7 +65,7 @@ export async function invite(options: InviteOptions): Promise<InvitedLink> {
       });
     const earlier = parseInvitation(unsigned);
     if (earlier.guest !== guest)
-      throw new RunError(`the link carries an invitation for ${earlier.guest}, not for ${guest}`, {
+      throw new RunError(`The link contains an invitation for ${earlier.guest}, not for ${guest}.`, {
         code: 'bad-link',
       });
     const signed = signInvitation(unsigned, identity.peer, (bytes) => identity.sign(bytes));

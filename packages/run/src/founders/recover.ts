@@ -72,9 +72,11 @@ export async function recover(options: RecoverOptions): Promise<Recovery> {
     const { run, runId } = await runOf(store);
     const { peer } = store.identity;
     if (!run.founders.includes(peer))
-      throw new RunError(`expected the folder of a founder, ${directory} is that of ${peer}`, {
-        code: 'bad-option',
-      });
+      throw new RunError(
+        `Only a founder can recover a run. ${directory} belongs to ${peer}, which is not a founder. ` +
+          "Use a founder's data directory.",
+        { code: 'bad-option' },
+      );
     // A folder that was put back votes by a new key, and a new opening is how the others learn it at once.
     if (options.opening === undefined && store.isRestored) store.renewVoteKey();
     const view = viewOf(store, run, runId);
@@ -95,7 +97,7 @@ export async function recover(options: RecoverOptions): Promise<Recovery> {
       ...planOf(run, view, opening, overtaken),
       exposed: (options.spares ?? []).filter((_, index) => spares[index]?.isExposed),
     };
-    if (!(await options.confirm(plan))) throw new RunError('nothing was signed', { code: 'not-confirmed' });
+    if (!(await options.confirm(plan))) throw new RunError('Nothing was signed.', { code: 'not-confirmed' });
     const signed = signers.reduce((bytes, signer) => signBy(signer, bytes), unsigned);
     const isComplete = signaturesMissing(parseOpening(signed), run) === 0;
     if (isComplete) saveOpening(store, signed);
@@ -115,9 +117,11 @@ function viewOf(store: Store, run: RunConfig, runId: Cid): ReplicaView {
   const ledger = [...store.everyEntry()];
   const last = ledger.at(-1);
   if (ledger[0] && ledger[0].height > 1)
-    throw new RunError('expected a ledger from the first round on: this folder joined at a checkpoint', {
-      code: 'bad-ledger',
-    });
+    throw new RunError(
+      'Cannot recover the run from this data directory: its ledger starts at a trusted block. ' +
+        "Use a founder's data directory whose ledger starts at the first round.",
+      { code: 'bad-ledger' },
+    );
   const replica = createReplica(
     { run, runId, self: store.identity.peer, role: 'observer', wallMs: 0 },
     {
@@ -155,7 +159,8 @@ export function readOpening(text: string): Uint8Array {
     return bytes;
   } catch (cause) {
     throw new RunError(
-      `expected an opening as another founder's \`murmur recover\` printed it: ${(cause as Error).message}`,
+      `Cannot read the recovery statement (${(cause as Error).message}). ` +
+        "Copy it exactly as the other founder's `murmur recover` printed it.",
       { code: 'bad-option' },
       { cause },
     );
@@ -180,19 +185,25 @@ const planOf = (
 /** A founder signs only what goes on from what it knows to be final. */
 function checkPlace({ final, opens, members }: ReplicaView, opening: Opening): void {
   if (opening.authority !== 'founders')
-    throw new RunError('expected an opening by founders, got one by survivors', { code: 'bad-option' });
+    throw new RunError(
+      'Cannot sign the recovery statement: it was made by surviving members, not by founders.',
+      { code: 'bad-option' },
+    );
   if (opening.fork !== final.block || opening.opened !== opens.opened)
     throw new RunError(
-      `the opening goes on from round ${opening.height} (${opening.fork}), this peer's newest certified one is ${final.height} (${final.block}): ${
+      `The recovery statement continues from round ${opening.height} (${opening.fork}), but this peer's latest certified round is ${final.height} (${final.block}). ${
         opening.height > final.height
-          ? 'let this peer catch up first'
-          : 'the run has gone on since, make a new opening'
+          ? 'Start this peer and let it catch up first.'
+          : 'The run has advanced since. Create a new recovery statement.'
       }`,
       { code: 'other-run', expected: final.block, got: opening.fork },
     );
   const stranger = opening.listed.find((peer) => !members.includes(peer));
   if (stranger)
-    throw new RunError(`expected members of the run, ${stranger} is none`, { code: 'bad-option', stranger });
+    throw new RunError(`Cannot keep ${stranger}: it is not a member of the run.`, {
+      code: 'bad-option',
+      stranger,
+    });
 }
 
 /** Only founders and spare keys of this run count. */
@@ -200,13 +211,15 @@ function checkSigners(run: RunConfig, opening: Opening, signing: readonly PeerId
   const stranger = signing.find((peer) => !openersOf(run).includes(peer));
   if (stranger)
     throw new RunError(
-      `${stranger} is no spare key of this run: ${
-        run.spares ? `expected ${run.spares.join(' or ')}` : 'it was founded without one'
+      `${stranger} is not a spare key of this run. ${
+        run.spares ? `Use ${run.spares.join(' or ')}.` : 'The run was created without one.'
       }`,
       { code: 'bad-option', stranger },
     );
   if (!areSignaturesGood(opening, verifySignature))
-    throw new RunError('the opening has a wrong signature: ask for it again', { code: 'bad-option' });
+    throw new RunError('The recovery statement has an invalid signature. Ask for it again.', {
+      code: 'bad-option',
+    });
 }
 
 /** R414: Nobody signs what could become a second history. Founders who go on can still sign. */
@@ -221,7 +234,8 @@ function checkRivals(
   const rivals = rivalVoters(run, voters, willing);
   if (rivals.length > 0)
     throw new RunError(
-      `${rivals.join(', ')} could go on without this opening, and the run would have two histories. Let one of them come back, or found a new run from the newest model`,
+      `Cannot recover the run: ${rivals.join(', ')} could continue without this recovery statement, which ` +
+        'would fork the ledger. Bring one of them back online, or create a new run from the latest model.',
       { code: 'bad-option', rivals },
     );
 }

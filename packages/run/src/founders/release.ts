@@ -66,11 +66,13 @@ async function resultsFor(
   }
   if (asked === undefined && newest) return newest;
   if (asked !== undefined && asked > final)
-    throw refuse(`round ${asked} is not final: the newest final one is ${final}`, 'not-evaluated');
+    throw refuse(`Round ${asked} is not final yet. The latest final round is ${final}.`, 'not-evaluated');
   throw refuse(
     newest
-      ? `members have agreed on no results for round ${asked}: they measure every ${every} rounds, and the newest results are those of round ${newest.height}`
-      : `members have agreed on no results yet: they measure the common model every ${every} rounds, and say what they found with their next work`,
+      ? `Round ${asked} has no agreed evaluation results. ` +
+          `Members evaluate every ${every} rounds, and the latest results are for round ${newest.height}.`
+      : `There are no agreed evaluation results yet. Members evaluate the shared model every ${every} rounds ` +
+          'and report the results with their next contribution.',
     'not-evaluated',
   );
 }
@@ -79,7 +81,10 @@ async function resultsFor(
 function stateOf(store: Store, runId: Cid, { height, values }: AgreedResults): EvaluatedState {
   const [entry] = store.entries(height, 1);
   if (entry?.height !== height)
-    throw refuse(`the ledger of this folder begins after round ${height}`, 'not-evaluated');
+    throw refuse(
+      `Cannot release round ${height}: the ledger in this data directory starts after it.`,
+      'not-evaluated',
+    );
   const { id, tensors } = readLedgerEntry(entry.bytes, runId);
   return { height, block: id, tensors, values };
 }
@@ -92,7 +97,8 @@ async function checkHold(store: Store, run: RunConfig, { height, values }: Evalu
   const [round, beyond] = own.length > 0 ? [height, own] : [held?.round, held?.beyond ?? []];
   if (beyond.length > 0)
     throw refuse(
-      `after round ${round} results are beyond their limits, ${beyond.map(resultInWords).join('; ')}. Look at the model, then say what you found: --reviewed "…"`,
+      `Evaluation results of round ${round} miss their limits: ${beyond.map(resultInWords).join('; ')}. ` +
+        'Review the model, then record your findings with --reviewed "…"',
       'held',
     );
 }
@@ -100,16 +106,20 @@ async function checkHold(store: Store, run: RunConfig, { height, values }: Evalu
 function checkText(option: 'reviewed' | 'note', text: string): void {
   const { length } = new TextEncoder().encode(text);
   if (length > releaseTextBytesMax)
-    throw refuse(`--${option}: expected at most ${releaseTextBytesMax} bytes, got ${length}`);
+    throw refuse(`--${option} must be at most ${releaseTextBytesMax} bytes long, got ${length}.`);
 }
 
 function checkFounder({ founders, evaluation }: RunConfig, founder: PeerId, directory: string): void {
   if (!evaluation)
     throw refuse(
-      'this run has no evaluation sets, so no state of it can be a release: name some when you found a run',
+      'Cannot release a model: this run has no evaluation sets. ' +
+        'They are chosen when a run is created: `murmur init --evaluation`',
     );
   if (!founders.includes(founder))
-    throw refuse(`expected the folder of a founder, ${directory} is that of ${founder}`);
+    throw refuse(
+      'Only a founder can sign or withdraw a release. ' +
+        `${directory} belongs to ${founder}, which is not a founder. Use a founder's data directory.`,
+    );
 }
 
 type Said = Pick<ReleaseTerms, 'height' | 'block' | 'tensors' | 'values' | 'state' | 'reviewed' | 'note'>;
@@ -134,7 +144,7 @@ function withdrawalOf(releases: ReleasedStates, founder: PeerId, round: number |
   const isOwn = ({ signers }: ReleasedState): boolean => signers.some((signer) => signer.founder === founder);
   const found = releases.list().find((one) => isOwn(one) && (round ?? one.height) === one.height);
   if (!found)
-    throw refuse(`this founder has not released ${round === undefined ? 'anything' : `round ${round}`}`);
+    throw refuse(`This founder has not released ${round === undefined ? 'anything' : `round ${round}`}.`);
   const { height, block, tensors, values } = found;
   return { height, block, tensors, values, state: 'withdrawn', reviewed: '', note: '' };
 }

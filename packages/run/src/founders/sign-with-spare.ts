@@ -33,9 +33,12 @@ export async function signWithSpare({ spare, opening: text, confirm }: SpareOpti
   const opening = parseOpening(bytes);
   const { authority, signatures, height, listed } = opening;
   if (authority !== 'founders' || signatures.length === 0 || !areSignaturesGood(opening, verifySignature))
-    throw new RunError('expected an opening that a founder of the run has signed', { code: 'bad-option' });
+    throw new RunError(
+      'The recovery statement has no valid signature of a founder. Ask a founder to create it with `murmur recover`.',
+      { code: 'bad-option' },
+    );
   checkOnce(signer, opening);
   const plan = { round: height, listed, signed: signatures.map(({ peer }) => peer) };
-  if (!(await confirm(plan))) throw new RunError('nothing was signed', { code: 'not-confirmed' });
+  if (!(await confirm(plan))) throw new RunError('Nothing was signed.', { code: 'not-confirmed' });
   return { ...plan, peer: signer.peer, opening: toText(signBy(signer, bytes), 'base64url') };
 }

@@ -54,11 +54,12 @@ export function checkOnce(signer: Signer, opening: Opening, ledger?: Ledger): Op
   const isOvertaken = ledger && earlier.height < opening.height && ledger.isOnChain(earlier);
   if (isOvertaken && (!signer.isSpare || founders.every((peer) => ledger.signing.includes(peer))))
     return earlier;
-  const spareSigned = `the spare key has let ${founders.join(', ')} go on after round ${earlier.height} already`;
+  const spareSigned = `The spare key has already signed a recovery statement for ${founders.join(', ')} after round ${earlier.height}.`;
   throw new RunError(
     signer.isSpare
-      ? `${spareSigned}: ${ledger ? 'start this peer, and it follows' : 'if nothing came of that, sign with --store and the folder of that founder'}`
-      : 'this founder has signed another opening of this epoch already: complete that one, or nobody is sure which counts',
+      ? `${spareSigned} ${ledger ? 'Start this peer to follow that recovery.' : "If that recovery had no effect, sign with --store and that founder's data directory."}`
+      : 'This founder has already signed another recovery statement in this membership epoch. ' +
+          'Complete that one: a second one could fork the ledger.',
     { code: 'bad-option', signed: openingName(earlier) },
   );
 }

@@ -25,19 +25,17 @@ const fileBytesMax = 1_048_576;
 const signedLine = /^signed ([\w-]+)\s*$/gm;
 const othersMayRead = 0o077;
 
-const explanation = (
-  peer: PeerId,
-): string => `${spareHeading} of a common model that is trained with Murmuration
+const explanation = (peer: PeerId): string => `${spareHeading} of a Murmuration training run
 ${peer}
 
-When a founder of the run is gone for good, another one can go on with this key:
+If a founder is permanently lost, another founder can recover the run with this key:
 
-  murmur recover --store FOLDER-OF-THE-FOUNDER --spare THIS-FILE
+  murmur recover --store FOUNDER-DATA-DIRECTORY --spare THIS-FILE
 
-The key cannot train, vote or invite. But whoever has it can, together with one
-founder, leave others out. Keep it with somebody whom all founders trust, and on
-no machine that runs a peer. Keep one copy only: with two, a run could split in
-two. What the key has signed is noted below, and belongs to it.
+The key cannot train, vote or invite. But its holder and one founder together can
+remove other members. Give it to someone whom all founders trust, and keep it off
+machines that run a peer. Keep only one copy: two copies could fork the run.
+What the key signs is recorded below. Keep those lines with the key.
 `;
 
 const badFile = (path: string, problem: string): RunError =>
@@ -50,18 +48,19 @@ function write(path: string, text: string): void {
   } catch (error) {
     throw badFile(
       path,
-      `a spare key notes what it signs, and cannot do so here (${(error as Error).message})`,
+      `cannot write the spare key file (${(error as Error).message}). ` +
+        'It must be writable, because it records what the key signs.',
     );
   }
 }
 
-const noSpare = (path: string, found: string): RunError =>
-  badFile(path, `expected a spare key, as \`murmur id --spare\` makes it, found ${found}`);
+const noSpare = (path: string, problem: string): RunError =>
+  badFile(path, `${problem}. Pass a spare key created by \`murmur id --spare\`.`);
 
 function read(path: string): string {
   const file = lstatSync(path, { throwIfNoEntry: false });
-  if (!file) throw noSpare(path, 'no file');
-  if (!file.isFile() || file.size > fileBytesMax) throw noSpare(path, 'something else');
+  if (!file) throw noSpare(path, 'no such file');
+  if (!file.isFile() || file.size > fileBytesMax) throw noSpare(path, 'not a spare key');
   try {
     return readFileSync(path, 'utf8');
   } catch (error) {
@@ -81,10 +80,10 @@ export function spareIn(path: string): Spare {
 /** Throws `RunError` `bad-file` for anything but a spare key. */
 export function openSpare(path: string): Signer & Spare {
   const text = read(path);
-  if (!text.startsWith(spareHeading)) throw noSpare(path, 'something else');
+  if (!text.startsWith(spareHeading)) throw noSpare(path, 'not a spare key');
   try {
     const { peer, sign } = identityIn(text, path);
-    if (!text.includes(peer)) throw new Error('its key has another name than it says');
+    if (!text.includes(peer)) throw new Error('the key does not match the id in the file');
     const signed = [...text.matchAll(signedLine)].map(
       ([, bytes = '']): Opening => parseOpening(fromString(bytes, 'base64url')),
     );
@@ -97,6 +96,6 @@ export function openSpare(path: string): Signer & Spare {
       note: (_, unsigned) => write(path, `${text.trimEnd()}\nsigned ${toText(unsigned, 'base64url')}\n`),
     };
   } catch (error) {
-    throw noSpare(path, `a damaged one (${(error as Error).message}): put the file back as it was`);
+    throw badFile(path, `the spare key is damaged (${(error as Error).message}). Restore the original file.`);
   }
 }

@@ -26,19 +26,16 @@ export async function checkProofFile(file: string): Promise<ProvenShare> {
   try {
     const { size } = statSync(file);
     if (size > shareProofBytesMax)
-      throw new RunError(`${file}: expected at most ${shareProofBytesMax} bytes, found ${size}`, {
+      throw new RunError(
+        `${file} is too large for a proof: ${size} bytes, and the limit is ${shareProofBytesMax}.`,
+        { code: 'bad-file', file },
+      );
+    const bytes = readFileSync(file);
+    if (!isMap(bytes))
+      throw new RunError(`${file} is not a proof. Pass a file written by \`murmur prove\`.`, {
         code: 'bad-file',
         file,
       });
-    const bytes = readFileSync(file);
-    if (!isMap(bytes))
-      throw new RunError(
-        `${file}: expected a proof as \`murmur prove\` writes it, this is another kind of file`,
-        {
-          code: 'bad-file',
-          file,
-        },
-      );
     const share = checkShareProof(bytes, { hash: hashBytes, verify: verifySignature });
     return { ...share, stateRoot: textOf(share.stateRoot, 'base16') };
   } catch (error) {

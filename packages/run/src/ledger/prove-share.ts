@@ -24,14 +24,15 @@ export async function proveShare({ directory, peer, onProgress }: ProveOptions):
     const { run, runId, base } = source;
     if (base)
       throw new RunError(
-        `${directory}: a share is proved from the first block on, this ledger begins at a checkpoint`,
+        `Cannot prove a share: the ledger in ${directory} starts at a trusted block, and a proof needs it ` +
+          'from the first block.',
         { code: 'bad-ledger' },
       );
     const prover = createShareProver({ run, runId }, { hash: hashBytes, verify: () => true });
     for await (const { height, bytes } of source.entries()) {
       const fault = prover.take(bytes);
       if (fault)
-        throw new RunError(`block ${fault.height} does not follow: ${fault.reason}`, {
+        throw new RunError(`Ledger block ${fault.height} is invalid: ${fault.reason}.`, {
           code: 'bad-ledger',
           ...fault,
         });

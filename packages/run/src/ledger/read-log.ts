@@ -119,7 +119,7 @@ export async function readLog(options: LogOptions): Promise<Log> {
       if (height > to) break;
       const { audited, fault } = audit.take(bytes);
       if (!audited)
-        throw new RunError(`block ${fault.height} does not follow: ${fault.reason}`, {
+        throw new RunError(`Ledger block ${fault.height} is invalid: ${fault.reason}.`, {
           code: 'bad-ledger',
           ...fault,
         });

@@ -52,6 +52,6 @@ export async function verify(options: VerifyOptions): Promise<Verification> {
 function withLooseEnd(verdict: LedgerVerdict, grows: boolean): LedgerVerdict {
   if (verdict.fault || verdict.uncovered === 0 || grows) return verdict;
   const reason =
-    'no certificate covers it; if its peer was stopped at once, start it again: it asks the others for the certificate';
+    'no certificate covers it; if the peer was stopped abruptly, start it again to fetch the certificate';
   return { ...verdict, fault: { height: verdict.height + 1, reason } };
 }

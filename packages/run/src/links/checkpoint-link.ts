@@ -29,7 +29,8 @@ export async function checkpointLink(directory: string): Promise<string> {
     const checkpoint = newestCheckpoint(store, link.runId, snapshotEvery);
     if (!checkpoint)
       throw new RunError(
-        `${directory}: a link with a checkpoint begins at a snapshot, and there is none yet. The run makes one every ${snapshotEvery} rounds; until then newcomers take its ordinary link`,
+        `Cannot create a link with a trusted block: ${directory} has no snapshot yet. ` +
+          `The run takes one every ${snapshotEvery} rounds. Until then, use the ordinary link.`,
         { code: 'no-checkpoint', directory, snapshotEvery },
       );
     return formatRunLink({ ...link, checkpoint });

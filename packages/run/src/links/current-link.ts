@@ -15,7 +15,8 @@ export interface CurrentLink extends RunLink {
 export async function linkOf(store: Store, options: LinkAddressOptions = {}): Promise<CurrentLink> {
   const { linkAddresses } = await import('@murmuration/peer');
   const { runId, directory, runSecret: secret } = store;
-  if (!runId) throw new RunError(`${directory} belongs to no run yet`, { code: 'no-store', directory });
+  if (!runId)
+    throw new RunError(`${directory} does not belong to a run yet.`, { code: 'no-store', directory });
   const { addresses, reach } = linkAddresses(store, options);
   return { runId, peers: addresses, ...(secret && { secret }), reach };
 }

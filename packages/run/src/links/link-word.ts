@@ -59,7 +59,7 @@ export function formatRunWord({ runId, peers, invitation, checkpoint, secret }: 
   const bytes = encodeCbor(packed);
   const word = `${prefix}${textOf(concat([bytes, checksumOf(bytes)]), 'base58btc')}`;
   if (word.length > wordLengthMax)
-    throw badLink(`at most ${wordLengthMax} characters`, `${word.length}`, ': give it fewer peers');
+    throw badLink(`at most ${wordLengthMax} characters`, `${word.length}`, ' Include fewer peers.');
   return word;
 }
 
@@ -77,7 +77,8 @@ export function parseWord(word: string): RunLink {
   const content = bytes?.subarray(0, -checksumLength);
   if (!bytes || !content || !equals(checksumOf(content), bytes.subarray(-checksumLength)))
     throw new RunError(
-      `run link: this one is damaged, some of its ${word.length} letters are missing, changed or too many: copy it whole, from ${prefix} to its last letter, or ask for it again`,
+      `The run link is damaged: characters are missing, changed or added (it has ${word.length}). ` +
+        `Copy the whole link, from ${prefix} to its last character, or ask for it again.`,
       { code: 'bad-link', length: word.length },
     );
   return unpack(content);
@@ -171,6 +172,6 @@ function unpackAddress(address: unknown): string {
 function unpackCheckpoint(packed: unknown): NonNullable<RunLink['checkpoint']> {
   const [height, block]: readonly unknown[] = Array.isArray(packed) ? packed : [];
   if (!Number.isSafeInteger(height) || (height as number) < 1 || !isDigest(block))
-    throw badLink('a checkpoint: a round and the digest of its block', String(packed));
+    throw badLink('a trusted block: a round and the digest of its block', String(packed));
   return { height: height as number, block: cidOfDigest(block, 'dag-cbor') as Cid };
 }

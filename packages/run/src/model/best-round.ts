@@ -29,7 +29,8 @@ export async function bestRound(directory: string): Promise<BestRound> {
     const best = bestOf(rounds);
     if (!best)
       throw new RunError(
-        `${directory}: no round was measured yet. A peer that trains measures the common model now and then, the first time after a few rounds, unless its data set is too small for a validation split`,
+        `${directory} has no validation loss yet. A training peer evaluates the shared model periodically, ` +
+          'starting after a few rounds, unless its dataset is too small for a validation split.',
         { code: 'no-best', directory },
       );
     return { run, unit: unitOf(run), best, rounds, state: store.bestState() };

@@ -8,7 +8,7 @@ export interface TextSizes {
 }
 
 const badSize = (option: keyof TextSizes, expected: string, got: string | number): RunError =>
-  new RunError(`${option}: expected ${expected}, got ${got}`, { code: 'bad-option', option });
+  new RunError(`${option}: must be ${expected}, got ${got}`, { code: 'bad-option', option });
 
 /** Rows of the smallest table that fixed indices reach beyond, as those of positions do; absent if there is none. */
 async function exceededRows(model: Model): Promise<number | undefined> {
@@ -35,17 +35,17 @@ export async function checkTextSizes(model: Model, { batch, context }: TextSizes
   const { inferShapes, OnnxError } = await import('@murmuration/onnx');
   const [rows, columns] = model.graph.inputs.find(({ name }) => name === 'tokens')?.shape ?? [];
   if (typeof rows === 'number' && rows !== batch)
-    throw badSize('batch', `${rows}, as the file's tokens`, batch);
+    throw badSize('batch', `${rows} (fixed by the model's "tokens" input)`, batch);
   if (typeof columns === 'number' && columns !== context)
-    throw badSize('context', `${columns}, as the file's tokens`, context);
+    throw badSize('context', `${columns} (fixed by the model's "tokens" input)`, context);
   const fixed = fixDimensions(model, { batch, context });
   try {
     inferShapes(fixed);
   } catch (error) {
     if (!(error instanceof OnnxError)) throw error;
-    throw badSize('context', 'as many tokens as the model takes', `${context}: ${error.message}`);
+    throw badSize('context', 'a length that the model accepts', `${context}: ${error.message}`);
   }
   const known = await exceededRows(fixed);
   if (known !== undefined && known < context)
-    throw badSize('context', `at most ${known}, the positions that the model knows`, context);
+    throw badSize('context', `at most ${known} (the model's maximum sequence length)`, context);
 }

@@ -83,8 +83,8 @@ function rootOf({ height, parameters }: CommonState, store: Store, runId: Cid): 
   const { cid } = nameVector(parameters, hashBytes);
   if (cid === tensors) return textOf(stateRoot, 'base16');
   throw new RunError(
-    `${store.directory}: the engine's parameters of round ${height} are ${cid}, the ledger says ${tensors}: ` +
-      'start the peer once, which mends that',
+    `The parameters of round ${height} in ${store.directory} do not match the ledger: they are ${cid}, ` +
+      `not ${tensors}. Start the peer once to repair them.`,
     { code: 'bad-ledger', height },
   );
 }
@@ -99,12 +99,14 @@ export async function readCommonModel(directory: string, choice: StateChoice = {
     const { run, runId } = await runOf(store);
     const graph = await store.getBlob(run.model.graph);
     if (!graph)
-      throw new RunError(`${directory}: the run's model is not there yet: start the peer to fetch it`, {
-        code: 'no-store',
-        path: directory,
-      });
+      throw new RunError(
+        `${directory} does not contain the run's model yet. Start the peer to download it.`,
+        { code: 'no-store', path: directory },
+      );
     if (run.data.kind !== 'text')
-      throw new RunError(`expected a model of text, got one of ${run.data.kind}`, { code: 'not-text' });
+      throw new RunError(`This needs a text model, but the run trains on ${run.data.kind}.`, {
+        code: 'not-text',
+      });
     const stored = await openStoredModel({
       run,
       runId,

@@ -43,9 +43,10 @@ async function setsOfRun({ run, store }: Pick<OfflineRun, 'run' | 'store'>): Pro
     if (bytes) sets.push({ name, set: decodeSet(kind, bytes), ...(limit && { limit }) });
   }
   if (sets.length > 0) return sets;
-  throw new RunError('this run names no evaluation sets: expected data or a set to measure the model on', {
-    code: 'no-data',
-  });
+  throw new RunError(
+    'Nothing to evaluate on: this run has no evaluation sets. Pass data or an evaluation set.',
+    { code: 'no-data' },
+  );
 }
 
 /** Questions and prompts are measured in so many parts, so that there is progress to tell. */

@@ -55,10 +55,10 @@ export async function makeVocabulary({
     const sample = new SampledTexts(sampledBytesMax / paths.length);
     const { documents } = await readTexts([path], sample, { ...(field !== undefined && { field }) });
     if (documents === 0)
-      throw new RunError(`texts: expected text of each language, found none in ${path}`, {
-        code: 'bad-option',
-        option: 'texts',
-      });
+      throw new RunError(
+        `texts: no text found in ${path}. Each language needs text to train the tokenizer on.`,
+        { code: 'bad-option', option: 'texts' },
+      );
     groups.push({ name: basename(path), texts: sample.texts });
   }
   const { costs, ...tokenizer } = trainVocabulary({ vocabulary, groups });

@@ -56,10 +56,10 @@ export async function checkModelSize(
     const fitting = ([16, 8, 4] as const).find((each) => bytesAt(each) <= blobBytesMax);
     if (bytes > blobBytesMax)
       throw tooLarge(
-        `its frozen weights take ${gigabytes(bytes)} at ${bits} bits, and a run holds at most ${gigabytes(blobBytesMax)}. ` +
+        `its frozen weights take ${gigabytes(bytes)} at ${bits} bits, and a run allows at most ${gigabytes(blobBytesMax)}. ` +
           (fitting
-            ? `Pass --frozen-bits ${fitting}, or choose a smaller model`
-            : 'Choose a model of at most 1.9 billion parameters, or 3.4 billion with --frozen-bits 4'),
+            ? `Pass --frozen-bits ${fitting}, or choose a smaller model.`
+            : 'Choose a model of at most 1.9 billion parameters, or 3.4 billion with --frozen-bits 4.'),
       );
     neededBytes = bytes + Float32Array.BYTES_PER_ELEMENT * Math.max(...shapes.map(countOf));
   }
@@ -72,6 +72,6 @@ export async function checkModelSize(
   if (neededBytes > available)
     throw tooLarge(
       `loading it takes at least ${gigabytes(neededBytes)} of memory, and this machine has ${gigabytes(available)}. ` +
-        'Choose a smaller model, or a machine with more memory',
+        'Choose a smaller model, or a machine with more memory.',
     );
 }

@@ -31,7 +31,7 @@ const nameLettersMax = 64;
 const isShipped = (path: string): boolean => shippedNames.includes(path) && !existsSync(path);
 
 const badSet = (name: string, problem: string): RunError =>
-  new RunError(`evaluation set ${name}: ${problem}`, { code: 'bad-option', name });
+  new RunError(`Evaluation set ${name}: ${problem}`, { code: 'bad-option', name });
 
 async function openSet(path: string): Promise<EvaluationSet> {
   if (isShipped(path)) return shippedSet(path) as EvaluationSet;
@@ -40,8 +40,8 @@ async function openSet(path: string): Promise<EvaluationSet> {
     throw badSet(
       path,
       existsSync(path)
-        ? error.message.replace(`data ${path}: `, '')
-        : `expected a file, or one of the sets that come with murmur: ${shippedNames.join(', ')}`,
+        ? error.message.replace(`Cannot read ${path}: `, '')
+        : `no such file or built-in set. The built-in sets are ${shippedNames.join(', ')}.`,
     );
   });
 }
@@ -62,11 +62,11 @@ function limitOf(kind: SetKind, name: string, given: ChosenSet['limit']): { read
   const whole = Math.round((isPercent ? Number.parseFloat(given) / 100 : given) * millionths);
   if (kind === 'text') {
     if (isPercent || whole < 1 || whole > bitsPerByteMax * millionths)
-      throw badSet(name, `it is text, whose limit is bits per byte, such as 2.5, got ${given}`);
+      throw badSet(name, `the limit of a text set must be in bits per byte, such as 2.5, got ${given}.`);
     return { limit: { atMost: whole } };
   }
   if (whole < 1 || whole > millionths)
-    throw badSet(name, `expected a share above 0 as its limit, such as 0.4 or 40%, got ${given}`);
+    throw badSet(name, `the limit must be a fraction above 0, such as 0.4 or 40%, got ${given}.`);
   return { limit: { atLeast: whole } };
 }
 
@@ -82,9 +82,9 @@ export async function readChosenSets(
 ): Promise<NonNullable<RunOptions['evaluation']>['sets']> {
   const paths = chosen.map(({ path }) => path);
   const twice = paths.find((path, index) => paths.indexOf(path) < index);
-  if (twice !== undefined) throw badSet(twice, 'expected each set once');
+  if (twice !== undefined) throw badSet(twice, 'given more than once. Pass each set once.');
   if (paths.length > evaluationSetsMax)
-    throw new RunError(`expected at most ${evaluationSetsMax} evaluation sets, got ${paths.length}`, {
+    throw new RunError(`A run can have at most ${evaluationSetsMax} evaluation sets, got ${paths.length}.`, {
       code: 'bad-option',
     });
   const opened = await openNamedSets(paths);
@@ -93,8 +93,8 @@ export async function readChosenSets(
     if (file.length > setBytesMax)
       throw badSet(
         name,
-        `expected at most ${setBytesMax} bytes, since every member measures all of it each time, got ${file.length}: ` +
-          'take a part of it',
+        `too large (${file.length} bytes). ` +
+          `The limit is ${setBytesMax} bytes, because every member evaluates the whole set each time. Use a subset.`,
       );
     return { name, kind: set.kind, file, ...limitOf(set.kind, name, chosen[index]?.limit) };
   });

@@ -62,12 +62,13 @@ function nameIn(store: Store, hash: string): Cid {
   if (found.length === 1 && name !== undefined) return name as Cid;
   if (found.length > 1)
     throw new RunError(
-      `${hash}: expected the hash of one thing, ${found.length} of them are so: give more of it`,
+      `The hash ${hash} is ambiguous: it matches ${found.length} entries of the egress log. ` +
+        'Pass more of its characters.',
       { code: 'bad-hash', hash, found: found.length },
     );
   if (isCid(hash) && store.hasBlob(hash)) return hash;
   throw new RunError(
-    `${hash}: nothing with this hash has left the peer of ${store.directory}; murmur sent lists what has`,
+    `The egress log of ${store.directory} has no entry with the hash ${hash}. List the entries with \`murmur sent\`.`,
     { code: 'bad-hash', hash },
   );
 }

@@ -49,7 +49,7 @@ async function readerOf(directory: string): Promise<Reader> {
     const { run, runId } = await runOf(store);
     const { data } = run;
     if (data.kind !== 'text')
-      throw new RunError(`${directory}: expected a run that learns from text, got one of ${data.kind}`, {
+      throw new RunError(`The run in ${directory} trains on ${data.kind}, not on text.`, {
         code: 'not-text',
         kind: data.kind,
       });

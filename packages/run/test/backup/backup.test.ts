@@ -208,17 +208,17 @@ describe('a backup', () => {
     };
     for (const text of ['', 'texts to train on', 'many texts\n'.repeat(10_000)]) {
       writeFileSync(file, text);
-      await refuses(file, /found a file that is no backup of murmur.* name another file/);
+      await refuses(file, /it is not a murmur backup.* Choose another name/);
     }
     rmSync(file);
     const model = textModel({ context: 32, width: 32, layers: 1, heads: 2 });
     await found({ directory: foreign, name: 'another model', model, batch: 2 });
     await backUp({ directory: foreign, file });
-    await refuses(file, /found a backup of another peer/);
+    await refuses(file, /it is a backup of another peer/);
     rmSync(file);
 
     await backUp({ directory: store, file });
-    await refuses(file, /found a whole backup, of which only the key would be left/, true);
+    await refuses(file, /it is a full backup, and the new one contains only the key/, true);
     await backUp({ directory: store, file: key, keyOnly: true });
     await backUp({ directory: store, file: key, keyOnly: true, replaces: true });
     const {
@@ -234,16 +234,16 @@ describe('a backup', () => {
       return Buffer.concat([header, text, Buffer.alloc(1_024)]);
     };
     writeFileSync(file, told({ runId: 'another', run: 'old run' }));
-    await refuses(file, /found a backup of another run, old run/);
+    await refuses(file, /it is a backup of another run, old run/);
     writeFileSync(file, told({ round: 7 }));
-    await refuses(file, /found a backup of a later round, 7, while this folder is at 0/);
+    await refuses(file, /it is a backup of round 7, and this data directory is only at round 0/);
   });
 
   test('backUp makes no folder: that of a disk may be missing because the disk is', async () => {
     const file = place('disk/backups/peer.murmur');
     await assert.rejects(backUp({ directory: store, file }), {
       code: 'no-folder',
-      message: new RegExp(`there is no folder ${place('disk')}\\. `),
+      message: new RegExp(`the folder ${place('disk')} does not exist\\. `),
     });
     assert.ok(!existsSync(place('disk')));
   });

@@ -31,7 +31,7 @@ test('modelCard says what was trained, by how many, and how to check it', () => 
   );
   for (const fact of [
     /^# our model$/m,
-    /3 peers have trained/,
+    /trained by 3 peers/,
     /12 of 100/,
     /12,345/,
     /1\.000 bits per byte/,
@@ -48,7 +48,7 @@ test('modelCard says what the work of a run promises, and leaves out losses that
   const card = modelCard({ ...init, facts: { ...facts, privacy: asked } });
   assert.match(
     card,
-    /^\| differential privacy \| ε ≤ 8, δ ≤ 1e-6 for each \\<b\\>\\\|patient in a peer's data, as the peers promise \|$/m,
+    /^\| differential privacy \| ε ≤ 8, δ ≤ 1e-6 per \\<b\\>\\\|patient in a peer's data, as declared by the peers \|$/m,
   );
   assert.doesNotMatch(card, /bits per byte/);
   assert.doesNotMatch(modelCard({ ...init, facts }), /differential privacy/);
@@ -98,19 +98,19 @@ test('modelCard says how good a state is, and whether founders answer for it', (
     modelCard({ ...init, facts: { ...init.facts, evaluation } });
   const evaluated = { round: 10, results };
   const other = cardOf({ evaluated, release: null, newestRelease: null });
-  assert.match(other, /This state was not evaluated\. That of round 10 was/);
-  assert.match(other, /^\| \\<b\\>rhymes\\<\/b\\> \| 62\.5 % right \| {2}\|$/m);
+  assert.match(other, /This round was not evaluated\. Members of the run evaluated round 10:/);
+  assert.match(other, /^\| \\<b\\>rhymes\\<\/b\\> \| 62\.5 % correct \| {2}\|$/m);
   assert.match(other, /^\| harm \| 90\.0 % good replies \| at least 95\.0 %, \*\*missed\*\* \|$/m);
-  assert.match(other, /This is no release/);
+  assert.match(other, /This is not a release/);
   const founder = 'bob' as PeerId;
   const signer = { founder, reviewed: 'a [link](x)', note: '', timeMs: Date.UTC(2026, 1, 3) };
   const release = { round: 12, results, signers: [signer], needed: 1, isValid: true, isAgreed: true };
   const released = cardOf({ evaluated: { round: 12, results }, release, newestRelease: 12 });
-  assert.match(released, /Members of the run have measured this state/);
-  assert.match(released, /^- `bob`, 2026-02-03, looked at the results: “a \\\[link\\\]\(x\)”$/m);
+  assert.match(released, /Members evaluated this model/);
+  assert.match(released, /^- `bob`, 2026-02-03, reviewed the results: “a \\\[link\\\]\(x\)”$/m);
   assert.match(
     cardOf({ evaluated: null, release: null, newestRelease: null }),
-    /No state of the run was eval/,
+    /The model was not evaluated at or before this round/,
   );
   assert.doesNotMatch(cardOf(undefined), /Evaluations|release/);
 });

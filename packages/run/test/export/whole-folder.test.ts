@@ -60,7 +60,7 @@ describe('writeWholeFolder', () => {
       const before = readdirSync(path, { recursive: true });
       await assert.rejects(write('second'), {
         code: 'store-exists',
-        message: /Choose another folder, or move that/,
+        message: /Choose another folder, or move this one/,
       });
       assert.deepEqual(readdirSync(path, { recursive: true }), before);
       assert.deepEqual(readdirSync(parent), ['model']);

@@ -70,14 +70,17 @@ test('recover signs no second opening of an epoch, and none without a yes', asyn
     store.close();
     return store.identity.peer;
   });
-  await assert.rejects(recover({ directory: folder(0), listed, confirm: yes }), /signed another opening/);
+  await assert.rejects(
+    recover({ directory: folder(0), listed, confirm: yes }),
+    /signed another recovery statement/,
+  );
   const confirm = () => Promise.resolve(false);
-  await assert.rejects(recover({ directory: folder(3), confirm }), /nothing was signed/);
+  await assert.rejects(recover({ directory: folder(3), confirm }), /Nothing was signed/);
   const store = openStore({ directory: folder(3), readOnly: true });
   assert.equal(store.getSetting('opening'), undefined);
   store.close();
   await assert.rejects(
     recover({ directory: folder(3), opening: 'rubbish', confirm: yes }),
-    /expected an opening/,
+    /Cannot read the recovery statement/,
   );
 });

@@ -53,7 +53,7 @@ test('recover lets one of two founders go on by the spare key, once', async () =
   assert.equal(again.opening, done.opening);
   await assert.rejects(recover({ directory: b, spares: [drawer], confirm: yes }), {
     code: 'bad-option',
-    message: `the spare key has let ${founders[0]} go on after round 0 already: start this peer, and it follows`,
+    message: `The spare key has already signed a recovery statement for ${founders[0]} after round 0. Start this peer to follow that recovery.`,
   });
 });
 
@@ -68,7 +68,7 @@ test('signWithSpare signs without a folder what a founder asks for, and nothing 
   await assert.rejects(signWithSpare({ spare: drawer, opening: other.opening, confirm: yes }), /already/);
   await assert.rejects(
     signWithSpare({ spare: drawer, opening: 'rubbish', confirm: yes }),
-    /expected an opening/,
+    /Cannot read the recovery statement/,
   );
 });
 
@@ -78,7 +78,7 @@ const openedBy = (folder: string): PeerId => {
   return store.identity.peer;
 };
 
-test('recover refuses what is no spare key of the run, and says what it found', async () => {
+test('recover refuses what is not a spare key of the run, and says what it found', async () => {
   const { a, drawer } = await createPair('bad');
   const file = (name: string, text: string): string => {
     const path = join(directory, name);
@@ -90,14 +90,14 @@ test('recover refuses what is no spare key of the run, and says what it found', 
   const text = readFileSync(drawer, 'utf8');
   const key = readFileSync(other, 'utf8').split('-----')[2] as string;
   const cases: [spare: string, message: RegExp][] = [
-    [join(directory, 'nowhere.key'), /found no file/],
-    [directory, /found something else/],
-    [file('letter.txt', 'dear founder'), /found something else/],
-    [file('torn.key', text.slice(0, -60)), /a damaged one/],
-    [file('mixed.key', text.replace(text.split('-----')[2] as string, key)), /a damaged one/],
-    [file('notes.key', `${text}signed abc\n`), /a damaged one/],
-    [join(a, 'key'), /found something else/],
-    [other, new RegExp(`${stranger} is no spare key of this run`)],
+    [join(directory, 'nowhere.key'), /no such file/],
+    [directory, /not a spare key/],
+    [file('letter.txt', 'dear founder'), /not a spare key/],
+    [file('torn.key', text.slice(0, -60)), /the spare key is damaged/],
+    [file('mixed.key', text.replace(text.split('-----')[2] as string, key)), /the spare key is damaged/],
+    [file('notes.key', `${text}signed abc\n`), /the spare key is damaged/],
+    [join(a, 'key'), /not a spare key/],
+    [other, new RegExp(`${stranger} is not a spare key of this run`)],
   ];
   for (const [spare, message] of cases)
     await assert.rejects(
@@ -120,5 +120,5 @@ test('recover says when others can read the spare key', { skip: process.platform
 test('a spare key runs no peer', async () => {
   const { a, drawer } = await createPair('peer');
   cpSync(drawer, join(a, 'key'));
-  assert.throws(() => openStore({ directory: a }), /found a spare key, which runs none/);
+  assert.throws(() => openStore({ directory: a }), /is a spare key, which cannot run a peer/);
 });

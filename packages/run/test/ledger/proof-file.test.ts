@@ -15,7 +15,7 @@ test('checkProofFile says what it expected where a file is none', async () => {
     await assert.rejects(checkProofFile(file), {
       name: 'RunError',
       code: 'bad-file',
-      message: /notes\.txt: expected a proof/,
+      message: /notes\.txt is not a proof/,
     });
   }
   await assert.rejects(checkProofFile(join(directory, 'missing')), { code: 'bad-file' });

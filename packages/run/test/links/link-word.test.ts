@@ -118,7 +118,7 @@ test('parseRunLink tells a damaged word from a foreign one', () => {
       fc.constantFrom('', '0', 'x', 'xy'),
       (at, letter) => {
         const damaged = `${word.slice(0, at)}${letter}${word.slice(at + 1)}`;
-        if (damaged !== word) assert.match(refusal(damaged), /damaged.*copy it whole, from murmur1/);
+        if (damaged !== word) assert.match(refusal(damaged), /damaged.*Copy the whole link, from murmur1/);
       },
     ),
   );
@@ -129,7 +129,7 @@ test('parseRunLink tells a damaged word from a foreign one', () => {
     refusal('bafkreigpax3mvylor6puinczyffvliiqmldefgbgshjtq3f6nuxx6d3dd4'),
     /expected murmur1… or/,
   );
-  assert.match(refusal(word.replace('murmur1', 'murmur2')), /newer murmur/);
+  assert.match(refusal(word.replace('murmur1', 'murmur2')), /newer version/);
 });
 
 test('parseRunLink checks each part of a whole word', () => {
@@ -145,12 +145,12 @@ test('parseRunLink checks each part of a whole word', () => {
     [{ r }, /addresses of a peer/],
     [{ r, p: [[r]] }, /addresses of a peer/],
     [{ r, p: [[null, 'no address']] }, /multiaddr/],
-    [{ r, p: [[null, Uint8Array.of(255, 255, 1)]] }, /bytes of a multiaddr.*newer murmur/],
+    [{ r, p: [[null, Uint8Array.of(255, 255, 1)]] }, /bytes of a multiaddr.*newer version/],
     [{ r, p: [[null, ...Array.from({ length: 33 }, () => '/a')]] }, /at most 32 peers/],
     [{ r, p: [], i: 1 }, /an invitation/],
-    [{ r, p: [], c: [0, r] }, /a checkpoint/],
+    [{ r, p: [], c: [0, r] }, /a trusted block/],
     [{ r, p: [], s: Uint8Array.of(1) }, /secret of 32 bytes/],
-    [{ r, p: [], z: 1 }, /newer murmur/],
+    [{ r, p: [], z: 1 }, /newer version/],
   ];
   for (const [content, words] of refused) assert.match(refusal(wordOf(content)), words);
 });

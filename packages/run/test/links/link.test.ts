@@ -80,7 +80,12 @@ test('parseRunLink says what was expected and what came', () => {
     [`${base}:80`, 'run id'],
     [`${base}/more`, 'nothing between'],
     [`${base}#part`, 'no #'],
-    [`${base}?pear=/ip4/1.2.3.4`, 'only peer=, invitation=, checkpoint= and secret=', 'pear', 'newer murmur'],
+    [
+      `${base}?pear=/ip4/1.2.3.4`,
+      'only peer=, invitation=, checkpoint= and secret=',
+      'pear',
+      'newer version',
+    ],
     [`${base}?peer=1.2.3.4:80`, 'multiaddr', '1.2.3.4:80'],
     [`${base}?peer=`, 'multiaddr'],
     [

@@ -60,7 +60,7 @@ describe('a model of text from PyTorch, with its own tokenizer', () => {
     const how = { file, text: {}, tokenizer: folder, loss: { kind: 'cross-entropy' } } as const;
     await assert.rejects(modelFromFile({ ...how, context: expected.context + 1 }), {
       code: 'bad-option',
-      message: `context: expected at most ${expected.context}, the positions that the model knows, got ${expected.context + 1}`,
+      message: `context: must be at most ${expected.context} (the model's maximum sequence length), got ${expected.context + 1}`,
     });
   });
 

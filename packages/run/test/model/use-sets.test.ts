@@ -91,11 +91,11 @@ describe('the evaluation sets of a run', () => {
     const twice = [{ path: 'fluency' }, { path: 'fluency', limit: 0.6 }, { path: 'manners', limit: 0.9 }];
     await assert.rejects(setsToFoundWith(twice), {
       code: 'bad-option',
-      message: /fluency: expected each set once/,
+      message: /fluency: given more than once/,
     });
     await assert.rejects(setsToFoundWith([{ path: 'fluency-xx' }]), {
       code: 'bad-option',
-      message: /^evaluation set fluency-xx: .*: fluency, .*manners/,
+      message: /^Evaluation set fluency-xx: .* are fluency, .*manners/,
     });
     const many = Array.from({ length: 9 }, (_, index) => ({ path: `${index}` }));
     await assert.rejects(setsToFoundWith(many), { message: /at most 8 evaluation sets, got 9/ });
