@@ -185,7 +185,7 @@ describe('the endpoint, asked by the official client', () => {
       'messages[0].role',
       /tools are not supported/,
     );
-    await refused({ messages: [{ role: 'user', content: image }] }, 'messages[0].content', /pictures/);
+    await refused({ messages: [{ role: 'user', content: image }] }, 'messages[0].content', /images/);
     await refused({ tools: [{ type: 'function' }] }, 'tools', /is not supported\. Omit it/);
     await refused({ logprobs: true }, 'logprobs', /is not supported/);
     await refused({ response_format: { type: 'json_object' } }, 'response_format', /is not supported/);
@@ -233,7 +233,7 @@ test('a model without a form for conversations says what to use instead', async 
   await assert.rejects(client.chat.completions.create({ model, messages: [...messages] }), {
     status: 400,
     code: 'no_conversations',
-    message: /let it continue a text/,
+    message: /Use text completion instead/,
   });
   assert.equal((await client.completions.create({ model, prompt: 'a' })).choices[0]?.text, 'You said: a');
 });
