@@ -35,7 +35,7 @@ test('parsePolicy names the line of each mistake, and what helps', () => {
       /toml:4: hours: expected two hours, as in \[20, 7\], got "20-7"/,
     ],
     ['founders = ["Jane"]', /toml:1: founders: expected a peer id, as murmur id prints it, got \["Jane"\]/],
-    ['privacy = "epsilon=0"', /toml:1: privacy: .*expected an epsilon above 0 and up to 100/],
+    ['privacy = "epsilon=0"', /toml:1: privacy: .*epsilon must be above 0 and at most 100/],
     ['ways = ["train", "email"]', /toml:1: ways: .*, got \["train","email"\]/],
   ] as const)
     assert.throws(() => of(text), { name: 'PeerError', code: 'bad-policy', message: expected }, text);
