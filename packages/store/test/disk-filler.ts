@@ -26,7 +26,7 @@ const putNext = (): void => {
 const fill = (): void => {
   for (;;) putNext();
 };
-assert.throws(fill, storeError('disk-full', 'nothing that was stored before is lost'));
+assert.throws(fill, storeError('disk-full', 'no stored data was lost'));
 assert.ok(records > 100, `${records} records fitted`);
 
 const other = new Uint8Array(300_000).fill(2);

@@ -114,7 +114,7 @@ describe('the evaluation sets of a run', () => {
         model: { ...model, graph: { ...graph, graph: { ...graph.graph, inputs } } },
         evaluation: { every: 2, sets },
       }),
-      { code: 'not-a-text-model', message: /^evaluation sets: .*texts of any length/ },
+      { code: 'not-a-text-model', message: /^Cannot use evaluation sets .*has the fixed shape/ },
     );
   });
 
