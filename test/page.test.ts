@@ -96,7 +96,7 @@ describe('the page in a browser', { skip: browserFile === undefined && 'no Chrom
 
   test('says that all is well, and keeps the name of the run a text', async () => {
     await show('now');
-    await page.getByText('All is well').waitFor();
+    await page.getByText('Healthy: rounds are being certified').waitFor();
     assert.equal(await page.locator('h1').textContent(), runName);
     assert.equal(await page.locator('h1 img').count(), 0);
     assert.doesNotMatch(await page.title(), /^stolen/);
@@ -116,14 +116,14 @@ describe('the page in a browser', { skip: browserFile === undefined && 'no Chrom
 
   test('lets the model go on with a text', async () => {
     await show('learning');
-    await page.getByLabel('The beginning of a text').fill('first says ');
+    await page.getByLabel('Prompt').fill('first says ');
     let stream = '';
     await page.route(/\/write$/, async (route) => {
       const response = await route.fetch({ timeout: 0 });
       stream = await response.text();
       await route.fulfill({ response });
     });
-    await page.getByRole('button', { name: 'Let it go on' }).click();
+    await page.getByRole('button', { name: 'Generate' }).click();
     const shown = await page.locator('.written[aria-busy=false]').textContent();
     assert.deepEqual(await page.locator('.try [role=alert]').allTextContents(), []);
     // The text is sampled and may end anywhere, so the page is compared with what the model sent.
@@ -136,11 +136,11 @@ describe('the page in a browser', { skip: browserFile === undefined && 'no Chrom
 
   test('invites, and pauses this peer until it may go on', async () => {
     await show('do');
-    await page.getByRole('button', { name: 'Invite others' }).click();
+    await page.getByRole('button', { name: 'Invite peers' }).click();
     assert.match((await page.locator('.link').textContent()) ?? '', /^murmur1/);
     await page.locator('img.code').waitFor();
     await page.getByRole('button', { name: 'Pause training' }).press('Enter');
-    await page.getByRole('button', { name: 'Go on training' }).waitFor();
+    await page.getByRole('button', { name: 'Resume training' }).waitFor();
     // Whoever has no mouse is still there.
     await page.keyboard.press('Enter');
     await page.getByRole('button', { name: 'Pause training' }).waitFor();
@@ -149,7 +149,7 @@ describe('the page in a browser', { skip: browserFile === undefined && 'no Chrom
   test('speaks other languages, from right to left where they are written so', async () => {
     await show('now');
     await page.locator('select').selectOption('ar');
-    await page.getByText('الآن', { exact: true }).waitFor();
+    await page.getByText('نظرة عامة', { exact: true }).waitFor();
     assert.equal(await page.locator('html').getAttribute('dir'), 'rtl');
     await show('now');
     assert.equal(await page.locator('html').getAttribute('lang'), 'ar', 'a choice stays');
@@ -159,14 +159,14 @@ describe('the page in a browser', { skip: browserFile === undefined && 'no Chrom
   test('says who is missing', async () => {
     await peers[2]?.stop();
     await show('now');
-    await page.getByText(/One of 3 members is not connected since \d\d:\d\d/).waitFor();
+    await page.getByText(/One of 3 members has not been connected since \d\d:\d\d/).waitFor();
   });
 
   test('tells nothing without the key, or with another one', async () => {
     const { origin } = new URL(address);
     for (const key of [`${origin}/#`, `${origin}/#0123456789abcdef`]) {
       await show('now', key);
-      await page.getByText('This address has no key, or that of another peer').waitFor();
+      await page.getByText('The dashboard key in this URL is missing or belongs to another peer').waitFor();
       assert.equal(await page.locator('h1').textContent(), 'Murmuration');
     }
     // In the same tab, too: what was heard before is gone.
@@ -175,7 +175,7 @@ describe('the page in a browser', { skip: browserFile === undefined && 'no Chrom
     await heading.filter({ hasText: runName }).waitFor();
     await page.goto(`${origin}/#0123456789abcdef/now`);
     await heading.filter({ hasText: 'Murmuration' }).waitFor();
-    await page.getByText('This address has no key, or that of another peer').waitFor();
+    await page.getByText('The dashboard key in this URL is missing or belongs to another peer').waitFor();
   });
 
   test('asks no other host for anything, and breaks nowhere', () => {

@@ -18,7 +18,7 @@ const isFields = (value: unknown): value is Readonly<Record<string, unknown>> =>
 async function fieldsOf(request: Parameters<typeof readJson>[0]): Promise<Readonly<Record<string, unknown>>> {
   const fields = await readJson(request);
   if (isFields(fields)) return fields;
-  throw new Refusal('expected a JSON object', { status: 400, code: 'bad_json' });
+  throw new Refusal('The request body must be a JSON object.', { status: 400, code: 'bad_json' });
 }
 
 /** An action that fails tells the person who asked, who owns this machine. */
@@ -35,10 +35,13 @@ export function actionRoutes({ does, write }: Actions, onDone: () => void): read
       path: '/do/',
       async handle({ request, response, rest }) {
         if (!Object.hasOwn(does, rest))
-          throw new Refusal(`expected one of ${Object.keys(does).join(', ')}, got ${JSON.stringify(rest)}`, {
-            status: 404,
-            code: 'unknown_action',
-          });
+          throw new Refusal(
+            `Unknown action ${JSON.stringify(rest)}. Use one of: ${Object.keys(does).join(', ')}.`,
+            {
+              status: 404,
+              code: 'unknown_action',
+            },
+          );
         const act = does[rest] as Actions['does'][string];
         const done = await act(await fieldsOf(request)).catch((error: unknown) => {
           throw toldTo(error);
@@ -53,7 +56,10 @@ export function actionRoutes({ does, write }: Actions, onDone: () => void): read
       async handle({ request, response, signal }) {
         const { prompt } = await fieldsOf(request);
         if (!write || typeof prompt !== 'string')
-          throw new Refusal('expected {"prompt": "…"} and a model of text', { status: 400 });
+          throw new Refusal(
+            'Cannot generate text: this requires a language model and the request body {"prompt": "…"}.',
+            { status: 400 },
+          );
         const stream = createEventStream(response);
         await write(prompt, { signal, onText: (text) => stream.send({ text }) }).catch((error: unknown) => {
           throw toldTo(error);

@@ -41,7 +41,7 @@ const headers = {
 function fileRoutes(): readonly Route[] {
   const folder = places.find((place) => existsSync(`${place}page.js`));
   if (folder === undefined)
-    throw new Error(`the page is not built: run \`npm run build\` (expected ${places[0]}page.js)`);
+    throw new Error(`The dashboard is not built: ${places[0]}page.js is missing. Run \`npm run build\`.`);
   return Object.entries(files).map(([path, { name, type }]) => ({
     method: 'GET',
     path,
@@ -93,10 +93,10 @@ export async function createPage(init: PageInit): Promise<Page> {
   });
   try {
     const served: Omit<WebServerInit, 'port'> = {
-      name: 'page',
+      name: 'dashboard',
       host,
       key,
-      remedies: { key: 'open the address that murmur prints, to its last letter' },
+      remedies: { key: 'open the full URL that `murmur page` prints' },
       routes: [
         ...fileRoutes(),
         {

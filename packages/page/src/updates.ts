@@ -113,7 +113,7 @@ export class Updates {
   /** Tells a viewer everything, and what changes until `signal` says that it has gone. */
   add(viewer: Viewer, signal: AbortSignal): void {
     if (this.#viewers.size >= viewersMax)
-      throw new Refusal(`${viewersMax} people watch already: come back later`, {
+      throw new Refusal(`The dashboard has reached its limit of ${viewersMax} viewers. Try again later.`, {
         status: 503,
         retryAfter: 60,
       });

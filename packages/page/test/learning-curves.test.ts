@@ -36,7 +36,7 @@ test('measuredCurves draws the common model and the peer alone in the colour of 
     curves.map(({ name, color, isDashed = false, values }) => [name, color, isDashed, [...values]]),
     [
       [
-        'common model, on text that nobody trains on',
+        'validation loss, shared model',
         '--accent',
         false,
         [
@@ -44,8 +44,8 @@ test('measuredCurves draws the common model and the peer alone in the colour of 
           [5, 5],
         ],
       ],
-      ['this peer alone, on the same text', '--accent', true, [[2, 2]]],
-      ['common model, on fr', '--second', false, [[5, 5]]],
+      ['validation loss, local-only baseline', '--accent', true, [[2, 2]]],
+      ['loss on fr, shared model', '--second', false, [[5, 5]]],
     ],
   );
   assert.deepEqual(
@@ -66,12 +66,12 @@ test('measuredCurves of a public page, which hears of no sets, has the held-out 
 test('leadInWords says who is ahead by how much, and nothing before that is known', () => {
   assert.equal(
     leadInWords(heardOf([own]), words),
-    'After round 2 the common model needs 2.000 bits per byte of your text; alone you would be at 2.250, 0.250 more.',
+    'After round 2, the shared model reaches 2.000 bits per byte on your validation split. The local-only baseline reaches 2.250 (0.250 higher).',
   );
   const behind: SetCurves = { ...own, comparison: { round: 9, common: 1, alone: 0.5 } };
   assert.match(
     leadInWords(heardOf([behind], 'samples'), words) ?? '',
-    /loss of 1\.000 on your samples; alone you would be at 0\.500, 0\.500 less\.$/,
+    /loss of 1\.000 on your validation split\. The local-only baseline reaches 0\.500 \(0\.500 lower\)\.$/,
   );
   assert.equal(leadInWords(heardOf([{ common: own.common, alone: [] }]), words), undefined);
   assert.equal(leadInWords(heardOf(undefined), words), undefined);
@@ -90,7 +90,7 @@ test('rowsOf has measured rounds with what was trained then, and all of the trai
       [2, 3],
     ],
   );
-  assert.deepEqual(rowsOf([], trained), [{ name: "this peer's own training", round: 2, value: 3 }]);
+  assert.deepEqual(rowsOf([], trained), [{ name: 'training loss, this peer', round: 2, value: 3 }]);
   const long = {
     name: 'long',
     color: '',

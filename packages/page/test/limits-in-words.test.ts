@@ -54,8 +54,8 @@ test('limitsInWords names each limit, also where there is none', () => {
     '1.5 MB per second',
     '12.5 kB per second',
     '20:00 to 07:30',
-    'rests',
-    'rests',
+    'pauses training',
+    'pauses training',
   ]);
 });
 
@@ -63,9 +63,12 @@ test('costInWords says that work comes late only where it does', () => {
   const words = wordsOf('en');
   const up = (roundSeconds: number | undefined) =>
     costInWords({ limit: 'up', seconds: 90, roundSeconds }, words);
-  assert.equal(up(undefined), 'A delta takes 1.5 minutes up the line, for each peer that asks for it.');
+  assert.equal(up(undefined), 'Uploading a delta takes 1.5 minutes for each peer that requests it.');
   assert.match(up(600), /it\. A round takes 10 minutes\.$/);
-  assert.match(up(100), /A round takes 1\.7 minutes\. So its work comes late, and counts for less\.$/);
+  assert.match(
+    up(100),
+    /A round takes 1\.7 minutes\. This peer's contributions arrive late and get less weight\.$/,
+  );
 });
 
 test('costInWords fills in every text of every language', () => {

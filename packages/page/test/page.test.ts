@@ -47,7 +47,7 @@ test('createPage tells everything to who has the key, and nothing to others', as
   for (const authorization of ['', 'Bearer another']) {
     const refused = await fetch(`${origin}/updates`, { headers: { authorization } });
     assert.equal(refused.status, 401);
-    assert.match(await refused.text(), /open the address that murmur prints/);
+    assert.match(await refused.text(), /open the full URL that `murmur page` prints/);
   }
   const foreign = { ...headers, origin: 'https://example.org' };
   assert.equal((await fetch(`${origin}/updates`, { headers: foreign })).status, 403);

@@ -51,7 +51,7 @@ async function serve(store: string): Promise<{ readonly process: ChildProcess; r
   );
   for await (const line of createInterface({ input: process_.stdout }))
     return { process: process_, address: line };
-  throw new Error('murmur page has ended');
+  throw new Error('`murmur page` exited before it printed the dashboard URL.');
 }
 
 /**
@@ -120,7 +120,7 @@ export async function timePage(directory: string): Promise<Pick<PageFigures, 'fi
 }
 
 export async function bench(): Promise<PageFigures> {
-  if (findBrowser() === undefined) throw new Error('expected Chromium on the path');
+  if (findBrowser() === undefined) throw new Error('Chromium was not found. Install it and add it to PATH.');
   const scratch = mkdtempSync(join(tmpdir(), 'murmuration-page-bench-'));
   try {
     const built = readdirSync(builtFiles).map((name) => readFileSync(join(builtFiles, name)));

@@ -101,7 +101,7 @@ export function MineView(props: ViewProps): preact.JSX.Element {
       <Facts
         list={[
           [mine.peer, <code key="peer">{peer}</code>],
-          [texts.do.folder, <code key="store">{store}</code>],
+          [mine.store, <code key="store">{store}</code>],
           [mine.role, status.role === 'member' ? texts.peers.member : texts.peers.guest],
           [
             mine.work,
