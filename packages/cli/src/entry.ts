@@ -1,7 +1,7 @@
 import { FactError } from '@murmuration/base';
 import { type Command, CommanderError } from 'commander';
 import { exitCodes } from './exit-codes.ts';
-import { printableLines } from './terminal/text-width.ts';
+import { printError } from './print-error.ts';
 import { systemErrorInWords, withRemedy } from './words/remedy.ts';
 
 /** Whoever reads our output (`murmur log | head`) has seen enough; Windows says so by `EOF`. */
@@ -39,12 +39,12 @@ export async function main(argv: readonly string[]): Promise<number> {
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode === 0 ? exitCodes.success : exitCodes.usage;
     if (error instanceof FactError) {
-      console.error(printableLines(`murmur: ${withRemedy(error, command)}`));
+      printError(`murmur: ${withRemedy(error, command)}`, Object.values(error.facts));
       const isUsage = error.code === 'bad-option';
       return Number(process.exitCode ?? (isUsage ? exitCodes.usage : exitCodes.failure));
     }
     if (isOfSystem(error)) {
-      console.error(printableLines(`murmur: ${systemErrorInWords(error)}`));
+      printError(`murmur: ${systemErrorInWords(error)}`, [error.path]);
       return exitCodes.failure;
     }
     console.error(error);

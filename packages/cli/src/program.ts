@@ -39,6 +39,7 @@ import { addStatus } from './commands/status.ts';
 import { addTrainer } from './commands/trainer.ts';
 import { addVerify } from './commands/verify.ts';
 import { helpFormat } from './help-format.ts';
+import { printError } from './print-error.ts';
 import { addTrain } from './train/command.ts';
 
 /** The headings of `murmur --help` with their commands, the everyday ones first. */
@@ -78,6 +79,7 @@ export function createProgram(): Command {
     .version(thisRelease.version, '-V, --version', 'print the version')
     .helpOption('-h, --help', 'print help')
     .configureHelp(helpFormat)
+    .configureOutput({ outputError: (text) => printError(text.trimEnd()) })
     .showHelpAfterError('(see --help)')
     .exitOverride();
   for (const [heading, commands] of Object.entries(groups)) {
