@@ -16,13 +16,13 @@ function runWithOwnNode() {
     node = createRequire(import.meta.url).resolve(`node-${process.platform}-${process.arch}/bin/node`);
   } catch {
     console.error(
-      `murmur needs Node ${needed.join('.')} or newer, this is ${process.versions.node}: install one from https://nodejs.org`,
+      `murmur needs Node ${needed.join('.')} or newer, but this is Node ${process.versions.node}. Install it from https://nodejs.org`,
     );
     process.exit(1);
   }
   const child = spawn(node, process.argv.slice(1), { stdio: ['inherit', 'inherit', 'inherit', 'ipc'] });
   child.on('error', (error) => {
-    console.error(`murmur: ${node} does not start: ${error.message}`);
+    console.error(`murmur: Cannot start ${node}: ${error.message}`);
     process.exit(1);
   });
   child.on('exit', (code, signal) => {
@@ -63,7 +63,7 @@ function run() {
     })
     .catch((error) => {
       if (error.code === 'ERR_MODULE_NOT_FOUND' && /\/dist\/entry\.js$/.test(error.url))
-        console.error('murmur: not built yet; run `npm run build` in the folder of Murmuration first');
+        console.error('murmur: This clone is not built yet. Run `npm run build` in its root directory.');
       else console.error(error);
       process.exit(1);
     });

@@ -1,6 +1,6 @@
-# A peer that comes back with its machine. From the root of the repository, with the link of a run and a folder of texts:
+# A peer that restarts with its machine. Run from the repository root, with a run link and a folder of texts:
 #   LINK=murmur1… TEXTS=/srv/texts docker compose --file packages/cli/container/compose.yaml up --detach
-# Whoever is to reach it from outside adds '--announce', '/ip4/203.0.113.7/tcp/4150' with the machine's address.
+# To make the peer reachable, add '--announce', '/ip4/203.0.113.7/tcp/4150' with the machine's public address.
 
 name: murmur
 services:
@@ -12,7 +12,7 @@ services:
     command:
       [
         "join",
-        "${LINK:?the link of a run}",
+        "${LINK:?set LINK to a run link}",
         "--data",
         "/texts",
         "--listen",
@@ -23,11 +23,11 @@ services:
       ]
     volumes:
       - folder:/data
-      - ${TEXTS:?a folder of texts}:/texts:ro
+      - ${TEXTS:?set TEXTS to a folder of texts}:/texts:ro
     ports:
       - "4150:4150"
-      - "127.0.0.1:7645:7645" # the page, for this machine only: `murmur page` in the container prints its address
-    # The peer finds these limits and keeps to them.
+      - "127.0.0.1:7645:7645" # the dashboard, for this machine only: `murmur page` in the container prints its address
+    # The peer detects these limits and stays within them.
     mem_limit: 4g
     cpus: 2
     cap_drop: [ALL]

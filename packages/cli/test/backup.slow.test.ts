@@ -36,8 +36,8 @@ describe('murmur backup and restore', () => {
 
     const restored = await runMurmur('restore', place('file'), '--store', place('new'));
     assert.equal(restored.code, 0, restored.stderr);
-    assert.match(restored.stdout, /This folder is a copy.*\n- Stop the original first/);
-    assert.match(restored.stdout, /Start it while others who follow the run are connected/);
+    assert.match(restored.stdout, /This data directory is a copy.*\n- Stop the original first/);
+    assert.match(restored.stdout, /Start it while other peers of the run are connected/);
     const copy = startMurmur(['start', '--store', place('new'), ...loopback]);
     const end = exitOf(copy);
     const renewed = lineOf(copy, isKind('vote-key-renewed'));
@@ -50,12 +50,12 @@ describe('murmur backup and restore', () => {
   test('both say what is in the way, and what helps', bounded, async () => {
     const again = await runMurmur('backup', place('text'), '--store', place('peer'));
     assert.equal(again.code, 1);
-    assert.match(again.stderr, /there is one already; --replace takes the place/);
+    assert.match(again.stderr, /there is one already\. Pass --replace to overwrite/);
     const replaced = await runMurmur('backup', place('text'), '--store', place('peer'), '--replace');
     assert.equal(replaced.code, 1);
     assert.match(replaced.stderr, /no backup of murmur\. It stays as it was: name another file/);
     const drawer = await runMurmur('backup', place('key'), '--store', place('peer'), '--key-only');
-    assert.match(drawer.stdout, /the run's only member: the key does not bring its model back/);
+    assert.match(drawer.stdout, /the run's only member, so the key alone cannot restore the model/);
     const foreign = await runMurmur('restore', place('text'), '--store', place('nothing'));
     assert.equal(foreign.code, 1);
     assert.match(foreign.stderr, /expected a file that murmur backup wrote/);

@@ -46,7 +46,7 @@ test('start --data warns of a remembered --observer, unless the command line cho
 test('leave --yes warns that the key stays, unless --delete', async () => {
   const left = await runMurmur('leave', '--store', store, '--yes', '--now');
   assert.equal(left.code, 0, left.stderr);
-  assert.match(left.stderr, /^Warning: the peer's key stays in .*--delete[^\n]*\n$/);
+  assert.match(left.stderr, /^Warning: the peer's key remains in .*--delete[^\n]*\n$/);
   const deleted = await runMurmur('leave', '--store', store, '--yes', '--now', '--delete');
   assert.deepEqual([deleted.code, deleted.stderr, existsSync(store)], [0, '', false]);
 });

@@ -30,12 +30,15 @@ test('murmur chat answers each line of a pipe, and a single question', () => {
   const half = piped.stdout.slice(0, piped.stdout.length / 2);
   assert.ok(half.trim().length > 0);
   assert.equal(piped.stdout, half + half);
-  assert.match(piped.stderr, /^— a new beginning$/m);
+  assert.match(piped.stderr, /^— new conversation$/m);
   const once = chat(run.store, 'nobody reads this', '--once', 'what comes after 7?');
   assert.deepEqual([once.status, once.stdout], [0, half]);
   const long = chat(run.store, '', '--once', 'what comes after '.repeat(50));
   assert.equal(long.status, 1);
-  assert.match(long.stderr, /^murmur: expected a prompt of less than 64 tokens/m);
+  assert.match(
+    long.stderr,
+    /^murmur: The prompt is too long: it has \d+ tokens, and the model's context length is 64\./m,
+  );
 });
 
 test('murmur chat goes on with a text where the model has no form for conversations', async () => {
@@ -54,7 +57,7 @@ test('murmur chat goes on with a text where the model has no form for conversati
   folder.close();
   const { status, stdout, ...said } = chat(store, '', '--once', 'Once upon a time');
   assert.equal(status, 0, said.stderr);
-  assert.match(said.stderr, /no form for conversations: it goes on with your text/);
+  assert.match(said.stderr, /no chat template, so it continues your text/);
   assert.ok(stdout.length > 16, stdout);
   assert.doesNotMatch(stdout.replaceAll('\n', ''), /\p{Cc}/u);
 });

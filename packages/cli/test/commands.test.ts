@@ -86,10 +86,10 @@ describe('murmur', () => {
     assert.equal(unknown.code, 2);
     const threads = await runMurmur('start', '--threads', 'many');
     assert.equal(threads.code, 2);
-    assert.match(threads.stderr, /expected a whole number from 1 to 256, got "many"/);
+    assert.match(threads.stderr, /'many' is invalid\. Expected a whole number from 1 to 256\./);
     const loss = await runMurmur('init', '--model', 'a.onnx', '--loss', 'frob');
     assert.equal(loss.code, 2);
-    assert.match(loss.stderr, /--loss: expected output, cross-entropy, mse or bce, got "frob"/);
+    assert.match(loss.stderr, /Invalid --loss "frob": expected output, cross-entropy, mse or bce/);
     const device = await runMurmur('start', '--device', 'abacus');
     assert.equal(device.code, 2);
     assert.match(device.stderr, /'abacus' is invalid.*auto, cpu, cuda, webgpu, dml, coreml/);
@@ -105,7 +105,7 @@ describe('murmur', () => {
     for (const given of refused) {
       const { code, stderr } = await runMurmur('init', '--store', join(directory, 'refused'), ...given);
       assert.equal(code, 2, stderr);
-      assert.match(stderr, new RegExp(`${given.at(-2)}: expected together with`));
+      assert.match(stderr, new RegExp(`${given.at(-2)} requires `));
     }
   });
 
@@ -134,7 +134,7 @@ describe('murmur', () => {
     const folder = join(directory, 'unentered');
     const { code, stderr } = await runMurmur('join', link, '--store', folder, '--data', missing);
     assert.equal(code, 2);
-    assert.ok(stderr.includes(`found nothing at ${missing}`), stderr);
+    assert.ok(stderr.includes(`no file or folder at ${missing}`), stderr);
     assert.ok(!existsSync(folder));
   });
 
@@ -163,7 +163,7 @@ describe('murmur', () => {
     peer.kill('SIGINT');
     assert.equal((await exit).code, 0);
     const { stdout } = await runMurmur('status', '--store', store);
-    assert.match(stdout, /peer +12D3\S+ \(member\)\n[\s\S]*epoch +0\nmembers +1\n/);
+    assert.match(stdout, /peer +12D3\S+ \(member\)\n[\s\S]*epoch +0 \(membership\)\nmembers +1\n/);
 
     const log = await runMurmur('log', '--store', store, '--json');
     const rounds = log.stdout
@@ -185,7 +185,7 @@ describe('murmur', () => {
     const own = await runMurmur('eval', '--store', store, '--data', text);
     assert.match(
       own.stdout,
-      /^\d\.\d{3} bits per byte on the held-out part of \S+text\.txt \([\d,]+ tokens\)\n$/,
+      /^\d\.\d{3} bits per byte on the validation split of \S+text\.txt \([\d,]+ tokens\)\n$/,
     );
     const other = join(directory, 'other.txt');
     writeFileSync(other, 'a text of somebody else');
@@ -213,7 +213,7 @@ describe('murmur', () => {
     assert.match(init.stdout, /^evaluation {3}fluency-fr \(at least 40\.0 %\), text\.txt, every 2 rounds$/m);
     const { stdout } = await runMurmur('eval', '--store', folder);
     const [header = '', , fluency = '', own = ''] = stdout.split('\n');
-    assert.match(header, /^set +result +of +limit$/);
+    assert.match(header, /^set +result +size +limit$/);
     assert.match(fluency, /^fluency-fr +[\d.]+ % right +40 questions +at least 40\.0 %$/);
     assert.match(own, /^text\.txt +[\d.]+ bits\/byte +1 text$/);
     const other = await runMurmur('eval', '--store', folder, '--evaluation', 'manners-fr', '--json');

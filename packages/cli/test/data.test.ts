@@ -23,7 +23,7 @@ test('murmur data show says what would be learned and what is left out, also as 
   });
   const { stdout } = await runMurmur('data', 'show', folder);
   assert.match(stdout, /JSON lines +1 +2 +10 B +13/);
-  assert.ok(stdout.includes('  नम\n') && stdout.endsWith(`Left out:\n  ${empty}: empty\n`), stdout);
+  assert.ok(stdout.includes('  नम\n') && stdout.endsWith(`Skipped:\n  ${empty}: empty\n`), stdout);
   assert.equal((await runMurmur('data', 'show', empty)).code, 1);
 });
 
@@ -90,8 +90,8 @@ test('murmur data show names the speakers of a chat export, and --speaker choose
   writeFileSync(chat, said.map((message, minute) => `01.05.25, 10:0${minute} - ${message}\n`).join(''));
   const shown = async (...more: string[]): Promise<string> =>
     (await runMurmur('data', 'show', chat, ...more)).stdout.replace(/\s+/g, ' ');
-  assert.match(await shown(), /assistant: In the loft.* learning "Ben"; speakers: "Ben", "Ada"/);
-  assert.match(await shown('--speaker', 'ada'), /assistant: Thanks!.* learning "Ada"/);
+  assert.match(await shown(), /assistant: In the loft.* training on "Ben"; speakers: "Ben", "Ada"/);
+  assert.match(await shown('--speaker', 'ada'), /assistant: Thanks!.* training on "Ada"/);
   assert.match(await shown('--speaker', 'Eve'), /no speaker "Eve"; there are: "Ben", "Ada"/);
 });
 

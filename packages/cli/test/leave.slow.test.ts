@@ -51,7 +51,7 @@ describe('murmur leave', () => {
     const retired = lineOf(first, isKind('retired'));
     const left = await runMurmur('leave', '--store', leaves, '--yes', '--wait', '60');
     assert.equal(left.code, 0, left.stderr);
-    assert.match(left.stderr, /the others go on without/);
+    assert.match(left.stderr, /the run continues without/);
     const log = await runMurmur('log', '--store', leaves, '--json');
     assert.match(log.stdout, /^{"height":\d+,/);
     const verified = await runMurmur('verify', '--store', leaves);

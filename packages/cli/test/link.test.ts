@@ -38,7 +38,7 @@ test('link says what to do while no address is known', async () => {
   assert.equal((await runMurmur('init', '--store', store, ...tiny)).code, 0);
   const { code, stderr } = await runMurmur('link', '--store', store);
   assert.equal(code, 1);
-  assert.match(stderr, /start the peer once/);
+  assert.match(stderr, /Run `murmur start` once/);
 });
 
 test('readLinkArguments takes the pieces of a word together, and tells what is no link', () => {

@@ -79,7 +79,7 @@ describe('a run of two institutions', () => {
       await stop(a.peer);
 
       const signed = await murmur('recover', '--store', at('a'), '--spare', at('drawer.key'), '--yes');
-      assert.match(signed.stderr, /complete: start this peer/);
+      assert.match(signed.stderr, /complete\. Start this peer/);
       const [, round = ''] = /after round (\d+)/.exec(signed.stderr) ?? [];
       const left = await start('a', link);
       await until(
@@ -125,7 +125,7 @@ describe('a run of two institutions', () => {
     async () => {
       const other = (await murmur('id', '--store', at('lost'))).stdout.trim();
       const founded = await murmur('init', '--store', at('left'), '--json', '--founder', other, ...tiny);
-      assert.match(founded.stderr, /warning: .*both founders .*--spare drawer\.key/s);
+      assert.match(founded.stderr, /Warning: .*both founders, .*--spare spare\.key/s);
       const { link } = JSON.parse(founded.stdout) as { link: string };
       const left = await start('left', link);
       const lost = await start('lost', link, left.peer);
@@ -141,7 +141,10 @@ describe('a run of two institutions', () => {
       );
 
       const told = await status();
-      assert.match(told.stdout, new RegExp(`missing +member ${other} missing since .*no round is certified`));
+      assert.match(
+        told.stdout,
+        new RegExp(`missing +member ${other} missing since .*no round can be certified`),
+      );
       await stop(left.peer);
       const model = at('our-model');
       const run = at('new-run');

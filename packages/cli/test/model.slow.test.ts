@@ -127,7 +127,7 @@ describe('a model from a file', () => {
     for (const command of ['show', 'check']) {
       const { status, stderr } = run('model', command, file, '--tokens', 'tokens');
       assert.equal(status, 2);
-      assert.match(stderr, /--tokens: expected together with --samples text/);
+      assert.match(stderr, /--tokens requires --samples text/);
     }
   });
 
@@ -144,7 +144,7 @@ describe('a model from a file', () => {
     assert.match(founded.stdout, /^tied: head = table$/m);
     const stray = run('init', '--store', join(directory, 'fresh'), '--no-tying');
     assert.equal(stray.status, 2);
-    assert.match(stray.stderr, /--no-tying: expected together with --model FILE/);
+    assert.match(stray.stderr, /--no-tying requires --model/);
   });
 
   test('check says what it has not seen', () => {
@@ -174,7 +174,7 @@ describe('a model from a file', () => {
     const file = write('endless.onnx', looped(1e15));
     const late = run('model', 'check', file, '--time-limit', '3');
     assert.equal(late.status, 1);
-    assert.match(late.stdout, /cannot be checked: expected the check to end within 3 s/);
+    assert.match(late.stdout, /Cannot check the model: The model check timed out after 3 s/);
     const tellsSpawn = `import { subscribe } from 'node:diagnostics_channel'; subscribe('child_process', () => console.log('spawned'));`;
     const preload = `--import=data:text/javascript,${encodeURIComponent(tellsSpawn)}`;
     const check = spawn(process.execPath, [preload, murmur, 'model', 'check', file]);

@@ -34,7 +34,7 @@ test('murmur refuses an old Node before it loads anything, and says what to do',
     const { status, stderr } = run(asNode(version), entry);
     assert.equal(status, 1);
     assert.ok(stderr.includes('needs Node 22.13 or newer') && stderr.includes(version), stderr);
-    assert.match(stderr, /install one from \S+\n$/);
+    assert.match(stderr, /Install it from \S+\n$/);
     assert.doesNotMatch(stderr, /SyntaxError/);
   }
 });

@@ -47,7 +47,7 @@ describe('murmur --privacy', () => {
 
   test('init tells the founder to promise what it asks for', async () => {
     const { stdout } = await found('told', '--ask-privacy', 'epsilon=8,unit=patient');
-    assert.match(stdout, /^privacy +only peers train that promise epsilon=8,delta=1e-6,unit=patient/m);
+    assert.match(stdout, /^privacy +peers must train with epsilon=8,delta=1e-6,unit=patient/m);
     assert.match(stdout, /^Next: murmur start .* --privacy epsilon=8,delta=1e-6,unit=patient --data/m);
   });
 

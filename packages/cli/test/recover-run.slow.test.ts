@@ -99,8 +99,8 @@ describe('murmur recover with peers that run', () => {
 
       const one = await run('recover', '--store', folder(2), '--yes', ...keep);
       assert.equal(one.code, 0, one.stderr);
-      assert.match(one.stderr, new RegExp(`reopens the run after round ${round}[\\s\\S]*reset of trust`));
-      assert.match(one.stderr, new RegExp(`has signed an opening after round ${early} before`));
+      assert.match(one.stderr, new RegExp(`recovers the run after round ${round}[\\s\\S]*resets trust`));
+      assert.match(one.stderr, new RegExp(`already signed a recovery statement after round ${early}\\.`));
       assert.match(one.stderr, /1 of 3 founders have signed/);
       const [opening = ''] = one.lines;
       const behind = await run('recover', '--store', folder(3), '--yes', opening);
@@ -108,7 +108,7 @@ describe('murmur recover with peers that run', () => {
       assert.match(behind.stderr, /newest certified one is/);
       const two = await run('recover', '--store', folder(1), '--yes', opening);
       const last = await run('recover', '--store', folder(0), '--yes', two.lines[0] ?? '');
-      assert.match(last.stderr, /complete: start this peer/);
+      assert.match(last.stderr, /complete\. Start this peer/);
 
       const first = await start(0);
       const second = await start(1, first);
@@ -124,7 +124,7 @@ describe('murmur recover with peers that run', () => {
       const short = founders.slice(0, 3).map((peer) => `…${peer.slice(-8)}`);
       const log = await run('log', '--store', folder(2));
       assert.equal(log.code, 0, log.stderr);
-      const said = log.lines.filter((line) => line.includes('reopened'));
+      const said = log.lines.filter((line) => line.includes('recovered'));
       assert.equal(said.length, 1);
       assert.match(said[0] ?? '', new RegExp(`after round ${round} by the founders .*a reset of trust`));
       for (const name of short) assert.ok(said[0]?.includes(name), name);
@@ -140,7 +140,7 @@ describe('murmur recover with peers that run', () => {
         openings.map(({ height, authority }) => [height, authority]),
         [[round, 'founders']],
       );
-      assert.match((await run('verify', '--store', folder(2))).lines.join('\n'), /reopened +after round/);
+      assert.match((await run('verify', '--store', folder(2))).lines.join('\n'), /recovered +after round/);
     },
   );
 });

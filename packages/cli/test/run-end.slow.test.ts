@@ -67,8 +67,8 @@ describe('after the end of a run', () => {
       const goesOn = endOf(first, 9);
       const extended = await runMurmur('extend', '--store', early, '--rounds', '9');
       assert.equal(extended.code, 0, extended.stderr);
-      assert.match(extended.stdout, /the run goes on, and ends with round 9 instead of 4/);
-      assert.match(extended.stdout, /this folder's peer tells the others/);
+      assert.match(extended.stdout, /the run resumes and ends at round 9 instead of 4/);
+      assert.match(extended.stdout, /the running peer sends the change to the other peers/);
       assert.match(
         extended.stdout,
         /from round 4 on the learning rate stays at its floor, 10.0 % of its peak/,
@@ -86,16 +86,16 @@ describe('after the end of a run', () => {
       const found = JSON.parse(best.stdout) as { best: { round: number }; state: { path: string } };
       assert.ok(found.best.round >= 1 && existsSync(found.state.path), best.stdout);
       const table = await runMurmur('best', '--store', early);
-      assert.match(table.stdout, /^round +held-out\n/);
+      assert.match(table.stdout, /^round +validation loss\n/);
       assert.match(table.stdout, new RegExp(`^ *${found.best.round} +\\d\\.\\d+ bits/byte +best$`, 'm'));
       const log = await runMurmur('log', '--store', early, '--from', '5', '--to', '5');
-      assert.match(log.stdout, /let the run end, as a founder, with round 9/);
+      assert.match(log.stdout, /as a founder, set the last round to 9/);
       const verified = await runMurmur('verify', '--store', early);
       assert.equal(verified.code, 0, verified.stdout + verified.stderr);
-      assert.match(verified.stdout, /all 9 blocks follow/);
+      assert.match(verified.stdout, /all 9 blocks are valid/);
       const status = await runMurmur('status', '--store', early);
       assert.match(status.stdout, /round +9 of 9, final/);
-      assert.match(status.stdout, /held-out +\d\.\d+ bits\/byte after round \d/);
+      assert.match(status.stdout, /validation +\d\.\d+ bits\/byte after round \d/);
     },
   );
 

@@ -100,9 +100,9 @@ describe('murmur serve', () => {
 
   test('says what is wrong with its options', async () => {
     for (const [option, value, message] of [
-      ['--listen', 'nowhere', /expected a port up to 65535/],
+      ['--listen', 'nowhere', /Expected a port up to 65535/],
       ['--origin', 'example.org', /such as https:\/\/example\.org/],
-      ['--key', 'two words', /expected ASCII characters without blanks/],
+      ['--key', 'two words', /Expected printable ASCII characters without spaces/],
     ] as const) {
       const { code, stderr } = await runMurmur('serve', '--store', run.store, option, value);
       assert.equal(code, 2, stderr);

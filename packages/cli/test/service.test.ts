@@ -51,14 +51,17 @@ describe('murmur service', {
   }, () => {
     const { status, stderr } = service(['install', '--store', store], 'unreachable');
     assert.equal(status, 1);
-    assert.match(stderr, /systemctl --user .*\((systemd does not run here|your user has no session)/);
+    assert.match(
+      stderr,
+      /systemctl --user .*\s(This machine does not run systemd|Your user has no systemd session)/,
+    );
     assert.ok(!existsSync(unit));
   });
 
   test('remove and status say when there is no service', () => {
     const removed = service(['remove', '--store', store]);
     assert.equal(removed.status, 0);
-    assert.match(removed.stdout, /has no service murmur-peer: nothing was removed/);
+    assert.match(removed.stdout, /has no service murmur-peer\. Nothing was removed/);
     assert.equal(service(['status', '--store', store]).status, 1);
     assert.ok(!existsSync(said));
   });
@@ -73,7 +76,7 @@ describe('murmur service', {
     assert.match(readFileSync(unit, 'utf8'), /"start" "--store"/);
 
     const other = service(['remove', '--store', join(directory, 'two/peer')]);
-    assert.match(other.stdout, /nothing was removed/);
+    assert.match(other.stdout, /Nothing was removed/);
     assert.ok(existsSync(unit));
 
     const removed = service(['remove', '--store', store]);

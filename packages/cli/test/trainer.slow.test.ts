@@ -62,7 +62,10 @@ describe('murmur start --trainer', () => {
       join(directory, 'none'),
     );
     assert.equal(code, 1);
-    assert.match(stderr, /cannot start .*none: it is not there.* \(--no-trainer trains in the peer itself\)/);
+    assert.match(
+      stderr,
+      /cannot start .*none: program not found.*\sPass --no-trainer to train with the built-in engine\./,
+    );
   });
 
   test('trains with PyTorch, goes on when that is killed, and is remembered', {

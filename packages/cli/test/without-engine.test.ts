@@ -54,10 +54,7 @@ describe('murmur where onnxruntime has no build', () => {
     ]) {
       const { status, stdout, stderr } = run(...args);
       assert.deepEqual({ args, status, stdout }, { args, status: 1, stdout: '' });
-      assert.match(
-        stderr,
-        /^murmur: the engine needs onnxruntime, which has no build for \S+ on ia32: .*\n$/,
-      );
+      assert.match(stderr, /^murmur: Cannot load onnxruntime: there is no build for \S+ on ia32\. .*\n$/);
     }
     const { status, stdout, stderr } = run('model', 'check', file, '--loss', 'mse', '--json');
     assert.deepEqual([status, stderr], [1, '']);

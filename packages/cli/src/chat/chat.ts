@@ -21,11 +21,11 @@ export interface ChatInit {
 }
 
 const help = [
-  '/new begins anew, and the model forgets what was said.',
-  '/round says which round answers.',
-  '/exit ends the chat, as Ctrl-D does.',
-  'A line that ends with \\ goes on in the next one; pasted lines are one turn.',
-  'Ctrl-C stops an answer, and twice ends the chat.',
+  '/new starts a new conversation.',
+  '/round shows which round of the model is answering.',
+  '/exit or Ctrl-D ends the chat.',
+  'End a line with \\ to continue on the next one. Pasted lines are one turn.',
+  'Ctrl-C stops an answer. Press it twice to end the chat.',
 ];
 
 export const modelInWords = (name: string, { round }: Pick<ReadyModel, 'round'>): string =>
@@ -57,7 +57,7 @@ export async function chat({ model, turns, system, temperature, output, note }: 
     now = await model.newest();
     if (now.round !== round) note(`round ${now.round}`);
     const { prompt, forgotten } = talk.ask(text);
-    if (forgotten > 0) note(`no room for the first ${forgotten} turns any more: the model forgets them`);
+    if (forgotten > 0) note(`the context is full: dropped the first ${forgotten} turns`);
     let said = '';
     try {
       const written = await write(prompt, signal, (piece) => {
@@ -79,7 +79,7 @@ export async function chat({ model, turns, system, temperature, output, note }: 
       '/new',
       () => {
         talk = createTalk(now, system);
-        note('a new beginning');
+        note('new conversation');
       },
     ],
     ['/round', () => note(modelInWords(model.name, now))],
@@ -87,16 +87,15 @@ export async function chat({ model, turns, system, temperature, output, note }: 
   ]);
 
   if (!talk.hasTurns)
-    note(
-      'this model has no form for conversations: it goes on with your text. An empty line lets it write on.',
-    );
+    note('This model has no chat template, so it continues your text. Enter an empty line to generate more.');
   for (;;) {
     const text = await turns.next();
     const word = text?.trim() ?? '/exit';
     if (text === undefined || word === '/exit') return;
     const command = commands.get(word);
     if (command) command();
-    else if (turns.areTyped && /^\/\w*$/.test(word)) note(`${word}: expected /new, /round, /help or /exit`);
+    else if (turns.areTyped && /^\/\w*$/.test(word))
+      note(`Unknown command ${word}. Use /new, /round, /help or /exit.`);
     else if (word !== '' || !talk.hasTurns)
       await turns
         .during((signal) => answer(text, signal))

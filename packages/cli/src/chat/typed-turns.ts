@@ -82,7 +82,7 @@ export function createTypedTurns({ input = process.stdin, output = process.stdou
     lines = [];
     editor.write(null, { ctrl: true, name: 'e' });
     editor.write(null, { ctrl: true, name: 'u' });
-    gate.write('\nCtrl-C once more ends the chat\n');
+    gate.write('\nPress Ctrl-C again to end the chat\n');
     editor.setPrompt(firstPrompt);
     editor.prompt();
   }

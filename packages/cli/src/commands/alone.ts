@@ -31,11 +31,11 @@ function progressInWords(news: AloneNews): string | undefined {
     case 'reading':
       return readingLine(news.progress);
     case 'opened':
-      return 'training alone';
+      return 'training the local-only baseline';
     case 'trained':
-      return `training alone: the work of round ${news.round} of ${news.newest}`;
+      return `training the local-only baseline: round ${news.round} of ${news.newest}`;
     case 'waiting':
-      return 'all that this peer has contributed is done; waiting for more';
+      return "the baseline has caught up with this peer's contributions; waiting for more";
     case 'measured':
       return undefined;
   }
@@ -60,9 +60,9 @@ async function runAlone({ store, json, threads }: AloneOptions): Promise<void> {
       signal: stop.signal,
       onNews(news) {
         if (news.kind === 'opened' && news.lost)
-          line.tell('what was trained alone before is gone: it starts again');
+          line.tell('the saved baseline is missing; starting from the beginning');
         if (news.kind === 'opened' && news.round > 0 && !json)
-          line.tell(`goes on after the work of round ${news.round}`);
+          line.tell(`resuming after round ${news.round}`);
         if (news.kind === 'measured') newest = news.result;
         else isWaiting = news.kind === 'waiting';
         if (isWaiting) sayNewest();
@@ -74,7 +74,8 @@ async function runAlone({ store, json, threads }: AloneOptions): Promise<void> {
     tell(result);
     if (!json && !result.curves.some(({ comparison }) => comparison))
       sayWrapped(
-        'There is nothing to compare yet: this peer measures the common model every few rounds once it contributes.',
+        'There is nothing to compare yet. This peer evaluates the shared model every few rounds once it ' +
+          'contributes.',
       );
   } finally {
     line.close();

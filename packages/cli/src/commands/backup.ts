@@ -46,7 +46,7 @@ async function runBackup(file: string, options: BackupCommandOptions): Promise<v
   try {
     const made = await whileSaying(`writing ${file}`, () =>
       backUp({ directory, file, keyOnly, replaces, signal: stopping.signal }).catch(
-        advise('store-exists', replaces ? '' : '; --replace takes the place of an earlier backup'),
+        advise('store-exists', replaces ? '' : ' Pass --replace to overwrite an earlier backup.'),
       ),
     );
     console.log(options.json ? JSON.stringify({ file, ...made }) : madeInWords(file, made));
@@ -59,9 +59,10 @@ async function runBackup(file: string, options: BackupCommandOptions): Promise<v
 
 const madeInWords = (file: string, made: Backup): string =>
   `wrote ${file} (${formatBytes(made.bytes)}): ${peerInWords(made)}
-Whoever has this file can be this peer. Keep it where only you can read it.${
+Anyone with this file can impersonate this peer. Keep it private.${
     made.isOnlyMember && made.kind === 'key'
       ? `
-This peer is the run's only member: the key does not bring its model back. Make a whole backup, too, without --key-only.`
+This peer is the run's only member, so the key alone cannot restore the model.
+Also make a full backup, without --key-only.`
       : ''
   }`;

@@ -23,9 +23,9 @@ function print(found: BestRound): void {
     lossInWords(loss, unit),
     round === best.round ? 'best' : '',
   ]);
-  console.log(formatTable(['round', 'held-out', ''], rows, ['right', 'right', 'left']));
-  if (shown.length < rounds.length) console.log(`${shown.length} of ${rounds.length} measured rounds`);
-  if (state?.round !== best.round) console.log('the state of the best round is not kept any more');
+  console.log(formatTable(['round', 'validation loss', ''], rows, ['right', 'right', 'left']));
+  if (shown.length < rounds.length) console.log(`${shown.length} of ${rounds.length} evaluated rounds`);
+  if (state?.round !== best.round) console.log('the parameters of the best round are no longer on disk');
 }
 
 export function addBest(program: Command): void {

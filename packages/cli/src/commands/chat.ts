@@ -24,7 +24,9 @@ async function talk({ system, temperature, once, ...options }: ChatOptions): Pro
   const model = await openModel(options);
   const isTyped = once === undefined && process.stdin.isTTY && process.stdout.isTTY;
   if (isTyped)
-    note(`${modelInWords(model.name, await model.newest())}. Ctrl-C stops an answer; /help says more.`);
+    note(
+      `${modelInWords(model.name, await model.newest())}. Ctrl-C stops an answer; /help lists the commands.`,
+    );
   const turns = isTyped
     ? createTypedTurns()
     : once === undefined
@@ -39,7 +41,7 @@ async function talk({ system, temperature, once, ...options }: ChatOptions): Pro
 }
 
 function someText(text: string): string {
-  if (text.trim() === '') throw new InvalidArgumentError('expected a text to answer, got none');
+  if (text.trim() === '') throw new InvalidArgumentError('The prompt is empty.');
   return text;
 }
 

@@ -65,9 +65,11 @@ async function chooseTokenizer({
     return chosen ? { tokenizer: chosen } : {};
   }
   if (tokenizer !== undefined)
-    throw new CliError('--vocabulary, --tokenizer: expected one of them', { code: 'bad-option' });
+    throw new CliError('Cannot combine --vocabulary and --tokenizer. Pass only one of them.', {
+      code: 'bad-option',
+    });
   if (texts === undefined)
-    throw new CliError('--vocabulary: expected together with --texts, what it is made of', {
+    throw new CliError('--vocabulary requires --texts, the text to train the tokenizer on.', {
       code: 'bad-option',
     });
   return makeVocabulary({ vocabulary, texts: settledDataPaths(texts, '--texts') }).catch(nameFlag);
@@ -91,9 +93,9 @@ export async function chooseModel(options: ModelOptions): Promise<ChosenModel> {
     return { ...chosen, accumulate: step.accumulate };
   }
   const stray = strayOption(options);
-  if (stray) throw new CliError(`--${stray}: expected together with --model FILE`, { code: 'bad-option' });
+  if (stray) throw new CliError(`--${stray} requires --model.`, { code: 'bad-option' });
   if (width % heads !== 0)
-    throw new CliError(`--heads: expected a divisor of the width ${width}, got ${heads}`, {
+    throw new CliError(`--heads must be a divisor of --width (${width}), got ${heads}.`, {
       code: 'bad-option',
     });
   const { tokenizer, costs } = await chooseTokenizer(options);

@@ -12,7 +12,7 @@ const patternMarks = /[*?[{]/;
 export function settledDataPaths(paths: readonly string[], option = '--data'): string[] {
   const missing = paths.find((path) => !patternMarks.test(path) && !existsSync(path));
   if (missing !== undefined)
-    throw new CliError(`${option}: expected a file or a folder, found nothing at ${missing}`, {
+    throw new CliError(`Cannot read ${option}: there is no file or folder at ${missing}`, {
       code: 'bad-option',
       path: missing,
     });

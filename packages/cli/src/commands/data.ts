@@ -106,7 +106,7 @@ async function showData(
 function printRows({ kind, count, unitCount, skipped }: CountedRows): void {
   console.log(kind === 'arrays' ? `arrays with ${counted(count, 'row')}` : counted(count, 'image'));
   sayWrapped(`\n${unitsInWords(unitCount)}`, 0);
-  if (skipped) sayWrapped(`\nLeft out ${skipped.count}: ${printable(skipped.first)}`);
+  if (skipped) sayWrapped(`\nSkipped ${skipped.count}: ${printable(skipped.first)}`);
 }
 
 /** More files than this are counted by their reasons. */
@@ -119,7 +119,7 @@ async function printFiles(title: string, files: DocumentsReport['left']): Promis
   const rest = files.slice(filesShown);
   if (rest.length === 0) return;
   const { countReasons } = await import('@murmuration/documents');
-  sayWrapped(`  and ${rest.length} more, which --json names: ${printable(countReasons(rest).join(', '))}`);
+  sayWrapped(`  and ${rest.length} more, listed by --json: ${printable(countReasons(rest).join(', '))}`);
 }
 
 function printTraining({
@@ -137,32 +137,32 @@ function printTraining({
 
 async function print({ formats, left, guesses, beginning, ...total }: DescribedTexts): Promise<void> {
   if (total.files === 0 && left.length === 0) {
-    console.log('there are no files');
+    console.log('no files found');
     return;
   }
-  const rows = Object.entries({ ...formats, 'in all': total }).map(([name, amount]) => [
+  const rows = Object.entries({ ...formats, total }).map(([name, amount]) => [
     name,
     String(amount.files),
     String(amount.documents),
     formatBytes(amount.bytes),
     formatCount(amount.tokens),
   ]);
-  console.log(formatTable(['format', 'files', 'texts', 'size', 'tokens'], rows));
+  console.log(formatTable(['format', 'files', 'documents', 'size', 'tokens'], rows));
   if (total.unitCount) sayWrapped(`\n${unitsInWords(total.unitCount)}`, 0);
   if (beginning !== '')
-    sayWrapped(`\nThe first text begins:\n${beginning.trimEnd().replace(/^/gm, '  ')}`, 2, 2);
+    sayWrapped(`\nThe first document begins:\n${beginning.trimEnd().replace(/^/gm, '  ')}`, 2, 2);
   printTraining(total);
   await printFiles(
-    'Perhaps with wrong letters (then save it as UTF-8)',
+    'Encoding was guessed (if characters are wrong, save the file as UTF-8)',
     guesses.map(({ path, guess }) => ({ path, reason: guess })),
   );
   const { speakersInWords } = await import('@murmuration/documents');
   await printFiles(
-    'Chat exports (--speaker chooses whose replies are learned)',
+    'Chat exports (--speaker chooses whose replies to train on)',
     (total.speakers ?? []).map((chat) => ({
       path: chat.path,
-      reason: `learning "${chat.learned}"; speakers: ${speakersInWords(chat)}`,
+      reason: `training on "${chat.learned}"; speakers: ${speakersInWords(chat)}`,
     })),
   );
-  await printFiles('Left out', left);
+  await printFiles('Skipped', left);
 }

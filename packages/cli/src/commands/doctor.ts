@@ -41,8 +41,7 @@ code is 1 if a problem prevents the peer from taking part.`,
         link: link === undefined ? undefined : parseRunLink(link),
         ...(mdns ? {} : { mdns }),
         onTrial: () => {
-          if (!json && process.stderr.isTTY)
-            console.error('looking for peers of the run, half a minute at most');
+          if (!json && process.stderr.isTTY) console.error('looking for peers of the run (up to 30 s)');
         },
       });
       if (!diagnosis.ok) process.exitCode = exitCodes.failure;
@@ -55,12 +54,12 @@ function tell(diagnosis: Diagnosis): void {
   const { directory, network, ok } = diagnosis;
   if (!network)
     sayWrapped(
-      `Only this machine is looked at: ${directory} is in no run yet. To try the way to others, give a run link (--link).`,
+      `Checking this machine only: ${directory} does not belong to a run yet. To test connectivity, pass a run link with --link.`,
       0,
     );
   else if (network.by === 'peer')
     sayWrapped(
-      `The peer in ${directory} runs. ${network.ageMs === undefined ? 'It has not said anything yet.' : `It said this ${formatDuration(network.ageMs)} ago.`}`,
+      `The peer in ${directory} is running. ${network.ageMs === undefined ? 'It has not reported its status yet.' : `It reported this ${formatDuration(network.ageMs)} ago.`}`,
       0,
     );
   for (const { name, verdict, text, details } of diagnosisInWords(diagnosis)) {
@@ -71,7 +70,7 @@ function tell(diagnosis: Diagnosis): void {
   const subject = network ? 'this peer' : 'a peer on this machine';
   console.log(
     ok
-      ? `Nothing keeps ${subject} from taking part.`
-      : `What is marked BAD keeps ${subject} from taking part.`,
+      ? `No problem prevents ${subject} from taking part.`
+      : `The problems marked BAD prevent ${subject} from taking part.`,
   );
 }

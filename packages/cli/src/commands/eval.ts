@@ -42,8 +42,8 @@ interface EvalOptions {
 function inWords({ data, loss, bitsPerByte, part, measured, unit, skipped }: EvaluatedData): string {
   const value =
     bitsPerByte === undefined ? `loss ${loss.toFixed(4)}` : `${bitsPerByte.toFixed(3)} bits per byte`;
-  const what = part === 'all' ? `all of ${data}` : `the held-out part of ${data}`;
-  const left = skipped ? `; ${skipped.count} left out: ${skipped.first}` : '';
+  const what = part === 'all' ? `all of ${data}` : `the validation split of ${data}`;
+  const left = skipped ? `; ${skipped.count} skipped: ${skipped.first}` : '';
   return `${value} on ${what} (${measured.toLocaleString('en')} ${unit})${left}`;
 }
 
@@ -64,7 +64,7 @@ function setTable(results: readonly EvaluatedSet[]): string {
     `${counted(result.items, itemNames[result.kind])}`,
     limitInWords(result),
   ]);
-  return formatTable(['set', 'result', 'of', 'limit'].slice(0, columns), rows, [
+  return formatTable(['set', 'result', 'size', 'limit'].slice(0, columns), rows, [
     'left',
     'right',
     'right',
@@ -73,7 +73,7 @@ function setTable(results: readonly EvaluatedSet[]): string {
 }
 
 const progressInWords = ({ name, number, count, share }: SetProgress): string =>
-  `measuring ${printable(name)}, set ${number} of ${count}${share > 0 ? `, ${Math.floor(100 * share)} % done` : ''}`;
+  `evaluating ${printable(name)}, set ${number} of ${count}${share > 0 ? `, ${Math.floor(100 * share)} % done` : ''}`;
 
 export function addEval(program: Command): void {
   withJson(withBest(withStore(program.command('eval'))))
@@ -124,12 +124,12 @@ To compare models, evaluate them on data that none of them was trained on.`,
           ...(how.speaker && { speaker: how.speaker }),
         };
         if (model && !data && !evaluation)
-          throw new CliError('expected --data or --evaluation beside --model', { code: 'bad-option' });
+          throw new CliError('--model requires --data or --evaluation.', { code: 'bad-option' });
         const part: EvaluateOptions['part'] = all ? 'all' : heldOut ? 'held-out' : undefined;
         const place = model
           ? { file: (await resolveModel(model, { kind: 'evaluation' })).path }
           : { directory: store, best, threads };
-        const line = createTimedLine('measuring');
+        const line = createTimedLine('evaluating');
         const tell = (result: unknown): void => line.giveWay(() => console.log(JSON.stringify(result)));
         try {
           if (data)

@@ -16,7 +16,7 @@ export function collectSets(text: string, earlier: readonly ChosenSet[] = []): r
   const [, number, percent] = /^(\d+(?:\.\d+)?)(%?)$/u.exec(limit) ?? [];
   if (number === undefined)
     throw new InvalidArgumentError(
-      `expected a limit behind the colon, such as 2.5 or 95%, got ${JSON.stringify(limit)}`,
+      `The limit after the colon must be a number or a percentage, such as 2.5 or 95%, got ${JSON.stringify(limit)}.`,
     );
   return [...earlier, { path, limit: percent ? `${Number(number)}%` : Number(number) }];
 }

@@ -11,11 +11,11 @@ interface ExcludeCommandOptions {
 
 function inWords({ peer, excluded, by, needed }: ExclusionState, readmit: boolean): string {
   if (readmit && by.length > 0)
-    return `${peer} stays ${excluded ? 'excluded' : 'under suspicion'}: ${by.join(' and ')} must readmit it as well`;
-  if (readmit) return `${peer} may take part again`;
+    return `${peer} is still ${excluded ? 'excluded' : 'proposed for exclusion'}: ${by.join(' and ')} must also readmit it`;
+  if (readmit) return `${peer} is readmitted`;
   return excluded
-    ? `${peer} is excluded: whoever hears of it refuses its connections and ignores what it says`
-    : `${by.length} of ${needed} founders exclude ${peer}: until enough do it takes part`;
+    ? `${peer} is excluded: peers refuse its connections and ignore its messages once they are notified`
+    : `${by.length} of ${needed} founders have excluded ${peer}: it takes part until enough founders agree`;
 }
 
 export function addExclude(program: Command): void {
@@ -48,12 +48,13 @@ invitation-only membership (\`murmur init --earned-after 0\`) and an allowlist
       console.log(inWords(state, readmit));
       console.log(
         isRunning
-          ? "this folder's peer tells the others"
-          : 'the others are told when `murmur start` runs this peer',
+          ? 'the running peer sends the change to the other peers'
+          : 'the change is sent to the other peers when you run `murmur start`',
       );
       if (state.mayStall && !readmit)
         console.log(
-          'Without it too few members may be left to certify rounds: then stop this peer and reopen the run by `murmur recover --keep` with those who stay.',
+          'Without that peer, too few members may be left to certify rounds. If the run stalls, stop this ' +
+            'peer and run `murmur recover --keep` with the remaining members.',
         );
     });
 }

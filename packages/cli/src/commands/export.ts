@@ -64,7 +64,7 @@ Works while the peer is running.`,
 
 async function runExport(path: string, options: ExportCommandOptions): Promise<void> {
   if (options.best && options.release)
-    throw new CliError('--best, --release: expected one of them', { code: 'bad-option' });
+    throw new CliError('Cannot combine --best and --release. Pass only one of them.', { code: 'bad-option' });
   if (/\.onnx$/i.test(path)) return exportFile(path, options);
   const stopping = new AbortController();
   const signals = stopOnSignals(() => stopping.abort());
@@ -99,7 +99,9 @@ function kindOf(path: string, { adapter, onnx, dtype }: ExportCommandOptions): S
     ...(onnx && dtype !== undefined ? ['--dtype'] : []),
   ];
   if (chosen.length > 1)
-    throw new CliError(`${chosen.join(', ')}: expected one of them`, { code: 'bad-option' });
+    throw new CliError(`Cannot combine ${chosen.join(' and ')}. Pass only one of them.`, {
+      code: 'bad-option',
+    });
   if (isFile) return 'gguf';
   if (onnx) return 'onnx';
   return adapter ? 'peft' : 'transformers';
@@ -112,9 +114,10 @@ const savedInWords = ({ path, round, rounds, evaluation }: SavedModel): readonly
 
 /** Nobody is to take any state for one that founders have looked at. */
 function releaseInWords({ release, newestRelease }: StateEvaluation): string {
-  if (release) return 'It is a release: the founders have signed it with its evaluations.';
-  const other = newestRelease === null ? '' : `, and --release writes that of round ${newestRelease}`;
-  return `It is no release: the founders have not signed this state${other}.`;
+  if (release) return 'This model is a release: the founders have signed it with its evaluation results.';
+  const other =
+    newestRelease === null ? '' : ` Pass --release to export the release of round ${newestRelease}.`;
+  return `This model is not a release: the founders have not signed it.${other}`;
 }
 
 async function exportFile(
@@ -123,7 +126,7 @@ async function exportFile(
 ): Promise<void> {
   const stray = (['adapter', 'onnx', 'dtype'] as const).find((name) => options[name]);
   if (stray)
-    throw new CliError(`--${stray}: expected a folder to write to, got the ONNX file ${file}`, {
+    throw new CliError(`Cannot use --${stray} with the ONNX file ${file}. Name an output folder instead.`, {
       code: 'bad-option',
     });
   const { round, evaluation, ...others } = await whileSaying(`writing ${file}`, () =>

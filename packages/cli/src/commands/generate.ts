@@ -29,7 +29,7 @@ Example:
     )
     .action(async (typed: GenerateOptions) => {
       const { store, json, model, ...options } = await resolveModelOptions(typed, { kind: 'generation' });
-      const text = await whileSaying('writing', () =>
+      const text = await whileSaying('generating', () =>
         generate({ ...(model ? { file: model } : { directory: store }), ...options }),
       );
       console.log(json ? JSON.stringify({ prompt: options.prompt, text }) : options.prompt + text);

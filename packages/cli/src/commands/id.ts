@@ -1,5 +1,6 @@
 import { peerOf, spareIn } from '@murmuration/run';
 import type { Command } from 'commander';
+import { printError } from '../print-error.ts';
 import { withJson, withStore } from './options.ts';
 
 interface IdOptions {
@@ -31,15 +32,13 @@ Examples:
       const { peer, isExposed = false } = spare === undefined ? { peer: peerOf(store) } : spareIn(spare);
       console.log(json ? JSON.stringify({ peer }) : peer);
       if (spare === undefined) return;
-      if (isExposed) console.error(exposedInWords(spare));
-      if (!json) console.error(spareInWords(spare));
+      if (isExposed) printError(exposedInWords(spare));
+      if (!json) printError(spareInWords(spare));
     });
 }
 
 export const exposedInWords = (file: string): string =>
-  `warning: others on this machine can read ${file}. Run: chmod 600 ${file}`;
+  `Warning: other users of this machine can read ${file}. Run: chmod 600 ${file}`;
 
-const spareInWords = (file: string): string => `
-${file} is a spare key. It runs no peer. When one of two founders is gone for good, the other one
-goes on with it. Keep the file with somebody whom both founders trust, on a stick in a drawer, and
-no copy of it. Found the run with its id: murmur init --founder PEER-ID --spare KEY-ID`;
+const spareInWords = (file: string): string =>
+  `\n${file} is a spare key. It cannot run a peer. If one of two founders is permanently gone, the other recovers the run with it. Keep the only copy offline, with someone whom both founders trust. Create the run with its id: murmur init --founder PEER-ID --spare KEY-ID`;

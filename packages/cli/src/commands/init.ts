@@ -13,6 +13,7 @@ import {
 import type { GroupCost } from '@murmuration/tokenizer';
 import type { Command } from 'commander';
 import { CliError } from '../errors.ts';
+import { printError } from '../print-error.ts';
 import { printable } from '../terminal/text-width.ts';
 import { advise } from '../words/advice.ts';
 import { commandLine } from '../words/command-line.ts';
@@ -68,12 +69,12 @@ const idleOptions: readonly {
 }[] = [
   {
     names: ['width', 'layers', 'heads', 'vocabulary', 'texts'],
-    needs: 'a fresh transformer, not --model',
+    needs: 'a transformer trained from scratch, not --model',
     idle: ({ model }) => model !== undefined,
   },
   {
     names: ['frozenBits'],
-    needs: '--model and --train lora or names:…, beside which other weights do not train',
+    needs: '--model with --train lora or --train names:…, which leave other weights frozen',
     idle: ({ model, train }) => model === undefined || (train ?? { kind: 'all' }).kind === 'all',
   },
   {
@@ -83,12 +84,12 @@ const idleOptions: readonly {
   },
   {
     names: ['earnedAfter', 'silentAfter', 'stall'],
-    needs: '--quorum crash: elsewhere nobody is admitted or retired without a signature',
+    needs: '--quorum crash: with byzantine, every membership change needs a signature',
     idle: ({ quorum }) => quorum !== 'crash',
   },
   {
     names: ['liars'],
-    needs: '--strangers, --before, --weights text, --scores weigh, or another --aggregation than the mean',
+    needs: '--strangers, --before, --weights text, --scores weigh, or an --aggregation other than mean',
     idle: ({ aggregation, before, weights, scores }) =>
       aggregation === 'mean' && !before && weights === 'equal' && scores !== 'weigh',
   },
@@ -101,7 +102,7 @@ function refuseIdleOptions(options: InitOptions, command: Command): void {
   for (const { names, needs, idle } of idleOptions) {
     const given = idle(options) && names.find((name) => command.getOptionValueSource(name) === 'cli');
     const flag = command.options.find((option) => option.attributeName() === given)?.long;
-    if (flag) throw new CliError(`${flag}: expected together with ${needs}`, { code: 'bad-option' });
+    if (flag) throw new CliError(`${flag} requires ${needs}.`, { code: 'bad-option' });
   }
 }
 
@@ -121,7 +122,7 @@ function frozenText({ model: { frozen } }: FoundedRun['run']): string {
 function privacyText({ privacy }: FoundedRun['run']): string {
   if (!privacy) return '';
   const { asked } = privacy;
-  return `privacy      ${asked ? `only peers train that promise ${printable(askedInWords(asked))} or better (--privacy)` : 'each peer says what it promises, if anything (--privacy)'}\n`;
+  return `privacy      ${asked ? `peers must train with ${printable(askedInWords(asked))} or stronger (--privacy)` : 'optional: each peer declares its guarantee, if any (--privacy)'}\n`;
 }
 
 /** What defends it against strangers. */
@@ -176,14 +177,14 @@ function print(
       evaluationText(run) +
       tied.map((tie) => `${printable(tieText(tie))}\n`).join('') +
       costs.map(costText).join('') +
-      `id           ${runId}\n${(run.spares ?? []).map((spare) => `spare key    ${spare}: keep its file in a drawer, on no machine that runs a peer\n`).join('')}this peer    ${peer}\nlink         ${formatRunWord(parseRunLink(link))}\n` +
+      `id           ${runId}\n${(run.spares ?? []).map((spare) => `spare key    ${spare}: keep its file offline, not on a machine that runs a peer\n`).join('')}this peer    ${peer}\nlink         ${formatRunWord(parseRunLink(link))}\n` +
       (closed
-        ? 'closed       the link carries the secret of the run: give it only to those who may join\n'
+        ? 'closed       the link contains the secret of the run: share it only with those who may join\n'
         : '') +
       `\n` +
       `Next: ${commandLine(['start', '--store', store, ...privacyWords(run), '--data'])} <${sampleKindOf(run.data).files}>` +
       (address.length === 0
-        ? '\nOthers join by the link that `murmur start` prints: it has an address.'
+        ? '\nShare the link that `murmur start` prints: the link above has no address.'
         : ''),
   );
 }
@@ -209,12 +210,11 @@ function typedFor(store: string): readonly string[] {
 /** Of two founders each is needed for every round. */
 function warnOfTwo({ founders, spares, quorum }: FoundedRun['run'], store: string): void {
   if (founders.length !== 2 || spares) return;
-  const files = quorum === 'crash' ? ['drawer.key'] : ['drawer-1.key', 'drawer-2.key'];
+  const files = quorum === 'crash' ? ['spare.key'] : ['spare-1.key', 'spare-2.key'];
   const again = [...typedFor(`${store}-2`), ...files.flatMap((file) => ['--spare', file])];
-  console.error(`
-warning: both founders are needed for every round, and there is no spare key. If one of them is gone for good, this run
-ends, and the other has to found a new one. With a key in a drawer it could go on. To found the run with one instead:
-  ${commandLine(again)}`);
+  printError(
+    `\nWarning: every round needs both founders, and there is no spare key. If one founder is permanently gone, this run ends and the other must create a new one. To create the run with a spare key instead:\n  ${commandLine(again)}`,
+  );
 }
 
 /** Founds the run of these options. `isGiven`: whether an option was chosen, and is no default. `adjust` sets what has no option. */
@@ -245,7 +245,7 @@ export async function foundRun(
   const sets = options.evaluation && (await setsToFoundWith(options.evaluation));
   const founded = await found(
     adjust(foundOptions({ ...options, ...(spare && { spare }), batch, accumulate }, model, sets)),
-  ).catch(advise('store-exists', ': choose another --store'));
+  ).catch(advise('store-exists', ' Pass --store with another data directory.'));
   return { founded, chosen };
 }
 

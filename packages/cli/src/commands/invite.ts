@@ -52,7 +52,7 @@ Example:
         console.log(formatRunWord(parseRunLink(invited.link)));
         if (invited.signatures < invited.needed)
           console.error(
-            `${invited.signatures} of ${invited.needed} founders have signed; send it to the next founder`,
+            `${invited.signatures} of ${invited.needed} founders have signed. Send this link to the next founder.`,
           );
       }
     });

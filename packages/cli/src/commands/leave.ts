@@ -3,6 +3,7 @@ import { leaveWaitMs, removeFolder, stopPeer } from '@murmuration/run';
 import { openStore } from '@murmuration/store';
 import type { Command } from 'commander';
 import { CliError } from '../errors.ts';
+import { printError } from '../print-error.ts';
 import { confirm } from '../terminal/confirm.ts';
 import { sayFarewell } from '../terminal/farewell.ts';
 import { advise } from '../words/advice.ts';
@@ -51,15 +52,15 @@ rejoins as a guest, and so does an installed service: remove that with
     .action(async ({ store, yes, now, wait, delete: deletes }: LeaveOptions) => {
       openStore({ directory: store, readOnly: true }).close();
       if (!yes && !(await confirm(questionFor(store, deletes))))
-        throw new CliError('nothing was changed', { code: 'not-confirmed' });
-      await stopPeer(store).catch(advise('not-stopped', '; nothing was changed'));
+        throw new CliError('Canceled. Nothing was changed.', { code: 'not-confirmed' });
+      await stopPeer(store).catch(advise('not-stopped', ' Nothing was changed.'));
       if (!now && (await wasMember(store)) && !(await sayFarewell(store, wait * second))) return;
       if (deletes) removeFolder(store);
-      else if (yes) console.error(`Warning: the peer's key stays in ${store}. Add --delete to delete it.`);
+      else if (yes) printError(`Warning: the peer's key remains in ${store}. Pass --delete to delete it.`);
       console.log(
         deletes
-          ? `left: the peer's files in ${store} are gone`
-          : `left: ${store} stays, with ledger and model (${commandLine(['leave', '--delete', '--store', store])} deletes it)`,
+          ? `left the run and deleted the peer's files in ${store}`
+          : `left the run; ${store} is kept, with its ledger and model. To delete it: ${commandLine(['leave', '--delete', '--store', store])}`,
       );
     });
 }
@@ -67,7 +68,7 @@ rejoins as a guest, and so does an installed service: remove that with
 const questionFor = (store: string, deletes: boolean): string =>
   deletes
     ? `Leave the run, and delete ${store} with its key and ledger? This cannot be undone. [y/N] `
-    : `Leave the run? The others go on without this peer, and ${store} stays. [y/N] `;
+    : `Leave the run? The others continue without this peer, and ${store} is kept. [y/N] `;
 
 /** Whether the peer of a folder has ever run as a member. */
 async function wasMember(directory: string): Promise<boolean> {

@@ -8,7 +8,7 @@ export function readLinkArguments(words: readonly string[]): RunLink {
   const [link = '', ...more] = words;
   if (more.length > 0 && isLink(link))
     throw new CliError(
-      `expected only options behind the link, got ${JSON.stringify(more.join(' '))}: what to train on is given by --data <path>, and a murmuration:// link with blanks in it needs quotes`,
+      `Unexpected ${JSON.stringify(more.join(' '))} after the link. Pass training data with --data <path>, and quote a murmuration:// link that contains spaces.`,
       { code: 'bad-option' },
     );
   return parseRunLink(words.join(' '));

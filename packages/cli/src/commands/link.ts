@@ -1,6 +1,7 @@
 import { currentLink, formatRunLink, formatRunWord } from '@murmuration/run';
 import type { Command } from 'commander';
 import { CliError } from '../errors.ts';
+import { printError } from '../print-error.ts';
 import { reachInWords } from '../words/reach-in-words.ts';
 import { withJson, withStore } from './options.ts';
 
@@ -27,7 +28,7 @@ Example:
       const link = await currentLink(directory, { lan });
       if (link.peers.length === 0)
         throw new CliError(
-          `${directory}: expected an address of a peer, none is known yet: start the peer once (murmur start), it keeps where it is reached`,
+          `Cannot create a link: ${directory} has no peer address yet. Run \`murmur start\` once, so that the peer saves its address.`,
           { code: 'no-address', directory },
         );
       const { runId, reach } = link;
@@ -37,6 +38,6 @@ Example:
       }
       console.log(formatRunWord(link));
       const hint = reachInWords(reach);
-      if (hint) console.error(hint);
+      if (hint) printError(hint);
     });
 }

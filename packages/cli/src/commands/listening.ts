@@ -12,6 +12,6 @@ export function parseListening(text: string): Listening {
   if (port !== '' && Number(port) <= 65_535)
     return { host: bracketed ?? plain ?? '127.0.0.1', port: Number(port) };
   throw new InvalidArgumentError(
-    `expected a port up to 65535, or an address with one, such as 0.0.0.0:8080 or [::]:8080, got ${JSON.stringify(text)}`,
+    'Expected a port up to 65535, or host:port such as 0.0.0.0:8080 or [::]:8080.',
   );
 }

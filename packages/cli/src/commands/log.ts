@@ -67,7 +67,7 @@ function lastOf({ from, to, peer, summary, last }: LogOptions): number | undefin
 async function printLog(options: LogOptions): Promise<void> {
   const { store: directory, json, summary, peer, from, to } = options;
   if (from !== undefined && to !== undefined && to < from)
-    throw new CliError(`--to: expected a round from ${from} on, got ${to}`, { code: 'bad-option' });
+    throw new CliError(`--to must not be less than --from (${from}), got ${to}.`, { code: 'bad-option' });
   const last = lastOf(options);
   const view = createAuditView(json);
   try {
@@ -89,7 +89,7 @@ async function printLog(options: LogOptions): Promise<void> {
     view.close();
     if (rounds === 0 && !json) console.log('no round is certified yet');
     else if (peers.length === 0 && peer !== undefined && !json)
-      console.log(`--peer: no certified round of these has work of ${peer}`);
+      console.log(`no contributions from ${peer} in the selected rounds`);
     else if (json && summary) for (const one of peers) console.log(JSON.stringify(one));
     else if (!json) printSummary(peers, unitOf(run));
   } finally {
@@ -101,19 +101,19 @@ const percent = (part: number): string => `${(100 * part).toFixed(1)} %`;
 
 const changesInWords: Readonly<Record<ChangeKind, string>> = {
   admit: 'was invited',
-  earned: 'has earned membership',
+  earned: 'earned membership',
   leave: 'left',
-  silent: 'retired: it was silent for too long',
-  rekey: 'votes by a new key',
-  convict: 'was convicted: it contradicted its own signature',
-  end: 'let the run end, as a founder, with round',
+  silent: 'was retired for inactivity',
+  rekey: 'rotated its voting key',
+  convict: 'was convicted of equivocation (conflicting signatures)',
+  end: 'as a founder, set the last round to',
 };
 
 /** In a trusted run these change who votes, and nobody's weight. */
 const seatsInWords = {
   ...changesInWords,
-  earned: 'votes from now on',
-  silent: 'stops voting, and keeps its weight',
+  earned: 'became a voter',
+  silent: 'stopped voting and keeps its weight',
 };
 
 function printRound(round: LogRound, unit: string, words: typeof changesInWords): void {
@@ -122,18 +122,18 @@ function printRound(round: LogRound, unit: string, words: typeof changesInWords)
   console.log(
     `round ${height}  root ${stateRoot.slice(0, 16)}  epoch ${epoch} view ${view}  proposed by ${shortName(proposer)}`,
   );
-  if (opening) console.log(`    reopened ${openingInWords(opening)}`);
+  if (opening) console.log(`    recovered ${openingInWords(opening)}`);
   for (const line of contributions) console.log(contributionInWords(line, unit));
   for (const one of evaluated)
     console.log(printable(`    members evaluated round ${one.round}: ${resultsInWords(one)}`));
   if (evaluated.at(-1)?.results.some(({ isBeyond }) => isBeyond))
-    console.log('    which holds the run: no state is released until founders have looked');
+    console.log('    results are beyond their limits: releases are blocked until founders review them');
   if (release) console.log(printable(`    release: ${releaseInWords(release)}`));
   for (const { kind, peer, rounds } of changes)
     console.log(`    ${shortName(peer)}  ${words[kind]}${rounds === undefined ? '' : ` ${rounds}`}`);
   if (changes.length > 0)
     console.log(
-      `    epoch ${next.epoch} begins: ${next.members.length} members, ${next.voters.length} of them vote`,
+      `    membership epoch ${next.epoch} begins: ${next.members.length} members, ${next.voters.length} voting`,
     );
 }
 
@@ -164,7 +164,7 @@ function printSummary(peers: readonly PeerSummary[], unit: string): void {
       ...(isScored ? [judged ? `${Math.round(100 * judged.left)} %` : 'none'] : []),
     ],
   );
-  const columns = ['peer', 'rounds', 'from–to', unit, 'of all', 'weight', 'clipped', 'sent'];
+  const columns = ['peer', 'rounds', 'from–to', unit, 'share', 'weight', 'clipped', 'sent'];
   const header = [...columns, ...(isScored ? ['scores'] : [])];
   console.log(`\n${formatTable(header, rows)}`);
 }

@@ -78,7 +78,7 @@ export async function checkModel(name: string, typed: CheckOptions): Promise<voi
   if ('reason' in found) {
     process.exitCode ??= exitCodes.failure;
     if (options.json) console.log(JSON.stringify({ ok: false, ...found, without }));
-    else sayWrapped(`cannot be checked: ${found.reason}`);
+    else sayWrapped(`Cannot check the model: ${found.reason}`);
     return;
   }
   const { gradients, memory, stepMs, loss } = found;
@@ -89,11 +89,11 @@ export async function checkModel(name: string, typed: CheckOptions): Promise<voi
     return;
   }
   sayWrapped(
-    `loss        ${loss.toFixed(4)}${options.samples === 'text' ? ' nats per token' : ''} on ${options.data ? options.data.join(', ') : 'made-up samples'}`,
+    `loss        ${loss.toFixed(4)}${options.samples === 'text' ? ' nats per token' : ''} on ${options.data ? options.data.join(', ') : 'synthetic samples'}`,
   );
   sayWrapped(`gradients   ${gradientReport(found).join('\n')}`);
   sayWrapped(
-    `operators   ${without.length === 0 ? 'all have a gradient, or none by nature' : `without a rule, and not on the way to the loss: ${without.map(({ operator }) => operator).join(', ')}`}`,
+    `operators   ${without.length === 0 ? 'all have a gradient rule or are non-differentiable' : `no gradient rule, but not on the path to the loss: ${without.map(({ operator }) => operator).join(', ')}`}`,
   );
   sayWrapped(
     `memory      about ${formatBytes(memory.activations + memory.vectors)}: activations ${formatBytes(memory.activations)}, parameters, gradients and optimizer ${formatBytes(memory.vectors)}${memory.unknown > 0 ? ` (${memory.unknown} values of unknown size not counted)` : ''}`,

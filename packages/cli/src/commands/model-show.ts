@@ -26,23 +26,23 @@ const listed = (title: string, values: readonly ValueInfo[]): string =>
 
 const supportWords = {
   rule: 'gradient',
-  none: 'no gradient by nature',
-  unsupported: 'no rule',
-  foreign: 'unknown: a run would refuse it',
+  none: 'non-differentiable',
+  unsupported: 'no gradient rule',
+  foreign: 'unknown: a run would reject it',
 } as const;
 
 const constantWords: Readonly<Record<ConstantKind, string>> = {
   mask: 'a mask',
-  'sines-and-cosines': 'sines and cosines of positions',
+  'sines-and-cosines': 'sinusoidal position encodings',
   frequencies: 'frequencies',
-  distances: 'a bias by distance',
-  'first-state': 'a first state of zeros',
-  normalization: 'normalizes an input',
-  'whole-numbers': 'whole numbers, as of a grid',
+  distances: 'a relative position bias',
+  'first-state': 'a zero initial state',
+  normalization: 'input normalization',
+  'whole-numbers': 'integers, such as a grid',
 };
 
 const constantsText = (constants: readonly Constant[]): string =>
-  `constants, which do not train: ${constants
+  `constants (not trainable): ${constants
     .map(({ name, kind }) => printable(`${name}, ${constantWords[kind]}`))
     .join('; ')}`;
 
@@ -140,10 +140,10 @@ export async function showModel(name: string, typed: ShowOptions): Promise<void>
   say(`weights   ${weights.length} tensors, ${formatCount(values)} values\n`);
   say(operatorTable(operators));
   if ('reason' in attempt) {
-    sayWrapped(`\nnothing would train: ${attempt.reason}`, 2);
+    sayWrapped(`\nCannot train this model: ${attempt.reason}`, 2);
     return;
   }
-  say(`\nwould train ${formatCount(trained)} values in ${trains.length} tensors:`);
+  say(`\n${formatCount(trained)} trainable parameters in ${trains.length} tensors:`);
   say(
     formatTable(
       ['parameter', 'shape', 'values', ''],

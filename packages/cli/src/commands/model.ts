@@ -8,7 +8,7 @@ import { withTrainingOptions } from './training-options.ts';
 /** For commander: `name=count`, collected into a record. */
 function collectSize(text: string, earlier: Readonly<Record<string, number>> = {}): Record<string, number> {
   const [name = '', count = ''] = text.split('=');
-  if (name === '') throw new InvalidArgumentError(`expected NAME=COUNT, got ${JSON.stringify(text)}`);
+  if (name === '') throw new InvalidArgumentError('Expected NAME=COUNT.');
   return { ...earlier, [name]: wholeNumber(1, 65_536)(count) };
 }
 

@@ -40,7 +40,7 @@ export interface NewestModelOptions extends ModelOptions {
 /** Large models take a while, in which a terminal shows what is going on. */
 export async function openModel(options: NewestModelOptions): Promise<NewestModel> {
   const { store, model, best, exact, threads } = await resolveModelOptions(options, { kind: 'generation' });
-  return whileSaying('reading the model', async () => {
+  return whileSaying('loading the model', async () => {
     const { openNewestModel } = await import('@murmuration/run');
     return openNewestModel(model === undefined ? { directory: store } : { file: model }, {
       best,

@@ -15,9 +15,7 @@ export const wholeNumber =
   (text: string): number => {
     const value = Number(text);
     if (text.trim() === '' || !Number.isSafeInteger(value) || value < min || value > max)
-      throw new InvalidArgumentError(
-        `expected a whole number from ${min} to ${max}, got ${JSON.stringify(text)}`,
-      );
+      throw new InvalidArgumentError(`Expected a whole number from ${min} to ${max}.`);
     return value;
   };
 
@@ -27,7 +25,7 @@ export const decimalNumber =
   (text: string): number => {
     const value = Number(text);
     if (text.trim() === '' || !(value >= min && value <= max))
-      throw new InvalidArgumentError(`expected a number from ${min} to ${max}, got ${JSON.stringify(text)}`);
+      throw new InvalidArgumentError(`Expected a number from ${min} to ${max}.`);
     return value;
   };
 
@@ -37,7 +35,7 @@ export const shortText =
   (text: string): string => {
     const length = text.trim() === '' ? 0 : text.length;
     if (length === 0 || length > lengthMax)
-      throw new InvalidArgumentError(`expected 1 to ${lengthMax} characters, got ${length}`);
+      throw new InvalidArgumentError(`Expected 1 to ${lengthMax} characters, got ${length}.`);
     return text;
   };
 
@@ -51,7 +49,7 @@ export const collect = (value: string, earlier: readonly string[] | false | unde
 export const collectListening = (value: string, earlier: readonly string[] | undefined): string[] => {
   if (!value.startsWith('/') && !(/^\d{1,5}$/.test(value) && Number(value) <= 65_535))
     throw new InvalidArgumentError(
-      `expected a port up to 65535, or an address such as /ip4/127.0.0.1/tcp/4150, got ${JSON.stringify(value)}`,
+      'Expected a port up to 65535, or a multiaddr such as /ip4/127.0.0.1/tcp/4150',
     );
   return collect(value, earlier);
 };
@@ -59,9 +57,7 @@ export const collectListening = (value: string, earlier: readonly string[] | und
 /** The same for addresses at which others reach a peer: without a port they lead nowhere. */
 export const collectAddresses = (value: string, earlier: readonly string[] | undefined): string[] => {
   if (!/^\/.+\/tcp\/[1-9]/.test(value))
-    throw new InvalidArgumentError(
-      `expected an address with its port, such as /ip4/203.0.113.7/tcp/4150, got ${JSON.stringify(value)}`,
-    );
+    throw new InvalidArgumentError('Expected a multiaddr with a TCP port, such as /ip4/203.0.113.7/tcp/4150');
   return collect(value, earlier);
 };
 
@@ -77,7 +73,7 @@ export function guaranteeOf(text: string): Guarantee {
 
 function spentEpsilon(text: string): number {
   if (/^\d+(\.\d+)?$/.test(text)) return Number(text);
-  throw new InvalidArgumentError(`expected a number such as 0 or 3.25, got ${JSON.stringify(text)}`);
+  throw new InvalidArgumentError('Expected a number such as 0 or 3.25.');
 }
 
 /** What the owner allows a peer; `join`, `start` and `limits` have these. All of it is remembered. */

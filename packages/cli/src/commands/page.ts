@@ -49,7 +49,7 @@ async function untilStopped(close: () => Promise<void>): Promise<void> {
 async function showOwn({ store, listen, peerListen, mdns, open }: PageOptions): Promise<void> {
   if (peerListen || mdns !== undefined)
     throw new CliError(
-      `${peerListen ? '--peer-listen' : mdns ? '--mdns' : '--no-mdns'}: expected together with a link; a peer of your own is told by murmur start`,
+      `${peerListen ? '--peer-listen' : mdns ? '--mdns' : '--no-mdns'} requires a run link. To configure your own peer, use \`murmur start\`.`,
       { code: 'bad-option' },
     );
   const { openOwnPage } = await import('../page/open-page.ts');

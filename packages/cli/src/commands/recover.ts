@@ -1,5 +1,6 @@
 import { type RecoveryPlan, recover, type SparePlan, signWithSpare } from '@murmuration/run';
 import type { Command } from 'commander';
+import { printError } from '../print-error.ts';
 import { confirm } from '../terminal/confirm.ts';
 import { commandLine } from '../words/command-line.ts';
 import { exposedInWords } from './id.ts';
@@ -16,29 +17,32 @@ interface RecoverCommandOptions {
 const signersInWords = ({ needed, spares }: Pick<RecoveryPlan, 'needed' | 'spares'>): string =>
   spares > 0 ? `${needed} founders or spare keys` : `${needed} founders`;
 
-const explain = ({ round, listed, dropped, signed, overtaken, ...plan }: RecoveryPlan): string => `
-This reopens the run after round ${round}, without a vote of its members.
-  who goes on    ${listed.join('\n                 ')}
-  who is dropped ${dropped.join('\n                 ') || 'nobody'}
-                 (dropped members become guests; what they contributed stays)
-  who must sign  ${signersInWords(plan)}; ${signed.length} have
-It is a reset of trust: the rounds up to ${round} stay as they are, from there on everybody relies on the founders
-that no other history goes on from an earlier round. Rounds above ${round} that somebody else may have are given up.
-The ledger shows for ever that the founders did this, and who. Do it when the missing members will not come back, not
-while they might.
-${
-  overtaken === undefined
-    ? ''
-    : `
-This founder has signed an opening after round ${overtaken} before. The run has gone on since, so nothing
-came of it: this one replaces it, and nobody should sign that one any more.
-`
-}`;
+const explain = ({ round, listed, dropped, signed, overtaken, ...plan }: RecoveryPlan): string =>
+  [
+    '',
+    `This recovers the run after round ${round}, without a vote of its members.`,
+    `  kept        ${listed.join('\n              ')}`,
+    `  dropped     ${dropped.join('\n              ') || 'nobody'}`,
+    '              (dropped members become guests; their contributions stay)',
+    `  signatures  ${signersInWords(plan)} needed; ${signed.length} so far`,
+    `Recovery resets trust. Rounds up to ${round} stay as they are. From there on, all peers trust the ` +
+      'founders that no other history continues from an earlier round. ' +
+      `Any rounds after ${round} that other peers have are abandoned. ` +
+      'The ledger permanently records the recovery and its signers. Recover only if the missing members ' +
+      'will not come back.',
+    '',
+    ...(overtaken === undefined
+      ? []
+      : [
+          `This founder already signed a recovery statement after round ${overtaken}. The run has continued since, so that statement had no effect. This one replaces it: nobody should sign the old one.`,
+          '',
+        ]),
+  ].join('\n');
 
 const explainToSpare = ({ round, listed, signed }: SparePlan): string => `
-This lets the run go on after round ${round} without anybody but
+This recovers the run after round ${round} with only these members:
   ${listed.join('\n  ')}
-as ${signed.join(', ')} asks for. A spare key signs this once: ask that founder first, and by phone.
+Requested by ${signed.join(', ')}. A spare key signs this only once: confirm with that founder first, by phone.
 `;
 
 /** Where there is no folder of a founder: on the machine of whoever keeps the key. */
@@ -47,12 +51,12 @@ async function signOnly(opening: string, spare: string, { json, yes }: RecoverCo
     spare,
     opening,
     async confirm(plan) {
-      console.error(explainToSpare(plan));
+      printError(explainToSpare(plan));
       return yes || (await confirm('Sign this? [y/N] '));
     },
   });
   console.log(json ? JSON.stringify(done) : done.opening);
-  if (!json) console.error('signed: give this back to the founder, who runs `murmur recover` with it');
+  if (!json) printError('Signed. Return this statement to the founder, who passes it to `murmur recover`.');
 }
 
 export function addRecover(program: Command): void {
@@ -96,8 +100,8 @@ others when it starts again.`,
         ...(keep && { listed: keep }),
         ...(spare && { spares: spare }),
         async confirm(plan) {
-          for (const file of plan.exposed) console.error(exposedInWords(file));
-          console.error(explain(plan));
+          for (const file of plan.exposed) printError(exposedInWords(file));
+          printError(explain(plan));
           return yes || (await confirm('Sign this? [y/N] '));
         },
       });
@@ -106,10 +110,10 @@ others when it starts again.`,
         return;
       }
       console.log(done.opening);
-      console.error(
+      printError(
         done.isComplete
-          ? `complete: start this peer, it tells the others\n  ${commandLine(['start', '--store', store])}`
-          : `${done.signed.length} of ${signersInWords(done)} have signed; give this to the next one`,
+          ? `The statement is complete. Start this peer to notify the others:\n  ${commandLine(['start', '--store', store])}`
+          : `${done.signed.length} of ${signersInWords(done)} have signed. Pass this statement to the next signer.`,
       );
     });
 }

@@ -52,9 +52,12 @@ async function runRelease({ store, json, list, ...options }: ReleaseCommandOptio
       options.withdraw ||
       [options.round, options.reviewed, options.note].some((value) => value !== undefined)
     )
-      throw new CliError('--list: expected no other choice beside it, since it signs nothing', {
-        code: 'bad-option',
-      });
+      throw new CliError(
+        'Cannot combine --list with --round, --note, --reviewed or --withdraw: it signs nothing.',
+        {
+          code: 'bad-option',
+        },
+      );
     const found = await evaluationsIn(store);
     if (json) for (const one of found?.releases ?? []) console.log(JSON.stringify(one));
     else printList(found);
@@ -64,7 +67,7 @@ async function runRelease({ store, json, list, ...options }: ReleaseCommandOptio
     (name) => options.withdraw && options[name] !== undefined,
   );
   if (idle)
-    throw new CliError(`--${idle}: expected without --withdraw, which says nothing of the state`, {
+    throw new CliError(`Cannot combine --${idle} and --withdraw: a withdrawal carries no text.`, {
       code: 'bad-option',
     });
   const said = await release({ directory: store, ...options });
@@ -76,13 +79,19 @@ async function runRelease({ store, json, list, ...options }: ReleaseCommandOptio
   for (const line of saidInWords(said, options.withdraw)) sayWrapped(line, 2);
   const { round: newest } = await statusOf(store);
   if (options.round === undefined && !options.withdraw && newest > said.round)
-    sayWrapped(`the run is at round ${newest}: members have agreed on no later results yet`, 2);
+    sayWrapped(
+      `the run is at round ${newest}, but members have not agreed on later evaluation results yet`,
+      2,
+    );
   if (!said.isKept && !options.withdraw)
-    sayWrapped('this folder does not have that state any more: only a peer that has can export it', 2);
+    sayWrapped(
+      'this peer no longer has the parameters of that round: export the release from a peer that has them',
+      2,
+    );
   console.log(
     isRunning
-      ? "this folder's peer tells the others"
-      : 'the others are told when `murmur start` runs this peer',
+      ? 'the running peer sends the change to the other peers'
+      : 'the change is sent to the other peers when you run `murmur start`',
   );
 }
 
@@ -93,25 +102,25 @@ function saidInWords({ round, release: found }: Release, withdraw: boolean): rea
   if (withdraw)
     return [
       isValid
-        ? `round ${round} stays a release: ${signers.length} other founders sign it`
-        : `round ${round} is no release any more`,
+        ? `round ${round} is still a release: ${signers.length} other founders have signed it`
+        : `round ${round} is no longer a release`,
     ];
   return [
     isValid
       ? `round ${round} is a release`
-      : `${signers.length} of ${needed} founders release round ${round}: it takes another \`murmur release --round ${round}${reviewed}\` on the folder of each of the others`,
+      : `${signers.length} of ${needed} founders have signed round ${round}: the others must each run \`murmur release --round ${round}${reviewed}\``,
     ...(found ? [`  ${resultsInWords(found)}`] : []),
   ];
 }
 
 function printList(found: RunEvaluations | undefined): void {
   if (!found) console.log('this run has no evaluation sets, and so no releases');
-  else if (found.releases.length === 0) console.log('nothing is released yet');
+  else if (found.releases.length === 0) console.log('no releases yet');
   for (const one of found?.releases ?? []) {
     const { round, signers, needed, isValid } = one;
-    const state = isValid ? '' : `, no release yet: ${signers.length} of ${needed} founders sign it`;
+    const state = isValid ? '' : `, not released yet: ${signers.length} of ${needed} founders have signed`;
     sayWrapped(`round ${round}${state}`, 2);
-    sayWrapped(`  ${resultsInWords(one)}${one.isAgreed ? '' : ' (measured by its founders alone)'}`);
+    sayWrapped(`  ${resultsInWords(one)}${one.isAgreed ? '' : ' (evaluated by the founders only)'}`);
     sayWrapped(`  signed by ${signersInWords(one)}`);
   }
 }

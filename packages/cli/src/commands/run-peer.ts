@@ -13,6 +13,7 @@ import {
 import { currentLink, formatRunWord, type RunLink, watchRun } from '@murmuration/run';
 import { openStore, StoreError } from '@murmuration/store';
 import { exitCodes } from '../exit-codes.ts';
+import { printError } from '../print-error.ts';
 import { tellNextSteps, tellStopped } from '../terminal/next-steps.ts';
 import { createPeerView, type PeerView } from '../terminal/peer-view.ts';
 import { stopOnSignals } from '../terminal/signals.ts';
@@ -21,6 +22,7 @@ import { limitsChangeOf } from '../words/limits-from-words.ts';
 import { excessInWords } from '../words/limits-in-words.ts';
 import { missingIn, missingInWords } from '../words/missing-in-words.ts';
 import { reachInWords } from '../words/reach-in-words.ts';
+import { withSentence } from '../words/remedy.ts';
 import { lacksMembers } from '../words/status-rows.ts';
 import { settledDataPaths } from './data-paths.ts';
 import type { PeerOptions } from './options.ts';
@@ -37,8 +39,8 @@ interface PeerStart {
 /** Runs the peer that the options tell of: in the run of a link, or in that of its folder. */
 export async function runPeer(options: PeerOptions, link?: RunLink, start?: PeerStart): Promise<void> {
   if (options.data && options.observer === undefined && wasObserver(options.store))
-    console.error(
-      'Warning: this peer does not train on --data, because --observer is remembered. Add --no-observer to train.',
+    printError(
+      'Warning: this peer does not train on --data, because --observer is saved. Pass --no-observer to train.',
     );
   const view = options.json ? undefined : createPeerView();
   let status: PeerStatus | undefined;
@@ -145,13 +147,16 @@ function showPage(peer: Peer, { store, page: place }: PeerOptions, view: PeerVie
       const page = await openOwnPage({ store, peer, ...(place || {}) });
       // Others may read a log, and whoever has the address may do what the page offers.
       if (process.stdout.isTTY) {
-        view.tell('see it at');
+        view.tell('dashboard:');
         view.give(page.address);
-      } else view.tell(`see it with ${commandLine(['page', '--store', store])}`);
+      } else view.tell(`to open the dashboard: ${commandLine(['page', '--store', store])}`);
       return page;
     } catch (error) {
       view.tell(
-        `there is no page: ${(error as Error).message} (--page takes another port, --no-page shows none)`,
+        withSentence(
+          `the dashboard did not start: ${(error as Error).message}`,
+          'Pass --page with another port, or --no-page.',
+        ),
         'warning',
       );
       return undefined;
@@ -207,7 +212,7 @@ async function tellLink(
   const link = await currentLink(store);
   /** Only from `murmur train`: the link that other peers join with. */
   if (json) console.log(JSON.stringify({ kind: 'link', link: formatRunWord(link) }));
-  view?.tell('others join by');
+  view?.tell('others can join with this link:');
   view?.give(formatRunWord(link));
   const hint = reachInWords(link.reach);
   if (hint) view?.tell(hint);

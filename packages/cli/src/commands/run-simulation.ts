@@ -17,6 +17,7 @@ import { CliError } from '../errors.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { formatTable } from '../terminal/table.ts';
 import { formatBytes } from '../words/format.ts';
+import { withSentence } from '../words/remedy.ts';
 
 export interface SimulateOptions {
   readonly seed?: string;
@@ -45,7 +46,7 @@ export function runSimulation(name: string | undefined, options: SimulateOptions
 function listOf(json: boolean): string {
   if (json) return plans.map(({ name, about }) => JSON.stringify({ name, about })).join('\n');
   const rows = plans.map(({ name, about }) => [name, about]);
-  return formatTable(['scenario', 'what happens'], rows, ['left', 'left']);
+  return formatTable(['scenario', 'description'], rows, ['left', 'left']);
 }
 
 /** A scenario's changes to the calm one, from a file or the command line. */
@@ -54,13 +55,14 @@ function readScenario(source: string, seed: string | undefined): Scenario {
   try {
     const changes = JSON.parse(isInline ? source : readFileSync(source, 'utf8')) as unknown;
     if (typeof changes !== 'object' || changes === null || Array.isArray(changes))
-      throw new SimulatorError('scenario: expected an object', { code: 'bad-scenario' });
+      throw new SimulatorError('the JSON must be an object', { code: 'bad-scenario' });
     return scenarioOf({ ...changes, ...(seed !== undefined && { seed }) });
   } catch (cause) {
     const { message } = cause as Error;
-    const expected = 'expected the name of a scenario (see --list), or JSON, or a file with JSON';
+    const remedy = 'Pass a name from --list, a JSON file, or inline JSON.';
+    const problem = `Cannot read the scenario: ${message.replace(/^scenario: /, '')}`;
     throw new CliError(
-      `simulate: ${cause instanceof SimulatorError ? message : `${expected}; ${message}`}`,
+      cause instanceof SimulatorError ? problem : withSentence(problem, remedy),
       { code: 'bad-option', source: source.slice(0, 80) },
       { cause },
     );
@@ -97,7 +99,7 @@ function peerTable({ peers, scenario }: Outcome): [string[], string[][]] {
   return [
     ['peer', 'state', 'height', 'root', 'messages/round', 'gossip/round', 'served'],
     peers.map(({ index, isHonest, phase, height, stateRoot, messagesSent, bytesSent, servedBytes }) => [
-      `${index}${isHonest ? '' : ' liar'}`,
+      `${index}${isHonest ? '' : ' Byzantine'}`,
       phase,
       String(height),
       stateRoot.slice(0, 8),

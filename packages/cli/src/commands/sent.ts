@@ -46,17 +46,17 @@ async function printSent(options: SentCommandOptions): Promise<void> {
   const { notedInWords, sentByKind, sentThings } = await import('../terminal/sent-view.ts');
   sayWrapped(notedInWords(report, { sinceMs, to }), 0);
   if (lines.length === 0) {
-    if (report.notedSince !== 'never') console.log('nothing');
+    if (report.notedSince !== 'never') console.log('no entries');
     return;
   }
   console.log(`\n${sentByKind(lines)}`);
-  if (to !== undefined) console.log('what is summed has in it what others got in the same hours');
+  if (to !== undefined) console.log('summed entries include what other peers received in the same hours');
   const things = lines.filter(({ name }) => name !== undefined);
   const shown = sinceMs === undefined && to === undefined ? things.slice(-lastShown) : things;
   if (shown.length === 0) return;
   console.log(`\n${sentThings(shown)}`);
   if (shown.length < things.length)
-    console.log(`the newest ${shown.length} of ${things.length}; --since 1d shows those of a day`);
+    console.log(`showing the latest ${shown.length} of ${things.length}; --since 1d shows the last day`);
 }
 
 export function addSent(program: Command): void {
@@ -82,9 +82,12 @@ budget spent up to that entry.`,
     )
     .action(async (hash: string | undefined, options: SentCommandOptions) => {
       if (hash !== undefined && (options.since !== undefined || options.to !== undefined || options.fields))
-        throw new CliError(`${hash}: expected a hash alone, without --since, --to and --fields`, {
-          code: 'bad-option',
-        });
+        throw new CliError(
+          `Cannot combine the hash ${hash} with --since, --to or --fields. Pass the hash alone.`,
+          {
+            code: 'bad-option',
+          },
+        );
       if (options.fields) return printFields(options.json);
       return hash === undefined ? printSent(options) : printThing(options.store, hash, options.json);
     });

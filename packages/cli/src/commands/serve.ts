@@ -21,15 +21,13 @@ interface ServeOptions extends NewestModelOptions {
 /** As the endpoint would say it, before a large model is read. */
 function parseKey(text: string): string {
   if (/^[\x21-\x7e]+$/.test(text)) return text;
-  throw new InvalidArgumentError('expected ASCII characters without blanks');
+  throw new InvalidArgumentError('Expected printable ASCII characters without spaces.');
 }
 
 /** A browser sends an origin without a path. */
 function collectOrigins(text: string, earlier: readonly string[] | undefined): string[] {
   if (text !== '*' && !/^[a-z][a-z0-9+.-]*:\/\/[^/\s]+\/?$/i.test(text))
-    throw new InvalidArgumentError(
-      `expected the beginning of a page's address, such as https://example.org, or *, got ${JSON.stringify(text)}`,
-    );
+    throw new InvalidArgumentError('Expected * or an origin without a path, such as https://example.org');
   return collect(text.toLowerCase().replace(/\/$/, ''), earlier);
 }
 
@@ -38,13 +36,13 @@ const reachable = (url: string): string => url.replace(/\/\/(0\.0\.0\.0|\[::\]):
 
 function tellStart({ url, model }: Endpoint, round: number | undefined, madeKey: string | undefined): void {
   const name = round === undefined ? model : `${model}, round ${round},`;
-  console.log(printable(`${name} answers at ${reachable(url)}`));
+  console.log(printable(`serving ${name} at ${reachable(url)}`));
   if (madeKey !== undefined) console.log(`key ${madeKey}`);
-  console.log('Ctrl-C ends it');
+  console.log('press Ctrl-C to stop');
 }
 
 const answerInWords = ({ model, prompt_tokens, completion_tokens }: Answered): string =>
-  `${model} read ${prompt_tokens} tokens and wrote ${completion_tokens}`;
+  `${model}: ${prompt_tokens} prompt tokens, ${completion_tokens} completion tokens`;
 
 /** Without a terminal a busy server would fill the log of its service. */
 function answerTeller(): (answer: Answered) => void {

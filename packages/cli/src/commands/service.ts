@@ -21,6 +21,7 @@ import type { Plan, ServiceInit, Step } from '../service/service.ts';
 import { systemdPlan } from '../service/systemd.ts';
 import { taskPlan } from '../service/task-scheduler.ts';
 import { commandLine } from '../words/command-line.ts';
+import { withSentence } from '../words/remedy.ts';
 import { withStore } from './options.ts';
 
 interface ServiceOptions {
@@ -48,7 +49,7 @@ function planFor({ store, system: isOfSystem }: ServiceOptions): Plan {
   const planner = planners[process.platform];
   if (!planner)
     throw new CliError(
-      `${process.platform}: expected a system with systemd, launchd or Windows' task scheduler`,
+      `Cannot manage a service on ${process.platform}: only systemd, launchd and the Windows Task Scheduler are supported.`,
       {
         code: 'bad-option',
       },
@@ -67,9 +68,10 @@ function planFor({ store, system: isOfSystem }: ServiceOptions): Plan {
 function take({ command: [program, ...words], mayFail = false }: Step, { remedyFor }: Plan): string {
   const { status, error, stdout, stderr } = spawnSync(program, words, { encoding: 'utf8' });
   if (mayFail || status === 0) return stdout ?? '';
-  const said = stderr?.trim().replaceAll('\n', '; ') || error?.message || `it ended with ${status}`;
+  const said = stderr?.trim().replaceAll('\n', '; ') || error?.message || `exit code ${status}`;
   const remedy = remedyFor?.(said);
-  throw new CliError(`${[program, ...words].join(' ')}: ${said}${remedy ? ` (${remedy})` : ''}`, {
+  const problem = `\`${[program, ...words].join(' ')}\` failed: ${said}`;
+  throw new CliError(remedy ? withSentence(problem, remedy) : problem, {
     code: 'process-failed',
   });
 }
@@ -90,7 +92,7 @@ function changeFile(work: () => void): void {
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code !== 'EACCES' && code !== 'EPERM') throw error;
-    throw new CliError(`${message} (this needs an administrator: put sudo before the command)`, {
+    throw new CliError(withSentence(message, 'This needs administrator rights. Run the command with sudo.'), {
       code: 'process-failed',
     });
   }
@@ -100,7 +102,7 @@ async function install(options: ServiceOptions): Promise<void> {
   const { pid, status } = await statusOf(options.store);
   if (!status)
     throw new CliError(
-      `${options.store}: expected a peer that has run, and knows its data: start it once (${commandLine(['start', '--store', options.store, '--data'])} PATH)`,
+      `Cannot install the service: the peer in ${options.store} has never run. Start it once with its data: ${commandLine(['start', '--store', options.store, '--data'])} PATH`,
       { code: 'no-store' },
     );
   (await import('@murmuration/peer')).checkLedgerIsRemembered(options.store);
@@ -109,12 +111,13 @@ async function install(options: ServiceOptions): Promise<void> {
   const before = installedText(plan);
   if (before !== undefined && !isInstalled(plan))
     throw new CliError(
-      `${name} is the service of another folder of this name (${file?.path}): rename this folder, or remove that service first`,
+      `Cannot install ${name}: another data directory with the same name has that service ` +
+        `(${file?.path}). Rename this directory, or remove that service first.`,
       { code: 'no-store' },
     );
   if (pid !== null)
     throw new CliError(
-      `${options.store}: its peer runs (pid ${pid}): stop it first, the service will run it`,
+      `Cannot install the service: the peer in ${options.store} is running (pid ${pid}). Stop it first.`,
       {
         code: 'no-store',
       },
@@ -131,7 +134,9 @@ async function install(options: ServiceOptions): Promise<void> {
     else if (file) writeFileSync(file.path, before);
     throw error;
   }
-  console.log(`installed ${name}${file ? ` (${file.path})` : ''}: it runs, and starts by itself from now on`);
+  console.log(
+    `installed ${name}${file ? ` (${file.path})` : ''}: it is running and will start automatically`,
+  );
   if (note) console.log(note);
 }
 
@@ -146,23 +151,23 @@ function absenceOf(options: ServiceOptions): string {
   const { name } = planFor(options);
   const isOther = isInstalled(planFor({ ...options, system: !options.system }));
   const hint = options.system
-    ? 'it is one of your user: leave --system out'
-    : 'it is one of the machine: add --system';
-  return `${options.store} has no service ${name}${isOther ? `; ${hint}` : ''}`;
+    ? 'It has a user service: omit --system.'
+    : 'It has a system service: pass --system.';
+  return `${options.store} has no service ${name}.${isOther ? ` ${hint}` : ''}`;
 }
 
 function remove(options: ServiceOptions): void {
   const plan = planFor(options);
   const { name, file } = plan;
   if (!isInstalled(plan)) {
-    console.log(`${absenceOf(options)}: nothing was removed`);
+    console.log(`${absenceOf(options)} Nothing was removed.`);
     return;
   }
   // Otherwise a service that may not be removed would be stopped.
   if (file) changeFile(() => accessSync(dirname(file.path), constants.W_OK));
   for (const step of plan.remove) take(step, plan);
   if (file) rmSync(file.path, { force: true });
-  console.log(`removed ${name}: the folder ${options.store} stays`);
+  console.log(`removed ${name}; the data directory ${options.store} is kept`);
 }
 
 function tellStatus(options: ServiceOptions): void {

@@ -36,7 +36,7 @@ function isInstalled(): boolean {
 function explainMissing(cause: NodeJS.ErrnoException): never {
   if (cause.code !== 'ERR_MODULE_NOT_FOUND') throw cause;
   throw new CliError(
-    'the simulator is not installed with murmur; in a clone of Murmuration run: npm run murmur -- simulate',
+    'The installed murmur has no simulator. In a clone of Murmuration, run: npm run murmur -- simulate',
     { code: 'not-installed' },
     { cause },
   );

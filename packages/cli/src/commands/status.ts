@@ -32,19 +32,22 @@ const blobsInWords = ({
   readonly bytesMax: number | null;
 }): string =>
   bytesMax === null
-    ? `${formatBytes(bytes)}, all are kept (archive)`
-    : `${formatBytes(bytes)}, old ones go beyond ${formatBytes(bytesMax)}`;
+    ? `${formatBytes(bytes)}, all kept (--archive)`
+    : `${formatBytes(bytes)}, old ones are pruned above ${formatBytes(bytesMax)}`;
 
 /** Who the members are in number, who of them votes, and whether we do. */
 function membershipLines(status: PeerStatus, isRunning: boolean): string[][] {
   const { members, membersConnected, voters, votes, role, epoch } = status;
   if (status.trusted)
-    return [['peers', `${status.trusted.contributors} in the last round, of equal weight; ${voters} voting`]];
+    return [
+      ['peers', `${status.trusted.contributors} in the last round, with equal weight; ${voters} voting`],
+    ];
   const connected = isRunning ? `, ${membersConnected} connected` : '';
-  const committee = voters < members ? `, ${voters} of them vote` : '';
-  const own = role === 'member' && voters < members ? (votes ? ', this peer among them' : ', others') : '';
+  const committee = voters < members ? `, ${voters} voting` : '';
+  const own =
+    role === 'member' && voters < members ? (votes ? ', including this peer' : ', not this peer') : '';
   return [
-    ['epoch', `${epoch}`],
+    ['epoch', `${epoch} (membership)`],
     ['members', `${members}${connected}${committee}${own}`],
   ];
 }
@@ -54,20 +57,20 @@ function timeInWords(time: NonNullable<PeerStatus['time']>): string {
   const { wallSeconds, trainingSeconds, callsSeconds, evaluationSeconds } = time;
   const share = (seconds: number): string => formatShare(seconds / wallSeconds);
   const waits = wallSeconds - trainingSeconds - callsSeconds - evaluationSeconds;
-  const evaluates = evaluationSeconds > 0 ? `, evaluates ${share(evaluationSeconds)}` : '';
-  return `trains ${share(trainingSeconds)} of its time, deltas and checkpoints ${share(callsSeconds)}${evaluates}, waits ${share(waits)}`;
+  const evaluates = evaluationSeconds > 0 ? `, evaluation ${share(evaluationSeconds)}` : '';
+  return `training ${share(trainingSeconds)} of the time, deltas and checkpoints ${share(callsSeconds)}${evaluates}, waiting ${share(waits)}`;
 }
 
 /** Older releases did not note it. */
 function reachLine({ surroundings }: Partial<PeerStatus>): string[] {
   if (surroundings?.reachable === undefined)
-    return ['reach', 'nobody from outside of its network has tried yet'];
+    return ['reach', 'unknown: no peer outside this network has tried to connect yet'];
   const reached = surroundings.tried.find(({ outcome }) => outcome === 'connected');
   return [
     'reach',
     surroundings.reachable
       ? reachableInWords(reached?.address)
-      : 'others cannot reach this peer (murmur doctor says what helps)',
+      : 'not reachable by other peers (run murmur doctor)',
   ];
 }
 
@@ -84,7 +87,7 @@ function trainerLines({ name, stopped }: NonNullable<PeerStatus['trainer']>): st
   const ago = formatDuration(Math.max(0, Date.now() - timeMs));
   return [
     ['trainer', name],
-    ['', `it was started again ${times}, from the last state; the last time ${ago} ago: ${reason}`],
+    ['', `restarted ${times} from the last state, most recently ${ago} ago: ${reason}`],
   ];
 }
 
@@ -93,16 +96,16 @@ function workLines(status: PeerStatus, timeMs: number, isRunning: boolean): stri
   const speed = tokensPerSecond > 0 ? `, ${formatCount(tokensPerSecond)} ${unit}/s` : '';
   const work =
     status.trains === false
-      ? 'none: this peer observes (murmur start --no-observer --data PATH)'
+      ? 'none: this peer is an observer (to train: murmur start --no-observer --data PATH)'
       : `step ${step}, ${lossInWords(loss, unit)}${speed}`;
   return [
     ['training', work],
     ...(status.privacy ? [['privacy', privacyInWords(status.privacy)]] : []),
     ...(status.privacy || status.trains === false
       ? []
-      : [['privacy', 'none: what it sends can show what is in its data (see murmur start --privacy)']]),
-    ...(isRunning && status.rests ? [['rests', restReason(status.rests)]] : []),
-    ...(heldOut ? [['held-out', heldOutInWords(heldOut, unit)]] : []),
+      : [['privacy', 'none: deltas can reveal the training data (see murmur start --privacy)']]),
+    ...(isRunning && status.rests ? [['paused', restReason(status.rests)]] : []),
+    ...(heldOut ? [['validation', heldOutInWords(heldOut, unit)]] : []),
     ...sets.map((set) => [
       'evaluated',
       `${lossInWords(set.loss, unit)} on ${set.set} after round ${set.round}`,
@@ -214,7 +217,7 @@ function linesOf({
     ['peer', `${peer}${saved ? ` (${roleInWords(saved.status)})` : ''}`],
     ['process', pid === null ? 'not running' : `running, pid ${pid}`],
     ['round', roundInWords(round, saved?.status)],
-    ...(closed ? [['closed', 'only who has a link of the run can connect']] : []),
+    ...(closed ? [['closed', 'connecting requires the run link']] : []),
     ...excluded.map((one) => ['excluded', one]),
     ['state root', stateRoot ?? '–'],
     ...(rulesText ? [['rules', rulesText]] : []),

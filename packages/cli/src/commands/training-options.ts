@@ -47,8 +47,8 @@ export const withModelFileOptions = (command: Command): Command =>
     )
     .option(
       '--tokenizer <path>',
-      'tokenizer for text: a tokenizer.json, its folder, a Hugging Face name, or bytes; also works ' +
-        'without --model',
+      'tokenizer for text: a tokenizer.json, its folder, a Hugging Face name, or bytes; also for a ' +
+        'transformer trained from scratch',
     )
     .option('--tokens <input>', 'with --samples text: name of the input for the token ids')
     .option('--targets <input>', 'with --samples text: name of the input for the next-token labels, if any')
@@ -112,7 +112,7 @@ export function trainingRequest(options: TrainingOptions): TrainingRequest {
     (option) => options[option] !== undefined,
   );
   if (samples !== 'text' && ofText)
-    throw new CliError(`--${ofText}: expected together with --samples text`, { code: 'bad-option' });
+    throw new CliError(`--${ofText} requires --samples text.`, { code: 'bad-option' });
   return {
     loss,
     trains: train,

@@ -9,7 +9,7 @@ interface Spec {
 }
 
 const badOption = (option: string, expected: string, got: string): CliError =>
-  new CliError(`${option}: expected ${expected}, got ${JSON.stringify(got)}`, { code: 'bad-option' });
+  new CliError(`Invalid ${option} ${JSON.stringify(got)}: expected ${expected}.`, { code: 'bad-option' });
 
 function parseSpec(text: string): Spec {
   const colon = text.indexOf(':');
@@ -40,13 +40,13 @@ class SettingsReader {
   list(key: string): readonly string[] | undefined {
     const values = this.#rest.get(key);
     this.#rest.delete(key);
-    if (values?.includes('')) throw badOption(this.#option, `values behind ${key || ':'}`, this.#text);
+    if (values?.includes('')) throw badOption(this.#option, `a value after ${key || ':'}`, this.#text);
     return values;
   }
 
   text(key: string): string | undefined {
     const values = this.list(key);
-    if (values && values.length !== 1) throw badOption(this.#option, `one value of ${key}`, this.#text);
+    if (values && values.length !== 1) throw badOption(this.#option, `one value for ${key}`, this.#text);
     return values?.[0];
   }
 

@@ -73,13 +73,13 @@ async function verifyChain(options: VerifyOptions): Promise<void> {
 
 /** Which blocks' parameters were computed, in words. */
 function replayedInWords({ replayed, height, checkpoint }: Verification): string {
-  if (replayed.length === 0) return 'not computed: they rest on certificates';
+  if (replayed.length === 0) return 'not recomputed: they rely on certificates';
   const ranges = replayed.map(
     ({ from, to, base }) =>
-      `computed from the deltas for blocks ${from} to ${to}${base === 0 ? '' : `, from the snapshot of block ${base}`}`,
+      `recomputed from the deltas for blocks ${from} to ${to}${base === 0 ? '' : `, from the snapshot of block ${base}`}`,
   );
   const isWhole = replayed[0]?.from === checkpoint + 1 && (replayed[0]?.to ?? 0) >= height;
-  return `${ranges.join('; ')}${isWhole ? '' : '; all others rest on certificates, their deltas were pruned'}`;
+  return `${ranges.join('; ')}${isWhole ? '' : '; the other blocks rely on certificates, because their deltas were pruned'}`;
 }
 
 function tell(verification: Verification, { json, parameters }: VerifyOptions): void {
@@ -117,20 +117,20 @@ function tell(verification: Verification, { json, parameters }: VerifyOptions): 
   console.log(`run         ${printable(run.name)}, ${runId}`);
   if (checkpoint > 0)
     console.log(
-      `begins      after block ${checkpoint}, the checkpoint of a link: what was before it is not checked`,
+      `begins      after block ${checkpoint}, the trusted block of a link: earlier blocks are not verified`,
     );
   if (height > checkpoint)
     console.log(
-      `members     ${members.length} in epoch ${epoch}\ncertified   ${formatCount(tokens)} ${unitOf(run)}`,
+      `members     ${members.length} in membership epoch ${epoch}\ncertified   ${formatCount(tokens)} ${unitOf(run)}`,
     );
-  for (const opening of openings) console.log(`reopened    ${openingInWords(opening)}`);
+  for (const opening of openings) console.log(`recovered   ${openingInWords(opening)}`);
   if (parameters && height > checkpoint) console.log(`parameters  ${replayedInWords(verification)}`);
   if (uncovered > 0 && !fault)
-    console.log(`(${uncovered} more, which no certificate covers yet, are not counted)`);
+    console.log(`(${uncovered} later blocks have no certificate yet and are not counted)`);
   console.log(
     fault
-      ? `block ${fault.height} does not follow: ${fault.reason}`
-      : `all ${height - checkpoint} blocks follow; state root ${stateRoot}`,
+      ? `block ${fault.height} is invalid: ${fault.reason}`
+      : `all ${height - checkpoint} blocks are valid; state root ${stateRoot}`,
   );
 }
 
@@ -139,11 +139,14 @@ async function verifyProof(file: string, { json, from }: VerifyOptions): Promise
     await checkProofFile(file);
   const expected = from === undefined ? undefined : parseRunLink(from).runId;
   if (expected !== undefined && expected !== runId)
-    throw new CliError(`${file}: expected a share of run ${expected}, found one of run ${runId}`, {
-      code: 'other-run',
-      expected,
-      got: runId,
-    });
+    throw new CliError(
+      `${file} is a proof for run ${runId}, but the link in --from is for run ${expected}.`,
+      {
+        code: 'other-run',
+        expected,
+        got: runId,
+      },
+    );
   const share = tokensOfAll === 0 ? 0 : tokens / tokensOfAll;
   if (json) {
     console.log(
@@ -154,5 +157,5 @@ async function verifyProof(file: string, { json, from }: VerifyOptions): Promise
   console.log(`run         ${printable(run.name)}, ${runId}${expected ? '' : ' (compare this with the id in your link)'}
 peer        ${peer}, a ${standing}
 share       ${tokens} of ${tokensOfAll} certified ${unitOf(run)} (${(100 * share).toFixed(2)} %)
-up to       block ${height}, epoch ${epoch}, state root ${stateRoot}`);
+up to       block ${height}, membership epoch ${epoch}, state root ${stateRoot}`);
 }

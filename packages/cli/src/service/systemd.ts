@@ -24,11 +24,14 @@ const runsHere = (): boolean => existsSync('/run/systemd/system');
 /** What helps where `systemctl` could do nothing. */
 function remedyFor(said: string): string | undefined {
   if (!runsHere())
-    return 'systemd does not run here, as in most containers: let whatever starts programs here run `murmur start`';
+    return (
+      'This machine does not run systemd, as in most containers. Run `murmur start` from its own ' +
+      'process manager.'
+    );
   if (/connect to .*bus|XDG_RUNTIME_DIR/i.test(said))
-    return 'your user has no session of systemd, as after su or sudo: log in directly, or install it for the machine with --system';
+    return 'Your user has no systemd session, as after su or sudo. Log in directly, or pass --system.';
   if (/access denied|authentication|permission denied/i.test(said))
-    return 'this needs an administrator: put sudo before the command';
+    return 'This needs administrator rights. Run the command with sudo.';
   return undefined;
 }
 
@@ -68,7 +71,7 @@ WantedBy=${isOfSystem ? 'multi-user' : 'default'}.target
     status: { command: systemctl('status', '--no-pager', '--lines=10', unit) },
     remedyFor,
     ...(!isOfSystem && {
-      note: 'It runs while you are logged in. To let it run always: loginctl enable-linger',
+      note: 'The service runs while you are logged in. To keep it running: loginctl enable-linger',
     }),
   };
 }

@@ -26,7 +26,7 @@ import { printPlan } from './print-plan.ts';
 function sizeOf(path: string): ModelSize {
   if (!isCheckpoint(path))
     throw new CliError(
-      `Cannot fine-tune ${path}: it is no Hugging Face model folder or GGUF file. For an ONNX file use \`murmur init --model\``,
+      `Cannot fine-tune ${path}: it is not a Hugging Face model folder or a GGUF file. For an ONNX file, use \`murmur init --model\`.`,
       { code: 'bad-option' },
     );
   const header = readModelHeader(path);
@@ -70,7 +70,7 @@ function tuned(found: FoundOptions, trusted: Terms['trusted']): FoundOptions {
 
 export async function foundPlanned(model: string, typed: TrainOptions, command: Command): Promise<void> {
   if (!typed.data)
-    throw new CliError('There is nothing to train on. Pass your conversations or texts with --data FILE', {
+    throw new CliError('There is no training data. Pass your conversations or texts with --data FILE.', {
       code: 'bad-option',
     });
   const paths = settledDataPaths(typed.data);

@@ -21,7 +21,7 @@ export function planRows(founded: FoundedPlan): readonly StatusRow[] {
   const { run, plan, data } = founded;
   const { train, context, batch, accumulate, steps, learningRate, k } = plan.settings;
   const { parameters } = run.initial;
-  const method = train.kind === 'lora' ? `LoRA of rank ${train.rank}` : 'fine-tuning without adapters';
+  const method = train.kind === 'lora' ? `LoRA of rank ${train.rank}` : 'fine-tuning without LoRA';
   return [
     {
       name: 'model',
@@ -63,7 +63,7 @@ export function planRows(founded: FoundedPlan): readonly StatusRow[] {
       ],
     },
     ...(run.trusted
-      ? [{ name: 'peers', parts: ['whoever has the link counts equally: keep it among friends'] }]
+      ? [{ name: 'peers', parts: ['anyone with the link has equal weight: share it only with friends'] }]
       : []),
   ];
 }

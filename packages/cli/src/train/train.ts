@@ -6,6 +6,7 @@ import { settingsOf } from '@murmuration/run';
 import type { Command, Option } from 'commander';
 import { runPeer } from '../commands/run-peer.ts';
 import { CliError } from '../errors.ts';
+import { printError } from '../print-error.ts';
 import { commandLine } from '../words/command-line.ts';
 import type { TrainOptions } from './command.ts';
 import { foundPlanned } from './found-planned.ts';
@@ -41,13 +42,12 @@ function checkResumed(
   if (model !== undefined && nameOfRun(model, options, typed) !== existing)
     throw new CliError(
       `Cannot train ${model} in ${store}: that directory has the run "${existing}". Pass another --store for a new ` +
-        `run, or resume this one with \`${commandLine(['train', '--store', store])}\``,
+        `run, or resume this one with \`${commandLine(['train', '--store', store])}\`.`,
       { code: 'bad-option' },
     );
   if (typed.settings.length > 0)
-    console.error(
-      `note: the run in ${store} keeps the settings it was founded with, whatever ` +
-        `${typed.settings.map(({ long }) => long).join(', ')} say now. Another --store starts a new run.`,
+    printError(
+      `Warning: ignoring ${typed.settings.map(({ long }) => long).join(', ')}: the run in ${store} keeps the settings it was created with. Pass another --store to create a new run.`,
     );
 }
 

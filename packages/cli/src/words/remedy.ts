@@ -6,7 +6,7 @@ import type { Command, Option } from 'commander';
 interface Remedy {
   /** Errors as `StoreError missing`: their classes and codes. */
   readonly errors: readonly string[];
-  /** Options, of which that one helps which the command has. */
+  /** A sentence for each option that helps. The first option that the command has is used. */
   readonly helps: Readonly<Record<string, string>>;
 }
 
@@ -14,27 +14,33 @@ interface Remedy {
 const remedies: readonly Remedy[] = [
   {
     errors: ['StoreError missing', 'RunError no-store', 'PeerError no-run'],
-    helps: { '--store': "names another peer's folder" },
+    helps: { '--store': "Pass --store with the peer's data directory." },
   },
   {
     errors: ['StoreError other-run'],
-    helps: { '--store': 'names another folder, which need not exist yet' },
+    helps: { '--store': 'Pass --store with another data directory, which may be new.' },
   },
   {
     errors: ['StoreError disk-full', 'EngineError disk-full', 'CorpusError disk-full'],
-    helps: { '--store': 'takes a folder on another disk' },
+    helps: { '--store': 'To use another disk, pass --store with a data directory on it.' },
   },
   {
     errors: ['NetworkError port-in-use'],
-    helps: { '--peer-listen': 'takes another port, or 0', '--listen': 'takes another port, or 0' },
+    helps: {
+      '--peer-listen': 'Pass --peer-listen with another port, or with 0 for any free port.',
+      '--listen': 'Pass --listen with another port, or with 0 for any free port.',
+    },
   },
   {
     errors: ['WebError not-listening'],
-    helps: { '--listen': 'takes another port, or 0' },
+    helps: { '--listen': 'Pass --listen with another port, or with 0 for any free port.' },
   },
   {
     errors: ['NetworkError bad-address'],
-    helps: { '--announce': 'tells others an address that leads here, where another machine has it' },
+    helps: {
+      '--announce':
+        'If the address belongs to another machine, such as a NAT router, pass it with --announce.',
+    },
   },
   {
     errors: [
@@ -50,64 +56,79 @@ const remedies: readonly Remedy[] = [
       ...['no-pictures', 'too-many-pictures', 'no-labels'].map((code) => `ImagesError ${code}`),
       'CorpusError too-little-text',
     ],
-    helps: { '--data': 'takes other files, and may be repeated' },
+    helps: { '--data': 'Pass other or more files with --data (repeatable).' },
   },
   {
     errors: ['PeerError bad-evaluation-set'],
-    helps: { '--evaluate': 'takes other files, and may be repeated; --no-evaluate takes none' },
+    helps: { '--evaluate': 'Pass other files with --evaluate (repeatable), or pass --no-evaluate.' },
   },
   {
     errors: ['EngineError bad-tokenizer', 'TokenizerError no-tokenizer', 'TokenizerError bad-tokenizer'],
-    helps: { '--tokenizer': "takes the model's tokenizer.json, or its folder" },
+    helps: { '--tokenizer': "Pass --tokenizer with the model's tokenizer.json or its folder." },
   },
   {
     errors: ['VocabularyError too-little-text', 'VocabularyError bad-vocabulary-size'],
-    helps: { '--vocabulary': 'takes another number, --texts more text' },
+    helps: { '--vocabulary': 'Pass another size with --vocabulary, or more text with --texts.' },
   },
-  { errors: ['EngineError bad-privacy'], helps: { '--privacy': 'takes another unit, or another promise' } },
-  { errors: ['EngineError device-failed'], helps: { '--device': 'takes cpu, which always works' } },
-  { errors: ['EngineError trainer-failed'], helps: { '--no-trainer': 'trains in the peer itself' } },
+  {
+    errors: ['EngineError bad-privacy'],
+    helps: { '--privacy': 'Pass --privacy with another unit or guarantee.' },
+  },
+  { errors: ['EngineError device-failed'], helps: { '--device': 'Pass --device cpu, which always works.' } },
+  {
+    errors: ['EngineError trainer-failed'],
+    helps: { '--no-trainer': 'Pass --no-trainer to train with the built-in engine.' },
+  },
   {
     errors: ['EngineError too-much-memory'],
     helps: {
-      '--checkpoint-activations': 'takes less memory',
-      '--batch': 'takes fewer samples at a time, and less memory',
+      '--checkpoint-activations': 'Pass --checkpoint-activations to use less memory.',
+      '--batch': 'Pass a smaller --batch to use less memory.',
     },
   },
   {
     errors: ['EngineError too-many-parameters'],
-    helps: { '--train': 'takes lora, which trains few', '--width': 'takes a smaller model' },
+    helps: {
+      '--train': 'Pass --train lora to train fewer parameters.',
+      '--width': 'Pass a smaller --width.',
+    },
   },
   {
     errors: ['RunError no-best', 'PeerError no-best'],
-    helps: { '--best': 'can be left out: then it is the newest round' },
+    helps: { '--best': 'Omit --best to use the latest round.' },
   },
 ];
 
 /** What brings a program that a trainer lacks, by what is said of it. */
 const installations: readonly (readonly [RegExp, string])[] = [
   [
-    /No module named '?torch\b|cannot start \S*torchrun/,
-    'python3 -m pip install torch numpy onnx transformers',
+    /No module named '?torch\b|cannot start \S*torchrun/i,
+    'Install PyTorch: python3 -m pip install torch numpy onnx transformers',
   ],
-  [/cannot start \S*python3/, 'PyTorch needs Python 3.10 or newer'],
+  [/cannot start \S*python3/i, 'PyTorch needs Python 3.10 or newer.'],
 ];
 
-const elsewhere = 'this user may not do that there: work as its owner, or name another place';
+const elsewhere = 'Run the command as the owner of that path, or choose another path.';
 
 /** For errors of the operating system, by their codes. */
 const systemRemedies: Readonly<Record<string, string>> = {
   EACCES: elsewhere,
-  ENOENT: 'nothing is there: check the path',
+  ENOENT: 'Check the path.',
   EPERM: elsewhere,
-  EROFS: 'this disk can only be read: name another place',
-  ENOSPC: 'the disk is full: make room, and try again',
+  EROFS: 'The file system is read-only. Choose another path.',
+  ENOSPC: 'The disk is full. Free some space and try again.',
 };
+
+/** Appends a sentence. A message that may end in a path, link or command gets no period: the sentence gets a new line. */
+export function withSentence(message: string, sentence: string): string {
+  if (/[.!?]$/.test(message)) return `${message} ${sentence}`;
+  return /["'`)]$/.test(message) ? `${message}. ${sentence}` : `${message}\n${sentence}`;
+}
 
 /** The message of an error of the operating system, with what helps. */
 export function systemErrorInWords({ code = '', message }: NodeJS.ErrnoException): string {
   const remedy = systemRemedies[code];
-  return remedy ? `${message} (${remedy})` : message;
+  return remedy ? withSentence(message, remedy) : message;
 }
 
 const goesOnBefore = /[\p{L}\p{N}.-]$/u;
@@ -151,10 +172,10 @@ export function withRemedy({ name, code, message }: FactError<string>, command: 
   if (!command || flags.some((flag) => isNamedIn(message, flag))) return message;
   const [, installation] =
     installations.find(([said]) => code === 'trainer-failed' && said.test(message)) ?? [];
-  if (installation) return `${message} (${installation})`;
+  if (installation) return withSentence(message, installation);
   const { helps = {} } = remedies.find(({ errors }) => errors.includes(`${name} ${code}`)) ?? {};
-  const [known] = Object.entries(helps).filter(([flag]) => flags.includes(flag));
+  const [, known] = Object.entries(helps).find(([flag]) => flags.includes(flag)) ?? [];
   const option = optionIn(message, command);
-  const remedy = known ? known.join(' ') : option && `see ${option}`;
-  return remedy ? `${message} (${remedy})` : message;
+  const remedy = known ?? (option && `Check ${option}.`);
+  return remedy ? withSentence(message, remedy) : message;
 }

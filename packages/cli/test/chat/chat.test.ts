@@ -83,13 +83,13 @@ describe('a chat', () => {
       's:be kind\nu:constructor\na:',
     ]);
     assert.equal(text, 'yes\nyes\nyes\n');
-    assert.deepEqual(notes, ['round 7', 'a new beginning']);
+    assert.deepEqual(notes, ['round 7', 'new conversation']);
   });
 
   test('forgets its first turns when there is no room for them', async () => {
     const { prompts, notes } = await have(['a'.repeat(16), 'b'.repeat(16), 'c'.repeat(16)], { context: 64 });
     assert.equal(prompts.at(-1), `u:${'b'.repeat(16)}\na:yes\nu:${'c'.repeat(16)}\na:`);
-    assert.match(notes.join(), /no room for the first 2 turns/);
+    assert.match(notes.join(), /context is full: dropped the first 2 turns/);
   });
 
   test('keeps what was said of an answer that is stopped', async () => {
@@ -107,7 +107,7 @@ describe('a chat', () => {
   test('knows its commands', async () => {
     const { notes, prompts } = await have(['/round', '/help', '/old'], { areTyped: true });
     assert.equal(notes[0], 'common model, round 6');
-    assert.match(notes.at(-1) ?? '', /\/old: expected \/new, \/round, \/help or \/exit/);
+    assert.match(notes.at(-1) ?? '', /Unknown command \/old\. Use \/new, \/round, \/help or \/exit/);
     assert.deepEqual(prompts, []);
   });
 
@@ -115,6 +115,6 @@ describe('a chat', () => {
     const { prompts, options, notes } = await have(['Once', '', 'Then'], { tokenizer: byteTokenizer });
     assert.deepEqual(prompts, ['Once', 'Onceyes', 'Onceyesyes\nThen']);
     assert.deepEqual([options[0]?.slides, options[0]?.tokensMax], [true, 200]);
-    assert.match(notes[0] ?? '', /no form for conversations: it goes on with your text/);
+    assert.match(notes[0] ?? '', /no chat template, so it continues your text/);
   });
 });

@@ -51,7 +51,7 @@ test('Ctrl-C takes back what was typed, and typing goes on', async (t) => {
   const next = turns.next();
   for (const text of ['first \\\rsecond', interrupt, 'third', interrupt, 'fourth\r']) type(text);
   assert.equal(await next, 'fourth');
-  assert.match(shown(), /once more ends the chat/);
+  assert.match(shown(), /again to end the chat/);
   const end = turns.next();
   type('\u0004');
   assert.equal(await end, undefined);

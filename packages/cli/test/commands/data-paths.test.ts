@@ -16,6 +16,6 @@ test('settledDataPaths refuses a path where nothing is', () => {
   assert.throws(() => settledDataPaths(['.', 'no-such-file']), {
     name: 'CliError',
     code: 'bad-option',
-    message: '--data: expected a file or a folder, found nothing at no-such-file',
+    message: 'Cannot read --data: there is no file or folder at no-such-file',
   });
 });

@@ -14,5 +14,9 @@ test('collectSets takes a set with or without a limit, and no other word behind 
     ],
   );
   for (const text of ['manners:abc%', 'manners:', 'novel.txt:1,5', 'novel.txt:-1'])
-    assert.throws(() => collectSets(text), /expected a limit behind the colon, such as 2\.5 or 95%/, text);
+    assert.throws(
+      () => collectSets(text),
+      /limit after the colon must be a number or a percentage, such as 2\.5 or 95%/,
+      text,
+    );
 });

@@ -70,7 +70,7 @@ describe('murmur with a policy', () => {
     const { stdout } = await runMurmur('policy', '--store', store);
     assert.match(
       stdout,
-      /^line 1 +trains from 20 to 7 o'clock only\nline 2 +only models with a licence among: mit$/m,
+      /^line 1 +trains from 20 to 7 o'clock only\nline 2 +only models with one of these licenses: mit$/m,
     );
   });
 });

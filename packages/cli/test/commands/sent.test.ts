@@ -46,7 +46,7 @@ test('murmur sent says from when on a folder of an earlier release has a book', 
   const ledger = new DatabaseSync(join(directory, 'ledger.sqlite'));
   ledger.exec('DROP TABLE sent; DROP TABLE readers;');
   ledger.close();
-  assert.match((await runMurmur('sent', '--store', directory)).stdout, /^Nothing is noted yet/);
+  assert.match((await runMurmur('sent', '--store', directory)).stdout, /^The egress log is empty/);
   openStore({ directory }).close();
   assert.match((await runMurmur('sent', '--store', directory)).stdout, /since \d{4}-\d\d-\d\d \d\d:\d\d/);
 });

@@ -50,7 +50,7 @@ test('murmur simulate takes JSON from the command line and from a file, and fail
     assert.match(inline.stdout, /BROKEN G3: peer 0 has not ended/);
     assert.equal(run(file).stdout, inline.stdout);
     writeFileSync(file, '[]');
-    assert.match(run(file).stderr, /^murmur: simulate: scenario: expected an object$/m);
+    assert.match(run(file).stderr, /^murmur: Cannot read the scenario: the JSON must be an object$/m);
   } finally {
     rmSync(folder, { recursive: true });
   }
@@ -58,12 +58,12 @@ test('murmur simulate takes JSON from the command line and from a file, and fail
 
 test('murmur simulate says what it expected, and runs nothing that it does not understand', () => {
   for (const [source, message] of [
-    ['{"loss":"much"}', /^murmur: simulate: scenario: loss: expected number, got "much"$/m],
+    ['{"loss":"much"}', /^murmur: Cannot read the scenario: loss: expected number, got "much"$/m],
     ['{"rounds":1e9}', /scenario: rounds: .*<=10000, got 1000000000$/m],
     ['{"faults":[{"kind":"away","peer":7,"fromMs":1}]}', /faults\.0: expected a peer below 4, got 7$/m],
-    ['nowhere', /expected the name of a scenario \(see --list\), or JSON, or a file with JSON/],
+    ['nowhere', /Pass a name from --list, a JSON file, or inline JSON/],
     ['{"los":1}', /expected keys among .*; got los/],
-    ['{"loss":', /expected the name of a scenario/],
+    ['{"loss":', /Pass a name from --list/],
   ] as const) {
     const { status, stderr } = run(source);
     assert.equal(status, 2, stderr);
