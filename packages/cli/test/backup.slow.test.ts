@@ -50,15 +50,15 @@ describe('murmur backup and restore', () => {
   test('both say what is in the way, and what helps', bounded, async () => {
     const again = await runMurmur('backup', place('text'), '--store', place('peer'));
     assert.equal(again.code, 1);
-    assert.match(again.stderr, /there is one already\. Pass --replace to overwrite/);
+    assert.match(again.stderr, /the file already exists\. Pass --replace to overwrite/);
     const replaced = await runMurmur('backup', place('text'), '--store', place('peer'), '--replace');
     assert.equal(replaced.code, 1);
-    assert.match(replaced.stderr, /no backup of murmur\. It stays as it was: name another file/);
+    assert.match(replaced.stderr, /not a murmur backup\. The file is unchanged\. Choose another name/);
     const drawer = await runMurmur('backup', place('key'), '--store', place('peer'), '--key-only');
     assert.match(drawer.stdout, /the run's only member, so the key alone cannot restore the model/);
     const foreign = await runMurmur('restore', place('text'), '--store', place('nothing'));
     assert.equal(foreign.code, 1);
-    assert.match(foreign.stderr, /expected a file that murmur backup wrote/);
+    assert.match(foreign.stderr, /is not a backup\. Pass a file written by `murmur backup`/);
     assert.ok(!existsSync(place('nothing')));
   });
 });

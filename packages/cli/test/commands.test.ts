@@ -224,7 +224,7 @@ describe('murmur', () => {
   test('generate says what is wrong with a file that is no model', async () => {
     const { code, stderr } = await runMurmur('generate', '--model', text, '--prompt', 'x');
     assert.equal(code, 1);
-    assert.match(stderr, /expected a model that `murmur export` wrote/);
+    assert.match(stderr, /is not a text model from `murmur export`/);
   });
 
   test('invite puts a signed invitation into the link, and only for this run', bounded, async () => {

@@ -96,7 +96,7 @@ describe('murmur leave', () => {
       );
       const late = await runMurmur('leave', '--store', alone, '--yes', '--wait', '8');
       assert.equal(late.code, 1);
-      assert.match(late.stderr, /no block retired this peer within 8 s \(1 of 2 members connected\)/);
+      assert.match(late.stderr, /did not retire this peer within 8 s \(1 of 2 members connected\)/);
       assert.ok(existsSync(join(alone, 'key')));
       const now = await runMurmur('leave', '--store', alone, '--yes', '--now', '--delete');
       assert.equal(now.code, 0, now.stderr);

@@ -95,7 +95,10 @@ describe('a run of two institutions', () => {
         at('drawer.key'),
         '--yes',
       );
-      assert.match(refused.stderr, /the spare key has let 12D3KooW.* go on after round \d+ already/);
+      assert.match(
+        refused.stderr,
+        /spare key has already signed a recovery statement for 12D3KooW.* after round \d+/,
+      );
       const back = await start('old-b', link, left.peer);
       await until('the old key is retired', () => back.events.some(({ kind }) => kind === 'retired'));
       await until('the returned founder follows', () => back.peer.status().round >= Number(round) + 3);

@@ -56,7 +56,10 @@ describe('murmur --privacy', () => {
     const options = ['--data', storeOf('text.txt'), '--listen', '/ip4/127.0.0.1/tcp/0', '--no-mdns'];
     const { code, stdout, stderr } = await runMurmur('start', '--store', storeOf('asking'), ...options);
     assert.equal(code, 1);
-    assert.match(stderr, /^murmur: this run takes work only from .*add --privacy epsilon=4,delta=1e-6 .*\n$/);
+    assert.match(
+      stderr,
+      /^murmur: This run requires differential privacy .*Add --privacy epsilon=4,delta=1e-6, .*\n$/,
+    );
     assert.doesNotMatch(stdout, /parameters|certified/);
   });
 
@@ -68,7 +71,7 @@ describe('murmur --privacy', () => {
     store.close();
     const { code, stderr } = await runMurmur('serve', '--store', storeOf('best'), '--best');
     assert.equal(code, 1);
-    assert.match(stderr, /validation loss without noise.*Leave out --best/);
+    assert.match(stderr, /validation loss without noise.*Omit --best/);
   });
 
   test('a guarantee that is none is a usage error', async () => {

@@ -95,7 +95,7 @@ describe('murmur recover with peers that run', () => {
       assert.match(overtaken.stderr, /1 of 3 founders have signed/);
       const round = await certifyTogether(early);
       const late = await run('recover', '--store', folder(1), '--yes', overtaken.lines[0] ?? '');
-      assert.match(late.stderr, /the run has gone on since, make a new opening/);
+      assert.match(late.stderr, /The run has advanced since\. Create a new recovery statement/);
 
       const one = await run('recover', '--store', folder(2), '--yes', ...keep);
       assert.equal(one.code, 0, one.stderr);
@@ -105,7 +105,7 @@ describe('murmur recover with peers that run', () => {
       const [opening = ''] = one.lines;
       const behind = await run('recover', '--store', folder(3), '--yes', opening);
       assert.equal(behind.code, 1, 'a founder whose ledger is elsewhere signs nothing');
-      assert.match(behind.stderr, /newest certified one is/);
+      assert.match(behind.stderr, /latest certified round is/);
       const two = await run('recover', '--store', folder(1), '--yes', opening);
       const last = await run('recover', '--store', folder(0), '--yes', two.lines[0] ?? '');
       assert.match(last.stderr, /complete\. Start this peer/);

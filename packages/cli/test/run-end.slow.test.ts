@@ -59,9 +59,9 @@ describe('after the end of a run', () => {
 
       const refused = await runMurmur('extend', '--store', sleeper, '--rounds', '9');
       assert.equal(refused.code, 2);
-      assert.match(refused.stderr, new RegExp(`expected the folder of a founder, .* is that of ${peer}`));
+      assert.match(refused.stderr, new RegExp(`Only a founder can change the end .* belongs to ${peer}`));
       const tooEarly = await runMurmur('extend', '--store', early, '--rounds', '5');
-      assert.match(tooEarly.stderr, /expected an end from round 7 on, since round 4 is certified/);
+      assert.match(tooEarly.stderr, /must be 7 or later, got \d+\. Round 4 is already certified/);
 
       assert.equal((await closes).code, 0, 'it ends by itself');
       const goesOn = endOf(first, 9);
@@ -104,6 +104,6 @@ describe('after the end of a run', () => {
     await runMurmur('init', '--store', fresh, ...sizes);
     const { code, stderr } = await runMurmur('best', '--store', fresh);
     assert.equal(code, 1);
-    assert.match(stderr, /no round was measured yet/);
+    assert.match(stderr, /has no validation loss yet/);
   });
 });

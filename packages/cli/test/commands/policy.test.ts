@@ -27,7 +27,7 @@ describe('murmur with a policy', () => {
   test('what may leave is refused with the line that forbids it, and nothing is written', async () => {
     write('# what is allowed\nways = ["train"]\nruns = []\napprover = "J. Doe"\n');
     const out = join(directory, 'out');
-    const line = /policy\.toml:2 forbids: ways = \["train"\]\. Ask: J\. Doe/;
+    const line = /policy\.toml:2 \(ways = \["train"\]\)\. To change the policy, ask: J\. Doe/;
     assert.match(await refused('export', out), line);
     assert.match(await refused('export', `${out}.onnx`), line);
     assert.match(await refused('backup', `${out}.murmur`), line);
@@ -37,7 +37,7 @@ describe('murmur with a policy', () => {
     const options = ['--data', text, '--listen', '/ip4/127.0.0.1/tcp/0', '--no-mdns'];
     assert.match(
       await refused('start', ...options),
-      /^murmur: run bafk\w+ is not approved, .*:3 forbids: runs = \[\]/,
+      /^murmur: Forbidden by policy: run bafk\w+ is not approved\. See .*:3 \(runs = \[\]\)/,
     );
     const folder = openStore({ directory: store, readOnly: true });
     assert.deepEqual(
@@ -63,10 +63,10 @@ describe('murmur with a policy', () => {
     for (const words of [['policy'], ['limits', '--hours', '21-6'], ['export', join(directory, 'out')]])
       assert.match(
         await refused(...words),
-        /policy\.toml:2: no key is called "license": perhaps licences is meant/,
+        /policy\.toml:2: unknown key "license" \(did you mean licences\?\)/,
       );
     write('hours = [20, 7]\nlicences = ["mit"]\n');
-    assert.match(await refused('limits', '--hours', 'none'), /policy\.toml:1 forbids: hours = \[20, 7\]/);
+    assert.match(await refused('limits', '--hours', 'none'), /policy\.toml:1 \(hours = \[20, 7\]\)/);
     const { stdout } = await runMurmur('policy', '--store', store);
     assert.match(
       stdout,

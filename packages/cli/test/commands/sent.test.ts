@@ -27,7 +27,7 @@ test('murmur sent sums votes up, and has a line with its hash for each delta', a
   store.close();
   const { stdout, code } = await runMurmur('sent', '--store', directory);
   assert.equal(code, 0);
-  assert.match(stdout, /^vote +30 +3\.00 kB +all +votes for rounds$/m);
+  assert.match(stdout, /^vote +30 +3\.00 kB +all +votes on blocks$/m);
   assert.match(stdout, new RegExp(`delta +900 B +1 +7 +${name.slice(0, 16)} +1\\.25$`, 'm'));
   assert.ok(stdout.split('\n').every((line) => line.length <= 80));
   const [book, ...lines] = (await runMurmur('sent', '--store', directory, '--to', 'Reader', '--json')).stdout
