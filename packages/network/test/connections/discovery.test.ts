@@ -23,10 +23,12 @@ const components = {
 };
 
 test('createNetwork connects eight peers of one host that dial at the same instant', async (t) => {
-  const first = await startPeer(t, 1);
+  // On a busy machine the first searches time out, and the default pause between later ones is a minute.
+  const limits = { searchLongestMs: 2_000 };
+  const first = await startPeer(t, 1, { limits });
   const bootstrap = first.network.addresses();
   const others = await Promise.all(
-    [2, 3, 4, 5, 6, 7, 8].map((number) => startPeer(t, number, { bootstrap })),
+    [2, 3, 4, 5, 6, 7, 8].map((number) => startPeer(t, number, { bootstrap, limits })),
   );
   const all = [first, ...others];
   await until('each peer has seven others', () =>
