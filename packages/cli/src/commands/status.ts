@@ -156,7 +156,9 @@ Example:
     )
     .action(async ({ store: directory, json, checkpoint, alive }: StatusOptions) => {
       if (checkpoint) {
-        const link = await checkpointLink(directory).catch(advise('no-checkpoint', ' (murmur link)'));
+        const link = await checkpointLink(directory).catch(
+          advise('no-checkpoint', ' `murmur link` prints a link without one.'),
+        );
         const parts = parseRunLink(link);
         console.log(json ? JSON.stringify({ runId: parts.runId, link }) : formatRunWord(parts));
         return;

@@ -160,7 +160,7 @@ function openProof(bytes: Uint8Array): Fields {
   const value = decodeCbor(bytes, outerItemsMax);
   const version = (value as { version?: unknown } | null)?.version;
   if (Number.isSafeInteger(version) && version !== shareProofVersion)
-    throw new ProtocolError(otherFormat('this share proof', version as number, shareProofVersion), {
+    throw new ProtocolError(otherFormat('This share proof', version as number, shareProofVersion), {
       code: 'unknown-version',
       version,
     });
