@@ -118,10 +118,10 @@ describe('the ledger of a run of three real peers, one of them invited on the wa
       assert.deepEqual(verdict.replayed, [{ from: 1, to: rounds, base: 0 }]);
     }
     const status = await runMurmur('status', '--store', tiny.store(0));
-    assert.match(status.stdout, /blobs +[\d.]+ kB, all are kept \(archive\)/);
+    assert.match(status.stdout, /blobs +[\d.]+ kB, all kept \(--archive\)/);
     const { code, stdout } = await runMurmur('verify', '--store', tiny.store(0));
     assert.equal(code, 0);
-    assert.match(stdout, new RegExp(`all ${rounds} blocks follow; state root ${stateRoot}`));
+    assert.match(stdout, new RegExp(`all ${rounds} blocks are valid; state root ${stateRoot}`));
   });
 
   test('shows murmur verify the height of a changed byte', bounded, async () => {
@@ -139,9 +139,15 @@ describe('the ledger of a run of three real peers, one of them invited on the wa
 
   test('shows murmur verify the height of a missing block', bounded, async () => {
     const directory = tampered((database) => database.exec('DELETE FROM entries WHERE height = 9'));
-    assert.deepEqual(await faultOf(directory), { height: 9, reason: 'expected block 9, found block 10' });
+    assert.deepEqual(await faultOf(directory), {
+      height: 9,
+      reason: 'block 9 is missing, and block 10 is in its place',
+    });
     const headless = tampered((database) => database.exec('DELETE FROM entries WHERE height < 3'));
-    assert.deepEqual(await faultOf(headless), { height: 1, reason: 'expected block 1, found block 3' });
+    assert.deepEqual(await faultOf(headless), {
+      height: 1,
+      reason: 'block 1 is missing, and block 3 is in its place',
+    });
   });
 
   test('shows murmur verify the height of a block that somebody forged and signed', bounded, async () => {
@@ -178,7 +184,7 @@ describe('the ledger of a run of three real peers, one of them invited on the wa
       });
       const fault = await faultOf(directory);
       assert.equal(fault?.height, rounds);
-      assert.match(fault?.reason ?? '', /its deltas give the parameters/);
+      assert.match(fault?.reason ?? '', /its deltas produce the parameters/);
       const { height, stateRoot } = await jsonOf<Verdict>('verify', '--store', directory);
       assert.ok(height < rounds && stateRoot !== archive.status().stateRoot);
       const blind = await runMurmur('verify', '--store', directory, '--no-parameters');
@@ -223,7 +229,7 @@ describe('the ledger of a run of three real peers, one of them invited on the wa
     const own = await runMurmur('log', '--store', tiny.store(0), '--peer', newcomer.slice(-8));
     assert.match(
       own.stdout,
-      new RegExp(`…${newcomer.slice(-8)}  was invited\\n    epoch 1 begins: 3 members, 3 of them vote`),
+      new RegExp(`…${newcomer.slice(-8)}  was invited\\n    membership epoch 1 begins: 3 members, 3 voting`),
     );
     assert.ok(!own.stdout.includes(`…${(keys[1] as Key).peer.slice(-8)}  `), 'another peer is in it');
   });
@@ -258,7 +264,7 @@ describe('the ledger of a run of three real peers, one of them invited on the wa
     writeFileSync(file, bytes);
     const { code, stderr } = await runMurmur('verify', '--proof', file);
     assert.equal(code, 1);
-    assert.match(stderr, /^murmur: share proof: /);
+    assert.match(stderr, /^murmur: Invalid share proof: /);
   });
 });
 

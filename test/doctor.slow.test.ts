@@ -84,15 +84,15 @@ describe('murmur doctor on a small internet', { skip: reason ?? false, concurren
 
   test('says on a public host that others can reach the peer, and where', async () => {
     const { code, text } = await doctor('hospital', '--link', link);
-    assert.match(text, /^ok +reach +others can reach this peer at \/ip4\/130\.60\.1\.1\/tcp\/\d+$/m);
-    assert.match(text, /^ok +others +connected to 1 peer of the run$/m);
+    assert.match(text, /^ok +reach +this peer is reachable at \/ip4\/130\.60\.1\.1\/tcp\/\d+$/m);
+    assert.match(text, /^ok +peers +connected to 1 peer of the run$/m);
     assert.equal(code, 0, text);
   });
 
   test('says behind a router that maps no ports what to forward', async () => {
     const { code, text } = await doctor('home', '--link', link);
-    assert.match(text, /^poor +reach +others cannot reach this peer/m);
-    assert.match(text, /on your router forward TCP port 4150 to 192\.168\.1\.20/);
+    assert.match(text, /^poor +reach +this peer is not reachable, probably because of NAT/m);
+    assert.match(text, /port forwarding on your router.*: TCP port 4150 to 192\.168\.1\.20/);
     assert.equal(code, 0, text);
   });
 
@@ -107,8 +107,8 @@ describe('murmur doctor on a small internet', { skip: reason ?? false, concurren
   test('says that nobody answers, address by address, and fails', async () => {
     const nobody = formatRunLink({ runId: run.runId, peers: ['/ip4/130.60.1.1/tcp/4150'] });
     const { code, text } = await doctor('home', '--link', nobody);
-    assert.match(text, /^BAD +others +no peer of the run answers/m);
-    assert.match(text, /- \/ip4\/130\.60\.1\.1\/tcp\/4150: refused/);
+    assert.match(text, /^BAD +peers +no peer of the run answers/m);
+    assert.match(text, /- \/ip4\/130\.60\.1\.1\/tcp\/4150: connection refused/);
     assert.equal(code, 1, text);
   });
 });

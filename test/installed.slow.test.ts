@@ -102,7 +102,7 @@ describe('the installed package', () => {
       await murmur('init --store device --model tiny --context 8');
       const peer = start(`start --store device --data ${text} --device webgpu ${peerOptions}`);
       const { device } = await lineOf(peer, (line) => 'device' in line);
-      assert.match((device as { reason: string }).reason, /as asked for|no graphics processor/);
+      assert.match((device as { reason: string }).reason, /as requested|no GPU/);
       peer.kill();
     });
 

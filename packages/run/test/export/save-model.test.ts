@@ -92,12 +92,12 @@ describe('saveModel', () => {
     assert.ok(!readdirSync(folder).some((name) => name.startsWith('half')));
   });
 
-  test('says what to do where a run has no adapters, or began with an ONNX file', async () => {
+  test('says what to do where a run has no adapters, or created from an ONNX file', async () => {
     const directory = at('whole');
     await found({ directory, name: 'ours', model });
     await assert.rejects(saveModel({ directory, path: at('adapter'), kind: 'peft' }), {
       code: 'no-checkpoint',
-      message: /--train lora.*export the whole model$/,
+      message: /--train lora.*Export the whole model instead\.$/,
     });
     const fixture = fileURLToPath(new URL('../model/fixtures/small-gpt2', import.meta.url));
     writeFileSync(at('model-of-others.onnx'), gunzipSync(readFileSync(join(fixture, 'model.onnx.gz'))));
@@ -111,7 +111,7 @@ describe('saveModel', () => {
     await found({ directory: at('others'), name: 'others', model: others.model, batch: others.batch });
     await assert.rejects(saveModel({ directory: at('others'), path: at('unknown'), kind: 'transformers' }), {
       code: 'no-checkpoint',
-      message: /began with an ONNX file.*such as model\.onnx$/,
+      message: /created from an ONNX file.*such as model\.onnx$/,
     });
     assert.ok(!existsSync(at('adapter')) && !existsSync(at('unknown')));
   });
