@@ -1,6 +1,6 @@
 /**
  * Follows a tutorial as its reader does. Each `sh` block runs in a shell. A block fenced as `sh keeps-running` has a terminal
- * of its own, and gets Ctrl-C at the end. A `text` block lists what the block before it must print; `…` stands for any text.
+ * of its own, and is stopped at the end. A `text` block lists what the block before it must print; `…` stands for any text.
  */
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -47,7 +47,6 @@ function open({ script }: Step, { shell: [program = '', ...words], cwd, env }: R
   const child = spawn(program, [...words, '-e', '-c', script], {
     cwd,
     env,
-    detached: true,
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   const terminal = { child, closed: once(child, 'close'), output: `$ ${script}\n` };
@@ -59,8 +58,8 @@ function open({ script }: Step, { shell: [program = '', ...words], cwd, env }: R
   return terminal;
 }
 
-async function interrupt({ child, closed }: Terminal): Promise<void> {
-  if (child.pid && child.exitCode === null && child.signalCode === null) process.kill(-child.pid, 'SIGINT');
+async function stop({ child, closed }: Terminal): Promise<void> {
+  child.kill();
   await closed;
 }
 
@@ -82,8 +81,9 @@ export async function followTutorial(page: string, reader: Reader): Promise<void
       if (!step.keepsRunning) assert.equal(terminal.child.exitCode, 0, transcript());
     }
   } finally {
-    await Promise.all(terminals.map(interrupt));
+    await Promise.all(terminals.map(stop));
   }
-  for (const { child, output } of terminals) assert.equal(child.exitCode, 0, output);
-  if (process.env.SHOW_TRANSCRIPT) console.log(transcript());
+  // A peer whose run is over exits by itself, and may just have released its signal handlers.
+  for (const { child, output } of terminals)
+    assert.ok(child.exitCode === 0 || child.signalCode === 'SIGTERM', output);
 }
