@@ -1,6 +1,6 @@
 /**
  * `npm run simulator-tables`: runs every broken build until a seed of its scenario catches it, and writes these seeds,
- * the tables of scenarios and broken builds, and the drawing in docs/internals/simulator.md. To be run after a
+ * the table of broken builds, and the drawing in docs/internals/simulator.md. To be run after a
  * change of the protocol. The exit code is 1 when a build was caught by no seed.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -8,7 +8,7 @@ import { draw, scenarioOf, simulate } from '@murmuration/simulator';
 import { catchMutant } from '../test/mutants/catch-mutant.ts';
 import { mutants } from '../test/mutants/mutants.ts';
 import { seeds as known } from '../test/mutants/seeds.ts';
-import { mutantTable, scenarioTable } from './simulate/tables.ts';
+import { mutantTable } from './simulate/tables.ts';
 
 const root = new URL('../', import.meta.url);
 /** Broken builds that run at once. */
@@ -51,6 +51,5 @@ writeFileSync(
   ].join('\n'),
 );
 writeFileSync(new URL('test/mutants/MUTANTS.md', root), mutantTable(seeds));
-writeFileSync(new URL('packages/simulator/SCENARIOS.md', root), scenarioTable());
 const page = new URL('docs/internals/simulator.md', root);
 writeFileSync(page, replaceDrawing(readFileSync(page, 'utf8')));

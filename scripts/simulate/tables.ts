@@ -1,23 +1,10 @@
-/** The tables that `npm run simulator-tables` writes and tests compare. */
-import { plans } from '@murmuration/simulator';
+/** The table that `npm run simulator-tables` writes and a test compares. */
 import { mutants } from '../../test/mutants/mutants.ts';
-
-const head = (title: string, about: string): string => `# ${title}\n\n${about}\n`;
-
-/** `packages/simulator/SCENARIOS.md`. */
-export const scenarioTable = (): string =>
-  [
-    head('Scenarios', 'Written by `npm run simulator-tables`.'),
-    '| scenario | what happens |',
-    '| --- | --- |',
-    ...plans.map(({ name, about }) => `| \`${name}\` | ${about} |`),
-    '',
-  ].join('\n');
 
 /** `test/mutants/MUTANTS.md`. */
 export const mutantTable = (seeds: Readonly<Record<string, number>>): string =>
   [
-    head('Broken builds', 'Written by `npm run simulator-tables`.'),
+    '# Broken builds\n\nWritten by `npm run simulator-tables`.\n',
     '| broken build | breaks | functions replaced | caught by |',
     '| --- | --- | --- | --- |',
     ...mutants.map(({ name, breaks, replacements, plan }) => {

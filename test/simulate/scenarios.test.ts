@@ -1,8 +1,6 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { findIdle, plans, runTask } from '@murmuration/simulator';
-import { scenarioTable } from '../../scripts/simulate/tables.ts';
 import { isThorough, sampleOf } from '../thorough.ts';
 
 test('plans have different names, and there are at least 25 with 10,000 nightly seeds', () => {
@@ -24,8 +22,3 @@ for (const plan of sampleOf(sampled, 12))
       assert.deepEqual(problems, [], `murmur simulate ${plan.name} --seed ${seed}`);
     if (isThorough) assert.deepEqual(findIdle(results), []);
   });
-
-test('SCENARIOS.md lists every scenario', () => {
-  const file = new URL('../../packages/simulator/SCENARIOS.md', import.meta.url);
-  assert.equal(readFileSync(file, 'utf8'), scenarioTable(), 'npm run simulator-tables writes it anew');
-});
