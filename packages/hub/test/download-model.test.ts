@@ -199,22 +199,18 @@ const refusals: readonly (readonly [name: string, changes: Files, message: RegEx
   [
     'us/tiny',
     { 'config.json': configWith({ model_type: 'bert' }) },
-    /us\/tiny is not supported.*llama.*"bert"/,
+    /us\/tiny is not supported.*"bert".*llama/,
   ],
   [
     'us/tiny',
     { 'config.json': configWith({ quantization_config: { quant_method: 'awq' } }) },
-    /quantized by awq/,
+    /quantized with awq/,
   ],
-  [
-    'us/tiny',
-    { 'config.json': configWith({ num_hidden_layers: 5 }) },
-    /expected the weight model\.layers\.4/,
-  ],
+  ['us/tiny', { 'config.json': configWith({ num_hidden_layers: 5 }) }, /has no weight model\.layers\.4/],
   [
     'us/tiny',
     { 'model.safetensors': Buffer.from(weights.toString('latin1').replace('"BF16"', '"F8_E"'), 'latin1') },
-    /stored as F8_E/,
+    /unsupported dtype F8_E/,
   ],
   ['us/tiny', noWeights, /no safetensors weights.*Convert/],
   ['us/tiny', { 'tokenizer.json': undefined }, /no tokenizer\.json/],
@@ -231,7 +227,7 @@ const refusals: readonly (readonly [name: string, changes: Files, message: RegEx
   [
     'us/tiny',
     { ...noWeights, 'model.safetensors.index.json': json({ weight_map: { a: '../a' } }) },
-    /names of files beside it/,
+    /is not a file name in the same folder/,
   ],
   ['us/tiny', { 'model.safetensors': { head, size: 2 ** 52 } }, /are free in .*HF_HUB_CACHE/],
 ];

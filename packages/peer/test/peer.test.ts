@@ -44,7 +44,7 @@ describe('createPeer', () => {
       const ended = await until('ended');
       const { stateRoot, round, device, time } = peer.status();
       assert.deepEqual([device?.wish, device?.name], [missing, 'cpu']);
-      assert.match(device?.reason ?? '', new RegExp(`onnxruntime has no ${missing} on this system`));
+      assert.match(device?.reason ?? '', new RegExp(`onnxruntime has no ${missing} backend on this system`));
       assert.deepEqual(opened.kind === 'opened' && opened.device, device);
       assert.equal(ended.kind === 'ended' && ended.stateRoot, stateRoot);
       assert.equal(round, 5);

@@ -43,5 +43,5 @@ test('createModelProcess makes one sample for all who look within a minute, and 
 test('createModelProcess makes no sample where the owner gives the peer less memory than that takes', async (t) => {
   const { directory, model } = await open(t);
   await limitsOf(directory, { memoryBytesMax: 100e6 });
-  await assert.rejects(model.sample(), /no room/);
+  await assert.rejects(model.sample(), /not enough memory to load a second copy/);
 });

@@ -21,8 +21,8 @@ test('documentsInWords counts what was left out by reasons, and leads to the nam
     formats: { text: amount, JSON: { ...amount, documents: 4 } },
     left: [
       { path: 'a', reason: 'an archive: unpack it' },
-      { path: 'b', reason: 'the same text as c' },
-      { path: 'd', reason: 'the same text as e' },
+      { path: 'b', reason: 'same text as c' },
+      { path: 'd', reason: 'same text as e' },
     ],
     guesses: [{ path: 'f', guess: 'cp850' }],
     beginning: 'x'.repeat(200),
@@ -30,7 +30,7 @@ test('documentsInWords counts what was left out by reasons, and leads to the nam
   assert.deepEqual(documentsInWords(report).split('\n'), [
     'read 2 files with 5 documents: text 2.00 kB (500 tokens), JSON 2.00 kB (500 tokens), total 4.00 kB (1.00k tokens)',
     `preview: ${'x'.repeat(60)}…`,
-    'skipped 3: 2 × the same text as another, 1 × an archive',
+    'skipped 3: 2 × same text as another, 1 × an archive',
     'guessed the encoding of 1 file',
     'run `murmur data show` with the same paths to list these files',
   ]);

@@ -19,7 +19,7 @@ test('readCorpus passes on why there is no text, with the codes of the engine', 
   await assert.rejects(read(t, [join(folder, 'missing')]), {
     name: 'EngineError',
     code: 'bad-data-path',
-    message: /missing: expected a text file/,
+    message: /missing: no such file or folder/,
   });
   await assert.rejects(read(t, [folder]), { name: 'EngineError', code: 'bad-data-path' });
 });

@@ -80,7 +80,7 @@ test('arrayReader trains on without pictures that break or vanish, and goes on a
   writeFileSync(join(folder, 'cat', '0.png'), 'broken');
   const data = await read(folder, inputs, more);
   assert.equal(told[0]?.count, 1);
-  assert.match(told[0]?.first, /0\.png: expected a picture that can be read, got: /);
+  assert.match(told[0]?.first, /0\.png: unreadable image: /);
   const target = { image: createInput('uint8', [4, 2, 3, 3]), targets: createInput('int64', [4]) };
   const next = async (source: ReturnType<typeof data.source>): Promise<readonly number[]> => {
     await source.fill(target);
@@ -95,7 +95,7 @@ test('arrayReader trains on without pictures that break or vanish, and goes on a
   const seen = new Set<number>();
   for (let times = 0; times < 10; times++) for (const number of await next(source)) seen.add(number);
   assert.ok(seen.size > 12 && [...seen].every((number) => number > 0 && number % 2 === 0), `${[...seen]}`);
-  assert.match(told.at(-1)?.first ?? '', /dog.\d+\.png: expected a picture, found none/);
+  assert.match(told.at(-1)?.first ?? '', /dog.\d+\.png: no such image/);
   const { position } = source;
   const following = await next(source);
   assert.deepEqual(await next(data.source({ seed: 'peer', position })), following);

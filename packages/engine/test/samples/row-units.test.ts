@@ -202,7 +202,7 @@ test('rows that are nobody’s, or that no step could use, are left out alone', 
     skipped.map(({ count }) => count),
     [100, 120],
   );
-  assert.match(skipped[1]?.first ?? '', /row 0 has nothing in the field "who"/);
+  assert.match(skipped[1]?.first ?? '', /row 0 has no value in the field "who"/);
 });
 
 /** 60 pictures of one grey value each, of 20 patients. */
@@ -261,6 +261,6 @@ test('pictures are units by themselves, or by a column of their table', async (t
   for (const [mark, grey] of others) assert.equal(rows.get(mark), grey);
   await assert.rejects(greys('person'), {
     code: 'bad-privacy',
-    message: /expected a table of the pictures with the column "person", found one with file, label, Patient/,
+    message: /need a table of the images with the column "person", but the table has file, label, Patient/,
   });
 });

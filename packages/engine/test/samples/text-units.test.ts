@@ -230,8 +230,11 @@ test('text of which nothing says whose it is ends the reading, with the file and
   await assert.rejects(readUnits(t, [path], { unit: 'person' }), {
     name: 'EngineError',
     code: 'bad-privacy',
-    message: `data ${path}: no field "person"; there are: Patient, text`,
+    message: `Cannot use ${path}: no field "person"; there are: Patient, text`,
   });
-  await assert.rejects(readUnits(t, [french], { unit: 'person' }), /it is text, which has no field "person"/);
-  await assert.rejects(readUnits(t, [french]), { code: 'too-little-text', message: /got [01] and [01]/ });
+  await assert.rejects(readUnits(t, [french], { unit: 'person' }), /text files have no field "person"/);
+  await assert.rejects(readUnits(t, [french]), {
+    code: 'too-little-text',
+    message: /too few privacy units: [01] for training and [01] for /,
+  });
 });

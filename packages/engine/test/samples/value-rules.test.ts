@@ -54,7 +54,7 @@ test('valueRulesOf wants floats to be finite', () => {
 
 test('valueRulesOf wants targets to be classes, or the one that does not count', () => {
   const found = rules({ count: 4, ignore: -100 });
-  assert.match(found.get('targets')?.expected ?? '', /^classes from 0 to 3, or -100/);
+  assert.match(found.get('targets')?.expected ?? '', /^classes from 0 to 3 or the ignore index -100/);
   assert.equal(firstWrong(found, 'targets', [0, 3, -100]), -1);
   for (const wrong of [4, -1]) assert.equal(firstWrong(found, 'targets', [3, wrong]), 1);
   assert.equal(firstWrong(rules({ count: 4 }), 'targets', [-100]), 0);

@@ -38,10 +38,10 @@ test('checkAskedPrivacy says what the run asks for, what the peer has, and what 
 
 test('parsePeerConfig refuses a guarantee that is none', () => {
   for (const [changes, problem] of [
-    [{ epsilon: 0 }, /privacy: .*epsilon above 0 and up to 100/],
-    [{ delta: 0.5 }, /privacy: .*delta above 0 and up to 0\.01/],
+    [{ epsilon: 0 }, /privacy: .*epsilon must be above 0 and at most 100/],
+    [{ delta: 0.5 }, /privacy: .*delta must be above 0 and at most 0\.01/],
     [{ unit: 'a,b' }, /privacy: .*epsilon, delta and unit/],
-    [{ unit: 'a\u0007' }, /privacy: .*a unit of at most 64 letters/],
+    [{ unit: 'a\u0007' }, /privacy: .*unit must be 1 to 64 printable characters/],
   ] as const)
     assert.throws(() => peer({ privacy: { ...guarantee, ...changes } }), problem);
 });
