@@ -94,7 +94,7 @@ describe('after the end of a run', () => {
       assert.equal(verified.code, 0, verified.stdout + verified.stderr);
       assert.match(verified.stdout, /all 9 blocks are valid/);
       const status = await runMurmur('status', '--store', early);
-      assert.match(status.stdout, /round +9 of 9, final/);
+      assert.match(status.stdout, /round +9 of 9, certified/);
       assert.match(status.stdout, /validation +\d\.\d+ bits\/byte after round \d/);
     },
   );

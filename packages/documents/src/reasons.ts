@@ -22,8 +22,11 @@ export function noText(paths: readonly string[], left: readonly LeftFile[]): Doc
       ? `all ${left.length} files were skipped: ${countReasons(left).join('; ')}`
       : first?.reason;
   const names = formats.map(({ name }) => name).join(', ');
+  const hasRemedy = more.length === 0 && found?.includes('. ');
   return new DocumentsError(
-    `No text found in ${paths.join(', ')} (${found ?? 'no files'}). Supported formats: ${names}.`,
+    hasRemedy
+      ? `Cannot use ${paths.join(', ')}: ${found?.replace(/\.$/, '')}.`
+      : `No text found in ${paths.join(', ')} (${found ?? 'no files'}). Supported formats: ${names}.`,
     { code: 'no-documents', paths },
   );
 }

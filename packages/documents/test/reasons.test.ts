@@ -24,3 +24,11 @@ test('noText says what was found, and which files are read', () => {
   assert.match(noText(['c.txt'], left.slice(0, 1)).message, /\(empty\)\./);
   assert.match(noText(['texts'], left).message, /all 3 files were skipped: 2 × .* another; 1 × empty\)\./);
 });
+
+test('noText ends with the remedy of the only file, without the list of formats', () => {
+  const { message } = noText(
+    ['a.csv'],
+    [{ path: 'a.csv', reason: 'too many malformed rows. Pass `--bad-rows 4`' }],
+  );
+  assert.equal(message, 'Cannot use a.csv: too many malformed rows. Pass `--bad-rows 4`.');
+});

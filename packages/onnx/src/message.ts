@@ -141,7 +141,7 @@ function decode(bytes: Uint8Array, type: string, allowance: Allowance): Message 
     const field = fields[number];
     if (field) readField(reader, field, wireType, message, allowance);
     else if (wireType === WireType.StartGroup || wireType === WireType.EndGroup)
-      malformed('expected no protobuf groups');
+      throw new Error('unexpected group');
     else reader.skip(wireType, number);
   }
   return message;
@@ -160,7 +160,7 @@ export function decodeModel(
   } catch (cause) {
     if (cause instanceof OnnxError) throw cause;
     throw new OnnxError(
-      `ONNX model: the ${bytes.length} bytes are not valid protobuf: ${(cause as Error).message}`,
+      `Not an ONNX model: the ${bytes.length} bytes are not valid protobuf (${(cause as Error).message}).`,
       { code: 'malformed', length: bytes.length },
       { cause },
     );

@@ -27,7 +27,7 @@ const metrics: readonly Metric[] = [
   ),
   {
     name: 'murmur_finding',
-    help: 'Health conditions; 1 while active. The weight is bad, notice or good',
+    help: 'Health conditions; 1 while active. The label weight is the severity: bad, notice or good',
     type: 'gauge',
     values: ({ findings }) => findings.map(({ kind, weight }) => [{ kind, weight }, 1]),
   },

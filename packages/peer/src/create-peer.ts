@@ -36,7 +36,7 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
     );
   if (config.data.length === 0 && config.role !== 'observer')
     throw new PeerError(
-      'data: no training data. Pass --data, or --observer to follow the run without training.',
+      'This peer has no training data. Pass --data, or --observer to follow the run without training.',
       { code: 'bad-settings' },
     );
   if (typeof config.patience === 'number' && !trainsWith(config))

@@ -1,4 +1,4 @@
-import { statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { DatabaseSync, type SQLInputValue, type SQLOutputValue, type StatementSync } from 'node:sqlite';
 import { storeFormat } from '@murmuration/base';
@@ -67,7 +67,8 @@ export function openDatabase(path: string, readOnly: boolean): Database {
   try {
     if (readOnly && !statSync(path, { throwIfNoEntry: false }))
       throw new StoreError(
-        `${dirname(path)} is not a data directory: it contains no ledger. ` +
+        `${dirname(path)} is not a data directory: ` +
+          `it ${existsSync(dirname(path)) ? 'contains no ledger' : 'does not exist'}. ` +
           '`murmur train`, `murmur join` and `murmur init` create one.',
         { code: 'missing', path },
       );

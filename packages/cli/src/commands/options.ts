@@ -192,7 +192,7 @@ const withDataOptions = (command: Command): Command =>
 const withEngineOptions = (command: Command): Command =>
   command
     .optionsGroup('Training:')
-    .option('--checkpoint-activations', 'activation checkpointing: less memory, about 10 % slower', false)
+    .option('--checkpoint-activations', 'activation checkpointing: less memory, slower steps', false)
     .option(
       '--trainer <program>',
       'train with an external trainer: torch (PyTorch) with its options, or your own program (see ' +

@@ -198,7 +198,7 @@ const missingLines = (
 
 function roundInWords(round: number, status: PeerStatus | undefined): string {
   if (status?.trusted?.converged) return `${round}, converged`;
-  return `${round}${status && !status.trusted?.earlyStopping ? ` of ${status.rounds}` : ''}, final`;
+  return `${round}${status && !status.trusted?.earlyStopping ? ` of ${status.rounds}` : ''}, certified`;
 }
 
 function linesOf({

@@ -68,10 +68,11 @@ export function sentThings(lines: readonly SentLine[]): string {
     formatBytes(size ?? bytes),
     to === 'all' ? to : String(to.length),
     String(round),
-    name.slice(0, hashShown),
+    // A file's name is followed by the time of writing, which makes it unique.
+    name.replace(/ \d+$/, '').slice(0, hashShown),
     ...(hasBudget ? [spent?.toPrecision(3) ?? ''] : []),
   ]);
-  const header = ['time', 'kind', 'size', 'to', 'round', 'hash', ...(hasBudget ? ['ε spent'] : [])];
+  const header = ['time', 'kind', 'size', 'to', 'round', 'hash or file', ...(hasBudget ? ['ε spent'] : [])];
   return formatTable(header, rows, ['left', 'left', 'right', 'right', 'right', 'left', 'right']);
 }
 

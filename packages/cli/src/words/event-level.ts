@@ -10,6 +10,8 @@ export function levelOf(event: PeerEvent): Level {
       return 'error';
     case 'diverged':
       return event.again ? 'error' : 'warning';
+    case 'opened':
+      return ['auto', event.device.name].includes(event.device.wish) ? 'info' : 'warning';
     case 'documents':
       return event.training?.warnings.length ? 'warning' : 'info';
     case 'reachable':

@@ -25,7 +25,7 @@ export const amountOfBytes =
     const bytes = bytesIn(text, example.endsWith('/s'));
     if (bytes === undefined || bytes < minBytes)
       throw new InvalidArgumentError(
-        `expected ${bytes === undefined ? `an amount such as ${example}` : `at least ${minBytes / 1e6} MB${example.endsWith('/s') ? '/s' : ''}`}, or none, got ${JSON.stringify(text)}`,
+        `Expected ${bytes === undefined ? `an amount such as ${example}` : `at least ${minBytes / 1e6} MB${example.endsWith('/s') ? '/s' : ''}`}, or none.`,
       );
     return bytes;
   };
@@ -39,9 +39,7 @@ export const hoursOfDay = (text: string): { readonly from: number; readonly to: 
   );
   const hours = { from: from + fromMinute / 60, to: to + toMinute / 60 };
   if (!(hours.from <= 24 && hours.to <= 24 && hours.from % 24 !== hours.to % 24))
-    throw new InvalidArgumentError(
-      `expected hours such as 20-7 or 12:30-18, or none, got ${JSON.stringify(text)}`,
-    );
+    throw new InvalidArgumentError('Expected hours such as 20-7 or 12:30-18, or none.');
   return hours;
 };
 

@@ -17,7 +17,7 @@ export function momentFromWords(text: string, now: () => number = Date.now): num
   const ms = date === undefined ? Number.NaN : new Date(`${date}T${time}`).getTime();
   if (Number.isNaN(ms))
     throw new InvalidArgumentError(
-      `expected how long ago, such as 2h, 30min or 7d, or a date such as 2026-03-09, got ${JSON.stringify(text)}`,
+      'Expected a duration such as 2h, 30min or 7d, or a date such as 2026-03-09.',
     );
   return ms;
 }

@@ -15,8 +15,8 @@ export function programFromWords(text: string): string[] {
   try {
     words = split(text);
   } catch {
-    throw new InvalidArgumentError(`expected a closing quote in ${text}`);
+    throw new InvalidArgumentError('A closing quote is missing.');
   }
-  if (!words[0]) throw new InvalidArgumentError('expected a program, got none');
+  if (!words[0]) throw new InvalidArgumentError('Expected a program.');
   return words.map(settled);
 }

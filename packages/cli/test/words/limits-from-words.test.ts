@@ -12,10 +12,10 @@ test('amountOfBytes takes sizes and rates as people write them', () => {
     false,
   ]);
   for (const text of ['', '2', 'GB', '-1GB', '2GB/s', '8Gbit', 'much'])
-    assert.throws(() => size(text), /expected an amount such as 2GB, or none/, text);
+    assert.throws(() => size(text), /Expected an amount such as 2GB, or none/, text);
   const rate = amountOfBytes(10e3, '1MB/s');
   assert.deepEqual(['1MB/s', '8Mbit/s', '300kB', 'none'].map(rate), [1e6, 1e6, 3e5, false]);
-  assert.throws(() => rate('1kB/s'), /expected at least 0.01 MB\/s/);
+  assert.throws(() => rate('1kB/s'), /Expected at least 0.01 MB\/s/);
 });
 
 test('hoursOfDay takes hours of one day or over midnight, and none that are all day', () => {
@@ -26,7 +26,7 @@ test('hoursOfDay takes hours of one day or over midnight, and none that are all 
     false,
   ]);
   for (const text of ['', '7', '7-7', '0-24', '25-3', '12:75-13', '8pm-7am'])
-    assert.throws(() => hoursOfDay(text), /expected hours such as 20-7/, text);
+    assert.throws(() => hoursOfDay(text), /Expected hours such as 20-7/, text);
 });
 
 test('limitsChangeOf takes back what is none, and leaves what is not said', () => {

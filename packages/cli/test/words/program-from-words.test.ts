@@ -17,7 +17,6 @@ test('programFromWords makes paths that mean the same in every folder', () => {
 });
 
 test('programFromWords says what it expected', () => {
-  for (const text of ['', '  ', "''"])
-    assert.throws(() => programFromWords(text), /expected a program, got none/);
-  assert.throws(() => programFromWords("torch 'x"), /expected a closing quote in torch 'x/);
+  for (const text of ['', '  ', "''"]) assert.throws(() => programFromWords(text), /Expected a program/);
+  assert.throws(() => programFromWords("torch 'x"), /closing quote is missing/);
 });

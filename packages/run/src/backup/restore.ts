@@ -31,7 +31,7 @@ function checkPlace(directory: string): void {
   if (found && (!found.isDirectory() || first !== undefined))
     throw new RunError(
       `Cannot restore into ${directory}: it ` +
-        `${first === undefined ? 'is a file' : `already contains ${first}`}. Choose a new or empty directory.`,
+        `${first === undefined ? 'is a file' : 'is not empty'}. Choose a new or empty directory.`,
       { code: 'store-exists', path: directory },
     );
 }

@@ -1,6 +1,6 @@
 /**
  * What happened, as text: time runs to the right, one row per peer, one character for what was most remarkable in each
- * piece of time. Long runs take several panels below each other. README.md says how to read it.
+ * piece of time. Long runs take several panels below each other. See docs/internals/simulator.md.
  */
 import type { Outcome } from '../outcome.ts';
 import type { Fault } from '../scenarios/scenario.ts';
