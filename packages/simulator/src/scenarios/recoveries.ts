@@ -101,7 +101,7 @@ export const recoveries: readonly Plan[] = [
   },
   {
     name: 'reopened',
-    about: 'three of four founders reopen a Byzantine run; the fourth returns as a guest',
+    about: 'three of four founders reopen a Byzantine run; the last returns as a guest',
     scenario: {
       ...patient,
       members: 4,
@@ -169,7 +169,7 @@ export const recoveries: readonly Plan[] = [
   },
   {
     name: 'restored-survivor',
-    about: 'two of five are offline, one gets a new vote key; three continue provisionally',
+    about: 'two of five are offline, one has a new vote key; three run provisionally',
     scenario: {
       ...patient,
       rounds: 40,
@@ -180,7 +180,7 @@ export const recoveries: readonly Plan[] = [
   },
   {
     name: 'restored-founders',
-    about: 'two of four founders (Byzantine quorum) get new vote keys; all reopen the run',
+    about: 'two of four founders get new vote keys; all reopen the Byzantine run',
     scenario: {
       ...patient,
       members: 4,
