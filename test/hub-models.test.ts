@@ -94,7 +94,7 @@ test('a model that is too large is refused from its header, on the hub and on di
   }
   assert.match(
     (await run('init', '--store', 'run', '--model', 'us/large')).stderr,
-    /at most 268,435,456 parameters .*adamw.*lora/,
+    /limit with adamw is 268,435,456.*--train lora/,
   );
   assert.deepEqual(hub.downloads(), []);
   assert.ok(!existsSync(join(folder, 'run')));

@@ -48,7 +48,7 @@ test(
     await first.until(() => roundOf(first) > before + 2);
     await assert.rejects(release({ directory: ada, round }), {
       code: 'held',
-      message: /lines: .* bits\/byte \(limit: at most 0\.000\)\. Look .*--reviewed/,
+      message: /lines: .* bits\/byte \(limit: at most 0\.000\)\. Review .*--reviewed/,
     });
     await assert.rejects(release({ directory: ada, round: round + 1 }), { code: 'not-evaluated' });
     await assert.rejects(release({ directory: ada, round: 399 }), { message: /399 is not final/ });
@@ -72,7 +72,7 @@ test(
     const saved = await saveModel({ directory: ada, path, kind: 'transformers', release: true });
     assert.deepEqual([saved.round, saved.evaluation?.release?.isValid], [round, true]);
     const card = readFileSync(join(path, 'README.md'), 'utf8');
-    assert.match(card, /This is a release.*looked at the results: “read \\\| it”, “\\<b\\>ours\\<\/b\\>”/s);
+    assert.match(card, /This is a release.*reviewed the results: “read \\\| it”, “\\<b\\>ours\\<\/b\\>”/s);
     const newest = await saveModel({
       directory: ada,
       path: join(run.directory, 'newest'),

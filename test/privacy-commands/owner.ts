@@ -161,7 +161,7 @@ class Owner {
     }
     if (life.isRefused || privacy === 'refused') {
       assert.deepEqual(life.deltas, []);
-      assert.match(life.stderr, privacy === 'refused' ? /nobody/ : /would train on them without noise/);
+      assert.match(life.stderr, privacy === 'refused' ? /nobody/ : /would train on it without noise/);
       assert.equal(epsilon, undefined, life.stderr);
       // The refused start may or may not have stored its paths.
       if (privacy === 'refused') this.#told.set(peer, { ...told, data: undefined });

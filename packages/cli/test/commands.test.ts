@@ -214,7 +214,7 @@ describe('murmur', () => {
     const { stdout } = await runMurmur('eval', '--store', folder);
     const [header = '', , fluency = '', own = ''] = stdout.split('\n');
     assert.match(header, /^set +result +size +limit$/);
-    assert.match(fluency, /^fluency-fr +[\d.]+ % right +40 questions +at least 40\.0 %$/);
+    assert.match(fluency, /^fluency-fr +[\d.]+ % correct +40 questions +at least 40\.0 %$/);
     assert.match(own, /^text\.txt +[\d.]+ bits\/byte +1 text$/);
     const other = await runMurmur('eval', '--store', folder, '--evaluation', 'manners-fr', '--json');
     const { kind, items } = JSON.parse(other.stdout) as { kind: string; items: number };

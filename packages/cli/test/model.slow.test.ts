@@ -92,10 +92,13 @@ describe('a model from a file', () => {
     for (const [refused, expected] of [
       [
         init(open, '--context', '17'),
-        /--context: expected as many tokens as the model takes, got 17: .*\[16,16\]/,
+        /--context: must be a length that the model accepts, got 17: .*\[16,16\]/,
       ],
-      [init(fixed, '--context', '128'), /--context: expected 16, as the file's tokens, got 128/],
-      [init(fixed, '--batch', '8'), /--batch: expected 4, as the file's tokens, got 8/],
+      [
+        init(fixed, '--context', '128'),
+        /--context: must be 16 \(fixed by the model's "tokens" input\), got 128/,
+      ],
+      [init(fixed, '--batch', '8'), /--batch: must be 4 \(fixed by the model's "tokens" input\), got 8/],
     ] as const) {
       assert.equal(refused.status, 2, refused.stderr);
       assert.match(refused.stderr, expected);

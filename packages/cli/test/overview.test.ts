@@ -22,13 +22,13 @@ slowTest(
     const folder = folderFor(context);
     const nothing = overview(folder);
     assert.equal(nothing.status, 0, nothing.stderr);
-    assert.match(nothing.stdout, /no run in this folder yet[\s\S]*murmur init[\s\S]*murmur join/);
+    assert.match(nothing.stdout, /no run in this directory yet[\s\S]*murmur init[\s\S]*murmur join/);
 
     const store = join(folder, 'murmuration-peer');
     const sizes = ['--width', '32', '--layers', '1', '--heads', '2', '--context', '32', '--batch', '2'];
     const founded = await runMurmur('init', '--store', store, '--name', 'birds', '--rounds', '2', ...sizes);
     assert.equal(founded.code, 0, founded.stderr);
-    assert.match(overview(folder).stdout, /murmuration-peer: founded[\s\S]*murmur start/);
+    assert.match(overview(folder).stdout, /murmuration-peer: run created[\s\S]*murmur start/);
 
     const text = join(folder, 'text.txt');
     writeFileSync(text, 'A bird sings on the roof. '.repeat(200));
@@ -38,7 +38,7 @@ slowTest(
     assert.match(ended.stdout, /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ info rounds? 1\b.* certified/m);
     assert.match(ended.stdout, /^murmur1\w+$/m, 'the link has a line to itself');
     for (const place of [folder, store])
-      assert.match(overview(place).stdout, /birds, the run is over, after round 2; its peer stopped/);
+      assert.match(overview(place).stdout, /birds, the run is over, after round 2; peer stopped/);
   },
 );
 

@@ -22,7 +22,7 @@ test('murmur simulate --list names every scenario', () => {
 test('murmur simulate NAME draws the peers of a scenario and what came of it', () => {
   const { status, stdout } = run('dead-proposer', '--seed', '1');
   assert.equal(status, 0);
-  for (const part of ['3 member', '† gone for good', '6 of 6 rounds certified', 'every guarantee held'])
+  for (const part of ['3 member', '† fails permanently', '6 of 6 rounds certified', 'every guarantee held'])
     assert.ok(stdout.includes(part), part);
   for (const line of stdout.split('\n')) assert.ok(line.length <= 100, line);
   assert.notEqual(run('dead-proposer', '--seed', '2').stdout, stdout);

@@ -71,7 +71,7 @@ test('openOwnPage changes the limits that were typed, and says what is wrong wit
   for (const [param, value] of Object.entries({ memory: '1MB', up: 'fast', hours: 25, whenIdle: 'yes' })) {
     const { error } = await change({ disk: '20GB', [param]: value });
     assert.deepEqual([error.code, error.param], ['bad_limit', param]);
-    assert.match(error.message, /expected .+, got /);
+    assert.match(error.message, new RegExp(`^${param}: expected .+ or (none|false)`, 'i'));
   }
   assert.deepEqual((await change({})).limits, limits);
 });
