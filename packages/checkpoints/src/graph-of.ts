@@ -1,7 +1,8 @@
 import type { Model } from '@murmuration/onnx';
 import type { Checkpoint } from './checkpoint.ts';
 import { CheckpointError } from './errors.ts';
-import { type Architecture, architectures } from './graphs/architectures.ts';
+import type { Architecture } from './graphs/architecture.ts';
+import { architectures } from './graphs/architectures.ts';
 import { buildDecoder } from './graphs/build-decoder.ts';
 import { type Decoder, decoderOf } from './graphs/decoder.ts';
 import { type Config, createSettings, isConfig } from './graphs/settings.ts';

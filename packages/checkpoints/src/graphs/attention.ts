@@ -1,5 +1,5 @@
 import { int, ints } from '@murmuration/onnx';
-import type { AttentionWeights } from './architectures.ts';
+import type { AttentionWeights } from './architecture.ts';
 import type { Layer } from './decoder.ts';
 import type { DecoderGraph } from './decoder-graph.ts';
 import { rotated } from './rotation.ts';

@@ -4,7 +4,7 @@
  * far, the weights, and the operations on them that several blocks use.
  */
 import { float, float32Tensor, type GraphBuilder, int, tensorAttribute } from '@murmuration/onnx';
-import type { Architecture } from './architectures.ts';
+import type { Architecture } from './architecture.ts';
 import type { Decoder } from './decoder.ts';
 import type { Matrices } from './matrices.ts';
 import type { Span, SpanInit } from './span.ts';

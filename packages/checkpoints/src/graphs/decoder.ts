@@ -1,6 +1,6 @@
 import { CheckpointError } from '../errors.ts';
 import { type Activation, activationOf } from './activations.ts';
-import type { Architecture } from './architectures.ts';
+import type { Architecture } from './architecture.ts';
 import { type LayerKind, type Rotary, rotaryOf } from './rotary.ts';
 import type { Settings } from './settings.ts';
 

@@ -1,0 +1,66 @@
+/**
+ * How an architecture is described. All have the same plan: an embedding, layers of causal attention and a perceptron,
+ * each added to the stream, a last norm and a head.
+ */
+import type { Settings, SettingsForm } from './settings.ts';
+
+/** Names of norms, relative to their layer. */
+export interface Norms {
+  readonly before?: string;
+  /** On what a block adds to the stream. */
+  readonly after?: string;
+}
+
+/** Names of an attention's weights, relative to its layer and without `.weight` and `.bias`. */
+export interface AttentionWeights extends Norms {
+  /**
+   * Three matrices; or one with the outputs for all queries, all keys and all values; or one with those for each head
+   * in turn.
+   */
+  readonly inputs:
+    | { readonly query: string; readonly key: string; readonly value: string }
+    | { readonly joined: string; readonly order: 'by-kind' | 'by-head' };
+  readonly output: string;
+  /** Norms of queries and keys: each head by itself, or all heads together. */
+  readonly norms?: { readonly query: string; readonly key: string; readonly over: 'head' | 'heads' };
+}
+
+/** Names of a perceptron's weights; one with a gate has it by itself, or joined with `up` in front. */
+export interface PerceptronWeights extends Norms {
+  readonly gate?: string;
+  readonly joinedGate?: true;
+  readonly up: string;
+  readonly down: string;
+}
+
+/** What tells an architecture from others. */
+export interface Architecture {
+  readonly settings: SettingsForm;
+  readonly weights: {
+    /** What stands before the names of all weights but the head's; the first that the file has. */
+    readonly roots: readonly string[];
+    readonly embedding: string;
+    /** Learned positions, which are added to the embedding. */
+    readonly positions?: string;
+    readonly layers: string;
+    readonly norm: string;
+    /** The first that the file has. */
+    readonly heads: readonly string[];
+    readonly attention: AttentionWeights;
+    readonly perceptron: PerceptronWeights;
+    /** Matrices lie as [in, out]. */
+    readonly inputsFirst?: true;
+    /** What the file may have beside the decoder. */
+    readonly beside?: RegExp;
+  };
+  readonly norm: 'mean-square' | 'mean-square-plus-one' | 'mean-and-variance';
+  readonly turns: 'not' | 'wholly' | 'partly';
+  /** The embedding is multiplied by the root of its width. */
+  readonly scalesEmbedding?: true;
+  /** Scores of attention have a limit, where the file gives one. */
+  readonly capsScores?: boolean;
+  /** Whether a layer's attention looks back through a window, unless `layer_types` says so. */
+  readonly slides?: (settings: Settings, layer: number) => boolean;
+  /** Other settings with which the architecture is known: with another value it is refused. */
+  readonly only?: Readonly<Record<string, boolean>>;
+}
