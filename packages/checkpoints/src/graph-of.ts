@@ -5,7 +5,7 @@ import type { Architecture } from './graphs/architecture.ts';
 import { architectures } from './graphs/architectures.ts';
 import { buildDecoder } from './graphs/build-decoder.ts';
 import { type Decoder, decoderOf } from './graphs/decoder.ts';
-import { type Config, createSettings, isConfig } from './graphs/settings.ts';
+import { type Config, createSettings, ofDecoder } from './graphs/settings.ts';
 import { rememberedIn, rememberSettings } from './remembered.ts';
 
 export function architectureOf({ model_type: type }: Config): Architecture {
@@ -19,9 +19,7 @@ export function architectureOf({ model_type: type }: Config): Architecture {
   );
 }
 
-/** Models that see, too, have the decoder's settings in a part of their own. */
-export const ofDecoder = ({ text_config: text, ...config }: Config): Config =>
-  isConfig(text) ? { ...config, ...text } : config;
+export { ofDecoder };
 
 export function decoderIn({ config }: Pick<Checkpoint, 'config'>): Decoder {
   const architecture = architectureOf(config);

@@ -5,7 +5,7 @@
 import { type Model, OnnxError, parametersOf } from '@murmuration/onnx';
 import type { Checkpoint, CheckpointAdapter, CheckpointTensor, Origin, Values } from './checkpoint.ts';
 import { asGpt2 } from './fresh-transformer.ts';
-import { isConfig } from './graphs/settings.ts';
+import { isConfig, withTiedHead } from './graphs/settings.ts';
 
 /** The metadata key, with JSON. */
 const checkpointKey = 'murmuration.checkpoint';
@@ -70,6 +70,9 @@ export const licenceOf = (model: Model): string | undefined => rememberedIn(mode
 const isTied = ({ tensors }: Remembered, weights: Pick<ReadonlySet<string>, 'has'>): boolean =>
   tensors.some((name) => isHead(name) && !weights.has(name));
 
+const configOf = (remembered: Remembered, weights: Pick<ReadonlySet<string>, 'has'>): Checkpoint['config'] =>
+  isTied(remembered, weights) ? withTiedHead(remembered.config, true) : remembered.config;
+
 /**
  * The `config.json` of the checkpoint that a graph was made of, if it trains weights of the checkpoint and no others, such
  * as adapters. Throws like `checkpointIn`.
@@ -79,7 +82,7 @@ export function configIn(model: Model): Checkpoint['config'] | undefined {
   const known = new Set(remembered?.tensors);
   if (!remembered || !parametersOf(model).every(({ name }) => known.has(name))) return undefined;
   const weights = new Set([...model.graph.inputs, ...model.graph.initializers].map(({ name }) => name));
-  return { ...remembered.config, ...(isTied(remembered, weights) && { tie_word_embeddings: true }) };
+  return configOf(remembered, weights);
 }
 
 /** The weights of a model that a run trains, by their names in its graph. */
@@ -109,11 +112,7 @@ export function checkpointIn(
   // A head that was the embedding, and is no longer, since only the head was adapted.
   const head = remembered.tensors.flatMap((name) => weights.get(`${name}.adapted`) ?? [])[0];
   return {
-    config: {
-      ...remembered.config,
-      ...(isTied(remembered, weights) && { tie_word_embeddings: true }),
-      ...(head && { tie_word_embeddings: false }),
-    },
+    config: head ? withTiedHead(remembered.config, false) : configOf(remembered, weights),
     tensors: new Map([...tensors, ...(head ? [['lm_head.weight', asTensor(head)] as const] : [])]),
     ...(adapters.length > 0 && { adapters }),
     ...(remembered.origin && { origin: remembered.origin }),

@@ -14,6 +14,8 @@ export interface Settings {
   optionalText(name: string): string | undefined;
   optionalTexts(name: string): readonly string[] | undefined;
   optionalNumbers(name: string): readonly number[] | undefined;
+  /** Integers from 0. */
+  optionalIndices(name: string): readonly number[] | undefined;
   /** Settings inside this one. */
   part(name: string): Settings | undefined;
 }
@@ -28,6 +30,7 @@ export interface SettingsForm {
 
 const isNumber = (value: unknown): value is number => typeof value === 'number' && Number.isFinite(value);
 const isPositive = (value: unknown): value is number => isNumber(value) && value > 0;
+const isIndex = (value: unknown): value is number => Number.isSafeInteger(value) && Number(value) >= 0;
 const isText = (value: unknown): value is string => typeof value === 'string';
 const isFlag = (value: unknown): value is boolean => typeof value === 'boolean';
 const listOf =
@@ -37,6 +40,21 @@ const listOf =
 
 export const isConfig = (value: unknown): value is Config =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
+
+/** Models that see, too, have the decoder's settings in a part of their own. */
+export const ofDecoder = ({ text_config: text, ...config }: Config): Config =>
+  isConfig(text) ? { ...config, ...text } : config;
+
+/** Sets `tie_word_embeddings`, in the decoder's own part too if that has it. */
+export function withTiedHead(config: Config, isTied: boolean): Config {
+  const { text_config: text } = config;
+  const tie = { tie_word_embeddings: isTied };
+  return {
+    ...config,
+    ...tie,
+    ...(isConfig(text) && 'tie_word_embeddings' in text && { text_config: { ...text, ...tie } }),
+  };
+}
 
 /** Reads settings one by one, each checked where it is read. */
 export function createSettings(config: Config, { names = {}, defaults = {} }: SettingsForm = {}): Settings {
@@ -72,6 +90,7 @@ export function createSettings(config: Config, { names = {}, defaults = {} }: Se
     optionalText: read('a string', isText),
     optionalTexts: read('a list of strings', listOf(isText)),
     optionalNumbers: read('a list of positive numbers', listOf(isPositive)),
+    optionalIndices: read('a list of non-negative integers', listOf(isIndex)),
     number(name) {
       const value = given(name);
       if (isPositive(value)) return value;

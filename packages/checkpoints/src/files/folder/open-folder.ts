@@ -1,9 +1,10 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { readTokenizerFiles, TokenizerError, type TokenizerSource } from '@murmuration/tokenizer';
-import type { Checkpoint, CheckpointTensor, ModelHeader } from '../../checkpoint.ts';
+import type { Checkpoint } from '../../checkpoint.ts';
 import { CheckpointError } from '../../errors.ts';
 import { isObject, readJsonObject } from '../storage/read-json.ts';
+import { configForHead, type FolderHeader } from './config-for-head.ts';
 import { missingError } from './missing-error.ts';
 import { readOrigin } from './read-origin.ts';
 import { readSafetensors } from './read-safetensors.ts';
@@ -19,13 +20,17 @@ const shardsName = 'model.safetensors.index.json';
  * @throws CheckpointError
  * @throws TokenizerError where the folder has a tokenizer that cannot be read
  */
-export const openFolder = (folder: string): Checkpoint => ({
-  ...folderHeader(folder),
-  tokenizer: readTokenizer(folder),
-  ...readOrigin(folder),
-});
+export function openFolder(folder: string): Checkpoint {
+  const header = folderHeader(folder);
+  return {
+    ...header,
+    config: configForHead(header),
+    tokenizer: readTokenizer(folder),
+    ...readOrigin(folder),
+  };
+}
 
-export function folderHeader(folder: string): ModelHeader {
+export function folderHeader(folder: string): FolderHeader {
   const names = readdirSync(folder);
   if (!names.includes(configName)) throw missingError(folder, names, configName);
   const readWeights = weightsOf(folder, names);
@@ -35,10 +40,7 @@ export function folderHeader(folder: string): ModelHeader {
   return { config, tensors: readWeights() };
 }
 
-function weightsOf(
-  folder: string,
-  names: readonly string[],
-): (() => ReadonlyMap<string, CheckpointTensor>) | undefined {
+function weightsOf(folder: string, names: readonly string[]): (() => FolderHeader['tensors']) | undefined {
   if (names.includes(weightsName)) return () => readSafetensors(join(folder, weightsName));
   if (names.includes(shardsName)) return () => readShards(folder, shardsName);
   return undefined;

@@ -1,11 +1,10 @@
-import type { CheckpointTensor } from '../../checkpoint.ts';
 import { headerBytesMax } from '../../defaults.ts';
 import { CheckpointError } from '../../errors.ts';
 import { checkPointer } from '../storage/check-pointer.ts';
 import { cutError, damagedError, type FileBytes, withFile } from '../storage/file-bytes.ts';
 import { isObject, parseJsonObject } from '../storage/read-json.ts';
 import { bfloat16, float16, float32, type Storage } from '../storage/storage.ts';
-import { storedTensor } from '../storage/stored-tensor.ts';
+import { type StoredTensor, storedTensor } from '../storage/stored-tensor.ts';
 
 const storages: Readonly<Record<string, Storage>> = { F32: float32, F16: float16, BF16: bfloat16 };
 
@@ -20,11 +19,11 @@ const lengthBytes = 8;
  *
  * @throws CheckpointError `bad-checkpoint`, `unknown-architecture`
  */
-export const readSafetensors = (path: string): ReadonlyMap<string, CheckpointTensor> =>
-  withFile(path, safetensorsIn);
+export const readSafetensors = (path: string): ReadonlyMap<string, StoredTensor> =>
+  withFile(path, storedTensorsIn);
 
 /** The same from a file's header; no other bytes are read. */
-export function safetensorsIn(file: FileBytes): ReadonlyMap<string, CheckpointTensor> {
+export function storedTensorsIn(file: FileBytes): ReadonlyMap<string, StoredTensor> {
   const { path } = file;
   checkPointer(file);
   const start = new Uint8Array(lengthBytes);
@@ -34,7 +33,7 @@ export function safetensorsIn(file: FileBytes): ReadonlyMap<string, CheckpointTe
   if (lengthBytes + length > file.size) throw cutError(path, lengthBytes + length, file.size);
   const header = new Uint8Array(length);
   file.read(lengthBytes, header);
-  const tensors = new Map<string, CheckpointTensor>();
+  const tensors = new Map<string, StoredTensor>();
   for (const [name, entry] of Object.entries(parseJsonObject(path, header))) {
     if (name === '__metadata__') continue;
     const { type, shape, start, end } = readEntry(path, name, entry);

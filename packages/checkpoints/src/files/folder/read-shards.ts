@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import type { CheckpointTensor } from '../../checkpoint.ts';
 import { CheckpointError } from '../../errors.ts';
 import { damagedError } from '../storage/file-bytes.ts';
 import { isObject, readJsonObject } from '../storage/read-json.ts';
+import type { StoredTensor } from '../storage/stored-tensor.ts';
 import { readSafetensors } from './read-safetensors.ts';
 
 /**
@@ -26,8 +26,8 @@ export function shardNames(path: string): readonly string[] {
  *
  * @throws CheckpointError `bad-checkpoint`, `unknown-architecture`
  */
-export function readShards(folder: string, list: string): ReadonlyMap<string, CheckpointTensor> {
-  const tensors = new Map<string, CheckpointTensor>();
+export function readShards(folder: string, list: string): ReadonlyMap<string, StoredTensor> {
+  const tensors = new Map<string, StoredTensor>();
   for (const name of shardNames(join(folder, list))) {
     const shard = join(folder, name);
     if (!existsSync(shard))

@@ -12,15 +12,17 @@ export interface Place {
   readonly from: number;
 }
 
+export interface StoredTensor extends CheckpointTensor {
+  /** The values of so many of its storage's blocks from the `first`, or of as many as there are. */
+  readBlocks(first: number, count: number): Float32Array;
+}
+
 /**
  * A tensor of a file that is open now, and again whenever the tensor is read.
  *
  * @throws CheckpointError `bad-checkpoint` unless the file has all of it
  */
-export function storedTensor(
-  { path, size }: FileBytes,
-  { name, shape, storage, from }: Place,
-): CheckpointTensor {
+export function storedTensor({ path, size }: FileBytes, { name, shape, storage, from }: Place): StoredTensor {
   const isSize = (length: number): boolean => Number.isSafeInteger(length) && length >= 0;
   const count = shape.reduce((product, length) => product * length, 1);
   const blocks = count / storage.blockValues;
@@ -29,11 +31,11 @@ export function storedTensor(
     throw damagedError(path, `${name} has the invalid shape [${shape}] at byte ${from}`);
   const end = from + blocks * storage.blockBytes;
   if (end > size) throw cutError(path, end, size);
-  return {
-    shape,
-    storage: storage.name,
-    read: () => withFile(path, (file) => readValues(file, from, blocks, storage)),
-  };
+  const readBlocks = (first: number, wanted: number): Float32Array =>
+    withFile(path, (file) =>
+      readValues(file, from + first * storage.blockBytes, Math.min(wanted, blocks - first), storage),
+    );
+  return { shape, storage: storage.name, read: () => readBlocks(0, blocks), readBlocks };
 }
 
 function readValues(file: FileBytes, from: number, blocks: number, storage: Storage): Float32Array {
