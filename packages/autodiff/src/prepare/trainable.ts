@@ -28,7 +28,7 @@ export type Trainable =
 /** Names of the frequencies of rotary embeddings, which scaling for long contexts may have put out of order. */
 const frequencies = ['*inv_freq', '*rotary_emb*'];
 
-/** Where a single number is a weight like others: a bias, the slope of a PRelu. */
+/** Where a single number is a weight like others: a bias, the slope of a PRelu, a factor that Softplus keeps positive. */
 const singleWeights: Readonly<Record<string, readonly number[]>> = {
   Add: [0, 1],
   Gemm: [1, 2],
@@ -36,6 +36,7 @@ const singleWeights: Readonly<Record<string, readonly number[]>> = {
   Conv: [1, 2],
   ConvTranspose: [1, 2],
   PRelu: [1],
+  Softplus: [0],
   BatchNormalization: [1, 2],
   LayerNormalization: [1, 2],
   InstanceNormalization: [1, 2],
