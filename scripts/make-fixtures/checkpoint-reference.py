@@ -1,6 +1,6 @@
 """Tiny random checkpoints of each architecture that murmur knows, and their logits by transformers.
 
-    python scripts/make-fixtures/checkpoint-reference.py
+    python scripts/make-fixtures/checkpoint-reference.py [NAME...]
 
 Needs torch and transformers. Weights are rounded to bfloat16, so that half of their bytes are zeros and pack well.
 """
@@ -8,6 +8,7 @@ Needs torch and transformers. Weights are rounded to bfloat16, so that half of t
 import base64
 import gzip
 import json
+import sys
 import zlib
 from pathlib import Path
 
@@ -26,6 +27,9 @@ sizes = {
 one_layer = {**sizes, "num_hidden_layers": 1}
 theta = {"rope_theta": 100.0}
 gemma = {**sizes, "head_dim": 8, "query_pre_attn_scalar": 6, "sliding_window": 4}
+granite = {"embedding_multiplier": 3.0, "residual_multiplier": 0.4, "attention_multiplier": 0.2, "logits_scaling": 2.0}
+alternating = {"sliding_window": 4, "layer_types": ["sliding_attention", "full_attention"]}
+yarn = {**theta, "rope_type": "yarn", "factor": 16.0, "original_max_position_embeddings": 4}
 
 cases = {
     "llama": ("llama", {**sizes, "attention_bias": True, "mlp_bias": True}),
@@ -107,6 +111,41 @@ cases = {
         {**sizes, "use_parallel_residual": False, "attention_bias": False, "rope_parameters": theta},
     ),
     "olmo2": ("olmo2", sizes),
+    "olmo3": (
+        "olmo3",
+        {**sizes, **alternating, "rope_parameters": {"sliding_attention": {**theta, "rope_type": "default"}, "full_attention": yarn}},
+    ),
+    "smollm3": ("smollm3", {**sizes, "no_rope_layer_interval": 2, "use_sliding_window": True, "sliding_window": 4}),
+    "granite": ("granite", {**sizes, **granite, "tie_word_embeddings": True}),
+    "granitemoehybrid": (
+        "granitemoehybrid",
+        {
+            **sizes, **granite, "num_local_experts": 0, "num_experts_per_tok": 0, "shared_intermediate_size": 20,
+            "layer_types": ["attention", "attention"], "position_embedding_type": "rope", "mamba_n_heads": 2,
+        },  # fmt: skip
+    ),
+    "ministral": ("ministral", {**sizes, **alternating, "head_dim": 6}),
+    "ministral3": (
+        "ministral3",
+        {**sizes, "head_dim": 8, "rope_parameters": {**yarn, "mscale": 1.0, "mscale_all_dim": 1.0, "llama_4_scaling_beta": 0.5}},
+    ),
+    "apertus": ("apertus", sizes),
+    "lfm2": (
+        "lfm2",
+        {
+            **sizes, "num_hidden_layers": 3, "layer_types": ["conv", "full_attention", "conv"], "conv_bias": True,
+            "intermediate_size": 32, "block_multiple_of": 8,
+        },  # fmt: skip
+    ),
+    "gemma4": (
+        "gemma4_text",
+        {
+            **sizes, "num_hidden_layers": 5, "sliding_window": 4, "head_dim": 8, "global_head_dim": 16,
+            "layer_types": ["sliding_attention", "sliding_attention", "full_attention", "sliding_attention", "full_attention"],
+            "num_kv_shared_layers": 2, "use_double_wide_mlp": True, "intermediate_size": 12,
+            "vocab_size_per_layer_input": vocabulary, "hidden_size_per_layer_input": 4, "final_logit_softcapping": 3.0,
+        },  # fmt: skip
+    ),
 }
 
 
@@ -122,11 +161,16 @@ def randomize(model):
             noise = torch.randn(parameter.shape)
             values = noise * 0.3 if parameter.dim() > 1 else parameter + noise * 0.2
             parameter.copy_(values.to(torch.bfloat16).to(torch.float32))
+        for name, buffer in model.named_buffers():
+            if name.endswith("layer_scalar"):
+                buffer.uniform_(0.5, 1.5)
 
 
 def main():
     folder.mkdir(parents=True, exist_ok=True)
     for name, (kind, settings) in cases.items():
+        if sys.argv[1:] and name not in sys.argv[1:]:
+            continue
         torch.manual_seed(zlib.crc32(name.encode()))
         config = AutoConfig.for_model(kind, **json.loads(json.dumps(settings)))
         config._attn_implementation = "eager"

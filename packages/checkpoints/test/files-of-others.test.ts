@@ -66,6 +66,12 @@ const olderSettings: Readonly<Record<string, readonly [Config, ...string[]]>> = 
       rope_scaling: { type: 'su', short_factor: [1, 1.5], long_factor: [2, 3] },
     },
   ],
+  olmo3: [
+    { rope_theta: 100, rope_scaling: { rope_type: 'yarn', factor: 16, original_max_position_embeddings: 4 } },
+  ],
+  smollm3: [{}, 'layer_types', 'no_rope_layers', 'tie_word_embeddings'],
+  granitemoehybrid: [{ layer_types: ['attention', 'attention'] }],
+  apertus: [{}, 'hidden_act', 'rms_norm_eps'],
   gpt_neox: [{ rotary_emb_base: 100, rotary_pct: 0.5 }, 'use_parallel_residual'],
 };
 
@@ -77,11 +83,11 @@ for (const [name, [settings, ...missing]] of Object.entries(olderSettings))
   });
 
 /** A decoder inside a model that sees, too. */
-const seeing = (checkpoint: Checkpoint): Checkpoint =>
+const seeing = (checkpoint: Checkpoint, type = 'gemma3'): Checkpoint =>
   withWeight(
     withConfig(
       renamed(checkpoint, (name) => `language_model.${name}`),
-      { model_type: 'gemma3', text_config: checkpoint.config, vision_config: {} },
+      { model_type: type, text_config: checkpoint.config, vision_config: {} },
     ),
     'vision_tower.vision_model.post_layernorm.bias',
   );
@@ -95,6 +101,7 @@ const otherNames: Readonly<Record<string, (checkpoint: Checkpoint) => Checkpoint
     ),
   gpt_neox: (checkpoint) => renamed(checkpoint, (name) => name.replace('lm_head', 'embed_out')),
   gemma3: seeing,
+  ministral3: (checkpoint) => seeing(checkpoint, 'mistral3'),
   'llama-llama3': (checkpoint) => withWeight(checkpoint, 'lm_head.weight'),
   llama: (checkpoint) => withWeight(checkpoint, 'model.layers.0.self_attn.rotary_emb.inv_freq'),
 };
@@ -109,13 +116,14 @@ for (const [name, change] of Object.entries(otherNames))
 
 const llama = readFixture('llama').checkpoint;
 const gpt2 = readFixture('gpt2').checkpoint;
+const granite4 = readFixture('granitemoehybrid').checkpoint;
 const gemma2 = readFixture('gemma2').checkpoint;
 
 const refused: Readonly<Record<string, readonly [Checkpoint, CheckpointErrorCode, RegExp]>> = {
   'another architecture': [
     withSettings(llama, { model_type: 'mamba' }),
     'unknown-architecture',
-    /"mamba" is not supported \(supported: llama, mistral, .*olmo2\)/,
+    /"mamba" is not supported \(supported: llama, mistral, .*olmo2, .*\)/,
   ],
   'no architecture': [withConfig(llama, {}), 'unknown-architecture', /model_type is missing/],
   'a name that every object has': [
@@ -142,6 +150,21 @@ const refused: Readonly<Record<string, readonly [Checkpoint, CheckpointErrorCode
     withSettings(gemma2, { layer_types: ['full_attention', 'chunked_attention'] }),
     'unknown-architecture',
     /layer type chunked_attention is not supported/,
+  ],
+  'Granite 4 with Mamba layers': [
+    withSettings(granite4, { layer_types: ['mamba', 'attention'] }),
+    'unknown-architecture',
+    /layer type mamba is not supported/,
+  ],
+  'Granite 4 with experts': [
+    withSettings(granite4, { num_local_experts: 64 }),
+    'unknown-architecture',
+    /num_local_experts=64 is not supported/,
+  ],
+  'another decoder beside the vision tower of Ministral 3': [
+    seeing(llama, 'mistral3'),
+    'unknown-architecture',
+    /model_type=llama is not supported \(supported: ministral3\)/,
   ],
   'attention that looks ahead': [
     withSettings(gemma2, { use_bidirectional_attention: true }),

@@ -66,7 +66,17 @@ const queries: Readonly<Record<string, string>> = {
   gpt2: 'c_attn',
   gpt_neox: 'query_key_value',
   olmo2: 'q_proj',
+  olmo3: 'q_proj',
+  smollm3: 'q_proj',
+  granite: 'q_proj',
+  granitemoehybrid: 'q_proj',
+  ministral: 'q_proj',
+  ministral3: 'q_proj',
+  apertus: 'q_proj',
 };
+
+/** What `transformers` saves with the weights and does not train. */
+const buffers = /\.act_fn\.(beta|eps)$/;
 
 /** Of each fixture here. */
 const layers = 2;
@@ -79,7 +89,10 @@ const isAlive = (gradient: Float32Array | undefined): boolean =>
 for (const [name, query] of Object.entries(queries)) {
   test(`graphOf makes a model of which all weights train: ${name}`, async () => {
     const { checkpoint, declared, prepared, outputs } = await firstStep(name, { kind: 'all' });
-    assert.deepEqual(declared.map((each) => each.name).sort(), [...checkpoint.tensors.keys()].sort());
+    assert.deepEqual(
+      declared.map((each) => each.name).sort(),
+      [...checkpoint.tensors.keys()].filter((key) => !buffers.test(key)).sort(),
+    );
     assert.deepEqual(prepared.constants, []);
     for (const each of declared)
       assert.ok(isAlive(outputs[gradientName(each.name)]), `${each.name}: expected a gradient`);

@@ -1,15 +1,30 @@
-import { type GraphBuilder, text } from '@murmuration/onnx';
+import { text } from '@murmuration/onnx';
 import { CheckpointError } from '../errors.ts';
+import type { DecoderGraph } from './decoder-graph.ts';
 
-/** Adds an activation to a graph and gives its value. */
-export type Activation = (graph: GraphBuilder, x: string) => string;
+/** Adds an activation of the layer with this name to a graph and gives its value. */
+export type Activation = (building: DecoderGraph, x: string, layer: string) => string;
 
 const gelu =
   (approximate: 'none' | 'tanh'): Activation =>
-  (graph, x) =>
+  ({ graph }, x) =>
     graph.node('Gelu', [x], { approximate: text(approximate) });
 
-const silu: Activation = (graph, x) => graph.node('Mul', [x, graph.node('Sigmoid', [x])]);
+const silu: Activation = ({ graph }, x) => graph.node('Mul', [x, graph.node('Sigmoid', [x])]);
+
+/** xIELU: βx + αp·x² above 0, and βx + αn·(exp(min(x, ε)) − 1 − x) below. Each layer learns its αp and αn. */
+const xielu: Activation = ({ graph, weights, constant }, x, layer) => {
+  const own = (name: string, shape: readonly number[]): string =>
+    weights.take(`${layer}mlp.act_fn.${name}`, shape);
+  const beta = own('beta', []);
+  const positive = graph.node('Softplus', [own('alpha_p', [1])]);
+  const negative = graph.node('Add', [beta, graph.node('Softplus', [own('alpha_n', [1])])]);
+  const above = graph.node('Mul', [graph.node('Mul', [x, x]), positive]);
+  const curve = graph.node('Sub', [graph.node('Exp', [graph.node('Min', [x, own('eps', [])])]), constant(1)]);
+  const below = graph.node('Mul', [graph.node('Sub', [curve, x]), negative]);
+  const bent = graph.node('Where', [graph.node('Greater', [x, constant(0)]), above, below]);
+  return graph.node('Add', [bent, graph.node('Mul', [x, beta])]);
+};
 
 /** By the names of `transformers`. */
 const activations: Readonly<Record<string, Activation>> = {
@@ -19,7 +34,8 @@ const activations: Readonly<Record<string, Activation>> = {
   gelu_new: gelu('tanh'),
   gelu_fast: gelu('tanh'),
   gelu_pytorch_tanh: gelu('tanh'),
-  relu: (graph, x) => graph.node('Relu', [x]),
+  relu: ({ graph }, x) => graph.node('Relu', [x]),
+  xielu,
 };
 
 /** Throws `CheckpointError` `unknown-architecture` for a name that is not known. */

@@ -55,6 +55,14 @@ export interface Architecture {
   };
   readonly norm: 'mean-square' | 'mean-square-plus-one' | 'mean-and-variance';
   readonly turns: 'not' | 'wholly' | 'partly';
+  /** Whether a layer has rotary embeddings; all unless given. */
+  readonly turnsIn?: (settings: Settings, layer: number) => boolean;
+  /** RoPE scaling that the file gives for all layers holds only for those without a window. */
+  readonly stretchesFullOnly?: true;
+  /** Queries grow with their position, by `llama_4_scaling_beta`. */
+  readonly growsQueries?: true;
+  /** The file has factors for the embedding, the scores, the blocks' outputs and the logits. */
+  readonly hasMultipliers?: true;
   /** The embedding is multiplied by the root of its width. */
   readonly scalesEmbedding?: true;
   /** Scores of attention have a limit, where the file gives one. */
@@ -62,5 +70,5 @@ export interface Architecture {
   /** Whether a layer's attention looks back through a window, unless `layer_types` says so. */
   readonly slides?: (settings: Settings, layer: number) => boolean;
   /** Other settings with which the architecture is known: with another value it is refused. */
-  readonly only?: Readonly<Record<string, boolean>>;
+  readonly only?: Readonly<Record<string, boolean | number | string>>;
 }

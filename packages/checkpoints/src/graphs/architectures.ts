@@ -38,6 +38,12 @@ const withDefaults = ({ settings }: Architecture, defaults: Config): SettingsFor
 
 const hasWindow = (settings: Settings): boolean => settings.optionalNumber('sliding_window') !== undefined;
 
+const mistral: Architecture = {
+  ...llama,
+  settings: withDefaults(llama, { num_key_value_heads: 8, sliding_window: 4_096 }),
+  slides: hasWindow,
+};
+
 const qwen2: Architecture = {
   ...llama,
   settings: withDefaults(llama, { use_sliding_window: false, sliding_window: 4_096, max_window_layers: 28 }),
@@ -84,6 +90,13 @@ const gemma2: Architecture = {
   only: { use_bidirectional_attention: false },
 };
 
+/** Names in a model whose decoder may stand beside a vision tower. */
+const seeing = {
+  roots: ['model.', 'language_model.model.', 'model.language_model.', ''],
+  heads: ['lm_head', 'language_model.lm_head'],
+  beside: /(^|\.)(vision_tower|multi_modal_projector)\./,
+} as const;
+
 const gemma3: Architecture = {
   ...gemma2,
   settings: withDefaults(gemma2, {
@@ -95,23 +108,59 @@ const gemma3: Architecture = {
   }),
   weights: {
     ...gemma2.weights,
-    roots: ['model.', 'language_model.model.', 'model.language_model.', ''],
-    heads: ['lm_head', 'language_model.lm_head'],
+    ...seeing,
     attention: { ...gemma2.weights.attention, norms: headNorms },
-    beside: /(^|\.)(vision_tower|multi_modal_projector)\./,
   },
   capsScores: false,
   slides: (settings, layer) => (layer + 1) % settings.count('sliding_window_pattern') !== 0,
 };
 
+const olmo2: Architecture = {
+  ...llama,
+  settings: withDefaults(llama, { norm_eps: 1e-5 }),
+  weights: {
+    ...llama.weights,
+    attention: {
+      inputs: llama.weights.attention.inputs,
+      output: llama.weights.attention.output,
+      after: 'post_attention_layernorm',
+      norms: { query: 'self_attn.q_norm', key: 'self_attn.k_norm', over: 'heads' },
+    },
+    perceptron: {
+      gate: 'mlp.gate_proj',
+      up: 'mlp.up_proj',
+      down: 'mlp.down_proj',
+      after: 'post_feedforward_layernorm',
+    },
+  },
+};
+
+/** Despite its name, `no_rope_layers` has a 1 for each layer with RoPE. */
+const hasRope = (settings: Settings, layer: number): boolean =>
+  (settings.optionalIndices('no_rope_layers')?.[layer] ??
+    (layer + 1) % settings.count('no_rope_layer_interval')) !== 0;
+
+const granite: Architecture = {
+  ...llama,
+  settings: withDefaults(llama, {
+    embedding_multiplier: 1,
+    attention_multiplier: 1,
+    residual_multiplier: 1,
+    logits_scaling: 1,
+  }),
+  hasMultipliers: true,
+};
+
+const ministral3: Architecture = {
+  ...mistral,
+  settings: withDefaults(mistral, { head_dim: 128, norm_eps: 1e-5, sliding_window: undefined }),
+  growsQueries: true,
+};
+
 /** By `model_type`. */
 export const architectures: Readonly<Record<string, Architecture>> = {
   llama,
-  mistral: {
-    ...llama,
-    settings: withDefaults(llama, { num_key_value_heads: 8, sliding_window: 4_096 }),
-    slides: hasWindow,
-  },
+  mistral,
   qwen2,
   qwen3: {
     ...qwen2,
@@ -209,23 +258,71 @@ export const architectures: Readonly<Record<string, Architecture>> = {
     norm: 'mean-and-variance',
     turns: 'partly',
   },
-  olmo2: {
+  olmo2,
+  olmo3: {
+    ...olmo2,
+    settings: withDefaults(olmo2, { rope_theta: 500_000, sliding_window: 4_096 }),
+    slides: (_, layer) => (layer + 1) % 4 !== 0,
+    stretchesFullOnly: true,
+  },
+  smollm3: {
     ...llama,
-    settings: withDefaults(llama, { norm_eps: 1e-5 }),
+    settings: withDefaults(llama, {
+      rope_theta: 2_000_000,
+      num_key_value_heads: 4,
+      no_rope_layer_interval: 4,
+      tie_word_embeddings: true,
+    }),
+    turnsIn: hasRope,
+    slides: (settings, layer) =>
+      settings.optionalFlag('use_sliding_window') === true &&
+      hasWindow(settings) &&
+      !hasRope(settings, layer),
+  },
+  granite,
+  // Granite 4, as far as it has neither experts nor Mamba layers.
+  granitemoehybrid: {
+    ...granite,
+    settings: {
+      names: { ...granite.settings.names, intermediate_size: 'shared_intermediate_size' },
+      defaults: { ...granite.settings.defaults, intermediate_size: 1_024, num_local_experts: 8 },
+    },
     weights: {
       ...llama.weights,
-      attention: {
-        inputs: llama.weights.attention.inputs,
-        output: llama.weights.attention.output,
-        after: 'post_attention_layernorm',
-        norms: { query: 'self_attn.q_norm', key: 'self_attn.k_norm', over: 'heads' },
-      },
       perceptron: {
-        gate: 'mlp.gate_proj',
-        up: 'mlp.up_proj',
-        down: 'mlp.down_proj',
-        after: 'post_feedforward_layernorm',
+        before: 'post_attention_layernorm',
+        joinedGate: true,
+        up: 'shared_mlp.input_linear',
+        down: 'shared_mlp.output_linear',
       },
+    },
+    turnsIn: (settings) => settings.optionalText('position_embedding_type') === 'rope',
+    slides: () => false,
+    only: { num_local_experts: 0 },
+  },
+  ministral: mistral,
+  ministral3,
+  // Ministral 3 with its vision tower.
+  mistral3: { ...ministral3, weights: { ...llama.weights, ...seeing }, only: { model_type: 'ministral3' } },
+  apertus: {
+    ...llama,
+    settings: withDefaults(llama, {
+      hidden_act: 'xielu',
+      norm_eps: 1e-5,
+      rope_theta: 12_000_000,
+      rope_parameters: {
+        rope_type: 'llama3',
+        rope_theta: 12_000_000,
+        factor: 8,
+        original_max_position_embeddings: 8_192,
+        low_freq_factor: 1,
+        high_freq_factor: 4,
+      },
+    }),
+    weights: {
+      ...llama.weights,
+      attention: { ...llama.weights.attention, before: 'attention_layernorm', norms: headNorms },
+      perceptron: { before: 'feedforward_layernorm', up: 'mlp.up_proj', down: 'mlp.down_proj' },
     },
   },
 };

@@ -112,6 +112,24 @@ function attendWhole(
   return graph.node('Reshape', [own, graph.int64s([-1, heads * headWidth])]);
 }
 
+/** The code of float32 in ONNX files. */
+const float32Code = 1;
+
+/** Queries [batch, heads, tokens, width of a head], larger at later positions where the decoder has that. */
+function grown({ graph, decoder, span, once, constant }: DecoderGraph, query: string): string {
+  if (!decoder.queryGrowth) return query;
+  const { beta, period } = decoder.queryGrowth;
+  const factors = once('query growth', () => {
+    const periods = graph.node('Div', [span.places(), graph.int64(period)]);
+    const count = graph.node('Add', [graph.node('Cast', [periods], { to: int(float32Code) }), constant(1)]);
+    const growth = graph.node('Mul', [graph.node('Log', [count]), constant(beta)]);
+    const sizes = [graph.int64s([-1, 1]), span.length, graph.int64s([1])];
+    const shape = graph.node('Concat', sizes, { axis: int(0) });
+    return graph.node('Reshape', [graph.node('Add', [growth, constant(1)]), shape]);
+  });
+  return graph.node('Mul', [query, factors]);
+}
+
 /** Causal attention of one layer: [batch·tokens, width] → the same. */
 export function attention(building: DecoderGraph, x: string, name: string, index: number): string {
   const { decoder, linear } = building;
@@ -123,7 +141,7 @@ export function attention(building: DecoderGraph, x: string, name: string, index
   const [query = '', key = '', value = ''] = inputsOf(building, x, name, names).map((each) =>
     transposed(building, each, [0, 2, 1, 3]),
   );
-  const turned = { key: turn(key), query: turn(query), value };
+  const turned = { key: turn(key), query: grown(building, turn(query)), value };
   const mixed =
     'attend' in sight
       ? attendWhole(sight, building, turned, index)

@@ -15,12 +15,13 @@ import { createWeights, type Weights } from './weights.ts';
 import { wholeTexts } from './whole-texts.ts';
 
 /** The names of the embedding and the head, as this file has them. */
-function bordersOf({ architecture, isTied }: Decoder, weights: Weights) {
+function bordersOf({ architecture, isTied }: Decoder, weights: Weights, { config }: Checkpoint) {
   const { roots, embedding, heads } = architecture.weights;
   const root = roots.find((each) => weights.has(`${each}${embedding}.weight`)) ?? roots[0] ?? '';
   const table = `${root}${embedding}.weight`;
   const own = heads.map((head) => `${head}.weight`).find(weights.has);
-  if (isTied === false && own === undefined)
+  // A model with a vision tower may tie its head outside the decoder's settings.
+  if (isTied === false && own === undefined && config.tie_word_embeddings !== true)
     throw new CheckpointError(
       `The model has no weight ${heads[0]}.weight. Check that the weights and config.json belong to the same model.`,
       {
@@ -48,26 +49,27 @@ function checkLeft({ architecture }: Decoder, weights: Weights): void {
 
 /** The stream after one layer: both of its blocks add to it. The last perceptron reads only the tokens that predict. */
 function withLayer(building: DecoderGraph, stream: string, name: string, index: number): string {
-  const { graph, decoder, norm } = building;
-  const { width, architecture, isParallel } = decoder;
+  const { graph, decoder, norm, times } = building;
+  const { width, architecture, isParallel, multipliers } = decoder;
   const normed = (x: string, own: string | undefined): string =>
     norm(x, own === undefined ? undefined : `${name}${own}`, width);
   const { before, after } = architecture.weights.attention;
   const attended = normed(attention(building, normed(stream, before), name, index), after);
   const predicting = index === decoder.layers.length - 1 ? building.span.predicting : undefined;
   const wanted = (x: string): string => (predicting ? graph.node('Gather', [x, predicting]) : x);
-  const between = wanted(graph.node('Add', [stream, attended]));
+  const between = wanted(graph.node('Add', [stream, times(attended, multipliers?.residual)]));
   const { perceptron: names } = architecture.weights;
   const read = normed(isParallel ? wanted(stream) : between, names.before);
-  return graph.node('Add', [between, normed(perceptron(building, read, name), names.after)]);
+  const added = normed(perceptron(building, read, name), names.after);
+  return graph.node('Add', [between, times(added, multipliers?.residual)]);
 }
 
 /** The tokens' vectors [batch·context, width], with their positions where these are learned. */
 function embedded(building: DecoderGraph, table: string, positions: string | undefined): string {
-  const { graph, decoder, weights, matrices, span, constant } = building;
-  const { width, architecture } = decoder;
+  const { graph, decoder, weights, matrices, span, times } = building;
+  const { width, architecture, multipliers } = decoder;
   const rows = matrices.rows(table, [weights.shapeOf(table)[0] ?? 0, width], span.tokens);
-  const scaled = architecture.scalesEmbedding ? graph.node('Mul', [rows, constant(Math.sqrt(width))]) : rows;
+  const scaled = times(rows, architecture.scalesEmbedding ? Math.sqrt(width) : multipliers?.embedding);
   const placed = (name: string): string => {
     const places = weights.take(name, [weights.shapeOf(name)[0] ?? 0, width]);
     return graph.node('Add', [scaled, span.positionsIn(places)]);
@@ -126,7 +128,7 @@ export function buildDecoder(
     span: (init) =>
       typeof texts === 'string' ? spans[texts](init, decoder) : packedTexts(init, texts.packed),
   });
-  const { root, table, head } = bordersOf(decoder, weights);
+  const { root, table, head } = bordersOf(decoder, weights, checkpoint);
   const vocabulary = weights.shapeOf(table)[0] ?? 0;
   const first = embedded(building, table, positions && `${root}${positions}.weight`);
   const last = layers.reduce(
@@ -134,7 +136,7 @@ export function buildDecoder(
     first,
   );
   const read = lastOnly ? lastRows(building, last) : last;
-  const normed = building.norm(read, `${root}${norm}`, width);
+  const normed = building.times(building.norm(read, `${root}${norm}`, width), decoder.multipliers?.logits);
   const scores = matrices.product(normed, head, { from: width, to: vocabulary, inputsFirst: false }, {});
   const { predicting } = building.span;
   const byToken =

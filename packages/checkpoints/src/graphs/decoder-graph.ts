@@ -27,6 +27,8 @@ export interface DecoderGraph {
    * Numbers that no training changes: one without dimensions, or a list. As initializers they would count as weights.
    */
   constant(values: number | readonly number[]): string;
+  /** x times a number; x itself without one. */
+  times(x: string, factor: number | undefined): string;
   /** The value that `make` adds to the graph, once for each key. */
   once(key: string, make: () => string): string;
 }
@@ -70,6 +72,7 @@ export function createDecoderGraph({ graph, weights, decoder, ...init }: Decoder
     span,
     once,
     constant,
+    times: (x, factor) => (factor === undefined ? x : graph.node('Mul', [x, constant(factor)])),
     byText(x, sizes) {
       const shape = once(`shape ${sizes}`, () =>
         graph.node('Concat', [span.batch, span.length, graph.int64s(sizes)], { axis: int(0) }),

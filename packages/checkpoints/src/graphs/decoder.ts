@@ -1,8 +1,8 @@
 import { CheckpointError } from '../errors.ts';
 import { type Activation, activationOf } from './activations.ts';
 import type { Architecture } from './architecture.ts';
-import { type LayerKind, type Rotary, rotaryOf } from './rotary.ts';
-import type { Settings } from './settings.ts';
+import { type LayerKind, parametersOf, type Rotary, rotaryOf } from './rotary.ts';
+import { createSettings, type Settings } from './settings.ts';
 
 /** What one layer's attention does in its own way. */
 export interface Layer {
@@ -32,12 +32,22 @@ export interface Decoder {
   readonly scoreMax?: number;
   /** No logit gets larger than this. */
   readonly logitMax?: number;
+  /** Factors of the embedding, of what blocks add to the stream, and of the logits. */
+  readonly multipliers?: { readonly embedding: number; readonly residual: number; readonly logits: number };
+  /** Queries are multiplied by 1 + beta·ln(1 + ⌊position / period⌋). */
+  readonly queryGrowth?: { readonly beta: number; readonly period: number };
   readonly layers: readonly Layer[];
 }
 
 function checkOnly(settings: Settings, only: Architecture['only'] = {}): void {
   for (const [name, expected] of Object.entries(only)) {
-    const value = settings.optionalFlag(name) ?? expected;
+    const read =
+      typeof expected === 'boolean'
+        ? settings.optionalFlag
+        : typeof expected === 'number'
+          ? settings.optionalNumber
+          : settings.optionalText;
+    const value = read(name) ?? expected;
     if (value !== expected)
       throw new CheckpointError(
         `config.json: ${name}=${value} is not supported (supported: ${expected}). Choose another model.`,
@@ -65,6 +75,7 @@ function kindsOf(settings: Settings, { slides }: Architecture): readonly LayerKi
     );
   return Array.from({ length: count }, (_, layer): LayerKind => {
     const kind = listed?.[layer] ?? (slides?.(settings, layer) ? 'sliding_attention' : 'full_attention');
+    if (kind === 'attention') return 'full_attention';
     if (kind === 'full_attention' || kind === 'sliding_attention') return kind;
     throw new CheckpointError(
       `config.json: the layer type ${kind} is not supported (supported: ` +
@@ -83,11 +94,12 @@ function scaleOf(settings: Settings, headWidth: number, layer: number): number {
 }
 
 function layersOf(settings: Settings, architecture: Architecture, headWidth: number): readonly Layer[] {
-  const { turns } = architecture;
+  const { turns, turnsIn = () => true, hasMultipliers } = architecture;
   return kindsOf(settings, architecture).map((kind, layer) => ({
-    scale: scaleOf(settings, headWidth, layer),
+    scale: hasMultipliers ? settings.number('attention_multiplier') : scaleOf(settings, headWidth, layer),
     ...(kind === 'sliding_attention' && { window: settings.count('sliding_window') }),
-    ...(turns !== 'not' && { rotary: rotaryOf(settings, kind, headWidth, turns === 'partly') }),
+    ...(turns !== 'not' &&
+      turnsIn(settings, layer) && { rotary: rotaryOf(settings, kind, headWidth, architecture) }),
   }));
 }
 
@@ -96,6 +108,20 @@ function keyHeadsOf(settings: Settings, { weights }: Architecture): number | und
   const { inputs } = weights.attention;
   const isByHead = 'joined' in inputs && inputs.order === 'by-head';
   return isByHead ? undefined : settings.optionalNumber('num_key_value_heads');
+}
+
+const multipliersOf = (settings: Settings): NonNullable<Decoder['multipliers']> => ({
+  embedding: settings.number('embedding_multiplier'),
+  residual: settings.number('residual_multiplier'),
+  logits: 1 / settings.number('logits_scaling'),
+});
+
+function queryGrowthOf(settings: Settings): NonNullable<Decoder['queryGrowth']> {
+  const parameters = parametersOf(settings, 'full_attention') ?? createSettings({});
+  return {
+    period: parameters.count('original_max_position_embeddings'),
+    beta: parameters.optionalNumber('llama_4_scaling_beta') ?? 0,
+  };
 }
 
 /**
@@ -129,6 +155,8 @@ export function decoderOf(architecture: Architecture, settings: Settings): Decod
     isTied: settings.optionalFlag('tie_word_embeddings'),
     ...(scoreMax !== undefined && { scoreMax }),
     ...(logitMax !== undefined && { logitMax }),
+    ...(architecture.hasMultipliers && { multipliers: multipliersOf(settings) }),
+    ...(architecture.growsQueries && { queryGrowth: queryGrowthOf(settings) }),
     layers: layersOf(settings, architecture, headWidth),
   };
 }

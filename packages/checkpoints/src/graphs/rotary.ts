@@ -3,6 +3,7 @@
  * `transformers` computes them in `modeling_rope_utils.py`.
  */
 import { CheckpointError } from '../errors.ts';
+import type { Architecture } from './architecture.ts';
 import type { Settings } from './settings.ts';
 
 /** How queries and keys turn with their position. */
@@ -113,11 +114,16 @@ const scalings: Readonly<Record<string, (scaled: Scaled) => Rotary>> = {
 /** Kinds of layers, as `layer_types` names them. */
 export type LayerKind = 'full_attention' | 'sliding_attention';
 
+const allParametersOf = (settings: Settings): Settings | undefined =>
+  settings.part('rope_scaling') ?? settings.part('rope_parameters');
+
+const isByKind = (given: Settings | undefined): boolean =>
+  (given?.part('full_attention') ?? given?.part('sliding_attention')) !== undefined;
+
 /** The settings that hold for one kind of layer: files have them by kind, for all layers, or beside the others. */
-function parametersOf(settings: Settings, kind: LayerKind): Settings | undefined {
-  const given = settings.part('rope_scaling') ?? settings.part('rope_parameters');
-  const isByKind = given?.part('full_attention') ?? given?.part('sliding_attention');
-  return isByKind ? given?.part(kind) : given;
+export function parametersOf(settings: Settings, kind: LayerKind): Settings | undefined {
+  const given = allParametersOf(settings);
+  return isByKind(given) ? given?.part(kind) : given;
 }
 
 /** The way of scaling; files of Phi 3 call LongRoPE `su` or `yarn`, too. */
@@ -134,8 +140,9 @@ export function rotaryOf(
   settings: Settings,
   kind: LayerKind,
   headWidth: number,
-  turnsPartly: boolean,
+  { turns, stretchesFullOnly }: Architecture,
 ): Rotary {
+  const turnsPartly = turns === 'partly';
   const localTheta =
     kind === 'sliding_attention' ? settings.optionalNumber('rope_local_base_freq') : undefined;
   const given = parametersOf(settings, kind);
@@ -146,7 +153,8 @@ export function rotaryOf(
     parameters?.optionalNumber('partial_rotary_factor') ??
     settings.optionalNumber('partial_rotary_factor') ??
     1;
-  const type = typeOf(parameters);
+  const isPlain = stretchesFullOnly && kind === 'sliding_attention' && !isByKind(allParametersOf(settings));
+  const type = isPlain ? 'default' : typeOf(parameters);
   const scale = Object.hasOwn(scalings, type) ? scalings[type] : undefined;
   const width = Math.trunc(headWidth * share);
   const isWhole = width > 0 && width % 2 === 0 && width <= headWidth;

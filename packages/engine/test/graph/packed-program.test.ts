@@ -24,6 +24,11 @@ const architectures = [
   'gpt2',
   'gpt_neox',
   'olmo2',
+  'olmo3',
+  'smollm3',
+  'granite',
+  'ministral3',
+  'apertus',
 ];
 const cases = [
   ...architectures.map((name) => ({ name, what: 'adapters', request: { trains: lora } })),

@@ -134,15 +134,23 @@ export function qwen3Config(gguf: Gguf): Config {
 export function olmo2Config(gguf: Gguf): Config {
   const model = modelOf(gguf);
   const window = model.optionalNumber('attention.sliding_window');
+  const config = { ...readDecoder(model), hidden_act: 'silu', attention_bias: false };
+  if (!window) return { model_type: 'olmo2', architectures: ['Olmo2ForCausalLM'], ...config };
+  const { rope_theta: theta, rope_scaling: scaling = {}, ...others }: Config = config;
   const slides = gguf.metadata.optionalFlags('olmo2.attention.sliding_window_pattern');
   return {
-    ...(window === undefined
-      ? { model_type: 'olmo2', architectures: ['Olmo2ForCausalLM'] }
-      : { model_type: 'olmo3', architectures: ['Olmo3ForCausalLM'], sliding_window: window }),
-    ...readDecoder(model),
+    model_type: 'olmo3',
+    architectures: ['Olmo3ForCausalLM'],
+    ...others,
+    sliding_window: window,
     ...(slides && { layer_types: slides.map((is) => (is ? 'sliding_attention' : 'full_attention')) }),
-    hidden_act: 'silu',
-    attention_bias: false,
+    rope_parameters: {
+      full_attention: { rope_type: 'default', rope_theta: theta, ...(scaling as Config) },
+      sliding_attention: {
+        rope_type: 'default',
+        rope_theta: model.optionalNumber('rope.freq_base_swa') ?? theta,
+      },
+    },
   };
 }
 
