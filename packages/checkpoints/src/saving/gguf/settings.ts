@@ -1,5 +1,6 @@
 /** What a GGUF file says of each architecture, by llama.cpp's keys: the counterpart of `files/gguf/configs.ts`. */
 import type { Decoder } from '../../graphs/decoder.ts';
+import { parametersOf } from '../../graphs/rotary.ts';
 import type { Settings } from '../../graphs/settings.ts';
 import { Decimal, type GgufValue } from './write-gguf.ts';
 
@@ -30,7 +31,7 @@ const thetaOf = (settings: Settings): number =>
 
 /** Positions that are stretched; what a file cannot say is found when it is read again. */
 function scalingOf(settings: Settings): Values {
-  const scaling = settings.part('rope_scaling') ?? settings.part('rope_parameters');
+  const scaling = parametersOf(settings, 'full_attention');
   const type = scaling?.optionalText('rope_type') ?? scaling?.optionalText('type');
   if (type !== 'linear' && type !== 'yarn') return {};
   return {
@@ -70,6 +71,14 @@ const withWindow = (decoder: Decoder, settings: Settings): Values => ({
   final_logit_softcapping: optional(decoder.logitMax),
 });
 
+const gemma3 = (decoder: Decoder, settings: Settings): Values => ({
+  ...withWindow(decoder, settings),
+  'rope.freq_base_swa': optional(
+    parametersOf(settings, 'sliding_attention')?.optionalNumber('rope_theta') ??
+      settings.optionalNumber('rope_local_base_freq'),
+  ),
+});
+
 /** By `model_type`. */
 export const forms: Readonly<Record<string, Form>> = {
   llama: { name: 'llama', values: common },
@@ -79,7 +88,7 @@ export const forms: Readonly<Record<string, Form>> = {
   olmo2: { name: 'olmo2', values: common },
   phi3: { name: 'phi3', values: phi3 },
   gemma2: { name: 'gemma2', values: withWindow },
-  gemma3_text: { name: 'gemma3', values: withWindow },
+  gemma3_text: { name: 'gemma3', values: gemma3 },
   gpt2: {
     name: 'gpt2',
     values: (decoder, settings) => ({
