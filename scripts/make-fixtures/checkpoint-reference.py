@@ -137,15 +137,6 @@ cases = {
             "intermediate_size": 32, "block_multiple_of": 8,
         },  # fmt: skip
     ),
-    "gemma4": (
-        "gemma4_text",
-        {
-            **sizes, "num_hidden_layers": 5, "sliding_window": 4, "head_dim": 8, "global_head_dim": 16,
-            "layer_types": ["sliding_attention", "sliding_attention", "full_attention", "sliding_attention", "full_attention"],
-            "num_kv_shared_layers": 2, "use_double_wide_mlp": True, "intermediate_size": 12,
-            "vocab_size_per_layer_input": vocabulary, "hidden_size_per_layer_input": 4, "final_logit_softcapping": 3.0,
-        },  # fmt: skip
-    ),
 }
 
 
@@ -161,9 +152,6 @@ def randomize(model):
             noise = torch.randn(parameter.shape)
             values = noise * 0.3 if parameter.dim() > 1 else parameter + noise * 0.2
             parameter.copy_(values.to(torch.bfloat16).to(torch.float32))
-        for name, buffer in model.named_buffers():
-            if name.endswith("layer_scalar"):
-                buffer.uniform_(0.5, 1.5)
 
 
 def main():

@@ -66,7 +66,8 @@ export interface ContinuingOptions {
 /**
  * The same for texts that go on: what was read once is remembered as keys and values. Inputs and outputs are those that
  * programs around `transformers` know: `input_ids`, `attention_mask`, `position_ids`, `past_key_values.N.key` and
- * `.value` → `logits`, `present.N.key` and `.value`. Adapters are inputs, too (`adapterInputs`). Throws as `graphOf`.
+ * `.value` → `logits`, `present.N.key` and `.value`. Adapters are inputs, too (`adapterInputs`). Throws as `graphOf`,
+ * and `unfit` for a model with convolution layers.
  */
 export const continuingGraphOf = (
   checkpoint: Checkpoint,

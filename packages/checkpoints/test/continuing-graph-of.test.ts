@@ -27,7 +27,14 @@ function rowsOf(logits: Float32Array, texts: number, text: number, from: number,
   return logits.subarray(text * size).subarray(from, to);
 }
 
-for (const name of names.filter((each) => !dependsOnLength(each)))
+test('continuingGraphOf refuses a model with convolution layers', () => {
+  assert.throws(() => continuingGraphOf(readFixture('lfm2').checkpoint), {
+    code: 'unfit',
+    message: /Export a folder/,
+  });
+});
+
+for (const name of names.filter((each) => !dependsOnLength(each) && each !== 'lfm2'))
   test(`a text that goes on has the logits that transformers gives for the whole: ${name}`, async () => {
     const { checkpoint, tokens, logits } = readFixture(name);
     const reader = await createReader(continuingGraphOf(checkpoint));

@@ -71,6 +71,11 @@ const olderSettings: Readonly<Record<string, readonly [Config, ...string[]]>> = 
   ],
   smollm3: [{}, 'layer_types', 'no_rope_layers', 'tie_word_embeddings'],
   granitemoehybrid: [{ layer_types: ['attention', 'attention'] }],
+  lfm2: [
+    { full_attn_idxs: [1], block_ff_dim: 32, intermediate_size: 7 },
+    'layer_types',
+    'tie_word_embeddings',
+  ],
   apertus: [{}, 'hidden_act', 'rms_norm_eps'],
   gpt_neox: [{ rotary_emb_base: 100, rotary_pct: 0.5 }, 'use_parallel_residual'],
 };

@@ -23,7 +23,16 @@ test('a GGUF file of Gemma 3 has the RoPE settings of each kind of layer', async
   assert.deepEqual(decoderIn(openCheckpoint(path)).layers, decoderIn({ config }).layers);
 });
 
-for (const name of ['olmo3', 'smollm3', 'granite', 'granitemoehybrid', 'ministral', 'ministral3', 'apertus'])
+for (const name of [
+  'olmo3',
+  'smollm3',
+  'granite',
+  'granitemoehybrid',
+  'ministral',
+  'ministral3',
+  'apertus',
+  'lfm2',
+])
   test(`an architecture without a GGUF form is refused: ${name}`, (t) =>
     assert.rejects(saveGguf(join(temporaryFolder(t), 'model.gguf'), readFixture(name).checkpoint), {
       code: 'unfit',

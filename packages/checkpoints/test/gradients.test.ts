@@ -23,7 +23,16 @@ const run: RunModel = async (model, feeds) => {
   return Object.fromEntries(outputs.map(([name, { data }]) => [name, data as Float32Array]));
 };
 
-for (const name of ['olmo3', 'smollm3', 'granite', 'granitemoehybrid', 'ministral', 'ministral3', 'apertus'])
+for (const name of [
+  'olmo3',
+  'smollm3',
+  'granite',
+  'granitemoehybrid',
+  'ministral',
+  'ministral3',
+  'apertus',
+  'lfm2',
+])
   test(`the gradients of LoRA adapters agree with finite differences: ${name}`, async () => {
     const { checkpoint, tokens } = readFixture(name);
     const { model, parameters, frozen } = adapted(checkpoint);

@@ -115,3 +115,8 @@ for (const [name, query] of Object.entries(queries)) {
     assert.equal(softmaxes.length, layers * blocks);
   });
 }
+
+test('graphOf makes a model with convolutions of which all weights train', async () => {
+  const { checkpoint, outputs } = await firstStep('lfm2', { kind: 'all' });
+  for (const name of checkpoint.tensors.keys()) assert.ok(isAlive(outputs[gradientName(name)]), name);
+});

@@ -1,6 +1,6 @@
 /**
- * How an architecture is described. All have the same plan: an embedding, layers of causal attention and a perceptron,
- * each added to the stream, a last norm and a head.
+ * How an architecture is described. All have the same plan: an embedding, layers of causal attention (or a short
+ * convolution) and a perceptron, each added to the stream, a last norm and a head.
  */
 import type { Settings, SettingsForm } from './settings.ts';
 
@@ -33,6 +33,13 @@ export interface PerceptronWeights extends Norms {
   readonly down: string;
 }
 
+/** Names of a gated convolution's weights. Its norm is that of the attention whose place it takes. */
+export interface ConvolutionWeights {
+  readonly input: string;
+  readonly kernel: string;
+  readonly output: string;
+}
+
 /** What tells an architecture from others. */
 export interface Architecture {
   readonly settings: SettingsForm;
@@ -47,6 +54,7 @@ export interface Architecture {
     /** The first that the file has. */
     readonly heads: readonly string[];
     readonly attention: AttentionWeights;
+    readonly convolution?: ConvolutionWeights;
     readonly perceptron: PerceptronWeights;
     /** Matrices lie as [in, out]. */
     readonly inputsFirst?: true;
@@ -55,6 +63,8 @@ export interface Architecture {
   };
   readonly norm: 'mean-square' | 'mean-square-plus-one' | 'mean-and-variance';
   readonly turns: 'not' | 'wholly' | 'partly';
+  /** The perceptron's width, where that is not `intermediate_size`. */
+  readonly innerWidth?: (settings: Settings) => number;
   /** Whether a layer has rotary embeddings; all unless given. */
   readonly turnsIn?: (settings: Settings, layer: number) => boolean;
   /** RoPE scaling that the file gives for all layers holds only for those without a window. */

@@ -157,6 +157,52 @@ const ministral3: Architecture = {
   growsQueries: true,
 };
 
+const lfm2: Architecture = {
+  settings: {
+    defaults: {
+      hidden_act: 'silu',
+      rope_theta: 1_000_000,
+      norm_eps: 1e-5,
+      num_key_value_heads: 8,
+      tie_word_embeddings: true,
+      conv_L_cache: 3,
+      block_auto_adjust_ff_dim: true,
+      block_ffn_dim_multiplier: 1,
+      block_multiple_of: 256,
+    },
+  },
+  weights: {
+    ...llama.weights,
+    norm: 'embedding_norm',
+    attention: {
+      before: 'operator_norm',
+      inputs: llama.weights.attention.inputs,
+      output: 'self_attn.out_proj',
+      norms: { query: 'self_attn.q_layernorm', key: 'self_attn.k_layernorm', over: 'head' },
+    },
+    convolution: { input: 'conv.in_proj', kernel: 'conv.conv', output: 'conv.out_proj' },
+    perceptron: {
+      before: 'ffn_norm',
+      gate: 'feed_forward.w1',
+      up: 'feed_forward.w3',
+      down: 'feed_forward.w2',
+    },
+  },
+  norm: 'mean-square',
+  turns: 'wholly',
+  innerWidth(settings) {
+    const given = settings.optionalNumber('block_ff_dim') ?? settings.count('intermediate_size');
+    if (!settings.optionalFlag('block_auto_adjust_ff_dim')) return given;
+    const [gated, factor] = [
+      Math.trunc((2 * given) / 3),
+      settings.optionalNumber('block_ffn_dim_multiplier'),
+    ];
+    if (factor === undefined) return gated;
+    const unit = settings.count('block_multiple_of');
+    return unit * Math.ceil(Math.trunc(factor * gated) / unit);
+  },
+};
+
 /** By `model_type`. */
 export const architectures: Readonly<Record<string, Architecture>> = {
   llama,
@@ -304,6 +350,7 @@ export const architectures: Readonly<Record<string, Architecture>> = {
   ministral3,
   // Ministral 3 with its vision tower.
   mistral3: { ...ministral3, weights: { ...llama.weights, ...seeing }, only: { model_type: 'ministral3' } },
+  lfm2,
   apertus: {
     ...llama,
     settings: withDefaults(llama, {

@@ -3,7 +3,7 @@ import type { AttentionWeights } from './architecture.ts';
 import type { Layer } from './decoder.ts';
 import type { DecoderGraph } from './decoder-graph.ts';
 import { rotated } from './rotation.ts';
-import type { Sight, WholeAttention } from './span.ts';
+import { float32Code, type Sight, type WholeAttention } from './span.ts';
 
 /** Queries, keys and values, each [batch, context, heads, width of a head]. */
 function inputsOf(
@@ -111,9 +111,6 @@ function attendWhole(
   const own = isFilled ? graph.node('Slice', [byHead, ...ends]) : byHead;
   return graph.node('Reshape', [own, graph.int64s([-1, heads * headWidth])]);
 }
-
-/** The code of float32 in ONNX files. */
-const float32Code = 1;
 
 /** Queries [batch, heads, tokens, width of a head], larger at later positions where the decoder has that. */
 function grown({ graph, decoder, span, once, constant }: DecoderGraph, query: string): string {

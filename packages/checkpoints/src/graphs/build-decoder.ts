@@ -4,6 +4,7 @@ import { CheckpointError } from '../errors.ts';
 import { attention, capped } from './attention.ts';
 import { byteMatrices } from './byte-matrices.ts';
 import { continuedTexts } from './continued-texts.ts';
+import { gatedConvolution } from './convolution.ts';
 import type { Decoder } from './decoder.ts';
 import { createDecoderGraph, type DecoderGraph } from './decoder-graph.ts';
 import { keptTexts } from './kept-texts.ts';
@@ -54,7 +55,8 @@ function withLayer(building: DecoderGraph, stream: string, name: string, index: 
   const normed = (x: string, own: string | undefined): string =>
     norm(x, own === undefined ? undefined : `${name}${own}`, width);
   const { before, after } = architecture.weights.attention;
-  const attended = normed(attention(building, normed(stream, before), name, index), after);
+  const mix = decoder.layers[index]?.taps === undefined ? attention : gatedConvolution;
+  const attended = normed(mix(building, normed(stream, before), name, index), after);
   const predicting = index === decoder.layers.length - 1 ? building.span.predicting : undefined;
   const wanted = (x: string): string => (predicting ? graph.node('Gather', [x, predicting]) : x);
   const between = wanted(graph.node('Add', [stream, times(attended, multipliers?.residual)]));

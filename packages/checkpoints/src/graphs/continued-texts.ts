@@ -1,4 +1,5 @@
 import { int } from '@murmuration/onnx';
+import { CheckpointError } from '../errors.ts';
 import type { Decoder } from './decoder.ts';
 import { hidden, type Span, type SpanInit, sizeOf } from './span.ts';
 
@@ -45,6 +46,12 @@ export function continuedTexts({ graph, once }: SpanInit, { heads, keyHeads, hea
     places: () => graph.node('Reshape', [positions, graph.int64s([-1])]),
     placed: placed(),
     positionsIn: (table) => graph.node('Gather', [table, positions]),
+    lookBack() {
+      throw new CheckpointError(
+        'Cannot export to ONNX: this model has convolution layers, and the exported graph caches only keys and values. Export a folder instead.',
+        { code: 'unfit' },
+      );
+    },
     sight: {
       mask: (window) =>
         once(`mask ${window}`, () => {

@@ -11,6 +11,8 @@ export interface Layer {
   /** How many tokens a query sees, itself included; all unless given. */
   readonly window?: number;
   readonly rotary?: Rotary;
+  /** A convolution over so many tokens takes the place of attention. */
+  readonly taps?: number;
 }
 
 /** A decoder in numbers. */
@@ -60,10 +62,11 @@ function checkOnly(settings: Settings, only: Architecture['only'] = {}): void {
   }
 }
 
-/** Whether each layer sees all tokens before or those in a window. */
-function kindsOf(settings: Settings, { slides }: Architecture): readonly LayerKind[] {
+/** Whether each layer sees all tokens before, those in a window, or the last few through a convolution. */
+function kindsOf(settings: Settings, { slides, weights }: Architecture): readonly (LayerKind | 'conv')[] {
   const count = settings.count('num_hidden_layers');
-  const listed = slides && settings.optionalTexts('layer_types');
+  const known = ['full_attention', weights.convolution ? 'conv' : 'sliding_attention'] as const;
+  const listed = (slides ?? weights.convolution) && settings.optionalTexts('layer_types');
   if (listed && listed.length < count)
     throw new CheckpointError(
       `config.json: layer_types lists ${listed.length} layers, but the model has ${count}. ` +
@@ -73,14 +76,15 @@ function kindsOf(settings: Settings, { slides }: Architecture): readonly LayerKi
         layers: listed.length,
       },
     );
-  return Array.from({ length: count }, (_, layer): LayerKind => {
-    const kind = listed?.[layer] ?? (slides?.(settings, layer) ? 'sliding_attention' : 'full_attention');
-    if (kind === 'attention') return 'full_attention';
-    if (kind === 'full_attention' || kind === 'sliding_attention') return kind;
+  const attending = weights.convolution && settings.optionalIndices('full_attn_idxs');
+  return Array.from({ length: count }, (_, layer) => {
+    const isOther = attending ? !attending.includes(layer) : !listed && slides?.(settings, layer);
+    const given = listed?.[layer] ?? known[isOther ? 1 : 0];
+    const kind = given === 'attention' ? known[0] : known.find((each) => each === given);
+    if (kind) return kind;
     throw new CheckpointError(
-      `config.json: the layer type ${kind} is not supported (supported: ` +
-        'full_attention, sliding_attention). Choose another model.',
-      { code: 'unknown-architecture', kind },
+      `config.json: the layer type ${given} is not supported (supported: ${known.join(', ')}). Choose another model.`,
+      { code: 'unknown-architecture', kind: given },
     );
   });
 }
@@ -95,12 +99,18 @@ function scaleOf(settings: Settings, headWidth: number, layer: number): number {
 
 function layersOf(settings: Settings, architecture: Architecture, headWidth: number): readonly Layer[] {
   const { turns, turnsIn = () => true, hasMultipliers } = architecture;
-  return kindsOf(settings, architecture).map((kind, layer) => ({
-    scale: hasMultipliers ? settings.number('attention_multiplier') : scaleOf(settings, headWidth, layer),
-    ...(kind === 'sliding_attention' && { window: settings.count('sliding_window') }),
-    ...(turns !== 'not' &&
-      turnsIn(settings, layer) && { rotary: rotaryOf(settings, kind, headWidth, architecture) }),
-  }));
+  return kindsOf(settings, architecture).map((kind, layer) =>
+    kind === 'conv'
+      ? { scale: 1, taps: settings.count('conv_L_cache') }
+      : {
+          scale: hasMultipliers
+            ? settings.number('attention_multiplier')
+            : scaleOf(settings, headWidth, layer),
+          ...(kind === 'sliding_attention' && { window: settings.count('sliding_window') }),
+          ...(turns !== 'not' &&
+            turnsIn(settings, layer) && { rotary: rotaryOf(settings, kind, headWidth, architecture) }),
+        },
+  );
 }
 
 /** Heads of keys, if there may be fewer: not where one matrix gives each head its query, key and value. */
@@ -145,7 +155,8 @@ export function decoderOf(architecture: Architecture, settings: Settings): Decod
   return {
     architecture,
     width,
-    innerWidth: settings.optionalNumber('intermediate_size') ?? 4 * width,
+    innerWidth:
+      architecture.innerWidth?.(settings) ?? settings.optionalNumber('intermediate_size') ?? 4 * width,
     heads,
     keyHeads,
     headWidth,

@@ -5,7 +5,7 @@
  */
 import { float, int, microsoft } from '@murmuration/onnx';
 import type { Decoder } from './decoder.ts';
-import { type Span, type SpanInit, sizeOf } from './span.ts';
+import { type Span, type SpanInit, sizeOf, zeroBefore } from './span.ts';
 
 /** The code of int64 in ONNX files. */
 const int64Code = 7;
@@ -16,7 +16,7 @@ const widthUnit = 8;
 /**
  * Inputs `tokens` and `positions` (int64 [texts, tokens]), `last` (int32 [texts], the position of each text's last
  * token), `total` (int32, the longest text's length), and for each layer `past.N.key` and `.value` [texts, heads, room,
- * width], which come out as `present.N.key` and `.value`.
+ * width], which come out as `present.N.key` and `.value`. A convolution has `past.N.conv` with one head instead.
  */
 export function keptTexts(
   { graph, once }: SpanInit,
@@ -40,6 +40,18 @@ export function keptTexts(
       'placed',
     );
   };
+  /** Indices [texts, tokens, 3] into a buffer with one head, of the tokens `lag` places earlier. */
+  const placesBefore = (lag: number): string =>
+    once(`places before ${lag}`, () => {
+      const texts = graph.node('Div', [placed(), length]);
+      const places = graph.node('Max', [graph.node('Sub', [positions, graph.int64(lag)]), graph.int64(0)]);
+      const indices = [texts, graph.node('Mul', [texts, graph.int64(0)]), places];
+      return graph.node(
+        'Concat',
+        indices.map((each) => graph.node('Unsqueeze', [each, graph.int64s([2])])),
+        { axis: int(2) },
+      );
+    });
   return {
     tokens,
     batch,
@@ -50,6 +62,23 @@ export function keptTexts(
     places: () => graph.node('Reshape', [positions, graph.int64s([-1])]),
     placed: placed(),
     positionsIn: (table) => graph.node('Gather', [table, positions]),
+    lookBack(layer, x, width) {
+      const shape = ['texts', 1, 'room', width];
+      const added = graph.node('Reshape', [
+        x,
+        graph.node('Concat', [batch, length, graph.int64s([width])], { axis: int(0) }),
+      ]);
+      const past = graph.input(`past.${layer}.conv`, 'float32', shape);
+      const all = graph.node('ScatterND', [past, placesBefore(0), added], {}, `present.${layer}.conv`);
+      graph.output(all, 'float32', shape);
+      return (lag) => {
+        const rows = graph.node('Reshape', [
+          graph.node('GatherND', [all, placesBefore(lag)]),
+          graph.int64s([-1, width]),
+        ]);
+        return zeroBefore({ graph, once }, rows, positions, lag);
+      };
+    },
     sight: {
       headWidth,
       attend({ query, key, value, layer, scale, window }) {

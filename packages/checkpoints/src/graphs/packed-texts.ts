@@ -1,5 +1,5 @@
 import { int } from '@murmuration/onnx';
-import { hidden, type Span, type SpanInit, sizeOf } from './span.ts';
+import { float32Code, hidden, type Span, type SpanInit, sizeOf, zeroBefore } from './span.ts';
 
 /**
  * Sequences packed into one row, without padding: `tokens` [1, tokens], `positions` [tokens], `visible` [tokens, tokens],
@@ -10,10 +10,16 @@ export function packedTexts({ graph, once }: SpanInit, context: number): Span {
   const tokens = graph.input('tokens', 'int64', [1, 'tokens']);
   const positions = graph.input('positions', 'int64', ['tokens']);
   const visible = graph.input('visible', 'bool', ['tokens', 'tokens']);
-  const inWindow = (window: number): string => {
+  const seenAt = (comparison: 'Less' | 'Equal', distance: number): string => {
     const distances = graph.node('Sub', [graph.node('Unsqueeze', [positions, graph.int64s([1])]), positions]);
-    return graph.node('And', [visible, graph.node('Less', [distances, graph.int64(window)])]);
+    return graph.node('And', [visible, graph.node(comparison, [distances, graph.int64(distance)])]);
   };
+  /** The row of the token `lag` places earlier: sequences share the rows of a common beginning. */
+  const rowBefore = (lag: number): string =>
+    once(`row before ${lag}`, () => {
+      const marked = graph.node('Cast', [seenAt('Equal', lag)], { to: int(float32Code) });
+      return graph.node('ArgMax', [marked], { axis: int(1), keepdims: int(0) });
+    });
   const longest = graph.node('Add', [graph.node('ReduceMax', [positions]), graph.int64(1)]);
   return {
     tokens,
@@ -23,11 +29,13 @@ export function packedTexts({ graph, once }: SpanInit, context: number): Span {
     places: () => positions,
     placed: graph.int64s([0]),
     positionsIn: (table) => graph.node('Gather', [table, positions], { axis: int(0) }),
+    lookBack: (_, x) => (lag) =>
+      zeroBefore({ graph, once }, graph.node('Gather', [x, rowBefore(lag)]), positions, lag),
     predicting: graph.input('predicting', 'int64', ['predictions']),
     sight: {
       mask: (window) =>
         once(`mask ${window}`, () => {
-          const seen = window === undefined ? visible : inWindow(window);
+          const seen = window === undefined ? visible : seenAt('Less', window);
           return graph.node('Where', [seen, graph.float32(0), graph.float32(hidden)], {}, 'mask');
         }),
       withEarlier: (_, key, value) => [key, value],

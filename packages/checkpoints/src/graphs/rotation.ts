@@ -1,9 +1,7 @@
 import { int, microsoft } from '@murmuration/onnx';
 import type { DecoderGraph } from './decoder-graph.ts';
 import type { Rotary } from './rotary.ts';
-
-/** The code of float32 in ONNX files. */
-const float32Code = 1;
+import { float32Code } from './span.ts';
 
 /** Radians per position as they are for the texts' length. */
 function frequenciesOf(building: DecoderGraph, { frequencies, long, stretch }: Rotary): string {

@@ -22,6 +22,8 @@ export interface Span {
   readonly placed: string;
   /** Rows of a table of learned positions, to be added to the tokens' vectors. */
   positionsIn(table: string): string;
+  /** For a layer's rows x [batch·tokens, width]: those of the tokens `lag` places earlier, zeros before a text begins. */
+  lookBack(layer: number, x: string, width: number): (lag: number) => string;
   /** Indices of the tokens whose logits are wanted, [predictions]; all unless given. */
   readonly predicting?: string;
   /** What tells which tokens a query sees. */
@@ -60,6 +62,20 @@ export interface SpanInit {
   readonly graph: GraphBuilder;
   /** The value that `make` adds to the graph, once for each key. */
   once(key: string, make: () => string): string;
+}
+
+/** The code of float32 in ONNX files. */
+export const float32Code = 1;
+
+/** Rows [batch·tokens, width], with zeros for the tokens at positions below `lag`. */
+export function zeroBefore({ graph, once }: SpanInit, rows: string, positions: string, lag: number): string {
+  const factors = once(`from ${lag}`, () => {
+    const column = graph.node('Reshape', [positions, graph.int64s([-1, 1])]);
+    return graph.node('Cast', [graph.node('GreaterOrEqual', [column, graph.int64(lag)])], {
+      to: int(float32Code),
+    });
+  });
+  return graph.node('Mul', [rows, factors]);
 }
 
 /** One size of a value, a list of one integer. */

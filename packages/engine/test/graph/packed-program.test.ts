@@ -29,6 +29,7 @@ const architectures = [
   'granite',
   'ministral3',
   'apertus',
+  'lfm2',
 ];
 const cases = [
   ...architectures.map((name) => ({ name, what: 'adapters', request: { trains: lora } })),
