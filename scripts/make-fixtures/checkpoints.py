@@ -163,6 +163,12 @@ BY_LAYER = {
     "full_attention": {"rope_type": "linear", "rope_theta": 1000000.0, "factor": 8.0},
     "sliding_attention": {"rope_type": "default", "rope_theta": 10000.0},
 }
+FOUR = SMALL | {"num_hidden_layers": 4}
+YARN_IF_FULL = {
+    "full_attention": {"rope_type": "yarn", "rope_theta": 500000.0, "factor": 4.0, "original_max_position_embeddings": 32},
+    "sliding_attention": {"rope_type": "default", "rope_theta": 500000.0},
+}
+MULTIPLIERS = {"embedding_multiplier": 3.0, "residual_multiplier": 0.25, "attention_multiplier": 0.125, "logits_scaling": 2.0}
 
 qwen = byte_level(CL100K.replace("{1,3}", ""), normalizers.NFC())
 neox = byte_level(None, normalizers.NFC())
@@ -189,6 +195,10 @@ MODELS = {
     "gpt2": ("GPT2", {"n_embd": 16, "n_layer": 2, "n_head": 4, "n_inner": 64, "n_positions": 128, "n_ctx": 128}, byte_level(None), "gpt-2"),
     "gptneox": ("GPTNeoX", SMALL | {"rotary_pct": 0.5}, neox, "olmo"),
     "olmo2": ("Olmo2", SMALL, byte_level(CL100K), "dbrx"),
+    "olmo3": ("Olmo3", FOUR | {"sliding_window": 4, "rope_parameters": YARN_IF_FULL}, byte_level(CL100K), "dbrx"),
+    "smollm3": ("SmolLM3", FOUR | {"pad_token_id": None}, byte_level(CL100K), "dbrx"),
+    "granite": ("Granite", SMALL | MULTIPLIERS, byte_level(CL100K), "dbrx"),
+    "lfm2": ("Lfm2", SMALL | {"layer_types": ["conv", "full_attention"], "block_multiple_of": 8}, byte_level(CL100K, ignore_merges=True), "llama-bpe"),
 }
 CONFIGS = {"Gemma3": "Gemma3TextConfig"}
 

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { readFixture } from '../../../test/tiny-checkpoints.ts';
 import { decoderIn } from '../src/graph-of.ts';
-import { openCheckpoint, saveGguf } from '../src/index.ts';
-import { temporaryFolder } from './setting.ts';
+import { type Checkpoint, graphOf, openCheckpoint, saveGguf } from '../src/index.ts';
+import { folderOf, readFixture as readFiles, temporaryFolder } from './setting.ts';
 
 test('a GGUF file of Gemma 3 has the RoPE settings of each kind of layer', async (t) => {
   const { checkpoint } = readFixture('gemma3');
@@ -23,17 +23,29 @@ test('a GGUF file of Gemma 3 has the RoPE settings of each kind of layer', async
   assert.deepEqual(decoderIn(openCheckpoint(path)).layers, decoderIn({ config }).layers);
 });
 
-for (const name of [
-  'olmo3',
-  'smollm3',
-  'granite',
-  'granitemoehybrid',
-  'ministral',
-  'ministral3',
-  'apertus',
-  'lfm2',
-])
-  test(`an architecture without a GGUF form is refused: ${name}`, (t) =>
+/** All that decides the logits. */
+function computed(checkpoint: Checkpoint): unknown {
+  const { nodes, initializers } = graphOf(checkpoint).graph;
+  return { nodes, initializers };
+}
+
+for (const name of ['olmo3', 'smollm3', 'granite', 'lfm2'])
+  test(`a GGUF file of llama.cpp's converter has the model of its folder: ${name}`, (t) => {
+    const folder = folderOf(t, readFiles(name));
+    assert.deepEqual(computed(openCheckpoint(join(folder, 'model.gguf'))), computed(openCheckpoint(folder)));
+  });
+
+for (const name of ['olmo3', 'smollm3', 'granite'])
+  test(`saveGguf writes the model that llama.cpp's converter writes: ${name}`, async (t) => {
+    const folder = folderOf(t, readFiles(name));
+    const [own, theirs] = [join(folder, 'own.gguf'), join(folder, 'model.gguf')];
+    await saveGguf(own, openCheckpoint(folder));
+    assert.deepEqual(computed(openCheckpoint(own)), computed(openCheckpoint(theirs)));
+  });
+
+// The first two have other patterns of layers than llama.cpp assumes.
+for (const name of ['olmo3', 'smollm3', 'granitemoehybrid', 'ministral', 'ministral3', 'apertus', 'lfm2'])
+  test(`saveGguf refuses what it cannot store exactly: ${name}`, (t) =>
     assert.rejects(saveGguf(join(temporaryFolder(t), 'model.gguf'), readFixture(name).checkpoint), {
       code: 'unfit',
       message: /Export a folder/,

@@ -5,14 +5,17 @@ import {
   gemma3Config,
   gpt2Config,
   gptNeoxConfig,
+  graniteConfig,
+  lfm2Config,
   llamaConfig,
   olmo2Config,
   phi3Config,
   qwen2Config,
   qwen3Config,
+  smollm3Config,
 } from './configs.ts';
 import type { Gguf } from './read-gguf.ts';
-import { halvesOfHeads, headsTogether, lessOne, type Restore, transposed } from './restore.ts';
+import { halvesOfHeads, headsTogether, kernels, lessOne, type Restore, transposed } from './restore.ts';
 
 /** The names of `transformers` by those of llama.cpp, without `.weight` and `.bias`. */
 type Names = Readonly<Record<string, string>>;
@@ -142,5 +145,27 @@ export const architectures: Readonly<Record<string, Architecture>> = {
     },
     restores: { attn_qkv: headsTogether },
     config: gptNeoxConfig,
+  },
+  smollm3: { ...llama, config: smollm3Config },
+  granite: { ...llama, config: graniteConfig },
+  lfm2: {
+    names: { token_embd: 'model.embed_tokens', token_embd_norm: 'model.embedding_norm', output: 'lm_head' },
+    layers: 'model.layers',
+    layerNames: {
+      ...blockNames,
+      attn_norm: 'operator_norm',
+      attn_q_norm: 'self_attn.q_layernorm',
+      attn_k_norm: 'self_attn.k_layernorm',
+      attn_output: 'self_attn.out_proj',
+      'shortconv.in_proj': 'conv.in_proj',
+      'shortconv.conv': 'conv.conv',
+      'shortconv.out_proj': 'conv.out_proj',
+      ffn_norm: 'ffn_norm',
+      ffn_gate: 'feed_forward.w1',
+      ffn_up: 'feed_forward.w3',
+      ffn_down: 'feed_forward.w2',
+    },
+    restores: { 'shortconv.conv': kernels },
+    config: lfm2Config,
   },
 };

@@ -13,6 +13,7 @@ interface Model {
   number(key: string): number;
   optionalNumber(key: string): number | undefined;
   optionalText(key: string): string | undefined;
+  optionalByLayer(key: string): readonly number[] | undefined;
 }
 
 function modelOf(gguf: Gguf): Model {
@@ -22,6 +23,7 @@ function modelOf(gguf: Gguf): Model {
     gguf,
     number: (key) => metadata.number(`${prefix}.${key}`),
     optionalNumber: (key) => metadata.optionalNumber(`${prefix}.${key}`),
+    optionalByLayer: (key) => metadata.optionalByLayer(`${prefix}.${key}`),
     optionalText: (key) => metadata.optionalText(`${prefix}.${key}`),
   };
 }
@@ -47,7 +49,8 @@ function readDecoder(model: Model): Config {
     intermediate_size: model.number('feed_forward_length'),
     num_hidden_layers: model.number('block_count'),
     num_attention_heads: heads,
-    num_key_value_heads: model.optionalNumber('attention.head_count_kv') ?? heads,
+    num_key_value_heads:
+      model.optionalByLayer('attention.head_count_kv')?.find((count) => count > 0) ?? heads,
     head_dim: model.optionalNumber('attention.key_length') ?? model.number('embedding_length') / heads,
     max_position_embeddings: model.number('context_length'),
     rms_norm_eps: model.number('attention.layer_norm_rms_epsilon'),
@@ -107,6 +110,59 @@ export function llamaConfig(gguf: Gguf): Config {
     hidden_act: 'silu',
     attention_bias: hasBias(model, 'attn_q'),
     mlp_bias: hasBias(model, 'ffn_up'),
+  };
+}
+
+const unsupported = ({ metadata: { path } }: Gguf, what: string): CheckpointError =>
+  new CheckpointError(`${path}: ${what} is not supported. Choose another model.`, {
+    code: 'unknown-architecture',
+    path,
+  });
+
+/** Unless the file lists them, every fourth layer has no RoPE. */
+export function smollm3Config(gguf: Gguf): Config {
+  const turns = gguf.metadata.optionalFlags('smollm3.attention.rope_pattern');
+  return {
+    ...llamaConfig(gguf),
+    model_type: 'smollm3',
+    architectures: ['SmolLM3ForCausalLM'],
+    ...(turns && { no_rope_layers: turns.map(Number) }),
+    // The default of `transformers` is a token that a smaller vocabulary lacks.
+    pad_token_id: null,
+  };
+}
+
+/** Granite 4 without Mamba layers is stored like Granite 3. */
+export function graniteConfig(gguf: Gguf): Config {
+  if (gguf.metadata.optionalFlag('granite.rope.scaling.finetuned') === false)
+    throw unsupported(gguf, 'Granite without RoPE');
+  const model = modelOf(gguf);
+  const config = llamaConfig(gguf);
+  return {
+    ...config,
+    model_type: 'granite',
+    architectures: ['GraniteForCausalLM'],
+    embedding_multiplier: model.optionalNumber('embedding_scale') || 1,
+    residual_multiplier: model.optionalNumber('residual_scale') || 1,
+    attention_multiplier: model.optionalNumber('attention.scale') || (config.head_dim as number) ** -0.5,
+    logits_scaling: model.number('logit_scale'),
+  };
+}
+
+/** A layer without heads of keys is a convolution. */
+export function lfm2Config(gguf: Gguf): Config {
+  const model = modelOf(gguf);
+  if (model.optionalNumber('attention.sliding_window')) throw unsupported(gguf, 'LFM2 with a sliding window');
+  const { rms_norm_eps: epsilon, ...config } = readDecoder(model);
+  const counts = model.optionalByLayer('attention.head_count_kv') ?? [];
+  return {
+    model_type: 'lfm2',
+    architectures: ['Lfm2ForCausalLM'],
+    ...config,
+    norm_eps: epsilon,
+    conv_L_cache: model.number('shortconv.l_cache'),
+    block_auto_adjust_ff_dim: false,
+    ...(counts.length > 1 && { layer_types: counts.map((count) => (count > 0 ? 'full_attention' : 'conv')) }),
   };
 }
 

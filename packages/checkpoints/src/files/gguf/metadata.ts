@@ -14,6 +14,8 @@ export interface Metadata {
   optionalNumbers(key: string): readonly number[] | undefined;
   optionalTexts(key: string): readonly string[] | undefined;
   optionalFlags(key: string): readonly boolean[] | undefined;
+  /** One number for each layer, or one for all as a list of one. */
+  optionalByLayer(key: string): readonly number[] | undefined;
   /** These throw if there is none, too. */
   number(key: string): number;
   text(key: string): string;
@@ -42,6 +44,7 @@ export function createMetadata(path: string, values: ReadonlyMap<string, Metadat
   const isListOf = (type: string) => (value: MetadataValue) =>
     Array.isArray(value) && value.every((element) => typeof element === type);
   const optionalNumber = read<number>('a number', (value) => typeof value === 'number');
+  const optionalNumbers = read<readonly number[]>('a list of numbers', isListOf('number'));
   const optionalText = read<string>('a string', (value) => typeof value === 'string');
   const optionalTexts = read<readonly string[]>('a list of strings', isListOf('string'));
   return {
@@ -50,7 +53,11 @@ export function createMetadata(path: string, values: ReadonlyMap<string, Metadat
     optionalText,
     optionalTexts,
     optionalFlag: read<boolean>('true or false', (value) => typeof value === 'boolean'),
-    optionalNumbers: read<readonly number[]>('a list of numbers', isListOf('number')),
+    optionalNumbers,
+    optionalByLayer(key) {
+      const value = values.get(key);
+      return typeof value === 'number' ? [value] : optionalNumbers(key);
+    },
     optionalFlags: read<readonly boolean[]>('a list of booleans', isListOf('boolean')),
     number: required(optionalNumber),
     text: required(optionalText),

@@ -54,7 +54,7 @@ export function ggufHeader(gguf: Gguf): ModelHeader {
 /** What the config says in its own way. */
 const ofPositions = /^rope_(freqs|factors_long|factors_short)\.weight$|\.attn_rot_embd\.weight$/;
 
-const weightPattern = /^(?:blk\.(?<layer>\d+)\.)?(?<part>\w+)\.(?<kind>weight|bias)$/;
+const weightPattern = /^(?:blk\.(?<layer>\d+)\.)?(?<part>\w+|shortconv\.\w+)\.(?<kind>weight|bias)$/;
 
 /** Its name in `transformers`, and in llama.cpp without its layer. */
 function findWeight(

@@ -87,3 +87,11 @@ export const lessOne: Restore = {
   values: (values) => values.map((value) => value - 1),
   convert: (values) => values.map((value) => value + 1),
 };
+
+/** A kernel for each channel is [channels, 1, taps]; llama.cpp leaves out the 1. */
+export const kernels: Restore = {
+  shape: ([channels = 0, ...rest]) =>
+    rest.length === 1 ? [channels, 1, ...rest] : [channels, ...rest.slice(1)],
+  values: (values) => values,
+  convert: (values) => values,
+};

@@ -50,7 +50,7 @@ const common = (decoder: Decoder, settings: Settings): Values => ({
   'attention.key_length': decoder.headWidth,
   'attention.value_length': decoder.headWidth,
   'attention.layer_norm_rms_epsilon': new Decimal(decoder.epsilon),
-  'rope.dimension_count': 2 * (decoder.layers[0]?.rotary?.frequencies.length ?? 0),
+  'rope.dimension_count': 2 * (decoder.layers.find(({ rotary }) => rotary)?.rotary?.frequencies.length ?? 0),
   'rope.freq_base': new Decimal(thetaOf(settings)),
   ...scalingOf(settings),
 });
@@ -79,6 +79,14 @@ const gemma3 = (decoder: Decoder, settings: Settings): Values => ({
   ),
 });
 
+const granite = (decoder: Decoder, settings: Settings): Values => ({
+  ...common(decoder, settings),
+  embedding_scale: new Decimal(settings.number('embedding_multiplier')),
+  residual_scale: new Decimal(settings.number('residual_multiplier')),
+  'attention.scale': new Decimal(settings.number('attention_multiplier')),
+  logit_scale: new Decimal(settings.number('logits_scaling')),
+});
+
 /** By `model_type`. */
 export const forms: Readonly<Record<string, Form>> = {
   llama: { name: 'llama', values: common },
@@ -86,6 +94,9 @@ export const forms: Readonly<Record<string, Form>> = {
   qwen2: { name: 'qwen2', values: common },
   qwen3: { name: 'qwen3', values: common },
   olmo2: { name: 'olmo2', values: common },
+  olmo3: { name: 'olmo2', values: withWindow },
+  smollm3: { name: 'smollm3', values: common },
+  granite: { name: 'granite', values: granite },
   phi3: { name: 'phi3', values: phi3 },
   gemma2: { name: 'gemma2', values: withWindow },
   gemma3_text: { name: 'gemma3', values: gemma3 },

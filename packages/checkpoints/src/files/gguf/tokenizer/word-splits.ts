@@ -86,6 +86,7 @@ export const wordSplits: Readonly<Record<string, WordSplit>> = {
   llama3,
   'llama-v3': llama3,
   falcon3: llama3,
+  lfm2: llama3,
   'midm-2.0': llama3,
   qwen2,
   'deepseek-r1-qwen': qwen2,
