@@ -1,27 +1,47 @@
 import { createRandom } from '@murmuration/base';
 import type { Tokenizer } from '@murmuration/data';
 import { promptsMax, stopCharactersMax, stopsMax } from './defaults.ts';
-import { type Drawing, drawToken } from './draw-token.ts';
+import { drawToken } from './draw-token.ts';
 import { WriterError } from './errors.ts';
 import type { LanguageModel } from './language-model.ts';
+import { penalized } from './penalties.ts';
+import { promptLogits } from './prompt-logits.ts';
 import { ReadingWindow } from './reading-window.ts';
-import type { Prompt, WriteOptions, Writer, Written } from './writer.ts';
+import { TokenScorer } from './token-scorer.ts';
+import type { LogprobOptions, Prompt, WriteOptions, Writer, Written } from './writer.ts';
 import { WrittenText } from './written-text.ts';
 
 const badOption = (problem: string): WriterError => new WriterError(problem, { code: 'bad-option' });
 
 function checkOptions(prompts: readonly Prompt[], options: WriteOptions): void {
-  const { temperature, topP = 1, tokensMax = 1, stop = [] } = options;
+  const {
+    temperature,
+    topP = 1,
+    tokensMax = 1,
+    stop = [],
+    frequencyPenalty = 0,
+    presencePenalty = 0,
+  } = options;
   if (prompts.length < 1 || prompts.length > promptsMax)
     throw badOption(`expected 1 to ${promptsMax} prompts at once, got ${prompts.length}`);
   if (!(temperature >= 0 && Number.isFinite(temperature)))
     throw badOption(`temperature: expected a number of at least 0, got ${temperature}`);
   if (!(topP > 0 && topP <= 1))
     throw badOption(`top_p: expected a number above 0 and at most 1, got ${topP}`);
+  if (!Number.isFinite(frequencyPenalty + presencePenalty))
+    throw badOption(`penalties: expected finite numbers, got ${frequencyPenalty} and ${presencePenalty}`);
   if (!Number.isSafeInteger(tokensMax) || tokensMax < 0)
     throw badOption(`tokens: expected a whole number, got ${tokensMax}`);
   if (stop.length > stopsMax || stop.some((text) => text === '' || text.length > stopCharactersMax))
     throw badOption(`stop: expected up to ${stopsMax} strings of 1 to ${stopCharactersMax} characters`);
+}
+
+/** Takes the next token of a text, with the logits before it. */
+type Score = (token: number, logits: Float32Array | undefined, isLast: boolean) => void;
+
+function scoreFor(tokenizer: Tokenizer, logprobs: LogprobOptions, prompt: number): Score {
+  const scorer = new TokenScorer(tokenizer, logprobs.top);
+  return (token, logits, isLast) => logprobs.onToken(scorer.score(token, logits, isLast), prompt);
 }
 
 /** One text under way. */
@@ -31,6 +51,9 @@ interface Line {
   readonly mayDraw: (token: number) => boolean;
   readonly random: { unit(): number };
   readonly tokens: number[];
+  /** How often each of them was drawn. */
+  readonly counts: Map<number, number>;
+  readonly score: Score | undefined;
   ending: Written['ending'] | undefined;
 }
 
@@ -41,10 +64,15 @@ interface Most {
 }
 
 /** Takes the next token of a line that is not finished. */
-function extend(line: Line, logits: Float32Array, drawing: Drawing, most: Most): void {
-  const token = drawToken(logits, line.mayDraw, drawing, line.random.unit());
+function extend(line: Line, logits: Float32Array, options: WriteOptions, most: Most): void {
+  const { temperature, topP = 1 } = options;
+  const lowered = penalized(logits, line.counts, options);
+  const token = drawToken(lowered, line.mayDraw, { temperature, topP }, line.random.unit());
   line.tokens.push(token);
-  if (line.prompt.ends.includes(token)) line.ending = 'end';
+  line.counts.set(token, (line.counts.get(token) ?? 0) + 1);
+  const isEnd = line.prompt.ends.includes(token);
+  line.score?.(token, logits, isEnd || line.tokens.length >= most.tokens);
+  if (isEnd) line.ending = 'end';
   else {
     line.written.add(token);
     if (line.written.isStopped) line.ending = 'stop';
@@ -59,11 +87,25 @@ export function createWriter(model: LanguageModel, tokenizer: Tokenizer): Writer
   let last: Promise<unknown> = Promise.resolve();
   let isClosed = false;
 
+  async function scorePrompts(
+    prompts: readonly Prompt[],
+    logprobs: LogprobOptions,
+    signal: AbortSignal | undefined,
+  ): Promise<void> {
+    const texts = prompts.map(({ tokens }) => tokens);
+    const scores = texts.map((_, index) => scoreFor(tokenizer, logprobs, index));
+    for await (const { text, position, logits } of promptLogits(model, texts)) {
+      signal?.throwIfAborted();
+      const tokens = texts[text] as readonly number[];
+      scores[text]?.(tokens[position] as number, logits, position === tokens.length - 1);
+    }
+  }
+
   async function write(prompts: readonly Prompt[], options: WriteOptions): Promise<readonly Written[]> {
-    const { temperature, topP = 1, seed, stop = [], signal, onText, slides = false } = options;
+    const { seed, stop = [], signal, onText, logprobs, slides = false } = options;
     const longest = Math.max(...prompts.map(({ tokens }) => tokens.length));
     const room = slides ? Number.POSITIVE_INFINITY : context - longest;
-    if (room < 1)
+    if (room < (options.tokensMax === 0 ? 0 : 1) || (logprobs?.ofPrompt && longest > context))
       throw new WriterError(
         `The prompt is too long: it has ${longest} tokens, and the model's context length is ${context}. ` +
           `Use fewer than ${context} tokens.`,
@@ -81,16 +123,18 @@ export function createWriter(model: LanguageModel, tokenizer: Tokenizer): Writer
         mayDraw: (token) => tokenizer.isText(token) || ends.has(token),
         random: createRandom(`${seed}${index === 0 ? '' : `/${index}`}`),
         tokens: [],
+        counts: new Map(),
+        score: logprobs && scoreFor(tokenizer, logprobs, index),
         ending: most.tokens === 0 || most.bytes === 0 ? 'length' : undefined,
       };
     });
+    if (logprobs?.ofPrompt) await scorePrompts(prompts, logprobs, signal);
     const window = new ReadingWindow(model);
     while (lines.some(({ ending }) => ending === undefined)) {
       signal?.throwIfAborted();
       const logits = await window.read(lines.map(({ prompt, tokens }) => [...prompt.tokens, ...tokens]));
       for (const [index, line] of lines.entries())
-        if (line.ending === undefined)
-          extend(line, logits[index] as Float32Array, { temperature, topP }, most);
+        if (line.ending === undefined) extend(line, logits[index] as Float32Array, options, most);
     }
     return lines.map(({ written, tokens, ending = 'length' }) => ({
       text: written.text,

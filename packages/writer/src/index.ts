@@ -13,4 +13,12 @@ export {
   type RememberingModelInit,
 } from './remembering-model.ts';
 export { createRereadingModel } from './rereading-model.ts';
-export type { Prompt, WriteOptions, Writer, Written } from './writer.ts';
+export type {
+  Alternative,
+  LogprobOptions,
+  Prompt,
+  ScoredToken,
+  WriteOptions,
+  Writer,
+  Written,
+} from './writer.ts';

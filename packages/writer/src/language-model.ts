@@ -4,6 +4,8 @@ export interface LanguageModel {
   readonly context: number;
   /** Begins texts that are read together. */
   begin(): Reading;
+  /** The logits after each token of a text, row by row; only of a model that computes them all at once. */
+  logitsOf?(tokens: readonly number[]): Promise<Float32Array>;
   close(): Promise<void>;
 }
 

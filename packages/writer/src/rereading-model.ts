@@ -3,8 +3,11 @@ import type { ExportedModel } from '@murmuration/engine';
 import type { LanguageModel } from './language-model.ts';
 
 export function createRereadingModel(model: ExportedModel): LanguageModel {
+  const logitsOf = (tokens: readonly number[]): Promise<Float32Array> =>
+    model.logits(BigInt64Array.from(tokens, BigInt));
   return {
     context: model.context,
+    logitsOf,
     begin() {
       let texts: readonly (readonly number[])[] = [];
       return {
@@ -12,7 +15,7 @@ export function createRereadingModel(model: ExportedModel): LanguageModel {
           texts = tokens.map((added, text) => [...(texts[text] ?? []), ...added]);
           const logits: Float32Array[] = [];
           for (const text of texts) {
-            const all = await model.logits(BigInt64Array.from(text, BigInt));
+            const all = await logitsOf(text);
             logits.push(all.subarray(-all.length / text.length));
           }
           return logits;

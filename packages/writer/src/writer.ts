@@ -5,6 +5,32 @@ export interface Prompt {
   readonly ends: readonly number[];
 }
 
+/** A token that the model might have chosen. */
+export interface Alternative {
+  readonly text: string;
+  /** Natural logarithm of the model's probability, before temperature, `topP` and penalties. */
+  readonly logprob: number;
+}
+
+/** A token of a text, with how likely the model found it. */
+export interface ScoredToken {
+  /** What it adds to the text: nothing for a special token, and a character belongs to the token that completes it. */
+  readonly text: string;
+  /** As that of an `Alternative`; absent for the first token of a prompt. */
+  readonly logprob: number | undefined;
+  /** The likeliest tokens in its place, the likeliest first. */
+  readonly top: readonly Alternative[];
+}
+
+export interface LogprobOptions {
+  /** Alternatives for each token. */
+  readonly top: number;
+  /** Scores the tokens of the prompts, too, before all others. */
+  readonly ofPrompt: boolean;
+  /** Gets each token in order, before its text: also those of a stop, and the one that ends the text. */
+  onToken(token: ScoredToken, prompt: number): void;
+}
+
 export interface WriteOptions {
   /** At most so many tokens for each prompt; as many as the context has room for unless given. */
   readonly tokensMax?: number | undefined;
@@ -14,6 +40,10 @@ export interface WriteOptions {
   readonly temperature: number;
   /** Only the likeliest tokens that together have this probability are drawn; 1, all of them, unless given. */
   readonly topP?: number | undefined;
+  /** Subtracted from a token's logit for each time that it was drawn, and once if it was drawn; 0 unless given. */
+  readonly frequencyPenalty?: number | undefined;
+  readonly presencePenalty?: number | undefined;
+  readonly logprobs?: LogprobOptions | undefined;
   /** The same seed gives the same texts. */
   readonly seed: string;
   /** Texts at which it ends; they are not part of the result. */

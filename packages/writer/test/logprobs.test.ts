@@ -1,0 +1,81 @@
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+import { graphOf } from '@murmuration/checkpoints';
+import { byteTokenizer } from '@murmuration/data';
+import { createExportedModel } from '@murmuration/engine';
+import {
+  createRememberingModel,
+  createRereadingModel,
+  createWriter,
+  promptOfText,
+  type ScoredToken,
+  type Writer,
+} from '../src/index.ts';
+import { tinyModel } from './tiny-model.ts';
+
+const context = 24;
+const checkpoint = tinyModel(context);
+const whole = await createExportedModel(
+  { model: graphOf(checkpoint), context, tokenizer: byteTokenizer },
+  'tiny',
+);
+const writers = {
+  'with a KV cache': createWriter(
+    await createRememberingModel(checkpoint, { threads: 1, bits: 32 }),
+    byteTokenizer,
+  ),
+  'without one': createWriter(createRereadingModel(whole), byteTokenizer),
+};
+after(() => Promise.all(Object.values(writers).map((writer) => writer.close())));
+
+async function score(writer: Writer, texts: readonly string[], tokensMax: number): Promise<ScoredToken[][]> {
+  const scored = texts.map((): ScoredToken[] => []);
+  await writer.write(
+    texts.map((text) => promptOfText(byteTokenizer, text)),
+    {
+      temperature: 0,
+      seed: '',
+      tokensMax,
+      logprobs: { top: 3, ofPrompt: true, onToken: (token, prompt) => scored[prompt]?.push(token) },
+    },
+  );
+  return scored;
+}
+
+/** The log-softmax after some tokens, by the graph that trains. */
+async function logprobsAfter(tokens: readonly number[]): Promise<number[]> {
+  const logits = [
+    ...(await whole.logits(BigInt64Array.from(tokens, BigInt))).slice(-byteTokenizer.vocabulary),
+  ];
+  const sum = logits.reduce((total, logit) => total + Math.exp(logit), 0);
+  return logits.map((logit) => Math.log(Math.exp(logit) / sum));
+}
+
+const assertNear = (actual: number | undefined, expected: number | undefined): void =>
+  assert.ok(Math.abs(Number(actual) - Number(expected)) < 1e-4, `${actual} is not ${expected}`);
+
+for (const [kind, writer] of Object.entries(writers)) {
+  test(`prompts of several lengths get the log-softmax of the whole text's logits, ${kind}`, async () => {
+    const texts = ['né à', '', 'x'.repeat(context - 1)];
+    for (const [index, scored] of (await score(writer, texts, 0)).entries()) {
+      const { tokens } = promptOfText(byteTokenizer, texts[index] as string);
+      assert.equal(scored.length, tokens.length);
+      assert.equal(scored.map(({ text }) => text).join(''), texts[index]);
+      assert.deepEqual(scored[0], { text: '', logprob: undefined, top: [] });
+      for (let at = 1; at < tokens.length; at++) {
+        const expected = await logprobsAfter(tokens.slice(0, at));
+        assertNear(scored[at]?.logprob, expected[tokens[at] as number]);
+        expected.sort((a, b) => b - a);
+        for (const rank of [0, 1, 2]) assertNear(scored[at]?.top[rank]?.logprob, expected[rank]);
+      }
+    }
+  });
+
+  test(`a drawn token follows those of its prompt, ${kind}`, async () => {
+    const [scored = []] = await score(writer, ['Il'], 1);
+    const expected = await logprobsAfter(promptOfText(byteTokenizer, 'Il').tokens);
+    assert.equal(scored.length, 4);
+    assertNear(scored[3]?.logprob, Math.max(...expected));
+    await assert.rejects(score(writer, ['x'.repeat(context)], 0), { code: 'too-long' });
+  });
+}
