@@ -15,8 +15,15 @@ export const choicesTogether = 8;
 export const temperatureDefault = 1;
 export const completionTokensDefault = 16;
 export const temperatureMax = 2;
+export const penaltyMax = 2;
+export const topLogprobsMax = 20;
+/** Stands for −∞, which JSON lacks, as in OpenAI's API. */
+export const logprobMin = -9_999;
 /** OpenAI takes 4; editors that complete code send more. */
 export const stopsMax = 16;
+
+/** Levels of JSON. Schemas of tools have about ten; some thousands overflow the stack. */
+export const nestingMax = 128;
 
 /** A value in an error message. */
 export const quotedCharactersMax = 60;

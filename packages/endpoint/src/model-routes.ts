@@ -27,9 +27,9 @@ export async function createModelRoutes(
     owned_by: 'murmuration',
   };
 
-  function checkLength({ prompts }: Order): void {
+  function checkLength({ prompts, tokensMax }: Order): void {
     const longest = Math.max(...prompts.map(({ tokens }) => tokens.length));
-    if (longest < context) return;
+    if (longest < context || (longest === context && tokensMax === 0)) return;
     throw new Refusal(
       `The model's context length is ${context} tokens for prompt and completion together, got ${longest}. ` +
         'Shorten the prompt.',
@@ -38,9 +38,12 @@ export async function createModelRoutes(
   }
 
   const answering =
-    (read: (request: unknown, tokenizer: Tokenizer) => Order, form: AnswerForm): Route['handle'] =>
+    (
+      read: (request: unknown, tokenizer: Tokenizer, context: number) => Order,
+      form: AnswerForm,
+    ): Route['handle'] =>
     async ({ request, response, signal }) => {
-      const order = read(await readJson(request), tokenizer);
+      const order = read(await readJson(request), tokenizer, context);
       checkName(order.model, name);
       checkLength(order);
       const reply = order.streams

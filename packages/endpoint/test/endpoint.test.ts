@@ -181,13 +181,15 @@ describe('the endpoint, asked by the official client', () => {
     await refused({ stop: [''] }, 'stop[0]', /non-empty string, .*, got ""/);
     await refused({ messages: [] }, 'messages', /expected at least one message/);
     await refused(
-      { messages: [{ role: 'tool', content: '' }] },
+      { messages: [{ role: 'function', content: '' }] },
       'messages[0].role',
-      /tools are not supported/,
+      /"assistant" or "tool", got "function"/,
     );
     await refused({ messages: [{ role: 'user', content: image }] }, 'messages[0].content', /images/);
-    await refused({ tools: [{ type: 'function' }] }, 'tools', /is not supported\. Omit it/);
-    await refused({ logprobs: true }, 'logprobs', /is not supported/);
+    await refused({ tools: [{ type: 'function' }] }, 'tools[0]', /expected a list of tools/);
+    await refused({ messages: [{ role: 'assistant' }] }, 'messages[0].content', /expected a string/);
+    await refused({ functions: [{ name: 'a' }] }, 'functions', /is not supported\. Omit it/);
+    await refused({ top_logprobs: 2 }, 'top_logprobs', /"logprobs" must be true/);
     await refused({ response_format: { type: 'json_object' } }, 'response_format', /is not supported/);
     const long = [{ role: 'user', content: 'a'.repeat(600) }];
     await refused(

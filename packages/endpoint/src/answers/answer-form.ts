@@ -1,7 +1,9 @@
 /** How the two kinds of answers say the same: `chat.completion` and `text_completion`. */
 import type { Written } from '@murmuration/writer';
+import type { Piece } from './choice.ts';
+import { chatLogprobs, completionLogprobs } from './logprobs.ts';
 
-type Ending = 'stop' | 'length';
+type Ending = 'stop' | 'length' | 'tool_calls';
 
 export interface AnswerForm {
   /** Begins the id of each answer. */
@@ -9,38 +11,55 @@ export interface AnswerForm {
   /** What a whole answer is called, and a piece of one. */
   readonly object: string;
   readonly piece: string;
-  choice(text: string, ending: Ending): object;
+  choice(whole: Piece, ending: Ending): object;
   /** What a choice begins with when it comes in pieces. */
   readonly opening: object | undefined;
-  delta(text: string): object;
+  delta(piece: Piece): object;
   last(ending: Ending): object;
 }
-
-const common = { logprobs: null };
 
 export const chatForm: AnswerForm = {
   prefix: 'chatcmpl-',
   object: 'chat.completion',
   piece: 'chat.completion.chunk',
-  choice: (text, ending) => ({
-    message: { role: 'assistant', content: text, refusal: null },
-    ...common,
+  choice: (whole, ending) => ({
+    message: {
+      role: 'assistant',
+      content: whole.text,
+      refusal: null,
+      ...(whole.calls.length > 0 && { content: whole.text || null, tool_calls: whole.calls }),
+    },
+    logprobs: chatLogprobs(whole),
     finish_reason: ending,
   }),
-  opening: { delta: { role: 'assistant', content: '' }, ...common, finish_reason: null },
-  delta: (text) => ({ delta: { content: text }, ...common, finish_reason: null }),
-  last: (ending) => ({ delta: {}, ...common, finish_reason: ending }),
+  opening: { delta: { role: 'assistant', content: '' }, logprobs: null, finish_reason: null },
+  delta: (piece) => ({
+    delta: {
+      content: piece.text,
+      ...(piece.calls.length > 0 && { tool_calls: piece.calls.map((call, index) => ({ index, ...call })) }),
+    },
+    logprobs: chatLogprobs(piece),
+    finish_reason: null,
+  }),
+  last: (ending) => ({ delta: {}, logprobs: null, finish_reason: ending }),
 };
 
 export const completionForm: AnswerForm = {
   prefix: 'cmpl-',
   object: 'text_completion',
   piece: 'text_completion',
-  choice: (text, ending) => ({ text, ...common, finish_reason: ending }),
+  choice: (whole, ending) => ({
+    text: whole.text,
+    logprobs: completionLogprobs(whole),
+    finish_reason: ending,
+  }),
   opening: undefined,
-  delta: (text) => ({ text, ...common, finish_reason: null }),
-  last: (ending) => ({ text: '', ...common, finish_reason: ending }),
+  delta: (piece) => ({ text: piece.text, logprobs: completionLogprobs(piece), finish_reason: null }),
+  last: (ending) => ({ text: '', logprobs: null, finish_reason: ending }),
 };
 
-/** OpenAI's clients know two endings; a text at which the answer should stop is one like the model's own. */
-export const endingOf = ({ ending }: Written): Ending => (ending === 'length' ? 'length' : 'stop');
+/** A text at which the answer should stop is an ending like the model's own. */
+export function endingOf({ ending }: Written, { calls }: Piece): Ending {
+  if (ending === 'length') return 'length';
+  return calls.length > 0 ? 'tool_calls' : 'stop';
+}

@@ -17,7 +17,7 @@ export interface AnswerComponents {
 export interface Answered extends Usage {
   /** With its round. */
   readonly model: string;
-  /** Of the text that it wrote. */
+  /** Of the text that it wrote, and 8 for each log probability. */
   readonly bytes: number;
 }
 
@@ -39,7 +39,16 @@ export const answerOrder = (
     checkName(order.model, name, now);
     const head = headOf(prefix, name, now);
     reply.begin(head);
-    const written = await writeChoices(order, { writer: now.writer, signal, onText: reply.add });
+    let logprobs = 0;
+    const written = await writeChoices(order, {
+      writer: now.writer,
+      signal,
+      onText: reply.addText,
+      onToken(token, choice) {
+        if (token.logprob !== undefined) logprobs += 1 + token.top.length;
+        reply.addToken(token, choice);
+      },
+    });
     const completion = written.reduce((sum, { tokens }) => sum + tokens, 0);
     const usage: Usage = {
       prompt_tokens: order.promptTokens,
@@ -47,6 +56,6 @@ export const answerOrder = (
       total_tokens: order.promptTokens + completion,
     };
     reply.end(written, usage);
-    const bytes = written.reduce((sum, { text }) => sum + Buffer.byteLength(text), 0);
+    const bytes = written.reduce((sum, { text }) => sum + Buffer.byteLength(text), 8 * logprobs);
     return { model: head.model, bytes, ...usage };
   }, signal);

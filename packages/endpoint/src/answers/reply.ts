@@ -1,4 +1,4 @@
-import type { Written } from '@murmuration/writer';
+import type { ScoredToken, Written } from '@murmuration/writer';
 
 /** What each answer says of itself. */
 export interface AnswerHead {
@@ -20,6 +20,8 @@ export interface Usage {
 export interface Reply {
   begin(head: AnswerHead): void;
   /** A piece of text for one of the choices. */
-  add(text: string, choice: number): void;
+  addText(text: string, choice: number): void;
+  /** Only where log probabilities were asked for. */
+  addToken(token: ScoredToken, choice: number): void;
   end(written: readonly Written[], usage: Usage): void;
 }

@@ -1,29 +1,39 @@
 import type { EventStream } from '@murmuration/web';
 import type { Order } from '../requests/order.ts';
 import { type AnswerForm, endingOf } from './answer-form.ts';
+import { Choice } from './choice.ts';
 import type { AnswerHead, Reply, Usage } from './reply.ts';
 
-export function createStreamedReply(
-  stream: EventStream,
-  form: AnswerForm,
-  { echoes, countsAtEnd }: Order,
-): Reply {
+export function createStreamedReply(stream: EventStream, form: AnswerForm, order: Order): Reply {
+  const choices = order.echoes.map((echo) => new Choice(order, echo));
   let head: AnswerHead | undefined;
-  const send = (choices: readonly object[], usage: Usage | null = null): void =>
-    stream.send({ ...head, object: form.piece, choices, ...(countsAtEnd && { usage }) });
-  const add = (text: string, index: number): void => send([{ index, ...form.delta(text) }]);
+  const send = (parts: readonly object[], usage: Usage | null = null): void =>
+    stream.send({ ...head, object: form.piece, choices: parts, ...(order.countsAtEnd && { usage }) });
+  function sendText(index: number): void {
+    const piece = choices[index]?.takeText();
+    if (piece) send([{ index, ...form.delta(piece) }]);
+  }
   return {
     begin(given) {
       head = given;
-      for (const [index, echo] of echoes.entries()) {
+      for (const index of choices.keys()) {
         if (form.opening) send([{ index, ...form.opening }]);
-        if (echo !== '') add(echo, index);
+        // An echo waits for its log probabilities.
+        if (!order.logprobs) sendText(index);
       }
     },
-    add,
+    addText(text, index) {
+      choices[index]?.addText(text);
+      sendText(index);
+    },
+    addToken: (token, index) => choices[index]?.addToken(token),
     end(written, usage) {
-      for (const [index, choice] of written.entries()) send([{ index, ...form.last(endingOf(choice)) }]);
-      if (countsAtEnd) send([], usage);
+      for (const [index, each] of written.entries()) {
+        const rest = (choices[index] as Choice).takeRest();
+        if (rest.text || rest.tokens?.length || rest.calls.length) send([{ index, ...form.delta(rest) }]);
+        send([{ index, ...form.last(endingOf(each, rest)) }]);
+      }
+      if (order.countsAtEnd) send([], usage);
       stream.finish();
     },
   };

@@ -1,4 +1,4 @@
-import type { Writer, Written } from '@murmuration/writer';
+import type { ScoredToken, Writer, Written } from '@murmuration/writer';
 import { choicesTogether } from '../defaults.ts';
 import type { Order } from '../requests/order.ts';
 
@@ -6,12 +6,13 @@ interface WriteInit {
   readonly writer: Writer;
   readonly signal: AbortSignal;
   onText(text: string, choice: number): void;
+  onToken(token: ScoredToken, choice: number): void;
 }
 
 /** Writes all choices of an order, a few at once. */
 export async function writeChoices(
-  { prompts, seed, tokensMax, temperature, topP, stop }: Order,
-  { writer, signal, onText }: WriteInit,
+  { prompts, seed, tokensMax, temperature, topP, frequencyPenalty, presencePenalty, logprobs, stop }: Order,
+  { writer, signal, onText, onToken }: WriteInit,
 ): Promise<readonly Written[]> {
   const written: Written[] = [];
   while (written.length < prompts.length) {
@@ -20,6 +21,9 @@ export async function writeChoices(
       tokensMax,
       temperature,
       topP,
+      frequencyPenalty,
+      presencePenalty,
+      logprobs: logprobs && { ...logprobs, onToken: (token, prompt) => onToken(token, first + prompt) },
       stop,
       seed: `${seed}/${first}`,
       signal,

@@ -1,25 +1,20 @@
 import type { Tokenizer, Turn } from '@murmuration/data';
+import { Refusal } from '@murmuration/web';
 import { promptOfTurns } from '@murmuration/writer';
 import { z } from 'zod';
+import { topLogprobsMax } from '../defaults.ts';
+import { message, turnOf } from './messages.ts';
 import { choicesOf, type Order } from './order.ts';
 import { readFields } from './read-fields.ts';
-import { samplingFields, samplingOf } from './sampling.ts';
+import { samplingFields, samplingOf, wholeNumber, yesOrNo } from './sampling.ts';
 
-const roles = { error: 'expected "system", "developer", "user" or "assistant"; tools are not supported' };
-const contents = {
+const functions = {
   error:
-    'expected a string, or a list of parts such as {"type": "text", "text": "…"}; images, audio and tool ' +
-    'calls are not supported',
+    'expected a list of tools such as {"type": "function", "function": {"name": "…", "parameters": {…}}}',
 };
-
-const part = z.object({ type: z.literal('text', contents), text: z.string(contents) }, contents);
-const message = z.object(
-  {
-    role: z.enum(['system', 'developer', 'user', 'assistant'], roles),
-    content: z.union([z.string(), z.array(part).min(1, contents)], contents),
-  },
-  { error: 'expected an object with "role" and "content"' },
-);
+const toolShape = z.object({ function: z.object({ name: z.string() }) });
+/** Not rebuilt by the schema: the order of a tool's keys shows in the prompt. */
+const tool = z.custom<z.infer<typeof toolShape>>((value) => toolShape.safeParse(value).success, functions);
 
 const schema = z.object({
   ...samplingFields,
@@ -27,21 +22,52 @@ const schema = z.object({
   messages: z
     .array(message, { error: 'expected a list of messages' })
     .min(1, { error: 'expected at least one message' }),
+  tools: z.array(tool, functions).nullish(),
+  tool_choice: z.unknown().optional(),
+  parallel_tool_calls: z.boolean().optional().catch(undefined),
+  logprobs: yesOrNo.nullish(),
+  top_logprobs: wholeNumber(0, topLogprobsMax).nullish(),
 });
 
-/** Templates know the developer by the older name. */
-const turnOf = ({ role, content }: z.infer<typeof message>): Turn => ({
-  role: role === 'developer' ? 'system' : role,
-  content: typeof content === 'string' ? content : content.map(({ text }) => text).join('\n'),
-});
+type Fields = z.infer<typeof schema>;
 
-/** Throws `Refusal`, and what `promptOfTurns` throws. */
-export function readChatRequest(request: unknown, tokenizer: Tokenizer): Order {
+/** Throws `Refusal` where a call is demanded. */
+function toolsOf({ tools, tool_choice }: Fields): NonNullable<Fields['tools']> {
+  if (tool_choice === 'none') return [];
+  if ((tool_choice ?? 'auto') === 'auto') return tools ?? [];
+  throw new Refusal(
+    'tool_choice: a tool call cannot be forced, since decoding is not constrained. Omit it, or use "auto" or "none".',
+    { status: 400, code: 'unsupported_parameter', param: 'tool_choice' },
+  );
+}
+
+function logprobsOf({ logprobs, top_logprobs }: Fields): Order['logprobs'] {
+  if (logprobs) return { top: top_logprobs ?? 0, ofPrompt: false };
+  if (!top_logprobs) return undefined;
+  throw new Refusal('top_logprobs: "logprobs" must be true with it. Set both, or neither.', {
+    status: 400,
+    code: 'invalid_value',
+    param: 'top_logprobs',
+  });
+}
+
+/**
+ * Tools that do not fit into the context are left out: chat programs offer thousands of tokens of them unasked, and an
+ * answer without a call is a valid one. Throws `Refusal`, and what `promptOfTurns` throws.
+ */
+export function readChatRequest(request: unknown, tokenizer: Tokenizer, context: number): Order {
   const fields = readFields(schema, request);
-  const prompt = promptOfTurns(tokenizer, fields.messages.map(turnOf));
+  const turns = fields.messages.map(turnOf);
+  const tools = toolsOf(fields);
+  const withTools = tools[0] && promptOfTurns(tokenizer, turns.with(0, { ...(turns[0] as Turn), tools }));
+  const offers = withTools !== undefined && withTools.tokens.length < context;
+  const prompt = offers ? withTools : promptOfTurns(tokenizer, turns);
+  const names = tools.map((each) => each.function.name);
   return {
     ...samplingOf(fields),
     ...choicesOf([{ prompt, echo: '' }], fields.n ?? 1),
     tokensMax: fields.max_completion_tokens ?? fields.max_tokens ?? undefined,
+    logprobs: logprobsOf(fields),
+    tools: offers ? { names, isParallel: fields.parallel_tool_calls ?? true } : undefined,
   };
 }

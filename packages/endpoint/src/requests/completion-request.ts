@@ -2,15 +2,17 @@ import type { Tokenizer } from '@murmuration/data';
 import { Refusal } from '@murmuration/web';
 import { type Prompt, promptOfText } from '@murmuration/writer';
 import { z } from 'zod';
-import { choicesMax, completionTokensDefault } from '../defaults.ts';
+import { choicesMax, completionTokensDefault, topLogprobsMax } from '../defaults.ts';
 import { choicesOf, type Order } from './order.ts';
 import { readFields } from './read-fields.ts';
-import { samplingFields, samplingOf } from './sampling.ts';
+import { samplingFields, samplingOf, wholeNumber, yesOrNo } from './sampling.ts';
 
 const expected = {
   error: 'expected a non-empty string, list of strings, list of tokens, or list of token lists',
 };
 const tokens = z.array(z.int(expected).min(0, expected)).min(1, expected);
+
+const alternatives = { error: `expected an integer from 0 to ${topLogprobsMax}` };
 
 const schema = z.object({
   ...samplingFields,
@@ -20,7 +22,9 @@ const schema = z.object({
       expected,
     )
     .nullish(),
-  echo: z.boolean({ error: 'expected true or false' }).nullish(),
+  max_tokens: wholeNumber(0, Number.MAX_SAFE_INTEGER).nullish(),
+  echo: yesOrNo.nullish(),
+  logprobs: z.union([wholeNumber(0, topLogprobsMax), z.literal(false)], alternatives).nullish(),
 });
 
 type Text = string | readonly number[];
@@ -58,5 +62,10 @@ export function readCompletionRequest(request: unknown, tokenizer: Tokenizer): O
     ...samplingOf(fields),
     ...choicesOf(sources, count),
     tokensMax: fields.max_tokens ?? completionTokensDefault,
+    logprobs:
+      typeof fields.logprobs === 'number'
+        ? { top: fields.logprobs, ofPrompt: fields.echo ?? false }
+        : undefined,
+    tools: undefined,
   };
 }

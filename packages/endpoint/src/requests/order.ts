@@ -1,4 +1,11 @@
-import type { Prompt } from '@murmuration/writer';
+import type { LogprobOptions, Prompt } from '@murmuration/writer';
+
+/** The functions that the model may call. */
+export interface OfferedTools {
+  readonly names: readonly string[];
+  /** Whether an answer may have several calls. */
+  readonly isParallel: boolean;
+}
 
 /** What a request asks the model for. */
 export interface Order {
@@ -13,6 +20,10 @@ export interface Order {
   readonly tokensMax: number | undefined;
   readonly temperature: number;
   readonly topP: number;
+  readonly frequencyPenalty: number;
+  readonly presencePenalty: number;
+  readonly logprobs: Omit<LogprobOptions, 'onToken'> | undefined;
+  readonly tools: OfferedTools | undefined;
   readonly stop: readonly string[];
   readonly seed: string;
   /** Piece by piece, and whether the last piece counts the tokens. */

@@ -1,6 +1,7 @@
 import { Refusal } from '@murmuration/web';
 import type { z } from 'zod';
 import { quotedCharactersMax } from '../defaults.ts';
+import { checkNesting } from './nesting.ts';
 import { refuseUnsupported } from './unsupported.ts';
 
 /** A path as OpenAI writes it: `messages[0].content`. */
@@ -20,9 +21,10 @@ const valueAt = (request: unknown, path: readonly PropertyKey[]): unknown =>
 
 /** The fields of a request. Throws `Refusal` that names the first one that is wrong, and what was expected. */
 export function readFields<Schema extends z.ZodObject>(schema: Schema, request: unknown): z.infer<Schema> {
+  checkNesting(request, 'The request body');
   const { success, data, error } = schema.safeParse(request);
   if (success) {
-    refuseUnsupported(request as Record<string, unknown>);
+    refuseUnsupported(request as Record<string, unknown>, schema.shape);
     return data;
   }
   const [{ path, message }] = error.issues as [z.core.$ZodIssue];

@@ -1,20 +1,20 @@
 /** The fields that both kinds of requests share. */
 import { randomUUID } from 'node:crypto';
 import { z } from 'zod';
-import { choicesMax, stopsMax, temperatureDefault, temperatureMax } from '../defaults.ts';
+import { choicesMax, penaltyMax, stopsMax, temperatureDefault, temperatureMax } from '../defaults.ts';
 import type { Order } from './order.ts';
 
-const wholeNumber = (min: number, max: number) => {
+export const wholeNumber = (min: number, max: number): z.ZodInt => {
   const error = `expected an integer from ${min} to ${max}`;
   return z.int({ error }).min(min, { error }).max(max, { error });
 };
 
-const numberUpTo = (max: number) => {
-  const error = `expected a number from 0 to ${max}`;
-  return z.number({ error }).min(0, { error }).max(max, { error });
+const numberIn = (min: number, max: number): z.ZodNumber => {
+  const error = `expected a number from ${min} to ${max}`;
+  return z.number({ error }).min(min, { error }).max(max, { error });
 };
 
-const yesOrNo = z.boolean({ error: 'expected true or false' });
+export const yesOrNo: z.ZodBoolean = z.boolean({ error: 'expected true or false' });
 
 /** A union tells the error of its only member that fits by type: so each has the same one. */
 const stop = { error: `expected a non-empty string, or a list of at most ${stopsMax} of them` };
@@ -23,8 +23,10 @@ const stopText = z.string(stop).min(1, stop);
 /** Clients send `null` for what they do not set. */
 export const samplingFields = {
   model: z.string({ error: 'expected the name of a model' }).nullish(),
-  temperature: numberUpTo(temperatureMax).nullish(),
-  top_p: numberUpTo(1).nullish(),
+  temperature: numberIn(0, temperatureMax).nullish(),
+  top_p: numberIn(0, 1).nullish(),
+  frequency_penalty: numberIn(-penaltyMax, penaltyMax).nullish(),
+  presence_penalty: numberIn(-penaltyMax, penaltyMax).nullish(),
   max_tokens: wholeNumber(1, Number.MAX_SAFE_INTEGER).nullish(),
   n: wholeNumber(1, choicesMax).nullish(),
   seed: z.int({ error: 'expected an integer' }).nullish(),
@@ -42,13 +44,15 @@ const samplingSchema = z.object(samplingFields);
 
 export function samplingOf(
   request: z.infer<typeof samplingSchema>,
-): Omit<Order, 'prompts' | 'echoes' | 'promptTokens' | 'tokensMax'> {
+): Omit<Order, 'prompts' | 'echoes' | 'promptTokens' | 'tokensMax' | 'logprobs' | 'tools'> {
   const { model, temperature, top_p, seed, stop, stream, stream_options } = request;
   return {
     model: model ?? undefined,
     // With no share of the probability there is the likeliest token left.
     temperature: top_p === 0 ? 0 : (temperature ?? temperatureDefault),
     topP: top_p || 1,
+    frequencyPenalty: request.frequency_penalty ?? 0,
+    presencePenalty: request.presence_penalty ?? 0,
     stop: typeof stop === 'string' ? [stop] : (stop ?? []),
     seed: String(seed ?? randomUUID()),
     streams: stream ?? false,

@@ -16,15 +16,14 @@ const unsupported: Readonly<Record<string, readonly unknown[]>> = {
   logprobs: [false],
   top_logprobs: [0],
   logit_bias: [{}],
-  frequency_penalty: [0],
-  presence_penalty: [0],
   suffix: [''],
   best_of: [1],
 };
 
-/** Throws `Refusal` for a request that asks for what the endpoint cannot do. */
-export function refuseUnsupported(request: Readonly<Record<string, unknown>>): void {
+/** Throws `Refusal` for a request that asks for what the endpoint cannot do. `known` has the fields of its route. */
+export function refuseUnsupported(request: Readonly<Record<string, unknown>>, known: object): void {
   for (const [field, harmless] of Object.entries(unsupported)) {
+    if (field in known) continue;
     const value = request[field] ?? null;
     const text = JSON.stringify(value);
     if (value === null || harmless.some((same) => JSON.stringify(same) === text)) continue;

@@ -22,7 +22,10 @@ const fields = fc.record(
       n: [1, 128],
       stop: ['a', ['a', 'b']],
       stream_options: [{ include_usage: true }],
-      tools: [[]],
+      tools: [[], [{ function: { name: 'a' } }]],
+      tool_choice: ['auto', 'required'],
+      logprobs: [true, 1],
+      top_logprobs: [1],
       echo: [true],
     }).map(([name, right]) => [name, fc.oneof(fc.constantFrom(...right), fc.constant(null), fc.jsonValue())]),
   ),
@@ -34,7 +37,7 @@ test('any request is read, or refused with a reason that its client can mend', (
     fc.assert(
       fc.property(fc.oneof(fields, fc.jsonValue()), (request) => {
         try {
-          const { prompts, echoes, temperature, topP } = read(request, chatTokenizer);
+          const { prompts, echoes, temperature, topP } = read(request, chatTokenizer, 512);
           assert.ok(prompts.length >= 1 && prompts.length <= 128 && prompts.length === echoes.length);
           assert.ok(temperature >= 0 && temperature <= 2 && topP > 0 && topP <= 1);
           assert.ok(prompts.every(({ tokens }) => tokens.every((token) => token < chatTokenizer.vocabulary)));
