@@ -36,6 +36,8 @@ export { type AdapterNames, packedGraphOf } from './packed-graph-of.ts';
 export { checkpointIn, configIn, licenceOf, type TrainedWeights } from './remembered.ts';
 export { byteTokenizerSource } from './saving/byte-tokenizer.ts';
 export { type SaveGgufOptions, saveGguf } from './saving/gguf/save-gguf.ts';
+export { saveGgufAdapters } from './saving/gguf/save-gguf-adapters.ts';
+export { saveOllama } from './saving/ollama/save-ollama.ts';
 export { type SaveOnnxOptions, saveOnnx } from './saving/onnx/save-onnx.ts';
 export { type SaveAdaptersOptions, saveAdapters } from './saving/save-adapters.ts';
 export { type SaveFolderOptions, saveFolder } from './saving/save-folder.ts';

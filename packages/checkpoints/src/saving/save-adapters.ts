@@ -17,10 +17,10 @@ export interface SaveAdaptersOptions {
 /** The part of a network that has a weight. */
 const moduleOf = ({ weight }: CheckpointAdapter): string => weight.replace(/\.weight$/, '');
 const lastPart = (name: string): string => name.slice(name.lastIndexOf('.') + 1);
-const rankOf = ({ a }: CheckpointAdapter): number => a.shape[1] ?? 0;
+export const rankOf = ({ a }: CheckpointAdapter): number => a.shape[1] ?? 0;
 
 /** [rows, columns] → [columns, rows]. */
-const turned = ({ shape: [rows = 0, columns = 0], read }: Values): CheckpointTensor => ({
+export const turned = ({ shape: [rows = 0, columns = 0], read }: Values): CheckpointTensor => ({
   shape: [columns, rows],
   storage: 'float32',
   read() {
@@ -48,6 +48,14 @@ function commonOf(adapters: readonly CheckpointAdapter[], read: (adapter: Checkp
   return { common, others: Object.fromEntries(others.map((each) => [moduleOf(each), read(each)])) };
 }
 
+export function checkAdapters(adapters: readonly CheckpointAdapter[]): void {
+  if (adapters.length === 0)
+    throw new CheckpointError(
+      'Cannot export LoRA adapters: the model has none. Export the full model instead.',
+      { code: 'unfit' },
+    );
+}
+
 /**
  * Writes a checkpoint's adapters into a folder, which is there, as `peft` saves them: `adapter_config.json`,
  * `adapter_model.safetensors`, and the tokenizer. Throws `CheckpointError` `unfit` for a checkpoint without any.
@@ -58,11 +66,7 @@ export async function saveAdapters(
   { storage = 'float32', base, signal }: SaveAdaptersOptions = {},
 ): Promise<void> {
   const { adapters, tensors } = usualForm(checkpoint);
-  if (adapters.length === 0)
-    throw new CheckpointError(
-      'Cannot export LoRA adapters: the model has none. Export the full model instead.',
-      { code: 'unfit' },
-    );
+  checkAdapters(adapters);
   const ranks = commonOf(adapters, rankOf);
   const alphas = commonOf(adapters, (adapter) => adapter.scale * rankOf(adapter));
   await writeJson(join(folder, 'adapter_config.json'), {

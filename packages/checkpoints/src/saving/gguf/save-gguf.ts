@@ -2,13 +2,13 @@ import type { Checkpoint, CheckpointTensor } from '../../checkpoint.ts';
 import { CheckpointError } from '../../errors.ts';
 import { architectures } from '../../files/gguf/architectures.ts';
 import { createMetadata, type MetadataValue } from '../../files/gguf/metadata.ts';
-import type { Restore } from '../../files/gguf/restore.ts';
 import { architectureOf, decoderIn } from '../../graph-of.ts';
 import { createSettings } from '../../graphs/settings.ts';
 import { encodings } from '../encodings.ts';
 import { marksOf } from '../settings-files.ts';
 import { usualForm } from '../usual-form.ts';
 import { forms } from './settings.ts';
+import { tensorsOf, unfit } from './tensors.ts';
 import { tokenizerValues } from './tokenizer-values.ts';
 import { Decimal, type GgufTensor, type GgufValue, writeGguf } from './write-gguf.ts';
 
@@ -27,60 +27,27 @@ export interface SaveGgufOptions {
 /** `general.file_type` of llama.cpp. */
 const fileTypes = { float32: 0, float16: 1, q8_0: 7, bfloat16: 32 } as const;
 
-const unfit = (what: string): CheckpointError =>
-  new CheckpointError(
-    `Cannot export to GGUF: ${what} cannot be stored in this format. Export a folder instead.`,
-    {
-      code: 'unfit',
-    },
-  );
-
-/** Tensors by llama.cpp's names, as it has them. */
-function tensorsOf(
-  { config, tensors }: Pick<Checkpoint, 'config' | 'tensors'>,
-  name: string,
-  storage: keyof typeof encodings,
-): Map<string, GgufTensor> {
-  const { names, layers, layerNames, restores = {} } = architectures[name] as (typeof architectures)[string];
-  const { heads } = architectureOf(config).weights;
-  const layerPattern = new RegExp(`^${layers.replaceAll('.', '\\.')}\\.(\\d+)\\.(.+)$`);
-  const partOf = (known: Readonly<Record<string, string>>, given: string): string | undefined =>
-    Object.keys(known).find((part) => known[part] === given);
-  return new Map(
-    [...tensors].map(([given, tensor]): [string, GgufTensor] => {
-      const [, stem = given, kind = ''] = /^(.*)\.(weight|bias)$/.exec(given) ?? [];
-      const [, layer, inner = ''] = layerPattern.exec(stem) ?? [];
-      const ofAll = heads.includes(stem) ? 'output' : partOf(names, stem);
-      const part = layer === undefined ? ofAll : partOf(layerNames, inner);
-      if (part === undefined) throw unfit(`the weight ${given}`);
-      const place = layer === undefined ? part : `blk.${layer}.${part}`;
-      return [`${place}.${kind}`, converted(tensor, { part, storage, config, restore: restores[part] })];
-    }),
-  );
+export function formOf({ model_type: type }: Checkpoint['config']): (typeof forms)[string] {
+  const form = forms[String(type)];
+  if (!form) throw unfit(`the architecture ${type}`);
+  return form;
 }
 
-function converted(
-  { shape, read }: CheckpointTensor,
-  {
-    part,
-    storage,
-    config,
-    restore,
-  }: {
-    readonly part: string;
-    readonly storage: keyof typeof encodings;
-    readonly config: Checkpoint['config'];
-    readonly restore: Restore | undefined;
-  },
-): GgufTensor {
-  const isVector = shape.length === 1 || part === 'position_embd';
-  const ownShape = restore ? restore.shape(shape) : shape;
-  const fits = (ownShape.at(-1) ?? 0) % encodings[storage].blockValues === 0;
+/** What a file says of itself, and of the model that it comes from. */
+export function generalValues(
+  { origin = {} }: Pick<Checkpoint, 'origin'>,
+  { storage = 'float16', name, description }: SaveGgufOptions,
+): Values {
+  const { license, languages, repository } = origin;
   return {
-    shape: ownShape,
-    storage,
-    encoding: encodings[isVector ? 'float32' : fits ? storage : 'float16'],
-    read: () => (restore ? restore.convert(read(), shape, config) : read()),
+    'general.name': name,
+    'general.description': description,
+    'general.license': license,
+    'general.languages': languages,
+    'general.base_model.count': repository === undefined ? undefined : 1,
+    'general.base_model.0.repo_url': repository && `https://huggingface.co/${repository}`,
+    'general.file_type': fileTypes[storage],
+    'general.quantization_version': 2,
   };
 }
 
@@ -147,25 +114,17 @@ function checkSettings(
 export async function saveGguf(
   path: string,
   checkpoint: Checkpoint,
-  { storage = 'float16', name, description, signal }: SaveGgufOptions = {},
+  options: SaveGgufOptions = {},
 ): Promise<void> {
+  const { storage = 'float16', signal } = options;
   const plain = { ...usualForm(checkpoint), tokenizer: checkpoint.tokenizer, adapters: [] };
-  const form = forms[String(plain.config.model_type)];
-  if (!form) throw unfit(`the architecture ${plain.config.model_type}`);
+  const form = formOf(plain.config);
   const settings = createSettings(plain.config, architectureOf(plain.config).settings);
   const decoder = decoderIn(plain);
-  const { license, languages, repository } = checkpoint.origin ?? {};
   const values: Values = {
     'general.architecture': form.name,
     'general.type': 'model',
-    'general.name': name,
-    'general.description': description,
-    'general.license': license,
-    'general.languages': languages,
-    'general.base_model.count': repository === undefined ? undefined : 1,
-    'general.base_model.0.repo_url': repository && `https://huggingface.co/${repository}`,
-    'general.file_type': fileTypes[storage],
-    'general.quantization_version': 2,
+    ...generalValues(checkpoint, options),
     ...Object.fromEntries(
       Object.entries(form.values(decoder, settings)).map(([key, value]) => [`${form.name}.${key}`, value]),
     ),

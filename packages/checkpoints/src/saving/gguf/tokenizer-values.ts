@@ -80,6 +80,12 @@ function tokensOf({ model, added_tokens: added = [] }: TokenizerJson, rows: numb
   return { texts, types, unknown };
 }
 
+const jsonOf = ({ file }: TokenizerSource): TokenizerJson => JSON.parse(new TextDecoder().decode(file));
+
+/** By their ids. */
+export const tokenTextsOf = (source: TokenizerSource): readonly string[] =>
+  tokensOf(jsonOf(source), source.vocabulary).texts;
+
 const pairOf = (merge: string | readonly [string, string]): readonly string[] =>
   typeof merge === 'string' ? merge.split(' ') : merge;
 
@@ -112,7 +118,7 @@ export function tokenizerValues(
   rows: number,
   begin: number | undefined,
 ): Readonly<Record<string, GgufValue | undefined>> {
-  const json = JSON.parse(new TextDecoder().decode(source.file)) as TokenizerJson;
+  const json = jsonOf(source);
   const { model } = json;
   if (model.type !== 'BPE') throw unfit(`the model type ${model.type}`);
   const { texts, types, unknown } = tokensOf(json, rows);
