@@ -5,7 +5,7 @@ import {
   type StateEvaluation,
   saveModel,
 } from '@murmuration/run';
-import { type Command, Option } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import { CliError } from '../errors.ts';
 import { sayWrapped } from '../terminal/say-wrapped.ts';
 import { stopOnSignals } from '../terminal/signals.ts';
@@ -22,7 +22,26 @@ interface ExportCommandOptions {
   readonly merge: boolean;
   readonly adapter: boolean;
   readonly onnx: boolean;
+  readonly ollama: boolean;
   readonly dtype?: (typeof storages)[number];
+}
+
+/** Such as q4_k_m and iq4_xs. */
+const quantizationPattern = /^i?q[1-6]_\w+$/i;
+
+function dtypeOption(): Option {
+  const option = new Option(
+    '--dtype <name>',
+    'data type of the weights (default: float32, or float16 for GGUF)',
+  ).choices(storages);
+  const parseChoice = option.parseArg;
+  return option.argParser((name: string) => {
+    if (!quantizationPattern.test(name)) return parseChoice?.(name, undefined);
+    throw new InvalidArgumentError(
+      `Only llama.cpp quantizes to ${name}. Export model.gguf without --dtype, then run: ` +
+        `llama-quantize model.gguf model-${name.toLowerCase()}.gguf ${name.toUpperCase()}`,
+    );
+  });
 }
 
 export function addExport(program: Command): void {
@@ -30,18 +49,18 @@ export function addExport(program: Command): void {
     .argument('[path]', 'output folder, or a file that ends in .onnx or .gguf', 'model.onnx')
     .summary('export the model: safetensors, LoRA adapters, GGUF or ONNX')
     .description(
-      'Export the shared model as a Hugging Face folder (safetensors), PEFT LoRA adapters, a GGUF file ' +
-        'or ONNX.',
+      'Export the shared model as a Hugging Face folder (safetensors), PEFT LoRA adapters, a GGUF file, ' +
+        'a folder for Ollama, or ONNX.',
     )
     .option('--release', 'export the latest release instead of the latest round', false)
-    .option('--adapter', 'export only the LoRA adapters (--train lora), as a PEFT folder', false)
-    .option('--onnx', 'export a folder for transformers.js and onnxruntime-genai', false)
-    .addOption(
-      new Option(
-        '--dtype <name>',
-        'data type of the weights (default: float32, or float16 for GGUF)',
-      ).choices(storages),
+    .option(
+      '--adapter',
+      'export only the LoRA adapters (--train lora), as a PEFT folder or a GGUF file',
+      false,
     )
+    .option('--onnx', 'export a folder for transformers.js and onnxruntime-genai', false)
+    .option('--ollama', 'export a folder with a GGUF file and a Modelfile for Ollama', false)
+    .addOption(dtypeOption())
     .option(
       '--merge',
       'merge LoRA adapters into the weights of an ONNX file; in a model folder they are always merged',
@@ -54,7 +73,9 @@ Examples:
   murmur export our-model              # transformers, Hugging Face Hub
   murmur export our-adapter --adapter  # PEFT
   murmur export our-model --onnx       # transformers.js, onnxruntime-genai
+  murmur export our-model --ollama     # Ollama
   murmur export model.gguf             # llama.cpp
+  murmur export lora.gguf --adapter    # llama.cpp --lora
   murmur export model.onnx             # onnxruntime, murmur generate --model
 
 Works while the peer is running.`,
@@ -90,19 +111,24 @@ async function runExport(path: string, options: ExportCommandOptions): Promise<v
   }
 }
 
-function kindOf(path: string, { adapter, onnx, dtype }: ExportCommandOptions): SaveModelOptions['kind'] {
+function kindOf(
+  path: string,
+  { adapter, onnx, ollama, dtype }: ExportCommandOptions,
+): SaveModelOptions['kind'] {
   const isFile = /\.gguf$/i.test(path);
   const chosen = [
     ...(isFile ? [path] : []),
     ...(onnx ? ['--onnx'] : []),
-    ...(adapter ? ['--adapter'] : []),
+    ...(ollama ? ['--ollama'] : []),
+    ...(adapter && !isFile ? ['--adapter'] : []),
     ...(onnx && dtype !== undefined ? ['--dtype'] : []),
   ];
   if (chosen.length > 1)
     throw new CliError(`Cannot combine ${chosen.join(' and ')}. Pass only one of them.`, {
       code: 'bad-option',
     });
-  if (isFile) return 'gguf';
+  if (isFile) return adapter ? 'gguf-adapter' : 'gguf';
+  if (ollama) return 'ollama';
   if (onnx) return 'onnx';
   return adapter ? 'peft' : 'transformers';
 }
@@ -124,7 +150,7 @@ async function exportFile(
   file: string,
   { store, json, merge, best, release, ...options }: ExportCommandOptions,
 ): Promise<void> {
-  const stray = (['adapter', 'onnx', 'dtype'] as const).find((name) => options[name]);
+  const stray = (['adapter', 'onnx', 'ollama', 'dtype'] as const).find((name) => options[name]);
   if (stray)
     throw new CliError(`Cannot use --${stray} with the ONNX file ${file}. Name an output folder instead.`, {
       code: 'bad-option',

@@ -6,7 +6,7 @@ import { limitInWords, valueInWords } from '../evaluations/result-in-words.ts';
 import type { RunFacts } from './run-facts.ts';
 
 /** For which programs a folder is. */
-export type FolderKind = 'transformers' | 'peft' | 'onnx';
+export type FolderKind = 'transformers' | 'peft' | 'onnx' | 'ollama';
 
 export interface CardInit {
   readonly kind: FolderKind;
@@ -40,6 +40,14 @@ const relations: Readonly<Record<FolderKind, string>> = {
   transformers: 'finetune',
   peft: 'adapter',
   onnx: 'finetune',
+  ollama: 'finetune',
+};
+
+const libraries: Readonly<Record<FolderKind, string>> = {
+  transformers: 'transformers',
+  peft: 'peft',
+  onnx: 'transformers.js',
+  ollama: 'gguf',
 };
 
 /** Lines of YAML that the hub reads. */
@@ -55,7 +63,7 @@ function headOf({ kind, origin = {} }: CardInit): readonly string[] {
     ...(isRepository(repository)
       ? [...line('base_model', repository), ...line('base_model_relation', relations[kind])]
       : []),
-    `library_name: ${kind === 'onnx' ? 'transformers.js' : kind}`,
+    `library_name: ${libraries[kind]}`,
     'pipeline_tag: text-generation',
     'tags:',
     '- murmuration',
@@ -66,6 +74,7 @@ function headOf({ kind, origin = {} }: CardInit): readonly string[] {
 /** How a program opens the folder. */
 function usageOf({ kind, origin }: CardInit): string {
   const base = isRepository(origin?.repository) ? origin.repository : 'the model that the run began with';
+  if (kind === 'ollama') return '```sh\nollama create our-model  # in this folder\nollama run our-model\n```';
   if (kind === 'onnx')
     return `\`\`\`js
 import { pipeline } from "@huggingface/transformers";

@@ -1,7 +1,7 @@
 /** The common model of a folder as files that other programs open. Its peer may run meanwhile. */
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Checkpoint } from '@murmuration/checkpoints';
+import type { Checkpoint, SaveGgufOptions } from '@murmuration/checkpoints';
 import type { StateChoice } from '@murmuration/peer';
 import { RunError } from '../errors.ts';
 import type { CertifiedModel, CommonModel } from '../model/common-model.ts';
@@ -11,6 +11,8 @@ import { type FolderKind, modelCard } from './model-card.ts';
 import { type RunFacts, runFactsOf } from './run-facts.ts';
 import { checkPlace, writeWhole, writeWholeFolder } from './whole-folder.ts';
 
+type FileKind = 'gguf' | 'gguf-adapter';
+
 export interface SaveModelOptions extends StateChoice {
   /** Of the peer. */
   readonly directory: string;
@@ -18,9 +20,10 @@ export interface SaveModelOptions extends StateChoice {
   readonly path: string;
   /**
    * For whom: a whole model for `transformers`, its adapters alone for `peft`, or `onnx` for transformers.js and
-   * onnxruntime-genai; or a `gguf` file for llama.cpp and all that is built on it.
+   * onnxruntime-genai, or `ollama` with a GGUF file and a Modelfile; or a `gguf` file for llama.cpp and all that is built
+   * on it, or a `gguf-adapter` file with the adapters alone.
    */
-  readonly kind: FolderKind | 'gguf';
+  readonly kind: FolderKind | FileKind;
   /**
    * How the weights are stored, but in ONNX files: `float32`, as the run has them, unless given; in GGUF files `float16`.
    * `q8_0` is for these alone.
@@ -37,6 +40,9 @@ export interface SavedModel extends RunFacts {
 
 const refused = (message: string): RunError => new RunError(message, { code: 'no-checkpoint' });
 
+const isFile = (kind: SaveModelOptions['kind']): kind is FileKind =>
+  kind === 'gguf' || kind === 'gguf-adapter';
+
 /** A model with the tokenizer that its run has. */
 async function checkpointOf(
   { run, stored }: CommonModel,
@@ -51,12 +57,13 @@ async function checkpointOf(
         'architecture. Only pretrained language models and transformers trained from scratch do. ' +
         'Export to an ONNX file instead, such as model.onnx',
     );
-  if (kind === 'peft' && !beside.adapters)
+  const isAdapter = kind === 'peft' || kind === 'gguf-adapter';
+  if (isAdapter && !beside.adapters)
     throw refused(
       'Cannot export LoRA adapters: this run trains the full weights (it was created without --train ' +
         'lora). Export the whole model instead.',
     );
-  const found = kind === 'peft' ? beside : (state.checkpoint({ adapters: 'merged' }) ?? beside);
+  const found = isAdapter ? beside : (state.checkpoint({ adapters: 'merged' }) ?? beside);
   const hasBytes = run.data.kind === 'text' && run.data.tokenizer === 'bytes';
   if (hasBytes) return { ...found, tokenizer: byteTokenizerSource() };
   return { ...found, tokenizer: found.tokenizer && withSpecialTokens(found.tokenizer, stored.model) };
@@ -69,27 +76,32 @@ type Saving = Pick<SaveModelOptions, 'path' | 'storage' | 'signal'> & {
   readonly facts: RunFacts;
 };
 
-async function saveToFolder(
-  kind: FolderKind,
-  { path, storage = 'float32', signal, checkpoint, facts }: Saving & { readonly storage?: FolderStorage },
-): Promise<void> {
-  const { saveAdapters, saveFolder, saveOnnx } = await import('@murmuration/checkpoints');
+function ggufOptionsOf({ storage, signal, facts }: Saving): SaveGgufOptions {
+  const { name, runId, round, stateRoot } = facts;
+  const description = `Round ${round} of the Murmuration run ${runId}${stateRoot === null ? '' : `, state root ${stateRoot}`}`;
+  return { storage, name, description, signal };
+}
+
+async function saveToFolder(kind: FolderKind, saving: Saving): Promise<void> {
+  const { path, storage = kind === 'ollama' ? 'float16' : 'float32', signal, checkpoint, facts } = saving;
+  const { saveAdapters, saveFolder, saveOllama, saveOnnx } = await import('@murmuration/checkpoints');
   const { name, runId: run, round, stateRoot } = facts;
   await writeWholeFolder(path, { name, run, round, stateRoot }, async (folder) => {
     const { origin } = checkpoint;
-    if (kind === 'peft')
-      await saveAdapters(folder, checkpoint, { storage, base: origin?.repository, signal });
+    const options = { storage: storage as FolderStorage, signal };
+    if (kind === 'ollama') await saveOllama(folder, checkpoint, ggufOptionsOf(saving));
+    else if (kind === 'peft')
+      await saveAdapters(folder, checkpoint, { ...options, base: origin?.repository });
     else if (kind === 'onnx') await saveOnnx(folder, checkpoint, { signal });
-    else await saveFolder(folder, checkpoint, { storage, signal });
+    else await saveFolder(folder, checkpoint, options);
     await writeFile(join(folder, 'README.md'), modelCard({ kind, facts, origin, storage }), { flush: true });
   });
 }
 
-async function saveToFile({ path, storage, signal, checkpoint, facts }: Saving): Promise<void> {
-  const { saveGguf } = await import('@murmuration/checkpoints');
-  const { name, runId, round, stateRoot } = facts;
-  const description = `Round ${round} of the Murmuration run ${runId}${stateRoot === null ? '' : `, state root ${stateRoot}`}`;
-  await writeWhole(path, (file) => saveGguf(file, checkpoint, { storage, name, description, signal }));
+async function saveToFile(kind: FileKind, saving: Saving): Promise<void> {
+  const { saveGguf, saveGgufAdapters } = await import('@murmuration/checkpoints');
+  const save = kind === 'gguf' ? saveGguf : saveGgufAdapters;
+  await writeWhole(saving.path, (file) => save(file, saving.checkpoint, ggufOptionsOf(saving)));
 }
 
 /**
@@ -99,8 +111,8 @@ async function saveToFile({ path, storage, signal, checkpoint, facts }: Saving):
  */
 export async function saveModel(options: SaveModelOptions): Promise<SavedModel> {
   const { directory, path, kind, storage } = options;
-  if (kind !== 'gguf') checkPlace(path);
-  if (kind !== 'gguf' && storage === 'q8_0')
+  if (!isFile(kind)) checkPlace(path);
+  if (!isFile(kind) && kind !== 'ollama' && storage === 'q8_0')
     throw new RunError(
       'Cannot export q8_0 to a folder: only .gguf files support it. Choose float32, bfloat16 or float16.',
       { code: 'bad-option' },
@@ -114,8 +126,8 @@ export async function saveModel(options: SaveModelOptions): Promise<SavedModel> 
     const checkpoint = await checkpointOf(common, state, kind);
     const facts = await runFactsOf(directory, common, state);
     const saving = { ...options, checkpoint, facts };
-    if (kind === 'gguf') await saveToFile(saving);
-    else await saveToFolder(kind, { ...saving, storage: storage as FolderStorage });
+    if (isFile(kind)) await saveToFile(kind, saving);
+    else await saveToFolder(kind, saving);
     noteFile(directory, 'export', { path, round: facts.round });
     return { path, ...facts };
   } finally {

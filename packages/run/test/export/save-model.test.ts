@@ -42,6 +42,7 @@ describe('saveModel', () => {
     const saved = await saveModel({ directory, path: at('model'), kind: 'transformers' });
     await saveModel({ directory, path: at('for-js'), kind: 'onnx' });
     await saveModel({ directory, path: at('model.gguf'), kind: 'gguf' });
+    await saveModel({ directory, path: at('for-ollama'), kind: 'ollama', storage: 'q8_0' });
     await exportModel({ directory, file: at('model.onnx') });
     await peer.stop();
 
@@ -54,6 +55,12 @@ describe('saveModel', () => {
       assert.ok(!card.includes(secret.toString(encoding).trim()));
     assert.ok(graphOf(openCheckpoint(at('model'))).graph.nodes.length > 0);
     assert.equal(openCheckpoint(at('model.gguf')).config.model_type, 'gpt2');
+    assert.deepEqual(readdirSync(at('for-ollama')).sort(), [
+      'Modelfile',
+      'README.md',
+      'model.gguf',
+      'murmuration.json',
+    ]);
     assert.ok(existsSync(at('for-js', 'onnx', 'model.onnx')));
     assert.ok((await generate({ file: at('model.onnx'), bytes: 5 })).length > 0);
   });
@@ -95,10 +102,11 @@ describe('saveModel', () => {
   test('says what to do where a run has no adapters, or created from an ONNX file', async () => {
     const directory = at('whole');
     await found({ directory, name: 'ours', model });
-    await assert.rejects(saveModel({ directory, path: at('adapter'), kind: 'peft' }), {
-      code: 'no-checkpoint',
-      message: /--train lora.*Export the whole model instead\.$/,
-    });
+    for (const kind of ['peft', 'gguf-adapter'] as const)
+      await assert.rejects(saveModel({ directory, path: at('adapter'), kind }), {
+        code: 'no-checkpoint',
+        message: /--train lora.*Export the whole model instead\.$/,
+      });
     const fixture = fileURLToPath(new URL('../model/fixtures/small-gpt2', import.meta.url));
     writeFileSync(at('model-of-others.onnx'), gunzipSync(readFileSync(join(fixture, 'model.onnx.gz'))));
     const others = await modelFromFile({

@@ -1,0 +1,163 @@
+/** The real llama.cpp reads what `murmur export` writes. */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, test } from 'node:test';
+import { fileURLToPath } from 'node:url';
+import {
+  type Checkpoint,
+  type CheckpointAdapter,
+  type CheckpointTensor,
+  openCheckpoint,
+  saveGguf,
+  saveGgufAdapters,
+} from '@murmuration/checkpoints';
+import { folderOf, readFixture, temporaryFolder } from '../packages/checkpoints/test/setting.ts';
+import { runMurmur } from '../packages/cli/test/murmur-process.ts';
+import { condaPackage } from '../scripts/conda-package.ts';
+import { startServer } from './local-server.ts';
+
+const { bin, skip } = condaPackage('llama.cpp');
+
+/** Of each token, after a fixed prompt. */
+async function logProbabilities(model: string, ...more: string[]): Promise<ReadonlyMap<number, number>> {
+  const exact = ['--cache-type-k', 'f32', '--cache-type-v', 'f32', '--flash-attn', 'off'];
+  const local = ['--host', '127.0.0.1', '--port', '0', '--offline', '--threads', '1', '--parallel', '1'];
+  const server = await startServer(
+    [join(bin, 'llama-server'), '--model', model, ...exact, ...local, ...more],
+    /server is listening on http:\/\/(127\.0\.0\.1:\d+)\s/,
+  );
+  try {
+    const prompt = [70, 101, 45, 200, 99, 120, 77, 64];
+    // Only a token that is a whole character has its probabilities in the answer.
+    const how = { n_predict: 1, n_probs: 1_000, temperature: 0, grammar: 'root ::= "a"' };
+    const [{ top_logprobs: all }] = (await server.post('/completion', { prompt, ...how }))
+      .completion_probabilities;
+    assert.ok(all.length > 250);
+    return new Map(all.map(({ id, logprob }: { id: number; logprob: number }) => [id, logprob]));
+  } finally {
+    await server.stop();
+  }
+}
+
+const distance = (one: ReadonlyMap<number, number>, other: ReadonlyMap<number, number>): number =>
+  Math.max(...[...one].map(([id, value]) => Math.abs(value - (other.get(id) ?? Number.NaN))));
+
+async function assertAdapts(folder: string, errorShare: number): Promise<void> {
+  const base = await logProbabilities(join(folder, 'base.gguf'));
+  const adapted = await logProbabilities(join(folder, 'base.gguf'), '--lora', join(folder, 'lora.gguf'));
+  const merged = await logProbabilities(join(folder, 'merged.gguf'));
+  const [change, error] = [distance(base, merged), distance(adapted, merged)];
+  assert.ok(
+    change > 0.05 && error < errorShare * change,
+    `the adapters change ${change}, with an error of ${error}`,
+  );
+}
+
+/** On every matrix of every layer, with unlike ranks and scales. */
+function adapted(checkpoint: Checkpoint): {
+  adapters: CheckpointAdapter[];
+  merged: Map<string, CheckpointTensor>;
+} {
+  const inputsFirst = checkpoint.config.model_type === 'gpt2';
+  const merged = new Map(checkpoint.tensors);
+  const matrices = [...merged].filter(([name, { shape }]) => shape.length === 2 && /\.\d+\./.test(name));
+  const adapters = matrices.map(([weight, tensor], at): CheckpointAdapter => {
+    const [inputs, outputs] = inputsFirst ? tensor.shape : tensor.shape.toReversed();
+    const [rank, scale] = [2 + (at % 3), 1 + (at % 2)];
+    const wave = (length: number) => Float32Array.from({ length }, (_, i) => 0.2 * Math.sin(at + i * i));
+    const [a, b, sum] = [wave(inputs * rank), wave(rank * outputs), tensor.read().slice()];
+    for (let input = 0; input < inputs; input++)
+      for (let output = 0; output < outputs; output++)
+        for (let inner = 0; inner < rank; inner++)
+          sum[inputsFirst ? input * outputs + output : output * inputs + input] +=
+            scale * a[input * rank + inner] * b[inner * outputs + output];
+    merged.set(weight, { ...tensor, read: () => sum });
+    return {
+      weight,
+      scale,
+      a: { shape: [inputs, rank], read: () => a },
+      b: { shape: [rank, outputs], read: () => b },
+    };
+  });
+  return { adapters, merged };
+}
+
+/** llama.cpp aborts on a Gemma 3 without a layer of full attention, which is every sixth. */
+function withSixLayers(checkpoint: Checkpoint): Checkpoint {
+  const tensors = [0, 2, 4].flatMap((first) =>
+    [...checkpoint.tensors].map(
+      ([name, tensor]) => [name.replace(/\d+/, (at) => `${first + Number(at)}`), tensor] as const,
+    ),
+  );
+  const types = [...Array(5).fill('sliding_attention'), 'full_attention'];
+  const config = {
+    ...checkpoint.config,
+    num_hidden_layers: 6,
+    layer_types: types,
+  };
+  return { ...checkpoint, config, tensors: new Map(tensors) };
+}
+
+async function murmur(...words: string[]): Promise<void> {
+  const { code, stderr } = await runMurmur(...words);
+  assert.equal(code, 0, stderr);
+}
+
+describe('llama.cpp', { skip }, () => {
+  for (const name of 'llama llama3 qwen2 qwen3 gemma2 gemma3 phi3 gpt2 gptneox olmo2 olmo3 smollm3 granite'.split(
+    ' ',
+  ))
+    test(`computes the merged model from the base and the adapters: ${name}`, async (t) => {
+      const folder = folderOf(t, readFixture(name));
+      const checkpoint = name === 'gemma3' ? withSixLayers(openCheckpoint(folder)) : openCheckpoint(folder);
+      const { adapters, merged } = adapted(checkpoint);
+      const options = { storage: 'float32' } as const;
+      await saveGguf(join(folder, 'base.gguf'), checkpoint, options);
+      await saveGguf(join(folder, 'merged.gguf'), { ...checkpoint, tensors: merged }, options);
+      await saveGgufAdapters(join(folder, 'lora.gguf'), { ...checkpoint, adapters }, options);
+      await assertAdapts(folder, 0.002);
+    });
+
+  test('does so with the exports of a run that has trained, in float16', async (t) => {
+    const folder = folderOf(t, readFixture('llama'));
+    const store = ['--store', join(temporaryFolder(t), 'run')];
+    const sizes = [
+      '--context',
+      '16',
+      '--batch',
+      '2',
+      '--steps',
+      '20',
+      '--rounds',
+      '3',
+      '--learning-rate',
+      '0.01',
+    ];
+    await murmur('init', ...store, '--model', folder, '--train', 'lora', ...sizes);
+    await murmur('export', join(folder, 'base.gguf'), ...store);
+    const text = fileURLToPath(new URL('../packages/engine/test/fixtures/french.txt', import.meta.url));
+    const here = ['--listen', '/ip4/127.0.0.1/tcp/0', '--no-mdns', '--threads', '1', '--json'];
+    await murmur('start', ...store, '--data', text, ...here);
+    await murmur('export', join(folder, 'merged.gguf'), ...store);
+    await murmur('export', join(folder, 'lora.gguf'), '--adapter', ...store);
+    await assertAdapts(folder, 0.02);
+  });
+
+  test('quantizes an export by the command that --dtype q4_k_m names', async (t) => {
+    const folder = temporaryFolder(t);
+    const store = ['--store', join(folder, 'run')];
+    const [whole, small] = [join(folder, 'model.gguf'), join(folder, 'model-q4_k_m.gguf')];
+    // A block of Q4_K has 256 values.
+    await murmur('init', ...store, '--width', '256', '--layers', '1', '--heads', '4', '--context', '32');
+    await murmur('export', whole, ...store);
+    const { stderr } = await runMurmur('export', small, '--dtype', 'q4_k_m', ...store);
+    const [program = '', ...words] = /llama-quantize .*/.exec(stderr)?.[0].split(' ') ?? [];
+    execFileSync(join(bin, program), words, { cwd: folder, stdio: 'pipe' });
+    assert.ok(statSync(small).size < 0.4 * statSync(whole).size);
+    assert.ok([...openCheckpoint(small).tensors.values()].some(({ storage }) => storage === 'Q4_K'));
+    const error = distance(await logProbabilities(small), await logProbabilities(whole));
+    assert.ok(error > 0 && error < 0.3, `${error}`);
+  });
+});
