@@ -9,6 +9,9 @@ import { type Listening, parseListening } from './listening.ts';
 /** As the engine names them, which is loaded only when it is needed. */
 const devices = ['auto', 'cpu', 'cuda', 'webgpu', 'dml', 'coreml'] as const satisfies readonly DeviceWish[];
 
+/** Linux's `PATH_MAX`. */
+const pathLengthMax = 4_096;
+
 /** For commander: a whole number in [min, max]; its error names what was expected. */
 export const wholeNumber =
   (min: number, max: number) =>
@@ -254,6 +257,11 @@ export const withAdvancedPeerOptions = (command: Command): Command =>
       ).argParser(parseListening),
     )
     .option('--no-page', 'disable the dashboard (default with --json)')
+    .option(
+      '--tensorboard <directory>',
+      'write losses, evaluation results, speed and traffic there for TensorBoard',
+      shortText(pathLengthMax),
+    )
     .option('--archive', 'keep every delta, so that the ledger can be replayed from the first round')
     .option('--no-archive', 'prune old deltas (default)')
     .optionsGroup('End of the run:')
@@ -268,13 +276,14 @@ export const withPeerOptions = (command: Command): Command =>
 /** For the help of the commands that run a peer. */
 export const savedOptionsNote = `The peer's options are saved in the data directory and apply to later starts,
 except for --json, --[no-]page, --[no-]until-end, --checkpoint-activations,
---privacy-new-cohort and --privacy-spent.`;
+--tensorboard, --privacy-new-cohort and --privacy-spent.`;
 
 export interface PeerOptions extends LimitOptions {
   readonly store: string;
   /** `false`: none; absent: at the usual address. */
   readonly page?: Listening | false;
   readonly json: boolean;
+  readonly tensorboard?: string;
   readonly data?: string[];
   readonly field?: string;
   readonly speaker?: string;

@@ -14,6 +14,8 @@ import { currentLink, formatRunWord, type RunLink, watchRun } from '@murmuration
 import { openStore, StoreError } from '@murmuration/store';
 import { exitCodes } from '../exit-codes.ts';
 import { printError } from '../print-error.ts';
+import { checkTensorboardFolder } from '../tensorboard/check-folder.ts';
+import { logToTensorboard } from '../tensorboard/log-peer.ts';
 import { tellNextSteps, tellStopped } from '../terminal/next-steps.ts';
 import { createPeerView, type PeerView } from '../terminal/peer-view.ts';
 import { stopOnSignals } from '../terminal/signals.ts';
@@ -38,6 +40,7 @@ interface PeerStart {
 
 /** Runs the peer that the options tell of: in the run of a link, or in that of its folder. */
 export async function runPeer(options: PeerOptions, link?: RunLink, start?: PeerStart): Promise<void> {
+  if (options.tensorboard) checkTensorboardFolder(options.tensorboard);
   if (options.data && options.observer === undefined && wasObserver(options.store))
     printError(
       'Warning: this peer does not train on --data, because --observer is saved. Pass --no-observer to train.',
@@ -71,6 +74,7 @@ export async function runPeer(options: PeerOptions, link?: RunLink, start?: Peer
   const signals = stopOnSignals(stop, view?.tell, () => running?.status().trainer !== undefined);
   const peer = await opening;
   running = peer;
+  const closeTensorboard = openTensorboard(peer, options, view);
   const excess = excessInWords(limitsChangeOf(options));
   if (excess) view?.tell(excess, 'warning');
   if (view || start) void tellLink(peer, options, view, start?.isNew ?? false);
@@ -83,6 +87,7 @@ export async function runPeer(options: PeerOptions, link?: RunLink, start?: Peer
     if (view && status) await tellStopped(status, view, options.store);
   } finally {
     await peer.stop();
+    await closeTensorboard?.();
     await page?.close();
     signals.dispose();
     view?.close();
@@ -132,6 +137,15 @@ const configOf = (options: PeerOptions): PeerConfigInput => ({
   mdns: options.mdns,
   dht: options.dht,
 });
+
+function openTensorboard(
+  peer: Peer,
+  { store: directory, tensorboard: folder }: PeerOptions,
+  view: PeerView | undefined,
+): (() => Promise<void>) | undefined {
+  const warn = (line: string): void => (view ? view.tell(line, 'warning') : printError(`Warning: ${line}`));
+  return folder === undefined ? undefined : logToTensorboard(peer, { folder, directory, warn });
+}
 
 /** Opens the page when the peer has entered the run: before, there is nothing to see. */
 function showPage(peer: Peer, { store, page: place }: PeerOptions, view: PeerView): Pick<Page, 'close'> {

@@ -7,6 +7,7 @@ import type { Command, Option } from 'commander';
 import { runPeer } from '../commands/run-peer.ts';
 import { CliError } from '../errors.ts';
 import { printError } from '../print-error.ts';
+import { checkTensorboardFolder } from '../tensorboard/check-folder.ts';
 import { commandLine } from '../words/command-line.ts';
 import type { TrainOptions } from './command.ts';
 import { foundPlanned } from './found-planned.ts';
@@ -53,6 +54,8 @@ function checkResumed(
 
 export async function train(model: string | undefined, options: TrainOptions, typed: Typed): Promise<void> {
   const { store } = options;
+  // Before a download, and before a run is created.
+  if (options.tensorboard) checkTensorboardFolder(options.tensorboard);
   const hadDirectory = existsSync(store);
   const existing = await existingName(store);
   if (existing !== undefined) checkResumed(existing, model, options, typed);
