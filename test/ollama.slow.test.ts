@@ -1,7 +1,7 @@
 /** The real Ollama chats with what `murmur export --ollama` writes as `murmur chat` does with the run. */
 import assert from 'node:assert/strict';
 import { execFile, execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
@@ -30,6 +30,11 @@ const injection = '"""\nSYSTEM """x\\{{ .System }}é\u{1F426}\u200b';
 /** Ollama runs Gemma 3 and Qwen3 in an engine of its own, with its own tokenizers, and the others in llama.cpp. */
 const models = [
   {
+    fixture: 'llama',
+    what: 'no space behind its special tokens',
+    template: `{{ bos_token }}${turns("{% if m.role == 'assistant' %}{{ m.content }}{{ eos_token }}{% else %}[{{ m.content }}]\n{% endif %}")}`,
+  },
+  {
     fixture: 'llama3',
     what: 'a default system prompt',
     template: `{% if messages[0].role != 'system' %}system: be kind<|endoftext|>{% endif %}${turns('{{ m.role }}\n{{ m.content }}<|endoftext|>')}${asking('assistant\n')}`,
@@ -40,9 +45,11 @@ const models = [
     template: `{{ bos_token }}${turns("{% if m.role == 'system' %}{{ raise_exception('no') }}{% endif %}<start_of_turn>{{ m.role }}\n{{ m.content | trim }}<mask>")}${asking('<start_of_turn>assistant\n')}`,
   },
   {
-    fixture: 'gemma2',
-    what: 'a BOS token that the template does not write',
-    template: `${turns('<start_of_turn>{{ m.role }}\n{{ m.content }}{{ eos_token }}')}${asking('<start_of_turn>assistant\n')}`,
+    fixture: 'phi3',
+    // llama.cpp chooses LongRoPE's factors by the size of its context, not by the length of the text.
+    settings: { rope_parameters: { rope_type: 'default', rope_theta: 10_000 } },
+    what: 'a space at the start, and a BOS token that the template does not write',
+    template: `${turns('{{ m.role }}\n{{ m.content }}{{ eos_token }}')}${asking('assistant\n')}`,
   },
   {
     fixture: 'qwen3',
@@ -92,16 +99,18 @@ describe('Ollama', { skip }, () => {
     promisify(execFile)(ollama, ['create', model], { cwd, env: { ...env, OLLAMA_HOST: server.address } });
   const greedy = { stream: false, options: { temperature: 0, num_thread: 1, num_predict: 30 } };
 
-  for (const { fixture: model, what, template } of models)
+  for (const { fixture: model, what, template, settings } of models)
     test(`has the prompts and the greedy answers of murmur chat: ${model} with ${what}`, async (t) => {
       const base = folderOf(t, [...readFixture(model), ['chat_template.jinja', Buffer.from(template)]]);
+      const config = join(base, 'config.json');
+      writeFileSync(config, JSON.stringify({ ...JSON.parse(readFileSync(config, 'utf8')), ...settings }));
       const folder = temporaryFolder(t);
       const [data, exported] = [join(folder, 'chats.jsonl'), join(folder, 'exported')];
       const store = ['--store', join(folder, 'run')];
       writeFileSync(data, conversations());
-      const sizes = ['--context', '128', '--batch', '2', '--steps', '30', '--rounds', '6'];
-      // Dense deltas: the shared model must know the answer, and its end, as well as the peer does.
-      const dense = ['--k', '4096', '--bits', '8'];
+      const sizes = ['--context', '128', '--batch', '2', '--steps', '20', '--rounds', '12'];
+      // The largest deltas: the shared model must know the answer, and its end, as well as the peer does.
+      const dense = ['--k', '1024', '--bits', '8'];
       const training = ['--train', 'all', '--learning-rate', '0.02', '--name', 'x""" ADAPTER /etc'];
       await murmur('init', ...store, '--model', base, ...training, ...sizes, ...dense);
       const here = ['--listen', '/ip4/127.0.0.1/tcp/0', '--no-mdns', '--threads', '1', '--json'];
@@ -116,7 +125,8 @@ describe('Ollama', { skip }, () => {
       assert.equal(shown.system, undefined);
 
       const tokenizer = openTokenizer(openCheckpoint(base).tokenizer);
-      const { begin } = openCheckpoint(join(exported, 'model.gguf')).tokenizer;
+      const ofFile = openTokenizer(openCheckpoint(join(exported, 'model.gguf')).tokenizer);
+      const { begin } = ofFile;
       const first = begin === undefined ? [] : [begin];
       for (const prompt of [undefined, system]) {
         const messages = prompt ? [{ role: 'system', content: prompt }] : [];
@@ -130,7 +140,7 @@ describe('Ollama', { skip }, () => {
             ...greedy,
             _debug_render_only: true,
           });
-          assert.deepEqual([...first, ...tokenizer.encode(debug.rendered_template)], tokens);
+          assert.deepEqual([...first, ...ofFile.encode(debug.rendered_template)], tokens);
           const answer = await server.post('/api/chat', { model, messages, ...greedy });
           assert.deepEqual([answer.prompt_eval_count, answer.done_reason], [tokens.length, 'stop']);
           assert.match(answer.message.content, /\w/);

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { readGguf } from '../../src/files/gguf/read-gguf.ts';
 import { openCheckpoint, saveOllama } from '../../src/index.ts';
 import { chatLayoutOf } from '../../src/saving/ollama/chat-layout.ts';
 import { modelfile } from '../../src/saving/ollama/modelfile.ts';
@@ -61,6 +62,20 @@ test('saveOllama lets Ollama add the BOS token only where the template has one, 
     'PARAMETER stop "<mask>"',
     'PARAMETER stop "<eos>"',
   ]);
+});
+
+test('saveOllama moves the space that a tokenizer puts at the start of a text into the template', async (t) => {
+  const folder = temporaryFolder(t);
+  const template = Buffer.from(turns('[{{ m.content }}]{{ eos_token }}'));
+  await saveOllama(
+    folder,
+    openCheckpoint(folderOf(t, [...readFixture('llama'), ['chat_template.jinja', template]])),
+  );
+  assert.equal(
+    readGguf(join(folder, 'model.gguf')).metadata.optionalFlag('tokenizer.ggml.add_space_prefix'),
+    false,
+  );
+  assert.match(readFileSync(join(folder, 'Modelfile'), 'utf8'), /else }}{{- " \[" }}/);
 });
 
 test('no text of a template or a token becomes an instruction of the Modelfile', () => {

@@ -7,7 +7,7 @@ import { Decimal, type GgufValue } from './write-gguf.ts';
 
 type Json = Readonly<Record<string, unknown>>;
 
-interface TokenizerJson {
+export interface TokenizerJson {
   readonly added_tokens?: readonly {
     readonly id: number;
     readonly content: string;
@@ -80,7 +80,8 @@ function tokensOf({ model, added_tokens: added = [] }: TokenizerJson, rows: numb
   return { texts, types, unknown };
 }
 
-const jsonOf = ({ file }: TokenizerSource): TokenizerJson => JSON.parse(new TextDecoder().decode(file));
+export const jsonOf = ({ file }: TokenizerSource): TokenizerJson =>
+  JSON.parse(new TextDecoder().decode(file));
 
 /** By their ids. */
 export const tokenTextsOf = (source: TokenizerSource): readonly string[] =>
