@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { readFixture } from '../../../test/tiny-checkpoints.ts';
 import { decoderIn } from '../src/graph-of.ts';
 import { type Checkpoint, graphOf, openCheckpoint, saveGguf } from '../src/index.ts';
+import { runGraph, tokensTensor } from './graphs/run-graph.ts';
 import { folderOf, readFixture as readFiles, temporaryFolder } from './setting.ts';
 
 test('a GGUF file of Gemma 3 has the RoPE settings of each kind of layer', async (t) => {
@@ -35,7 +36,7 @@ for (const name of ['olmo3', 'smollm3', 'granite', 'lfm2'])
     assert.deepEqual(computed(openCheckpoint(join(folder, 'model.gguf'))), computed(openCheckpoint(folder)));
   });
 
-for (const name of ['olmo3', 'smollm3', 'granite'])
+for (const name of ['olmo3', 'smollm3', 'granite', 'lfm2'])
   test(`saveGguf writes the model that llama.cpp's converter writes: ${name}`, async (t) => {
     const folder = folderOf(t, readFiles(name));
     const [own, theirs] = [join(folder, 'own.gguf'), join(folder, 'model.gguf')];
@@ -43,8 +44,16 @@ for (const name of ['olmo3', 'smollm3', 'granite'])
     assert.deepEqual(computed(openCheckpoint(own)), computed(openCheckpoint(theirs)));
   });
 
-// The first two have other patterns of layers than llama.cpp assumes.
-for (const name of ['olmo3', 'smollm3', 'granitemoehybrid', 'ministral', 'ministral3', 'apertus', 'lfm2'])
+test('Granite 4 has its logits as a GGUF file of Granite 3', async (t) => {
+  const { checkpoint, tokens, logits } = readFixture('granitemoehybrid');
+  const path = join(temporaryFolder(t), 'model.gguf');
+  await saveGguf(path, checkpoint, { storage: 'float32' });
+  const given = await runGraph(graphOf(openCheckpoint(path)), { tokens: tokensTensor(tokens) });
+  assert.ok(logits.every((value, index) => Math.abs(value - (given.logits?.[index] as number)) < 1e-4));
+});
+
+// The first two have other patterns of layers than llama.cpp assumes, and this LFM2 has biases.
+for (const name of ['olmo3', 'smollm3', 'ministral', 'ministral3', 'apertus', 'lfm2'])
   test(`saveGguf refuses what it cannot store exactly: ${name}`, (t) =>
     assert.rejects(saveGguf(join(temporaryFolder(t), 'model.gguf'), readFixture(name).checkpoint), {
       code: 'unfit',

@@ -7,11 +7,11 @@ import { endsOf, tokenizerFiles } from './tokenizer-files.ts';
 type Json = Readonly<Record<string, unknown>>;
 
 /** Settings that `transformers` refuses, or warns of, unless they have a point. */
-const decimals = /"(\w+_softcapping|\w*factor|rope_theta)": (-?\d+)(?=,?\n)/g;
+const decimals = /("(?:\w+_softcapping|\w*factor|rope_theta)": |"time_step_limit": \[\s*)(-?\d+)(?=,?\n)/g;
 
 /** Writes some JSON as people read it. */
 export const writeJson = (path: string, value: unknown): Promise<void> =>
-  writeFile(path, `${JSON.stringify(value, undefined, 2).replace(decimals, '"$1": $2.0')}\n`, {
+  writeFile(path, `${JSON.stringify(value, undefined, 2).replace(decimals, '$1$2.0')}\n`, {
     flush: true,
   });
 

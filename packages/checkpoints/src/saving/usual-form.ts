@@ -12,7 +12,9 @@ const lastPart = (name: string): string => name.slice(name.lastIndexOf('.') + 1)
 
 /** Classes of models that see, too, by those of their decoders. */
 const decoderClass = (name: unknown): unknown =>
-  typeof name === 'string' ? name.replace(/ForConditionalGeneration$/, 'ForCausalLM') : name;
+  typeof name === 'string'
+    ? name.replace(/^Mistral3For/, 'Ministral3For').replace(/ForConditionalGeneration$/, 'ForCausalLM')
+    : name;
 
 /**
  * A checkpoint as `transformers` saves such a model today: older files have other names of weights, or masks beside

@@ -131,7 +131,7 @@ export async function saveGguf(
   };
   const theta = values[`${form.name}.rope.freq_base`];
   const tensors = new Map([
-    ...tensorsOf(plain, form.name, storage),
+    ...tensorsOf({ ...plain, tensors: form.tensors?.(plain.tensors) ?? plain.tensors }, form.name, storage),
     ...positionFactors(plain, theta instanceof Decimal ? theta.value : 1),
   ]);
   checkSettings(plain, values, tensors);

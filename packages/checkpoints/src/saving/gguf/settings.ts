@@ -1,7 +1,9 @@
 /** What a GGUF file says of each architecture, by llama.cpp's keys: the counterpart of `files/gguf/configs.ts`. */
+import type { Checkpoint, CheckpointTensor } from '../../checkpoint.ts';
 import type { Decoder } from '../../graphs/decoder.ts';
 import { parametersOf } from '../../graphs/rotary.ts';
 import type { Settings } from '../../graphs/settings.ts';
+import { unfit } from './tensors.ts';
 import { Decimal, type GgufValue } from './write-gguf.ts';
 
 type Values = Readonly<Record<string, GgufValue | undefined>>;
@@ -10,6 +12,8 @@ interface Form {
   /** By `general.architecture`. */
   readonly name: string;
   values(decoder: Decoder, settings: Settings): Values;
+  /** The weights as the architecture of that name has them, where that is another one. */
+  tensors?(given: Checkpoint['tensors']): Checkpoint['tensors'];
 }
 
 const optional = (value: number | undefined): Decimal | undefined =>
@@ -87,6 +91,35 @@ const granite = (decoder: Decoder, settings: Settings): Values => ({
   logit_scale: new Decimal(settings.number('logits_scaling')),
 });
 
+/** Granite 4 has one matrix for the gate and the way up, and Granite 3 has two. */
+const asGranite3 = (given: Checkpoint['tensors']): Checkpoint['tensors'] =>
+  new Map(
+    [...given].flatMap(([name, tensor]): [string, CheckpointTensor][] => {
+      const joined = 'shared_mlp.input_linear';
+      if (!name.includes(joined))
+        return [[name.replace('shared_mlp.output_linear', 'mlp.down_proj'), tensor]];
+      const [rows = 0, columns = 0] = tensor.shape;
+      const size = (rows / 2) * columns;
+      return ['mlp.gate_proj', 'mlp.up_proj'].map((part, half) => [
+        name.replace(joined, part),
+        {
+          ...tensor,
+          shape: [rows / 2, columns],
+          read: () => tensor.read().subarray(half * size, (half + 1) * size),
+        },
+      ]);
+    }),
+  );
+
+function lfm2(decoder: Decoder, settings: Settings): Values {
+  if (settings.optionalFlag('conv_bias')) throw unfit('the biases of convolutions');
+  return {
+    ...common(decoder, settings),
+    'attention.head_count_kv': decoder.layers.map(({ taps }) => (taps === undefined ? decoder.keyHeads : 0)),
+    'shortconv.l_cache': settings.count('conv_L_cache'),
+  };
+}
+
 /** By `model_type`. */
 export const forms: Readonly<Record<string, Form>> = {
   llama: { name: 'llama', values: common },
@@ -97,6 +130,8 @@ export const forms: Readonly<Record<string, Form>> = {
   olmo3: { name: 'olmo2', values: withWindow },
   smollm3: { name: 'smollm3', values: common },
   granite: { name: 'granite', values: granite },
+  granitemoehybrid: { name: 'granite', values: granite, tensors: asGranite3 },
+  lfm2: { name: 'lfm2', values: lfm2 },
   phi3: { name: 'phi3', values: phi3 },
   gemma2: { name: 'gemma2', values: withWindow },
   gemma3_text: { name: 'gemma3', values: gemma3 },

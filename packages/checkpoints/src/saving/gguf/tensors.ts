@@ -64,7 +64,8 @@ export function converted(
     readonly restore: Restore | undefined;
   },
 ): GgufTensor {
-  const isVector = shape.length === 1 || part === 'position_embd';
+  // llama.cpp computes with the kernels of convolutions in float32 only.
+  const isVector = shape.length !== 2 || part === 'position_embd';
   const ownShape = restore ? restore.shape(shape) : shape;
   const fits = (ownShape.at(-1) ?? 0) % encodings[storage].blockValues === 0;
   return {
