@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { readFixture } from '../../../test/tiny-checkpoints.ts';
+import { readGguf } from '../src/files/gguf/read-gguf.ts';
 import { decoderIn } from '../src/graph-of.ts';
 import { type Checkpoint, graphOf, openCheckpoint, saveGguf } from '../src/index.ts';
 import { runGraph, tokensTensor } from './graphs/run-graph.ts';
@@ -50,6 +51,15 @@ test('Granite 4 has its logits as a GGUF file of Granite 3', async (t) => {
   await saveGguf(path, checkpoint, { storage: 'float32' });
   const given = await runGraph(graphOf(openCheckpoint(path)), { tokens: tokensTensor(tokens) });
   assert.ok(logits.every((value, index) => Math.abs(value - (given.logits?.[index] as number)) < 1e-4));
+});
+
+test('saveGguf knows the pre-tokenizer of Granite 4, which keeps the matches instead of isolating them', async (t) => {
+  const files = readFiles('granite');
+  const tokenizer = JSON.parse(String(files.get('tokenizer.json')));
+  Object.assign(tokenizer.pre_tokenizer.pretokenizers[0], { behavior: 'Removed', invert: true });
+  const folder = folderOf(t, [...files, ['tokenizer.json', Buffer.from(JSON.stringify(tokenizer))]]);
+  await saveGguf(join(folder, 'own.gguf'), openCheckpoint(folder));
+  assert.equal(readGguf(join(folder, 'own.gguf')).metadata.text('tokenizer.ggml.pre'), 'dbrx');
 });
 
 // The first two have other patterns of layers than llama.cpp assumes, and this LFM2 has biases.

@@ -39,9 +39,12 @@ function stepsOf(step: Json | null | undefined): readonly string[] {
   if (inner) return inner.flatMap(stepsOf);
   if (step.type === 'ByteLevel') return [`bytes ${step.use_regex ?? true} ${step.add_prefix_space ?? false}`];
   if (step.type === 'Digits') return [`digits ${step.individual_digits}`];
-  if (step.type === 'Split')
-    return [`split ${JSON.stringify(step.pattern)} ${step.behavior} ${step.invert ?? false}`];
-  return [JSON.stringify(step)];
+  if (step.type !== 'Split') return [JSON.stringify(step)];
+  const pattern = JSON.stringify(step.pattern);
+  // The known patterns with this ending match every character, so removing what they do not match removes nothing.
+  const keepsAll =
+    step.behavior === 'Removed' && step.invert === true && pattern.endsWith(String.raw`|\\s+"}`);
+  return [`split ${pattern} ${keepsAll ? 'Isolated false' : `${step.behavior} ${step.invert ?? false}`}`];
 }
 
 /** The name that llama.cpp has for a way to split words. */
