@@ -17,6 +17,8 @@ from transformers import AutoConfig, AutoModelForCausalLM
 
 folder = Path(__file__).resolve().parents[2] / "packages/checkpoints/test/graphs/fixtures"
 length = 12
+# More than one chunk of linear attention.
+lengths = {"qwen3_5": 70}
 vocabulary = 50
 
 sizes = {
@@ -130,6 +132,14 @@ cases = {
         {**sizes, "head_dim": 8, "rope_parameters": {**yarn, "mscale": 1.0, "mscale_all_dim": 1.0, "llama_4_scaling_beta": 0.5}},
     ),
     "apertus": ("apertus", sizes),
+    "qwen3_5": (
+        "qwen3_5_text",
+        {
+            **sizes, "num_hidden_layers": 3, "layer_types": ["linear_attention", "full_attention", "linear_attention"],
+            "head_dim": 16, "linear_num_key_heads": 2, "linear_num_value_heads": 4, "linear_key_head_dim": 6,
+            "linear_value_head_dim": 4, "max_position_embeddings": 256,
+        },  # fmt: skip
+    ),
     "lfm2": (
         "lfm2",
         {
@@ -152,6 +162,10 @@ def randomize(model):
             noise = torch.randn(parameter.shape)
             values = noise * 0.3 if parameter.dim() > 1 else parameter + noise * 0.2
             parameter.copy_(values.to(torch.bfloat16).to(torch.float32))
+        for name, parameter in model.named_parameters():
+            if name.endswith("A_log"):
+                # From heads that remember across chunks to one that forgets at once.
+                parameter.copy_(torch.linspace(-5, 2.5, len(parameter)))
 
 
 def main():
@@ -164,7 +178,7 @@ def main():
         config._attn_implementation = "eager"
         model = AutoModelForCausalLM.from_config(config, dtype=torch.float32).eval()
         randomize(model)
-        tokens = torch.randint(0, vocabulary, (2, length))
+        tokens = torch.randint(0, vocabulary, (2, lengths.get(name, length)))
         with torch.no_grad():
             logits = model(input_ids=tokens, use_cache=False).logits
         tied = set(getattr(model, "_tied_weights_keys", None) or []) if config.tie_word_embeddings else set()

@@ -14,7 +14,8 @@ export interface AdapterNames extends Pick<CheckpointAdapter, 'weight' | 'scale'
 /**
  * The decoder of a training model that was made of `graphOf`, for packed sequences (`graphs/packed-texts.ts` lists the
  * inputs), with output `logits` [1, predictions, vocabulary]. Weights are the same inputs and initializers as in the given
- * model; adapters are the inputs that `adapterInputs` names. Returns nothing for any other model.
+ * model; adapters are the inputs that `adapterInputs` names. Returns nothing for any other model, and for one
+ * with linear attention.
  */
 export function packedGraphOf(
   model: Model,

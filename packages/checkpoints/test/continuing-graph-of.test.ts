@@ -34,7 +34,7 @@ test('continuingGraphOf refuses a model with convolution layers', () => {
   });
 });
 
-for (const name of names.filter((each) => !dependsOnLength(each) && each !== 'lfm2'))
+for (const name of names.filter((each) => !dependsOnLength(each) && !['lfm2', 'qwen3_5'].includes(each)))
   test(`a text that goes on has the logits that transformers gives for the whole: ${name}`, async () => {
     const { checkpoint, tokens, logits } = readFixture(name);
     const reader = await createReader(continuingGraphOf(checkpoint));

@@ -14,7 +14,7 @@ import { createLayout, tensorView } from '@murmuration/base';
 import { initializeParameters, parametersOf, simplifyModel } from '@murmuration/onnx';
 import { Tensor } from 'onnxruntime-node';
 import { readFixture } from '../../../test/tiny-checkpoints.ts';
-import { graphOf } from '../src/index.ts';
+import { graphOf, packedGraphOf } from '../src/index.ts';
 import { runGraph, tokensTensor } from './graphs/run-graph.ts';
 
 interface Named {
@@ -116,7 +116,15 @@ for (const [name, query] of Object.entries(queries)) {
   });
 }
 
-test('graphOf makes a model with convolutions of which all weights train', async () => {
-  const { checkpoint, outputs } = await firstStep('lfm2', { kind: 'all' });
-  for (const name of checkpoint.tensors.keys()) assert.ok(isAlive(outputs[gradientName(name)]), name);
+for (const fixture of ['lfm2', 'qwen3_5'])
+  test(`graphOf makes a model with convolutions of which all weights train: ${fixture}`, async () => {
+    const { checkpoint, outputs } = await firstStep(fixture, { kind: 'all' });
+    for (const name of checkpoint.tensors.keys()) assert.ok(isAlive(outputs[gradientName(name)]), name);
+  });
+
+test('packedGraphOf returns nothing for linear attention, whose state would cross sequences', () => {
+  const packed = (name: string) =>
+    packedGraphOf(graphOf(readFixture(name).checkpoint), { context: 16, adapters: [] });
+  assert.ok(packed('lfm2'));
+  assert.equal(packed('qwen3_5'), undefined);
 });

@@ -3,8 +3,13 @@
  * text lie together, so that it can be read alone.
  */
 export interface KeptShape {
-  /** Names as `N.key` and `N.value`, with heads and their width. */
-  readonly parts: readonly { readonly name: string; readonly heads: number; readonly width: number }[];
+  /** Names as `N.key` and `N.value`, with heads and their width. A recurrent state has so many `rows` at any length. */
+  readonly parts: readonly {
+    readonly name: string;
+    readonly heads: number;
+    readonly rows?: number;
+    readonly width: number;
+  }[];
   readonly texts: number;
 }
 
@@ -31,7 +36,15 @@ export class KeptMemory {
     const room = Math.max(tokens, Math.min(this.#roomMax, 2 * this.#room));
     const before = this.#room;
     const { parts, texts } = this.#shape;
-    this.#buffers = parts.map(({ name, heads, width }, at): Buffer => {
+    this.#buffers = parts.map(({ name, heads, rows, width }, at): Buffer => {
+      if (rows !== undefined)
+        return (
+          this.#buffers[at] ?? {
+            name,
+            shape: [texts, heads, rows, width],
+            values: new Float32Array(texts * heads * rows * width),
+          }
+        );
       const values = new Float32Array(texts * heads * room * width);
       const old = this.#buffers[at]?.values;
       const size = before * width;

@@ -36,7 +36,14 @@ function adapterTensors({ Tensor: Made }: Runtime, { adapters = [] }: Checkpoint
 const partsOf = ({ graph }: Model): KeptShape['parts'] =>
   graph.inputs.flatMap(({ name, shape = [] }) =>
     name.startsWith('past.')
-      ? [{ name: name.slice(5), heads: Number(shape[1]), width: Number(shape[3]) }]
+      ? [
+          {
+            name: name.slice(5),
+            heads: Number(shape[1]),
+            width: Number(shape[3]),
+            ...(typeof shape[2] === 'number' && { rows: shape[2] }),
+          },
+        ]
       : [],
   );
 

@@ -1,6 +1,6 @@
 /**
  * How an architecture is described. All have the same plan: an embedding, layers of causal attention (or a short
- * convolution) and a perceptron, each added to the stream, a last norm and a head.
+ * convolution, or linear attention) and a perceptron, each added to the stream, a last norm and a head.
  */
 import type { Settings, SettingsForm } from './settings.ts';
 
@@ -21,6 +21,8 @@ export interface AttentionWeights extends Norms {
     | { readonly query: string; readonly key: string; readonly value: string }
     | { readonly joined: string; readonly order: 'by-kind' | 'by-head' };
   readonly output: string;
+  /** Each head's query is followed by a gate for its output. */
+  readonly gated?: true;
   /** Norms of queries and keys: each head by itself, or all heads together. */
   readonly norms?: { readonly query: string; readonly key: string; readonly over: 'head' | 'heads' };
 }
@@ -55,6 +57,8 @@ export interface Architecture {
     readonly heads: readonly string[];
     readonly attention: AttentionWeights;
     readonly convolution?: ConvolutionWeights;
+    /** What stands before the names of a Gated DeltaNet's weights. */
+    readonly linearAttention?: string;
     readonly perceptron: PerceptronWeights;
     /** Matrices lie as [in, out]. */
     readonly inputsFirst?: true;

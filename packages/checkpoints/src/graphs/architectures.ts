@@ -203,6 +203,29 @@ const lfm2: Architecture = {
   },
 };
 
+const qwen35: Architecture = {
+  settings: withDefaults(llama, {
+    head_dim: 256,
+    num_key_value_heads: 4,
+    partial_rotary_factor: 0.25,
+    full_attention_interval: 4,
+    linear_conv_kernel_dim: 4,
+    linear_key_head_dim: 128,
+    linear_value_head_dim: 128,
+    linear_num_key_heads: 16,
+    linear_num_value_heads: 32,
+  }),
+  weights: {
+    ...llama.weights,
+    roots: ['model.', 'model.language_model.', ''],
+    attention: { ...llama.weights.attention, norms: headNorms, gated: true },
+    linearAttention: 'linear_attn.',
+    beside: /^(mtp|model\.visual)\./,
+  },
+  norm: 'mean-square-plus-one',
+  turns: 'partly',
+};
+
 /** By `model_type`. */
 export const architectures: Readonly<Record<string, Architecture>> = {
   llama,
@@ -351,6 +374,8 @@ export const architectures: Readonly<Record<string, Architecture>> = {
   // Ministral 3 with its vision tower.
   mistral3: { ...ministral3, weights: { ...llama.weights, ...seeing }, only: { model_type: 'ministral3' } },
   lfm2,
+  qwen3_5: qwen35,
+  qwen3_5_text: qwen35,
   apertus: {
     ...llama,
     settings: withDefaults(llama, {

@@ -5,12 +5,12 @@ import type { DecoderGraph } from './decoder-graph.ts';
 import { rotated } from './rotation.ts';
 import { float32Code, type Sight, type WholeAttention } from './span.ts';
 
-/** Queries, keys and values, each [batch, context, heads, width of a head]. */
+/** Queries, keys and values, each [batch, context, heads, width of a head], and then gates if there are any. */
 function inputsOf(
   building: DecoderGraph,
   x: string,
   layer: string,
-  { inputs, norms }: AttentionWeights,
+  { inputs, norms, gated }: AttentionWeights,
 ): readonly string[] {
   const { graph, decoder, linear, norm, byText } = building;
   const { width, heads, keyHeads, headWidth } = decoder;
@@ -31,15 +31,24 @@ function inputsOf(
           { axis: int(-1) },
         )
       : [inputs.query, inputs.key, inputs.value].map((name, index) =>
-          linear(x, `${layer}${name}`, [width, sizes[index] as number]),
+          linear(x, `${layer}${name}`, [width, (gated && index === 0 ? 2 : 1) * (sizes[index] as number)]),
         );
-  return flat.map((value, index) => {
+  const [query = '', ...gates] = gated
+    ? graph.nodes(
+        'Split',
+        [byText(flat[0] as string, [heads, 2 * headWidth]), graph.int64s([headWidth, headWidth])],
+        ['query', 'gate'],
+        { axis: int(-1) },
+      )
+    : flat.slice(0, 1);
+  const normed = flat.with(0, query).map((value, index) => {
     const [count, size] = [counts[index] as number, sizes[index] as number];
     const name = norms && [norms.query, norms.key][index];
     const own = name === undefined ? undefined : `${layer}${name}`;
     if (norms?.over === 'heads') return byText(norm(value, own, size), [count, headWidth]);
     return norm(byText(value, [count, headWidth]), own, headWidth);
   });
+  return [...normed, ...gates];
 }
 
 /** Values that go to ±`limit` smoothly and never beyond. */
@@ -129,19 +138,22 @@ function grown({ graph, decoder, span, once, constant }: DecoderGraph, query: st
 
 /** Causal attention of one layer: [batch·tokens, width] → the same. */
 export function attention(building: DecoderGraph, x: string, name: string, index: number): string {
-  const { decoder, linear } = building;
+  const { graph, decoder, linear } = building;
   const { sight } = building.span;
   const { width, heads, headWidth, architecture } = decoder;
   const { rotary } = decoder.layers[index] as Layer;
   const names = architecture.weights.attention;
   const turn = (each: string): string => (rotary ? rotated(building, each, rotary) : each);
-  const [query = '', key = '', value = ''] = inputsOf(building, x, name, names).map((each) =>
-    transposed(building, each, [0, 2, 1, 3]),
-  );
+  const inputs = inputsOf(building, x, name, names);
+  const [query = '', key = '', value = ''] = inputs
+    .slice(0, 3)
+    .map((each) => transposed(building, each, [0, 2, 1, 3]));
   const turned = { key: turn(key), query: grown(building, turn(query)), value };
   const mixed =
     'attend' in sight
       ? attendWhole(sight, building, turned, index)
       : attendThrough(sight, building, turned, name, index);
-  return linear(mixed, `${name}${names.output}`, [heads * headWidth, width]);
+  const gate = inputs[3] && graph.node('Reshape', [inputs[3], graph.int64s([-1, heads * headWidth])]);
+  const passed = gate ? graph.node('Mul', [mixed, graph.node('Sigmoid', [gate])]) : mixed;
+  return linear(passed, `${name}${names.output}`, [heads * headWidth, width]);
 }

@@ -5,9 +5,10 @@ import { attention, capped } from './attention.ts';
 import { byteMatrices } from './byte-matrices.ts';
 import { continuedTexts } from './continued-texts.ts';
 import { gatedConvolution } from './convolution.ts';
-import type { Decoder } from './decoder.ts';
+import type { Decoder, Layer } from './decoder.ts';
 import { createDecoderGraph, type DecoderGraph } from './decoder-graph.ts';
 import { keptTexts } from './kept-texts.ts';
+import { linearAttention } from './linear-attention.ts';
 import { plainMatrices, withAdapters } from './matrices.ts';
 import { packedTexts } from './packed-texts.ts';
 import { perceptron } from './perceptron.ts';
@@ -55,7 +56,8 @@ function withLayer(building: DecoderGraph, stream: string, name: string, index: 
   const normed = (x: string, own: string | undefined): string =>
     norm(x, own === undefined ? undefined : `${name}${own}`, width);
   const { before, after } = architecture.weights.attention;
-  const mix = decoder.layers[index]?.taps === undefined ? attention : gatedConvolution;
+  const { taps, linear } = decoder.layers[index] as Layer;
+  const mix = linear ? linearAttention : taps === undefined ? attention : gatedConvolution;
   const attended = normed(mix(building, normed(stream, before), name, index), after);
   const predicting = index === decoder.layers.length - 1 ? building.span.predicting : undefined;
   const wanted = (x: string): string => (predicting ? graph.node('Gather', [x, predicting]) : x);

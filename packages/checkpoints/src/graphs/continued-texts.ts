@@ -3,6 +3,13 @@ import { CheckpointError } from '../errors.ts';
 import type { Decoder } from './decoder.ts';
 import { hidden, type Span, type SpanInit, sizeOf } from './span.ts';
 
+function refuseState(): never {
+  throw new CheckpointError(
+    'Cannot export to ONNX: this model has convolution layers, and the exported graph caches only keys and values. Export a folder instead.',
+    { code: 'unfit' },
+  );
+}
+
 /**
  * Texts that go on, with the inputs and outputs that programs around `transformers` know: `input_ids` [batch, tokens],
  * `attention_mask` [batch, total], 0 for what fills up shorter texts, `position_ids` [batch, tokens], and for each
@@ -46,12 +53,8 @@ export function continuedTexts({ graph, once }: SpanInit, { heads, keyHeads, hea
     places: () => graph.node('Reshape', [positions, graph.int64s([-1])]),
     placed: placed(),
     positionsIn: (table) => graph.node('Gather', [table, positions]),
-    lookBack() {
-      throw new CheckpointError(
-        'Cannot export to ONNX: this model has convolution layers, and the exported graph caches only keys and values. Export a folder instead.',
-        { code: 'unfit' },
-      );
-    },
+    lookBack: refuseState,
+    stateOf: refuseState,
     sight: {
       mask: (window) =>
         once(`mask ${window}`, () => {

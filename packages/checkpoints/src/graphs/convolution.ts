@@ -6,16 +6,21 @@ import type { DecoderGraph } from './decoder-graph.ts';
  * A causal convolution of each channel by itself: [batch·tokens, width] → the same. It is a sum of shifted rows, since
  * in packed sequences the token before is not always the row before.
  */
-function convolved(building: DecoderGraph, x: string, name: string, index: number): string {
+export function convolved(
+  building: DecoderGraph,
+  x: string,
+  name: string,
+  index: number,
+  width: number,
+): string {
   const { graph, decoder, weights, span } = building;
-  const { width } = decoder;
   const taps = decoder.layers[index]?.taps ?? 1;
   const kernel = graph.node('Reshape', [
     weights.take(`${name}.weight`, [width, 1, taps]),
     graph.int64s([width, taps]),
   ]);
   const byTap = graph.node('Transpose', [kernel], { perm: ints([1, 0]) });
-  const back = span.lookBack(index, x, width);
+  const back = span.lookBack(index, x, [taps - 1, width]);
   const terms = Array.from({ length: taps }, (_, lag) =>
     graph.node('Mul', [
       lag === 0 ? x : back(lag),
@@ -37,6 +42,6 @@ export function gatedConvolution(building: DecoderGraph, x: string, layer: strin
     ['before', 'after', 'value'],
     { axis: int(-1) },
   );
-  const mixed = convolved(building, graph.node('Mul', [before, value]), `${layer}${kernel}`, index);
+  const mixed = convolved(building, graph.node('Mul', [before, value]), `${layer}${kernel}`, index, width);
   return linear(graph.node('Mul', [after, mixed]), `${layer}${output}`, [width, width]);
 }

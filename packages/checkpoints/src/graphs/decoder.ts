@@ -4,6 +4,14 @@ import type { Architecture } from './architecture.ts';
 import { type LayerKind, parametersOf, type Rotary, rotaryOf } from './rotary.ts';
 import { createSettings, type Settings } from './settings.ts';
 
+/** Heads of linear attention; each head of queries and keys serves as many heads of values. */
+export interface LinearHeads {
+  readonly heads: number;
+  readonly keyHeads: number;
+  readonly keyWidth: number;
+  readonly valueWidth: number;
+}
+
 /** What one layer's attention does in its own way. */
 export interface Layer {
   /** Queries times keys are multiplied by it. */
@@ -13,6 +21,8 @@ export interface Layer {
   readonly rotary?: Rotary;
   /** A convolution over so many tokens takes the place of attention. */
   readonly taps?: number;
+  /** Linear attention follows that convolution. */
+  readonly linear?: LinearHeads;
 }
 
 /** A decoder in numbers. */
@@ -62,11 +72,25 @@ function checkOnly(settings: Settings, only: Architecture['only'] = {}): void {
   }
 }
 
-/** Whether each layer sees all tokens before, those in a window, or the last few through a convolution. */
-function kindsOf(settings: Settings, { slides, weights }: Architecture): readonly (LayerKind | 'conv')[] {
+type Kind = LayerKind | 'conv' | 'linear_attention';
+
+/** The kind of layers that an architecture has beside full attention, and which they are unless `layer_types` says so. */
+function otherKindOf(
+  settings: Settings,
+  { slides, weights }: Architecture,
+): readonly [Kind, (layer: number) => boolean] | undefined {
+  if (weights.convolution)
+    return ['conv', (layer) => settings.optionalIndices('full_attn_idxs')?.includes(layer) === false];
+  if (weights.linearAttention)
+    return ['linear_attention', (layer) => (layer + 1) % settings.count('full_attention_interval') !== 0];
+  return slides && ['sliding_attention', (layer) => slides(settings, layer)];
+}
+
+function kindsOf(settings: Settings, architecture: Architecture): readonly Kind[] {
   const count = settings.count('num_hidden_layers');
-  const known = ['full_attention', weights.convolution ? 'conv' : 'sliding_attention'] as const;
-  const listed = (slides ?? weights.convolution) && settings.optionalTexts('layer_types');
+  const [other = 'sliding_attention', isOther] = otherKindOf(settings, architecture) ?? [];
+  const known = ['full_attention', other] as const;
+  const listed = isOther && settings.optionalTexts('layer_types');
   if (listed && listed.length < count)
     throw new CheckpointError(
       `config.json: layer_types lists ${listed.length} layers, but the model has ${count}. ` +
@@ -76,10 +100,8 @@ function kindsOf(settings: Settings, { slides, weights }: Architecture): readonl
         layers: listed.length,
       },
     );
-  const attending = weights.convolution && settings.optionalIndices('full_attn_idxs');
   return Array.from({ length: count }, (_, layer) => {
-    const isOther = attending ? !attending.includes(layer) : !listed && slides?.(settings, layer);
-    const given = listed?.[layer] ?? known[isOther ? 1 : 0];
+    const given = listed?.[layer] ?? known[isOther?.(layer) ? 1 : 0];
     const kind = given === 'attention' ? known[0] : known.find((each) => each === given);
     if (kind) return kind;
     throw new CheckpointError(
@@ -97,20 +119,36 @@ function scaleOf(settings: Settings, headWidth: number, layer: number): number {
   return isByLayer ? scale / (layer + 1) : scale;
 }
 
+function linearLayerOf(settings: Settings): Layer {
+  const [keyHeads, heads] = [
+    settings.count('linear_num_key_heads'),
+    settings.count('linear_num_value_heads'),
+  ];
+  if (heads % keyHeads !== 0)
+    throw new CheckpointError(
+      `config.json: linear_num_value_heads (${heads}) must be a multiple of linear_num_key_heads (${keyHeads}). Fix the file, or download it again.`,
+      { code: 'bad-checkpoint', heads, keyHeads },
+    );
+  const keyWidth = settings.count('linear_key_head_dim');
+  return {
+    scale: keyWidth ** -0.5,
+    taps: settings.count('linear_conv_kernel_dim'),
+    linear: { heads, keyHeads, keyWidth, valueWidth: settings.count('linear_value_head_dim') },
+  };
+}
+
 function layersOf(settings: Settings, architecture: Architecture, headWidth: number): readonly Layer[] {
   const { turns, turnsIn = () => true, hasMultipliers } = architecture;
-  return kindsOf(settings, architecture).map((kind, layer) =>
-    kind === 'conv'
-      ? { scale: 1, taps: settings.count('conv_L_cache') }
-      : {
-          scale: hasMultipliers
-            ? settings.number('attention_multiplier')
-            : scaleOf(settings, headWidth, layer),
-          ...(kind === 'sliding_attention' && { window: settings.count('sliding_window') }),
-          ...(turns !== 'not' &&
-            turnsIn(settings, layer) && { rotary: rotaryOf(settings, kind, headWidth, architecture) }),
-        },
-  );
+  return kindsOf(settings, architecture).map((kind, layer) => {
+    if (kind === 'conv') return { scale: 1, taps: settings.count('conv_L_cache') };
+    if (kind === 'linear_attention') return linearLayerOf(settings);
+    return {
+      scale: hasMultipliers ? settings.number('attention_multiplier') : scaleOf(settings, headWidth, layer),
+      ...(kind === 'sliding_attention' && { window: settings.count('sliding_window') }),
+      ...(turns !== 'not' &&
+        turnsIn(settings, layer) && { rotary: rotaryOf(settings, kind, headWidth, architecture) }),
+    };
+  });
 }
 
 /** Heads of keys, if there may be fewer: not where one matrix gives each head its query, key and value. */

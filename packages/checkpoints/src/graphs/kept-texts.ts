@@ -5,7 +5,7 @@
  */
 import { float, int, microsoft } from '@murmuration/onnx';
 import type { Decoder } from './decoder.ts';
-import { type Span, type SpanInit, sizeOf, zeroBefore } from './span.ts';
+import { float32Code, type RecurrentState, type Span, type SpanInit, sizeOf } from './span.ts';
 
 /** The code of int64 in ONNX files. */
 const int64Code = 7;
@@ -16,7 +16,7 @@ const widthUnit = 8;
 /**
  * Inputs `tokens` and `positions` (int64 [texts, tokens]), `last` (int32 [texts], the position of each text's last
  * token), `total` (int32, the longest text's length), and for each layer `past.N.key` and `.value` [texts, heads, room,
- * width], which come out as `present.N.key` and `.value`. A convolution has `past.N.conv` with one head instead.
+ * width], which come out as `present.N.key` and `.value`. Other layers have `past.N.conv` and `.state`, whose sizes are fixed.
  */
 export function keptTexts(
   { graph, once }: SpanInit,
@@ -40,18 +40,22 @@ export function keptTexts(
       'placed',
     );
   };
-  /** Indices [texts, tokens, 3] into a buffer with one head, of the tokens `lag` places earlier. */
-  const placesBefore = (lag: number): string =>
-    once(`places before ${lag}`, () => {
-      const texts = graph.node('Div', [placed(), length]);
-      const places = graph.node('Max', [graph.node('Sub', [positions, graph.int64(lag)]), graph.int64(0)]);
-      const indices = [texts, graph.node('Mul', [texts, graph.int64(0)]), places];
-      return graph.node(
-        'Concat',
-        indices.map((each) => graph.node('Unsqueeze', [each, graph.int64s([2])])),
-        { axis: int(2) },
-      );
+  function stateOf(name: string, sizes: readonly number[]): RecurrentState {
+    const past = graph.input(`past.${name}`, 'float32', ['texts', ...sizes]);
+    const goesOn = once('goes on', () => {
+      const first = graph.node('Gather', [positions, graph.int64(0)], { axis: int(1) });
+      const flags = graph.node('Cast', [graph.node('Greater', [first, graph.int64(0)])], {
+        to: int(float32Code),
+      });
+      return graph.node('Reshape', [flags, graph.int64s([-1, 1, 1, 1])]);
     });
+    return {
+      // A copy, since the new state is written where the old one lies.
+      first: graph.node('Mul', [past, goesOn]),
+      keep: (state) =>
+        graph.output(graph.node('Identity', [state], {}, `present.${name}`), 'float32', ['texts', ...sizes]),
+    };
+  }
   return {
     tokens,
     batch,
@@ -62,23 +66,21 @@ export function keptTexts(
     places: () => graph.node('Reshape', [positions, graph.int64s([-1])]),
     placed: placed(),
     positionsIn: (table) => graph.node('Gather', [table, positions]),
-    lookBack(layer, x, width) {
-      const shape = ['texts', 1, 'room', width];
-      const added = graph.node('Reshape', [
-        x,
-        graph.node('Concat', [batch, length, graph.int64s([width])], { axis: int(0) }),
-      ]);
-      const past = graph.input(`past.${layer}.conv`, 'float32', shape);
-      const all = graph.node('ScatterND', [past, placesBefore(0), added], {}, `present.${layer}.conv`);
-      graph.output(all, 'float32', shape);
-      return (lag) => {
-        const rows = graph.node('Reshape', [
-          graph.node('GatherND', [all, placesBefore(lag)]),
+    lookBack(layer, x, [lagMax, width]) {
+      const rows = Math.max(lagMax, 1);
+      const { first, keep } = stateOf(`${layer}.conv`, [1, rows, width]);
+      const shape = graph.node('Concat', [batch, graph.int64s([1, -1, width])], { axis: int(0) });
+      const all = graph.node('Concat', [first, graph.node('Reshape', [x, shape])], { axis: int(2) });
+      const part = (from: string, to: string): string =>
+        graph.node('Slice', [all, from, to, graph.int64s([2])]);
+      keep(part(length, graph.node('Add', [length, graph.int64s([rows])])));
+      return (lag) =>
+        graph.node('Reshape', [
+          part(graph.int64s([rows - lag]), graph.int64s([-lag])),
           graph.int64s([-1, width]),
         ]);
-        return zeroBefore({ graph, once }, rows, positions, lag);
-      };
     },
+    stateOf: (layer, sizes) => stateOf(`${layer}.state`, sizes),
     sight: {
       headWidth,
       attend({ query, key, value, layer, scale, window }) {

@@ -1,5 +1,6 @@
 import { int } from '@murmuration/onnx';
-import { float32Code, hidden, type Span, type SpanInit, sizeOf, zeroBefore } from './span.ts';
+import { CheckpointError } from '../errors.ts';
+import { float32Code, hidden, type Span, type SpanInit, sizeOf } from './span.ts';
 
 /**
  * Sequences packed into one row, without padding: `tokens` [1, tokens], `positions` [tokens], `visible` [tokens, tokens],
@@ -20,6 +21,14 @@ export function packedTexts({ graph, once }: SpanInit, context: number): Span {
       const marked = graph.node('Cast', [seenAt('Equal', lag)], { to: int(float32Code) });
       return graph.node('ArgMax', [marked], { axis: int(1), keepdims: int(0) });
     });
+  /** [tokens, 1]: 1 where there is such a token, else 0. */
+  const hasBefore = (lag: number): string =>
+    once(`has before ${lag}`, () => {
+      const column = graph.node('Unsqueeze', [positions, graph.int64s([1])]);
+      return graph.node('Cast', [graph.node('GreaterOrEqual', [column, graph.int64(lag)])], {
+        to: int(float32Code),
+      });
+    });
   const longest = graph.node('Add', [graph.node('ReduceMax', [positions]), graph.int64(1)]);
   return {
     tokens,
@@ -30,7 +39,13 @@ export function packedTexts({ graph, once }: SpanInit, context: number): Span {
     placed: graph.int64s([0]),
     positionsIn: (table) => graph.node('Gather', [table, positions], { axis: int(0) }),
     lookBack: (_, x) => (lag) =>
-      zeroBefore({ graph, once }, graph.node('Gather', [x, rowBefore(lag)]), positions, lag),
+      graph.node('Mul', [graph.node('Gather', [x, rowBefore(lag)]), hasBefore(lag)]),
+    stateOf() {
+      throw new CheckpointError(
+        'Cannot pack sequences: a recurrent state does not branch. Use padded rows.',
+        { code: 'unfit' },
+      );
+    },
     predicting: graph.input('predicting', 'int64', ['predictions']),
     sight: {
       mask: (window) =>

@@ -23,11 +23,24 @@ export interface Span {
   /** Rows of a table of learned positions, to be added to the tokens' vectors. */
   positionsIn(table: string): string;
   /** For a layer's rows x [batch·tokens, width]: those of the tokens `lag` places earlier, zeros before a text begins. */
-  lookBack(layer: number, x: string, width: number): (lag: number) => string;
+  lookBack(
+    layer: number,
+    x: string,
+    sizes: readonly [lagMax: number, width: number],
+  ): (lag: number) => string;
+  /** A layer's recurrent state [batch, ...sizes]. */
+  stateOf(layer: number, sizes: readonly [number, number, number]): RecurrentState;
   /** Indices of the tokens whose logits are wanted, [predictions]; all unless given. */
   readonly predicting?: string;
   /** What tells which tokens a query sees. */
   readonly sight: Sight | WholeAttention;
+}
+
+export interface RecurrentState {
+  /** Before the tokens that are read. */
+  readonly first: string;
+  /** Takes the state after them. */
+  keep(last: string): void;
 }
 
 /** Attention in single nodes, as training knows it. */
@@ -66,17 +79,6 @@ export interface SpanInit {
 
 /** The code of float32 in ONNX files. */
 export const float32Code = 1;
-
-/** Rows [batch·tokens, width], with zeros for the tokens at positions below `lag`. */
-export function zeroBefore({ graph, once }: SpanInit, rows: string, positions: string, lag: number): string {
-  const factors = once(`from ${lag}`, () => {
-    const column = graph.node('Reshape', [positions, graph.int64s([-1, 1])]);
-    return graph.node('Cast', [graph.node('GreaterOrEqual', [column, graph.int64(lag)])], {
-      to: int(float32Code),
-    });
-  });
-  return graph.node('Mul', [rows, factors]);
-}
 
 /** One size of a value, a list of one integer. */
 export const sizeOf = (graph: GraphBuilder, value: string, axis: number, name: string): string =>

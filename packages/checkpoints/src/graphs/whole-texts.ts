@@ -26,15 +26,27 @@ export function wholeTexts({ graph, once }: SpanInit): Span {
     },
     placed: graph.int64s([0]),
     positionsIn: (table) => graph.node('Slice', [table, graph.int64s([0]), length, graph.int64s([0])]),
-    lookBack: (_, x, width) => (lag) => {
-      const shape = graph.node('Concat', [batch, length, graph.int64s([width])], { axis: int(0) });
-      const moved = graph.node('Pad', [
-        graph.node('Reshape', [x, shape]),
-        graph.int64s([0, lag, 0, 0, 0, 0]),
-      ]);
-      const cut = graph.node('Slice', [moved, graph.int64s([0]), graph.int64s([-lag]), graph.int64s([1])]);
-      return graph.node('Reshape', [cut, graph.int64s([-1, width])]);
-    },
+    lookBack:
+      (_, x, [, width]) =>
+      (lag) => {
+        const shape = graph.node('Concat', [batch, length, graph.int64s([width])], { axis: int(0) });
+        const moved = graph.node('Pad', [
+          graph.node('Reshape', [x, shape]),
+          graph.int64s([0, lag, 0, 0, 0, 0]),
+        ]);
+        const cut = graph.node('Slice', [moved, graph.int64s([0]), graph.int64s([-lag]), graph.int64s([1])]);
+        return graph.node('Reshape', [cut, graph.int64s([-1, width])]);
+      },
+    stateOf: (_, sizes) => ({
+      first: graph.node(
+        'ConstantOfShape',
+        [graph.node('Concat', [batch, graph.int64s(sizes)], { axis: int(0) })],
+        {
+          value: tensorAttribute(float32Tensor('', [0])),
+        },
+      ),
+      keep: () => undefined,
+    }),
     sight: {
       /** [length, length]. */
       mask: (window) =>

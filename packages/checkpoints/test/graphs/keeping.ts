@@ -15,7 +15,7 @@ export async function readPieces(
   const vocabulary = Number(model.graph.outputs.find(({ name }) => name === 'logits')?.shape?.at(-1));
   const kept = model.graph.inputs.flatMap(({ name, shape = [] }): [string, Tensor][] => {
     if (!name.startsWith('past.')) return [];
-    const sizes = [1, Number(shape[1]), room, Number(shape[3])];
+    const sizes = [1, Number(shape[1]), shape[2] === 'room' ? room : Number(shape[2]), Number(shape[3])];
     const values = new Float32Array(sizes.reduce((product, size) => product * size, 1));
     return [[name.slice(5), new Tensor('float32', values, sizes)]];
   });

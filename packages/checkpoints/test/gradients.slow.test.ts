@@ -32,16 +32,18 @@ for (const name of [
   'ministral3',
   'apertus',
   'lfm2',
+  'qwen3_5',
 ])
   test(`the gradients of LoRA adapters agree with finite differences: ${name}`, async () => {
     const { checkpoint, tokens } = readFixture(name);
     const { model, parameters, frozen } = adapted(checkpoint);
     const { slots } = createLayout(parametersOf(model));
+    const length = (tokens[0]?.length ?? 0) - 1;
     const rows = (key: string, from: number) =>
       int64Tensor(
         key,
-        tokens.flatMap((row) => row.slice(from, from + 11)),
-        [tokens.length, 11],
+        tokens.flatMap((row) => row.slice(from, from + length)),
+        [tokens.length, length],
       );
     const feeds = [
       rows('tokens', 0),
