@@ -71,7 +71,8 @@ export function createArranger(init: ArrangerInit): Arranger {
       { code: 'bad-conversation' },
       { cause: refusal },
     );
-    if (refusal instanceof TemplateLimit) broken = error;
+    // A dataset would hit the limit again with each record. One oversized prompt must not disable a server.
+    if (refusal instanceof TemplateLimit && !asksForAnswer) broken = error;
     throw error;
   }
 

@@ -207,3 +207,11 @@ test('a plain prompt has a BOS token only where the tokenizer adds one', () => {
   assert.equal(shown(encodePrompt(without, '')), '[endoftext]');
   assert.equal(shown(encodePrompt(open(plain, { bos_token: '<s>', add_bos_token: true }), 'a')), '[s]a');
 });
+
+test('generationPrompt still works after a prompt that exceeded a limit of the template', () => {
+  const tokenizer = open(chatMl('{% for _ in range(m.content | int) %}x{% endfor %}'));
+  const prompt = (content: string) => tokenizer.generationPrompt?.([{ role: 'user', content }]);
+  const before = prompt('3');
+  assert.throws(() => prompt('100000000'), /exceeds the limit/);
+  assert.deepEqual(prompt('3'), before);
+});
