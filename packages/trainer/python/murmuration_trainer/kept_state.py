@@ -107,9 +107,7 @@ class KeptState:
             values = map_values(self._file, LINE_BYTES // VALUE_BYTES + length)
             return {"steps": int(facts["steps"]), "position": int(facts["position"])}, values
         except (OSError, ValueError, KeyError, TypeError, TrainerError) as error:
-            print(
-                f"{self._file} is damaged, so the optimizer is reset: {error}", file=sys.stderr, flush=True
-            )
+            print(f"{self._file} is damaged, so the optimizer is reset: {error}", file=sys.stderr, flush=True)
             return {}, None
 
 

@@ -61,9 +61,7 @@ def load_model(name: str, run: Run) -> Model:
 def _read(path: Path) -> ModuleType:
     spec = spec_from_file_location(f"model_{path.stem}", path) if path.is_file() else None
     if spec is None or spec.loader is None:
-        raise TrainerError(
-            f"--model {path}: no such file. Pass auto, graph, transformers or a Python file."
-        )
+        raise TrainerError(f"--model {path}: no such file. Pass auto, graph, transformers or a Python file.")
     sys.path.insert(0, str(path.resolve().parent))  # As for a script: it imports what lies beside it.
     module = module_from_spec(spec)
     sys.modules[spec.name] = module  # torch.compile looks there for the module that a function comes from.

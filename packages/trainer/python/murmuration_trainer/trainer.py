@@ -77,8 +77,7 @@ def _samples_of(run: Run, options: Options, processes: int) -> int:
     if samples < processes:
         remedy = f"Pass --samples {processes * run.batch}, or start" if _own_text(run) else "Start"
         raise TrainerError(
-            f"A step has {samples} samples, too few for {processes} processes. "
-            f"{remedy} fewer processes."
+            f"A step has {samples} samples, too few for {processes} processes. {remedy} fewer processes."
         )
     return samples
 
