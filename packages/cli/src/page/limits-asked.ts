@@ -15,7 +15,7 @@ function readLimit(
   } catch (error) {
     const { message } = error as Error;
     throw new Refusal(
-      `${name}: ${message}`,
+      `${name}: ${message} Got ${JSON.stringify(text)}.`,
       { status: 400, code: 'bad_limit', param: name },
       { cause: error },
     );

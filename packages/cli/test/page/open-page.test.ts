@@ -72,6 +72,7 @@ test('openOwnPage changes the limits that were typed, and says what is wrong wit
     const { error } = await change({ disk: '20GB', [param]: value });
     assert.deepEqual([error.code, error.param], ['bad_limit', param]);
     assert.match(error.message, new RegExp(`^${param}: expected .+ or (none|false)`, 'i'));
+    assert.match(error.message, new RegExp(`got "${value}"`, 'i'));
   }
   assert.deepEqual((await change({})).limits, limits);
 });
