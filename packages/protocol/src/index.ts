@@ -58,6 +58,7 @@ export {
   standingFactor,
   withAuthors,
 } from './ledger/standings.ts';
+export { type WeighedDelta, weighEntries } from './ledger/weigh-entries.ts';
 export type {
   DurableRecord,
   Effect,

@@ -48,7 +48,7 @@ export function misplacedOpening(
 }
 
 /** Founders keep whom they list and make guests of the others; survivors only vote without them. */
-function stateAfter(run: RunConfig, state: LedgerState, opening: Opening): LedgerState {
+export function stateAfterOpening(run: RunConfig, state: LedgerState, opening: Opening): LedgerState {
   const { authority, listed, height } = opening;
   const recovery = { opening: openingName(opening), height, authority };
   const members = rekeyed(state.members, opening);
@@ -70,7 +70,7 @@ function stateAfter(run: RunConfig, state: LedgerState, opening: Opening): Ledge
 
 /** R402: The fork as the first block after it: the same block, another epoch. The opening was checked. */
 export function openedRecord(rules: Pick<Rules, 'run'>, fork: BlockRecord, opening: Opening): BlockRecord {
-  const state = stateAfter(rules.run, fork.state, opening);
+  const state = stateAfterOpening(rules.run, fork.state, opening);
   return {
     ...fork,
     state,
