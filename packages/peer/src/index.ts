@@ -75,6 +75,8 @@ export { keptState, type StateChoice } from './releases/kept-state.ts';
 export { type KnownResults, knownResults, ownResults } from './releases/known-results.ts';
 export { loadReleases, releasesIn } from './releases/stored-releases.ts';
 export { type Leaving, leavingElsewhere, leavingKinds, type Safety, safeties } from './sent/leaving-kinds.ts';
+export { type DataRead, dataRead } from './session/data-read.ts';
+export { stepsLeftMin } from './session/early-stopping.ts';
 export { type EvaluationSet, evaluationSets, type SetStatus } from './session/evaluation-sets.ts';
 export { type HeldOutStatus, measuredBytes } from './session/held-out-loss.ts';
 export { type MeasuredLoss, type MeasuredSamples, measureLoss } from './session/measure-loss.ts';
@@ -85,6 +87,6 @@ export {
   measuredCurve,
   measuredRounds,
 } from './session/measured-rounds.ts';
-export { type RoundMetrics, roundMetrics } from './session/round-metrics.ts';
+export { type RoundMetrics, roundMetrics, untimedRounds } from './session/round-metrics.ts';
 export { type KnownEnd, knownEnd, type WantedEnd, writeWantedEnd } from './session/run-end.ts';
 export { runFiles } from './session/run-files.ts';

@@ -33,6 +33,8 @@ interface Progress {
   readonly recent?: readonly number[];
   /** `improving` of the newest contribution. */
   readonly announced: boolean;
+  /** It stays true for at least so many more steps. */
+  readonly stepsLeftMin?: number;
 }
 
 export interface EarlyStoppingInit {
@@ -41,6 +43,20 @@ export interface EarlyStoppingInit {
   /** Inner steps of one pass over them. */
   readonly epochSteps: number;
 }
+
+/** How many more deltas it takes until the last `kept` losses sum to less than `sumMax`, if all of those have no loss. */
+function deltasUntilBelow(recent: readonly number[], kept: number, sumMax: number): number {
+  let sum = 0;
+  const staying = recent.toReversed().findIndex((loss) => {
+    sum += loss;
+    return sum >= sumMax;
+  });
+  return staying < 0 ? 0 : kept - staying;
+}
+
+/** Inner steps that the folder's peer makes at least before it stops improving; 0 once it has, absent where unknown. */
+export const stepsLeftMin = (store: Pick<Store, 'getSetting'>): number | undefined =>
+  getJson<Progress>(store, setting)?.stepsLeftMin;
 
 export class EarlyStopping {
   readonly #init: EarlyStoppingInit;
@@ -85,7 +101,11 @@ export class EarlyStopping {
     const mean = recent.reduce((sum, loss) => sum + loss, 0) / recent.length;
     const isFitted = losses && steps >= epoch && mean < improvementShareMin * losses.first;
     const announced = !losses || (!isFitted && losses.newestSteps - losses.bestSteps < patience);
-    this.#save({ announced });
+    const untilImpatient = (losses?.bestSteps ?? steps) + patience - steps;
+    const sumMax = improvementShareMin * (losses?.first ?? Number.POSITIVE_INFINITY) * kept;
+    const untilFitted = Math.max(epoch - steps, delta.steps * deltasUntilBelow(recent, kept, sumMax));
+    const left = announced ? Math.max(delta.steps, Math.min(untilImpatient, untilFitted)) : 0;
+    this.#save({ announced, stepsLeftMin: left });
     return announced;
   }
 

@@ -53,3 +53,19 @@ export function roundMetrics(store: Pick<Store, 'metrics'>, from = 0): readonly 
     loss: losses.get(height),
   }));
 }
+
+/** Marks rounds whose distance in time from the round before is not how long they took. */
+export class RoundTiming {
+  #untimedUntil: number | undefined;
+
+  /** `newest`: the highest round that is known to be certified; the round after a catching up is seen only in part. */
+  note(store: Pick<Store, 'putMetric'>, height: number, newest: number): void {
+    this.#untimedUntil = newest > height + 1 ? newest + 1 : (this.#untimedUntil ?? height);
+    if (height <= this.#untimedUntil)
+      store.putMetric({ height, name: 'untimed', value: 1, timeMs: Date.now() });
+  }
+}
+
+/** From `from` on: the first round after each start, and those with which the peer caught up. */
+export const untimedRounds = (store: Pick<Store, 'metrics'>, from: number): ReadonlySet<number> =>
+  new Set(store.metrics('untimed', from).map(({ height }) => height));

@@ -43,6 +43,7 @@ import { followLedger } from '../fetching/follow-ledger.ts';
 import { type PeerConfig, trainsWith } from '../peer-config.ts';
 import { PrivacyWatch } from '../privacy/privacy-watch.ts';
 import { ledgerOf } from '../privacy/protected-data.ts';
+import { noteDataRead } from './data-read.ts';
 import { DeltaScores } from './delta-scores.ts';
 import { earlyStoppingOf } from './early-stopping.ts';
 import { EndWatch } from './end-watch.ts';
@@ -53,7 +54,7 @@ import { checkSets } from './evaluation-sets.ts';
 import { ignored, loggedCalls, loggedReplica } from './logged.ts';
 import { type PerformedEffect, ReplicaPump } from './replica-pump.ts';
 import { createRestingEngine, type RestingEngine } from './resting-engine.ts';
-import { putRoundMetrics } from './round-metrics.ts';
+import { putRoundMetrics, RoundTiming } from './round-metrics.ts';
 import { RunEvaluation } from './run-evaluation.ts';
 import { runFiles } from './run-files.ts';
 import { TestimonyNotes } from './testimony-notes.ts';
@@ -131,6 +132,7 @@ export class Session {
   readonly #abort = new AbortController();
   readonly #timers = new Timers((name) => this.#pump.post({ event: { kind: 'timer', name } }));
   readonly #pump: ReplicaPump;
+  readonly #timing = new RoundTiming();
   #failed = false;
   #progress: TrainProgress | undefined;
 
@@ -456,6 +458,7 @@ export class Session {
       name,
       model: { frozen },
     } = this.#init.run;
+    noteDataRead(store, state);
     if (state.documents) onEvent({ kind: 'documents', ...state.documents });
     if (state.samples) onEvent({ kind: 'samples', ...state.samples });
     onEvent({
@@ -587,7 +590,11 @@ export class Session {
   #report(report: Report): void {
     const { store, onEvent } = this.#components;
     const self = store.identity.peer;
-    if (report.kind === 'certified') putRoundMetrics(store, report, { self, time: this.#progress?.time });
+    if (report.kind === 'certified') {
+      const { known, behind } = this.#replica.view;
+      this.#timing.note(store, report.height, known + behind);
+      putRoundMetrics(store, report, { self, time: this.#progress?.time });
+    }
     if (report.kind === 'forgotten')
       this.#fail(
         new PeerError("This peer's vote key signed a message that this data directory has no record of.", {
