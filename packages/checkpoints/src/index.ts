@@ -33,7 +33,7 @@ export {
 export { adapterInputs } from './graphs/matrices.ts';
 export { lazyGraphOf } from './lazy-graph-of.ts';
 export { type AdapterNames, packedGraphOf } from './packed-graph-of.ts';
-export { checkpointIn, configIn, licenceOf, type TrainedWeights } from './remembered.ts';
+export { checkpointIn, configIn, licenceOf, originIn, type TrainedWeights } from './remembered.ts';
 export { byteTokenizerSource } from './saving/byte-tokenizer.ts';
 export { type SaveGgufOptions, saveGguf } from './saving/gguf/save-gguf.ts';
 export { saveGgufAdapters } from './saving/gguf/save-gguf-adapters.ts';

@@ -63,8 +63,11 @@ export function rememberedIn({ metadata }: Model): Remembered | undefined {
 /** Whether `graphOf` made the graph. Throws like `checkpointIn`. */
 export const isFromCheckpoint = (model: Model): boolean => rememberedIn(model) !== undefined;
 
+/** Where the checkpoint that a graph was made of came from. Throws like `checkpointIn`. */
+export const originIn = (model: Model): Origin | undefined => rememberedIn(model)?.origin;
+
 /** The licence of the checkpoint that a graph was made of, as its card has it. Throws like `checkpointIn`. */
-export const licenceOf = (model: Model): string | undefined => rememberedIn(model)?.origin?.license;
+export const licenceOf = (model: Model): string | undefined => originIn(model)?.license;
 
 /** An output head that is missing became one with the embedding, whose values it had. */
 const isTied = ({ tensors }: Remembered, weights: Pick<ReadonlySet<string>, 'has'>): boolean =>

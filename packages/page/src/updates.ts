@@ -16,7 +16,16 @@ import {
 /** What everybody may know: what every peer of the run knows, too. */
 export type PublicPicture = Pick<
   RunPicture,
-  'timeMs' | 'run' | 'findings' | 'evaluations' | 'round' | 'certifiedMs' | 'isRunning'
+  | 'timeMs'
+  | 'run'
+  | 'findings'
+  | 'evaluations'
+  | 'round'
+  | 'certifiedMs'
+  | 'isRunning'
+  | 'estimate'
+  | 'warnings'
+  | 'deltas'
 > & {
   readonly peers: readonly Omit<RunPicture['peers'][number], 'met'>[];
 };
@@ -44,16 +53,23 @@ export interface Viewer {
 /** What concerns nobody but the owner of the peer. */
 const ownFindings: ReadonlySet<string> = new Set(['unreachable', 'resting', 'alone', 'stopped', 'copied']);
 
-function publicOf({
-  timeMs,
-  run,
-  findings,
-  evaluations,
-  round,
-  certifiedMs,
-  isRunning,
-  peers,
-}: RunPicture): PublicPicture {
+/** `isPrivate`: whether the peer trains with differential privacy. */
+function publicOf(
+  {
+    estimate,
+    warnings,
+    deltas,
+    timeMs,
+    run,
+    findings,
+    evaluations,
+    round,
+    certifiedMs,
+    isRunning,
+    peers,
+  }: RunPicture,
+  isPrivate: boolean,
+): PublicPicture {
   const shown = findings.filter(({ kind }) => !ownFindings.has(kind));
   return {
     timeMs,
@@ -63,7 +79,14 @@ function publicOf({
     round,
     ...(certifiedMs !== undefined && { certifiedMs }),
     isRunning,
-    peers: peers.map(({ met: _, ...peer }) => peer),
+    // With early stopping it follows from the size of this peer's data.
+    ...(estimate && !estimate.isEarliest && { estimate }),
+    warnings: warnings.filter(({ kind }) => kind === 'low-weight' || (kind === 'loss-rising' && !isPrivate)),
+    deltas,
+    // Who is only connected is known to this peer alone, and so is its own pause.
+    peers: peers
+      .filter(({ isMember, round }) => isMember || round > 0)
+      .map(({ met: _, ...peer }) => (peer.state === 'paused' ? { ...peer, state: 'idle' } : peer)),
   };
 }
 
@@ -156,7 +179,9 @@ export class Updates {
   }
 
   #shown(picture: RunPicture): ShownPicture {
-    return this.#own ? { ...picture, ...this.#own } : { ...publicOf(picture), does: [] };
+    return this.#own
+      ? { ...picture, ...this.#own }
+      : { ...publicOf(picture, this.#watch.isPrivate()), does: [] };
   }
 
   #remember({ rounds, heldOut }: LearningCurves): void {

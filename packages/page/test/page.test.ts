@@ -126,6 +126,7 @@ test('createPage for everybody needs no key and tells nothing of its machine', a
   assert.ok(!JSON.stringify(update).includes(directory));
   assert.deepEqual(Object.keys(update).sort(), ['curves', 'picture']);
   assert.deepEqual(Object.keys(update.picture ?? {}).sort(), [
+    'deltas',
     'does',
     'findings',
     'isRunning',
@@ -133,6 +134,7 @@ test('createPage for everybody needs no key and tells nothing of its machine', a
     'round',
     'run',
     'timeMs',
+    'warnings',
   ]);
   assert.equal((await fetch(`${origin}/do/greet`, { method: 'POST', body: '{}' })).status, 404);
 });

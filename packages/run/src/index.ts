@@ -117,4 +117,5 @@ export { type MeasureTextsOptions, measureTexts, type TextMeasure } from './text
 export { type OwnTexts, ownTexts } from './texts/own-texts.ts';
 export type { Finding } from './watching/findings.ts';
 export { watchRun } from './watching/open-watch.ts';
+export type { Warning } from './watching/warnings.ts';
 export type { LearningCurves, RunPicture, RunWatch, WatchedPeer } from './watching/watch-run.ts';

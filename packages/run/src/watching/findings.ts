@@ -65,8 +65,8 @@ export interface Facts {
 }
 
 /** A round that takes so many times as long as others, and at least so long, is not on its way. */
-const stalledRounds = 10;
-const stalledMinMs = 120 * second;
+export const stalledRounds = 10;
+export const stalledMinMs: number = 120 * second;
 
 function stalledSince({ nowMs, certifiedMs }: Facts): number | undefined {
   const newest = certifiedMs.at(-1);

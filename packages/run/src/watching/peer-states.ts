@@ -1,0 +1,48 @@
+/** What each peer does, as far as this one can know. No peer announces a pause: that of another one looks like `idle`. */
+import { minute } from '@murmuration/base';
+import type { MetPeer, PeerStatus } from '@murmuration/peer';
+
+export type PeerState = 'training' | 'syncing' | 'paused' | 'idle' | 'offline';
+
+/** Of the folder's peer, which runs. */
+export function ownState(status: PeerStatus | undefined, isPaused: boolean): PeerState {
+  if (!status || ['starting', 'syncing', 'diverged'].includes(status.phase)) return 'syncing';
+  if (status.phase !== 'running' || status.trains === false || status.trusted?.converged) return 'idle';
+  return isPaused || status.rests ? 'paused' : 'training';
+}
+
+export interface OtherPeer {
+  /** Whether its newest delta is as recent as its pace lets expect. */
+  readonly contributes: boolean;
+  /** When that was certified; absent if not in the latest rounds. */
+  readonly contributedMs: number | undefined;
+  readonly met: MetPeer | undefined;
+}
+
+export interface RunMoment {
+  readonly nowMs: number;
+  /** Whether the run has neither ended nor converged. */
+  readonly isLearning: boolean;
+  /** Whether any peer is connected, and so may relay deltas of others. */
+  readonly hasNeighbours: boolean;
+  readonly roundMs: number;
+}
+
+/** A peer that connects has so long to download the model and make its first delta; then it is taken for an observer. */
+const joiningMs = 10 * minute;
+/** The last delta of a peer that leaves is certified within so many rounds. */
+const lastDeltaRounds = 2;
+
+export function otherState(
+  { contributes, contributedMs = 0, met }: OtherPeer,
+  { nowMs, isLearning, hasNeighbours, roundMs }: RunMoment,
+): PeerState {
+  const isTraining = contributes && isLearning;
+  if (!met?.isConnected) {
+    const isRelayed = !met || contributedMs > met.sinceMs + lastDeltaRounds * roundMs;
+    return isTraining && hasNeighbours && isRelayed ? 'training' : 'offline';
+  }
+  if (isTraining) return 'training';
+  const isJoining = contributedMs < met.sinceMs && nowMs - met.sinceMs < joiningMs;
+  return isLearning && isJoining ? 'syncing' : 'idle';
+}

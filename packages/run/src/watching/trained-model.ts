@@ -1,0 +1,51 @@
+import type { RunConfig } from '@murmuration/base';
+import type { Store } from '@murmuration/store';
+
+/** Which model a run trains. */
+export interface TrainedModel {
+  /** Of a pretrained model, such as `SmolLM2-135M-Instruct`. */
+  readonly name?: string;
+  /** Of the whole model; LoRA adapters merge into it and add none. */
+  readonly parameters: number;
+  readonly trainedParameters: number;
+  /** Whether the run began with given weights. */
+  readonly isPretrained: boolean;
+  /** Whether it has a chat template. */
+  readonly isChat: boolean;
+}
+
+/** What `murmur init` calls a run that nobody has named. */
+const unnamedRun = 'common model';
+
+/** By the run's settings alone: `murmur train` names a run after its model. */
+export function modelOfSettings({ name, model: { frozen }, initial, data }: RunConfig): TrainedModel {
+  const isDrawn = initial.seed !== undefined;
+  const isPretrained = frozen !== undefined || !isDrawn;
+  return {
+    ...(isPretrained && name !== unnamedRun && { name }),
+    // What is drawn from a seed beside frozen weights is adapters.
+    parameters: frozen && isDrawn ? frozen.values : (frozen?.values ?? 0) + initial.parameters,
+    trainedParameters: initial.parameters,
+    isPretrained,
+    isChat: data.kind === 'text' && data.tokenizer !== 'bytes' && data.tokenizer.chat !== undefined,
+  };
+}
+
+/** With the name that the graph remembers, if it is in the folder and has one. */
+export async function modelOf(run: RunConfig, store: Pick<Store, 'getBlob'>): Promise<TrainedModel> {
+  const model = modelOfSettings(run);
+  if (!model.isPretrained) return model;
+  const [{ originIn }, { readModel }] = await Promise.all([
+    import('@murmuration/checkpoints'),
+    import('@murmuration/onnx'),
+  ]);
+  try {
+    const graph = await store.getBlob(run.model.graph);
+    const origin = graph && originIn(readModel(graph));
+    const name: unknown = origin?.repository?.replace(/.*\//, '') ?? model.name ?? origin?.name;
+    return typeof name === 'string' ? { ...model, name } : model;
+  } catch {
+    // The peer reports a graph that it cannot read; the run can be shown without it.
+    return model;
+  }
+}
