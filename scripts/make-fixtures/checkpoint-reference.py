@@ -29,6 +29,7 @@ sizes = {
 one_layer = {**sizes, "num_hidden_layers": 1}
 theta = {"rope_theta": 100.0}
 gemma = {**sizes, "head_dim": 8, "query_pre_attn_scalar": 6, "sliding_window": 4}
+gemma4 = {**sizes, "head_dim": 6, "global_head_dim": 16, "sliding_window": 4, "vocab_size_per_layer_input": vocabulary}
 granite = {"embedding_multiplier": 3.0, "residual_multiplier": 0.4, "attention_multiplier": 0.2, "logits_scaling": 2.0}
 alternating = {"sliding_window": 4, "layer_types": ["sliding_attention", "full_attention"]}
 yarn = {**theta, "rope_type": "yarn", "factor": 16.0, "original_max_position_embeddings": 4}
@@ -77,6 +78,23 @@ cases = {
                 "full_attention": {"rope_type": "linear", "factor": 8.0, "rope_theta": 1000.0},
             },
         },
+    ),
+    # As E2B: per-layer embeddings and shared keys and values.
+    "gemma4": (
+        "gemma4_text",
+        {
+            **gemma4, "num_hidden_layers": 5, "layer_types": ["sliding_attention", *alternating["layer_types"] * 2],
+            "num_kv_shared_layers": 2, "use_double_wide_mlp": True, "hidden_size_per_layer_input": 10,
+            "final_logit_softcapping": 3.0,
+        },  # fmt: skip
+    ),
+    # As 31B: layers without a window have fewer heads of keys, which are their values too.
+    "gemma4-k-eq-v": (
+        "gemma4_text",
+        {
+            **gemma4, **alternating, "num_key_value_heads": 2, "num_global_key_value_heads": 1, "attention_k_eq_v": True,
+            "hidden_size_per_layer_input": 0, "use_bidirectional_attention": "vision",
+        },  # fmt: skip
     ),
     "phi3": (
         "phi3",
@@ -166,6 +184,9 @@ def randomize(model):
             if name.endswith("A_log"):
                 # From heads that remember across chunks to one that forgets at once.
                 parameter.copy_(torch.linspace(-5, 2.5, len(parameter)))
+        for name, buffer in model.named_buffers():
+            if name.endswith("layer_scalar"):
+                buffer.copy_((0.5 + torch.rand(1)).to(torch.bfloat16))
 
 
 def main():

@@ -67,7 +67,7 @@ export interface ContinuingOptions {
  * The same for texts that go on: what was read once is remembered as keys and values. Inputs and outputs are those that
  * programs around `transformers` know: `input_ids`, `attention_mask`, `position_ids`, `past_key_values.N.key` and
  * `.value` → `logits`, `present.N.key` and `.value`. Adapters are inputs, too (`adapterInputs`). Throws as `graphOf`,
- * and `unfit` for a model with convolution layers.
+ * and `unfit` for a model with convolution layers, or with head sizes by layer.
  */
 export const continuingGraphOf = (
   checkpoint: Checkpoint,

@@ -27,14 +27,18 @@ function rowsOf(logits: Float32Array, texts: number, text: number, from: number,
   return logits.subarray(text * size).subarray(from, to);
 }
 
-test('continuingGraphOf refuses a model with convolution layers', () => {
-  assert.throws(() => continuingGraphOf(readFixture('lfm2').checkpoint), {
-    code: 'unfit',
-    message: /Export a folder/,
-  });
-});
+/** They have convolution layers, or head sizes by layer. */
+const refused = ['lfm2', 'qwen3_5', 'gemma4', 'gemma4-k-eq-v'];
 
-for (const name of names.filter((each) => !dependsOnLength(each) && !['lfm2', 'qwen3_5'].includes(each)))
+for (const name of refused)
+  test(`continuingGraphOf refuses a model that needs another cache: ${name}`, () => {
+    assert.throws(() => continuingGraphOf(readFixture(name).checkpoint), {
+      code: 'unfit',
+      message: /Export a folder/,
+    });
+  });
+
+for (const name of names.filter((each) => !dependsOnLength(each) && !refused.includes(each)))
   test(`a text that goes on has the logits that transformers gives for the whole: ${name}`, async () => {
     const { checkpoint, tokens, logits } = readFixture(name);
     const reader = await createReader(continuingGraphOf(checkpoint));

@@ -63,7 +63,7 @@ test('saveGguf knows the pre-tokenizer of Granite 4, which keeps the matches ins
 });
 
 // The first two have other patterns of layers than llama.cpp assumes, and this LFM2 has biases.
-for (const name of ['olmo3', 'smollm3', 'ministral', 'ministral3', 'apertus', 'lfm2', 'qwen3_5'])
+for (const name of ['olmo3', 'smollm3', 'ministral', 'ministral3', 'apertus', 'lfm2', 'qwen3_5', 'gemma4'])
   test(`saveGguf refuses what it cannot store exactly: ${name}`, (t) =>
     assert.rejects(saveGguf(join(temporaryFolder(t), 'model.gguf'), readFixture(name).checkpoint), {
       code: 'unfit',

@@ -33,6 +33,8 @@ for (const name of [
   'apertus',
   'lfm2',
   'qwen3_5',
+  'gemma4',
+  'gemma4-k-eq-v',
 ])
   test(`the gradients of LoRA adapters agree with finite differences: ${name}`, async () => {
     const { checkpoint, tokens } = readFixture(name);

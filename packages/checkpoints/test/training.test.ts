@@ -76,7 +76,7 @@ const queries: Readonly<Record<string, string>> = {
 };
 
 /** What `transformers` saves with the weights and does not train. */
-const buffers = /\.act_fn\.(beta|eps)$/;
+const buffers = /\.(act_fn\.(beta|eps)|layer_scalar)$/;
 
 /** Of each fixture here. */
 const layers = 2;
@@ -116,10 +116,11 @@ for (const [name, query] of Object.entries(queries)) {
   });
 }
 
-for (const fixture of ['lfm2', 'qwen3_5'])
-  test(`graphOf makes a model with convolutions of which all weights train: ${fixture}`, async () => {
+for (const fixture of ['lfm2', 'qwen3_5', 'gemma4', 'gemma4-k-eq-v'])
+  test(`graphOf makes a model with unlike layers of which all weights train: ${fixture}`, async () => {
     const { checkpoint, outputs } = await firstStep(fixture, { kind: 'all' });
-    for (const name of checkpoint.tensors.keys()) assert.ok(isAlive(outputs[gradientName(name)]), name);
+    for (const name of checkpoint.tensors.keys())
+      assert.equal(isAlive(outputs[gradientName(name)]), !buffers.test(name), name);
   });
 
 test('packedGraphOf returns nothing for linear attention, whose state would cross sequences', () => {

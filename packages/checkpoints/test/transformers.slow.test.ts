@@ -8,6 +8,7 @@ import { readFixture } from '../../../test/tiny-checkpoints.ts';
 import { torchPython } from '../../../test/torch-python.ts';
 import { openCheckpoint, saveFolder } from '../src/index.ts';
 import { adapted } from './adapted.ts';
+import { multimodalGemma4 } from './graphs/multimodal-gemma4.ts';
 import { runGraph, tokensTensor } from './graphs/run-graph.ts';
 import { folderOf, readFixture as readFiles, temporaryFolder } from './setting.ts';
 
@@ -44,6 +45,7 @@ test('transformers computes the logits of the fine-tuned model from its folder',
   const cases = [
     ...names.map((name) => ({ name, ...readFixture(name) })),
     { name: 'mistral3', checkpoint: seeing, tokens },
+    { name: 'gemma4-multimodal', checkpoint: multimodalGemma4(), tokens },
     ...['olmo3', 'smollm3', 'granite', 'lfm2'].map((name) => ({
       name: `${name}-gguf`,
       checkpoint: openCheckpoint(join(folderOf(t, readFiles(name)), 'model.gguf')),

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { readFixture } from '../../../test/tiny-checkpoints.ts';
 import { createRememberingModel } from '../src/remembering-model.ts';
 
-for (const name of ['lfm2', 'qwen3_5'])
+for (const name of ['lfm2', 'qwen3_5', 'gemma4', 'gemma4-k-eq-v'])
   test(`texts of unlike lengths keep their states while the KV cache grows: ${name}`, async (t) => {
     const { checkpoint, tokens, logits } = readFixture(name);
     const model = await createRememberingModel(checkpoint, { threads: 1, bits: 32 });

@@ -2,6 +2,7 @@
  * How an architecture is described. All have the same plan: an embedding, layers of causal attention (or a short
  * convolution, or linear attention) and a perceptron, each added to the stream, a last norm and a head.
  */
+import type { Layer } from './decoder.ts';
 import type { Settings, SettingsForm } from './settings.ts';
 
 /** Names of norms, relative to their layer. */
@@ -25,6 +26,8 @@ export interface AttentionWeights extends Norms {
   readonly gated?: true;
   /** Norms of queries and keys: each head by itself, or all heads together. */
   readonly norms?: { readonly query: string; readonly key: string; readonly over: 'head' | 'heads' };
+  /** Each head of values has an RMS norm without weights. */
+  readonly normsValues?: true;
 }
 
 /** Names of a perceptron's weights; one with a gate has it by itself, or joined with `up` in front. */
@@ -60,6 +63,8 @@ export interface Architecture {
     /** What stands before the names of a Gated DeltaNet's weights. */
     readonly linearAttention?: string;
     readonly perceptron: PerceptronWeights;
+    /** One number that multiplies a layer's output. */
+    readonly layerScalar?: string;
     /** Matrices lie as [in, out]. */
     readonly inputsFirst?: true;
     /** What the file may have beside the decoder. */
@@ -83,6 +88,12 @@ export interface Architecture {
   readonly capsScores?: boolean;
   /** Whether a layer's attention looks back through a window, unless `layer_types` says so. */
   readonly slides?: (settings: Settings, layer: number) => boolean;
+  /** The last layer has no window, whatever `layer_types` lists. */
+  readonly endsWithFull?: true;
+  /** What a layer's attention and sizes have of their own, given the kinds of all layers. */
+  readonly ownOf?: (settings: Settings, kinds: readonly string[], layer: number) => Partial<Layer>;
+  /** The file may have per-layer embeddings, of `hidden_size_per_layer_input` values. */
+  readonly embedsPerLayer?: true;
   /** Other settings with which the architecture is known: with another value it is refused. */
   readonly only?: Readonly<Record<string, boolean | number | string>>;
 }

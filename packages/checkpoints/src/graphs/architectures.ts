@@ -1,5 +1,6 @@
 /** The decoders that are known: one entry for each `model_type`, as small as what tells it from the others. */
 import type { Architecture } from './architecture.ts';
+import { gemma4Layer } from './gemma4-layers.ts';
 import type { Config, Settings, SettingsForm } from './settings.ts';
 
 const llama: Architecture = {
@@ -113,6 +114,36 @@ const gemma3: Architecture = {
   },
   capsScores: false,
   slides: (settings, layer) => (layer + 1) % settings.count('sliding_window_pattern') !== 0,
+};
+
+const gemma4: Architecture = {
+  settings: withDefaults(gemma2, {
+    max_position_embeddings: 131_072,
+    final_logit_softcapping: undefined,
+    sliding_window: 512,
+    intermediate_size: 9_216,
+    global_head_dim: 512,
+    hidden_size_per_layer_input: 256,
+    rope_parameters: {
+      sliding_attention: { rope_type: 'default', rope_theta: 10_000 },
+      full_attention: { rope_type: 'proportional', rope_theta: 1_000_000, partial_rotary_factor: 0.25 },
+    },
+  }),
+  weights: {
+    ...gemma3.weights,
+    attention: { ...gemma3.weights.attention, normsValues: true },
+    layerScalar: 'layer_scalar',
+    beside: /(^|\.)((vision|audio)_tower|embed_(vision|audio))\./,
+  },
+  norm: 'mean-square',
+  turns: 'wholly',
+  scalesEmbedding: true,
+  slides: (_, layer) => (layer + 1) % 6 !== 0,
+  endsWithFull: true,
+  ownOf: gemma4Layer,
+  embedsPerLayer: true,
+  // With `vision`, only the tokens of images attend to later ones.
+  only: { enable_moe_block: false, use_bidirectional_attention: 'vision' },
 };
 
 const olmo2: Architecture = {
@@ -239,6 +270,8 @@ export const architectures: Readonly<Record<string, Architecture>> = {
   gemma2,
   gemma3,
   gemma3_text: gemma3,
+  gemma4,
+  gemma4_text: gemma4,
   phi3: {
     ...llama,
     settings: withDefaults(llama, { norm_eps: 1e-5, original_max_position_embeddings: 4_096 }),

@@ -5,12 +5,16 @@ import type { DecoderGraph } from './decoder-graph.ts';
 import { rotated } from './rotation.ts';
 import { float32Code, type Sight, type WholeAttention } from './span.ts';
 
-/** Queries, keys and values, each [batch, context, heads, width of a head], and then gates if there are any. */
+/**
+ * Queries, keys and values, each [batch, context, heads, width of a head], and then gates if there are any. Queries alone
+ * in a layer that reuses keys and values.
+ */
 function inputsOf(
   building: DecoderGraph,
   x: string,
   layer: string,
-  { inputs, norms, gated }: AttentionWeights,
+  { inputs, norms, gated, normsValues }: AttentionWeights,
+  { keysFrom, keysAreValues }: Layer,
 ): readonly string[] {
   const { graph, decoder, linear, norm, byText } = building;
   const { width, heads, keyHeads, headWidth } = decoder;
@@ -22,7 +26,8 @@ function inputsOf(
     const parts = graph.int64s([headWidth, headWidth, headWidth]);
     return graph.nodes('Split', [joined, parts], ['query', 'key', 'value'], { axis: int(-1) });
   }
-  const flat =
+  const matrices = keysFrom !== undefined ? 1 : keysAreValues ? 2 : 3;
+  const projected =
     'joined' in inputs
       ? graph.nodes(
           'Split',
@@ -30,9 +35,12 @@ function inputsOf(
           ['query', 'key', 'value'],
           { axis: int(-1) },
         )
-      : [inputs.query, inputs.key, inputs.value].map((name, index) =>
-          linear(x, `${layer}${name}`, [width, (gated && index === 0 ? 2 : 1) * (sizes[index] as number)]),
-        );
+      : [inputs.query, inputs.key, inputs.value]
+          .slice(0, matrices)
+          .map((name, index) =>
+            linear(x, `${layer}${name}`, [width, (gated && index === 0 ? 2 : 1) * (sizes[index] as number)]),
+          );
+  const flat = matrices === 2 ? [...projected, ...projected.slice(1)] : projected;
   const [query = '', ...gates] = gated
     ? graph.nodes(
         'Split',
@@ -43,6 +51,7 @@ function inputsOf(
     : flat.slice(0, 1);
   const normed = flat.with(0, query).map((value, index) => {
     const [count, size] = [counts[index] as number, sizes[index] as number];
+    if (normsValues && index === 2) return building.bareNorm(byText(value, [count, headWidth]), headWidth);
     const name = norms && [norms.query, norms.key][index];
     const own = name === undefined ? undefined : `${layer}${name}`;
     if (norms?.over === 'heads') return byText(norm(value, own, size), [count, headWidth]);
@@ -100,13 +109,14 @@ function attendThrough(
 
 /** As one node; gives the same. Heads are filled up with zeros to the width that the node takes. */
 function attendWhole(
-  { attend, headWidth: taken }: WholeAttention,
+  { attend, widthFor }: WholeAttention,
   building: DecoderGraph,
   turned: Turned,
   layer: number,
 ): string {
   const { graph, decoder } = building;
-  const { heads, headWidth } = decoder;
+  const { heads, keyHeads, headWidth } = decoder;
+  const taken = widthFor(headWidth);
   const { scale, window } = decoder.layers[layer] as Layer;
   const isFilled = taken > headWidth;
   const filled = (each: string): string =>
@@ -114,7 +124,16 @@ function attendWhole(
   const flat = (each: string): string =>
     graph.node('Reshape', [transposed(building, filled(each), [0, 2, 1, 3]), graph.int64s([0, 0, -1])]);
   const { query, key, value } = turned;
-  const mixed = attend({ query: flat(query), key: flat(key), value: flat(value), layer, scale, window });
+  const mixed = attend({
+    query: flat(query),
+    key: flat(key),
+    value: flat(value),
+    layer,
+    keyHeads,
+    headWidth: taken,
+    scale,
+    window,
+  });
   const byHead = graph.node('Reshape', [mixed, graph.int64s([-1, heads, taken])]);
   const ends = [graph.int64s([0]), graph.int64s([headWidth]), graph.int64s([-1])];
   const own = isFilled ? graph.node('Slice', [byHead, ...ends]) : byHead;
@@ -138,17 +157,22 @@ function grown({ graph, decoder, span, once, constant }: DecoderGraph, query: st
 
 /** Causal attention of one layer: [batch·tokens, width] → the same. */
 export function attention(building: DecoderGraph, x: string, name: string, index: number): string {
-  const { graph, decoder, linear } = building;
+  const { graph, decoder, linear, once } = building;
   const { sight } = building.span;
   const { width, heads, headWidth, architecture } = decoder;
-  const { rotary } = decoder.layers[index] as Layer;
+  const layer = decoder.layers[index] as Layer;
+  const { rotary, keysFrom = index } = layer;
   const names = architecture.weights.attention;
   const turn = (each: string): string => (rotary ? rotated(building, each, rotary) : each);
-  const inputs = inputsOf(building, x, name, names);
+  const inputs = inputsOf(building, x, name, names, layer);
   const [query = '', key = '', value = ''] = inputs
     .slice(0, 3)
     .map((each) => transposed(building, each, [0, 2, 1, 3]));
-  const turned = { key: turn(key), query: grown(building, turn(query)), value };
+  const turned = {
+    key: once(`keys of ${keysFrom}`, () => turn(key)),
+    query: grown(building, turn(query)),
+    value: once(`values of ${keysFrom}`, () => value),
+  };
   const mixed =
     'attend' in sight
       ? attendWhole(sight, building, turned, index)

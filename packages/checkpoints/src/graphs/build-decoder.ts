@@ -8,6 +8,7 @@ import { gatedConvolution } from './convolution.ts';
 import type { Decoder, Layer } from './decoder.ts';
 import { createDecoderGraph, type DecoderGraph } from './decoder-graph.ts';
 import { keptTexts } from './kept-texts.ts';
+import { layerEmbeddings, withLayerEmbedding } from './layer-embeddings.ts';
 import { linearAttention } from './linear-attention.ts';
 import { plainMatrices, withAdapters } from './matrices.ts';
 import { packedTexts } from './packed-texts.ts';
@@ -35,10 +36,13 @@ function bordersOf({ architecture, isTied }: Decoder, weights: Weights, { config
 }
 
 /** A weight that the graph has no place for tells that the model is another than its settings say. */
-function checkLeft({ architecture }: Decoder, weights: Weights): void {
+function checkLeft({ architecture, layers }: Decoder, weights: Weights): void {
   const { heads, beside } = architecture.weights;
   const left = weights.left().filter((name) => !heads.includes(name.replace(/\.weight$/, '')));
-  const strange = left.find((name) => !beside?.test(name));
+  // Layers that reuse keys and values may have weights for their own, which `transformers` ignores.
+  const isSpare = (name: string): boolean =>
+    layers[Number(/\.(\d+)\.self_attn\.[kv]_(proj|norm)\./.exec(name)?.[1])]?.keysFrom !== undefined;
+  const strange = left.find((name) => !beside?.test(name) && !isSpare(name));
   if (strange !== undefined)
     throw new CheckpointError(
       `The weight ${strange} is not part of the architecture in config.json. Choose a model without such additions.`,
@@ -50,22 +54,31 @@ function checkLeft({ architecture }: Decoder, weights: Weights): void {
 }
 
 /** The stream after one layer: both of its blocks add to it. The last perceptron reads only the tokens that predict. */
-function withLayer(building: DecoderGraph, stream: string, name: string, index: number): string {
-  const { graph, decoder, norm, times } = building;
+function withLayer(
+  whole: DecoderGraph,
+  stream: string,
+  name: string,
+  index: number,
+  embedding: string | undefined,
+): string {
+  const { taps, linear, sizes } = whole.decoder.layers[index] as Layer;
+  const building = { ...whole, decoder: { ...whole.decoder, ...sizes } };
+  const { graph, decoder, weights, norm, times } = building;
   const { width, architecture, isParallel, multipliers } = decoder;
   const normed = (x: string, own: string | undefined): string =>
     norm(x, own === undefined ? undefined : `${name}${own}`, width);
   const { before, after } = architecture.weights.attention;
-  const { taps, linear } = decoder.layers[index] as Layer;
   const mix = linear ? linearAttention : taps === undefined ? attention : gatedConvolution;
   const attended = normed(mix(building, normed(stream, before), name, index), after);
   const predicting = index === decoder.layers.length - 1 ? building.span.predicting : undefined;
   const wanted = (x: string): string => (predicting ? graph.node('Gather', [x, predicting]) : x);
   const between = wanted(graph.node('Add', [stream, times(attended, multipliers?.residual)]));
-  const { perceptron: names } = architecture.weights;
+  const { perceptron: names, layerScalar } = architecture.weights;
   const read = normed(isParallel ? wanted(stream) : between, names.before);
   const added = normed(perceptron(building, read, name), names.after);
-  return graph.node('Add', [between, times(added, multipliers?.residual)]);
+  const sum = graph.node('Add', [between, times(added, multipliers?.residual)]);
+  const output = embedding ? withLayerEmbedding(building, sum, wanted(embedding), name) : sum;
+  return layerScalar ? graph.node('Mul', [output, weights.take(`${name}${layerScalar}`, [1])]) : output;
 }
 
 /** The tokens' vectors [batch·context, width], with their positions where these are learned. */
@@ -135,8 +148,10 @@ export function buildDecoder(
   const { root, table, head } = bordersOf(decoder, weights, checkpoint);
   const vocabulary = weights.shapeOf(table)[0] ?? 0;
   const first = embedded(building, table, positions && `${root}${positions}.weight`);
+  const embeddings = layerEmbeddings(building, first, root, vocabulary);
   const last = layers.reduce(
-    (stream, _, index) => withLayer(building, stream, `${root}${layersName}.${index}.`, index),
+    (stream, _, index) =>
+      withLayer(building, stream, `${root}${layersName}.${index}.`, index, embeddings[index]),
     first,
   );
   const read = lastOnly ? lastRows(building, last) : last;

@@ -15,7 +15,15 @@ function refuseState(): never {
  * `attention_mask` [batch, total], 0 for what fills up shorter texts, `position_ids` [batch, tokens], and for each
  * layer `past_key_values.N.key` and `.value`, which come out longer as `present.N.key` and `.value`.
  */
-export function continuedTexts({ graph, once }: SpanInit, { heads, keyHeads, headWidth }: Decoder): Span {
+export function continuedTexts(
+  { graph, once }: SpanInit,
+  { heads, keyHeads, headWidth, layers }: Decoder,
+): Span {
+  if (layers.some(({ sizes }) => sizes))
+    throw new CheckpointError(
+      "Cannot export to ONNX: this model's layers each have their own head size, and the exported KV cache has one for all. Export a folder instead.",
+      { code: 'unfit' },
+    );
   const tokens = graph.input('input_ids', 'int64', ['batch_size', 'sequence_length']);
   const seen = graph.input('attention_mask', 'int64', ['batch_size', 'total_sequence_length']);
   const positions = graph.input('position_ids', 'int64', ['batch_size', 'sequence_length']);

@@ -23,6 +23,8 @@ export interface DecoderGraph {
   linear(x: string, name: string, sizes: readonly [number, number]): string;
   /** x normalized over its last dimension of `size`; x itself without a name. */
   norm(x: string, name: string | undefined, size: number): string;
+  /** The RMS norm without weights. */
+  bareNorm(x: string, size: number): string;
   /**
    * Numbers that no training changes: one without dimensions, or a list. As initializers they would count as weights.
    */
@@ -84,6 +86,11 @@ export function createDecoderGraph({ graph, weights, decoder, ...init }: Decoder
       const bias = weights.has(`${name}.bias`) ? { bias: `${name}.bias` } : {};
       return matrices.product(x, `${name}.weight`, { from, to, inputsFirst }, { ...bias, output: name });
     },
+    bareNorm: (x, size) =>
+      graph.node('RMSNormalization', [x, constant(Array<number>(size).fill(1))], {
+        axis: int(-1),
+        epsilon: float(epsilon),
+      }),
     norm(x, name, size) {
       if (name === undefined) return x;
       const { norm } = architecture;

@@ -12,6 +12,8 @@ export interface LinearHeads {
   readonly valueWidth: number;
 }
 
+export type LayerSizes = Pick<Decoder, 'headWidth' | 'keyHeads' | 'innerWidth'>;
+
 /** What one layer's attention does in its own way. */
 export interface Layer {
   /** Queries times keys are multiplied by it. */
@@ -23,6 +25,12 @@ export interface Layer {
   readonly taps?: number;
   /** Linear attention follows that convolution. */
   readonly linear?: LinearHeads;
+  /** In place of the decoder's. */
+  readonly sizes?: LayerSizes;
+  /** The earlier layer whose keys and values it reuses. */
+  readonly keysFrom?: number;
+  /** The matrix of keys gives the values, too. */
+  readonly keysAreValues?: true;
 }
 
 /** A decoder in numbers. */
@@ -48,6 +56,8 @@ export interface Decoder {
   readonly multipliers?: { readonly embedding: number; readonly residual: number; readonly logits: number };
   /** Queries are multiplied by 1 + beta·ln(1 + ⌊position / period⌋). */
   readonly queryGrowth?: { readonly beta: number; readonly period: number };
+  /** Of each layer's own embedding of a token. */
+  readonly layerEmbeddingWidth?: number;
   readonly layers: readonly Layer[];
 }
 
@@ -101,6 +111,7 @@ function kindsOf(settings: Settings, architecture: Architecture): readonly Kind[
       },
     );
   return Array.from({ length: count }, (_, layer) => {
+    if (architecture.endsWithFull && layer === count - 1) return known[0];
     const given = listed?.[layer] ?? known[isOther?.(layer) ? 1 : 0];
     const kind = given === 'attention' ? known[0] : known.find((each) => each === given);
     if (kind) return kind;
@@ -137,16 +148,31 @@ function linearLayerOf(settings: Settings): Layer {
   };
 }
 
+function checkHeads(settings: Settings, { headWidth, keyHeads }: Omit<LayerSizes, 'innerWidth'>): void {
+  const [width, heads] = [settings.count('hidden_size'), settings.count('num_attention_heads')];
+  if (!Number.isSafeInteger(headWidth) || !Number.isSafeInteger(heads / keyHeads))
+    throw new CheckpointError(
+      `config.json: ${heads} attention heads do not fit ${keyHeads} key-value heads and hidden size ` +
+        `${width}. The heads must divide the hidden size and be a multiple of the key-value heads.`,
+      { code: 'bad-checkpoint', width, heads, keyHeads },
+    );
+}
+
 function layersOf(settings: Settings, architecture: Architecture, headWidth: number): readonly Layer[] {
   const { turns, turnsIn = () => true, hasMultipliers } = architecture;
-  return kindsOf(settings, architecture).map((kind, layer) => {
+  return kindsOf(settings, architecture).map((kind, layer, kinds) => {
     if (kind === 'conv') return { scale: 1, taps: settings.count('conv_L_cache') };
     if (kind === 'linear_attention') return linearLayerOf(settings);
+    const own = architecture.ownOf?.(settings, kinds, layer);
+    if (own?.sizes) checkHeads(settings, own.sizes);
     return {
       scale: hasMultipliers ? settings.number('attention_multiplier') : scaleOf(settings, headWidth, layer),
       ...(kind === 'sliding_attention' && { window: settings.count('sliding_window') }),
       ...(turns !== 'not' &&
-        turnsIn(settings, layer) && { rotary: rotaryOf(settings, kind, headWidth, architecture) }),
+        turnsIn(settings, layer) && {
+          rotary: rotaryOf(settings, kind, own?.sizes?.headWidth ?? headWidth, architecture),
+        }),
+      ...own,
     };
   });
 }
@@ -182,12 +208,9 @@ export function decoderOf(architecture: Architecture, settings: Settings): Decod
   const heads = settings.count('num_attention_heads');
   const keyHeads = keyHeadsOf(settings, architecture) ?? heads;
   const headWidth = settings.optionalNumber('head_dim') ?? width / heads;
-  if (!Number.isSafeInteger(headWidth) || !Number.isSafeInteger(heads / keyHeads))
-    throw new CheckpointError(
-      `config.json: ${heads} attention heads do not fit ${keyHeads} key-value heads and hidden size ` +
-        `${width}. The heads must divide the hidden size and be a multiple of the key-value heads.`,
-      { code: 'bad-checkpoint', width, heads, keyHeads },
-    );
+  checkHeads(settings, { headWidth, keyHeads });
+  const embedsPerLayer =
+    architecture.embedsPerLayer && settings.optionalNumber('hidden_size_per_layer_input');
   const scoreMax = architecture.capsScores ? settings.optionalNumber('attn_logit_softcapping') : undefined;
   const logitMax = settings.optionalNumber('final_logit_softcapping');
   return {
@@ -206,6 +229,7 @@ export function decoderOf(architecture: Architecture, settings: Settings): Decod
     ...(logitMax !== undefined && { logitMax }),
     ...(architecture.hasMultipliers && { multipliers: multipliersOf(settings) }),
     ...(architecture.growsQueries && { queryGrowth: queryGrowthOf(settings) }),
+    ...(embedsPerLayer && { layerEmbeddingWidth: settings.count('hidden_size_per_layer_input') }),
     layers: layersOf(settings, architecture, headWidth),
   };
 }

@@ -18,18 +18,13 @@ const widthUnit = 8;
  * token), `total` (int32, the longest text's length), and for each layer `past.N.key` and `.value` [texts, heads, room,
  * width], which come out as `present.N.key` and `.value`. Other layers have `past.N.conv` and `.state`, whose sizes are fixed.
  */
-export function keptTexts(
-  { graph, once }: SpanInit,
-  { heads, keyHeads, scoreMax, ...decoder }: Decoder,
-): Span {
-  const headWidth = widthUnit * Math.ceil(decoder.headWidth / widthUnit);
+export function keptTexts({ graph, once }: SpanInit, { heads, scoreMax }: Decoder): Span {
   const tokens = graph.input('tokens', 'int64', ['texts', 'length']);
   const positions = graph.input('positions', 'int64', ['texts', 'length']);
   const last = graph.input('last', 'int32', ['texts']);
   const total = graph.input('total', 'int32', []);
   const batch = sizeOf(graph, tokens, 0, 'batch');
   const length = sizeOf(graph, tokens, 1, 'length');
-  const memory = ['texts', keyHeads, 'room', headWidth];
   const placed = (): string => {
     const count = graph.node('Squeeze', [graph.node('Mul', [batch, length]), graph.int64s([0])]);
     const all = graph.node('Range', [graph.int64(0), count, graph.int64(1)]);
@@ -82,8 +77,9 @@ export function keptTexts(
     },
     stateOf: (layer, sizes) => stateOf(`${layer}.state`, sizes),
     sight: {
-      headWidth,
-      attend({ query, key, value, layer, scale, window }) {
+      widthFor: (headWidth) => widthUnit * Math.ceil(headWidth / widthUnit),
+      attend({ query, key, value, layer, keyHeads, headWidth, scale, window }) {
+        const memory = ['texts', keyHeads, 'room', headWidth];
         const past = ['key', 'value'].map((kind) => graph.input(`past.${layer}.${kind}`, 'float32', memory));
         const present = ['key', 'value'].map((kind) => `present.${layer}.${kind}`);
         const [mixed = '', ...kept] = graph.nodes(

@@ -23,6 +23,8 @@ interface Scaled {
   readonly plain: readonly number[];
   /** Channels that turn. */
   readonly width: number;
+  /** `partial_rotary_factor`. */
+  readonly share: number;
   readonly theta: number;
   readonly parameters: Settings;
   /** The longest text that the model is for. */
@@ -95,6 +97,16 @@ function llama3({ plain, parameters, originalLength }: Scaled): Rotary {
   return { frequencies, magnitude: 1 };
 }
 
+/** Gemma 4: the frequencies are those of the whole head, and all but the highest are 0. */
+function proportional({ plain, width, share, parameters }: Scaled): Rotary {
+  const pairs = Math.floor((share * width) / 2);
+  const factor = parameters.optionalNumber('factor') ?? 1;
+  return {
+    frequencies: plain.map((frequency, pair) => (pair < pairs ? frequency / factor : 0)),
+    magnitude: 1,
+  };
+}
+
 const scalings: Readonly<Record<string, (scaled: Scaled) => Rotary>> = {
   default: ({ plain }) => ({ frequencies: plain, magnitude: 1 }),
   linear: ({ plain, parameters }) => {
@@ -109,6 +121,7 @@ const scalings: Readonly<Record<string, (scaled: Scaled) => Rotary>> = {
   yarn,
   longrope: longRope,
   llama3,
+  proportional,
 };
 
 /** Kinds of layers, as `layer_types` names them. */
@@ -149,16 +162,17 @@ export function rotaryOf(
   const isLocal = localTheta !== undefined && given?.optionalNumber('rope_theta') === undefined;
   const parameters = isLocal ? undefined : given;
   const theta = parameters?.optionalNumber('rope_theta') ?? localTheta ?? settings.number('rope_theta');
+  const isPlain = stretchesFullOnly && kind === 'sliding_attention' && !isByKind(allParametersOf(settings));
+  const type = isPlain ? 'default' : typeOf(parameters);
   const share =
     parameters?.optionalNumber('partial_rotary_factor') ??
     settings.optionalNumber('partial_rotary_factor') ??
     1;
-  const isPlain = stretchesFullOnly && kind === 'sliding_attention' && !isByKind(allParametersOf(settings));
-  const type = isPlain ? 'default' : typeOf(parameters);
   const scale = Object.hasOwn(scalings, type) ? scalings[type] : undefined;
-  const width = Math.trunc(headWidth * share);
+  const covered = type === 'proportional' ? 1 : share;
+  const width = Math.trunc(headWidth * covered);
   const isWhole = width > 0 && width % 2 === 0 && width <= headWidth;
-  if (!scale || !isWhole || (share !== 1 && !turnsPartly))
+  if (!scale || !isWhole || (covered !== 1 && !turnsPartly))
     throw new CheckpointError(
       `config.json: RoPE of type ${type} on ${width} of ${headWidth} channels is not supported (supported: ` +
         `${Object.keys(scalings).join(', ')}, on an even number of ` +
@@ -169,6 +183,7 @@ export function rotaryOf(
   return scale({
     plain: Array.from({ length: width / 2 }, (_, pair) => theta ** ((-2 * pair) / width)),
     width,
+    share,
     theta,
     parameters: parameters ?? settings,
     lengthMax,

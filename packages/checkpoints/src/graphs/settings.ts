@@ -18,6 +18,8 @@ export interface Settings {
   optionalIndices(name: string): readonly number[] | undefined;
   /** Settings inside this one. */
   part(name: string): Settings | undefined;
+  /** The names that the file gives here. */
+  names(): readonly string[];
 }
 
 /** Where an architecture's config.json differs from others. */
@@ -85,6 +87,7 @@ export function createSettings(config: Config, { names = {}, defaults = {} }: Se
     };
   const optionalNumber = read('a number', isNumber);
   return {
+    names: () => Object.keys(config),
     optionalNumber,
     optionalFlag: read('true or false', isFlag),
     optionalText: read('a string', isText),

@@ -58,6 +58,8 @@ export interface Attended {
   readonly key: string;
   readonly value: string;
   readonly layer: number;
+  readonly keyHeads: number;
+  readonly headWidth: number;
   readonly scale: number;
   /** How many tokens a query sees at most. */
   readonly window: number | undefined;
@@ -65,8 +67,8 @@ export interface Attended {
 
 /** Attention as one node, which knows by itself what a query sees. */
 export interface WholeAttention {
-  /** At least that of the decoder. */
-  readonly headWidth: number;
+  /** The width to which heads must be filled up. */
+  widthFor(headWidth: number): number;
   /** What the queries make of the values, [batch, tokens, heads·width]. */
   attend(attended: Attended): string;
 }

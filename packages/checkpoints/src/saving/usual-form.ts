@@ -32,7 +32,7 @@ export function usualForm({ config, tensors, adapters = [] }: Checkpoint): Plain
     return head === undefined ? `${roots[0]}${name.slice(root.length)}` : `${lastPart(head)}.weight`;
   };
   const isWritten = (name: string): boolean => !beside?.test(name) && (hasHead || !headOf(name));
-  const { text_config: _, vision_config: __, _name_or_path: ___, ...settings } = decoder;
+  const { text_config: _, vision_config: __, audio_config: ___, _name_or_path: ____, ...settings } = decoder;
   return {
     config: {
       ...settings,

@@ -30,6 +30,7 @@ const architectures = [
   'ministral3',
   'apertus',
   'lfm2',
+  'gemma4',
 ];
 const cases = [
   ...architectures.map((name) => ({ name, what: 'adapters', request: { trains: lora } })),
