@@ -38,6 +38,8 @@ export interface StoredModel {
    * behind the engine. θ₀ before the first one.
    */
   stateAt(heightMax: number): CommonState;
+  /** θ₀, whatever the folder has. Throws `EngineError` `missing-weights`. */
+  initialState(): CommonState;
   /** That of a file: its bytes must be those of `tensors`. Throws `EngineError` `bad-snapshot`, `disk`. */
   stateIn(file: { readonly path: string; readonly tensors: Cid; readonly height: number }): CommonState;
   /** The weights of such a state, with all that never trains. */
@@ -54,9 +56,14 @@ const emptyHead = (init: StoredModelInit, length: number): Head =>
     errorFeedbackOf(init.run),
   );
 
+const initialState = (init: StoredModelInit, runModel: RunModel): CommonState => ({
+  height: 0,
+  parameters: firstParameters(init, runModel),
+});
+
 function readState(init: StoredModelInit, runModel: RunModel, heightMax: number): CommonState {
   const found = readCheckpoint(init.directory, init.runId);
-  if (!found) return { height: 0, parameters: firstParameters(init, runModel) };
+  if (!found) return initialState(init, runModel);
   const head = emptyHead(init, runModel.layout.length);
   restoreHeadAlone(found, head);
   for (const { position } of head.applied.toReversed())
@@ -72,6 +79,7 @@ export function readStoredModel(init: StoredModelInit): StoredModel {
     model: runModel.model,
     tokenizer: openRunTokenizer(init.run.data, init.tokenizer),
     stateAt: (heightMax) => readState(init, runModel, heightMax),
+    initialState: () => initialState(init, runModel),
     stateIn: ({ path, tensors, height }) => ({
       height,
       parameters: readVector(path, runModel.layout.length, tensors),

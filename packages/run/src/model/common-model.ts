@@ -39,6 +39,8 @@ export interface CommonModel {
    * was opened for.
    */
   newest(): CertifiedModel;
+  /** The model before the first round: the pretrained weights, or the random initialization. */
+  base(): CertifiedModel;
   close(): void;
 }
 
@@ -115,6 +117,19 @@ export async function readCommonModel(directory: string, choice: StateChoice = {
       directory: join(directory, 'engine'),
     });
     const tokenizer = await sourceOf(run, store);
+    const modelAt = (state: CommonState): CertifiedModel => ({
+      ...state,
+      stateRoot: rootOf(state, store, runId),
+      checkpoint({ adapters }) {
+        const { plain, merged, adapters: beside } = stored.weightsAt(state);
+        const found = checkpointIn(
+          stored.model,
+          adapters === 'merged' ? { weights: merged } : { weights: plain, adapters: beside },
+        );
+        return found && { ...found, tokenizer };
+      },
+      onnx: () => stored.exportAt(state),
+    });
     return {
       run,
       runId,
@@ -122,23 +137,13 @@ export async function readCommonModel(directory: string, choice: StateChoice = {
       tokenizer: stored.tokenizer,
       newest() {
         const kept = keptState(store, run, choice);
-        const state = kept
-          ? stored.stateIn({ ...kept, height: kept.round })
-          : caughtUp(stored.stateAt(store.lastHeight() ?? 0), store, run, runId);
-        return {
-          ...state,
-          stateRoot: rootOf(state, store, runId),
-          checkpoint({ adapters }) {
-            const { plain, merged, adapters: beside } = stored.weightsAt(state);
-            const found = checkpointIn(
-              stored.model,
-              adapters === 'merged' ? { weights: merged } : { weights: plain, adapters: beside },
-            );
-            return found && { ...found, tokenizer };
-          },
-          onnx: () => stored.exportAt(state),
-        };
+        return modelAt(
+          kept
+            ? stored.stateIn({ ...kept, height: kept.round })
+            : caughtUp(stored.stateAt(store.lastHeight() ?? 0), store, run, runId),
+        );
       },
+      base: () => modelAt(stored.initialState()),
       close: () => store.close(),
     };
   } catch (error) {

@@ -54,6 +54,11 @@ export interface NewestModel {
   readonly name: string;
   /** The model after the newest certified round. What is being written by an older one goes on. */
   newest(): Promise<ReadyModel>;
+  /**
+   * The model before the first round; absent for a file. It and the newest model replace each other in memory: finish
+   * generating with one before asking for the other.
+   */
+  base?(): Promise<ReadyModel>;
   close(): Promise<void>;
 }
 
@@ -108,6 +113,9 @@ class FollowedModel implements NewestModel {
   #adaptable: RememberingModel | undefined;
   #looking: Promise<ReadyModel> | undefined;
   #lookedMs = Number.NEGATIVE_INFINITY;
+  /** Settles when the loads so far have ended. */
+  #loads: Promise<unknown> = Promise.resolve();
+  #hasBase = false;
 
   constructor(common: CommonModel, how: Computing) {
     this.#common = common;
@@ -119,10 +127,23 @@ class FollowedModel implements NewestModel {
   }
 
   newest(): Promise<ReadyModel> {
-    this.#looking ??= this.#look().finally(() => {
+    this.#looking ??= this.#inTurn(() => this.#look()).finally(() => {
       this.#looking = undefined;
     });
     return this.#looking;
+  }
+
+  base(): Promise<ReadyModel> {
+    return this.#inTurn(async () => {
+      this.#lookedMs = Number.NEGATIVE_INFINITY;
+      return this.#ready?.round === 0 ? this.#ready : this.#load(this.#common.base(), true);
+    });
+  }
+
+  #inTurn(load: () => Promise<ReadyModel>): Promise<ReadyModel> {
+    const turn = this.#loads.then(load);
+    this.#loads = turn.catch(() => undefined);
+    return turn;
   }
 
   async #look(): Promise<ReadyModel> {
@@ -130,7 +151,15 @@ class FollowedModel implements NewestModel {
     if (this.#ready && now - this.#lookedMs < lookEveryMs) return this.#ready;
     const state = this.#common.newest();
     this.#lookedMs = now;
-    if (this.#ready?.round === state.height) return this.#ready;
+    return this.#ready?.round === state.height ? this.#ready : this.#load(state, false);
+  }
+
+  async #load(state: CertifiedModel, isBase: boolean): Promise<ReadyModel> {
+    if (isBase !== this.#hasBase && !this.#adaptable) {
+      await this.#ready?.writer.close();
+      this.#ready = undefined;
+    }
+    this.#hasBase = isBase;
     const before = this.#ready;
     const writer = await this.#writerOf(state);
     const { tokenizer } = this.#common;
@@ -161,7 +190,7 @@ class FollowedModel implements NewestModel {
   }
 
   async close(): Promise<void> {
-    await this.#looking?.catch(() => undefined);
+    await this.#loads;
     await this.#ready?.writer.close();
     this.#common.close();
   }
