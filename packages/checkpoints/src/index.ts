@@ -18,7 +18,13 @@ export type {
 } from './checkpoint.ts';
 export { CheckpointError, type CheckpointErrorCode } from './errors.ts';
 export { shardNames } from './files/folder/read-shards.ts';
-export { ggufHeaderIn, readConfig, readModelHeader, safetensorsIn } from './files/model-header.ts';
+export {
+  ggufDescriptionOf,
+  ggufHeaderIn,
+  readConfig,
+  readModelHeader,
+  safetensorsIn,
+} from './files/model-header.ts';
 export { modelNameOf } from './files/model-name.ts';
 export { isCheckpoint, openCheckpoint } from './files/open-checkpoint.ts';
 export type { FileBytes } from './files/storage/file-bytes.ts';
@@ -33,9 +39,16 @@ export {
 export { adapterInputs } from './graphs/matrices.ts';
 export { lazyGraphOf } from './lazy-graph-of.ts';
 export { type AdapterNames, packedGraphOf } from './packed-graph-of.ts';
-export { checkpointIn, configIn, licenceOf, originIn, type TrainedWeights } from './remembered.ts';
+export {
+  checkpointIn,
+  configIn,
+  licenceOf,
+  modelTypeOf,
+  originIn,
+  type TrainedWeights,
+} from './remembered.ts';
 export { byteTokenizerSource } from './saving/byte-tokenizer.ts';
-export { type SaveGgufOptions, saveGguf } from './saving/gguf/save-gguf.ts';
+export { hasGgufForm, type SaveGgufOptions, saveGguf } from './saving/gguf/save-gguf.ts';
 export { saveGgufAdapters } from './saving/gguf/save-gguf-adapters.ts';
 export { saveOllama } from './saving/ollama/save-ollama.ts';
 export { type SaveOnnxOptions, saveOnnx } from './saving/onnx/save-onnx.ts';

@@ -69,6 +69,13 @@ export const originIn = (model: Model): Origin | undefined => rememberedIn(model
 /** The licence of the checkpoint that a graph was made of, as its card has it. Throws like `checkpointIn`. */
 export const licenceOf = (model: Model): string | undefined => originIn(model)?.license;
 
+/** The `model_type` of the checkpoint that `checkpointIn` makes of a graph, if it makes one. Throws like `checkpointIn`. */
+export function modelTypeOf(model: Model): string | undefined {
+  const remembered = rememberedIn(model);
+  if (remembered) return String(remembered.config.model_type);
+  return model.graph.name === 'gpt' ? 'gpt2' : undefined;
+}
+
 /** An output head that is missing became one with the embedding, whose values it had. */
 const isTied = ({ tensors }: Remembered, weights: Pick<ReadonlySet<string>, 'has'>): boolean =>
   tensors.some((name) => isHead(name) && !weights.has(name));

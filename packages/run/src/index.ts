@@ -45,6 +45,7 @@ export type {
   StateEvaluation,
 } from './evaluations/evaluations-of.ts';
 export { limitInWords, resultInWords, valueInWords } from './evaluations/result-in-words.ts';
+export { exportedRound, exportKindsOf } from './export/export-choices.ts';
 export { type SavedModel, type SaveModelOptions, saveModel } from './export/save-model.ts';
 export { evaluationsIn } from './folder/evaluations-in.ts';
 export { type Farewell, type LeaveOptions, leave, leaveWaitMs } from './folder/leave.ts';

@@ -3,7 +3,7 @@ import type { CheckpointTensor, ModelHeader } from '../checkpoint.ts';
 import { checkNotQuantized, folderHeader } from './folder/open-folder.ts';
 import { storedTensorsIn } from './folder/read-safetensors.ts';
 import { ggufHeader } from './gguf/open-gguf.ts';
-import { ggufIn } from './gguf/read-gguf.ts';
+import { ggufIn, readGguf } from './gguf/read-gguf.ts';
 import { openCheckpoint } from './open-checkpoint.ts';
 import { type FileBytes, withFile } from './storage/file-bytes.ts';
 import { readJsonObject } from './storage/read-json.ts';
@@ -13,6 +13,10 @@ export const safetensorsIn: (file: FileBytes) => ReadonlyMap<string, CheckpointT
 
 /** The header of a GGUF file, of which only the beginning is read. Throws `CheckpointError`. */
 export const ggufHeaderIn = (file: FileBytes): ModelHeader => ggufHeader(ggufIn(file));
+
+/** The `general.description` of a GGUF file. Throws `CheckpointError`. */
+export const ggufDescriptionOf = (path: string): string | undefined =>
+  readGguf(path).metadata.optionalText('general.description');
 
 /** Reads the `config.json` of the model `name`. Throws `CheckpointError`, also for quantized weights. */
 export function readConfig(path: string, name: string): ModelHeader['config'] {

@@ -27,6 +27,9 @@ export interface SaveGgufOptions {
 /** `general.file_type` of llama.cpp. */
 const fileTypes = { float32: 0, float16: 1, q8_0: 7, bfloat16: 32 } as const;
 
+/** Whether GGUF files are written for this `model_type`. */
+export const hasGgufForm = (type: string): boolean => Object.hasOwn(forms, type);
+
 export function formOf({ model_type: type }: Checkpoint['config']): (typeof forms)[string] {
   const form = forms[String(type)];
   if (!form) throw unfit(`the architecture ${type}`);
