@@ -2,6 +2,32 @@
 import type { Route } from '@murmuration/web';
 import { createEventStream, Refusal, readJson, sendJson } from '@murmuration/web';
 
+export interface ChatMessage {
+  readonly role: 'system' | 'user' | 'assistant';
+  readonly content: string;
+}
+
+export interface ChatRequest {
+  /** The last one is the user's. */
+  readonly messages: readonly ChatMessage[];
+  /** `base` is the run's model before the first round. */
+  readonly model: 'newest' | 'base';
+}
+
+/** A part of an answer, and the certified round of the model that generated it. */
+export interface ChatPiece {
+  readonly text: string;
+  readonly round: number;
+}
+
+export type ExportFormat = 'transformers' | 'gguf' | 'ollama' | 'adapter';
+
+export interface ExportChoice {
+  readonly format: ExportFormat;
+  /** The default destination. */
+  readonly path: string;
+}
+
 export interface Actions {
   /** By its name: `invite`. Rejects with an error whose message people can read. */
   readonly does: Readonly<Record<string, (asked: Readonly<Record<string, unknown>>) => Promise<object>>>;
@@ -10,6 +36,13 @@ export interface Actions {
     prompt: string,
     options: { readonly signal: AbortSignal; onText(text: string): void },
   ): Promise<void>;
+  /** Streams an answer in at least one piece. */
+  chat?(
+    request: ChatRequest,
+    options: { readonly signal: AbortSignal; onPiece(piece: ChatPiece): void },
+  ): Promise<void>;
+  /** The formats that the action `export` supports for this run; absent until known. Called for each update. */
+  exports?(): readonly ExportChoice[] | undefined;
 }
 
 const isFields = (value: unknown): value is Readonly<Record<string, unknown>> =>
@@ -21,6 +54,25 @@ async function fieldsOf(request: Parameters<typeof readJson>[0]): Promise<Readon
   throw new Refusal('The request body must be a JSON object.', { status: 400, code: 'bad_json' });
 }
 
+const isMessage = (value: unknown): value is ChatMessage =>
+  isFields(value) &&
+  ['system', 'user', 'assistant'].includes(value.role as string) &&
+  typeof value.content === 'string';
+
+function chatRequestOf({ messages, model = 'newest' }: Readonly<Record<string, unknown>>): ChatRequest {
+  const invalid = (param: string, problem: string): Refusal =>
+    new Refusal(`${param}: ${problem}`, { status: 400, code: 'invalid_value', param });
+  if (model !== 'newest' && model !== 'base') throw invalid('model', 'expected "newest" or "base".');
+  if (!Array.isArray(messages) || !messages.every(isMessage))
+    throw invalid(
+      'messages',
+      'expected a list such as [{"role": "user", "content": "…"}], with the roles system, user and assistant.',
+    );
+  if (messages.at(-1)?.role !== 'user')
+    throw invalid('messages', 'the last message must have the role user.');
+  return { messages: messages.map(({ role, content }) => ({ role, content })), model };
+}
+
 /** An action that fails tells the person who asked, who owns this machine. */
 const toldTo = (error: unknown): Refusal =>
   error instanceof Refusal
@@ -28,7 +80,7 @@ const toldTo = (error: unknown): Refusal =>
     : new Refusal(error instanceof Error ? error.message : String(error), { status: 409 }, { cause: error });
 
 /** `onDone`: something may have changed. */
-export function actionRoutes({ does, write }: Actions, onDone: () => void): readonly Route[] {
+export function actionRoutes({ does, write, chat }: Actions, onDone: () => void): readonly Route[] {
   return [
     {
       method: 'POST',
@@ -62,6 +114,19 @@ export function actionRoutes({ does, write }: Actions, onDone: () => void): read
           );
         const stream = createEventStream(response);
         await write(prompt, { signal, onText: (text) => stream.send({ text }) }).catch((error: unknown) => {
+          throw toldTo(error);
+        });
+        stream.finish();
+      },
+    },
+    {
+      method: 'POST',
+      path: '/chat',
+      async handle({ request, response, signal }) {
+        const asked = chatRequestOf(await fieldsOf(request));
+        if (!chat) throw new Refusal('Cannot chat: this requires a language model.', { status: 400 });
+        const stream = createEventStream(response);
+        await chat(asked, { signal, onPiece: stream.send }).catch((error: unknown) => {
           throw toldTo(error);
         });
         stream.finish();

@@ -9,7 +9,7 @@
  */
 import type { Actions } from './actions.ts';
 
-export type { Actions } from './actions.ts';
+export type { Actions, ChatMessage, ChatPiece, ChatRequest, ExportChoice, ExportFormat } from './actions.ts';
 export { createPage } from './page.ts';
 export type { PublicPicture, ShownPicture, Update } from './updates.ts';
 

@@ -86,9 +86,12 @@ export async function createPage(init: PageInit): Promise<Page> {
     onFault,
   } = init;
   const key = isPublic ? undefined : (init.key ?? makeKey());
-  const does = [...Object.keys(actions?.does ?? {}), ...(actions?.write ? ['write'] : [])];
+  const does = [
+    ...Object.keys(actions?.does ?? {}),
+    ...(['write', 'chat'] as const).filter((name) => actions?.[name]),
+  ];
   const updates = new Updates(await watchRun(directory), {
-    own: isPublic ? undefined : { does, store: directory },
+    own: isPublic ? undefined : { does, store: directory, exports: actions?.exports },
     onFault: onFault ?? (() => undefined),
   });
   try {

@@ -4,6 +4,7 @@
  */
 import type { LearningCurves, RunPicture, RunWatch, SetCurves } from '@murmuration/run';
 import { Refusal } from '@murmuration/web';
+import type { Actions, ExportChoice } from './actions.ts';
 import {
   lookEveryMs,
   measuredShownMax,
@@ -32,10 +33,12 @@ export type PublicPicture = Pick<
 
 export type ShownPicture = PublicPicture &
   Partial<RunPicture> & {
-    /** Names of the actions that the page offers; `write` if it can let the model write. */
+    /** Names of the actions that the page offers; `write` and `chat` if it can generate text. */
     readonly does: readonly string[];
     /** The folder of the peer; absent on a public page. */
     readonly store?: string;
+    /** The export formats that work for this run; absent on a public page, and until the peer has the model. */
+    readonly exports?: readonly ExportChoice[];
   };
 
 /** `curves` continue those from before, unless they are the first. */
@@ -108,7 +111,9 @@ function shownOf({ rounds, heldOut }: LearningCurves, sets: readonly SetCurves[]
 
 export interface UpdatesInit {
   /** What only the owner's page has; absent on a public one. */
-  readonly own: { readonly does: readonly string[]; readonly store: string } | undefined;
+  readonly own:
+    | { readonly does: readonly string[]; readonly store: string; readonly exports?: Actions['exports'] }
+    | undefined;
   onFault(error: unknown): void;
 }
 
@@ -179,9 +184,10 @@ export class Updates {
   }
 
   #shown(picture: RunPicture): ShownPicture {
-    return this.#own
-      ? { ...picture, ...this.#own }
-      : { ...publicOf(picture, this.#watch.isPrivate()), does: [] };
+    if (!this.#own) return { ...publicOf(picture, this.#watch.isPrivate()), does: [] };
+    const { does, store } = this.#own;
+    const exports = this.#own.exports?.();
+    return { ...picture, does, store, ...(exports && { exports }) };
   }
 
   #remember({ rounds, heldOut }: LearningCurves): void {

@@ -24,22 +24,36 @@ const answerTokensMax = 1_024;
 /** A text has no end of its own where two write on it. */
 const textTokensMax = 200;
 
+/** Binary search: `holds` is true from some item on. */
+function firstWhere<Item>(items: readonly Item[], holds: (item: Item) => boolean): Item | undefined {
+  let [low, high] = [0, items.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (holds(items[middle] as Item)) high = middle;
+    else low = middle + 1;
+  }
+  return items[low];
+}
+
 /** Turn by turn, by the template of the tokenizer. */
-function createConversation({ tokenizer, writer }: ReadyModel, system?: string): Talk {
+function createConversation(
+  { tokenizer, writer }: ReadyModel,
+  system?: string,
+  earlier: readonly Turn[] = [],
+): Talk {
   const first: readonly Turn[] = system === undefined ? [] : [{ role: 'system', content: system }];
   const most = writer.context * (1 - answerShare);
-  let turns: readonly Turn[] = [];
+  let turns = earlier;
   return {
     hasTurns: true,
     limits: { tokensMax: answerTokensMax },
     ask(text) {
       const all = [...turns, { role: 'user', content: text }];
-      let forgotten = 0;
-      let prompt = promptOfTurns(tokenizer, [...first, ...all]);
-      while (prompt.tokens.length > most && forgotten < turns.length) {
-        forgotten += 2;
-        prompt = promptOfTurns(tokenizer, [...first, ...all.slice(forgotten)]);
-      }
+      const promptFrom = (start: number): Prompt => promptOfTurns(tokenizer, [...first, ...all.slice(start)]);
+      const starts = all.flatMap(({ role }, index) => (index === 0 || role === 'user' ? [index] : []));
+      const fitting = firstWhere(starts, (start) => promptFrom(start).tokens.length <= most);
+      const forgotten = fitting ?? turns.length;
+      const prompt = promptFrom(forgotten);
       turns = all.slice(forgotten);
       return { prompt, forgotten };
     },
@@ -64,6 +78,6 @@ function createText({ tokenizer }: ReadyModel, beginning = ''): Talk {
   };
 }
 
-/** Begins a conversation, or a text where the model has no form for conversations. */
-export const createTalk = (model: ReadyModel, system?: string): Talk =>
-  (model.tokenizer.arrange ? createConversation : createText)(model, system);
+/** Begins a conversation, after `earlier` turns if any, or a text where the model has no form for conversations. */
+export const createTalk = (model: ReadyModel, system?: string, earlier?: readonly Turn[]): Talk =>
+  model.tokenizer.arrange ? createConversation(model, system, earlier) : createText(model, system);

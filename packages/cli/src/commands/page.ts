@@ -19,6 +19,7 @@ interface PageOptions {
   /** Absent: only for a link that names nobody. */
   readonly mdns?: boolean;
   readonly open: boolean;
+  readonly worker?: boolean;
 }
 
 /** With the program that opens addresses on this system; a machine without a screen has none. */
@@ -142,6 +143,7 @@ export function addPage(program: Command): void {
         'addresses)',
     )
     .option('--no-mdns', 'with a link: disable mDNS')
+    .addOption(new Option('--worker', 'run tasks for the dashboard of the parent process').hideHelp())
     .addHelpText(
       'after',
       `
@@ -149,7 +151,8 @@ Examples:
   murmur page --store my-run                  # your peer, running or not
   murmur page murmur1… --listen 0.0.0.0:8080  # public: read-only, no key`,
     )
-    .action((words: readonly string[], options: PageOptions) =>
-      words.length === 0 ? showOwn(options) : showRun(words, options),
-    );
+    .action(async (words: readonly string[], options: PageOptions) => {
+      if (options.worker) return (await import('../page/worker-tasks.ts')).runTasks(options.store);
+      return words.length === 0 ? showOwn(options) : showRun(words, options);
+    });
 }

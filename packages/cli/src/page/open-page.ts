@@ -13,11 +13,11 @@ import {
 } from '@murmuration/run';
 import { isLoopback } from '@murmuration/web';
 import { rulesInWords } from '../words/policy-in-words.ts';
+import { openExports } from './exports.ts';
 import { leaveRun } from './leave-run.ts';
 import { limitsAsked } from './limits-asked.ts';
 import { createModelProcess } from './model-process.ts';
 import { forgetKey, keyOf, lastPort, noteAddress, notePort, servedPage } from './page-files.ts';
-import { saveAsked } from './save-asked.ts';
 
 export interface OwnPageInit {
   readonly store: string;
@@ -39,6 +39,7 @@ export async function openOwnPage({ store: folder, host, port, peer }: OwnPageIn
   // one beside a page that is still open.
   const isUsual = port === undefined ? !isServed : peer !== undefined;
   const model = createModelProcess(store);
+  const exports = await openExports(store);
   const page = await createPage({
     directory: store,
     host,
@@ -54,7 +55,7 @@ export async function openOwnPage({ store: folder, host, port, peer }: OwnPageIn
         limits: (asked) => limitsOf(store, limitsAsked(asked)),
         pause: () => limitsOf(store, {}, true),
         resume: () => limitsOf(store, {}, false),
-        export: (asked) => saveAsked(store, asked),
+        export: exports.save,
         texts: () => ownTexts(store),
         sent: () => sumSent(store),
         policy: async () => {
@@ -70,6 +71,8 @@ export async function openOwnPage({ store: folder, host, port, peer }: OwnPageIn
         }),
       },
       write: model.write,
+      chat: model.chat,
+      exports: exports.choices,
     },
     onFault: (error) => console.error(error),
   });
@@ -80,6 +83,7 @@ export async function openOwnPage({ store: folder, host, port, peer }: OwnPageIn
     async close() {
       forgetKey(store, page.address);
       model.close();
+      exports.close();
       await page.close();
     },
   };

@@ -1,18 +1,17 @@
-/** Writes the newest model where the page says. */
-import { readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
-import { saveModel } from '@murmuration/run';
+/** Exports the newest model as the dashboard asks. It runs in the worker. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import type { ExportFormat } from '@murmuration/page';
+import { exportedRound, type SaveModelOptions, saveModel } from '@murmuration/run';
 import { Refusal } from '@murmuration/web';
+import { quoted } from '../words/command-line.ts';
 
-const textOf = (value: unknown): string => (typeof value === 'string' ? value.trim() : '');
-
-/** The round of the model that was saved at a place before; absent where there is none. */
-function savedRound(path: string): string | undefined {
-  try {
-    return `${JSON.parse(readFileSync(join(path, 'murmuration.json'), 'utf8')).round}`;
-  } catch {
-    return undefined;
-  }
+export interface ExportRequest {
+  readonly format: ExportFormat;
+  /** Absolute. */
+  readonly path: string;
+  /** Whether an earlier export at the path may be replaced. */
+  readonly replaces: boolean;
 }
 
 /** What the system says of a place where nothing can be written, by its codes. */
@@ -30,17 +29,46 @@ function toldOf(path: string, error: unknown): unknown {
   return problem ? new Refusal(`${path}: ${problem}`, { status: 409 }, { cause: error }) : error;
 }
 
-/** An earlier model is replaced only when the page has asked about that. */
+function kindOf({ format, path }: ExportRequest): SaveModelOptions['kind'] {
+  if (format !== 'adapter') return format;
+  return /\.gguf$/i.test(path) ? 'gguf-adapter' : 'peft';
+}
+
+/** Ollama takes up to 80 letters, digits and a few signs. */
+const ollamaNameOf = (name: string): string =>
+  name
+    .toLowerCase()
+    .match(/[a-z0-9][a-z0-9._]*/g)
+    ?.join('-')
+    .slice(0, 80) ?? 'murmuration';
+
+/** The shell command that uses an export. */
+function nextCommand({ format, path }: ExportRequest, name: string): string | undefined {
+  if (format === 'gguf') return `llama-cli -m ${quoted(path)}`;
+  if (format === 'ollama') return `ollama create ${ollamaNameOf(name)} -f ${quoted(join(path, 'Modelfile'))}`;
+  return undefined;
+}
+
+/** Replaces nothing but an earlier export, and that only with `replaces`. */
 export async function saveAsked(
   directory: string,
-  { path: wanted, replaces }: Readonly<Record<string, unknown>>,
+  request: ExportRequest,
+  signal: AbortSignal,
 ): Promise<Readonly<Record<string, string>>> {
-  const path = resolve(textOf(wanted) || `${directory}-model`);
-  const earlier = replaces === true ? undefined : savedRound(path);
-  if (earlier !== undefined) return { path, earlier };
+  const { path, replaces } = request;
+  const kind = kindOf(request);
   try {
-    const { round } = await saveModel({ directory, path, kind: 'transformers' });
-    return { path, round: `${round}` };
+    const earlier = await exportedRound(path);
+    if (earlier !== undefined && !replaces) return { path, earlier: `${earlier}` };
+    // `saveModel` protects folders, but replaces any file.
+    if (earlier === undefined && kind.startsWith('gguf') && existsSync(path))
+      throw new Refusal(
+        `Cannot export to ${path}: it exists and is not an earlier export. Choose another name, or move it.`,
+        { status: 409 },
+      );
+    const { round, name } = await saveModel({ directory, path, kind, signal });
+    const next = nextCommand(request, name);
+    return { path, round: `${round}`, ...(next && { next }) };
   } catch (error) {
     throw toldOf(path, error);
   }

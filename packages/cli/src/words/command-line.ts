@@ -7,7 +7,7 @@ function program(script: string | undefined): string {
 }
 
 /** `cmd.exe` knows no single quotes; in other shells nothing in them has a meaning. */
-function quoted(word: string): string {
+export function quoted(word: string): string {
   if (/^[\p{L}\p{N}_@%+=:,./-]+$/u.test(word)) return word;
   return process.platform === 'win32' ? `"${word}"` : `'${word.replaceAll("'", `'\\''`)}'`;
 }
