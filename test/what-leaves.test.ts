@@ -155,7 +155,7 @@ test('every field that peers send each other is listed; the book has each delta 
     const messages: Outgoing[] = [];
     sent.push(messages);
     const directory = tiny.store(peers.length);
-    const config = { directory, data: [tiny.text], ...loopback, bootstrap: [...bootstrap] };
+    const config = { directory, data: [tiny.text], ...loopback, bootstrap: [...bootstrap], nickname: 'Ana' };
     const init = { runId: tiny.runId, ...link, serves: true, config };
     const peer = await createPeer(init, {
       onEvent: ({ kind }) => happened.add(kind),
@@ -208,6 +208,7 @@ test('every field that peers send each other is listed; the book has each delta 
     'notice',
   ])
     assert.ok(fields.has(kind), `expected a message of kind ${kind}`);
+  assert.ok(fields.get('notice')?.has('notices.nickname'));
 });
 
 test('with --privacy a peer says what was spent, and its tokens and loss are the same whatever it reads', async (t) => {

@@ -22,6 +22,7 @@ export { NetworkError, type NetworkErrorCode } from './errors.ts';
 export type { DownloadProgress } from './exchange/blob-client.ts';
 export type { ServedBlob } from './exchange/blob-server.ts';
 export { decodeRequest as blobAskedFor } from './exchange/blob-wire.ts';
+export { joinNotices, type Notices } from './exchange/notice-exchange.ts';
 export type { ChunkSink } from './exchange/pieces.ts';
 export type { Verdict } from './gossip/gossip.ts';
 export type { Network, NetworkComponents, NetworkInit } from './interface.ts';

@@ -41,6 +41,12 @@ export const admissionEveryMs: number = 1 * second;
  * Connected peers that are told at once what founders have said; they tell others, and every new connection hears it.
  */
 export const noticeTargetsMax = 16;
+/** Nicknames that a peer keeps, some 220 bytes each. */
+export const nicknamesMax = 512;
+/** Signatures of nicknames that are verified in a second: a newcomer takes a full table at once. */
+export const nicknameChecksPerLook: number = nicknamesMax;
+/** What forwarding changed nicknames may send in a second, on average. */
+export const nicknameBytesPerLook: number = 16 * KiB;
 /** States with agreed results that stay for founders to release: so many, or as many as fit, but always the newest. */
 export const evaluatedStatesMax = 8;
 export const evaluatedBytesMax: number = 1 * GiB;

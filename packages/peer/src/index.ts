@@ -55,6 +55,7 @@ export {
   type PeerLimits,
   type Rest,
 } from './limits/peer-limits.ts';
+export { knownNicknames } from './nicknames/stored-nicknames.ts';
 export { type OfflineRun, openOffline } from './offline.ts';
 export type { Peer, PeerComponents, PeerInit } from './peer.ts';
 export { type PeerConfig, type PeerConfigInput, parsePeerConfig, savedConfig } from './peer-config.ts';

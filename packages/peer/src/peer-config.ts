@@ -1,4 +1,4 @@
-import { describeIssues } from '@murmuration/base';
+import { describeIssues, problemOfNickname } from '@murmuration/base';
 import { deviceWishes } from '@murmuration/engine';
 import { guaranteeInWords, PrivacyError, parseGuarantee } from '@murmuration/privacy';
 import type { Store } from '@murmuration/store';
@@ -28,9 +28,16 @@ const guaranteeSchema = z
     if (problem) context.addIssue(problem);
   });
 
+const nicknameSchema = z.string().superRefine((nickname, context) => {
+  const problem = problemOfNickname(nickname);
+  if (problem) context.addIssue(problem);
+});
+
 const peerConfigSchema = z.strictObject({
   /** Folder of this peer's store: key, ledger, blobs, snapshots. */
   directory: z.string().min(1),
+  /** What the other peers show beside this peer's id; absent or `null`: nothing. */
+  nickname: nicknameSchema.nullish(),
   /** Text files or folders to train on; none only for an observer. */
   data: z.array(z.string().min(1)).default([]),
   /** The column or field with the text, in tables and JSON; `null`: found by its name and content. */

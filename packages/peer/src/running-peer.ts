@@ -1,11 +1,5 @@
 import { type Cid, type PeerId, type RunConfig, unitOf } from '@murmuration/base';
-import {
-  createNetwork,
-  type Network,
-  type NetworkComponents,
-  type OnSend,
-  type Verdict,
-} from '@murmuration/network';
+import { createNetwork, joinNotices, type Network, type OnSend, type Verdict } from '@murmuration/network';
 import { isAtLeast } from '@murmuration/privacy';
 import { checkInvitation, parseInvitation, provisionalEntries } from '@murmuration/protocol';
 import { type Store, verifySignature } from '@murmuration/store';
@@ -34,6 +28,7 @@ import { fetchBase } from './fetching/fetch-checkpoint.ts';
 import { fetchRun } from './fetching/fetch-run.ts';
 import { LimitsWatch } from './limits/limits-watch.ts';
 import type { LimitsChange, PeerLimits } from './limits/peer-limits.ts';
+import { NicknameNotices } from './nicknames/nickname-notices.ts';
 import type { Peer } from './peer.ts';
 import { type PeerConfig, trainsWith } from './peer-config.ts';
 import { PolicyWatch } from './policy/policy-watch.ts';
@@ -71,14 +66,6 @@ interface RunningPeerInit {
   withdraw(): void;
 }
 
-type Notices = NonNullable<NetworkComponents['notices']>;
-
-/** Each takes those of its kind. */
-const bothNotices = (one: Notices, other: Notices): Notices => ({
-  list: () => [...one.list(), ...other.list()],
-  take: (from, notices) => [one, other].every((kind) => kind.take(from, notices)),
-});
-
 /** A peer from its first listening to its end: opens one session after another, and tells what happens. */
 export class RunningPeer implements Peer {
   readonly id: PeerId;
@@ -99,6 +86,7 @@ export class RunningPeer implements Peer {
   readonly #releases: OtherReleases;
   readonly #admission: Admission;
   readonly #released: ReleaseNotices;
+  readonly #nicknames: NicknameNotices;
   readonly #dials: DialNews;
   readonly #met = new MetPeers();
   readonly #copies: Copies;
@@ -165,6 +153,19 @@ export class RunningPeer implements Peer {
     });
     this.#admission = new Admission({ allow: config.allow, store, onEvent: this.#onEvent });
     this.#released = new ReleaseNotices({ store, network: () => this.#network, onEvent: this.#onEvent });
+    this.#nicknames = new NicknameNotices(
+      { runId, nickname: config.nickname ?? null },
+      {
+        store,
+        network: () => this.#network,
+        participants: () => [
+          ...(this.#view?.members ?? []),
+          ...(this.#view?.guests ?? []).map(({ peer }) => peer),
+        ],
+        isExcluded: (peer) => !this.#admission.hears(peer),
+        onEvent: this.#onEvent,
+      },
+    );
   }
 
   get #session(): Session | undefined {
@@ -197,7 +198,7 @@ export class RunningPeer implements Peer {
             state: (height) => this.#store.state(height),
           },
           onMessage: (from, bytes) => this.#hear(from, bytes),
-          notices: bothNotices(this.#admission.notices, this.#released.notices),
+          notices: joinNotices(this.#admission.notices, this.#released.notices, this.#nicknames.notices),
           admits: (peer) => this.#admission.admits(peer),
           isMember: (peer) => this.#session?.view.members.includes(peer) ?? false,
           canFollowLedger: () => this.#session?.canFollowLedger ?? false,
@@ -433,6 +434,7 @@ export class RunningPeer implements Peer {
     if (this.#policy.look()) this.#limitsChanged();
     this.#limits.look();
     this.#released.look();
+    this.#nicknames.look();
     if (this.#network) this.#sent.noteTraffic(this.#network.traffic());
     if (this.#session) this.#releases.runNeeds(this.#session.view.format);
     await this.#sessions.look();
@@ -498,6 +500,7 @@ export class RunningPeer implements Peer {
     if (this.#session) this.#tellStatus(true);
     this.#saveAddresses();
     await this.#network?.stop();
+    this.#nicknames.save();
     if (this.#network) this.#sent.noteTraffic(this.#network.traffic());
     this.#store.close();
     this.#finish.resolve();

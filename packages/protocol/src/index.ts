@@ -110,6 +110,13 @@ export {
   signInvitation,
 } from './statements/invitation.ts';
 export {
+  isNicknameAuthentic,
+  type Nickname,
+  type NicknameTerms,
+  parseNickname,
+  signNickname,
+} from './statements/nickname.ts';
+export {
   areSignaturesGood,
   createOpening,
   encodeOpening,

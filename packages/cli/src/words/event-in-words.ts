@@ -173,6 +173,7 @@ export function eventInWords(event: PeerEvent): string | undefined {
     case 'certified':
     case 'skipped':
     case 'expired':
+    case 'nickname':
     case 'connected':
     case 'disconnected':
     case 'status':

@@ -21,6 +21,25 @@ export interface Notices {
   take(from: PeerId, notices: readonly Uint8Array[]): boolean;
 }
 
+/** Bytes of a message beside its notices, and of the length before each notice, at most. */
+const envelopeBytes = 128;
+const prefixBytes = 3;
+
+/** Several kinds as one; each takes those of its kind. What does not fit into a message is left out, the last kind first. */
+export const joinNotices = (...kinds: readonly Notices[]): Notices => ({
+  list() {
+    let bytes = envelopeBytes;
+    return kinds
+      .flatMap((kind) => kind.list())
+      .slice(0, noticesMax)
+      .filter(({ length }) => {
+        bytes += prefixBytes + length;
+        return bytes <= noticeBytesMax;
+      });
+  },
+  take: (from, notices) => kinds.every((kind) => kind.take(from, notices)),
+});
+
 function noticesIn(message: Readonly<Record<string, unknown>>): readonly Uint8Array[] {
   const { notices } = message;
   if (

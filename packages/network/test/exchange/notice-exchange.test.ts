@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { type Cid, cidOf, encodeCbor } from '@murmuration/base';
 import { createNetwork, type Network, type NetworkInit } from '@murmuration/network';
-import { noticeProtocol, noticesMax } from '../../src/defaults.ts';
-import { createNoticeProtocol } from '../../src/exchange/notice-exchange.ts';
+import { noticeBytesMax, noticeProtocol, noticesMax } from '../../src/defaults.ts';
+import { createNoticeProtocol, joinNotices } from '../../src/exchange/notice-exchange.ts';
 import { loopback, networkError, runId, seedOf, startPeer, until } from '../peers.ts';
 
 const notice = (byte: number): Uint8Array => Uint8Array.of(byte);
@@ -69,4 +69,17 @@ test('createNoticeProtocol speaks the bytes of its first release', async () => {
   assert.equal(await ask(cidOf(notice(1)), []), 'a16772656675736564696f746865722d72756e');
   for (const notices of [1, ['text'], Array.from({ length: noticesMax + 1 }, () => notice(1)), [notice(0)]])
     await assert.rejects(ask(runId, notices), networkError('bad-message'));
+});
+
+test('joinNotices leaves out the last kind where a message would be too long for its receiver', () => {
+  for (const length of [1, 1_000]) {
+    const many = {
+      list: () => Array.from({ length: 2_000 }, () => new Uint8Array(length)),
+      take: () => true,
+    };
+    const notices = joinNotices(notebook(7), many).list();
+    assert.deepEqual(notices[0], notice(7));
+    assert.ok(notices.length > 500 && notices.length <= noticesMax);
+    assert.ok(encodeCbor({ run: runId, notices }).length <= noticeBytesMax);
+  }
 });

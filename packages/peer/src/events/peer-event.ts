@@ -93,6 +93,11 @@ export type PeerEvent =
   /** A peer of the run connected or disconnected. */
   | { readonly kind: 'connected' | 'disconnected'; readonly peer: PeerId }
   /**
+   * A peer, possibly this one, set its nickname or removed it (`null`). Also sent after a start, for each saved
+   * nickname. Nicknames are not unique: identify peers by `peer`.
+   */
+  | { readonly kind: 'nickname'; readonly peer: PeerId; readonly nickname: string | null }
+  /**
    * The peer dialed an address from the link. Sent again when the outcome changes; `againMs` is the delay until the
    * next attempt.
    */

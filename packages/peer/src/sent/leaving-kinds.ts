@@ -247,12 +247,13 @@ export const leavingKinds = {
     fields: { unrelated: 'bytes run from count opening state' },
   },
   notice: {
-    what: "founders' exclusions and releases",
+    what: "founders' exclusions and releases, and peers' nicknames",
     hasLines: false,
     fields: {
-      unrelated: `run refused ${within('notices', 'run founder peer state number signature reviewed note')}`,
+      unrelated: `run refused ${within('notices', 'run founder peer state number signature reviewed note nickname')}`,
       public: within('notices', 'height block tensors values'),
     },
+    notes: { 'notices.nickname': "the text of --nickname, and other peers' nicknames; there is no default" },
   },
   meeting: {
     what: 'peer addresses and the time',

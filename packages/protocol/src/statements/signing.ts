@@ -12,6 +12,7 @@ type SignedKind =
   | 'ending'
   | 'exclusion'
   | 'release'
+  | 'nickname'
   | 'opening'
   | 'leave'
   | 'rekey'

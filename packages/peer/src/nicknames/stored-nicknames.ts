@@ -1,0 +1,23 @@
+/** Where a data directory keeps the nickname statements that its peer has verified. */
+import { decodeCbor, encodeCbor, type PeerId } from '@murmuration/base';
+import { parseNickname } from '@murmuration/protocol';
+import type { Store } from '@murmuration/store';
+
+const setting = 'nicknames';
+
+export function loadNicknames(store: Pick<Store, 'getSetting'>): readonly Uint8Array[] {
+  const stored = store.getSetting(setting);
+  return stored ? (decodeCbor(stored) as Uint8Array[]) : [];
+}
+
+export const saveNicknames = (store: Pick<Store, 'putSetting'>, statements: readonly Uint8Array[]): void =>
+  store.putSetting(setting, encodeCbor(statements));
+
+/** The nicknames that a data directory knows, whose peer may be running. They are not unique, and prove nothing. */
+export const knownNicknames = (store: Pick<Store, 'getSetting'>): ReadonlyMap<PeerId, string> =>
+  new Map(
+    loadNicknames(store)
+      .map(parseNickname)
+      .filter(({ nickname }) => nickname !== '')
+      .map(({ peer, nickname }) => [peer, nickname]),
+  );
