@@ -1,3 +1,4 @@
+import { nicknameLengthMax, problemOfNickname } from '@murmuration/base';
 import type { DeviceWish } from '@murmuration/engine';
 import { type Guarantee, PrivacyError, parseGuarantee } from '@murmuration/privacy';
 import { type Command, InvalidArgumentError, Option } from 'commander';
@@ -72,6 +73,12 @@ export function guaranteeOf(text: string): Guarantee {
     if (error instanceof PrivacyError) throw new InvalidArgumentError(error.message);
     throw error;
   }
+}
+
+function nicknameOf(text: string): string {
+  const problem = problemOfNickname(text);
+  if (problem) throw new InvalidArgumentError(problem);
+  return text;
 }
 
 function spentEpsilon(text: string): number {
@@ -220,6 +227,12 @@ const withNetworkOptions = (command: Command): Command =>
   command
     .optionsGroup('Network:')
     .option(
+      '--nickname <name>',
+      `name that all peers of the run see beside this peer's id, up to ${nicknameLengthMax} characters`,
+      nicknameOf,
+    )
+    .option('--no-nickname', 'remove the nickname (default: none)')
+    .option(
       '--announce <multiaddr>',
       'public address to advertise, such as a port forwarded through NAT; repeatable',
       collectAddresses,
@@ -284,6 +297,8 @@ export interface PeerOptions extends LimitOptions {
   readonly page?: Listening | false;
   readonly json: boolean;
   readonly tensorboard?: string;
+  /** `false`: none; absent: that of the last time. */
+  readonly nickname?: string | false;
   readonly data?: string[];
   readonly field?: string;
   readonly speaker?: string;

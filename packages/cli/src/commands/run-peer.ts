@@ -112,6 +112,7 @@ function wasObserver(directory: string): boolean {
 /** What the command line does not say is as it was the last time. */
 const configOf = (options: PeerOptions): PeerConfigInput => ({
   directory: options.store,
+  nickname: options.nickname === false ? null : options.nickname,
   data: options.data && settledDataPaths(options.data),
   // It is said of these data, and not of those of the last time.
   field: options.field ?? (options.data && null),

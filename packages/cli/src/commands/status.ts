@@ -19,6 +19,7 @@ import { formatBytes, formatCount, formatDuration, formatShare } from '../words/
 import { restReason } from '../words/limits-in-words.ts';
 import { lossInWords } from '../words/loss-in-words.ts';
 import { type MissingMembers, missingIn, missingInWords } from '../words/missing-in-words.ts';
+import { shortName, withNickname } from '../words/peer-names.ts';
 import { privacyInWords } from '../words/privacy-in-words.ts';
 import { rulesInWords } from '../words/rules-in-words.ts';
 import { roleInWords } from '../words/status-rows.ts';
@@ -201,12 +202,25 @@ function roundInWords(round: number, status: PeerStatus | undefined): string {
   return `${round}${status && !status.trusted?.earlyStopping ? ` of ${status.rounds}` : ''}, certified`;
 }
 
+const nicknameLinesMax = 10;
+
+/** The other peers that have a nickname. */
+function nicknameLines(nicknames: Readonly<Record<string, string>>, self: string): string[][] {
+  const others = Object.entries(nicknames).filter(([peer]) => peer !== self);
+  const more = others.length - nicknameLinesMax;
+  return [
+    ...others.slice(0, nicknameLinesMax).map(([peer, nickname]) => withNickname(shortName(peer), nickname)),
+    ...(more > 0 ? [`and ${more} more (see --json)`] : []),
+  ].map((line, index) => [index === 0 ? 'nicknames' : '', line]);
+}
+
 function linesOf({
   runId,
   peer,
   pid,
   closed,
   excluded,
+  nicknames = {},
   round,
   stateRoot,
   rules,
@@ -216,7 +230,7 @@ function linesOf({
   const rulesText = rules && rulesInWords(rules);
   return [
     ['run', `${saved?.status.run ?? ''} ${runId}`.trim()],
-    ['peer', `${peer}${saved ? ` (${roleInWords(saved.status)})` : ''}`],
+    ['peer', `${withNickname(peer, nicknames[peer])}${saved ? ` (${roleInWords(saved.status)})` : ''}`],
     ['process', pid === null ? 'not running' : `running, pid ${pid}`],
     ['round', roundInWords(round, saved?.status)],
     ...(closed ? [['closed', 'connecting requires the run link']] : []),
@@ -225,6 +239,7 @@ function linesOf({
     ...(rulesText ? [['rules', rulesText]] : []),
     ...(evaluations ? evaluationRows(evaluations) : []),
     ...(saved ? membershipLines(saved.status, pid !== null) : []),
+    ...nicknameLines(nicknames, peer),
     ...(saved ? [reachLine(saved.status)] : []),
     ...(saved ? workLines(saved.status, saved.timeMs, pid !== null) : []),
   ];

@@ -54,6 +54,7 @@ export interface DemoRun {
 
 const peerOptions = ({ storeOf, textOf }: DemoFolder, language: string): string[] => [
   ...['--store', storeOf(language), '--data', textOf(language)],
+  ...['--nickname', languageName(language)],
   ...['--listen', '/ip4/127.0.0.1/tcp/0', '--no-mdns', '--threads', '1'],
 ];
 

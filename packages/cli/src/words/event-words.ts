@@ -3,6 +3,7 @@ import type { PeerEvent, PeerStatus } from '@murmuration/peer';
 import { ConnectionNews } from './connection-news.ts';
 import { eventInWords } from './event-in-words.ts';
 import { type Level, levelOf } from './event-level.ts';
+import { withNickname } from './peer-names.ts';
 import { RoundSpan } from './round-span.ts';
 
 /** A line for people, and whether they should do something. */
@@ -25,13 +26,14 @@ export interface EventWordsInit {
 export class EventWords {
   readonly #now: () => number;
   readonly #connections: ConnectionNews;
+  readonly #nicknames = new Map<PeerId, string>();
   #rounds = new RoundSpan();
   #status: PeerStatus | undefined;
   #self: PeerId | undefined;
 
   constructor({ now = () => performance.now(), nameOf = (peer) => peer }: EventWordsInit = {}) {
     this.#now = now;
-    this.#connections = new ConnectionNews(nameOf);
+    this.#connections = new ConnectionNews((peer) => withNickname(nameOf(peer), this.#nicknames.get(peer)));
   }
 
   /** What is to be told now, after this event. */
@@ -46,6 +48,10 @@ export class EventWords {
       case 'disconnected':
         this.#connections.add(event, this.#now());
         break;
+      case 'nickname':
+        if (event.nickname === null) this.#nicknames.delete(event.peer);
+        else this.#nicknames.set(event.peer, event.nickname);
+        return [];
       case 'admitted':
       case 'retired':
         // Seats change all the time in a trusted run, and nobody's weight depends on them.
@@ -75,7 +81,12 @@ export class EventWords {
   /** People do not know their own peer by its id. */
   #inWords(event: PeerEvent): News[] {
     const text = eventInWords(event) ?? '';
-    const told = this.#self ? text.replaceAll(this.#self, 'this peer') : text;
+    const peer = 'peer' in event && event.peer !== this.#self ? event.peer : undefined;
+    const named =
+      peer && event.kind !== 'listening'
+        ? text.replace(peer, (id) => withNickname(id, this.#nicknames.get(peer)))
+        : text;
+    const told = this.#self ? named.replaceAll(this.#self, 'this peer') : named;
     if (event.kind === 'listening') this.#self = event.peer;
     const level = levelOf(event);
     return told === '' ? [] : told.split('\n').map((line) => ({ level, text: line }));

@@ -80,3 +80,17 @@ test('EventWords does not blame a member for a view that this peer missed', () =
   assert.match(words.rounds ?? '', /once this peer was too busy/);
   assert.doesNotMatch(words.rounds ?? '', /missed its turn/);
 });
+
+test('EventWords quotes a nickname beside the id, until it is removed', () => {
+  let nowMs = 0;
+  const words = new EventWords({ now: () => nowMs, nameOf: (peer) => peer.slice(-4) });
+  const peer = peerNumber(1);
+  const excluded = { kind: 'excluded', peer, excluded: false, by: [] } as const;
+  words.of({ kind: 'connected', peer });
+  assert.deepEqual(words.of({ kind: 'nickname', peer, nickname: 'a" $&' }), []);
+  nowMs += settledMs;
+  assert.equal(words.of(status())[0]?.text, `connected to ${peer.slice(-4)} "a\\" $&"`);
+  assert.equal(words.of(excluded)[0]?.text, `the founders have readmitted ${peer} "a\\" $&"`);
+  words.of({ kind: 'nickname', peer, nickname: null });
+  assert.equal(words.of(excluded)[0]?.text, `the founders have readmitted ${peer}`);
+});

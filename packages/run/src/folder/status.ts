@@ -19,6 +19,8 @@ export interface RunStatus {
   /** Whether only those can connect who have a link of the run. */
   readonly closed: boolean;
   readonly excluded: readonly PeerId[];
+  /** Of this peer and others, by their ids; absent if none is known. They are not unique. */
+  readonly nicknames?: Readonly<Record<string, string>>;
   /** Height of the newest final block, and the state root after it, hex; `null` before the first. */
   readonly round: number;
   readonly stateRoot: string | null;
@@ -38,7 +40,7 @@ const rulesOf = ({ aggregation, scores, quorum }: RunConfig): RunRules => ({
 
 /** Where the run of a folder is, whose peer may be running. Throws `RunError` `no-store` for a folder without a run. */
 export async function statusOf(directory: string): Promise<RunStatus> {
-  const { excludedPeers, lastStatus } = await import('@murmuration/peer');
+  const { excludedPeers, knownNicknames, lastStatus } = await import('@murmuration/peer');
   const { evaluationsOf } = await import('../evaluations/evaluations-of.ts');
   const pid = processUsing(directory);
   const store = openStore({ directory, readOnly: true });
@@ -50,12 +52,14 @@ export async function statusOf(directory: string): Promise<RunStatus> {
     const run = settings && decodeRunConfig(settings);
     const round = store.lastHeight() ?? 0;
     const [newest] = store.entries(round, 1);
+    const nicknames = knownNicknames(store);
     return {
       runId,
       peer: store.identity.peer,
       pid: pid ?? null,
       closed: store.runSecret !== undefined,
       excluded: excludedPeers(store),
+      ...(nicknames.size > 0 && { nicknames: Object.fromEntries(nicknames) }),
       round,
       stateRoot: newest ? textOf(readLedgerEntry(newest.bytes, runId).stateRoot, 'base16') : null,
       rules: run ? rulesOf(run) : null,

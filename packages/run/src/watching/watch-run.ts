@@ -3,6 +3,7 @@ import { type Cid, type PeerId, type RunConfig, unitOf } from '@murmuration/base
 import {
   dataRead,
   hasHadPrivacy,
+  knownNicknames,
   lastPort,
   lastStatus,
   type MeasuredRound,
@@ -34,6 +35,8 @@ import { lowWeights, risingLoss, type Warning } from './warnings.ts';
 
 /** A participant, and the line to it. */
 export interface WatchedPeer extends Participant {
+  /** What it calls itself. Anybody can choose any: show it as text, beside the id. */
+  readonly nickname?: string;
   /** Whether it was met since this peer started, and how. */
   readonly met?: MetPeer;
   /** Of its certified work in the latest rounds, while the run goes on. */
@@ -252,6 +255,7 @@ class FolderWatch implements RunWatch {
     const participants = this.#participants;
     const self = this.#store.identity.peer;
     const met = new Map(saved?.met?.map((one) => [one.peer, one]));
+    const nicknames = knownNicknames(this.#store);
     const connected = [...met.values()].flatMap(({ peer, isConnected }) => (isConnected ? [peer] : []));
     const certifiedMs = new Map(rounds.map(({ round, timeMs }) => [round, timeMs]));
     const moment = {
@@ -270,8 +274,10 @@ class FolderWatch implements RunWatch {
     return participants.list(saved?.roster, isRunning ? [self, ...connected] : []).map((participant) => {
       const line = met.get(participant.peer);
       const seconds = roundSeconds && roundSeconds * participants.roundsLately(participant.peer);
+      const nickname = nicknames.get(participant.peer);
       return {
         ...participant,
+        ...(nickname && { nickname }),
         state: stateOf(participant),
         ...(line && { met: line }),
         ...(seconds && isLearning && { tokensPerSecond: participant.tokensLately / seconds }),
