@@ -23,7 +23,14 @@ test('watchRun sees the rounds of a peer, who brought them, and what was learned
   assert.deepEqual(watch.curves(), { rounds: [], heldOut: [] });
 
   const peer = await createPeer({
-    config: { directory, data: [text], listen: ['/ip4/127.0.0.1/tcp/0'], mdns: false, threads: 1 },
+    config: {
+      directory,
+      data: [text],
+      listen: ['/ip4/127.0.0.1/tcp/0'],
+      mdns: false,
+      threads: 1,
+      nickname: 'Ana',
+    },
   });
   const ended = Promise.withResolvers<void>();
   peer.on(({ kind }) => {
@@ -41,6 +48,7 @@ test('watchRun sees the rounds of a peer, who brought them, and what was learned
   assert.deepEqual(picture.findings, [{ kind: 'ended', weight: 'good' }]);
   const [own, ...others] = picture.peers;
   assert.deepEqual([own?.peer, own?.isMember, own?.share, others.length], [peer.id, true, 1, 0]);
+  assert.equal(own?.nickname, 'Ana');
   const { rounds, heldOut } = watch.curves();
   assert.deepEqual(
     rounds.map(({ round }) => round),
