@@ -1,3 +1,4 @@
+/** Loops over the vocabulary count by index: with iterators and callbacks, sampling took 40 % of a 135M model's time. */
 import { WriterError } from './errors.ts';
 
 export interface Drawing {
@@ -13,7 +14,8 @@ const negligible = 1e-6;
 function likeliest(weights: Float64Array, highest: number, topP: number): readonly number[] {
   const tokens: number[] = [];
   let total = 0;
-  for (const [token, weight] of weights.entries()) {
+  for (let token = 0; token < weights.length; token++) {
+    const weight = weights[token] as number;
     total += weight;
     if (weight >= highest * negligible) tokens.push(token);
   }
@@ -26,6 +28,30 @@ function likeliest(weights: Float64Array, highest: number, topP: number): readon
   return count < 0 ? tokens : tokens.slice(0, count + 1);
 }
 
+/** The likeliest token that may be drawn, or -1. */
+function bestOf(logits: Float32Array, mayDraw: (token: number) => boolean): number {
+  let best = -1;
+  let highest = Number.NEGATIVE_INFINITY;
+  for (let token = 0; token < logits.length; token++)
+    if ((logits[token] as number) > highest && mayDraw(token)) {
+      best = token;
+      highest = logits[token] as number;
+    }
+  return best;
+}
+
+/** Where the running sum of the weights passes the share `unit` of their total. */
+function placeOf(weights: Float64Array, unit: number): number | undefined {
+  let total = 0;
+  for (let place = 0; place < weights.length; place++) total += weights[place] as number;
+  let left = unit * total;
+  for (let place = 0; place < weights.length; place++) {
+    left -= weights[place] as number;
+    if (left < 0) return place;
+  }
+  return undefined;
+}
+
 /**
  * Draws a token by its logits: the likeliest at temperature 0, else in proportion to exp(logit ÷ temperature); `unit`
  * is a random number from 0 to 1. Throws `WriterError` `not-finite` where no logit is a number.
@@ -36,9 +62,7 @@ export function drawToken(
   { temperature, topP }: Drawing,
   unit: number,
 ): number {
-  let best = -1;
-  for (const [token, logit] of logits.entries())
-    if (logit > (logits[best] ?? Number.NEGATIVE_INFINITY) && mayDraw(token)) best = token;
+  const best = bestOf(logits, mayDraw);
   const highest = logits[best];
   if (highest === undefined || !Number.isFinite(highest))
     throw new WriterError(
@@ -49,14 +73,14 @@ export function drawToken(
       },
     );
   if (temperature === 0) return best;
-  const weights = Float64Array.from(logits, (logit, token) =>
-    mayDraw(token) ? Math.exp((logit - highest) / temperature) : 0,
+  const weights = new Float64Array(logits.length);
+  for (let token = 0; token < logits.length; token++)
+    if (mayDraw(token)) weights[token] = Math.exp(((logits[token] as number) - highest) / temperature);
+  if (topP >= 1) return placeOf(weights, unit) ?? best;
+  const candidates = likeliest(weights, 1, topP);
+  const place = placeOf(
+    Float64Array.from(candidates, (token) => weights[token] as number),
+    unit,
   );
-  const candidates = topP < 1 ? likeliest(weights, 1, topP) : weights.keys().toArray();
-  let left = unit * candidates.reduce((sum, token) => sum + (weights[token] as number), 0);
-  for (const token of candidates) {
-    left -= weights[token] as number;
-    if (left < 0) return token;
-  }
-  return best;
+  return place === undefined ? best : (candidates[place] as number);
 }
