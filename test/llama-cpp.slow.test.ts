@@ -16,18 +16,14 @@ import {
 import { folderOf, readFixture, temporaryFolder } from '../packages/checkpoints/test/setting.ts';
 import { runMurmur } from '../packages/cli/test/murmur-process.ts';
 import { condaPackage } from '../scripts/conda-package.ts';
-import { startServer } from './local-server.ts';
+import { startLlamaServer } from './llama-server.ts';
 
 const { bin, skip } = condaPackage('llama.cpp');
 
 /** Of each token, after a fixed prompt. */
 async function logProbabilities(model: string, ...more: string[]): Promise<ReadonlyMap<number, number>> {
   const exact = ['--cache-type-k', 'f32', '--cache-type-v', 'f32', '--flash-attn', 'off'];
-  const local = ['--host', '127.0.0.1', '--port', '0', '--offline', '--threads', '1', '--parallel', '1'];
-  const server = await startServer(
-    [join(bin, 'llama-server'), '--model', model, ...exact, ...local, ...more],
-    /server is listening on http:\/\/(127\.0\.0\.1:\d+)\s/,
-  );
+  const server = await startLlamaServer(bin, model, [...exact, '--threads', '1', ...more]);
   try {
     const prompt = [70, 101, 45, 200, 99, 120, 77, 64];
     // Only a token that is a whole character has its probabilities in the answer.

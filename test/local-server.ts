@@ -8,6 +8,8 @@ export interface LocalServer {
   readonly address: string;
   // biome-ignore lint/suspicious/noExplicitAny: the JSON of another program
   post(path: string, body: object): Promise<any>;
+  /** What it has printed so far. */
+  log(): string;
   stop(): Promise<void>;
 }
 
@@ -30,6 +32,7 @@ export async function startServer(
   });
   return {
     address,
+    log: () => log,
     async post(path, body) {
       const response = await fetch(`http://${address}${path}`, {
         method: 'POST',
