@@ -7,7 +7,7 @@ import { followProgress } from './follow-progress.ts';
 import type { Corpus, CorpusInit, ReadInto } from './index.ts';
 import { measuredName, noteMissing, noteReading, type Reading, sameReading } from './last-reading.ts';
 import { readKnown } from './read-known.ts';
-import { chooseSmallSplit, isSmall } from './small-split.ts';
+import { canSplitExactly, chooseSmallSplit, isSmall } from './small-split.ts';
 import { spansOf } from './spans.ts';
 import { openStoredStream, partsOf } from './stored-stream.ts';
 import { type Split, type SplitMaking, takeSplit } from './take-split.ts';
@@ -78,6 +78,23 @@ async function otherSplit(
   return threshold === split.threshold ? undefined : { threshold };
 }
 
+/** By chance the hash may hold out only segments that training repeats. Then others are chosen, if there are any. */
+async function splitWithoutRepeats(
+  init: CorpusInit,
+  {
+    split,
+    files,
+    reading,
+  }: { readonly split: Split; readonly files: readonly StoredFile[]; readonly reading: Reading },
+  read: ReadInto<unknown>,
+): Promise<Split | undefined> {
+  const { threshold: share } = usualSplit(init);
+  if (reading.segments > 0 || share === 0 || split.small || init.split || !canSplitExactly(files))
+    return undefined;
+  const small = await chooseSmallSplit({ ...init, hasPassages: false }, { files, share }, read);
+  return small.heldOut.length > 0 ? { threshold: 0, small } : undefined;
+}
+
 async function readOnce<Report>(
   init: CorpusInit,
   split: Split,
@@ -98,6 +115,8 @@ async function readOnce<Report>(
     store = withoutStale(store, taker.kept, making);
     const files = taker.kept.map(({ file }) => store.find(file) as StoredFile);
     const reading = noteReading(store, files, tokenizer);
+    const exact = await splitWithoutRepeats(init, { split, files, reading }, read);
+    if (exact) return { other: exact, missing };
     return { report, missing, split, ...openStreams(store.directory, tokenizer, { files, reading }) };
   } finally {
     store.close();
@@ -123,6 +142,8 @@ async function recallOnce<Report>(
     if (other) return { other, missing: [] };
     const reading = sameReading(store, taker.kept);
     if (!reading) return undefined;
+    const exact = await splitWithoutRepeats(init, { split, files: taker.kept, reading }, read);
+    if (exact) return { other: exact, missing: [] };
     const streams = openStreams(store.directory, tokenizer, { files: taker.kept, reading });
     return { ...known, missing: [], split, ...streams };
   } finally {

@@ -30,6 +30,9 @@ export const smallConversationsMax = 200;
 /** A small data set is read at each start, so it must also be small in bytes. */
 export const smallBytesMax: number = 4 * MiB;
 
+/** So many different documents always have a validation split. Of fewer, one is too large a part to go without. */
+export const splitDocumentsMin = 5;
+
 /** So many times that is kept of the rest, to choose from when files come and go. */
 export const keptHeldOut = 4;
 

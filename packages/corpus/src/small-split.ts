@@ -3,22 +3,28 @@
  * of fine segments: sentences, records or conversations.
  */
 import { isKnown, type TextTaker } from '@murmuration/data';
-import { smallBytesMax, smallConversationsMax, smallTextBytesMax } from './defaults.ts';
+import { smallBytesMax, smallConversationsMax, smallTextBytesMax, splitDocumentsMin } from './defaults.ts';
 import type { CorpusInit, ReadInto } from './index.ts';
 import { noColumns, type SeenSegment, type SmallSplit, TextWriter } from './text-writer.ts';
 import type { StoredFile } from './token-store.ts';
 
-export function isSmall(files: readonly StoredFile[]): boolean {
-  const sum = (of: (stored: StoredFile) => number): number => files.reduce((all, one) => all + of(one), 0);
-  return (
-    sum(({ plainBytes }) => plainBytes) < smallTextBytesMax &&
-    sum(({ conversations }) => conversations) < smallConversationsMax &&
-    sum(({ file }) => file.bytes) < smallBytesMax
-  );
-}
+const sum = (files: readonly StoredFile[], of: (stored: StoredFile) => number): number =>
+  files.reduce((all, one) => all + of(one), 0);
 
-/** The lowest draws, of segments that the rest does not repeat; none where the share is less than one segment. */
-function chooseHeldOut(segments: readonly SeenSegment[], share: number): number[] {
+/** Whether all of their segments can be compared in memory. */
+export const canSplitExactly = (files: readonly StoredFile[]): boolean =>
+  sum(files, ({ file }) => file.bytes) < smallBytesMax;
+
+export const isSmall = (files: readonly StoredFile[]): boolean =>
+  sum(files, ({ plainBytes }) => plainBytes) < smallTextBytesMax &&
+  sum(files, ({ conversations }) => conversations) < smallConversationsMax &&
+  canSplitExactly(files);
+
+/**
+ * The lowest draws, of segments that the rest does not repeat. Where the share is less than one segment, only a handful
+ * of documents can spare one.
+ */
+function chooseHeldOut(segments: readonly SeenSegment[], share: number, documents: number): number[] {
   const occurrences = new Map<number, number>();
   for (const { lines } of segments)
     for (const key of new Set(lines.map(({ key }) => key)))
@@ -26,12 +32,14 @@ function chooseHeldOut(segments: readonly SeenSegment[], share: number): number[
   const bytesOf = (lines: SeenSegment['lines']): number => lines.reduce((sum, { bytes }) => sum + bytes, 0);
   const isRepeated = ({ lines }: SeenSegment): boolean =>
     isKnown(bytesOf(lines.filter(({ key }) => occurrences.get(key) !== 1)), bytesOf(lines));
-  const wanted = share * new Set(segments.map(({ draw }) => draw)).size;
+  const distinct = new Set(segments.map(({ draw }) => draw)).size;
+  const wanted = share * distinct;
+  const least = Math.min(documents, distinct) < splitDocumentsMin ? 0 : 1;
   return segments
     .filter((segment) => !isRepeated(segment))
     .map(({ draw }) => draw)
     .sort((left, right) => left - right)
-    .slice(0, wanted < 1 ? 0 : Math.round(wanted));
+    .slice(0, wanted < 1 ? least : Math.round(wanted));
 }
 
 /** Reads `files` once more, and keeps none of their tokens. */
@@ -68,5 +76,6 @@ export async function chooseSmallSplit(
     },
   };
   await read(taker, { signal: new AbortController().signal, onProgress: () => undefined });
-  return { ...cuts, heldOut: chooseHeldOut(segments, share) };
+  const documents = sum(files, ({ file }) => file.documents);
+  return { ...cuts, heldOut: chooseHeldOut(segments, share, documents) };
 }

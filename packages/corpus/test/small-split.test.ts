@@ -62,7 +62,9 @@ const persona = (count: number): Turn[][] =>
 test('createCorpus holds out a tenth of conversations that share their system prompt and answers', async (t) => {
   for (const [count, least, most] of [
     [1, 0, 0],
-    [9, 0, 0],
+    [4, 0, 0],
+    [5, 1, 1],
+    [9, 1, 1],
     [20, 2, 2],
     [32, 3, 3],
     [2_000, 150, 250],
@@ -130,6 +132,29 @@ test('createCorpus makes each sentence of a small text a passage too, if asked, 
   assert.deepEqual(await passagesOf([facts.join(' ')]), facts.toSorted());
   const records = facts.map((fact) => `${fact}\nThat is all there is to say.`);
   assert.deepEqual(await passagesOf(records), records.toSorted());
+});
+
+test('createCorpus has a validation split where the hash holds out only repeated text, whatever the seed', async (t) => {
+  const texts = Array.from({ length: 30 }, (_, i) =>
+    i % 4 === 0 ? textOf(`own ${i}`, 12) : textOf('form', 12) + textOf(`entry ${i}`, 2),
+  );
+  const files = [{ path: 'forms', texts }];
+  let chosen = 0;
+  for (const seed of 'abcdefgh') {
+    const directory = temporaryFolder(t);
+    const { training, heldOut, split } = await corpusOf(t, directory, files, { seed });
+    const [trained, measured] = [textIn(tokensOf(training)), textIn(tokensOf(heldOut))];
+    assert.ok(
+      measured.split('\n').some((line) => !trained.includes(line)),
+      seed,
+    );
+    const byHash = await corpusOf(t, temporaryFolder(t), files, { seed, split: { threshold: 0.1 } });
+    if (byHash.heldOut.length > 0) assert.deepEqual(tokensOf(heldOut), tokensOf(byHash.heldOut), seed);
+    if (split?.small) chosen++;
+    const again = await corpusOf(t, directory, files, { seed });
+    assert.deepEqual(tokensOf(again.heldOut), tokensOf(heldOut), seed);
+  }
+  assert.ok(chosen > 0 && chosen < 8, `${chosen} seeds needed another split`);
 });
 
 test('filesRead keeps the files of a folder in an older format, whose tokens are made again', async (t) => {
