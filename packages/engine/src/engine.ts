@@ -448,7 +448,8 @@ export interface Engine {
     /** The same for the speaker in chat exports. */
     readonly speaker?: string;
     readonly part?: MeasuredPart;
-    readonly parameters?: 'common' | 'local';
+    /** `initial` are those that the run began with, wherever the engine stands. */
+    readonly parameters?: 'common' | 'local' | 'initial';
     readonly bytesMax?: number;
   }): Promise<Evaluation>;
   /**

@@ -198,6 +198,11 @@ export const heldOutFirstMs: number = 5 * second;
 export const heldOutRoundShare = 0.1;
 export const heldOutMinMs: number = 0.25 * second;
 export const heldOutBatchesMax = 64;
+/**
+ * So that a short run has a curve, the 1st, 2nd, 4th, 8th… round that a peer follows is measured too, until the curve has
+ * so many points with round 0. A long run pays for them once.
+ */
+export const earlyPointsMax = 8;
 /** Each set lengthens the time between two measurements. */
 export const evaluationSetsMax = 16;
 /** A folder's first measurement is tried so often: what it takes of memory may end the engine. */

@@ -47,11 +47,12 @@ test(
     store.close();
     assert.equal(own?.rounds.at(-1)?.round, 40);
     assert.equal(other?.rounds.at(-1)?.round, 40);
+    assert.equal(other?.rounds[0]?.round, 0);
     assert.ok(
-      (other?.rounds[0]?.round ?? 0) > (gone?.rounds.at(-1)?.round ?? 0),
+      (other?.rounds[1]?.round ?? 0) > (gone?.rounds.at(-1)?.round ?? 0),
       'other text, another curve',
     );
-    assert.ok((gone?.rounds.length ?? 0) > 0, 'what was measured stays');
+    assert.ok((gone?.rounds.length ?? 0) > 1, 'what was measured stays');
   },
 );
 

@@ -72,10 +72,11 @@ export interface Metrics {
     readonly value: number;
     readonly timeMs: number;
   }): void;
-  /** By height, from `from` on. */
+  /** By height, from `from` on, and up to `to`. */
   metrics(
     name: string,
     from?: number,
+    to?: number,
   ): { readonly height: number; readonly value: number; readonly timeMs: number }[];
 }
 
@@ -220,12 +221,13 @@ const metricsIn = (database: Database): Metrics => ({
     const sql = 'INSERT OR REPLACE INTO metrics (name, height, value, time_ms) VALUES (?, ?, ?, ?)';
     database.runRelaxed(sql, name, height, value, timeMs);
   },
-  metrics: (name, from = 0) =>
+  metrics: (name, from = 0, to = Number.MAX_SAFE_INTEGER) =>
     database
       .rows(
-        'SELECT height, value, time_ms FROM metrics WHERE name = ? AND height >= ? ORDER BY height',
+        'SELECT height, value, time_ms FROM metrics WHERE name = ? AND height BETWEEN ? AND ? ORDER BY height',
         name,
         from,
+        to,
       )
       .map((row) => ({
         height: row.height as number,

@@ -469,7 +469,9 @@ export class ChildEngine implements ServedEngine {
       (shareFiles(data, init.trainedOn ?? init.data) && shareFiles(data, own.filesRead?.() ?? data));
     const { part = isTrainedOn ? 'held-out' : 'all', field = isTrainedOn ? init.field : undefined } = options;
     const { speaker = isTrainedOn ? init.speaker : undefined } = options;
-    return this.#parts.inference.evaluate(this.#copyOf(parameters), { data, field, speaker, part, bytesMax });
+    const values =
+      parameters === 'initial' ? firstParameters(init, this.#parts.runModel) : this.#copyOf(parameters);
+    return this.#parts.inference.evaluate(values, { data, field, speaker, part, bytesMax });
   }
 
   /**

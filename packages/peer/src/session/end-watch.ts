@@ -87,6 +87,11 @@ export class EndWatch {
     return this.#components.stopping?.announce(delta, this.#init.measures && this.#heldOut.validates);
   }
 
+  /** Has the model measured that the run began with, beside training. `roundMs`: how long this peer trains for a round. */
+  measureStart(roundMs?: number): void {
+    if (this.#init.measures) this.#heldOut.measureStart(roundMs);
+  }
+
   /** To be called now and then. */
   async look(): Promise<void> {
     const { store, resting, view, post } = this.#components;
@@ -121,9 +126,10 @@ export class EndWatch {
   async settled({ id, height }: Block): Promise<void> {
     const { known, end } = this.#components.view();
     if (!this.#init.measures || known > height + 1) return;
-    if (!(await this.#heldOut.settled(id, height, height === end.rounds))) return;
+    const occasion = await this.#heldOut.settled(id, height, height === end.rounds);
+    if (!occasion) return;
     const { status } = this.#heldOut;
-    if (status) this.#components.stopping?.noteLoss(status.loss);
+    if (status && occasion === 'due') this.#components.stopping?.noteLoss(status.loss);
     this.#judge(height);
   }
 

@@ -33,7 +33,7 @@ export const setStatuses = (
   sets: readonly EvaluationSet[],
 ): readonly SetStatus[] =>
   sets.flatMap(({ name, path }) => {
-    const newest = measuredCurve(store, path).rounds.at(-1);
+    const newest = measuredCurve(store, path, 1).rounds.at(-1);
     return newest ? [{ set: name, ...newest }] : [];
   });
 

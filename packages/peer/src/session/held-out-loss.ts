@@ -2,11 +2,15 @@
  * Measures the common model now and then on what nobody trains on, a part of this peer's data and the owner's
  * evaluation sets, and keeps the state of the round that was best on the former. The same samples are measured each
  * time, so that rounds can be compared.
+ *
+ * Round 0 and a few early rounds are measured besides, for the curves. They leave the schedule as it is, and early
+ * stopping does not count them.
  */
 import type { Engine } from '@murmuration/engine';
 import type { BlockId } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 import {
+  earlyPointsMax,
   heldOutBatchesMax,
   heldOutFirstMs,
   heldOutFirstShare,
@@ -22,7 +26,14 @@ import { type PeerConfig, trainsWith } from '../peer-config.ts';
 import type { EarlyStopping } from './early-stopping.ts';
 import { type EvaluationSet, evaluationSets, type SetStatus, setStatuses } from './evaluation-sets.ts';
 import { type MeasuredLoss, measureLoss } from './measure-loss.ts';
-import { bestOf, type MeasuredRound, measuredRounds, putMeasured } from './measured-rounds.ts';
+import {
+  bestOf,
+  type MeasuredRound,
+  measuredCurve,
+  measuredRounds,
+  putMeasured,
+  startSample,
+} from './measured-rounds.ts';
 
 /** The newest round that was measured, and the best one so far. */
 export interface HeldOutStatus extends MeasuredRound {
@@ -50,6 +61,9 @@ interface Measured {
   readonly roundMs: number;
 }
 
+/** Why the held-out part was measured: it was time, or the curve has few points. */
+export type Occasion = 'due' | 'early';
+
 interface HeldOutLossComponents {
   readonly engine: Pick<Engine, 'evaluate' | 'snapshot'>;
   readonly store: Pick<
@@ -70,6 +84,10 @@ export class HeldOutLoss {
   /** What of it is still to come this time: one after a round, so that none waits for long. */
   #waiting: (EvaluationSet | undefined)[] = [];
   readonly #unreadable = new Set<EvaluationSet>();
+  /** Resolves when round 0 is measured; absent until that has begun. */
+  #start: Promise<void> | undefined;
+  /** Rounds that it could have measured. */
+  #followed = 0;
   #settledMs: number | undefined;
   /** This time, and since the start. */
   #spentMs = 0;
@@ -102,15 +120,69 @@ export class HeldOutLoss {
   }
 
   /**
-   * Measures a final block if it is time, and always the run's last one. The engine must stand at it until this
-   * resolves. Returns whether the held-out part was measured. A peer trains on where it cannot measure.
+   * Begins to measure round 0 where that is missing. Unless the size of the samples is known, it waits for a call that
+   * says how long a round takes.
    */
-  async settled(block: BlockId, round: number, isLast: boolean): Promise<boolean> {
+  measureStart(roundMs?: number): void {
+    if (roundMs !== undefined || this.#isSized) this.#start ??= this.#measureMissingStarts(roundMs ?? 0);
+  }
+
+  get #isSized(): boolean {
+    return this.#components.stopping !== undefined || measuredBytes(this.#components.store) > 0;
+  }
+
+  /** What keeps it from measuring is dealt with when a round is due. */
+  async #measureMissingStarts(roundMs: number): Promise<void> {
+    for (const set of this.#all) {
+      try {
+        if (startSample(this.#components.store, set?.path) === undefined)
+          await this.#measureInitial(set, await this.#sampleBytes({ set, roundMs }));
+      } catch (error) {
+        if (hasDied(error)) return;
+      }
+    }
+  }
+
+  /**
+   * Measures a final block if it is time, and always the run's last one. The engine must stand at it until this
+   * resolves. Returns why the held-out part was measured, if it was. A peer trains on where it cannot measure.
+   */
+  async settled(block: BlockId, round: number, isLast: boolean): Promise<Occasion | undefined> {
     const nowMs = performance.now();
     const roundMs = this.#settledMs === undefined ? undefined : nowMs - this.#settledMs;
-    this.#settledMs = nowMs;
     const isDue =
       this.#components.stopping?.isValidationDue ?? (roundMs !== undefined && nowMs >= this.#notBeforeMs);
+    this.measureStart(isLast ? (roundMs ?? 0) : roundMs);
+    await this.#start;
+    const what = { block, round, roundMs: roundMs ?? 0 };
+    const wasDue = await this.#measureWaiting(what, { isDue, isLast });
+    const wasEarly = await this.#measureEarly(what);
+    this.#settledMs = performance.now();
+    if (wasDue) return 'due';
+    return wasEarly ? 'early' : undefined;
+  }
+
+  /** Adds this round to the curves that have few points. Returns whether that of the held-out part got it. */
+  async #measureEarly(what: Omit<Measured, 'set'>): Promise<boolean> {
+    this.#followed++;
+    if (this.#isOff || !this.#isSized || !Number.isInteger(Math.log2(this.#followed))) return false;
+    const { store } = this.#components;
+    const before = this.#status;
+    for (const set of this.#all) {
+      const { rounds } = measuredCurve(store, set?.path);
+      if (rounds.length < earlyPointsMax && rounds.at(-1)?.round !== what.round)
+        await this.#measure({ ...what, set }, await this.#sampleBytes({ ...what, set })).catch(
+          () => undefined,
+        );
+    }
+    return this.#status !== before;
+  }
+
+  /** Returns whether the held-out part was measured. */
+  async #measureWaiting(
+    what: Omit<Measured, 'set'>,
+    { isDue, isLast }: { readonly isDue: boolean; readonly isLast: boolean },
+  ): Promise<boolean> {
     if (isLast || (isDue && this.#waiting.length === 0)) {
       this.#waiting = [...this.#all];
       this.#spentMs = 0;
@@ -119,12 +191,11 @@ export class HeldOutLoss {
     let isMeasured = false;
     do {
       const set = this.#waiting.shift();
-      const isDone = await this.#tryToMeasure({ block, round, set, roundMs: roundMs ?? 0 });
+      const isDone = await this.#tryToMeasure({ ...what, set });
       isMeasured ||= isDone && set === undefined;
     } while (isLast && this.#waiting.length > 0 && !this.#isOff);
-    this.#settledMs = performance.now();
     const share = this.#spentInAllMs < heldOutFirstMs ? heldOutFirstShare : heldOutTimeShare;
-    this.#notBeforeMs = this.#settledMs + this.#spentMs / share;
+    this.#notBeforeMs = performance.now() + this.#spentMs / share;
     return isMeasured;
   }
 
@@ -164,13 +235,13 @@ export class HeldOutLoss {
     }
   }
 
-  #evaluate(set: EvaluationSet | undefined, bytesMax: number): Promise<MeasuredLoss> {
+  #evaluate(set: EvaluationSet | undefined, bytesMax: number, parameters?: 'initial'): Promise<MeasuredLoss> {
     const { engine, config } = this.#components;
-    return measureLoss(engine, { config, set: set?.path, bytesMax });
+    return measureLoss(engine, { config, set: set?.path, bytesMax }, parameters);
   }
 
   /** How much is measured each time: chosen once for a folder, by how long one batch takes. */
-  async #sampleBytes({ set, roundMs }: Measured): Promise<number> {
+  async #sampleBytes({ set, roundMs }: Pick<Measured, 'set' | 'roundMs'>): Promise<number> {
     const { store, stopping } = this.#components;
     if (stopping && measuredBytes(store) === 0) putJson(store, sizeSetting, validationBytesMax);
     const known = getJson<number>(store, sizeSetting) ?? 0;
@@ -194,10 +265,19 @@ export class HeldOutLoss {
     }
   }
 
+  async #measureInitial(set: EvaluationSet | undefined, bytesMax: number): Promise<void> {
+    const { loss, sample } = await this.#evaluate(set, bytesMax, 'initial');
+    if (Number.isFinite(loss))
+      putMeasured(this.#components.store, { round: 0, loss, sample, set: set?.path });
+  }
+
   async #measure({ block, round, set }: Measured, bytesMax: number): Promise<void> {
     const { engine, store } = this.#components;
     const { loss, sample } = await this.#evaluate(set, bytesMax);
     if (!Number.isFinite(loss)) return;
+    // Other data begin another curve, which needs its own round 0.
+    if ((startSample(store, set?.path) ?? sample) !== sample)
+      await this.#measureInitial(set, bytesMax).catch(() => undefined);
     const best = set ? undefined : store.bestState();
     if (!set && (best?.sample !== sample || loss < best.loss)) {
       const { path, tensors } = await engine.snapshot();

@@ -24,11 +24,11 @@ export interface MeasuredLoss {
 const nameOfSample = (facts: readonly (string | number | undefined)[]): number =>
   Buffer.from(hashBytes(bytesOf(JSON.stringify(facts)))).readUIntBE(0, 6);
 
-/** Measures the certified parameters, or the local ones. Throws as `Engine.evaluate`. */
+/** Measures the certified parameters, the local ones or the run's first. Throws as `Engine.evaluate`. */
 export async function measureLoss(
   engine: Pick<Engine, 'evaluate'>,
   { config: { data, field, speaker }, set, bytesMax }: MeasuredSamples,
-  parameters: 'common' | 'local' = 'common',
+  parameters: 'common' | 'local' | 'initial' = 'common',
 ): Promise<MeasuredLoss> {
   const found = await engine.evaluate({
     ...(set === undefined

@@ -17,15 +17,20 @@ const namesOf = (set: string | undefined): { readonly loss: string; readonly sam
 export interface MeasuredCurve {
   /** Names these samples; 0 where nothing was measured. */
   readonly sample: number;
-  /** In their order. */
+  /** In their order. Round 0 is the model that the run began with. */
   readonly rounds: readonly MeasuredRound[];
 }
 
-/** From `from` on, on an evaluation set, by its path; unless given, on the held-out part of the peer's own data. */
-export function measuredCurve(store: Pick<Store, 'metrics'>, set?: string, from = 0): MeasuredCurve {
+/** From `from` up to `to`, on an evaluation set, by its path; unless given, on the held-out part of the peer's own data. */
+export function measuredCurve(
+  store: Pick<Store, 'metrics'>,
+  set?: string,
+  from = 0,
+  to?: number,
+): MeasuredCurve {
   const names = namesOf(set);
-  const samples = new Map(store.metrics(names.sample, from).map(({ height, value }) => [height, value]));
-  const rounds = store.metrics(names.loss, from);
+  const samples = new Map(store.metrics(names.sample, from, to).map(({ height, value }) => [height, value]));
+  const rounds = store.metrics(names.loss, from, to);
   const sample = samples.get(rounds.at(-1)?.height ?? 0) ?? 0;
   return {
     sample,
@@ -35,9 +40,16 @@ export function measuredCurve(store: Pick<Store, 'metrics'>, set?: string, from 
   };
 }
 
-/** From `from` on, all rounds that were measured on the same held-out samples as the newest one, in their order. */
+/**
+ * From `from` on, all trained rounds that were measured on the same held-out samples as the newest one, in their order.
+ * Round 0 is none of them: it is never the best one.
+ */
 export const measuredRounds = (store: Pick<Store, 'metrics'>, from = 0): readonly MeasuredRound[] =>
-  measuredCurve(store, undefined, from).rounds;
+  measuredCurve(store, undefined, Math.max(1, from)).rounds;
+
+/** Names the samples that round 0 was measured on, if it was. */
+export const startSample = (store: Pick<Store, 'metrics'>, set: string | undefined): number | undefined =>
+  store.metrics(namesOf(set).sample, 0, 0)[0]?.value;
 
 export function putMeasured(
   store: Pick<Store, 'putMetric' | 'atomically'>,

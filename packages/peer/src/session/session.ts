@@ -6,7 +6,7 @@
  * One event's way: gossip, a timer, a fetched blob or an engine's answer goes to the pump, which hands it to the replica
  * and has the session perform the effects. Those that need the engine join the lane; their answers come back as events.
  */
-import type { Cid, PeerId, RunConfig } from '@murmuration/base';
+import { type Cid, type PeerId, type RunConfig, second } from '@murmuration/base';
 import {
   createEngine,
   type DeviceChoice,
@@ -498,6 +498,7 @@ export class Session {
     this.#lane.enqueue(async () => {
       if (this.#trains && state.newest && !this.#state.hasIncludedNewest) await this.#announce(state.newest);
     });
+    this.#end.measureStart();
     if (this.#trains) this.#pace.start();
   }
 
@@ -516,6 +517,8 @@ export class Session {
     await store.putBlob(delta.blob, delta.bytes);
     store.noteSpent(delta.blob, delta.spent);
     const { base, baseHeight, blob, norm, tokens, steps, loss } = delta;
+    const speed = this.#progress?.tokensPerSecond;
+    if (speed) this.#end.measureStart((tokens / speed) * second);
     const said = { loss: saidLoss(delta) };
     const testimony = this.#testimony.next(this.#evaluation.unsaid(), this.#end.announce(delta));
     onEvent({ kind: 'contributed', round: baseHeight + 1, bytes: delta.bytes.length, steps, ...said });

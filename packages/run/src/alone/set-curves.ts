@@ -19,6 +19,7 @@ export interface Comparison {
 export interface SetCurves {
   /** Name of an evaluation set; absent: the part of this peer's own data that nobody trains on. */
   readonly set?: string;
+  /** Round 0 is the model that the run began with. */
   readonly common: readonly MeasuredRound[];
   /** What `murmur alone` has found out: at the rounds of this peer's contributions. */
   readonly alone: readonly MeasuredRound[];
@@ -87,9 +88,16 @@ export class SetCurvesReader {
     const known = this.#common.get(path);
     const newest = known?.rounds.at(-1)?.round ?? -1;
     const more = measuredCurve(this.#store, path, newest + 1);
-    if (known && more.rounds.length === 0) return false;
-    const continues = known?.sample === more.sample;
-    this.#common.set(path, continues ? { ...more, rounds: [...known.rounds, ...more.rounds] } : more);
+    // Round 0 is measured again for other samples, and late in a data directory of an older release.
+    const start = measuredCurve(this.#store, path, 0, 0);
+    const lacksStart =
+      start.rounds.length > 0 && start.sample === known?.sample && known.rounds[0]?.round !== 0;
+    if (known && more.rounds.length === 0 && !lacksStart) return false;
+    const continues = known?.sample === more.sample && !lacksStart;
+    this.#common.set(
+      path,
+      continues ? { ...more, rounds: [...known.rounds, ...more.rounds] } : measuredCurve(this.#store, path),
+    );
     return true;
   }
 }

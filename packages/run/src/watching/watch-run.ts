@@ -8,6 +8,7 @@ import {
   lastStatus,
   type MeasuredRound,
   type MetPeer,
+  measuredCurve,
   measuredRounds,
   type PeerStatus,
   type RoundMetrics,
@@ -89,7 +90,7 @@ export interface RunPicture {
 export interface LearningCurves {
   /** Each certified round, with the loss of this peer's own work. */
   readonly rounds: readonly RoundMetrics[];
-  /** The common model on what nobody trains on. */
+  /** The common model on what nobody trains on; round 0 is the model that the run began with. */
   readonly heldOut: readonly MeasuredRound[];
 }
 
@@ -98,8 +99,8 @@ export interface RunWatch {
   /** The newest certified round; much cheaper than a look. */
   newest(): number;
   look(): RunPicture;
-  /** From a round on; measurements, which come later than their rounds, from `measuredFrom` on. */
-  curves(from?: number, measuredFrom?: number): LearningCurves;
+  /** From a round on; measurements, which come later than their rounds, from `measuredFrom` up to `measuredTo`. */
+  curves(from?: number, measuredFrom?: number, measuredTo?: number): LearningCurves;
   /** Whether the peer trains with noise: then others should not see what it measures on its data. */
   isPrivate(): boolean;
   /** The common model and the peer's model alone, on each evaluation set; the same list while nothing is new. */
@@ -302,8 +303,11 @@ class FolderWatch implements RunWatch {
     return this.#measured;
   }
 
-  curves(from = 0, measuredFrom = from): LearningCurves {
-    return { rounds: roundMetrics(this.#store, from), heldOut: measuredRounds(this.#store, measuredFrom) };
+  curves(from = 0, measuredFrom = from, measuredTo?: number): LearningCurves {
+    return {
+      rounds: roundMetrics(this.#store, from),
+      heldOut: measuredCurve(this.#store, undefined, measuredFrom, measuredTo).rounds,
+    };
   }
 
   isPrivate(): boolean {

@@ -58,7 +58,9 @@ test('watchRun sees the rounds of a peer, who brought them, and what was learned
     rounds.reduce((sum, { tokens }) => sum + tokens, 0),
     own?.tokens,
   );
-  assert.ok(heldOut.length > 0);
+  assert.equal(heldOut[0]?.round, 0);
+  assert.ok(heldOut.length > 1);
+  assert.deepEqual(watch.sets()[0]?.common, heldOut);
   assert.deepEqual(
     watch.curves(5).rounds.map(({ round }) => round),
     [5, 6],
