@@ -41,7 +41,7 @@ export type ShownPicture = PublicPicture &
     readonly exports?: readonly ExportChoice[];
   };
 
-/** `curves` continue those from before, unless they are the first. */
+/** `curves` continue those from before, unless they are the first. Round 0 may come after later rounds. */
 export interface Update {
   readonly picture?: ShownPicture;
   readonly curves?: LearningCurves;
@@ -101,7 +101,9 @@ function spread<Point>(points: readonly Point[], max: number, stays: (point: Poi
 
 /** What a chart can show of a long past: with the best measurement, and the rounds of all that are shown. */
 function shownOf({ rounds, heldOut }: LearningCurves, sets: readonly SetCurves[]): LearningCurves {
-  const best = heldOut.reduce((least, { loss }) => Math.min(least, loss), Number.POSITIVE_INFINITY);
+  const best = heldOut
+    .filter(({ round }) => round > 0)
+    .reduce((least, { loss }) => Math.min(least, loss), Number.POSITIVE_INFINITY);
   const measured = spread(heldOut, measuredShownMax, ({ loss }) => loss === best);
   const needed = new Set(
     [measured, ...sets.flatMap(({ common, alone }) => [common, alone])].flat().map(({ round }) => round),
@@ -130,6 +132,8 @@ export class Updates {
   /** The newest round whose curves everybody has, and the newest measured one. */
   #round = 0;
   #heldOut = 0;
+  /** The loss of round 0 that everybody has. It may be measured after later rounds. */
+  #startLoss: number | undefined;
   #sets: readonly SetCurves[] = [];
 
   constructor(watch: RunWatch, { own, onFault }: UpdatesInit) {
@@ -166,8 +170,8 @@ export class Updates {
   }
 
   /** What a peer measures on data that it protects is for nobody but its owner. */
-  #curves(from?: number, measuredFrom?: number): LearningCurves {
-    const curves = this.#watch.curves(from, measuredFrom);
+  #curves(...range: Parameters<RunWatch['curves']>): LearningCurves {
+    const curves = this.#watch.curves(...range);
     return this.#own || !this.#watch.isPrivate() ? curves : { ...curves, heldOut: [] };
   }
 
@@ -192,7 +196,16 @@ export class Updates {
 
   #remember({ rounds, heldOut }: LearningCurves): void {
     this.#round = rounds.at(-1)?.round ?? this.#round;
-    this.#heldOut = heldOut.at(-1)?.round ?? this.#heldOut;
+    this.#heldOut = Math.max(this.#heldOut, heldOut.at(-1)?.round ?? 0);
+    if (heldOut[0]?.round === 0) this.#startLoss = heldOut[0].loss;
+  }
+
+  /** What not everybody has. */
+  #newCurves(): LearningCurves {
+    const curves = this.#curves(this.#round + 1, this.#heldOut + 1);
+    const [first] = this.#curves(Number.MAX_SAFE_INTEGER, 0, 0).heldOut;
+    const isNew = first !== undefined && first.loss !== this.#startLoss;
+    return isNew ? { ...curves, heldOut: [first, ...curves.heldOut] } : curves;
   }
 
   #tellNews(): void {
@@ -219,7 +232,7 @@ export class Updates {
       const picture = this.#shown(this.#watch.look());
       const { timeMs: _, ...told } = picture;
       const text = JSON.stringify(told);
-      const curves = this.#curves(this.#round + 1, this.#heldOut + 1);
+      const curves = this.#newCurves();
       this.#remember(curves);
       const sets = this.#own ? this.#watch.sets() : this.#sets;
       const hasNewSets = sets !== this.#sets;
