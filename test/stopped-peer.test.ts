@@ -58,6 +58,14 @@ test('saveModel and openNewestModel have the last certified round', async () => 
   for (const found of [saved, ready]) assert.deepEqual([found.round, found.stateRoot], [round, stateRoot]);
 });
 
+test('saveModel has the last certified round while another owner has the data directory', async (t) => {
+  const owner = openStore({ directory });
+  t.after(() => owner.close());
+  assert.equal((await statusOf(directory)).pid, process.pid);
+  const saved = await saveModel({ directory, path: join(tiny.directory, 'model'), kind: 'transformers' });
+  assert.equal(saved.round, round);
+});
+
 test('a restored backup exports the last certified round', async () => {
   const [file, restored] = [join(tiny.directory, 'peer.murmur'), join(tiny.directory, 'restored')];
   await backUp({ directory, file });

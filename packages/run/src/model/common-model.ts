@@ -35,10 +35,10 @@ export interface CommonModel {
   readonly stored: StoredModel;
   readonly tokenizer: Tokenizer;
   /**
-   * The newest certified round that is on the disk: while the peer runs it is at most a round behind. Or the one that it
-   * was opened for.
+   * The newest certified round whose deltas are on the disk, or the one that it was opened for. The checkpoint of a running
+   * peer can be a round behind, and catching up reads the whole ledger: `mayLag` skips that while the peer runs.
    */
-  newest(): CertifiedModel;
+  newest(how?: { readonly mayLag?: boolean }): CertifiedModel;
   /** The model before the first round: the pretrained weights, or the random initialization. */
   base(): CertifiedModel;
   close(): void;
@@ -58,9 +58,9 @@ function intactBlob(store: Store, blob: Cid): Uint8Array | undefined {
   return bytes && nameBlob(bytes, hashBytes).cid === blob ? bytes : undefined;
 }
 
-/** Applies the certified rounds that the checkpoint of a stopped peer lacks, in place, as far as the deltas are kept. */
+/** Applies the certified rounds that the checkpoint lacks, in place, as far as the deltas are kept. */
 function caughtUp(state: CommonState, store: Store, run: RunConfig, runId: Cid): CommonState {
-  if (state.height === (store.lastHeight() ?? 0) || processUsing(store.directory) !== undefined) return state;
+  if (state.height === (store.lastHeight() ?? 0)) return state;
   const rules = deltaRules(run, runId);
   let { height } = state;
   for (const { execution } of blocksAfter(store, { run, runId }, height)) {
@@ -135,13 +135,12 @@ export async function readCommonModel(directory: string, choice: StateChoice = {
       runId,
       stored,
       tokenizer: stored.tokenizer,
-      newest() {
+      newest({ mayLag = false } = {}) {
         const kept = keptState(store, run, choice);
-        return modelAt(
-          kept
-            ? stored.stateIn({ ...kept, height: kept.round })
-            : caughtUp(stored.stateAt(store.lastHeight() ?? 0), store, run, runId),
-        );
+        if (kept) return modelAt(stored.stateIn({ ...kept, height: kept.round }));
+        const state = stored.stateAt(store.lastHeight() ?? 0);
+        const lags = mayLag && processUsing(directory) !== undefined;
+        return modelAt(lags ? state : caughtUp(state, store, run, runId));
       },
       base: () => modelAt(stored.initialState()),
       close: () => store.close(),

@@ -68,6 +68,9 @@ const bytesFrom = 20_000_000;
 /** The folder is looked into this often at most, ms. */
 const lookEveryMs = 500;
 
+/** From here on one round more is not worth reading the whole ledger at each look. */
+const mayLagFromRound = 200;
+
 const sizeOf = ({ tensors }: Checkpoint): number =>
   tensors.values().reduce((sum, { shape }) => sum + shape.reduce((product, size) => product * size, 1), 0);
 
@@ -116,6 +119,8 @@ class FollowedModel implements NewestModel {
   /** Settles when the loads so far have ended. */
   #loads: Promise<unknown> = Promise.resolve();
   #hasBase = false;
+  /** Of the newest model at the last look. */
+  #round = 0;
 
   constructor(common: CommonModel, how: Computing) {
     this.#common = common;
@@ -149,7 +154,8 @@ class FollowedModel implements NewestModel {
   async #look(): Promise<ReadyModel> {
     const now = performance.now();
     if (this.#ready && now - this.#lookedMs < lookEveryMs) return this.#ready;
-    const state = this.#common.newest();
+    const state = this.#common.newest({ mayLag: this.#round >= mayLagFromRound });
+    this.#round = state.height;
     this.#lookedMs = now;
     return this.#ready?.round === state.height ? this.#ready : this.#load(state, false);
   }
