@@ -164,3 +164,34 @@ test('createPage for everybody does not show what a peer measures on data that i
   assert.deepEqual(await curvesOf(true), [], 'nor after --privacy none');
   assert.deepEqual(await curvesOf(false), measured);
 });
+
+test('createPage for everybody has no warning about the data of its peer, nor about a protected loss', async (t) => {
+  const { directory } = await open(t);
+  const shown = async (isPublic: boolean) => {
+    const page = await createPage({ directory, port: 0, isPublic });
+    t.after(() => page.close());
+    const { origin, hash } = new URL(page.address);
+    const { picture } = await firstUpdate(origin, { authorization: `Bearer ${hash.slice(1)}` });
+    return [picture?.data?.conversations, picture?.warnings.map(({ kind }) => kind)];
+  };
+  const store = openStore({ directory });
+  t.after(() => store.close());
+  const put = (key: string, value: unknown) => store.putSetting(key, Buffer.from(JSON.stringify(value)));
+  put('data-read', {
+    files: 1,
+    bytes: 900,
+    tokens: 300,
+    conversations: 9,
+    tooLong: 2,
+    samples: 7,
+    fromStep: 0,
+  });
+  for (const height of [1, 2, 3, 4]) {
+    store.putMetric({ height, name: 'held-out', value: height, timeMs: 1 });
+    store.putMetric({ height, name: 'held-out-sample', value: 1, timeMs: 1 });
+  }
+  assert.deepEqual(await shown(true), [undefined, ['loss-rising']]);
+  put('peer-config', { privacy: { epsilon: 8, delta: 1e-6, unit: 'document' } });
+  assert.deepEqual(await shown(true), [undefined, []]);
+  assert.deepEqual(await shown(false), [9, ['long-conversations', 'loss-rising']]);
+});

@@ -4,6 +4,7 @@ import {
   formatRunWord,
   type PeerStatus,
   parseRunLink,
+  type RunPicture,
   type RunStatus,
   statusOf,
   watchRun,
@@ -23,6 +24,7 @@ import { shortName, withNickname } from '../words/peer-names.ts';
 import { privacyInWords } from '../words/privacy-in-words.ts';
 import { rulesInWords } from '../words/rules-in-words.ts';
 import { roleInWords } from '../words/status-rows.ts';
+import { warningInWords } from '../words/warnings-in-words.ts';
 import { withJson, withStore } from './options.ts';
 
 const blobsInWords = ({
@@ -165,12 +167,14 @@ Example:
         return;
       }
       const found = await statusOf(directory);
-      const missing = await missingFrom(directory);
-      if (json) console.log(JSON.stringify({ ...found, ...(missing && { missing }) }));
+      const { findings, warnings, run } = await lookAt(directory);
+      const missing = missingIn(findings);
+      if (json) console.log(JSON.stringify({ ...found, ...(missing && { missing }), warnings }));
       else
         for (const [name = '', value = ''] of [
           ...linesOf(found),
           ...missingLines(missing, directory, found.pid !== null),
+          ...warnings.map((warning) => ['warning', warningInWords(warning, run.unit)]),
         ])
           sayWrapped(printable(`${name.padEnd(12)}${value}`));
       const isAlive = found.pid !== null && Date.now() - (found.status?.timeMs ?? 0) < silentMaxMs;
@@ -178,10 +182,10 @@ Example:
     });
 }
 
-async function missingFrom(directory: string): Promise<MissingMembers | undefined> {
+async function lookAt(directory: string): Promise<RunPicture> {
   const watch = await watchRun(directory);
   try {
-    return missingIn(watch.look().findings);
+    return watch.look();
   } finally {
     watch.close();
   }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { EarlyStopping } from '../../src/session/early-stopping.ts';
+import { EarlyStopping, stepsLeftMin } from '../../src/session/early-stopping.ts';
 
 function memoryStore() {
   const settings = new Map<string, Uint8Array>();
@@ -67,4 +67,21 @@ test('EarlyStopping stops when a whole epoch is fitted, and not for one lucky ba
     stopsAt(() => 0),
     10,
   );
+});
+
+test('stepsLeftMin is never later than the stop, and is an epoch at first', () => {
+  const falling = [(step: number) => 2 - Math.min(step, 90) / 90, (step: number) => 0.8 ** step, () => 1];
+  for (const epochSteps of [8, 40, 400])
+    for (const lossAt of falling) {
+      const store = memoryStore();
+      const stopping = new EarlyStopping({ data: 'a', epochSteps }, store);
+      const earliest: number[] = [];
+      let step = 1;
+      for (; stopping.announce({ steps: 1, loss: lossAt(step) }, true); step++) {
+        earliest.push(step + (stepsLeftMin(store) ?? Number.NaN));
+        if (stopping.isValidationDue) stopping.noteLoss(lossAt(step));
+      }
+      assert.deepEqual([earliest[0], stepsLeftMin(store)], [epochSteps, 0]);
+      assert.ok(Math.max(...earliest) <= step, `${Math.max(...earliest)} after ${step}`);
+    }
 });

@@ -90,8 +90,11 @@ export class Participants {
 
   /** Reads on; returns whether there is more. */
   follow(store: LedgerOnDisk & Pick<Store, 'entries'>): boolean {
-    // The peer took a checkpoint meanwhile.
-    if ((store.firstHeight() ?? 0) > this.#round + 1) this.#weigh = this.#begin(store);
+    const { snapshotEvery } = this.#run;
+    const snapshot = Math.floor(((store.lastHeight() ?? 0) - latelyRounds) / snapshotEvery) * snapshotEvery;
+    // The peer took a checkpoint meanwhile, or nobody has looked for long.
+    if ((store.firstHeight() ?? 0) > this.#round + 1 || (snapshot > this.#round && store.state(snapshot)))
+      this.#weigh = this.#begin(store);
     const entries = store.entries(this.#round + 1, entriesAtOnce);
     for (const { height, bytes } of entries) {
       const deltas = this.#weigh(bytes).map((delta) => ({ ...delta, round: height }));

@@ -1,4 +1,5 @@
 /** Looks at a run again and again through the folder of a peer, whether that runs or not. */
+import { setImmediate } from 'node:timers/promises';
 import { type Cid, type PeerId, type RunConfig, unitOf } from '@murmuration/base';
 import {
   dataRead,
@@ -110,6 +111,8 @@ export interface RunWatch {
 
 /** A long ledger is read over several looks: the peer's process has other things to do. */
 const followMs = 50;
+/** Before the first look, which may be the only one. */
+const firstFollowMs = 2_000;
 
 /** The port to forward: where the peer listened last, is to listen, or was dialled in vain. */
 function portOf(store: Store, status: PeerStatus | undefined): number | undefined {
@@ -153,6 +156,14 @@ class FolderWatch implements RunWatch {
     this.#runId = runId;
     this.#participants = new Participants(run, store);
     this.#sets = new SetCurvesReader(store);
+  }
+
+  /** Reads the ledger up to its newest round, between the process's other work. */
+  async catchUp(): Promise<this> {
+    const beganMs = performance.now();
+    while (this.#participants.follow(this.#store) && performance.now() - beganMs < firstFollowMs)
+      await setImmediate();
+    return this;
   }
 
   newest(): number {
@@ -329,7 +340,7 @@ export async function openWatch(directory: string): Promise<RunWatch> {
   try {
     const ofFolder = await runOf(store);
     const hasGraph = store.hasBlob(ofFolder.run.model.graph);
-    return new FolderWatch(store, ofFolder, await modelOf(ofFolder.run, store), hasGraph);
+    return await new FolderWatch(store, ofFolder, await modelOf(ofFolder.run, store), hasGraph).catchUp();
   } catch (error) {
     store.close();
     throw error;

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { createPeer, textModel } from '@murmuration/peer';
+import { openStore } from '@murmuration/store';
 import { found, ownTexts, watchRun } from '../../src/index.ts';
 
 test('watchRun sees the rounds of a peer, who brought them, and what was learned', {
@@ -20,6 +21,10 @@ test('watchRun sees the rounds of a peer, who brought them, and what was learned
   const fresh = watch.look();
   assert.deepEqual(await ownTexts(directory), { paths: [] });
   assert.deepEqual([fresh.round, fresh.isRunning, fresh.run.isClosed], [0, false, true]);
+  assert.deepEqual(
+    [fresh.data, fresh.estimate, fresh.warnings, fresh.deltas],
+    [undefined, undefined, [], []],
+  );
   assert.deepEqual(watch.curves(), { rounds: [], heldOut: [] });
 
   const peer = await createPeer({
@@ -49,6 +54,17 @@ test('watchRun sees the rounds of a peer, who brought them, and what was learned
   const [own, ...others] = picture.peers;
   assert.deepEqual([own?.peer, own?.isMember, own?.share, others.length], [peer.id, true, 1, 0]);
   assert.equal(own?.nickname, 'Ana');
+  assert.deepEqual([own?.weight, own?.state, picture.estimate], [1, 'offline', undefined]);
+  const { parameters } = watch.run.initial;
+  assert.deepEqual(picture.run.model, {
+    parameters,
+    trainedParameters: parameters,
+    isPretrained: false,
+    isChat: false,
+  });
+  assert.deepEqual([picture.data?.files, picture.data?.bytes], [1, bytes]);
+  const passes = (picture.data?.passes ?? 0) / ((own?.tokens ?? 0) / bytes);
+  assert.ok(passes >= 1 && passes < 2, `the validation split is not trained on: ${passes}`);
   const { rounds, heldOut } = watch.curves();
   assert.deepEqual(
     rounds.map(({ round }) => round),
@@ -65,4 +81,30 @@ test('watchRun sees the rounds of a peer, who brought them, and what was learned
     watch.curves(5).rounds.map(({ round }) => round),
     [5, 6],
   );
+});
+
+test('watchRun names the port of an unreachable peer that has saved none, or port 0', async (t) => {
+  const directory = mkdtempSync(join(tmpdir(), 'murmuration-watch-'));
+  const model = textModel({ context: 32, width: 32, layers: 1, heads: 2 });
+  const { peer } = await found({ directory, name: 'ours', model });
+  const store = openStore({ directory });
+  const watch = await watchRun(directory);
+  t.after(() => {
+    watch.close();
+    store.close();
+    rmSync(directory, { recursive: true, force: true });
+  });
+  const put = (key: string, value: unknown) => store.putSetting(key, Buffer.from(JSON.stringify(value)));
+  const ports = () => watch.look().findings.map((finding) => finding.kind === 'unreachable' && finding.port);
+  const surroundings = { reachable: false, tried: [{ address: '/ip4/203.0.113.1/tcp/4151' }] };
+  put('status', {
+    status: { peer, phase: 'running', role: 'member', members: 1, connected: 0, surroundings },
+  });
+  assert.deepEqual(ports(), [4_151]);
+  put('port', 0);
+  assert.deepEqual(ports(), [4_151]);
+  put('peer-config', { listen: ['4152'] });
+  assert.deepEqual(ports(), [4_152]);
+  put('port', 4_153);
+  assert.deepEqual(ports(), [4_153]);
 });

@@ -1,0 +1,42 @@
+/** What keeps the model from learning: problem, cause and remedy. */
+import type { Warning } from '@murmuration/run';
+import { formatShare } from './format.ts';
+import { lossInWords } from './loss-in-words.ts';
+import { shortName } from './peer-names.ts';
+
+type LowWeight = Extract<Warning, { kind: 'low-weight' }>;
+
+const causes: Readonly<Record<LowWeight['cause'], (peer: string) => string>> = {
+  guest: (peer) =>
+    `it is a guest, and the weight of guests is capped. A founder can make it a member: murmur invite ${peer}`,
+  slow: () =>
+    'it trains too slowly to contribute to most rounds. Give it more --threads or a GPU, or create the run with a ' +
+    'longer --grace.',
+  late: () =>
+    'most of its deltas arrive too late for their round. Check its upload bandwidth and its --up limit, or create the ' +
+    'run with a longer --grace.',
+  distrusted: () =>
+    "its deltas are clipped, or other members' scores of them are low. Check its data and its training loss.",
+};
+
+export function warningInWords(warning: Warning, unit: string): string {
+  switch (warning.kind) {
+    case 'low-weight': {
+      const { peer, weight, cause } = warning;
+      return `Peer ${shortName(peer)} has only ${formatShare(weight)} of the weight in the latest rounds: ${causes[cause](peer)}`;
+    }
+    case 'long-conversations':
+      return (
+        `${warning.count} of ${warning.of} conversations ${warning.count === 1 ? 'is' : 'are'} truncated or skipped: the ` +
+        `context of ${warning.context} tokens is too short. Shorten them, or create the run with a larger --context.`
+      );
+    case 'loss-rising': {
+      const { best, latest } = warning;
+      return (
+        `Validation loss is rising, from ${lossInWords(best.loss, unit)} after round ${best.round} to ` +
+        `${lossInWords(latest.loss, unit)} after round ${latest.round}: the model overfits, or the learning rate is too ` +
+        'high. Use the best round with `murmur export --best`. Add data, or create the run with a lower --learning-rate.'
+      );
+    }
+  }
+}
