@@ -24,7 +24,7 @@ import { shortName, withNickname } from '../words/peer-names.ts';
 import { privacyInWords } from '../words/privacy-in-words.ts';
 import { rulesInWords } from '../words/rules-in-words.ts';
 import { roleInWords } from '../words/status-rows.ts';
-import { warningInWords } from '../words/warnings-in-words.ts';
+import { warningsInWords } from '../words/warnings-in-words.ts';
 import { withJson, withStore } from './options.ts';
 
 const blobsInWords = ({
@@ -174,7 +174,7 @@ Example:
         for (const [name = '', value = ''] of [
           ...linesOf(found),
           ...missingLines(missing, directory, found.pid !== null),
-          ...warnings.map((warning) => ['warning', warningInWords(warning, run.unit)]),
+          ...warningsInWords(warnings, run.unit).map((text) => ['warning', text]),
         ])
           sayWrapped(printable(`${name.padEnd(12)}${value}`));
       const isAlive = found.pid !== null && Date.now() - (found.status?.timeMs ?? 0) < silentMaxMs;

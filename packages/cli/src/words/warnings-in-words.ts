@@ -19,7 +19,7 @@ const causes: Readonly<Record<LowWeight['cause'], (peer: string) => string>> = {
     "its deltas are clipped, or other members' scores of them are low. Check its data and its training loss.",
 };
 
-export function warningInWords(warning: Warning, unit: string): string {
+function warningInWords(warning: Warning, unit: string): string {
   switch (warning.kind) {
     case 'low-weight': {
       const { peer, weight, cause } = warning;
@@ -39,4 +39,18 @@ export function warningInWords(warning: Warning, unit: string): string {
       );
     }
   }
+}
+
+/** An open run may have hundreds of guests. */
+const peersNamedMax = 3;
+
+/** One paragraph for each. */
+export function warningsInWords(warnings: readonly Warning[], unit: string): readonly string[] {
+  const unnamed = new Set<Warning>(warnings.filter(({ kind }) => kind === 'low-weight').slice(peersNamedMax));
+  return [
+    ...warnings.filter((warning) => !unnamed.has(warning)).map((warning) => warningInWords(warning, unit)),
+    ...(unnamed.size > 0
+      ? [`${unnamed.size + peersNamedMax} peers have a low weight; --json lists them all.`]
+      : []),
+  ];
 }
