@@ -42,6 +42,7 @@ export { type AdapterNames, packedGraphOf } from './packed-graph-of.ts';
 export {
   checkpointIn,
   configIn,
+  constantWeightsIn,
   licenceOf,
   modelTypeOf,
   originIn,

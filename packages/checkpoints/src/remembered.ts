@@ -66,6 +66,14 @@ export const isFromCheckpoint = (model: Model): boolean => rememberedIn(model) !
 /** Where the checkpoint that a graph was made of came from. Throws like `checkpointIn`. */
 export const originIn = (model: Model): Origin | undefined => rememberedIn(model)?.origin;
 
+/** Values of the checkpoint's small weights that are constants of the graph, such as frozen norms. Throws likewise. */
+export function constantWeightsIn(model: Model): number {
+  const known = new Set(rememberedIn(model)?.tensors);
+  return model.graph.initializers
+    .filter(({ name }) => known.has(name))
+    .reduce((sum, { shape }) => sum + shape.reduce((count, size) => count * size, 1), 0);
+}
+
 /** The licence of the checkpoint that a graph was made of, as its card has it. Throws like `checkpointIn`. */
 export const licenceOf = (model: Model): string | undefined => originIn(model)?.license;
 

@@ -18,7 +18,7 @@ export interface TrainedModel {
 const unnamedRun = 'common model';
 
 /** By the run's settings alone: `murmur train` names a run after its model. */
-export function modelOfSettings({ name, model: { frozen }, initial, data }: RunConfig): TrainedModel {
+function modelOfSettings({ name, model: { frozen }, initial, data }: RunConfig): TrainedModel {
   const isDrawn = initial.seed !== undefined;
   const isPretrained = frozen !== undefined || !isDrawn;
   return {
@@ -31,19 +31,22 @@ export function modelOfSettings({ name, model: { frozen }, initial, data }: RunC
   };
 }
 
-/** With the name that the graph remembers, if it is in the folder and has one. */
+/** With the name and the small weights that the graph has, if it is in the folder. */
 export async function modelOf(run: RunConfig, store: Pick<Store, 'getBlob'>): Promise<TrainedModel> {
   const model = modelOfSettings(run);
   if (!model.isPretrained) return model;
-  const [{ originIn }, { readModel }] = await Promise.all([
+  const [{ constantWeightsIn, originIn }, { readModel }] = await Promise.all([
     import('@murmuration/checkpoints'),
     import('@murmuration/onnx'),
   ]);
   try {
-    const graph = await store.getBlob(run.model.graph);
-    const origin = graph && originIn(readModel(graph));
+    const bytes = await store.getBlob(run.model.graph);
+    if (!bytes) return model;
+    const graph = readModel(bytes);
+    const origin = originIn(graph);
     const name: unknown = origin?.repository?.replace(/.*\//, '') ?? model.name ?? origin?.name;
-    return typeof name === 'string' ? { ...model, name } : model;
+    const parameters = model.parameters + constantWeightsIn(graph);
+    return { ...model, ...(typeof name === 'string' && { name }), parameters };
   } catch {
     // The peer reports a graph that it cannot read; the run can be shown without it.
     return model;

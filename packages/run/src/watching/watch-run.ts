@@ -1,5 +1,4 @@
 /** Looks at a run again and again through the folder of a peer, whether that runs or not. */
-import { setImmediate } from 'node:timers/promises';
 import { type Cid, type PeerId, type RunConfig, unitOf } from '@murmuration/base';
 import {
   dataRead,
@@ -162,7 +161,7 @@ class FolderWatch implements RunWatch {
   async catchUp(): Promise<this> {
     const beganMs = performance.now();
     while (this.#participants.follow(this.#store) && performance.now() - beganMs < firstFollowMs)
-      await setImmediate();
+      await new Promise((resolve) => setImmediate(resolve));
     return this;
   }
 

@@ -3,9 +3,10 @@ import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { readModelHeader, weightShapes } from '@murmuration/checkpoints';
 import { createPeer, textModel } from '@murmuration/peer';
 import { openStore } from '@murmuration/store';
-import { found, ownTexts, watchRun } from '../../src/index.ts';
+import { found, modelFromFile, ownTexts, saveModel, watchRun } from '../../src/index.ts';
 
 test('watchRun sees the rounds of a peer, who brought them, and what was learned', {
   timeout: 120_000,
@@ -63,8 +64,9 @@ test('watchRun sees the rounds of a peer, who brought them, and what was learned
     isChat: false,
   });
   assert.deepEqual([picture.data?.files, picture.data?.bytes], [1, bytes]);
-  const passes = (picture.data?.passes ?? 0) / ((own?.tokens ?? 0) / bytes);
-  assert.ok(passes >= 1 && passes < 2, `the validation split is not trained on: ${passes}`);
+  const trainedBytes = (picture.status?.step ?? 0) * 2 * 32;
+  const passes = (picture.data?.passes ?? 0) / (trainedBytes / bytes);
+  assert.ok(passes >= 1 && passes < 1.5, `the validation split is not trained on: ${passes}`);
   const { rounds, heldOut } = watch.curves();
   assert.deepEqual(
     rounds.map(({ round }) => round),
@@ -107,4 +109,35 @@ test('watchRun names the port of an unreachable peer that has saved none, or por
   assert.deepEqual(ports(), [4_152]);
   put('port', 4_153);
   assert.deepEqual(ports(), [4_153]);
+});
+
+test('watchRun names a pretrained model, and counts all its weights without the adapters', async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'murmuration-watch-'));
+  t.after(() => rmSync(folder, { recursive: true, force: true }));
+  const [fresh, file, directory] = [join(folder, 'fresh'), join(folder, 'Tiny-1'), join(folder, 'peer')];
+  await found({
+    directory: fresh,
+    name: 'fresh',
+    model: textModel({ context: 32, width: 32, layers: 1, heads: 2 }),
+  });
+  await saveModel({ directory: fresh, path: file, kind: 'transformers' });
+  writeFileSync(join(file, 'README.md'), 'Download it as somebody/Tiny-1');
+  const { model, batch } = await modelFromFile({
+    ...{ file, text: {}, context: 32, tokenizer: 'bytes' },
+    loss: { kind: 'cross-entropy' },
+    trains: { kind: 'lora', rank: 2 },
+  });
+  const { run } = await found({ directory, name: 'ours', model, batch });
+  const watch = await watchRun(directory);
+  t.after(() => watch.close());
+  const sizes = weightShapes(readModelHeader(file)).map((shape) =>
+    shape.reduce((count, size) => count * size, 1),
+  );
+  assert.deepEqual(watch.look().run.model, {
+    name: 'Tiny-1',
+    parameters: sizes.reduce((sum, size) => sum + size, 0),
+    trainedParameters: run.initial.parameters,
+    isPretrained: true,
+    isChat: false,
+  });
 });
