@@ -1,12 +1,13 @@
 /** The page as a browser shows it, of a run of three peers. Without Chromium on the path these tests skip. */
 import assert from 'node:assert/strict';
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import axe from 'axe-core';
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { PeerProcess } from '../packages/cli/src/demo/peer-process.ts';
 import { murmur as entryFile } from '../packages/cli/test/murmur-process.ts';
@@ -17,6 +18,11 @@ const browserFile = findBrowser();
 /** Whatever people call their run stays text. */
 const runName = '<img src=x onerror=document.title="stolen">';
 const names = ['first', 'second', 'third'] as const;
+const nicknames: Readonly<Record<string, string>> = {
+  first: 'Lab',
+  second: '<b>this peer</b>',
+  third: 'مختبر',
+};
 
 const murmur = (...command: readonly string[]): Record<string, string> =>
   JSON.parse(execFileSync(process.execPath, [entryFile, ...command, '--json'], { encoding: 'utf8' }));
@@ -39,7 +45,7 @@ describe('the page in a browser', { skip: browserFile === undefined && 'no Chrom
     writeFileSync(data, lines.join('\n'));
     const options = [
       ...['--store', storeOf(name), '--data', data, '--listen', '/ip4/127.0.0.1/tcp/0'],
-      ...['--no-mdns', '--threads', '1'],
+      ...['--no-mdns', '--threads', '1', '--nickname', nicknames[name] ?? ''],
     ];
     const peer = new PeerProcess({
       language: name,
@@ -102,11 +108,43 @@ describe('the page in a browser', { skip: browserFile === undefined && 'no Chrom
     assert.doesNotMatch(await page.title(), /^stolen/);
   });
 
+  test('shows the model, the progress, and the validation loss beside that before training', async () => {
+    await show('now');
+    await page.getByRole('heading', { name: 'Training a model from scratch' }).waitFor();
+    await page.getByText(/^\d+ of 100,000$/).waitFor();
+    await page.getByText('at the current pace').waitFor();
+    await page.getByText(/% lower than at the start/).waitFor();
+    const before = await page.getByText(/^before training: /).textContent();
+    // An untrained model finds each of 256 bytes about equally likely.
+    assert.ok(Math.abs(Number(before?.split(': ')[1]) - 8) < 0.2, `${before}`);
+  });
+
+  test('shows three peers by nickname and ID, with their weights and their deltas on the way', async () => {
+    await show('now');
+    await page.getByText('3 of 3 training').waitFor();
+    const rows = page.locator('.participants li');
+    for (const name of names) {
+      const row = rows.filter({ has: page.locator('.nickname', { hasText: nicknames[name] ?? '' }) });
+      const id = murmur('id', '--store', storeOf(name)).peer ?? '';
+      assert.ok((await row.locator('.id').textContent())?.includes(id.slice(-8)));
+      assert.equal(await row.locator('.badge').count(), name === 'first' ? 1 : 0);
+    }
+    assert.equal(await rows.locator('b').count(), 0);
+    const weights = (await rows.locator('strong').allTextContents()).map((text) =>
+      Number.parseFloat(text.split(': ')[1] ?? ''),
+    );
+    assert.ok(Math.abs(weights.reduce((sum, weight) => sum + weight) - 100) < 0.2, `${weights}`);
+    // From each of three authors to both others.
+    await page.locator('.delta').nth(5).waitFor();
+    const moving = `getComputedStyle(document.querySelector('.delta')).animationName`;
+    assert.equal(await page.evaluate(moving), 'travel');
+  });
+
   test('shows what was learned, who takes part, and what this peer does', async () => {
     await show('learning');
     await page.locator('canvas').waitFor();
     await show('peers');
-    await page.getByRole('rowheader', { name: 'this peer' }).waitFor();
+    await page.getByRole('rowheader', { name: /^Lab .* this peer$/ }).waitFor();
     assert.equal(await page.locator('table').first().locator('tbody').count(), 3);
     await show('mine');
     await page.getByText(storeOf('first'), { exact: true }).first().waitFor();
@@ -114,24 +152,67 @@ describe('the page in a browser', { skip: browserFile === undefined && 'no Chrom
     await page.getByText('new runs are approved by: <b>J. Doe</b>').waitFor();
   });
 
-  test('lets the model go on with a text', async () => {
-    await show('learning');
-    await page.getByLabel('Prompt').fill('first says ');
-    let stream = '';
-    await page.route(/\/write$/, async (route) => {
+  test('shows the answer of the newest model beside that of the base model, also after a change of tab', async () => {
+    await show('now');
+    const streams = new Map<string, string>();
+    await page.route(/\/chat$/, async (route) => {
       const response = await route.fetch({ timeout: 0 });
-      stream = await response.text();
+      streams.set(route.request().postDataJSON().model, await response.text());
       await route.fulfill({ response });
     });
-    await page.getByRole('button', { name: 'Generate' }).click();
-    const shown = await page.locator('.written[aria-busy=false]').textContent();
-    assert.deepEqual(await page.locator('.try [role=alert]').allTextContents(), []);
-    // The text is sampled and may end anywhere, so the page is compared with what the model sent.
-    const pieces = [...stream.matchAll(/^data: (\{[^\n]*)/gm)].map(
-      ([, json = '']) => (JSON.parse(json) as { text: string }).text,
-    );
-    assert.ok(stream.endsWith('data: [DONE]\n\n'), stream);
-    assert.equal(shown, `first says ${pieces.join('')}`);
+    await page.getByLabel('Message').fill('first says ');
+    await page.keyboard.press('Enter');
+    await page.locator('.reply.base[aria-busy=false]').waitFor();
+    await page.getByRole('link', { name: 'Training' }).click();
+    await page.getByRole('link', { name: 'Overview' }).click();
+    assert.deepEqual(await page.locator('.chat [role=alert]').allTextContents(), []);
+    assert.deepEqual([...streams.keys()], ['newest', 'base']);
+    // The text is sampled and may end anywhere, so the page is compared with what each model sent.
+    for (const [model, stream] of streams) {
+      const pieces = [...stream.matchAll(/^data: (\{[^\n]*)/gm)].map(([, json = '']) => JSON.parse(json));
+      assert.ok(stream.endsWith('data: [DONE]\n\n'), stream);
+      assert.ok(
+        pieces.every(({ round }) => (model === 'base' ? round === 0 : round > 0)),
+        stream,
+      );
+      const text = pieces.map((piece) => piece.text).join('');
+      assert.equal(await page.locator(`.reply.${model} p`).textContent(), text || 'No answer.');
+    }
+  });
+
+  test('saves the model, and asks before it overwrites one', async () => {
+    await show('now');
+    await page.getByRole('button', { name: 'Save model' }).click();
+    const dialog = page.getByRole('dialog', { name: 'Save model' });
+    const path = join(directory, 'saved model');
+    await dialog.getByLabel('Hugging Face folder').check();
+    await dialog.getByLabel('Path').fill(path);
+    await dialog.getByRole('button', { name: 'Save', exact: true }).click();
+    await dialog.getByText(/^Exported the model of round \d+/).waitFor();
+    assert.ok(existsSync(join(path, 'model.safetensors')));
+    await dialog.getByRole('button', { name: 'Save', exact: true }).click();
+    await dialog.getByRole('button', { name: 'Overwrite' }).waitFor();
+  });
+
+  test('passes the accessibility rules in both themes, and fits a phone', async () => {
+    for (const [colorScheme, width] of [
+      ['dark', 360],
+      ['light', 1280],
+    ] as const) {
+      await page.emulateMedia({ colorScheme });
+      await page.setViewportSize({ width, height: 720 });
+      for (const part of ['now', 'peers']) {
+        await show(part);
+        await page.locator('.nickname').first().waitFor();
+        await page.evaluate(axe.source);
+        const { violations } = await page.evaluate<axe.AxeResults>('axe.run()');
+        assert.deepEqual(
+          violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`),
+          [],
+        );
+        assert.equal(await page.evaluate('document.documentElement.scrollWidth'), width);
+      }
+    }
   });
 
   test('invites, and pauses this peer until it may go on', async () => {
@@ -139,6 +220,7 @@ describe('the page in a browser', { skip: browserFile === undefined && 'no Chrom
     await page.getByRole('button', { name: 'Invite peers' }).click();
     assert.match((await page.locator('.link').textContent()) ?? '', /^murmur1/);
     await page.locator('img.code').waitFor();
+    await page.keyboard.press('Escape');
     await page.getByRole('button', { name: 'Pause training' }).press('Enter');
     await page.getByRole('button', { name: 'Resume training' }).waitFor();
     // Whoever has no mouse is still there.
@@ -160,6 +242,10 @@ describe('the page in a browser', { skip: browserFile === undefined && 'no Chrom
     await peers[2]?.stop();
     await show('now');
     await page.getByText(/One of 3 members has not been connected since \d\d:\d\d/).waitFor();
+    await page
+      .locator('.participants li', { hasText: nicknames.third ?? '' })
+      .getByText('offline')
+      .waitFor();
   });
 
   test('tells nothing without the key, or with another one', async () => {

@@ -1,11 +1,15 @@
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { type Connection, connect, type Heard, nothingHeard } from './connection.ts';
+import { Overview } from './overview/overview.tsx';
+import { type ChatState, useChat } from './overview/use-chat.ts';
 import type { Texts } from './texts/en.ts';
+import { DialogButton } from './views/dialog.tsx';
 import { DoView } from './views/do-view.tsx';
+import { Invite } from './views/invite.tsx';
 import { LearningView } from './views/learning-view.tsx';
 import { MineView } from './views/mine-view.tsx';
-import { NowView } from './views/now-view.tsx';
 import { PeersView } from './views/peers-view.tsx';
+import { SaveModel } from './views/save-model.tsx';
 import {
   isolated,
   keepLanguage,
@@ -20,12 +24,14 @@ export interface ViewProps {
   readonly heard: Heard & Required<Pick<Heard, 'picture'>>;
   readonly words: Words;
   readonly connection: Connection;
+  /** Outlives a change of the tab. */
+  readonly chat: ChatState;
 }
 
 type Part = keyof Texts['parts'];
 
 const views: Readonly<Record<Part, (props: ViewProps) => preact.JSX.Element>> = {
-  now: NowView,
+  now: Overview,
   learning: LearningView,
   peers: PeersView,
   mine: MineView,
@@ -50,6 +56,26 @@ function useAddress(): ReturnType<typeof readAddress> {
   return address;
 }
 
+/** Inviting and saving are one click away on every tab. */
+function Shortcuts(props: ViewProps): preact.JSX.Element {
+  const { does, exports = [] } = props.heard.picture;
+  const { invite, export: save, close } = props.words.texts.do;
+  return (
+    <>
+      {does.includes('invite') && (
+        <DialogButton title={invite} close={close} isPrimary>
+          {(openings) => <Invite key={openings} {...props} />}
+        </DialogButton>
+      )}
+      {exports.length > 0 && (
+        <DialogButton title={save} close={close}>
+          {() => <SaveModel {...props} />}
+        </DialogButton>
+      )}
+    </>
+  );
+}
+
 export function App(): preact.JSX.Element {
   const [language, choose] = useState(() => preferredLanguage(wantedLanguages()));
   const words = useMemo(() => wordsOf(language), [language]);
@@ -66,7 +92,9 @@ export function App(): preact.JSX.Element {
     open.current = connect(key, hearMore);
     return open.current;
   }, [key]);
+  const chat = useChat(connection);
   const { picture, problem } = heard;
+  const props = picture && { heard: { ...heard, picture }, words, connection, chat };
   const name = picture?.run.name.replace(/\p{Cc}/gu, ' ');
   useEffect(() => {
     document.documentElement.lang = language;
@@ -84,6 +112,7 @@ export function App(): preact.JSX.Element {
         <h1>
           <bdi>{name ?? 'Murmuration'}</bdi>
         </h1>
+        {props && <Shortcuts {...props} />}
         <label>
           <span class="hidden">Language</span>
           <select value={language} onChange={(event) => chooseLanguage(event.currentTarget.value)}>
@@ -110,9 +139,9 @@ export function App(): preact.JSX.Element {
             {texts[problem]}
           </p>
         )}
-        {picture && (
+        {props && (
           <div class={problem ? 'old' : undefined}>
-            <View heard={{ ...heard, picture }} words={words} connection={connection} />
+            <View {...props} />
           </div>
         )}
       </main>

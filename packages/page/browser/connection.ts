@@ -13,11 +13,25 @@ export class ActionError extends Error {
   }
 }
 
+/** `base`: the model before round 1. */
+export type ChatModel = 'newest' | 'base';
+
+export interface ChatMessage {
+  readonly role: 'user' | 'assistant';
+  readonly content: string;
+}
+
+/** A part of an answer, and the round of the model that generated it. */
+export interface ChatPiece {
+  readonly text: string;
+  readonly round: number;
+}
+
 export interface Connection {
   /** Asks for an action; rejects with `ActionError`. */
   act<Answer = Record<string, string>>(name: string, asked: object): Promise<Answer>;
-  /** Lets the model write; resolves at its end. */
-  write(prompt: string, onText: (text: string) => void, signal: AbortSignal): Promise<void>;
+  /** Streams a model's answer; throws `ActionError`. */
+  chat(model: ChatModel, messages: readonly ChatMessage[], signal: AbortSignal): AsyncIterable<ChatPiece>;
   close(): void;
 }
 
@@ -37,8 +51,11 @@ const later = <Point extends { readonly round: number }>(
   known: readonly Point[],
   more: readonly Point[] = [],
 ): readonly Point[] => {
-  const last = known.at(-1)?.round ?? -1;
+  const last = known.at(-1)?.round ?? 0;
   const news = more.filter(({ round }) => round > last);
+  // The model before round 1 can be evaluated after later ones, and again when the data change.
+  const start = more.find(({ round }) => round === 0);
+  if (start) return [start, ...known.filter(({ round }) => round > 0), ...news];
   return news.length === 0 ? known : [...known, ...news];
 };
 
@@ -134,11 +151,10 @@ export function connect(key: string, onHeard: (next: (heard: Heard) => Heard) =>
       hasLeft ||= name === 'leave';
       return answer.json();
     },
-    async write(prompt, onText, signal) {
-      for await (const event of eventsOf(await post('/write', { prompt }, signal))) {
-        const { text } = event as { text?: string };
-        if (text === undefined) throw errorOf(event);
-        onText(text);
+    async *chat(model, messages, signal) {
+      for await (const event of eventsOf(await post('/chat', { model, messages }, signal))) {
+        if ((event as Partial<ChatPiece>).text === undefined) throw errorOf(event);
+        yield event as ChatPiece;
       }
     },
     close() {

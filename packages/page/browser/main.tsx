@@ -1,6 +1,7 @@
 import { render } from 'preact';
-import { App } from './app.tsx';
+// Before the styles of single views.
 import './page.css';
+import { App } from './app.tsx';
 
 const place = document.getElementById('page');
 if (place) render(<App />, place);

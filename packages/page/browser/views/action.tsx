@@ -18,7 +18,8 @@ interface ActionProps extends ViewProps {
   /** As the server knows it. */
   readonly name: string;
   readonly title: string;
-  readonly how: string;
+  /** Absent in a dialog, which has a heading of its own. */
+  readonly how?: string;
   /** The same in a terminal. */
   readonly command: string;
   readonly asked?: object;
@@ -86,8 +87,8 @@ export function Action(props: ActionProps): preact.JSX.Element {
 
   return (
     <article>
-      <h2>{title}</h2>
-      <p>{how}</p>
+      {how && <h2>{title}</h2>}
+      {how && <p>{how}</p>}
       {children}
       <div aria-live="polite">{question?.text && <p>{question.text}</p>}</div>
       {/* A button that is disabled would lose the keyboard's focus. */}

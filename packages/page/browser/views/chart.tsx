@@ -8,6 +8,9 @@ export interface Curve {
   /** The CSS variable of its colour. */
   readonly color: string;
   readonly isDashed?: boolean;
+  /** A value to compare with: a thin dashed line without points. */
+  readonly isLevel?: boolean;
+  readonly isFilled?: boolean;
   /** Only its name is there, until somebody switches it on. */
   readonly isHidden?: boolean;
   /** One for each place on the horizontal axis; null where there is none. */
@@ -23,7 +26,10 @@ interface ChartProps {
   readonly words: Words;
 }
 
-const heightOf = (width: number): number => Math.max(200, Math.min(380, width / 2));
+const sizeOf = ({
+  clientWidth: width,
+  clientHeight: height,
+}: HTMLElement): { width: number; height: number } => ({ width, height });
 
 /** Curves of so few points show them. */
 const shownPointsMax = 60;
@@ -75,7 +81,11 @@ function Legend({ places, isTime, placeName, curves, words, pointed, isShown, on
             aria-pressed={isShown(curve)}
             onClick={() => onSwitch(curve)}
           >
-            <i style={{ borderTop: `3px ${curve.isDashed ? 'dashed' : 'solid'} var(${curve.color})` }} />
+            <i
+              style={{
+                borderTop: `3px ${curve.isDashed || curve.isLevel ? 'dashed' : 'solid'} var(${curve.color})`,
+              }}
+            />
             <span>
               {curve.name}
               {typeof value === 'number' && isShown(curve) && (
@@ -119,7 +129,8 @@ export function Chart(props: ChartProps): preact.JSX.Element {
       const ink = style.getPropertyValue('--quiet');
       const axis = {
         stroke: ink,
-        grid: { stroke: style.getPropertyValue('--line') },
+        font: `12px ${style.fontFamily}`,
+        grid: { stroke: style.getPropertyValue('--line'), width: 1 },
         ticks: { show: false },
       };
       const decimal = new Intl.NumberFormat(words.language, { maximumFractionDigits: 3 });
@@ -128,36 +139,40 @@ export function Chart(props: ChartProps): preact.JSX.Element {
       chart.current?.destroy();
       chart.current = new uPlot(
         {
-          width: element.clientWidth,
-          height: heightOf(element.clientWidth),
+          ...sizeOf(element),
           scales: { x: { time: isTime } },
           legend: { show: false },
           // Not each round is measured: then the nearest one tells.
           cursor: { hover: { skip: [undefined, null] } },
           hooks: { setCursor: [({ cursor }) => point([...(cursor.idxs ?? [])])] },
           axes: [
-            { ...axis, values: isTime ? timesOf(words.language) : rounds },
-            { ...axis, size: 60, values: (_, values) => values.map((value) => decimal.format(value)) },
+            { ...axis, size: isTime ? 50 : 30, values: isTime ? timesOf(words.language) : rounds },
+            { ...axis, size: 48, values: (_, values) => values.map((value) => decimal.format(value)) },
           ],
           series: [
             {},
-            ...curves.map((curve, index) => ({
-              stroke: style.getPropertyValue(curve.color),
-              width: 2,
-              show: isShown(curve),
-              ...(curve.isDashed && { dash: [8, 5] }),
-              spanGaps: true,
-              points: { show: pointsOf(newest.current[index + 1]) <= shownPointsMax },
-            })),
+            ...curves.map(
+              (curve): uPlot.Series => ({
+                stroke: style.getPropertyValue(curve.color),
+                width: curve.isLevel ? 1.5 : 2.5,
+                show: isShown(curve),
+                ...((curve.isDashed || curve.isLevel) && { dash: [8, 5] }),
+                ...(curve.isFilled && { fill: `${style.getPropertyValue(curve.color)}22` }),
+                spanGaps: true,
+                points: {
+                  show: ({ data }, index) => !curve.isLevel && pointsOf(data[index]) <= shownPointsMax,
+                  size: 7,
+                  fill: style.getPropertyValue(curve.color),
+                },
+              }),
+            ),
           ],
         },
         newest.current,
         element,
       );
     };
-    const observer = new ResizeObserver(() =>
-      chart.current?.setSize({ width: element.clientWidth, height: heightOf(element.clientWidth) }),
-    );
+    const observer = new ResizeObserver(() => chart.current?.setSize(sizeOf(element)));
     draw();
     observer.observe(element);
     dark.addEventListener('change', draw);

@@ -19,7 +19,7 @@ export interface NamedCurve {
 }
 
 /** One for each set, again from the first where there are more. */
-const colors = ['--accent', '--second', '--third', '--fourth', '--fifth', '--sixth'] as const;
+export const colors = ['--accent', '--second', '--third', '--fourth', '--fifth', '--sixth'] as const;
 
 const unitsOf = ({ picture }: Pick<HeardLearning, 'picture'>): number =>
   picture?.run.unit === 'samples' ? 1 : Math.LN2;

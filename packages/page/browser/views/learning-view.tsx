@@ -3,7 +3,7 @@ import type { ViewProps } from '../app.tsx';
 import { Chart } from './chart.tsx';
 import { Evaluations } from './evaluations.tsx';
 import { type ChartRow, leadInWords, measuredCurves, rowsOf, trainedCurves } from './learning-curves.ts';
-import { TryModel } from './try-model.tsx';
+import { Sample } from './sample.tsx';
 
 /** Who is ahead, the best measurement of the common model and the newest one. */
 function Standing({ heard, words }: ViewProps): preact.JSX.Element | null {
@@ -76,8 +76,12 @@ export function LearningView(props: ViewProps): preact.JSX.Element {
   const { heard, words } = props;
   const { texts } = words;
   const { curves, sets, picture } = heard;
-  const { rounds } = curves;
   const [isTime, showTime] = useState(false);
+  // The model before round 1 has a loss, but no time.
+  const rounds = useMemo(
+    () => (isTime ? curves.rounds : [{ round: 0, timeMs: 0 }, ...curves.rounds]),
+    [curves.rounds, isTime],
+  );
   const measured = useMemo(() => measuredCurves(heard, words), [curves.heldOut, sets, words]);
   const trained = useMemo(
     () => trainedCurves(heard, words, measured.length > 1),
@@ -117,7 +121,9 @@ export function LearningView(props: ViewProps): preact.JSX.Element {
       />
       <Measurements {...props} rows={rows} />
       <Evaluations {...props} />
-      {picture.does.includes('write') && picture.run.unit === 'tokens' && <TryModel {...props} />}
+      {picture.does.includes('sample') && picture.run.unit === 'tokens' && !picture.run.model.isChat && (
+        <Sample {...props} />
+      )}
     </section>
   );
 }

@@ -1,60 +1,10 @@
 import type { MetPeer } from '@murmuration/run';
 import { useState } from 'preact/hooks';
 import type { ViewProps } from '../app.tsx';
-import { shortName } from '../facts.tsx';
+import { inOrder, PeerName, type ShownPeer } from '../peer-name.tsx';
 import type { Words } from '../words.ts';
 
-type Shown = ViewProps['heard']['picture']['peers'][number] & { readonly met?: MetPeer };
-
-interface FlockProps {
-  readonly peers: readonly Shown[];
-  readonly self: string | undefined;
-  /** What this peer is called. */
-  readonly you: string;
-}
-
-/** Among more of them there is no room for names. */
-const namedMax = 16;
-
-const meanOf = (values: readonly number[]): number =>
-  values.reduce((sum, value) => sum + value, 0) / Math.max(1, values.length);
-
-/** Each peer a bird: whoever brought more is larger, and whoever is away is hollow. */
-function Flock({ peers, self, you }: FlockProps): preact.JSX.Element {
-  const golden = Math.PI * (3 - Math.sqrt(5));
-  const reach = 85 / Math.sqrt(Math.max(1, peers.length));
-  const places = peers.map((_, index) => {
-    const distance = reach * Math.sqrt(index + 0.3);
-    return { x: distance * Math.cos(index * golden), y: 0.55 * distance * Math.sin(index * golden) };
-  });
-  // Few do not spread to all sides.
-  const middle = { x: meanOf(places.map(({ x }) => x)), y: meanOf(places.map(({ y }) => y)) };
-  const birds = peers.map(({ peer, share, met }, index) => {
-    const { x, y } = places[index] ?? middle;
-    return {
-      peer,
-      kind: peer === self ? 'self' : met && !met.isConnected ? 'away' : 'here',
-      x: x - middle.x,
-      y: y - middle.y,
-      size: 2 + 10 * Math.sqrt(share),
-    };
-  });
-  const named = peers.length <= namedMax ? birds : birds.filter(({ kind }) => kind === 'self');
-  return (
-    <svg class="flock" viewBox="-110 -62 220 124" aria-hidden="true">
-      {birds.map(({ peer, kind, x, y, size }) => (
-        <circle key={peer} class={kind} cx={x} cy={y} r={size}>
-          <title>{peer}</title>
-        </circle>
-      ))}
-      {named.map(({ peer, kind, x, y, size }) => (
-        <text key={peer} x={x} y={y + size + 8}>
-          {kind === 'self' ? you : peer.slice(-4)}
-        </text>
-      ))}
-    </svg>
-  );
-}
+type Shown = ShownPeer & { readonly met?: MetPeer };
 
 /** How the two came together, for whoever looks why others do not. */
 function dialInWords({ met }: Shown, { texts }: Words): string | undefined {
@@ -133,19 +83,20 @@ function PeerRows({ one, props }: { readonly one: Shown; readonly props: ViewPro
   return (
     <tbody>
       <tr>
-        <th scope="row" title={one.peer}>
-          {isSelf ? texts.peers.you : shortName(one.peer)}
+        <th scope="row">
+          <PeerName {...props} one={one} />
         </th>
-        <td>{share(one.share)}</td>
+        <td>{share(one.weight)}</td>
+        <td class="more">{share(one.share)}</td>
         <td>{one.tokensPerSecond === undefined ? '–' : rate(one.tokensPerSecond, run.unit)}</td>
         <td class="more">{last}</td>
       </tr>
       <tr>
-        <td colSpan={4} class="quiet">
+        <td colSpan={5} class="quiet">
           <span class="less">
             {texts.peers.last} {last} ·{' '}
           </span>
-          {[role, ...(line ? [line] : [])].join(' · ')}
+          {[texts.states[one.state], role, ...(line ? [line] : [])].join(' · ')}
           {dial && <span class="more"> · {dial}</span>}
         </td>
       </tr>
@@ -156,20 +107,20 @@ function PeerRows({ one, props }: { readonly one: Shown; readonly props: ViewPro
 export function PeersView(props: ViewProps): preact.JSX.Element {
   const { heard, words } = props;
   const { texts, say } = words;
-  const { peer: self } = heard.picture;
-  const all: readonly Shown[] = heard.picture.peers;
-  const peers = [...all.filter(({ peer }) => peer === self), ...all.filter(({ peer }) => peer !== self)];
+  const peers = inOrder(heard.picture.peers, heard.picture.peer);
   const [isWhole, showAll] = useState(false);
   const hidden = isWhole ? 0 : Math.max(0, peers.length - rowsMax);
   return (
     <section aria-label={texts.parts.peers}>
-      <Flock peers={peers} self={self} you={texts.peers.you} />
       <table class="peers">
         <caption>{texts.peers.caption}</caption>
         <thead>
           <tr>
             <th scope="col">{texts.peers.peer}</th>
-            <th scope="col">{texts.peers.share}</th>
+            <th scope="col">{texts.peers.weight}</th>
+            <th scope="col" class="more">
+              {texts.peers.share}
+            </th>
             <th scope="col">{texts.peers.speed}</th>
             <th scope="col" class="more">
               {texts.peers.last}

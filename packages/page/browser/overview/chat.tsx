@@ -1,0 +1,96 @@
+import { useEffect, useRef, useState } from 'preact/hooks';
+import type { ViewProps } from '../app.tsx';
+import type { ChatModel } from '../connection.ts';
+import { Said } from '../facts.tsx';
+import { type Answer, chatModels } from './use-chat.ts';
+
+interface ReplyProps extends Pick<ViewProps, 'words'> {
+  readonly model: ChatModel;
+  readonly answer: Answer;
+}
+
+function Reply({ model, answer, words: { texts, say, number } }: ReplyProps): preact.JSX.Element {
+  const { text, round, state, problem } = answer;
+  const newest = round === undefined ? texts.chat.newest : say(texts.chat.after, { round: number(round) });
+  const pending = { waiting: '…', writing: texts.chat.loading, done: problem ? '' : texts.chat.empty }[state];
+  return (
+    <div class={`reply ${model}`} aria-busy={state !== 'done'}>
+      <h3>{model === 'base' ? texts.chat.base : newest}</h3>
+      <p class={text ? 'written' : 'quiet'} dir="auto">
+        {text || pending}
+      </p>
+      {problem && (
+        <p class="finding bad" role="alert">
+          <Said text={say(texts.do.failed, { message: problem })} />
+        </p>
+      )}
+    </div>
+  );
+}
+
+/** The newest model's answers beside those of the model before training. */
+export function Chat({ heard, words, chat }: ViewProps): preact.JSX.Element {
+  const { texts } = words;
+  const { isChat } = heard.picture.run.model;
+  const { turns, isBusy } = chat;
+  const [message, type] = useState('');
+  const log = useRef<HTMLDivElement>(null);
+  useEffect(() => log.current?.scrollTo({ top: log.current.scrollHeight }), [turns]);
+
+  function send(): void {
+    if (isBusy || message.trim() === '') return;
+    void chat.send(isChat ? message.trim() : message);
+    type('');
+  }
+
+  return (
+    <article class="chat">
+      <div class="title">
+        <h2>{isChat ? texts.chat.title : texts.chat.completionTitle}</h2>
+        {turns.length > 0 && !isBusy && (
+          <button type="button" class="plain" onClick={chat.clear}>
+            {texts.chat.clear}
+          </button>
+        )}
+      </div>
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a keyboard must be able to scroll the conversation */}
+      <div class="turns" role="log" aria-label={texts.chat.title} ref={log} tabIndex={0}>
+        {turns.length === 0 && <p class="quiet">{isChat ? texts.chat.how : texts.chat.completionHow}</p>}
+        {turns.map((turn, index) => (
+          <div key={index} class="turn">
+            <p class="message written" dir="auto">
+              {turn.message}
+            </p>
+            {chatModels.map((model) => (
+              <Reply key={model} model={model} answer={turn[model]} words={words} />
+            ))}
+          </div>
+        ))}
+      </div>
+      <form
+        onSubmit={(event) => {
+          event.preventDefault();
+          if (isBusy) chat.stop();
+          else send();
+        }}
+      >
+        <textarea
+          rows={1}
+          dir="auto"
+          aria-label={texts.chat.message}
+          placeholder={texts.chat.message}
+          value={message}
+          onInput={(event) => type(event.currentTarget.value)}
+          onKeyDown={(event) => {
+            if (event.key !== 'Enter' || event.shiftKey || event.isComposing) return;
+            event.preventDefault();
+            send();
+          }}
+        />
+        <button type="submit" class="primary">
+          {isBusy ? texts.chat.stop : texts.chat.send}
+        </button>
+      </form>
+    </article>
+  );
+}

@@ -1,0 +1,113 @@
+import type { ViewProps } from '../app.tsx';
+import type { LossSummary } from './loss-summary.ts';
+
+interface Stat {
+  readonly name: string;
+  readonly value: string;
+  readonly detail?: string | undefined;
+}
+
+const isFinished = ({ heard }: ViewProps): boolean =>
+  heard.picture.findings.some(({ kind }) => kind === 'ended' || kind === 'converged');
+
+function roundStat({ heard: { picture }, words }: ViewProps): Stat {
+  const { texts, say, number, ago } = words;
+  const { run, round, certifiedMs, timeMs } = picture;
+  return {
+    name: texts.learning.round,
+    value: run.stopsEarly
+      ? number(round)
+      : say(texts.now.round, { round: number(round), rounds: number(run.rounds) }),
+    detail:
+      certifiedMs === undefined
+        ? texts.now.never
+        : say(texts.now.certified, { ago: ago(certifiedMs, timeMs) }),
+  };
+}
+
+function timeStat(props: ViewProps): Stat {
+  const { texts, duration } = props.words;
+  const { picture, problem } = props.heard;
+  const name = texts.now.timeLeft;
+  if (isFinished(props)) return { name, value: texts.now.done };
+  const estimate = problem ? undefined : picture.estimate;
+  if (!estimate) return { name, value: '–', detail: texts.now.noEstimate };
+  return {
+    name,
+    value: duration(Math.max(1, Math.round(estimate.secondsLeft))),
+    detail: estimate.isEarliest ? texts.now.earliest : texts.now.atThisPace,
+  };
+}
+
+function lossStat({ words: { texts, say, decimal, share } }: ViewProps, loss: LossSummary): Stat {
+  const { latest, change } = loss;
+  return {
+    name: texts.now.loss,
+    value: decimal(latest),
+    detail:
+      change === undefined
+        ? undefined
+        : say(change <= 0 ? texts.now.lower : texts.now.higher, { share: share(Math.abs(change)) }),
+  };
+}
+
+function workStat({ heard: { picture, problem }, words: { texts, say, count, rate } }: ViewProps): Stat {
+  const { peers, run } = picture;
+  const speed = peers.reduce((sum, peer) => sum + (peer.tokensPerSecond ?? 0), 0);
+  return {
+    name: texts.now.tokens,
+    value: `${count(peers.reduce((sum, peer) => sum + peer.tokens, 0))} ${texts.units[run.unit]}`,
+    detail: speed > 0 && !problem ? say(texts.now.speed, { rate: rate(speed, run.unit) }) : undefined,
+  };
+}
+
+function dataStats({ heard: { picture }, words: { texts, say, bytes, number } }: ViewProps): readonly Stat[] {
+  if (!picture.data) return [];
+  const { files, conversations, passes } = picture.data;
+  const details = [
+    conversations
+      ? say(texts.now.conversations, { count: conversations, number: number(conversations) })
+      : say(texts.now.files, { count: files, number: number(files) }),
+    ...(passes ? [say(texts.now.passes, { number: number(Number(passes.toPrecision(2))) })] : []),
+  ];
+  return [{ name: texts.now.data, value: bytes(picture.data.bytes), detail: details.join(' · ') }];
+}
+
+/** Which model is trained, on how much data, how far the run is and how long it will take. */
+export function Headline(props: ViewProps & { readonly loss: LossSummary | undefined }): preact.JSX.Element {
+  const { texts, say, count } = props.words;
+  const { run, round, estimate } = props.heard.picture;
+  const { name, parameters, trainedParameters, isPretrained } = run.model;
+  const pretrained = name ? say(texts.now.fineTuning, { model: name }) : texts.now.fineTuningUnnamed;
+  const stats = [
+    roundStat(props),
+    timeStat(props),
+    ...(props.loss ? [lossStat(props, props.loss)] : []),
+    workStat(props),
+    ...dataStats(props),
+  ];
+  const last = run.stopsEarly ? estimate?.rounds : run.rounds;
+  const progress = isFinished(props) ? 1 : last && round / last;
+  return (
+    <div class="headline">
+      <h2>{isPretrained ? pretrained : texts.now.training}</h2>
+      <p class="quiet">
+        {say(trainedParameters < parameters ? texts.now.partlyTrained : texts.now.parameters, {
+          parameters: count(parameters),
+          trained: count(trainedParameters),
+        })}
+      </p>
+      <progress value={progress ?? 0} aria-label={texts.now.progress} />
+      <dl class="stats">
+        {stats.map(({ name, value, detail }) => (
+          <div key={name}>
+            <dt>{name}</dt>
+            <dd>
+              <strong>{value}</strong> <span class="quiet">{detail}</span>
+            </dd>
+          </div>
+        ))}
+      </dl>
+    </div>
+  );
+}

@@ -1,0 +1,44 @@
+import { useMemo } from 'preact/hooks';
+import type { ViewProps } from '../app.tsx';
+import { Chart, type Curve } from '../views/chart.tsx';
+import type { Words } from '../words.ts';
+import type { LossSummary } from './loss-summary.ts';
+
+function curvesOf({ set, values, start }: LossSummary, { texts, say, decimal }: Words): readonly Curve[] {
+  const name = set === undefined ? texts.learning.heldOut : say(texts.learning.onSet, { set });
+  const shared = { name, color: '--accent', isFilled: true, values };
+  if (start === undefined) return [shared];
+  const before = say(texts.now.start, { loss: decimal(start) });
+  return [shared, { name: before, color: '--quiet', isLevel: true, values: values.map(() => start) }];
+}
+
+/** The validation loss by round, beside that of the model before training. */
+export function LossCard({
+  heard,
+  words,
+  loss,
+}: ViewProps & { readonly loss: LossSummary | undefined }): preact.JSX.Element {
+  const { texts } = words;
+  const curves = useMemo(() => loss && curvesOf(loss, words), [loss, words]);
+  return (
+    <article class="loss">
+      <div class="title">
+        <h2>{texts.now.loss}</h2>
+        <span class="quiet">
+          {heard.picture.run.unit === 'tokens' ? texts.learning.bitsPerByte : texts.learning.loss}
+        </span>
+      </div>
+      {loss && curves ? (
+        <Chart
+          places={loss.rounds}
+          curves={curves}
+          isTime={false}
+          placeName={texts.learning.round}
+          words={words}
+        />
+      ) : (
+        <p class="quiet">{heard.picture.status?.trains ? texts.learning.nothing : texts.now.noValidation}</p>
+      )}
+    </article>
+  );
+}

@@ -1,0 +1,144 @@
+import type { Finding } from '@murmuration/run';
+import type { ViewProps } from '../app.tsx';
+import { asWord, Command, hostOf, Said, shortName } from '../facts.tsx';
+import type { ShownPeer } from '../peer-name.tsx';
+import { isolated, type Words } from '../words.ts';
+
+type Warning = ViewProps['heard']['picture']['warnings'][number];
+
+interface Surroundings {
+  readonly isPublic: boolean;
+  /** Whether rounds are certified all the same. */
+  readonly goesOn: boolean;
+}
+
+function inWords(finding: Finding, { isPublic, goesOn }: Surroundings, { texts, say, time }: Words): string {
+  const { findings, reasons } = texts;
+  const facts = finding as Partial<Record<'sinceMs' | 'round' | 'port', number>>;
+  const begun = facts.sinceMs === undefined ? '' : time(facts.sinceMs);
+  const since = begun && say(texts.since, { time: begun });
+  switch (finding.kind) {
+    case 'well':
+      return isPublic ? findings.wellPublic : findings.well;
+    case 'members-missing': {
+      const { peers, members, stops, wayOn } = finding;
+      const missing =
+        members === 1
+          ? say(findings['only-member'], { since })
+          : say(findings['members-missing'], { count: peers.length, members, since });
+      if (!stops)
+        return goesOn ? [missing, say(findings.goesOn, { count: peers.length })].join(' ') : missing;
+      return [missing, findings.stops, ...(wayOn && !isPublic ? [findings[wayOn.kind]] : [])].join(' ');
+    }
+    case 'copied':
+      return say(findings.copied, { time: begun, address: hostOf(finding.address) });
+    case 'resting':
+      return say(findings.resting, {
+        reason: reasons[finding.reason as keyof typeof reasons] ?? finding.reason,
+      });
+    default:
+      return say(findings[finding.kind], { since, round: facts.round ?? '', port: facts.port ?? '' });
+  }
+}
+
+/** Commands for when somebody is gone for good, one after another. */
+const waysOn = (finding: Finding, store: string): readonly string[] =>
+  finding.kind === 'members-missing' && finding.wayOn
+    ? finding.wayOn.commands.map((words) =>
+        ['murmur', ...words, ...(words.includes('--store') ? [] : ['--store', store])].map(asWord).join(' '),
+      )
+    : [];
+
+/** The command that helps, or says more. */
+function remedyOf(finding: Finding, store: string): string | undefined {
+  const on = `--store ${asWord(store)}`;
+  switch (finding.kind) {
+    case 'stopped':
+      return `murmur start ${on}`;
+    case 'alone':
+    case 'stalled':
+    case 'unreachable':
+      return `murmur doctor ${on}`;
+    case 'held':
+      return `murmur chat ${on}`;
+    case 'resting':
+      if (finding.reason === 'budget-spent') return `murmur status ${on}`;
+      return `murmur ${finding.reason === 'paused' ? 'resume' : 'limits'} ${on}`;
+    default:
+      return undefined;
+  }
+}
+
+/** So many peers are named. */
+const namedMax = 6;
+
+function listed(ids: readonly string[], peers: readonly ShownPeer[]): string {
+  const names = ids.slice(0, namedMax).map((id) => {
+    const nickname = peers.find(({ peer }) => peer === id)?.nickname;
+    return nickname ? `${isolated(nickname)} (${shortName(id)})` : shortName(id);
+  });
+  return `${names.join(', ')}${ids.length > namedMax ? ` + ${ids.length - namedMax}` : ''}`;
+}
+
+function warningInWords(warning: Warning, { heard: { picture }, words }: ViewProps): string {
+  const { texts, say, share, number, decimal } = words;
+  const { warnings } = texts;
+  switch (warning.kind) {
+    case 'low-weight': {
+      const facts = { peer: listed([warning.peer], picture.peers), weight: share(warning.weight) };
+      return `${say(warnings['low-weight'], facts)} ${warnings[warning.cause]}`;
+    }
+    case 'long-conversations': {
+      const { count, of, context } = warning;
+      return say(warnings[warning.kind], { count: number(count), of: number(of), context: number(context) });
+    }
+    case 'loss-rising': {
+      const { best, latest } = warning;
+      const unit = picture.run.unit === 'tokens' ? Math.LN2 : 1;
+      const facts = { best: decimal(best.loss / unit), latest: decimal(latest.loss / unit) };
+      return say(warnings[warning.kind], { ...facts, round: number(best.round) });
+    }
+  }
+}
+
+/** Of many peers that weigh little, the Peers tab shows the others. */
+const lowWeightsMax = 3;
+
+/** Whether the peer and the run are healthy, and what keeps the model from learning. */
+export function Notices(props: ViewProps): preact.JSX.Element {
+  const { words, heard } = props;
+  const { findings: found, warnings: all, peers, store } = heard.picture;
+  const light = all.filter(({ kind }) => kind === 'low-weight');
+  const warnings = [...all.filter(({ kind }) => kind !== 'low-weight'), ...light.slice(0, lowWeightsMax)];
+  // Good news is stale once the connection is lost, and misleading beside a warning.
+  const findings = found.filter(({ kind, weight }) =>
+    heard.problem ? weight !== 'good' : kind !== 'well' || warnings.length === 0,
+  );
+  const goesOn = !findings.some(({ kind }) => kind === 'stalled' || kind === 'alone');
+  const commandsOf = (finding: Finding): readonly string[] =>
+    store ? [remedyOf(finding, store) ?? [], waysOn(finding, store)].flat() : [];
+  return (
+    <div aria-live="polite">
+      {findings.map((finding) => (
+        <div key={finding.kind} class={`finding ${finding.weight}`}>
+          <p>{inWords(finding, { isPublic: !store, goesOn }, words)}</p>
+          {finding.kind === 'members-missing' && finding.stops && (
+            <p>
+              {words.texts.now.waitsFor} {listed(finding.peers, peers)}
+            </p>
+          )}
+          {commandsOf(finding).map((command) => (
+            <div key={command}>
+              <Command text={command} />
+            </div>
+          ))}
+        </div>
+      ))}
+      {warnings.map((warning) => (
+        <p key={`${warning.kind} ${'peer' in warning && warning.peer}`} class="finding notice">
+          <Said text={warningInWords(warning, props)} />
+        </p>
+      ))}
+    </div>
+  );
+}

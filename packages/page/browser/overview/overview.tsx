@@ -1,0 +1,27 @@
+import { useMemo } from 'preact/hooks';
+import type { ViewProps } from '../app.tsx';
+import { Chat } from './chat.tsx';
+import { Headline } from './headline.tsx';
+import { LossCard } from './loss-card.tsx';
+import { lossSummary } from './loss-summary.ts';
+import { Notices } from './notices.tsx';
+import { PeersCard } from './peers-card.tsx';
+import './overview.css';
+
+/** The first screen: what is trained, how well it learns, who takes part, and a chat with the result. */
+export function Overview(props: ViewProps): preact.JSX.Element {
+  const { picture, curves, sets } = props.heard;
+  const { unit } = picture.run;
+  const loss = useMemo(() => lossSummary(unit, curves.heldOut, sets), [unit, curves.heldOut, sets]);
+  return (
+    <section class="overview" aria-label={props.words.texts.parts.now}>
+      <Headline {...props} loss={loss} />
+      <Notices {...props} />
+      <div class="cards">
+        <LossCard {...props} loss={loss} />
+        <PeersCard {...props} />
+        {picture.does.includes('chat') && unit === 'tokens' && <Chat {...props} />}
+      </div>
+    </section>
+  );
+}

@@ -1,0 +1,72 @@
+import { useRef, useState } from 'preact/hooks';
+import type { ChatMessage, ChatModel, Connection } from '../connection.ts';
+
+export interface Answer {
+  readonly text: string;
+  /** Of the model that answers; known with its first token. */
+  readonly round?: number;
+  readonly state: 'waiting' | 'writing' | 'done';
+  readonly problem?: string;
+}
+
+/** A message, and what each model answered. */
+export type Turn = { readonly message: string } & Readonly<Record<ChatModel, Answer>>;
+
+export interface ChatState {
+  readonly turns: readonly Turn[];
+  readonly isBusy: boolean;
+  send(message: string): Promise<void>;
+  stop(): void;
+  clear(): void;
+}
+
+/** One after the other: both share the CPU with training. */
+export const chatModels: readonly ChatModel[] = ['newest', 'base'];
+
+/** Each model continues its own conversation, without the messages that it did not answer. */
+const historyOf = (turns: readonly Turn[], model: ChatModel): readonly ChatMessage[] =>
+  turns
+    .filter((turn) => turn[model].text !== '')
+    .flatMap((turn) => [
+      { role: 'user', content: turn.message },
+      { role: 'assistant', content: turn[model].text },
+    ]);
+
+/** A conversation with the newest model and with the base model. */
+export function useChat(connection: Connection): ChatState {
+  const [turns, change] = useState<readonly Turn[]>([]);
+  const running = useRef<AbortController>(null);
+  const update = (model: ChatModel, next: (answer: Answer) => Partial<Answer>): void =>
+    change((all) =>
+      all.map((turn) =>
+        turn === all.at(-1) ? { ...turn, [model]: { ...turn[model], ...next(turn[model]) } } : turn,
+      ),
+    );
+
+  async function ask(model: ChatModel, message: string, signal: AbortSignal): Promise<void> {
+    const messages = [...historyOf(turns, model), { role: 'user', content: message } as const];
+    update(model, () => ({ state: 'writing' }));
+    try {
+      for await (const { text, round } of connection.chat(model, messages, signal))
+        update(model, (answer) => ({ text: answer.text + text, round }));
+    } catch (error) {
+      if (!signal.aborted) update(model, () => ({ problem: (error as Error).message }));
+    } finally {
+      update(model, () => ({ state: 'done' }));
+    }
+  }
+
+  return {
+    turns,
+    isBusy: chatModels.some((model) => (turns.at(-1)?.[model].state ?? 'done') !== 'done'),
+    async send(message) {
+      const controller = new AbortController();
+      running.current = controller;
+      const waiting: Answer = { text: '', state: 'waiting' };
+      change([...turns, { message, newest: waiting, base: waiting }]);
+      for (const model of chatModels) await ask(model, message, controller.signal);
+    },
+    stop: () => running.current?.abort(),
+    clear: () => change([]),
+  };
+}

@@ -1,0 +1,48 @@
+import { useEffect, useState } from 'preact/hooks';
+import type { ViewProps } from '../app.tsx';
+import { asWord, Command, Said } from '../facts.tsx';
+import { QrCode } from './qr-code.tsx';
+
+interface Invitation {
+  readonly link: string;
+  readonly reach: string;
+}
+
+/** The run's link as text and as a QR code. */
+export function Invite({ heard, words: { texts, say }, connection }: ViewProps): preact.JSX.Element | null {
+  const [answer, show] = useState<Invitation | Error>();
+  const [isCopied, note] = useState(false);
+  useEffect(() => void connection.act<Invitation>('invite', {}).then(show, show), [connection]);
+  if (answer === undefined) return null;
+  if (answer instanceof Error)
+    return (
+      <p class="finding bad" role="alert">
+        <Said text={say(texts.do.failed, { message: answer.message })} />
+      </p>
+    );
+  const { link, reach } = answer;
+  const copy = (): void => void navigator.clipboard.writeText(link).then(() => note(true));
+  return (
+    <>
+      <p>
+        {texts.do.inviteHow} <Command text="murmur join LINK --data FILE --nickname NAME" />
+      </p>
+      <code class="link">{link}</code>
+      {/* Browsers offer no clipboard to a page that came over a network without encryption. */}
+      {isSecureContext && (
+        <button type="button" class="primary" onClick={copy}>
+          {isCopied ? texts.do.copied : texts.do.copy}
+        </button>
+      )}
+      <QrCode text={link} />
+      {Object.hasOwn(texts.do.reach, reach) && (
+        <p class="finding notice">
+          {say(texts.do.reachHow, { reach: texts.do.reach[reach as keyof typeof texts.do.reach] })}
+        </p>
+      )}
+      <p class="quiet">
+        {texts.do.command}: <Command text={`murmur link --store ${asWord(heard.picture.store ?? '')}`} />
+      </p>
+    </>
+  );
+}
