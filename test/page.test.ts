@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { watchRun } from '@murmuration/run';
 import axe from 'axe-core';
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { PeerProcess } from '../packages/cli/src/demo/peer-process.ts';
@@ -115,8 +116,11 @@ describe('the page in a browser', { skip: browserFile === undefined && 'no Chrom
     await page.getByText('at the current pace').waitFor();
     await page.getByText(/% lower than at the start/).waitFor();
     const before = await page.getByText(/^before training: /).textContent();
-    // An untrained model finds each of 256 bytes about equally likely.
-    assert.ok(Math.abs(Number(before?.split(': ')[1]) - 8) < 0.2, `${before}`);
+    const watch = await watchRun(storeOf('first'));
+    const [start] = watch.curves().heldOut;
+    watch.close();
+    assert.equal(start?.round, 0);
+    assert.equal(before, `before training: ${(start.loss / Math.LN2).toFixed(3)}`);
   });
 
   test('shows three peers by nickname and ID, with their weights and their deltas on the way', async () => {

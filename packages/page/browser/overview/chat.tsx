@@ -2,7 +2,7 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import type { ViewProps } from '../app.tsx';
 import type { ChatModel } from '../connection.ts';
 import { Said } from '../facts.tsx';
-import { type Answer, chatModels } from './use-chat.ts';
+import { type Answer, chatModels, isPending } from './use-chat.ts';
 
 interface ReplyProps extends Pick<ViewProps, 'words'> {
   readonly model: ChatModel;
@@ -12,9 +12,14 @@ interface ReplyProps extends Pick<ViewProps, 'words'> {
 function Reply({ model, answer, words: { texts, say, number } }: ReplyProps): preact.JSX.Element {
   const { text, round, state, problem } = answer;
   const newest = round === undefined ? texts.chat.newest : say(texts.chat.after, { round: number(round) });
-  const pending = { waiting: '…', writing: texts.chat.loading, done: problem ? '' : texts.chat.empty }[state];
+  const pending = {
+    waiting: '…',
+    writing: texts.chat.loading,
+    done: problem ? '' : texts.chat.empty,
+    stopped: '–',
+  }[state];
   return (
-    <div class={`reply ${model}`} aria-busy={state !== 'done'}>
+    <div class={`reply ${model}`} aria-busy={isPending(answer)}>
       <h3>{model === 'base' ? texts.chat.base : newest}</h3>
       <p class={text ? 'written' : 'quiet'} dir="auto">
         {text || pending}
@@ -35,7 +40,13 @@ export function Chat({ heard, words, chat }: ViewProps): preact.JSX.Element {
   const { turns, isBusy } = chat;
   const [message, type] = useState('');
   const log = useRef<HTMLDivElement>(null);
-  useEffect(() => log.current?.scrollTo({ top: log.current.scrollHeight }), [turns]);
+  const input = useRef<HTMLTextAreaElement>(null);
+  // The newest turn stays at its beginning, so that a long answer does not push the other one out of sight.
+  useEffect(() => {
+    const newest = log.current?.querySelector<HTMLElement>('.turn:last-child');
+    log.current?.scrollTo({ top: newest?.offsetTop ?? 0 });
+    if (isBusy) input.current?.scrollIntoView({ block: 'nearest' });
+  }, [turns, isBusy]);
 
   function send(): void {
     if (isBusy || message.trim() === '') return;
@@ -48,7 +59,14 @@ export function Chat({ heard, words, chat }: ViewProps): preact.JSX.Element {
       <div class="title">
         <h2>{isChat ? texts.chat.title : texts.chat.completionTitle}</h2>
         {turns.length > 0 && !isBusy && (
-          <button type="button" class="plain" onClick={chat.clear}>
+          <button
+            type="button"
+            class="plain"
+            onClick={() => {
+              chat.clear();
+              input.current?.focus();
+            }}
+          >
             {texts.chat.clear}
           </button>
         )}
@@ -75,6 +93,7 @@ export function Chat({ heard, words, chat }: ViewProps): preact.JSX.Element {
         }}
       >
         <textarea
+          ref={input}
           rows={1}
           dir="auto"
           aria-label={texts.chat.message}

@@ -112,7 +112,7 @@ export function Flock({ peers, round, deltas }: FlockProps): preact.JSX.Element 
       {peers.map((one, index) => (
         <circle
           key={one.peer}
-          class={one.state === 'training' ? 'peer' : 'peer hollow'}
+          class={one.state === 'offline' ? 'peer hollow' : 'peer'}
           cx={at(index).x}
           cy={at(index).y}
           r={radiusOf(one).toFixed(1)}

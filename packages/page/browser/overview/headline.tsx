@@ -31,18 +31,16 @@ function timeStat(props: ViewProps): Stat {
   const name = texts.now.timeLeft;
   if (isFinished(props)) return { name, value: texts.now.done };
   const estimate = problem ? undefined : picture.estimate;
-  if (!estimate) return { name, value: '–', detail: texts.now.noEstimate };
-  return {
-    name,
-    value: duration(Math.max(1, Math.round(estimate.secondsLeft))),
-    detail: estimate.isEarliest ? texts.now.earliest : texts.now.atThisPace,
-  };
+  const time = estimate && duration(Math.max(1, Math.round(estimate.secondsLeft)));
+  if (picture.run.stopsEarly)
+    return { name, value: time ? `≥ ${time}` : '–', detail: texts.now.untilConverged };
+  return { name, value: time ?? '–', detail: time ? texts.now.atThisPace : texts.now.noEstimate };
 }
 
-function lossStat({ words: { texts, say, decimal, share } }: ViewProps, loss: LossSummary): Stat {
-  const { latest, change } = loss;
+function lossStat({ words: { texts, say, decimal, share, number } }: ViewProps, loss: LossSummary): Stat {
+  const { latest, change, rounds } = loss;
   return {
-    name: texts.now.loss,
+    name: say(texts.now.lossAfter, { round: number(rounds.at(-1) ?? 0) }),
     value: decimal(latest),
     detail:
       change === undefined
@@ -76,7 +74,7 @@ function dataStats({ heard: { picture }, words: { texts, say, bytes, number } }:
 /** Which model is trained, on how much data, how far the run is and how long it will take. */
 export function Headline(props: ViewProps & { readonly loss: LossSummary | undefined }): preact.JSX.Element {
   const { texts, say, count } = props.words;
-  const { run, round, estimate } = props.heard.picture;
+  const { run, round } = props.heard.picture;
   const { name, parameters, trainedParameters, isPretrained } = run.model;
   const pretrained = name ? say(texts.now.fineTuning, { model: name }) : texts.now.fineTuningUnnamed;
   const stats = [
@@ -86,8 +84,8 @@ export function Headline(props: ViewProps & { readonly loss: LossSummary | undef
     workStat(props),
     ...dataStats(props),
   ];
-  const last = run.stopsEarly ? estimate?.rounds : run.rounds;
-  const progress = isFinished(props) ? 1 : last && round / last;
+  // Early stopping has no last round to measure against.
+  const progress = isFinished(props) ? 1 : run.stopsEarly ? undefined : round / run.rounds;
   return (
     <div class="headline">
       <h2>{isPretrained ? pretrained : texts.now.training}</h2>
@@ -97,7 +95,7 @@ export function Headline(props: ViewProps & { readonly loss: LossSummary | undef
           trained: count(trainedParameters),
         })}
       </p>
-      <progress value={progress ?? 0} aria-label={texts.now.progress} />
+      {progress !== undefined && <progress value={progress} aria-label={texts.now.progress} />}
       <dl class="stats">
         {stats.map(({ name, value, detail }) => (
           <div key={name}>

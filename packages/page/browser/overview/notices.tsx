@@ -107,12 +107,12 @@ const lowWeightsMax = 3;
 /** Whether the peer and the run are healthy, and what keeps the model from learning. */
 export function Notices(props: ViewProps): preact.JSX.Element {
   const { words, heard } = props;
-  const { findings: found, warnings: all, peers, store } = heard.picture;
+  const { findings: found, warnings: all, round, peers, store } = heard.picture;
   const light = all.filter(({ kind }) => kind === 'low-weight');
   const warnings = [...all.filter(({ kind }) => kind !== 'low-weight'), ...light.slice(0, lowWeightsMax)];
-  // Good news is stale once the connection is lost, and misleading beside a warning.
+  // Good news is stale once the connection is lost, and misleading beside a warning or before the first round.
   const findings = found.filter(({ kind, weight }) =>
-    heard.problem ? weight !== 'good' : kind !== 'well' || warnings.length === 0,
+    heard.problem ? weight !== 'good' : kind !== 'well' || (warnings.length === 0 && round > 0),
   );
   const goesOn = !findings.some(({ kind }) => kind === 'stalled' || kind === 'alone');
   const commandsOf = (finding: Finding): readonly string[] =>

@@ -12,16 +12,20 @@ export function PeersCard(props: ViewProps): preact.JSX.Element {
   const { run, round, deltas } = picture;
   const peers = inOrder(picture.peers, picture.peer);
   const training = peers.filter(({ state }) => state === 'training').length;
+  const online = peers.filter(({ state }) => state !== 'offline').length;
   const deltaBytes = deltas.reduce((sum, delta) => sum + (delta.bytes ?? 0), 0);
   return (
     <article class="participants">
       <div class="title">
         <h2>{texts.parts.peers}</h2>
         <span class="quiet">
-          {say(texts.now.peersTraining, { count: number(training), peers: number(peers.length) })}
+          {say(training > 0 ? texts.now.peersTraining : texts.now.peersOnline, {
+            count: number(training || online),
+            peers: number(peers.length),
+          })}
         </span>
       </div>
-      <Flock peers={peers} round={round} deltas={picture.isRunning && !problem ? deltas : []} />
+      <Flock peers={peers} round={round} deltas={training > 0 && !problem ? deltas : []} />
       {deltas.length > 0 && (
         <p class="quiet exchanged">
           {say(texts.now.deltas, {

@@ -5,9 +5,12 @@ export interface Answer {
   readonly text: string;
   /** Of the model that answers; known with its first token. */
   readonly round?: number;
-  readonly state: 'waiting' | 'writing' | 'done';
+  readonly state: 'waiting' | 'writing' | 'done' | 'stopped';
   readonly problem?: string;
 }
+
+export const isPending = (answer?: Answer): boolean =>
+  answer?.state === 'waiting' || answer?.state === 'writing';
 
 /** A message, and what each model answered. */
 export type Turn = { readonly message: string } & Readonly<Record<ChatModel, Answer>>;
@@ -52,13 +55,13 @@ export function useChat(connection: Connection): ChatState {
     } catch (error) {
       if (!signal.aborted) update(model, () => ({ problem: (error as Error).message }));
     } finally {
-      update(model, () => ({ state: 'done' }));
+      update(model, () => ({ state: signal.aborted ? 'stopped' : 'done' }));
     }
   }
 
   return {
     turns,
-    isBusy: chatModels.some((model) => (turns.at(-1)?.[model].state ?? 'done') !== 'done'),
+    isBusy: chatModels.some((model) => isPending(turns.at(-1)?.[model])),
     async send(message) {
       const controller = new AbortController();
       running.current = controller;

@@ -72,7 +72,8 @@ export const en = {
     done: 'Done',
     noEstimate: 'no estimate',
     atThisPace: 'at the current pace',
-    earliest: 'at least, until early stopping',
+    untilConverged: 'until no peer improves',
+    lossAfter: 'Validation loss, round {round}',
     loss: 'Validation loss',
     lower: '{share} lower than at the start',
     higher: '{share} higher than at the start',
@@ -84,6 +85,7 @@ export const en = {
     files: { one: 'one file', other: '{number} files' },
     conversations: { one: 'one conversation', other: '{number} conversations' },
     passes: 'epoch {number}',
+    peersOnline: '{count} of {peers} online',
     peersTraining: '{count} of {peers} training',
     deltas: { one: 'Round {round}: one delta', other: 'Round {round}: {number} deltas' },
     weight: 'of the weight',
@@ -303,7 +305,8 @@ export const en = {
     command: 'Command line',
     failed: 'Error: {message}',
     invite: 'Invite peers',
-    inviteHow: 'Anyone with this link can join the run.',
+    inviteHow:
+      'Anyone with this link can read the model and change it by training. Send it only to people you trust.',
     reach: {
       loopback: 'This link works on this machine only',
       local: 'This link works on the local network only',

@@ -71,7 +71,8 @@ export const fr: Texts = {
     done: 'Terminé',
     noEstimate: "pas d'estimation",
     atThisPace: 'au rythme actuel',
-    earliest: "au moins, jusqu'à l'arrêt anticipé",
+    untilConverged: "jusqu'à ce qu'aucun pair ne progresse",
+    lossAfter: 'Perte de validation, tour {round}',
     loss: 'Perte de validation',
     lower: "{share} de moins qu'au départ",
     higher: "{share} de plus qu'au départ",
@@ -84,6 +85,7 @@ export const fr: Texts = {
     files: { one: '{number} fichier', other: '{number} fichiers' },
     conversations: { one: '{number} conversation', other: '{number} conversations' },
     passes: 'époque {number}',
+    peersOnline: '{count} sur {peers} en ligne',
     peersTraining: "{count} sur {peers} en cours d'entraînement",
     deltas: { one: 'Tour {round} : {number} delta', other: 'Tour {round} : {number} deltas' },
     weight: 'du poids',
@@ -306,7 +308,8 @@ export const fr: Texts = {
     command: 'Ligne de commande',
     failed: 'Erreur : {message}',
     invite: 'Inviter des pairs',
-    inviteHow: "Toute personne qui a ce lien peut rejoindre l'entraînement.",
+    inviteHow:
+      "Toute personne qui a ce lien peut lire le modèle et le modifier en l'entraînant. Ne l'envoyez qu'à des personnes de confiance.",
     reach: {
       loopback: 'Ce lien ne fonctionne que sur cette machine',
       local: 'Ce lien ne fonctionne que sur le réseau local',

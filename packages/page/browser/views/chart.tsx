@@ -36,6 +36,9 @@ const shownPointsMax = 60;
 const pointsOf = (values: uPlot.AlignedData[number] | undefined): number =>
   [...(values ?? [])].filter((value) => value !== null).length;
 
+/** Ticks are at whole rounds. */
+const roundSteps = [1, 10, 100, 1e3, 1e4, 1e5, 1e6].flatMap((power) => [power, 2 * power, 5 * power]);
+
 const day = 86_400;
 
 /** Writes the times of an axis in the page's language, with the date where another day begins. */
@@ -134,8 +137,7 @@ export function Chart(props: ChartProps): preact.JSX.Element {
         ticks: { show: false },
       };
       const decimal = new Intl.NumberFormat(words.language, { maximumFractionDigits: 3 });
-      const rounds: uPlot.Axis.Values = (_, splits) =>
-        splits.map((round) => (Number.isInteger(round) ? words.number(round) : ''));
+      const rounds: uPlot.Axis.Values = (_, splits) => splits.map((round) => words.number(round));
       chart.current?.destroy();
       chart.current = new uPlot(
         {
@@ -146,7 +148,11 @@ export function Chart(props: ChartProps): preact.JSX.Element {
           cursor: { hover: { skip: [undefined, null] } },
           hooks: { setCursor: [({ cursor }) => point([...(cursor.idxs ?? [])])] },
           axes: [
-            { ...axis, size: isTime ? 50 : 30, values: isTime ? timesOf(words.language) : rounds },
+            {
+              ...axis,
+              size: isTime ? 50 : 30,
+              ...(isTime ? { values: timesOf(words.language) } : { values: rounds, incrs: roundSteps }),
+            },
             { ...axis, size: 48, values: (_, values) => values.map((value) => decimal.format(value)) },
           ],
           series: [

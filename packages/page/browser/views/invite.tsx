@@ -24,8 +24,9 @@ export function Invite({ heard, words: { texts, say }, connection }: ViewProps):
   const copy = (): void => void navigator.clipboard.writeText(link).then(() => note(true));
   return (
     <>
+      <p>{texts.do.inviteHow}</p>
       <p>
-        {texts.do.inviteHow} <Command text="murmur join LINK --data FILE --nickname NAME" />
+        <Command text="murmur join LINK --data FILE --nickname NAME" />
       </p>
       <code class="link">{link}</code>
       {/* Browsers offer no clipboard to a page that came over a network without encryption. */}
