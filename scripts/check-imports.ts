@@ -3,7 +3,7 @@
  *
  *   source of a package   packages of smaller layers, by name; what its package.json declares, all of it and nothing
  *                         else; foreign runtimes only where they have their door. Pure packages use nothing of the
- *                         platform, and import pure packages only. The folders of a package import each other in no
+ *                         platform, and of other packages only types. The folders of a package import each other in no
  *                         circle, types apart, and only its own folder writes what a `state.ts` keeps.
  *   tests of a package    any file of their own package, packages of smaller layers by name, and what `test/*.ts` has
  *                         for all tests
@@ -46,9 +46,9 @@ const rules: Readonly<Record<string, Rule>> = {
   trainer: { layer: 2, doors: ['node:child_process', 'node:net', 'node:fs', 'node:os'] },
   checkpoints: { layer: 3, doors: ['node:fs'] },
   hub: { layer: 4, doors: ['node:fs', 'node:crypto', 'node:os'] },
-  evaluations: { layer: 3, doors: [] },
+  evaluations: { layer: 5, doors: [] },
   engine: {
-    layer: 4,
+    layer: 8,
     doors: ['onnxruntime-node', 'node:child_process', 'node:fs', 'node:os', 'node:crypto'],
   },
   store: { layer: 3, doors: ['node:sqlite', 'node:fs', 'node:crypto'] },
@@ -65,14 +65,14 @@ const rules: Readonly<Record<string, Rule>> = {
       'node:os',
     ],
   },
-  writer: { layer: 5, doors: ['onnxruntime-node'] },
-  peer: { layer: 5, doors: ['node:os', 'node:perf_hooks'] },
-  endpoint: { layer: 6, doors: ['node:http', 'node:crypto'] },
-  run: { layer: 6, doors: ['node:fs', '@multiformats/'] },
-  simulator: { layer: 5, doors: pure },
-  page: { layer: 7, doors: ['node:fs'] },
+  writer: { layer: 10, doors: ['onnxruntime-node'] },
+  peer: { layer: 10, doors: ['node:os', 'node:perf_hooks'] },
+  endpoint: { layer: 11, doors: ['node:http', 'node:crypto'] },
+  run: { layer: 11, doors: ['node:fs', '@multiformats/'] },
+  simulator: { layer: 10, doors: pure },
+  page: { layer: 12, doors: ['node:fs'] },
   cli: {
-    layer: 8,
+    layer: 13,
     doors: [
       'node:child_process',
       'node:crypto',
@@ -106,6 +106,7 @@ interface Source {
   readonly names: readonly string[];
   readonly paths: readonly string[];
   /** Those of which it imports more than types. */
+  readonly valueNames: readonly string[];
   readonly valuePaths: readonly string[];
 }
 
@@ -128,6 +129,7 @@ function readSources(folder: string): Source[] {
         file: toPath(join(parentPath, name)),
         text,
         names: imports.map(({ specifier }) => specifier).filter((specifier) => !specifier.startsWith('.')),
+        valueNames: imports.filter(({ isType }) => !isType).map(({ specifier }) => specifier),
         paths: toFiles.map(pathOf),
         valuePaths: toFiles.filter(({ isType }) => !isType).map(pathOf),
       };
@@ -177,10 +179,10 @@ function problemOfLayers(name: string, target: string, isAllowed: (target: Rule)
       ];
 }
 
-function problemsOfName(name: string, rule: Rule, specifier: string): string[] {
+function problemsOfName(name: string, rule: Rule, specifier: string, isValue: boolean): string[] {
   if (specifier.startsWith(own)) {
     const target = packageOf(specifier).slice(own.length);
-    const isImpure = rule.doors === pure && rules[target] && rules[target].doors !== pure;
+    const isImpure = isValue && rule.doors === pure && rules[target] && rules[target].doors !== pure;
     return [
       ...problemOfLayers(name, target, ({ layer }) => layer < rule.layer),
       ...(isImpure ? [`${name} is pure and imports ${target}, which is not`] : []),
@@ -195,10 +197,11 @@ function problemsOfName(name: string, rule: Rule, specifier: string): string[] {
 
 function checkSource(name: string, rule: Rule, sources: readonly Source[]): void {
   const declared = Object.keys(readManifest(`packages/${name}`).dependencies ?? {});
-  for (const { file, text, names, paths } of sources) {
+  for (const { file, text, names, valueNames, paths } of sources) {
     const complain = (problem: string): unknown => problems.push(`${file}: ${problem}`);
     for (const specifier of names) {
-      for (const problem of problemsOfName(name, rule, specifier)) complain(problem);
+      for (const problem of problemsOfName(name, rule, specifier, valueNames.includes(specifier)))
+        complain(problem);
       if (!specifier.startsWith('node:') && !declared.includes(packageOf(specifier)))
         complain(`${packageOf(specifier)} is not declared in ${name}'s package.json`);
     }

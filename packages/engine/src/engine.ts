@@ -2,10 +2,12 @@
 import type { Cid, FactError, PeerId, RunConfig } from '@murmuration/base';
 import type { ConversationFit, UnitCount } from '@murmuration/data';
 import type { DocumentsReport } from '@murmuration/documents';
-import type { EvaluationSet, SetResult } from '@murmuration/evaluations';
 import type { PictureClass } from '@murmuration/images';
 import type { Guarantee } from '@murmuration/privacy';
 import type { TrainerInit } from '@murmuration/trainer';
+import type { Evaluator } from './evaluator.ts';
+import type { EncodedDelta, LocalTrainer, TrainProgress } from './local-trainer.ts';
+import type { ReplicatedParameters } from './replicated-parameters.ts';
 import type { DeviceChoice, DeviceWish } from './runtime/devices.ts';
 import type { StepParts } from './training/step-parts.ts';
 
@@ -114,23 +116,6 @@ export interface ReadingProgress {
   readonly secondsLeft: number | undefined;
 }
 
-export interface TrainProgress {
-  /** Inner steps since the engine's life began (restored from its checkpoint). */
-  readonly step: number;
-  /** Steps in θ_local since the last encode. */
-  readonly stepsSinceEncode: number;
-  /** Of text in nats per byte, so that it means the same with all tokens. */
-  readonly loss: number;
-  /**
-   * Without padding; as many as a trainer takes, which may be more in a step than the run says. Samples per second where
-   * the run's data is arrays.
-   */
-  readonly tokensPerSecond: number;
-  /** Absent with a trainer, whose steps may have another size than the run's. */
-  readonly stepsPerSecond?: number;
-  readonly time: TimeUse;
-}
-
 /** What text comes to as samples, at the run's context. */
 export interface TextSamplesReport {
   /** Training samples in one epoch: conversations, passages and windows. */
@@ -210,39 +195,6 @@ export type TrainingTrouble =
       readonly stuck: boolean;
     };
 
-/**
- * Where the wall time since the first inner step of this process went. Utilisation is the share of training in it; what
- * none of the three took, the engine waited.
- */
-export interface TimeUse {
-  readonly wallSeconds: number;
-  readonly trainingSeconds: number;
-  /** Evaluations and continuations that somebody asked for. */
-  readonly evaluationSeconds: number;
-  /** Encoding, judging and applying deltas, checkpoints, snapshots. */
-  readonly callsSeconds: number;
-}
-
-/** One block to apply or to compute, as the protocol's `Execution` with the blobs' bytes. */
-export interface ExecutionInput {
-  readonly parent: Cid;
-  readonly height: number;
-  readonly inputs: readonly {
-    readonly author: PeerId;
-    readonly base: Cid;
-    readonly blob: Cid;
-    readonly norm: number;
-    readonly clip: number;
-    readonly weight: number;
-  }[];
-  readonly kappa: number;
-  readonly outerStep: number;
-}
-
-/** A delta, and the height of the block that took it. */
-export type ScoredDelta = Pick<ExecutionInput['inputs'][number], 'author' | 'base' | 'blob' | 'norm'> &
-  Pick<ExecutionInput, 'height'>;
-
 export interface EngineState {
   /** What θ stands at: the newest applied block; blocks that can be undone, oldest first. */
   readonly head: { readonly block: Cid; readonly height: number };
@@ -295,168 +247,19 @@ export interface PrivacyState {
   readonly stepsWithoutNoise: number;
 }
 
-export interface EncodedDelta {
-  readonly blob: Cid;
-  readonly bytes: Uint8Array;
-  readonly base: Cid;
-  readonly baseHeight: number;
-  readonly norm: number;
-  /** Tokens of text, or samples of arrays, that it was trained on. */
-  readonly tokens: number;
-  readonly steps: number;
-  /** The mean over the steps, as in `TrainProgress`; 0 with `privacy`, since it would tell of the data. */
-  readonly loss: number;
-  /** With `privacy`: ε of all that was given away of the data, this delta included. */
-  readonly spent?: number | undefined;
-}
-
-/** Samples that training never sees, chosen by the run's id, or all. */
-export type MeasuredPart = 'held-out' | 'all';
-
-export interface Evaluation {
-  /** The mean over the measured samples; of text, nats per token. */
-  readonly loss: number;
-  /** Bits per byte, where the run trains on text. */
-  readonly bitsPerByte: number | undefined;
-  /** Bytes of text that were predicted, or of arrays that were read. */
-  readonly bytes: number;
-  /** Which part of the data was measured, and how many tokens of text, or samples, that were. */
-  readonly part: MeasuredPart;
-  readonly measured: number;
-  readonly unit: 'tokens' | 'samples';
-  /** Of all values that the model got: the same samples have the same. Absent of a model in a file. */
-  readonly digest?: string;
-  /** Samples that were not measured, or not whole: a value is invalid, or they are too long; `first` says why. */
-  readonly skipped?: { readonly count: number; readonly first: string };
-}
-
 /** How a model is written. */
 export interface ExportOptions {
   /** Adapters become part of the weights that they adapt. */
   readonly merge?: boolean;
 }
 
-export interface Engine {
+/** One child process serves all three interfaces, in the order of their calls. */
+export interface Engine extends ReplicatedParameters, LocalTrainer, Evaluator {
   /**
    * Loads the checkpoint, or θ₀ from the run's seed at block `genesis`. Throws `EngineError` `bad-initial-state` when
    * θ₀ is not the run's.
    */
   open(genesis: Cid): Promise<EngineState>;
-  /**
-   * Does inner steps on the local parameters at this round's learning rate, until done or paused. Steps that are not
-   * finite are not taken and do not count. Ends early where the certified parameters, too, give nothing finite. Throws
-   * `budget-spent` where what was promised allows no further step.
-   */
-  train(plan: { readonly steps: number; readonly round: number }): Promise<TrainProgress>;
-  /** Ends a running `train` within one step. */
-  pause(): Promise<void>;
-  /**
-   * Encodes what was trained since the last time, with error feedback; durable (checkpoint and blob) when it resolves.
-   * Each block may be the base of one delta. Of each chunk `k` values are sent, within the run's bounds; as many as it
-   * allows unless given. Throws `EngineError` `not-finite` when the local parameters are not: what was trained is then
-   * given up; `budget-spent` where what was promised does not allow it.
-   */
-  encode(from: {
-    readonly base: Cid;
-    readonly baseHeight: number;
-    readonly k?: number;
-  }): Promise<EncodedDelta>;
-  /**
-   * Whether foreign bytes are a valid delta of this run: header, bounds, norm. Never throws for bad bytes. `like`: where
-   * the run minds copies, deltas of others that say nearly the same.
-   */
-  validate(
-    blob: Uint8Array,
-    expected: { readonly author: PeerId; readonly base: Cid; readonly norm: number },
-  ): Promise<
-    | { readonly valid: true; readonly like?: readonly Cid[] }
-    | { readonly valid: false; readonly reason: string }
-  >;
-  /**
-   * What deltas of applied blocks do to the loss on held-out samples: positive where they help, in units of what the same
-   * values would do with signs by chance. 0 for one that is next to nothing, or that another author said in an earlier
-   * block. Takes about a thirtieth of the time that was trained since the last call. `undefined` where nothing can be
-   * measured, and for a peer with `privacy`, whose held-out samples nobody may hear of.
-   */
-  scoreDeltas(
-    deltas: readonly ScoredDelta[],
-    blobs: ReadonlyMap<Cid, Uint8Array>,
-  ): Promise<readonly number[] | undefined>;
-  /** The name of θ after this execution; θ itself is unchanged. `parent` is the head or an undoable block's state. */
-  execute(execution: ExecutionInput, blobs: ReadonlyMap<Cid, Uint8Array>): Promise<Cid>;
-  /**
-   * Makes θ that of `block`; rebases the local parameters; `own` are our blobs among the inputs, where the engine does
-   * not know them as on their way any more. What the block says is in the local parameters already when they were
-   * `carried` over a `rewind`: then they stay.
-   */
-  apply(
-    block: Cid,
-    execution: ExecutionInput,
-    blobs: ReadonlyMap<Cid, Uint8Array>,
-    own: readonly Cid[],
-    carried?: boolean,
-  ): Promise<void>;
-  /** Takes the newest applied block back, with its rebase. */
-  undo(block: Cid): Promise<void>;
-  /** The block (and all before it) will never be undone. */
-  settle(block: Cid): Promise<void>;
-  /** The delta `blob` will never enter a block: the next one says again what it said. */
-  expire(blob: Cid): Promise<void>;
-  /** Writes θ to a file whose bytes are the blob `tensors`. */
-  snapshot(): Promise<{
-    readonly path: string;
-    readonly block: Cid;
-    readonly height: number;
-    readonly tensors: Cid;
-    readonly chunks: readonly Uint8Array[];
-    readonly size: number;
-  }>;
-  /**
-   * Makes the file's bytes θ of `block`, after checking that they are `tensors`. Local work since the old θ is kept as
-   * a difference, without our deltas that the blocks in between took (`own`).
-   */
-  install(state: {
-    readonly path: string;
-    readonly block: Cid;
-    readonly height: number;
-    readonly tensors: Cid;
-    readonly own: readonly { readonly blob: Cid; readonly clip: number }[];
-  }): Promise<void>;
-  /**
-   * Keeps θ, which must be that of `block`, for a `rewind`; the one kept before is forgotten. Throws `unknown-parent`.
-   */
-  fork(block: Cid): Promise<void>;
-  /**
-   * Makes θ what `fork` kept of `block`, after checking that it is `tensors`. Of the local parameters the difference to
-   * θ is kept; with `carry` they stay as they are, so that what blocks since the fork said comes back with later
-   * deltas. Nothing before can be undone, no delta is on its way. Throws `bad-snapshot`.
-   */
-  rewind(state: {
-    readonly block: Cid;
-    readonly height: number;
-    readonly tensors: Cid;
-    readonly carry: boolean;
-  }): Promise<void>;
-  /**
-   * Loss on the engine's own data, or on other files. Unless `part` says which, the held-out part of what the peer
-   * trains on is measured, and all of anything else: so models of different runs are measured on the same samples.
-   */
-  evaluate(options?: {
-    readonly data?: readonly string[];
-    /** The column or field with the text; that of the engine for what the peer trains on. */
-    readonly field?: string;
-    /** The same for the speaker in chat exports. */
-    readonly speaker?: string;
-    readonly part?: MeasuredPart;
-    /** `initial` are those that the run began with, wherever the engine stands. */
-    readonly parameters?: 'common' | 'local' | 'initial';
-    readonly bytesMax?: number;
-  }): Promise<Evaluation>;
-  /**
-   * Measures the certified parameters on evaluation sets, all of each, in their order: the same passes on every peer.
-   * Training goes on meanwhile. Throws `not-a-text-model`.
-   */
-  evaluateSets(sets: readonly EvaluationSet[]): Promise<readonly SetResult[]>;
   /** Continues a prompt, token by token. `temperature` 0 takes the likeliest one. Throws `not-a-text-model`. */
   generate(
     prompt: string,

@@ -6,11 +6,12 @@ import { createRandom, exampleRun, matchesCid, nameBlob } from '@murmuration/bas
 import { decodeDelta, deltaNorm, encodeDelta, type ValueBits } from '@murmuration/delta';
 import { gpt, initializeParameters, parametersOf } from '@murmuration/onnx';
 import { InferenceSession, Tensor } from 'onnxruntime-node';
-import type { Evaluation, TrainProgress } from '../src/engine.ts';
+import type { Evaluation } from '../src/evaluator.ts';
 import { openFrozenWeights } from '../src/graph/frozen-weights.ts';
 import { createForwardProgram } from '../src/graph/program.ts';
 import { readRunModel } from '../src/graph/run-model.ts';
 import { momentCount } from '../src/index.ts';
+import type { TrainProgress } from '../src/local-trainer.ts';
 import {
   block,
   createSetting,

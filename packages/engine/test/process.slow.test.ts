@@ -9,8 +9,9 @@ import { setTimeout } from 'node:timers/promises';
 import { type Cid, createRandom, type FactError, nameBlob } from '@murmuration/base';
 import { isThorough } from '../../../test/thorough.ts';
 import { until } from '../../../test/until.ts';
-import type { Engine, ExecutionInput } from '../src/engine.ts';
+import type { Engine } from '../src/engine.ts';
 import { childOptions } from '../src/process/child-options.ts';
+import type { ExecutionInput } from '../src/replicated-parameters.ts';
 import {
   block,
   createSetting,

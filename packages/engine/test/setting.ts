@@ -27,10 +27,12 @@ import {
 } from '@murmuration/onnx';
 import { createChildEngine } from '../src/child/create-child-engine.ts';
 import { flushFile } from '../src/disk/whole-files.ts';
-import type { EncodedDelta, Engine, EngineInit, ExecutionInput, TrainingTrouble } from '../src/engine.ts';
+import type { Engine, EngineInit, TrainingTrouble } from '../src/engine.ts';
 import { createEngine } from '../src/index.ts';
+import type { EncodedDelta } from '../src/local-trainer.ts';
 import type { EngineCall, EngineCalls } from '../src/process/messages.ts';
 import { createSchedule } from '../src/process/schedule.ts';
+import type { ExecutionInput } from '../src/replicated-parameters.ts';
 import type { PrivateRandomness } from '../src/training/private/secret-random.ts';
 
 export const french: string = fileURLToPath(new URL('./fixtures/french.txt', import.meta.url));

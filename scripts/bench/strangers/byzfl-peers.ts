@@ -1,10 +1,10 @@
 /** Peers that learn to tell pictures apart, each with the production engine's steps, error feedback and deltas. */
 import { type Cid, deltaSettings, type RunConfig, runDigest, runIdOf } from '@murmuration/base';
 import { deltaRules } from '@murmuration/delta';
-import type { EncodedDelta } from '../../../packages/engine/src/engine.ts';
 import { openFrozenWeights } from '../../../packages/engine/src/graph/frozen-weights.ts';
 import { createForwardProgram, createTrainingProgram } from '../../../packages/engine/src/graph/program.ts';
 import { readRunModel } from '../../../packages/engine/src/graph/run-model.ts';
+import type { EncodedDelta } from '../../../packages/engine/src/local-trainer.ts';
 import { createOptimizer } from '../../../packages/engine/src/optimizers/optimizer.ts';
 import { encodeTrained } from '../../../packages/engine/src/parameters/contribution.ts';
 import { errorFeedbackOf } from '../../../packages/engine/src/parameters/error-feedback.ts';

@@ -1,23 +1,14 @@
 import { classesOf } from '@murmuration/autodiff';
-import { type Cid, nameBlob, runDigest } from '@murmuration/base';
+import { type Cid, EngineError, nameBlob, runDigest } from '@murmuration/base';
 import { heardOf } from '@murmuration/delta';
 import type { EvaluationSet, SetResult } from '@murmuration/evaluations';
 import { checkpointIntervalMs } from '../defaults.ts';
 import type { CheckpointContents, Checkpoints } from '../disk/checkpoint.ts';
-import type {
-  EncodedDelta,
-  Engine,
-  EngineState,
-  Evaluation,
-  ExecutionInput,
-  ExportOptions,
-  ScoredDelta,
-  TrainingTrouble,
-  TrainProgress,
-} from '../engine.ts';
-import { EngineError } from '../errors.ts';
+import type { Engine, EngineState, ExportOptions, TrainingTrouble } from '../engine.ts';
+import type { Evaluation, ScoredDelta } from '../evaluator.ts';
 import { firstParameters } from '../graph/first-weights.ts';
 import type { RunModel } from '../graph/run-model.ts';
+import type { EncodedDelta, TrainProgress } from '../local-trainer.ts';
 import type { OptimizerMemory } from '../optimizers/optimizer.ts';
 import { encodeTrained } from '../parameters/contribution.ts';
 import { errorFeedbackOf } from '../parameters/error-feedback.ts';
@@ -37,6 +28,7 @@ import { meanOf } from '../parameters/shift.ts';
 import { StateFiles } from '../parameters/state-files.ts';
 import type { ChildInit, EngineCall, EngineCalls } from '../process/messages.ts';
 import type { Schedule } from '../process/schedule.ts';
+import type { ExecutionInput } from '../replicated-parameters.ts';
 import type { DeviceChoice } from '../runtime/devices.ts';
 import type { RunData, SampleSource } from '../samples/samples.ts';
 import { shareFiles } from '../samples/shared-files.ts';

@@ -1,7 +1,7 @@
 /** The child process: messages in, calls of the engine, messages out. It ends as soon as its parent is gone. */
 import { writeSync } from 'node:fs';
 import { getPriority, setPriority } from 'node:os';
-import { EngineError } from '../errors.ts';
+import { EngineError } from '@murmuration/base';
 import { type ChildInit, type Request, type Response, toErrorMessage } from '../process/messages.ts';
 import { createSchedule } from '../process/schedule.ts';
 import { whenDoubled } from '../training/when-doubled.ts';

@@ -1,13 +1,13 @@
 import { classesOf } from '@murmuration/autodiff';
-import { MiB } from '@murmuration/base';
+import { EngineError, MiB } from '@murmuration/base';
 import { contextIn } from '@murmuration/checkpoints';
 import { deltaRules } from '@murmuration/delta';
 import { foreignCheckpoints, openCheckpoints } from '../disk/checkpoint.ts';
-import type { ReadingProgress, TrainingTrouble, TrainProgress } from '../engine.ts';
-import { EngineError } from '../errors.ts';
+import type { ReadingProgress, TrainingTrouble } from '../engine.ts';
 import { frozenWeights } from '../graph/first-weights.ts';
 import { packedModelOf } from '../graph/packed-model.ts';
 import { readRunModel } from '../graph/run-model.ts';
+import type { TrainProgress } from '../local-trainer.ts';
 import { createOptimizer, type OptimizerMemory } from '../optimizers/optimizer.ts';
 import { createExecutor } from '../parameters/execution.ts';
 import { machineMemory } from '../process/machine-memory.ts';

@@ -3,13 +3,13 @@
  * sum of the step that is under way if there is one, those of the head, those of the common second moments.
  */
 import type { Cid } from '@murmuration/base';
+import { EngineError } from '@murmuration/base';
 import {
   type CheckpointArray,
   type CheckpointContents,
   type LoadedCheckpoint,
   readCheckpoint,
 } from '../disk/checkpoint.ts';
-import { EngineError } from '../errors.ts';
 import type { OptimizerMemory } from '../optimizers/optimizer.ts';
 import type { BlockPosition, Head } from '../parameters/parameters.ts';
 import { describeHead, restoreHead } from '../parameters/parameters-checkpoint.ts';

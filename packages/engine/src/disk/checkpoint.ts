@@ -22,10 +22,10 @@ import {
 } from 'node:fs';
 import { copyFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type Cid, decodeCbor, encodeCbor, vectorBytes } from '@murmuration/base';
+import { type Cid, decodeCbor, EngineError, encodeCbor, vectorBytes } from '@murmuration/base';
 import { flushFolderSync } from '@murmuration/files';
 import { checkedPieceBytes, checkpointFactsBytesMax, pieceBytesMax } from '../defaults.ts';
-import { diskError, EngineError } from '../errors.ts';
+import { diskError } from '../errors.ts';
 
 export type CheckpointArray = Float32Array | Uint32Array;
 

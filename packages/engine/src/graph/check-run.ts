@@ -1,5 +1,5 @@
 import type { Cid, RunConfig } from '@murmuration/base';
-import { EngineError } from '../errors.ts';
+import { EngineError } from '@murmuration/base';
 import type { RunModel } from './run-model.ts';
 import { textContextOf } from './text-model.ts';
 

@@ -3,8 +3,7 @@
  * generators side by side (Marsaglia 2003) in WebAssembly SIMD, 16 bytes at a time. The generators start from the seed
  * and a counter, so that a mask depends on nothing else.
  */
-import { createRandom, type Random } from '@murmuration/base';
-import { EngineError } from '../errors.ts';
+import { createRandom, EngineError, type Random } from '@murmuration/base';
 import {
   addIntegers,
   bitsOfBoth,

@@ -1,7 +1,6 @@
-import { frozenBytes } from '@murmuration/base';
+import { EngineError, frozenBytes } from '@murmuration/base';
 import { initializeParameters } from '@murmuration/onnx';
 import type { EngineInit } from '../engine.ts';
-import { EngineError } from '../errors.ts';
 import { nameVector, readNamed, readVector } from '../vectors/named-vectors.ts';
 import { type FrozenWeights, openFrozenWeights } from './frozen-weights.ts';
 import type { RunModel } from './run-model.ts';

@@ -1,5 +1,6 @@
 import { closeSync, fstatSync, openSync, readFileSync, readSync, realpathSync, statSync } from 'node:fs';
 import nodePath, { dirname, type PlatformPath, resolve } from 'node:path';
+import { EngineError } from '@murmuration/base';
 import { graphOf, isCheckpoint, lazyGraphOf, openCheckpoint } from '@murmuration/checkpoints';
 import {
   checkExternalLocation,
@@ -10,7 +11,7 @@ import {
   readModel,
 } from '@murmuration/onnx';
 import type { TokenizerSource } from '@murmuration/tokenizer';
-import { diskError, EngineError } from '../errors.ts';
+import { diskError } from '../errors.ts';
 import { readTokenizer, type TokenizerChoice } from './tokenizer-choice.ts';
 
 /** Whether a path lies inside a folder, which may be the root of a drive. */

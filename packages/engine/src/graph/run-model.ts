@@ -1,6 +1,7 @@
 import { checkOperators, frozenOf, storedLayout } from '@murmuration/autodiff';
 import {
   createLayout,
+  EngineError,
   FactError,
   frozenBytes,
   type ParameterLayout,
@@ -13,7 +14,6 @@ import {
   readModel,
   type ValueInfo,
 } from '@murmuration/onnx';
-import { EngineError } from '../errors.ts';
 import { factorCount, type MomentTensor, momentTensors } from '../optimizers/factored-moments.ts';
 import { type AverageRange, parameterRanges } from '../optimizers/ranges.ts';
 import { readerOf } from '../samples/readers.ts';

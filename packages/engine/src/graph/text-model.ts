@@ -1,7 +1,7 @@
 /** Graphs that can write text: they give logits, and take texts of any length. */
 import type { RunConfig } from '@murmuration/base';
+import { EngineError } from '@murmuration/base';
 import type { ValueInfo } from '@murmuration/onnx';
-import { EngineError } from '../errors.ts';
 import type { RunModel } from './run-model.ts';
 
 /**

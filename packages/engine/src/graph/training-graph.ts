@@ -6,10 +6,9 @@ import {
   maskDropout,
   noiseOf,
 } from '@murmuration/autodiff';
-import { FactError } from '@murmuration/base';
+import { EngineError, FactError } from '@murmuration/base';
 import type { Model } from '@murmuration/onnx';
 import { Tensor } from 'onnxruntime-node';
-import { EngineError } from '../errors.ts';
 import { machineMemory } from '../process/machine-memory.ts';
 import {
   createInput,

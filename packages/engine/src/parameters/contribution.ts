@@ -2,6 +2,8 @@ import {
   assert,
   deltaSettings,
   digestOfCid,
+  EngineError,
+  type EngineErrorCode,
   nameBlob,
   type PeerId,
   publicKeyOf,
@@ -10,8 +12,7 @@ import {
 } from '@murmuration/base';
 import { chunkLength, DeltaError, deltaNorm, encodeDelta, type VectorSource } from '@murmuration/delta';
 import { sentMax } from '../defaults.ts';
-import type { EncodedDelta } from '../engine.ts';
-import { EngineError, type EngineErrorCode } from '../errors.ts';
+import type { EncodedDelta } from '../local-trainer.ts';
 import type { CommonMoments } from '../training/common-moments.ts';
 import type { TrainingCounters } from '../training/training.ts';
 import type { CoordinateRange } from '../vectors/array-loops.ts';

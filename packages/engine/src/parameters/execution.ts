@@ -1,6 +1,6 @@
 /** What a block makes of θ, by the rule of `@murmuration/delta`; remembers deltas and results for their next use. */
 
-import { type Cid, FactError, nameBlob, type PeerId } from '@murmuration/base';
+import { type Cid, EngineError, FactError, nameBlob, type PeerId } from '@murmuration/base';
 import {
   type DecodedDelta,
   type DeltaRules,
@@ -12,8 +12,7 @@ import {
   type SparseDelta,
 } from '@murmuration/delta';
 import { comparedMax, copyResemblance, decodedBytesMax, executionsMax } from '../defaults.ts';
-import type { ExecutionInput } from '../engine.ts';
-import { EngineError } from '../errors.ts';
+import type { ExecutionInput } from '../replicated-parameters.ts';
 import type { CoordinateRange } from '../vectors/array-loops.ts';
 import { sha256 } from '../vectors/named-vectors.ts';
 import { gather, type SparseVector } from '../vectors/sparse-vector.ts';

@@ -1,7 +1,7 @@
 /** A head as a checkpoint's facts and arrays, and back. The order of the arrays is the order of `describeHead`. */
 import type { Cid } from '@murmuration/base';
 import type { CheckpointArray, CheckpointContents } from '../disk/checkpoint.ts';
-import type { EncodedDelta } from '../engine.ts';
+import type { EncodedDelta } from '../local-trainer.ts';
 import type { SparseVector } from '../vectors/sparse-vector.ts';
 import type { AppliedBlock, BlockPosition, ErrorFeedback, Head } from './parameters.ts';
 

@@ -13,10 +13,10 @@
  * at the coordinates of its deltas.
  */
 import type { Cid } from '@murmuration/base';
+import { EngineError } from '@murmuration/base';
 import { chunkLength, type VectorSource } from '@murmuration/delta';
 import { undoMax } from '../defaults.ts';
-import type { EncodedDelta } from '../engine.ts';
-import { EngineError } from '../errors.ts';
+import type { EncodedDelta } from '../local-trainer.ts';
 import { type CoordinateRange, runOverArrays } from '../vectors/array-loops.ts';
 import { add, gather, type SparseVector } from '../vectors/sparse-vector.ts';
 import { type Shift, type ShiftSettings, shiftBack, shiftBy } from './shift.ts';

@@ -5,7 +5,8 @@
  * for it.
  */
 import { type ErrorFacts, FactError } from '@murmuration/base';
-import type { Engine, EngineInit, ReadingProgress, TrainingTrouble, TrainProgress } from '../engine.ts';
+import type { Engine, EngineInit, ReadingProgress, TrainingTrouble } from '../engine.ts';
+import type { TrainProgress } from '../local-trainer.ts';
 import type { DeviceChoice } from '../runtime/devices.ts';
 
 export type EngineCalls = Omit<Engine, 'pid'>;

@@ -4,7 +4,7 @@
  * that have come in are served, then the next job has its turn. A job that waits for another process holds up nobody.
  * The schedule counts what the time goes into.
  */
-import type { TimeUse } from '../engine.ts';
+import type { TimeUse } from '../local-trainer.ts';
 import { TimeCount } from './time-use.ts';
 
 /** What a job waits for before its next slice. */

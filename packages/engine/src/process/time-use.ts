@@ -1,4 +1,4 @@
-import type { TimeUse } from '../engine.ts';
+import type { TimeUse } from '../local-trainer.ts';
 
 /** What an engine's time goes into; what is left of it, it waits. */
 export type Activity = 'training' | 'evaluation' | 'calls';

@@ -1,6 +1,6 @@
 /** onnxruntime, loaded when it is first needed: what needs no engine also works where there is none. */
 
-import { EngineError } from '../errors.ts';
+import { EngineError } from '@murmuration/base';
 import { oneLine } from './devices.ts';
 import { withoutTelemetry } from './telemetry.ts';
 

@@ -2,9 +2,10 @@
  * A training graph on a device whose buffers the binding for Node cannot hold (all but WebGPU's): the step's graph runs
  * there, and parameters and gradients travel each time.
  */
+
+import { EngineError } from '@murmuration/base';
 import { type Model, writeModel } from '@murmuration/onnx';
 import { InferenceSession } from 'onnxruntime-node';
-import { EngineError } from '../errors.ts';
 import { type AcceleratorName, oneLine } from './devices.ts';
 import { ownErrorsOnly } from './load-runtime.ts';
 import type { InPlaceSession } from './session.ts';

@@ -6,9 +6,10 @@
  * the parameters, and a tenth of the step's time. Outputs are converted in order, and the first one that is no tensor
  * ends the conversion with an error. So a training graph gets such an output in front, and that error means success.
  */
+
+import { EngineError } from '@murmuration/base';
 import { inferShapes, type Model, type Node, type ValueInfo, writeModelWithShapes } from '@murmuration/onnx';
 import { InferenceSession } from 'onnxruntime-node';
-import { EngineError } from '../errors.ts';
 import { ownErrorsOnly } from './load-runtime.ts';
 
 const badGraph = (did: string, error: unknown): EngineError =>

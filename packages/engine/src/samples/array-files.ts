@@ -1,6 +1,7 @@
 /** Folders of `.npy` files, one per input of a model, whose rows are read, and checked, when they are needed. */
 import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { EngineError } from '@murmuration/base';
 import {
   type ArrayType,
   DataError,
@@ -12,7 +13,7 @@ import {
 } from '@murmuration/data';
 import type { ValueInfo } from '@murmuration/onnx';
 import { scannedBytesMax, scanPieceBytes } from '../defaults.ts';
-import { diskError, EngineError } from '../errors.ts';
+import { diskError } from '../errors.ts';
 import type { BadRow, Column } from './column.ts';
 import { createInput, type InputArray, isArrayType } from './samples.ts';
 import type { ValueRule, ValueRules } from './value-rules.ts';

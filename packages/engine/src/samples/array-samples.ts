@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SettingsOf } from '@murmuration/base';
+import { EngineError } from '@murmuration/base';
 import type { ValueInfo } from '@murmuration/onnx';
-import { EngineError } from '../errors.ts';
 import { arrayFileName, openArrays } from './array-files.ts';
 import type { Column } from './column.ts';
 import { openPictureColumns } from './picture-samples.ts';

@@ -1,6 +1,6 @@
+import { EngineError } from '@murmuration/base';
 import { unlearned } from '@murmuration/data';
 import { badBatchesMax } from '../defaults.ts';
-import { EngineError } from '../errors.ts';
 import type {
   EvaluationBatch,
   EvaluationBatches,

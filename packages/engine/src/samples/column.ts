@@ -1,7 +1,8 @@
 /** Samples that are rows of columns, one column for each input of a model. */
+
+import { EngineError } from '@murmuration/base';
 import type { ArrayType } from '@murmuration/data';
 import type { SamplesReport } from '../engine.ts';
-import { EngineError } from '../errors.ts';
 import type { InputArray, Inputs } from './samples.ts';
 
 /** One input's values in all rows. */

@@ -1,6 +1,7 @@
 /** Texts of a peer as streams of tokens: what it trains on stays in its folder, what it only measures does not. */
 import { existsSync, mkdirSync, mkdtempSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { EngineError, type EngineErrorCode } from '@murmuration/base';
 import {
   type Corpus,
   CorpusError,
@@ -16,7 +17,7 @@ import { DataError, type Tokenizer, type UnitCount } from '@murmuration/data';
 import { DocumentsError, type DocumentsReport, noText, readTexts } from '@murmuration/documents';
 import { removeTree } from '@murmuration/files';
 import type { ReadingProgress } from '../engine.ts';
-import { diskError, EngineError, type EngineErrorCode } from '../errors.ts';
+import { diskError } from '../errors.ts';
 import { readBeginning } from './read-beginning.ts';
 import { unitFieldOf } from './unit-samples.ts';
 

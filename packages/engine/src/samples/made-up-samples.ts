@@ -3,9 +3,8 @@
  * have, as the rows of the table that they pick; 0 and 1 where it shows none.
  */
 import { classesOf, fixDimensions } from '@murmuration/autodiff';
-import { createRandom } from '@murmuration/base';
+import { createRandom, EngineError } from '@murmuration/base';
 import { inferShapes, intOf, type Model, type Node, type Tensor, type ValueInfo } from '@murmuration/onnx';
-import { EngineError } from '../errors.ts';
 import { createInput, isArrayType } from './samples.ts';
 import { reshaping, sourcesOf } from './value-rules.ts';
 

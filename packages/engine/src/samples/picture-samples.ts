@@ -1,9 +1,9 @@
 /** Pictures as rows: one column for the input that takes them, one for the input that takes their classes. */
 import { hash } from 'node:crypto';
+import { EngineError, type EngineErrorCode } from '@murmuration/base';
 import { type Frame, ImagesError, listPictures, openPictures, type Pictures } from '@murmuration/images';
 import type { ValueInfo } from '@murmuration/onnx';
 import { pictureSide } from '../defaults.ts';
-import { EngineError, type EngineErrorCode } from '../errors.ts';
 import type { Column } from './column.ts';
 import type { InputArray } from './samples.ts';
 import type { UnitField } from './unit-samples.ts';

@@ -1,8 +1,8 @@
 import { closeSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { EngineError } from '@murmuration/base';
 import { DataError, npyHeaderBytesMax, parseNpyDictionary, parseNpyNames } from '@murmuration/data';
 import { scanPieceBytes } from '../defaults.ts';
-import { EngineError } from '../errors.ts';
 import { arrayFileName, badArrayFile, openFile, readAt } from './array-files.ts';
 import type { UnitField } from './unit-samples.ts';
 

@@ -2,9 +2,10 @@
  * Samples that are rows, of whatever files: which are held out, which come next, and batches to evaluate on. A row that
  * no step could use is left out, as long as there are few of them.
  */
+
+import { EngineError } from '@murmuration/base';
 import { createRowSampler, DataError, type RowSplit, splitRows, type UnitCount } from '@murmuration/data';
 import { badRowsShareMax } from '../defaults.ts';
-import { EngineError } from '../errors.ts';
 import { type Column, closeAll, type Rows, readRow } from './column.ts';
 import { countOf, type RowMarks } from './row-marks.ts';
 import { type RowUnits, sampleUnits, splitByUnits } from './row-units.ts';

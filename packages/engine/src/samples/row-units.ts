@@ -1,5 +1,5 @@
+import { EngineError } from '@murmuration/base';
 import { createDraw, heldOutShare, type RowSplit, risingOnce, risingOrder } from '@murmuration/data';
-import { EngineError } from '../errors.ts';
 import { type Rows, readRow } from './column.ts';
 import { markOfCopy, type RowMarks } from './row-marks.ts';
 import type { UnitData } from './unit-samples.ts';

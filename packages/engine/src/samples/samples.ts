@@ -2,12 +2,14 @@
  * What a model is fed with. `RunData` is what a peer has: it tells the shape of a sample, gives a source of training
  * samples, and batches to evaluate on. Each kind of samples has a reader that makes it (`readers.ts`).
  */
+
+import { EngineError } from '@murmuration/base';
 import type { TokenFile } from '@murmuration/corpus';
 import type { ArrayType } from '@murmuration/data';
 import type { ValueInfo } from '@murmuration/onnx';
 import { inputValuesMax } from '../defaults.ts';
-import type { MeasuredPart, SamplesReport, TextsReport } from '../engine.ts';
-import { EngineError } from '../errors.ts';
+import type { SamplesReport, TextsReport } from '../engine.ts';
+import type { MeasuredPart } from '../evaluator.ts';
 import type { UnitData } from './unit-samples.ts';
 
 /** Values of an input, row-major; bool is 0 or 1 in bytes. */

@@ -1,3 +1,4 @@
+import { EngineError } from '@murmuration/base';
 import {
   type EvaluationOptions,
   type EvaluationWindow,
@@ -5,7 +6,6 @@ import {
   planSamples,
   type TokenStream,
 } from '@murmuration/data';
-import { EngineError } from '../errors.ts';
 import type { EvaluationRequest } from './samples.ts';
 import { misfitsOf } from './text-report.ts';
 

@@ -1,7 +1,8 @@
 /** What a peer's text comes to as samples, and what its owner should know of that: for `start` and `data show` alike. */
+
+import { EngineError } from '@murmuration/base';
 import { type ConversationFit, createSampler, planSamples, type SamplePlan } from '@murmuration/data';
 import type { TextSamplesReport } from '../engine.ts';
-import { EngineError } from '../errors.ts';
 import type { TextCorpus } from './corpus.ts';
 
 const some = (count: number, of: number, verb: string): string =>

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { SettingsOf } from '@murmuration/base';
+import { EngineError } from '@murmuration/base';
 import { filesRead, smallBytesMax } from '@murmuration/corpus';
 import { createSampler, type TokenArray, type TokenStream } from '@murmuration/data';
 import { beyondTokenBytes, evaluationContextMax } from '../defaults.ts';
-import { EngineError } from '../errors.ts';
 import { withCheckedSamples } from './checked-samples.ts';
 import { readCorpus, readCorpusOnce, recallText, removeOnceRead, type TextFiles } from './corpus.ts';
 import type { SampleReader } from './reader.ts';

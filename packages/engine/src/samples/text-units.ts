@@ -1,6 +1,6 @@
+import { EngineError } from '@murmuration/base';
 import type { Units } from '@murmuration/corpus';
 import { fittingLength, lastAtMost, type TokenArray, type TokenStream, writeRows } from '@murmuration/data';
-import { EngineError } from '../errors.ts';
 import { fillerTarget, type UnitData } from './unit-samples.ts';
 
 /**

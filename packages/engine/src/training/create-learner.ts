@@ -1,7 +1,6 @@
 /** Makes the learner of a run on the chosen device, or on the CPU when the device does not take the run. */
-import { createRandom, type ParameterLayout, type RunConfig } from '@murmuration/base';
+import { createRandom, EngineError, type ParameterLayout, type RunConfig } from '@murmuration/base';
 import { comparedSteps, deviceErrorMax, integerShareMax } from '../defaults.ts';
-import { EngineError } from '../errors.ts';
 import type { FrozenWeights } from '../graph/frozen-weights.ts';
 import type { PackedModel } from '../graph/packed-model.ts';
 import { createPackedTraining } from '../graph/packed-program.ts';

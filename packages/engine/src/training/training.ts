@@ -5,8 +5,9 @@
  */
 import { type RunConfig, tokensPerStep } from '@murmuration/base';
 import { progressMs, rateRise, skippedStepsMax } from '../defaults.ts';
-import type { TimeUse, TrainingTrouble, TrainProgress } from '../engine.ts';
+import type { TrainingTrouble } from '../engine.ts';
 import { sequencesIn } from '../graph/passes.ts';
+import type { TimeUse, TrainProgress } from '../local-trainer.ts';
 import type { Job } from '../process/schedule.ts';
 import type { SampleSource } from '../samples/samples.ts';
 import { giveUp } from './give-up.ts';

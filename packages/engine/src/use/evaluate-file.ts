@@ -1,8 +1,8 @@
 import { tmpdir } from 'node:os';
+import { EngineError } from '@murmuration/base';
 import { surprise } from '@murmuration/evaluations';
 import { evaluationContextMax } from '../defaults.ts';
-import type { Evaluation } from '../engine.ts';
-import { EngineError } from '../errors.ts';
+import type { Evaluation } from '../evaluator.ts';
 import { checkGrows } from '../graph/text-model.ts';
 import { readCorpusOnce } from '../samples/corpus.ts';
 import { evaluationBatches } from '../samples/text-evaluation.ts';

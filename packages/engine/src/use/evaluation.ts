@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { Evaluation, MeasuredPart } from '../engine.ts';
+import type { Evaluation, MeasuredPart } from '../evaluator.ts';
 import type { ForwardProgram } from '../graph/program.ts';
 import type { Job } from '../process/schedule.ts';
 import type { EvaluationBatch } from '../samples/samples.ts';

@@ -1,10 +1,11 @@
 /** Models of text that `exportOnnx` wrote, as stock onnxruntime runs them in this process. */
 import { readFileSync } from 'node:fs';
+import { EngineError } from '@murmuration/base';
 import { contextIn } from '@murmuration/checkpoints';
 import type { Tokenizer } from '@murmuration/data';
 import { type Model, readModel, type ValueInfo, writeModel } from '@murmuration/onnx';
 import type { Tensor } from 'onnxruntime-node';
-import { diskError, EngineError } from '../errors.ts';
+import { diskError } from '../errors.ts';
 import { loadRuntime, ownErrorsOnly } from '../runtime/load-runtime.ts';
 import { tokenizerIn } from './exported-tokenizer.ts';
 

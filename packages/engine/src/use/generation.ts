@@ -1,7 +1,6 @@
-import { createRandom } from '@murmuration/base';
+import { createRandom, EngineError } from '@murmuration/base';
 import { encodePrompt, type Tokenizer } from '@murmuration/data';
 import { generateBytesMax } from '../defaults.ts';
-import { EngineError } from '../errors.ts';
 import type { Job } from '../process/schedule.ts';
 
 export interface GenerationOptions {

@@ -1,11 +1,11 @@
 /** What a run's model is used for beside training: measuring its loss, continuing text, a file to take away. */
-import { type RunConfig, unitOf } from '@murmuration/base';
+import { EngineError, type RunConfig, unitOf } from '@murmuration/base';
 import type { Tokenizer } from '@murmuration/data';
 import type { EvaluationSet, MeasuredModel, SetResult } from '@murmuration/evaluations';
 import type { ValueInfo } from '@murmuration/onnx';
 import { evaluationBatchMax } from '../defaults.ts';
-import type { Evaluation, ExportOptions } from '../engine.ts';
-import { EngineError } from '../errors.ts';
+import type { ExportOptions } from '../engine.ts';
+import type { Evaluation } from '../evaluator.ts';
 import type { FrozenWeights } from '../graph/frozen-weights.ts';
 import type { PackedModel } from '../graph/packed-model.ts';
 import { createPackedLoss } from '../graph/packed-program.ts';

@@ -6,9 +6,8 @@
 import { fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import type { TrainingRequest } from '@murmuration/autodiff';
-import { second } from '@murmuration/base';
+import { EngineError, type EngineErrorCode, second } from '@murmuration/base';
 import { errorTailBytes, inspectionTimeoutMs, memoryShareMax } from '../defaults.ts';
-import { EngineError, type EngineErrorCode } from '../errors.ts';
 import { childSettings } from '../process/child-options.ts';
 import { machineMemory } from '../process/machine-memory.ts';
 import type { ErrorMessage } from '../process/messages.ts';

@@ -21,6 +21,7 @@ import {
 } from '@murmuration/autodiff';
 import {
   createLayout,
+  EngineError,
   type ParameterLayout,
   type SampleKind,
   sampleKinds,
@@ -46,7 +47,6 @@ import {
   memoryBytesMax,
   memoryShareMax,
 } from '../defaults.ts';
-import { EngineError } from '../errors.ts';
 import { readTokenizer, type TokenizerChoice } from '../graph/tokenizer-choice.ts';
 import { machineMemory } from '../process/machine-memory.ts';
 import { createSession, runSession } from '../runtime/session.ts';

@@ -1,9 +1,8 @@
 import { exportModel, type FrozenValues } from '@murmuration/autodiff';
-import { FactError, type RunConfig } from '@murmuration/base';
+import { EngineError, FactError, type RunConfig } from '@murmuration/base';
 import { writeModel } from '@murmuration/onnx';
 import { writeWholeFile } from '../disk/whole-files.ts';
 import type { ExportOptions } from '../engine.ts';
-import { EngineError } from '../errors.ts';
 import type { RunModel } from '../graph/run-model.ts';
 import { readerOf } from '../samples/readers.ts';
 import { contextKey } from './exported-model.ts';

@@ -1,6 +1,7 @@
 /** Vectors of float32 values side by side in one WebAssembly memory, and the loops over ranges of them. */
+
+import { EngineError } from '@murmuration/base';
 import { memoryBytesMax } from '../defaults.ts';
-import { EngineError } from '../errors.ts';
 import {
   type LoopName,
   loopSignatures,

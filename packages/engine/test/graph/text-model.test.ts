@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { EngineError } from '../../src/errors.ts';
+import { EngineError } from '@murmuration/base';
 import { checkGrows } from '../../src/graph/text-model.ts';
 
 test('checkGrows takes symbolic lengths and refuses a fixed one with its input and shape', () => {

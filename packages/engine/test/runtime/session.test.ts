@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { EngineError } from '@murmuration/base';
 import { createGraphBuilder, int, type Model } from '@murmuration/onnx';
 import { Tensor } from 'onnxruntime-node';
-import { EngineError } from '../../src/errors.ts';
 import { createInPlaceSession } from '../../src/runtime/session.ts';
 
 const length = 1_000_000;

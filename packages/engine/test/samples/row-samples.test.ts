@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { EngineError } from '../../src/errors.ts';
+import { EngineError } from '@murmuration/base';
 import type { Column } from '../../src/samples/column.ts';
 import { readRowData } from '../../src/samples/row-samples.ts';
 import { createInput, type SkippedSamples } from '../../src/samples/samples.ts';

@@ -3,9 +3,10 @@
  * with. The binding for Node ends the process when such a buffer is asked for its data, so values travel through
  * graphs of Identity nodes: from host to device when the outputs stay there, from device to host when they do not.
  */
+
+import { EngineError } from '@murmuration/base';
 import { createGraphBuilder, type Model, writeModel } from '@murmuration/onnx';
 import { InferenceSession, Tensor } from 'onnxruntime-node';
-import { EngineError } from '../../errors.ts';
 import { ownErrorsOnly } from '../../runtime/load-runtime.ts';
 import { rewriteForWebgpu } from './webgpu-graph.ts';
 

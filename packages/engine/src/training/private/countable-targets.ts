@@ -3,8 +3,8 @@
  * target it gets one: the mean over full windows stays the same.
  */
 import { attachLoss, classesOf } from '@murmuration/autodiff';
+import { EngineError } from '@murmuration/base';
 import { createGraphBuilder, type Model, pruneModel } from '@murmuration/onnx';
-import { EngineError } from '../../errors.ts';
 import type { RunModel } from '../../graph/run-model.ts';
 import { fillerTarget } from '../../samples/unit-samples.ts';
 

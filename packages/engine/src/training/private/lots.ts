@@ -3,7 +3,7 @@
  * whatever other steps had, and with one sample. So a lot has more units or fewer. It is padded to a fixed number of
  * micro-batches, since a step's duration would show its size.
  */
-import { EngineError } from '../../errors.ts';
+import { EngineError } from '@murmuration/base';
 import type { Inputs, SampleSource } from '../../samples/samples.ts';
 import type { UnitData } from '../../samples/unit-samples.ts';
 import { type PrivateRandomness, secretRandomness } from './secret-random.ts';

@@ -2,7 +2,7 @@
  * The gradients of units, each scaled down to a norm and then added up. In one pass where the graph allows that; else one
  * unit at a time, which works for every graph.
  */
-import { EngineError } from '../../errors.ts';
+import { EngineError } from '@murmuration/base';
 import { createTrainingProgram, type TrainingProgram } from '../../graph/program.ts';
 import type { CoordinateRange } from '../../vectors/array-loops.ts';
 import type { LearnerInit } from '../create-learner.ts';

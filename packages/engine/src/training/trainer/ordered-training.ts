@@ -5,7 +5,7 @@
 import { tokensPerStep } from '@murmuration/base';
 import { type Progress, type Trained, TrainerError } from '@murmuration/trainer';
 import { orderSeconds, orderSecondsMax, progressMs, rateRise, skippedStepsMax } from '../../defaults.ts';
-import type { TrainProgress } from '../../engine.ts';
+import type { TrainProgress } from '../../local-trainer.ts';
 import type { Elsewhere } from '../../process/schedule.ts';
 import type { SampleSource } from '../../samples/samples.ts';
 import { giveUp } from '../give-up.ts';

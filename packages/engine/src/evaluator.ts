@@ -1,0 +1,61 @@
+import type { Cid } from '@murmuration/base';
+import type { EvaluationSet, SetResult } from '@murmuration/evaluations';
+import type { ExecutionInput } from './replicated-parameters.ts';
+
+/** A delta, and the height of the block that took it. */
+export type ScoredDelta = Pick<ExecutionInput['inputs'][number], 'author' | 'base' | 'blob' | 'norm'> &
+  Pick<ExecutionInput, 'height'>;
+
+/** Samples that training never sees, chosen by the run's id, or all. */
+export type MeasuredPart = 'held-out' | 'all';
+
+export interface Evaluation {
+  /** The mean over the measured samples; of text, nats per token. */
+  readonly loss: number;
+  /** Bits per byte, where the run trains on text. */
+  readonly bitsPerByte: number | undefined;
+  /** Bytes of text that were predicted, or of arrays that were read. */
+  readonly bytes: number;
+  /** Which part of the data was measured, and how many tokens of text, or samples, that were. */
+  readonly part: MeasuredPart;
+  readonly measured: number;
+  readonly unit: 'tokens' | 'samples';
+  /** Of all values that the model got: the same samples have the same. Absent of a model in a file. */
+  readonly digest?: string;
+  /** Samples that were not measured, or not whole: a value is invalid, or they are too long; `first` says why. */
+  readonly skipped?: { readonly count: number; readonly first: string };
+}
+
+/** Measures the model, and what single deltas do to it. */
+export interface Evaluator {
+  /**
+   * Loss on the engine's own data, or on other files. Unless `part` says which, the held-out part of what the peer
+   * trains on is measured, and all of anything else: so models of different runs are measured on the same samples.
+   */
+  evaluate(options?: {
+    readonly data?: readonly string[];
+    /** The column or field with the text; that of the engine for what the peer trains on. */
+    readonly field?: string;
+    /** The same for the speaker in chat exports. */
+    readonly speaker?: string;
+    readonly part?: MeasuredPart;
+    /** `initial` are those that the run began with, wherever the engine stands. */
+    readonly parameters?: 'common' | 'local' | 'initial';
+    readonly bytesMax?: number;
+  }): Promise<Evaluation>;
+  /**
+   * Measures the certified parameters on evaluation sets, all of each, in their order: the same passes on every peer.
+   * Training goes on meanwhile. Throws `not-a-text-model`.
+   */
+  evaluateSets(sets: readonly EvaluationSet[]): Promise<readonly SetResult[]>;
+  /**
+   * What deltas of applied blocks do to the loss on held-out samples: positive where they help, in units of what the same
+   * values would do with signs by chance. 0 for one that is next to nothing, or that another author said in an earlier
+   * block. Takes about a thirtieth of the time that was trained since the last call. `undefined` where nothing can be
+   * measured, and for a peer with `privacy`, whose held-out samples nobody may hear of.
+   */
+  scoreDeltas(
+    deltas: readonly ScoredDelta[],
+    blobs: ReadonlyMap<Cid, Uint8Array>,
+  ): Promise<readonly number[] | undefined>;
+}
