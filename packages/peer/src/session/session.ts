@@ -30,9 +30,9 @@ import {
   saidLoss,
 } from '@murmuration/protocol';
 import { hashBytes, type Store, verifySignature } from '@murmuration/store';
-import { trainerCommand } from '@murmuration/trainer';
 import { refuseTrainerWithoutClip } from '../check-trainer.ts';
 import { behindMin, eventsMax, trainerOrderShare } from '../defaults.ts';
+import { engineInitOf } from '../engine-init.ts';
 import { PeerError } from '../errors.ts';
 import { eventOfReport } from '../events/event-of-report.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
@@ -42,7 +42,6 @@ import { CatchUp } from '../fetching/catch-up.ts';
 import { followLedger } from '../fetching/follow-ledger.ts';
 import { type PeerConfig, trainsWith } from '../peer-config.ts';
 import { PrivacyWatch } from '../privacy/privacy-watch.ts';
-import { ledgerOf } from '../privacy/protected-data.ts';
 import { noteDataRead } from './data-read.ts';
 import { DeltaScores } from './delta-scores.ts';
 import { earlyStoppingOf } from './early-stopping.ts';
@@ -56,7 +55,6 @@ import { type PerformedEffect, ReplicaPump } from './replica-pump.ts';
 import { createRestingEngine, type RestingEngine } from './resting-engine.ts';
 import { putRoundMetrics, RoundTiming } from './round-metrics.ts';
 import { RunEvaluation } from './run-evaluation.ts';
-import { runFiles } from './run-files.ts';
 import { TestimonyNotes } from './testimony-notes.ts';
 import { Timers } from './timers.ts';
 import { TrainingPace } from './training-pace.ts';
@@ -96,12 +94,6 @@ export interface SessionComponents {
   onFailure(error: unknown): void;
 }
 
-/** An engine that only follows needs none. */
-const trainerOf = (config: PeerConfig): EngineInit['trainer'] =>
-  config.trainer !== null && trainsWith(config)
-    ? trainerCommand({ program: config.trainer, launch: config.launch ?? undefined })
-    : undefined;
-
 /** Nobody may take a promise for kept that the engine does not keep. */
 function checkKept(config: PeerConfig, { privacy }: EngineState): void {
   if (config.privacy && trainsWith(config) && !privacy)
@@ -138,7 +130,7 @@ export class Session {
 
   /** Starts the engine, opens its checkpoint and brings the replica to where the store left it. */
   static async open(init: SessionInit, components: SessionComponents): Promise<Session> {
-    const { run, runId, graph, config } = init;
+    const { runId, config } = init;
     let session: Session | undefined;
     let early: unknown;
     const fail = (error: unknown): void => {
@@ -148,31 +140,9 @@ export class Session {
     const begin = async (): Promise<Engine> =>
       loggedCalls(await createEngine(engineInit).catch(refuseTrainerWithoutClip), 'peer:engine');
     const engineInit: EngineInit = {
-      run,
-      runId,
-      self: components.store.identity.peer,
-      graph,
-      ...runFiles(run, components.store),
-      directory: `${components.store.directory}/engine`,
-      data: config.data,
-      field: config.field ?? undefined,
-      speaker: config.speaker ?? undefined,
-      privacy: config.privacy
-        ? {
-            guarantee: config.privacy,
-            ledger: ledgerOf(components.store),
-            paths: config.data,
-            declaredUnits: config.privacyUnits,
-          }
-        : undefined,
-      threads: config.threads,
-      device: config.device,
-      trainer: trainerOf(config),
-      checkpointActivations: config.checkpointActivations,
-      niceness: config.niceness,
+      ...engineInitOf(init, components.store, config),
       memoryMaxBytes: init.memory?.bytesMax,
       waysPassed: init.memory?.waysPassed,
-      badRowsMax: config.badRowsMax,
       signal: components.signal,
       onReading: (progress) => components.onEvent({ kind: 'reading', ...progress }),
       onTrouble: (trouble) => {
