@@ -27,7 +27,7 @@ const pure: readonly string[] = [];
 /** Layers as in docs/internals/architecture.md. */
 const rules: Readonly<Record<string, Rule>> = {
   base: { layer: 0, doors: pure },
-  files: { layer: 1, doors: ['node:fs'] },
+  files: { layer: 1, doors: ['node:crypto', 'node:fs'] },
   web: { layer: 1, doors: ['node:http', 'node:crypto'] },
   onnx: { layer: 1, doors: pure },
   data: { layer: 1, doors: pure },
@@ -45,6 +45,7 @@ const rules: Readonly<Record<string, Rule>> = {
   images: { layer: 2, doors: ['node:fs', 'node:zlib'] },
   trainer: { layer: 2, doors: ['node:child_process', 'node:net', 'node:fs', 'node:os'] },
   checkpoints: { layer: 3, doors: ['node:fs'] },
+  parameters: { layer: 3, doors: pure },
   hub: { layer: 4, doors: ['node:fs', 'node:crypto', 'node:os'] },
   evaluations: { layer: 5, doors: [] },
   engine: {

@@ -21,29 +21,6 @@ export const errorTailBytes: number = 4 * KiB;
 /** `settle` writes a checkpoint at most this often. */
 export const checkpointIntervalMs: number = 5 * second;
 
-/** Own deltas on their way into a block: as many as the heights up to which a run may take one. */
-export const sentMax = 16;
-
-/**
- * Blocks that change θ and can be undone: proposals carry nothing at depth 8, so more never wait for finality; twice
- * that. Empty blocks cost nothing and are not counted: a long stall of finality makes many.
- */
-export const undoMax = 16;
-
-/** Decoded deltas kept between `validate`, `execute` and `apply`: about 64 deltas of a 10 M parameter model. */
-export const decodedBytesMax: number = 96 * MiB;
-
-/**
- * From this cosine on a delta is taken for a copy of another's. Honest peers reach 0.7 where they train a small model on
- * the same text, in their first step; with other texts they hardly have a coordinate in common.
- */
-export const copyResemblance = 0.9;
-/** A delta is compared with so many others at most: of tiny models the memory above holds tens of thousands. */
-export const comparedMax = 512;
-
-/** Executions whose result is kept until `apply`: one per view of a height is usual. */
-export const executionsMax = 4;
-
 /** Inner steps over which a fresh optimizer reaches the round's learning rate: its moments are noise until then. */
 export const freshOptimizerSteps = 10;
 
@@ -178,9 +155,6 @@ export const inspectedTextBytesMax: number = 4 * MiB;
  * tokens, which have some 4 bytes.
  */
 export const beyondTokenBytes = 32;
-
-/** Of all vectors together: pointers of a WebAssembly memory have 32 bits. */
-export const memoryBytesMax = 2 ** 32;
 
 /**
  * A peer with a privacy budget plans for so many passes over its data at most: then the budget is used up. A run may go on

@@ -3,11 +3,11 @@ import type { Cid, FactError, PeerId, RunConfig } from '@murmuration/base';
 import type { ConversationFit, UnitCount } from '@murmuration/data';
 import type { DocumentsReport } from '@murmuration/documents';
 import type { PictureClass } from '@murmuration/images';
+import type { EncodedDelta, ReplicatedParameters } from '@murmuration/parameters';
 import type { Guarantee } from '@murmuration/privacy';
 import type { TrainerInit } from '@murmuration/trainer';
 import type { Evaluator } from './evaluator.ts';
-import type { EncodedDelta, LocalTrainer, TrainProgress } from './local-trainer.ts';
-import type { ReplicatedParameters } from './replicated-parameters.ts';
+import type { LocalTrainer, TrainProgress } from './local-trainer.ts';
 import type { DeviceChoice, DeviceWish } from './runtime/devices.ts';
 import type { StepParts } from './training/step-parts.ts';
 

@@ -1,6 +1,6 @@
 import type { Cid } from '@murmuration/base';
 import type { EvaluationSet, SetResult } from '@murmuration/evaluations';
-import type { ExecutionInput } from './replicated-parameters.ts';
+import type { ExecutionInput } from '@murmuration/parameters';
 
 /** A delta, and the height of the block that took it. */
 export type ScoredDelta = Pick<ExecutionInput['inputs'][number], 'author' | 'base' | 'blob' | 'norm'> &

@@ -11,6 +11,7 @@
  */
 
 export { EngineError, type EngineErrorCode } from '@murmuration/base';
+export type { EncodedDelta, ExecutionInput, ReplicatedParameters } from '@murmuration/parameters';
 export { createEngine } from './child/create-engine.ts';
 export { checkpointPosition } from './child/engine-checkpoint.ts';
 export { openStoredModel } from './child/open-stored-model.ts';
@@ -34,14 +35,13 @@ export { checkRun } from './graph/check-run.ts';
 export { type ModelWithTokenizer, readModelFile, readModelWithTokenizer } from './graph/model-file.ts';
 export { checkTokenizer, readTokenizer, type TokenizerChoice } from './graph/tokenizer-choice.ts';
 export { vocabularyOf } from './graph/vocabulary.ts';
-export type { EncodedDelta, LocalTrainer, TimeUse, TrainProgress } from './local-trainer.ts';
+export type { LocalTrainer, TimeUse, TrainProgress } from './local-trainer.ts';
 export { momentCount } from './optimizers/factored-moments.ts';
 export { checkParameterCount } from './optimizers/parameters-max.ts';
 export { machineCores } from './process/machine-cores.ts';
 export { type MachineMemory, machineMemory } from './process/machine-memory.ts';
 export { isOnBattery } from './process/on-battery.ts';
 export { othersMs } from './process/processor-use.ts';
-export type { ExecutionInput, ReplicatedParameters } from './replicated-parameters.ts';
 export { type DeviceChoice, type DeviceName, type DeviceWish, deviceWishes } from './runtime/devices.ts';
 export { loadRuntime, ownErrorsOnly } from './runtime/load-runtime.ts';
 export { openInPlaceSession } from './runtime/open-session.ts';

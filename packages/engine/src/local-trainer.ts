@@ -1,4 +1,5 @@
 import type { Cid } from '@murmuration/base';
+import type { EncodedDelta } from '@murmuration/parameters';
 
 export interface TrainProgress {
   /** Inner steps since the engine's life began (restored from its checkpoint). */
@@ -28,21 +29,6 @@ export interface TimeUse {
   readonly evaluationSeconds: number;
   /** Encoding, judging and applying deltas, checkpoints, snapshots. */
   readonly callsSeconds: number;
-}
-
-export interface EncodedDelta {
-  readonly blob: Cid;
-  readonly bytes: Uint8Array;
-  readonly base: Cid;
-  readonly baseHeight: number;
-  readonly norm: number;
-  /** Tokens of text, or samples of arrays, that it was trained on. */
-  readonly tokens: number;
-  readonly steps: number;
-  /** The mean over the steps, as in `TrainProgress`; 0 with `privacy`, since it would tell of the data. */
-  readonly loss: number;
-  /** With `privacy`: ε of all that was given away of the data, this delta included. */
-  readonly spent?: number | undefined;
 }
 
 /** Inner steps on this peer's data, and the deltas that result from them. */

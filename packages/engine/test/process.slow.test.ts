@@ -7,11 +7,11 @@ import { createInterface } from 'node:readline';
 import { test } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
 import { type Cid, createRandom, type FactError, nameBlob } from '@murmuration/base';
+import type { ExecutionInput } from '@murmuration/parameters';
 import { isThorough } from '../../../test/thorough.ts';
 import { until } from '../../../test/until.ts';
 import type { Engine } from '../src/engine.ts';
 import { childOptions } from '../src/process/child-options.ts';
-import type { ExecutionInput } from '../src/replicated-parameters.ts';
 import {
   block,
   createSetting,

@@ -25,14 +25,13 @@ import {
   parametersOf,
   writeModel,
 } from '@murmuration/onnx';
+import type { EncodedDelta, ExecutionInput } from '@murmuration/parameters';
 import { createChildEngine } from '../src/child/create-child-engine.ts';
 import { flushFile } from '../src/disk/whole-files.ts';
 import type { Engine, EngineInit, TrainingTrouble } from '../src/engine.ts';
 import { createEngine } from '../src/index.ts';
-import type { EncodedDelta } from '../src/local-trainer.ts';
 import type { EngineCall, EngineCalls } from '../src/process/messages.ts';
 import { createSchedule } from '../src/process/schedule.ts';
-import type { ExecutionInput } from '../src/replicated-parameters.ts';
 import type { PrivateRandomness } from '../src/training/private/secret-random.ts';
 
 export const french: string = fileURLToPath(new URL('./fixtures/french.txt', import.meta.url));

@@ -8,10 +8,12 @@
  */
 
 export { type ChangingText, changingText } from './changing-text.ts';
+export { diskError } from './disk-error.ts';
 export { fileNamesIn } from './file-names.ts';
 export { type FileSystem, fileSystem } from './file-system.ts';
 export { flushFile, flushFolder, flushFolderSync } from './flush.ts';
 export { whenFree, whenFreeSync } from './held-files.ts';
 export { makeFolder } from './make-folder.ts';
+export { nameVector, readNamed, readVector, sha256 } from './named-vectors.ts';
 export { removeFile, removeTree } from './remove.ts';
 export { type WholeFileInit, writeWholeFile } from './whole-file.ts';

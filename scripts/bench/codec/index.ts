@@ -17,7 +17,7 @@ import {
   valueBits,
   type WeightedDelta,
 } from '../../../packages/delta/src/index.ts';
-import { nameVector } from '../../../packages/engine/src/vectors/named-vectors.ts';
+import { nameVector } from '../../../packages/files/src/named-vectors.ts';
 import { announcementBytes } from '../wire-size/announcement.ts';
 import { measureMemory } from './memory.ts';
 import { language, realDelta, rounds, stepsPerRound } from './real-delta.ts';

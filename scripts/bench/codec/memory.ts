@@ -16,8 +16,8 @@ import {
   send,
   undoBlock,
   withParametersAfter,
-} from '../../../packages/engine/src/parameters/parameters.ts';
-import { createHead } from '../../../packages/engine/src/parameters/parameters-checkpoint.ts';
+} from '../../../packages/parameters/src/parameters.ts';
+import { createHead } from '../../../packages/parameters/src/parameters-checkpoint.ts';
 
 export interface Allocation {
   readonly name: string;

@@ -20,9 +20,9 @@ import { createEngine, type Engine } from '@murmuration/engine';
 import { gpt, initializeParameters, parametersOf, writeModel } from '@murmuration/onnx';
 import { prepareCorpus } from '../../../packages/cli/src/demo/corpus.ts';
 import { openCheckpoints } from '../../../packages/engine/src/disk/checkpoint.ts';
-import { errorFeedbackOf } from '../../../packages/engine/src/parameters/error-feedback.ts';
-import { createHead, restoreHead } from '../../../packages/engine/src/parameters/parameters-checkpoint.ts';
-import { add } from '../../../packages/engine/src/vectors/sparse-vector.ts';
+import { errorFeedbackOf } from '../../../packages/parameters/src/error-feedback.ts';
+import { createHead, restoreHead } from '../../../packages/parameters/src/parameters-checkpoint.ts';
+import { add } from '../../../packages/parameters/src/vectors/sparse-vector.ts';
 
 const model = gpt({ vocabulary: 260, context: 128, width: 384, layers: 6, heads: 6 });
 export const rounds = 16;

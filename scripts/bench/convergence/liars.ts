@@ -1,7 +1,7 @@
 /** Peers that train like the others, and say something else. */
 import { createRandom, digestOfCid, nameBlob, publicKeyOf, runDigest, runIdOf } from '@murmuration/base';
 import { DeltaError, deltaNorm, denseOf, encodeDelta } from '@murmuration/delta';
-import { expire } from '../../../packages/engine/src/parameters/parameters.ts';
+import { expire } from '../../../packages/parameters/src/parameters.ts';
 import { attacks } from '../../../packages/simulator/src/attacks/attacks.ts';
 import type { Offer } from './methods.ts';
 import { peerOf, type TrainingPlan } from './plan.ts';

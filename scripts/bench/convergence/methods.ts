@@ -3,9 +3,9 @@ import { type Cid, createRandom, digestOfCid, type RunConfig, runIdOf } from '@m
 import { heardOf, type SparseDelta } from '@murmuration/delta';
 import type { ScoredDelta } from '@murmuration/engine';
 import type { Execution, Testimony } from '@murmuration/protocol';
-import type { EncodedDelta } from '../../../packages/engine/src/local-trainer.ts';
-import { applyBlock, expire, settleBlock } from '../../../packages/engine/src/parameters/parameters.ts';
-import { meanOf } from '../../../packages/engine/src/parameters/shift.ts';
+import type { EncodedDelta } from '../../../packages/parameters/src/parameters.ts';
+import { applyBlock, expire, settleBlock } from '../../../packages/parameters/src/parameters.ts';
+import { meanOf } from '../../../packages/parameters/src/shift.ts';
 import { genesisState, nextState } from '../../../packages/protocol/src/ledger/next-state.ts';
 import { type LedgerState, weightContext } from '../../../packages/protocol/src/state.ts';
 import { executionOf } from '../../../packages/protocol/src/weights.ts';

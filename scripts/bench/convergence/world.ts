@@ -2,23 +2,19 @@
  * The peers of one training in one process: each has the production engine's model, samples, optimizer, inner steps and
  * head (θ, θ_local, residual, deltas on their way). Only processes, disks and the network between them are left out.
  */
+
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Cid, cidOf, runDigest, runIdOf } from '@murmuration/base';
 import { byteTokenizer } from '@murmuration/data';
 import { deltaRules } from '@murmuration/delta';
+import { sha256 } from '@murmuration/files';
 import type { TrainingTrouble } from '../../../packages/engine/src/engine.ts';
 import { openFrozenWeights } from '../../../packages/engine/src/graph/frozen-weights.ts';
 import { createForwardProgram, createTrainingProgram } from '../../../packages/engine/src/graph/program.ts';
 import { type RunModel, readRunModel } from '../../../packages/engine/src/graph/run-model.ts';
-import type { EncodedDelta } from '../../../packages/engine/src/local-trainer.ts';
 import { createOptimizer, type Optimizer } from '../../../packages/engine/src/optimizers/optimizer.ts';
-import { encodeTrained } from '../../../packages/engine/src/parameters/contribution.ts';
-import { errorFeedbackOf } from '../../../packages/engine/src/parameters/error-feedback.ts';
-import { createExecutor, type Executor } from '../../../packages/engine/src/parameters/execution.ts';
-import type { Head } from '../../../packages/engine/src/parameters/parameters.ts';
-import { createHead } from '../../../packages/engine/src/parameters/parameters-checkpoint.ts';
 import { TimeCount } from '../../../packages/engine/src/process/time-use.ts';
 import {
   type Inputs,
@@ -38,6 +34,11 @@ import {
   type TrainingCounters,
 } from '../../../packages/engine/src/training/training.ts';
 import { createEvaluation } from '../../../packages/engine/src/use/evaluation.ts';
+import { encodeTrained } from '../../../packages/parameters/src/contribution.ts';
+import { errorFeedbackOf } from '../../../packages/parameters/src/error-feedback.ts';
+import { createExecutor, type Executor } from '../../../packages/parameters/src/execution.ts';
+import type { EncodedDelta, Head } from '../../../packages/parameters/src/parameters.ts';
+import { createHead } from '../../../packages/parameters/src/parameters-checkpoint.ts';
 import { peerOf, type Setting, settingOf, type TrainingPlan } from './plan.ts';
 
 const splitSeed = 'split';
@@ -200,7 +201,7 @@ export async function createWorld(
   const setting = settingOf(plan);
   const { run, graph } = setting;
   const runModel = readRunModel(graph, run);
-  const executor = createExecutor(deltaRules(run, runIdOf(run)));
+  const executor = createExecutor(deltaRules(run, runIdOf(run)), { hash: sha256, sampleStart: 0 });
   const read = (path: string): Promise<RunData> =>
     readTextData({
       ...{ paths: [path], splitSeed, context: plan.context, batch: plan.batch },

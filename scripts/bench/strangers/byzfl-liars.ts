@@ -9,8 +9,8 @@ import {
   runIdOf,
 } from '@murmuration/base';
 import { aggregate, deltaNorm, denseOf, encodeDelta, type SparseDelta } from '@murmuration/delta';
-import type { EncodedDelta } from '../../../packages/engine/src/local-trainer.ts';
-import type { Executor } from '../../../packages/engine/src/parameters/execution.ts';
+import type { Executor } from '../../../packages/parameters/src/execution.ts';
+import type { EncodedDelta } from '../../../packages/parameters/src/parameters.ts';
 import type { LedgerState } from '../../../packages/protocol/src/state.ts';
 import { type AttackName, attacks } from '../../../packages/simulator/src/attacks/attacks.ts';
 import { decide } from '../convergence/methods.ts';

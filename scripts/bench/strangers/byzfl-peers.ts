@@ -1,20 +1,21 @@
 /** Peers that learn to tell pictures apart, each with the production engine's steps, error feedback and deltas. */
+
 import { type Cid, deltaSettings, type RunConfig, runDigest, runIdOf } from '@murmuration/base';
 import { deltaRules } from '@murmuration/delta';
+import { sha256 } from '@murmuration/files';
 import { openFrozenWeights } from '../../../packages/engine/src/graph/frozen-weights.ts';
 import { createForwardProgram, createTrainingProgram } from '../../../packages/engine/src/graph/program.ts';
 import { readRunModel } from '../../../packages/engine/src/graph/run-model.ts';
-import type { EncodedDelta } from '../../../packages/engine/src/local-trainer.ts';
 import { createOptimizer } from '../../../packages/engine/src/optimizers/optimizer.ts';
-import { encodeTrained } from '../../../packages/engine/src/parameters/contribution.ts';
-import { errorFeedbackOf } from '../../../packages/engine/src/parameters/error-feedback.ts';
-import { createExecutor, type Executor } from '../../../packages/engine/src/parameters/execution.ts';
-import type { Head } from '../../../packages/engine/src/parameters/parameters.ts';
-import { createHead } from '../../../packages/engine/src/parameters/parameters-checkpoint.ts';
 import { TimeCount } from '../../../packages/engine/src/process/time-use.ts';
 import { type Inputs, type SampleSource, sizeInputs } from '../../../packages/engine/src/samples/samples.ts';
 import { createHostLearner } from '../../../packages/engine/src/training/learner.ts';
 import { createTraining, freshCounters } from '../../../packages/engine/src/training/training.ts';
+import { encodeTrained } from '../../../packages/parameters/src/contribution.ts';
+import { errorFeedbackOf } from '../../../packages/parameters/src/error-feedback.ts';
+import { createExecutor, type Executor } from '../../../packages/parameters/src/execution.ts';
+import type { EncodedDelta, Head } from '../../../packages/parameters/src/parameters.ts';
+import { createHead } from '../../../packages/parameters/src/parameters-checkpoint.ts';
 import { peerOf } from '../convergence/plan.ts';
 import { blockAt } from '../convergence/world.ts';
 import type { Pictures } from './byzfl-images.ts';
@@ -67,7 +68,7 @@ export async function openSchool(init: {
   const runId = runIdOf(run);
   const runModel = readRunModel(graph, run);
   const { declarations, layout, inputs, averages } = runModel;
-  const executor = createExecutor(deltaRules(run, runId));
+  const executor = createExecutor(deltaRules(run, runId), { hash: sha256, sampleStart: 0 });
   const frozen = openFrozenWeights(runModel.model);
   const forward = await createForwardProgram({ runModel, frozen, threads: 1, output: 'logits' });
   return {

@@ -10,7 +10,7 @@ import {
   type RunConfig,
 } from '@murmuration/base';
 import { initializeParameters, parametersOf, writeModel } from '@murmuration/onnx';
-import { applyBlock, settleBlock } from '../../../packages/engine/src/parameters/parameters.ts';
+import { applyBlock, settleBlock } from '../../../packages/parameters/src/parameters.ts';
 import { genesisState } from '../../../packages/protocol/src/ledger/next-state.ts';
 import { decide } from '../convergence/methods.ts';
 import { peerOf } from '../convergence/plan.ts';

@@ -2,33 +2,33 @@ import { classesOf } from '@murmuration/autodiff';
 import { type Cid, EngineError, nameBlob, runDigest } from '@murmuration/base';
 import { heardOf } from '@murmuration/delta';
 import type { EvaluationSet, SetResult } from '@murmuration/evaluations';
-import { checkpointIntervalMs } from '../defaults.ts';
-import type { CheckpointContents, Checkpoints } from '../disk/checkpoint.ts';
-import type { Engine, EngineState, ExportOptions, TrainingTrouble } from '../engine.ts';
-import type { Evaluation, ScoredDelta } from '../evaluator.ts';
-import { firstParameters } from '../graph/first-weights.ts';
-import type { RunModel } from '../graph/run-model.ts';
-import type { EncodedDelta, TrainProgress } from '../local-trainer.ts';
-import type { OptimizerMemory } from '../optimizers/optimizer.ts';
-import { encodeTrained } from '../parameters/contribution.ts';
-import { errorFeedbackOf } from '../parameters/error-feedback.ts';
-import type { Executor } from '../parameters/execution.ts';
+import { nameVector, readVector, sha256 } from '@murmuration/files';
+import type { CheckpointContents, EncodedDelta, ExecutionInput, Executor } from '@murmuration/parameters';
 import {
   applyBlock,
+  createHead,
+  encodeTrained,
+  errorFeedbackOf,
   expire,
   giveUpTrained,
   type Head,
   installParameters,
+  meanOf,
   rewindParameters,
   settleBlock,
   undoBlock,
-} from '../parameters/parameters.ts';
-import { createHead } from '../parameters/parameters-checkpoint.ts';
-import { meanOf } from '../parameters/shift.ts';
-import { StateFiles } from '../parameters/state-files.ts';
+} from '@murmuration/parameters';
+import { checkpointIntervalMs } from '../defaults.ts';
+import type { Checkpoints } from '../disk/checkpoint.ts';
+import { StateFiles } from '../disk/state-files.ts';
+import type { Engine, EngineState, ExportOptions, TrainingTrouble } from '../engine.ts';
+import type { Evaluation, ScoredDelta } from '../evaluator.ts';
+import { firstParameters } from '../graph/first-weights.ts';
+import type { RunModel } from '../graph/run-model.ts';
+import type { TrainProgress } from '../local-trainer.ts';
+import type { OptimizerMemory } from '../optimizers/optimizer.ts';
 import type { ChildInit, EngineCall, EngineCalls } from '../process/messages.ts';
 import type { Schedule } from '../process/schedule.ts';
-import type { ExecutionInput } from '../replicated-parameters.ts';
 import type { DeviceChoice } from '../runtime/devices.ts';
 import type { RunData, SampleSource } from '../samples/samples.ts';
 import { shareFiles } from '../samples/shared-files.ts';
@@ -50,7 +50,6 @@ import { DeltaScores } from '../use/delta-scores.ts';
 import type { GenerationOptions } from '../use/generation.ts';
 import { gradientsOfLearner, gradientsOfTrainer, type HeldOutGradients } from '../use/held-out-gradient.ts';
 import type { Inference } from '../use/inference.ts';
-import { nameVector, readVector, sha256 } from '../vectors/named-vectors.ts';
 import { describeEngine, restoreEngine } from './engine-checkpoint.ts';
 import { TrainingQueue } from './training-queue.ts';
 

@@ -2,6 +2,8 @@ import { classesOf } from '@murmuration/autodiff';
 import { EngineError, MiB } from '@murmuration/base';
 import { contextIn } from '@murmuration/checkpoints';
 import { deltaRules } from '@murmuration/delta';
+import { sha256 } from '@murmuration/files';
+import { createExecutor } from '@murmuration/parameters';
 import { foreignCheckpoints, openCheckpoints } from '../disk/checkpoint.ts';
 import type { ReadingProgress, TrainingTrouble } from '../engine.ts';
 import { frozenWeights } from '../graph/first-weights.ts';
@@ -9,7 +11,6 @@ import { packedModelOf } from '../graph/packed-model.ts';
 import { readRunModel } from '../graph/run-model.ts';
 import type { TrainProgress } from '../local-trainer.ts';
 import { createOptimizer, type OptimizerMemory } from '../optimizers/optimizer.ts';
-import { createExecutor } from '../parameters/execution.ts';
 import { machineMemory } from '../process/machine-memory.ts';
 import type { ChildInit } from '../process/messages.ts';
 import type { Schedule } from '../process/schedule.ts';
@@ -212,10 +213,13 @@ export async function createChildEngine(
       threads,
       schedule,
     }),
-    executor: createExecutor({
-      ...deltaRules(run, runId),
-      averages: runModel.averages,
-    }),
+    executor: createExecutor(
+      {
+        ...deltaRules(run, runId),
+        averages: runModel.averages,
+      },
+      { hash: sha256, sampleStart: Math.random() },
+    ),
     moments: createCommonMoments(
       run,
       stepsElsewhere ? momentsKept(stepsElsewhere) : optimizer,

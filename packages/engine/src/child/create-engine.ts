@@ -10,11 +10,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { EngineError, type EngineErrorCode } from '@murmuration/base';
+import { diskError } from '@murmuration/files';
 import { removeLeft } from '@murmuration/trainer';
 import { callsMax, closeTimeoutMs, errorTailBytes, memoryShareMax, trainerCloseMs } from '../defaults.ts';
 import { flushFile } from '../disk/whole-files.ts';
 import type { Engine, EngineInit } from '../engine.ts';
-import { diskError } from '../errors.ts';
 import { childSettings } from '../process/child-options.ts';
 import { machineMemory } from '../process/machine-memory.ts';
 import type {

@@ -4,15 +4,15 @@
  */
 import type { Cid } from '@murmuration/base';
 import { EngineError } from '@murmuration/base';
+import type { BlockPosition, Head } from '@murmuration/parameters';
 import {
   type CheckpointArray,
   type CheckpointContents,
-  type LoadedCheckpoint,
-  readCheckpoint,
-} from '../disk/checkpoint.ts';
+  describeHead,
+  restoreHead,
+} from '@murmuration/parameters';
+import { type LoadedCheckpoint, readCheckpoint } from '../disk/checkpoint.ts';
 import type { OptimizerMemory } from '../optimizers/optimizer.ts';
-import type { BlockPosition, Head } from '../parameters/parameters.ts';
-import { describeHead, restoreHead } from '../parameters/parameters-checkpoint.ts';
 import type { CommonMoments } from '../training/common-moments.ts';
 import type { TrainingCounters } from '../training/training.ts';
 

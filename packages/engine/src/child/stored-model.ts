@@ -5,16 +5,14 @@
 import { exportModel, type TrainedWeights, trainedWeights } from '@murmuration/autodiff';
 import type { Cid } from '@murmuration/base';
 import type { Tokenizer } from '@murmuration/data';
+import { readVector } from '@murmuration/files';
 import type { Model } from '@murmuration/onnx';
+import { createHead, errorFeedbackOf, type Head, undoBlock } from '@murmuration/parameters';
 import { readCheckpoint } from '../disk/checkpoint.ts';
 import type { EngineInit } from '../engine.ts';
 import { firstParameters, frozenWeights } from '../graph/first-weights.ts';
 import { type RunModel, readRunModel } from '../graph/run-model.ts';
-import { errorFeedbackOf } from '../parameters/error-feedback.ts';
-import { type Head, undoBlock } from '../parameters/parameters.ts';
-import { createHead } from '../parameters/parameters-checkpoint.ts';
 import { openRunTokenizer } from '../samples/run-tokenizer.ts';
-import { readVector } from '../vectors/named-vectors.ts';
 import { restoreHeadAlone } from './engine-checkpoint.ts';
 
 /** What an engine's folder is read by; the same as for the engine itself. */

@@ -23,17 +23,9 @@ import {
 import { copyFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Cid, decodeCbor, EngineError, encodeCbor, vectorBytes } from '@murmuration/base';
-import { flushFolderSync } from '@murmuration/files';
+import { diskError, flushFolderSync } from '@murmuration/files';
+import type { CheckpointArray, CheckpointContents } from '@murmuration/parameters';
 import { checkedPieceBytes, checkpointFactsBytesMax, pieceBytesMax } from '../defaults.ts';
-import { diskError } from '../errors.ts';
-
-export type CheckpointArray = Float32Array | Uint32Array;
-
-/** What one checkpoint holds: facts that dag-cbor can carry, and arrays that go with them. */
-export interface CheckpointContents {
-  readonly state: unknown;
-  readonly arrays: readonly CheckpointArray[];
-}
 
 /**
  * What was read: the arrays are raw 32-bit words, to be viewed as the writer knows them. Each is read when it is asked

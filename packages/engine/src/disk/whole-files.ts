@@ -1,8 +1,7 @@
 /** Files that are there whole or not at all. */
 import { mkdirSync, readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { flushFile as flush, removeFile, writeWholeFile as writeWhole } from '@murmuration/files';
-import { diskError } from '../errors.ts';
+import { diskError, flushFile as flush, removeFile, writeWholeFile as writeWhole } from '@murmuration/files';
 
 const temporarySuffix = '.partial';
 

@@ -23,7 +23,7 @@ import {
   splatShort,
   store,
   type WasmFunction,
-} from '../vectors/wasm-code.ts';
+} from '@murmuration/parameters';
 
 /** Which masks a training graph wants. */
 export interface NoiseInput {

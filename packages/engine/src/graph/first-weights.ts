@@ -1,7 +1,7 @@
 import { EngineError, frozenBytes } from '@murmuration/base';
+import { nameVector, readNamed, readVector } from '@murmuration/files';
 import { initializeParameters } from '@murmuration/onnx';
 import type { EngineInit } from '../engine.ts';
-import { nameVector, readNamed, readVector } from '../vectors/named-vectors.ts';
 import { type FrozenWeights, openFrozenWeights } from './frozen-weights.ts';
 import type { RunModel } from './run-model.ts';
 

@@ -2,6 +2,7 @@ import { closeSync, fstatSync, openSync, readFileSync, readSync, realpathSync, s
 import nodePath, { dirname, type PlatformPath, resolve } from 'node:path';
 import { EngineError } from '@murmuration/base';
 import { graphOf, isCheckpoint, lazyGraphOf, openCheckpoint } from '@murmuration/checkpoints';
+import { diskError } from '@murmuration/files';
 import {
   checkExternalLocation,
   type Model,
@@ -11,7 +12,6 @@ import {
   readModel,
 } from '@murmuration/onnx';
 import type { TokenizerSource } from '@murmuration/tokenizer';
-import { diskError } from '../errors.ts';
 import { readTokenizer, type TokenizerChoice } from './tokenizer-choice.ts';
 
 /** Whether a path lies inside a folder, which may be the root of a drive. */

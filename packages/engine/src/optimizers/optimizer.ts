@@ -5,8 +5,8 @@
  */
 import type { ParameterLayout, RunConfig } from '@murmuration/base';
 import type { ParameterDeclaration } from '@murmuration/onnx';
+import { createVectorMemory, type FlatVector } from '@murmuration/parameters';
 import { freshOptimizerSteps } from '../defaults.ts';
-import { createVectorMemory, type FlatVector } from '../vectors/vector-memory.ts';
 import { createAdamW } from './adamw.ts';
 import { createMuon } from './muon.ts';
 import { createOrthogonalizer } from './newton-schulz.ts';

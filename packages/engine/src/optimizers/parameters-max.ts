@@ -1,6 +1,6 @@
 import type { RunConfig } from '@murmuration/base';
 import { EngineError } from '@murmuration/base';
-import { memoryBytesMax } from '../defaults.ts';
+import { memoryBytesMax } from '@murmuration/parameters';
 
 const valueBytes = 4;
 /** Values that a rule keeps of each parameter at least. */

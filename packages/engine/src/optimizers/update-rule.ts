@@ -1,4 +1,4 @@
-import type { FlatVector, VectorMemory } from '../vectors/vector-memory.ts';
+import type { FlatVector, VectorMemory } from '@murmuration/parameters';
 
 /** One step, as an optimizer's rule sees it. */
 export interface StepContext {

@@ -11,9 +11,9 @@ import {
   type StoredType,
   valueBytes,
 } from '@murmuration/data';
+import { diskError } from '@murmuration/files';
 import type { ValueInfo } from '@murmuration/onnx';
 import { scannedBytesMax, scanPieceBytes } from '../defaults.ts';
-import { diskError } from '../errors.ts';
 import type { BadRow, Column } from './column.ts';
 import { createInput, type InputArray, isArrayType } from './samples.ts';
 import type { ValueRule, ValueRules } from './value-rules.ts';

@@ -15,9 +15,8 @@ import {
 } from '@murmuration/corpus';
 import { DataError, type Tokenizer, type UnitCount } from '@murmuration/data';
 import { DocumentsError, type DocumentsReport, noText, readTexts } from '@murmuration/documents';
-import { removeTree } from '@murmuration/files';
+import { diskError, removeTree } from '@murmuration/files';
 import type { ReadingProgress } from '../engine.ts';
-import { diskError } from '../errors.ts';
 import { readBeginning } from './read-beginning.ts';
 import { unitFieldOf } from './unit-samples.ts';
 

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { EngineError, nameBlob, type SampleSettings } from '@murmuration/base';
 import { byteTokenizer, type Tokenizer } from '@murmuration/data';
+import { diskError } from '@murmuration/files';
 import { openTokenizer } from '@murmuration/tokenizer';
-import { diskError } from '../errors.ts';
 
 function readFile(path: string): Uint8Array {
   try {

@@ -9,8 +9,8 @@
  * them trains on with what it has.
  */
 import type { PeerId, RunConfig } from '@murmuration/base';
+import type { CheckpointContents } from '@murmuration/parameters';
 import { momentAuthorsMax } from '../defaults.ts';
-import type { CheckpointContents } from '../disk/checkpoint.ts';
 import {
   factorMoments,
   type MomentTensor,

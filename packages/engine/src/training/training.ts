@@ -4,6 +4,8 @@
  * is part of the checkpoint.
  */
 import { type RunConfig, tokensPerStep } from '@murmuration/base';
+import type { DeltaCounters } from '@murmuration/parameters';
+import { learningRateAt } from '@murmuration/parameters';
 import { progressMs, rateRise, skippedStepsMax } from '../defaults.ts';
 import type { TrainingTrouble } from '../engine.ts';
 import { sequencesIn } from '../graph/passes.ts';
@@ -12,24 +14,16 @@ import type { Job } from '../process/schedule.ts';
 import type { SampleSource } from '../samples/samples.ts';
 import { giveUp } from './give-up.ts';
 import type { Learner } from './learner.ts';
-import { learningRateAt } from './learning-rate.ts';
 import { createLossWatch } from './loss-watch.ts';
 
 /** What outlives a process. */
-export interface TrainingCounters {
-  /** Inner steps since the engine's life began, and since the last encode. */
+export interface TrainingCounters extends DeltaCounters {
+  /** Inner steps since the engine's life began. */
   step: number;
-  stepsSinceEncode: number;
-  /** Sum of the losses since the last encode. */
-  lossSum: number;
-  /** Tokens since then beyond those of the run's steps: a trainer may take more, and padding does not count. */
-  moreTokens?: number;
   /** Sum of the losses in the step that is under way. */
   stepLossSum: number;
   /** Micro-batches since the engine's life began: what dropout's masks depend on. */
   microBatches: number;
-  /** The part of θ whose turn it is in the next delta, where the run has several. */
-  fragment: number;
   /** Steps that were not taken since they were not finite: of this life, and in a row. */
   skipped: number;
   skippedInRow: number;
@@ -42,8 +36,6 @@ export interface TrainingCounters {
   terms?: string;
   /** Checkpoints of version 0.5.0 have this in the place of `terms`. */
   isProtected?: boolean;
-  /** Steps in deltas that were made without noise. */
-  stepsWithoutNoise: number;
 }
 
 /** Counters at the beginning. */

@@ -8,11 +8,10 @@
  */
 import type { Cid } from '@murmuration/base';
 import type { SparseDelta } from '@murmuration/delta';
+import type { ExecutionInput, Executor } from '@murmuration/parameters';
 import { blobsRemembered, scoringBatchesMax, scoringShare, weightlessShare } from '../defaults.ts';
 import type { ScoredDelta } from '../evaluator.ts';
-import type { Executor } from '../parameters/execution.ts';
 import type { Schedule } from '../process/schedule.ts';
-import type { ExecutionInput } from '../replicated-parameters.ts';
 import { heldOutInputs } from '../samples/held-out-inputs.ts';
 import type { Inputs, RunData } from '../samples/samples.ts';
 import type { HeldOutGradients } from './held-out-gradient.ts';

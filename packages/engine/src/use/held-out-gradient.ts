@@ -1,5 +1,5 @@
+import type { Head } from '@murmuration/parameters';
 import { readArray } from '@murmuration/trainer';
-import type { Head } from '../parameters/parameters.ts';
 import type { Elsewhere, Job } from '../process/schedule.ts';
 import type { Inputs } from '../samples/samples.ts';
 import type { Learner } from '../training/learner.ts';

@@ -37,6 +37,7 @@ import {
   type Tensor,
   type ValueInfo,
 } from '@murmuration/onnx';
+import { memoryBytesMax } from '@murmuration/parameters';
 import { openTokenizer } from '@murmuration/tokenizer';
 import { type InferenceSession, Tensor as RuntimeTensor } from 'onnxruntime-node';
 import {
@@ -44,7 +45,6 @@ import {
   inspectionRunsMin,
   inspectionSteps,
   inspectionStepsMs,
-  memoryBytesMax,
   memoryShareMax,
 } from '../defaults.ts';
 import { readTokenizer, type TokenizerChoice } from '../graph/tokenizer-choice.ts';

@@ -1,5 +1,6 @@
 import { innerProducts, placeOf, type SparseDelta } from '@murmuration/delta';
-import { comparedValues, copyResemblance } from '../defaults.ts';
+import { copyResemblance } from '@murmuration/parameters';
+import { comparedValues } from '../defaults.ts';
 
 /** What a delta says of so many coordinates, from `start` on. */
 function stretchOf({ indices, values }: SparseDelta, start: number, length: number): SparseDelta {

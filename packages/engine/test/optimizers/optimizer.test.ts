@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createLayout, createRandom, exampleRun, parseRunConfig, type RunConfig } from '@murmuration/base';
 import type { ParameterDeclaration } from '@murmuration/onnx';
+import { createVectorMemory } from '@murmuration/parameters';
 import { fc } from '../../../../test/properties.ts';
 import { createOptimizer, type Optimizer } from '../../src/optimizers/optimizer.ts';
 import { parameterRanges, splitMatrices } from '../../src/optimizers/ranges.ts';
-import { createVectorMemory } from '../../src/vectors/vector-memory.ts';
 
 const { inner } = parseRunConfig(exampleRun);
 const initial = { kind: 'given' } as const;

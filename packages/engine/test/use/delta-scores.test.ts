@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createRandom, digestOfCid, nameBlob, type PeerId, publicKeyOf, runDigest } from '@murmuration/base';
 import { decodeDelta, deltaLimits, deltaNorm, encodeDelta } from '@murmuration/delta';
-import type { EncodedDelta } from '../../src/local-trainer.ts';
+import type { EncodedDelta } from '@murmuration/parameters';
 import { effectOf } from '../../src/use/delta-scores.ts';
 import { block, createSetting, executionOf, genesis, peer, startEngineHere } from '../setting.ts';
 

@@ -3,8 +3,9 @@
  * scaled down to a norm, those of the lot are added up, and the sum gets noise before anything else sees it. What comes
  * later (moments, parameters, deltas) is made of that sum and tells no more.
  */
+
+import type { CoordinateRange } from '@murmuration/parameters';
 import type { Optimizer } from '../../optimizers/optimizer.ts';
-import type { CoordinateRange } from '../../vectors/array-loops.ts';
 import { createHostLearner, type Learner } from '../learner.ts';
 import type { Lots } from './lots.ts';
 import { type PrivateRandomness, secretRandomness } from './secret-random.ts';

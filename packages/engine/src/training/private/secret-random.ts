@@ -4,8 +4,8 @@
  */
 import { randomFillSync } from 'node:crypto';
 import { drawUnits } from '@murmuration/data';
+import type { CoordinateRange } from '@murmuration/parameters';
 import type { UnitData } from '../../samples/unit-samples.ts';
-import type { CoordinateRange } from '../../vectors/array-loops.ts';
 
 /** 64 KiB at once; two words make one number. */
 const words = new Uint32Array(16_384);

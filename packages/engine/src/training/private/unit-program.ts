@@ -3,8 +3,8 @@
  * unit at a time, which works for every graph.
  */
 import { EngineError } from '@murmuration/base';
+import type { CoordinateRange } from '@murmuration/parameters';
 import { createTrainingProgram, type TrainingProgram } from '../../graph/program.ts';
-import type { CoordinateRange } from '../../vectors/array-loops.ts';
 import type { LearnerInit } from '../create-learner.ts';
 
 /** Leaves the sum of a micro-batch in the optimizer's gradient. */

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { classesOf } from '@murmuration/autodiff';
 import { EngineError } from '@murmuration/base';
 import { configIn } from '@murmuration/checkpoints';
-import { removeTree } from '@murmuration/files';
+import { diskError, removeTree } from '@murmuration/files';
 import { writeModel as encodeModel } from '@murmuration/onnx';
 import {
   makeArrayFolder,
@@ -19,7 +19,6 @@ import {
 } from '@murmuration/trainer';
 import { givenBytesMax } from '../../defaults.ts';
 import type { TrainingTrouble } from '../../engine.ts';
-import { diskError } from '../../errors.ts';
 import type { FrozenWeights } from '../../graph/frozen-weights.ts';
 import type { RunModel } from '../../graph/run-model.ts';
 import type { OptimizerMemory } from '../../optimizers/optimizer.ts';

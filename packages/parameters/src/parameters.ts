@@ -15,16 +15,30 @@
 import type { Cid } from '@murmuration/base';
 import { EngineError } from '@murmuration/base';
 import { chunkLength, type VectorSource } from '@murmuration/delta';
-import { undoMax } from '../defaults.ts';
-import type { EncodedDelta } from '../local-trainer.ts';
-import { type CoordinateRange, runOverArrays } from '../vectors/array-loops.ts';
-import { add, gather, type SparseVector } from '../vectors/sparse-vector.ts';
+import { undoMax } from './defaults.ts';
 import { type Shift, type ShiftSettings, shiftBack, shiftBy } from './shift.ts';
+import { type CoordinateRange, runOverArrays } from './vectors/array-loops.ts';
+import { add, gather, type SparseVector } from './vectors/sparse-vector.ts';
 
 /** Where θ stands. */
 export interface BlockPosition {
   readonly block: Cid;
   readonly height: number;
+}
+
+export interface EncodedDelta {
+  readonly blob: Cid;
+  readonly bytes: Uint8Array;
+  readonly base: Cid;
+  readonly baseHeight: number;
+  readonly norm: number;
+  /** Tokens of text, or samples of arrays, that it was trained on. */
+  readonly tokens: number;
+  readonly steps: number;
+  /** The mean over the steps, as in `TrainProgress`; 0 with `privacy`, since it would tell of the data. */
+  readonly loss: number;
+  /** With `privacy`: ε of all that was given away of the data, this delta included. */
+  readonly spent?: number | undefined;
 }
 
 /** Our delta on its way into a block. */

@@ -1,16 +1,13 @@
 /** Heads with random numbers, their blocks, and comparisons, that several tests share. */
 import assert from 'node:assert/strict';
-import { type Cid, createRandom } from '@murmuration/base';
-import {
-  type ErrorFeedback,
-  gatherTrained,
-  type Head,
-  type OwnInclusion,
-  send,
-} from '../src/parameters/parameters.ts';
-import { createHead } from '../src/parameters/parameters-checkpoint.ts';
+import { type Cid, cidOf, createRandom, type PeerId, peerIdOf } from '@murmuration/base';
+import { type ErrorFeedback, gatherTrained, type Head, type OwnInclusion, send } from '../src/parameters.ts';
+import { createHead } from '../src/parameters-checkpoint.ts';
 import { add, type SparseVector } from '../src/vectors/sparse-vector.ts';
-import { block, genesis } from './setting.ts';
+
+export const peer = (byte: number): PeerId => peerIdOf(new Uint8Array(32).fill(byte));
+export const block = (name: string): Cid => cidOf(new TextEncoder().encode(name), 'dag-cbor');
+export const genesis: Cid = block('genesis');
 
 export const length = 50;
 export const feedback = 0.95;

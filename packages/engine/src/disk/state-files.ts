@@ -1,11 +1,11 @@
 /** θ as files in the engine's folder: snapshots that others download, and what a fork keeps. */
 import { join } from 'node:path';
 import { type Cid, vectorBytes } from '@murmuration/base';
+import { nameVector, readVector } from '@murmuration/files';
+import type { Head } from '@murmuration/parameters';
 import { snapshotsKept } from '../defaults.ts';
 import { removeFilesBut, writeFileOnce, writeWholeFile } from '../disk/whole-files.ts';
 import type { Engine } from '../engine.ts';
-import { nameVector, readVector } from '../vectors/named-vectors.ts';
-import type { Head } from './parameters.ts';
 
 const snapshotPattern = /^snapshot-\d+-\w+$/;
 

@@ -10,8 +10,8 @@
  */
 import { kappaMax } from '@murmuration/base';
 import { aggregate, type WeightedDelta } from '@murmuration/delta';
-import { runOverArrays } from '../vectors/array-loops.ts';
-import { add, type SparseVector } from '../vectors/sparse-vector.ts';
+import { runOverArrays } from './vectors/array-loops.ts';
+import { add, type SparseVector } from './vectors/sparse-vector.ts';
 
 /** How fast a shift follows what blocks show, and how much of it is forgotten with each. */
 export interface ShiftSettings {

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { type Cid, EngineError, type NamedBlob, nameBlob, nameVector as nameWith } from '@murmuration/base';
-import { diskError } from '../errors.ts';
+import { diskError } from './disk-error.ts';
 
 /** SHA-256 by the platform, several times as fast as portable code. */
 export const sha256 = (bytes: Uint8Array): Uint8Array => createHash('sha256').update(bytes).digest();

@@ -1,5 +1,5 @@
 import { deltaSettings, type RunConfig } from '@murmuration/base';
-import { learningRateAt } from '../training/learning-rate.ts';
+import { learningRateAt } from './learning-rate.ts';
 import type { ErrorFeedback } from './parameters.ts';
 
 /** A run's error feedback: ρ is `delta.ahead` at the peak of the learning rate, and falls with it. */

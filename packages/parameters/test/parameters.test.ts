@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Cid } from '@murmuration/base';
-import { fc } from '../../../../test/properties.ts';
-import { undoMax } from '../../src/defaults.ts';
+import { fc } from '../../../test/properties.ts';
+import { undoMax } from '../src/defaults.ts';
 import {
   applyBlock,
   expire,
@@ -12,23 +12,24 @@ import {
   settleBlock,
   undoBlock,
   withParametersAfter,
-} from '../../src/parameters/parameters.ts';
-import { createHead, describeHead, restoreHead } from '../../src/parameters/parameters-checkpoint.ts';
-import { add, type SparseVector } from '../../src/vectors/sparse-vector.ts';
+} from '../src/parameters.ts';
+import { createHead, describeHead, restoreHead } from '../src/parameters-checkpoint.ts';
+import { add, type SparseVector } from '../src/vectors/sparse-vector.ts';
 import {
   at,
   bits,
+  block,
   close,
   errors,
   feedback,
+  genesis,
   length,
   randomHead,
   randomSparse,
   sendRandom,
   shifting,
   trained,
-} from '../heads.ts';
-import { block, genesis } from '../setting.ts';
+} from './heads.ts';
 
 /** How many own deltas each block has. */
 const owned = fc.array(fc.nat(2), { minLength: 1, maxLength: 6 });

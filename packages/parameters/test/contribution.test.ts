@@ -2,13 +2,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { exampleRun, parseRunConfig, runDigest, runIdOf } from '@murmuration/base';
 import { deltaLimits } from '@murmuration/delta';
-import { encodeTrained } from '../../src/parameters/contribution.ts';
-import { createExecutor } from '../../src/parameters/execution.ts';
-import { expire } from '../../src/parameters/parameters.ts';
-import { createHead } from '../../src/parameters/parameters-checkpoint.ts';
-import { freshCounters } from '../../src/training/training.ts';
-import { errors } from '../heads.ts';
-import { genesis, peer } from '../setting.ts';
+import { sha256 } from '@murmuration/files';
+import { encodeTrained } from '../src/contribution.ts';
+import { createExecutor } from '../src/execution.ts';
+import { expire } from '../src/parameters.ts';
+import { createHead } from '../src/parameters-checkpoint.ts';
+import { errors, genesis, peer } from './heads.ts';
 
 const chunkLength = 4_096;
 const chunks = 6;
@@ -22,11 +21,14 @@ function chunksSaid(deltas: number, moved: readonly number[]): readonly (readonl
     delta: { ...exampleRun.delta, fragments: 3 },
   });
   const digest = runDigest(runIdOf(run));
-  const executor = createExecutor({ runDigest: digest, limits: deltaLimits(run) });
+  const executor = createExecutor(
+    { runDigest: digest, limits: deltaLimits(run) },
+    { hash: sha256, sampleStart: 0 },
+  );
   const head = createHead(new Float32Array(parameters), new Float32Array(parameters), genesis, errors);
   for (const chunk of moved) head.local.fill(1, chunk * chunkLength, (chunk + 1) * chunkLength);
   const self = peer(1);
-  const counters = freshCounters();
+  const counters = { stepsSinceEncode: 0, lossSum: 0, fragment: 0, stepsWithoutNoise: 0 };
   return Array.from({ length: deltas }, () => {
     counters.stepsSinceEncode = 1;
     const delta = encodeTrained(head, counters, executor, {

@@ -11,14 +11,24 @@ import {
   tokensPerStep,
 } from '@murmuration/base';
 import { chunkLength, DeltaError, deltaNorm, encodeDelta, type VectorSource } from '@murmuration/delta';
-import { sentMax } from '../defaults.ts';
-import type { EncodedDelta } from '../local-trainer.ts';
-import type { CommonMoments } from '../training/common-moments.ts';
-import type { TrainingCounters } from '../training/training.ts';
-import type { CoordinateRange } from '../vectors/array-loops.ts';
-import { sha256 } from '../vectors/named-vectors.ts';
+import { sentMax } from './defaults.ts';
 import type { Executor } from './execution.ts';
+import type { EncodedDelta } from './parameters.ts';
 import { type Fragment, gatherTrained, type Head, message, send } from './parameters.ts';
+import type { CoordinateRange } from './vectors/array-loops.ts';
+
+/** What the trainer counts for the next delta. */
+export interface DeltaCounters {
+  stepsSinceEncode: number;
+  /** Sum of the losses since the last encode. */
+  lossSum: number;
+  /** Tokens since then beyond those of the run's steps: a trainer may take more, and padding does not count. */
+  moreTokens?: number;
+  /** The part of θ whose turn it is in the next delta, where the run has several. */
+  fragment: number;
+  /** Steps in deltas that were made without noise. */
+  stepsWithoutNoise: number;
+}
 
 function isZero({ length, chunk }: VectorSource): boolean {
   for (let start = 0; start < length; start += chunkLength)
@@ -34,7 +44,7 @@ function fragmentOf(residual: Float32Array, turn: number, count: number): Fragme
 }
 
 /** Why no delta can be made at this head now. */
-function hindrance({ position, sent }: Head, counters: TrainingCounters): EngineError | undefined {
+function hindrance({ position, sent }: Head, counters: DeltaCounters): EngineError | undefined {
   const earlier = sent.find(({ delta }) => delta.base === position.block);
   if (earlier)
     return new EngineError(`delta ${earlier.delta.blob} from block ${position.block} was already sent`, {
@@ -64,7 +74,7 @@ function codeOf({ code }: DeltaError): EngineErrorCode {
  */
 export function encodeTrained(
   head: Head,
-  counters: TrainingCounters,
+  counters: DeltaCounters,
   executor: Executor,
   from: {
     readonly run: RunConfig;
@@ -72,7 +82,7 @@ export function encodeTrained(
     readonly self: PeerId;
     readonly kept: readonly CoordinateRange[];
     readonly k: number;
-    readonly moments: CommonMoments | undefined;
+    readonly moments: { say(height: number): Float32Array | undefined } | undefined;
     /** Keeps that so many steps are given away, before they are; gives ε of all so far. Throws `budget-spent`. */
     readonly pay?: ((steps: number) => number) | undefined;
   },
@@ -91,7 +101,7 @@ export function encodeTrained(
     const count = Math.min(fragments, Math.ceil(head.residual.length / chunkLength));
     const fragment = fragmentOf(head.residual, counters.fragment, count);
     const bytes = encodeDelta(message(head.residual, fragment), header, { k, bits }, said);
-    const { cid: blob } = nameBlob(bytes, sha256);
+    const { cid: blob } = nameBlob(bytes, executor.hash);
     const { delta: decoded } = executor.decode(blob, bytes, self, base);
     const norm = deltaNorm(decoded);
     const steps = counters.stepsSinceEncode;

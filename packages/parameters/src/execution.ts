@@ -11,12 +11,11 @@ import {
   revertUpdate,
   type SparseDelta,
 } from '@murmuration/delta';
-import { comparedMax, copyResemblance, decodedBytesMax, executionsMax } from '../defaults.ts';
-import type { ExecutionInput } from '../replicated-parameters.ts';
-import type { CoordinateRange } from '../vectors/array-loops.ts';
-import { sha256 } from '../vectors/named-vectors.ts';
-import { gather, type SparseVector } from '../vectors/sparse-vector.ts';
+import { comparedMax, copyResemblance, decodedBytesMax, executionsMax } from './defaults.ts';
 import { type Head, withParametersAfter } from './parameters.ts';
+import type { ExecutionInput } from './replicated-parameters.ts';
+import type { CoordinateRange } from './vectors/array-loops.ts';
+import { gather, type SparseVector } from './vectors/sparse-vector.ts';
 
 /** θ after an execution: its name, and its values where they differ from the parent's. */
 export interface ExecutionResult {
@@ -30,7 +29,15 @@ interface DecodedLately {
   readonly decoded: DecodedDelta;
 }
 
-export interface Executor {
+/** What the platform provides. */
+export interface ExecutorComponents {
+  /** SHA-256. */
+  readonly hash: (bytes: Uint8Array) => Uint8Array;
+  /** In [0, 1), and unknown to other peers: selects the coordinates at which deltas are compared. */
+  readonly sampleStart: number;
+}
+
+export interface Executor extends Pick<ExecutorComponents, 'hash'> {
   /** Decodes a delta that must come from this author and base. Throws `DeltaError`. */
   decode(blob: Cid, bytes: Uint8Array, author: PeerId, base: Cid): DecodedDelta;
   /** Deltas that were decoded lately, the newest last. */
@@ -86,11 +93,9 @@ interface ExecutedRun extends DeltaRules {
 }
 
 /** Decodes deltas, and keeps them for their next use. */
-function createDecoder(run: ExecutedRun): Pick<Executor, 'decode' | 'lately' | 'alike'> {
+function createDecoder(run: ExecutedRun, start: number): Pick<Executor, 'decode' | 'lately' | 'alike'> {
   const decodings = new BoundedCache<DecodedLately>(decodedBytesMax);
   const lately = (): readonly DecodedLately[] => decodings.values().slice(-comparedMax);
-  /** Nobody else knows it. */
-  const start = Math.random();
   return {
     decode(blob, bytes, author, base) {
       const key = `${blob}/${author}/${base}`;
@@ -131,8 +136,8 @@ function decodeInputs(
 }
 
 /** Decodes and executes for one run; keeps what `apply` will need again. */
-export function createExecutor(run: ExecutedRun): Executor {
-  const { decode, lately, alike } = createDecoder(run);
+export function createExecutor(run: ExecutedRun, { hash, sampleStart }: ExecutorComponents): Executor {
+  const { decode, lately, alike } = createDecoder(run, sampleStart);
   let results = new BoundedCache<ExecutionResult>(executionsMax);
 
   function compute(
@@ -145,7 +150,7 @@ export function createExecutor(run: ExecutedRun): Executor {
       return withParametersAfter(head, execution.parent, (theta) => {
         const { tensors, undo } = execute(theta, execution, deltas, {
           aggregation: run.aggregation,
-          hash: sha256,
+          hash,
         });
         try {
           return { tensors, after: gather(theta, undo.indices) };
@@ -164,12 +169,13 @@ export function createExecutor(run: ExecutedRun): Executor {
   }
 
   return {
+    hash,
     decode,
     lately,
     alike,
     problem(bytes, expected) {
       try {
-        const { delta } = decode(nameBlob(bytes, sha256).cid, bytes, expected.author, expected.base);
+        const { delta } = decode(nameBlob(bytes, hash).cid, bytes, expected.author, expected.base);
         const average = run.averages?.find(({ start, end }) =>
           delta.indices.some((index) => index >= start && index < end),
         );

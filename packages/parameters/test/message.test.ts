@@ -2,11 +2,21 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createRandom } from '@murmuration/base';
 import { decodeDelta, encodeDelta, valueBits } from '@murmuration/delta';
-import { fc } from '../../../../test/properties.ts';
-import { applyBlock, gatherTrained, message, settleBlock } from '../../src/parameters/parameters.ts';
-import { createHead } from '../../src/parameters/parameters-checkpoint.ts';
-import { at, bits, close, errors, feedback, length, randomHead, sendGathered, trained } from '../heads.ts';
-import { genesis } from '../setting.ts';
+import { fc } from '../../../test/properties.ts';
+import { applyBlock, gatherTrained, message, settleBlock } from '../src/parameters.ts';
+import { createHead } from '../src/parameters-checkpoint.ts';
+import {
+  at,
+  bits,
+  close,
+  errors,
+  feedback,
+  genesis,
+  length,
+  randomHead,
+  sendGathered,
+  trained,
+} from './heads.ts';
 
 test('the residual is what was not said, to the bit, whatever k a peer takes from round to round', () => {
   const size = 9_000;

@@ -1,9 +1,15 @@
 /** A head as a checkpoint's facts and arrays, and back. The order of the arrays is the order of `describeHead`. */
 import type { Cid } from '@murmuration/base';
-import type { CheckpointArray, CheckpointContents } from '../disk/checkpoint.ts';
-import type { EncodedDelta } from '../local-trainer.ts';
-import type { SparseVector } from '../vectors/sparse-vector.ts';
-import type { AppliedBlock, BlockPosition, ErrorFeedback, Head } from './parameters.ts';
+import type { AppliedBlock, BlockPosition, EncodedDelta, ErrorFeedback, Head } from './parameters.ts';
+import type { SparseVector } from './vectors/sparse-vector.ts';
+
+export type CheckpointArray = Float32Array | Uint32Array;
+
+/** What one checkpoint holds: facts that dag-cbor can carry, and arrays that go with them. */
+export interface CheckpointContents {
+  readonly state: unknown;
+  readonly arrays: readonly CheckpointArray[];
+}
 
 interface AppliedFacts {
   readonly position: BlockPosition;

@@ -1,11 +1,10 @@
 import { test } from 'node:test';
 import { aggregate, applyUpdate, type SparseDelta } from '@murmuration/delta';
-import { isThorough } from '../../../../test/thorough.ts';
-import { applyBlock, gatherTrained, type Head, settleBlock } from '../../src/parameters/parameters.ts';
-import { createHead } from '../../src/parameters/parameters-checkpoint.ts';
-import { meanOf } from '../../src/parameters/shift.ts';
-import { at, close, randomHead, randomSparse, sendGathered, sendRandom, shifting } from '../heads.ts';
-import { genesis } from '../setting.ts';
+import { isThorough } from '../../../test/thorough.ts';
+import { applyBlock, gatherTrained, type Head, settleBlock } from '../src/parameters.ts';
+import { createHead } from '../src/parameters-checkpoint.ts';
+import { meanOf } from '../src/shift.ts';
+import { at, close, genesis, randomHead, randomSparse, sendGathered, sendRandom, shifting } from './heads.ts';
 
 test('applyBlock with the own delta learns from it and the mean, and shifts θ_local by what was learned', () => {
   const [head, plain] = [randomHead('shift', shifting), randomHead('shift')];

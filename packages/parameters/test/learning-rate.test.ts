@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { RunConfig } from '@murmuration/base';
-import { learningRateAt } from '../../src/training/learning-rate.ts';
-import { createSetting } from '../setting.ts';
+import { exampleRun, parseRunConfig, type RunConfig } from '@murmuration/base';
+import { learningRateAt } from '../src/learning-rate.ts';
 
-const { inner } = createSetting().run;
+const { inner } = parseRunConfig(exampleRun);
 const runOf = (schedule: RunConfig['inner']['schedule']) => ({
   inner: { ...inner, learningRate: 1, warmupRounds: 4, schedule },
   rounds: 104,

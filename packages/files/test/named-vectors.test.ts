@@ -1,22 +1,23 @@
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { after, test } from 'node:test';
 import { vectorBytes } from '@murmuration/base';
-import { nameVector, readVector } from '../../src/vectors/named-vectors.ts';
-import { temporaryFolder } from '../setting.ts';
+import { nameVector, readVector } from '../src/named-vectors.ts';
 
+const folder = mkdtempSync(join(tmpdir(), 'murmuration-files-'));
+after(() => rmSync(folder, { recursive: true }));
+const path = join(folder, 'vector');
 const values = Float32Array.of(1, -2, 3);
 const { cid } = nameVector(values);
 
-test('readVector reads the values of that name', (t) => {
-  const path = join(temporaryFolder(t), 'vector');
+test('readVector reads the values of that name', () => {
   writeFileSync(path, vectorBytes(values));
   assert.deepEqual(readVector(path, 3, cid), values);
 });
 
-test('readVector refuses other bytes and lengths, however absurd, before it makes room for them', (t) => {
-  const path = join(temporaryFolder(t), 'vector');
+test('readVector refuses other bytes and lengths, however absurd, before it makes room for them', () => {
   writeFileSync(path, vectorBytes(values));
   for (const length of [2, 4, 2 ** 50])
     assert.throws(() => readVector(path, length, cid), { code: 'bad-snapshot' });

@@ -1,0 +1,27 @@
+import { MiB } from '@murmuration/base';
+
+/** Own deltas on their way into a block: as many as the heights up to which a run may take one. */
+export const sentMax = 16;
+
+/**
+ * Blocks that change θ and can be undone: proposals carry nothing at depth 8, so more never wait for finality; twice
+ * that. Empty blocks cost nothing and are not counted: a long stall of finality makes many.
+ */
+export const undoMax = 16;
+
+/** Decoded deltas kept between `validate`, `execute` and `apply`: about 64 deltas of a 10 M parameter model. */
+export const decodedBytesMax: number = 96 * MiB;
+
+/**
+ * From this cosine on a delta is taken for a copy of another's. Honest peers reach 0.7 where they train a small model on
+ * the same text, in their first step; with other texts they hardly have a coordinate in common.
+ */
+export const copyResemblance = 0.9;
+/** A delta is compared with so many others at most: of tiny models the memory above holds tens of thousands. */
+export const comparedMax = 512;
+
+/** Executions whose result is kept until `apply`: one per view of a height is usual. */
+export const executionsMax = 4;
+
+/** Of all vectors together: pointers of a WebAssembly memory have 32 bits. */
+export const memoryBytesMax = 2 ** 32;
