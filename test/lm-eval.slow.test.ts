@@ -11,7 +11,7 @@ import { exitOf, isKind, lineOf, runMurmur, startMurmur } from '../packages/cli/
 import { installLmEval } from '../scripts/lm-eval.ts';
 import { torchPython } from './torch-python.ts';
 
-const tokenizer = fileURLToPath(new URL('../packages/run/test/model/fixtures/small-gpt2', import.meta.url));
+const tokenizer = fileURLToPath(new URL('../packages/run/test/use/fixtures/small-gpt2', import.meta.url));
 const context = 32;
 
 const facts = Object.entries({

@@ -14,7 +14,7 @@ from tokenizers import Tokenizer, decoders, models, pre_tokenizers, trainers
 from transformers import GPT2Config, GPT2LMHeadModel, PreTrainedTokenizerFast
 
 root = Path(__file__).resolve().parents[2]
-folder = root / "packages/run/test/model/fixtures/small-gpt2"
+folder = root / "packages/run/test/use/fixtures/small-gpt2"
 text = (root / "packages/engine/test/fixtures/french.txt").read_text(encoding="utf-8")
 context = 32
 end = "<|endoftext|>"

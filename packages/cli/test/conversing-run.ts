@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { runMurmur } from './murmur-process.ts';
 
-const words = fileURLToPath(new URL('../../run/test/model/fixtures/small-gpt2', import.meta.url));
+const words = fileURLToPath(new URL('../../run/test/use/fixtures/small-gpt2', import.meta.url));
 const template = `
 {%- for message in messages %}{{ message.role + ': ' + message.content + eos_token }}{% endfor %}
 {%- if add_generation_prompt %}assistant: {% endif %}`;

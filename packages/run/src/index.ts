@@ -23,79 +23,111 @@ export type {
   StateChoice,
 } from '@murmuration/peer';
 export type { Checkpoint, InvitedRole } from '@murmuration/protocol';
-export { trainAlone } from './alone/open-alone.ts';
-export type { Comparison, SetCurves } from './alone/set-curves.ts';
-export type { AloneNews, AloneResult, TrainAloneOptions } from './alone/train-alone.ts';
-export { type Backup, type BackupOptions, backUp } from './backup/back-up.ts';
-export type { BackupFacts } from './backup/backup-format.ts';
-export { type Restored, type RestoreOptions, restore } from './backup/restore.ts';
-export { diagnose } from './diagnosis/diagnose.ts';
+export { RunError } from './errors.ts';
+export { settingsOf } from './run-of.ts';
+
+// Prepare: inspect the data, train a tokenizer, load a base model.
+
+export { describeRows } from './prepare/describe-rows.ts';
+export { type DescribedTexts, describeTexts, type TextsOptions } from './prepare/describe-texts.ts';
+export { type MadeVocabulary, makeVocabulary, type VocabularyOptions } from './prepare/make-vocabulary.ts';
+export { type MeasureTextsOptions, measureTexts, type TextMeasure } from './prepare/measure-texts.ts';
+export {
+  contextDefault,
+  type FileModel,
+  type FileModelOptions,
+  modelFromFile,
+} from './prepare/model-from-file.ts';
+export { checkModelSize, type ModelUse } from './prepare/model-size.ts';
+export { type OwnTexts, ownTexts } from './prepare/own-texts.ts';
+
+// Govern: create a run and sign the decisions of its founders.
+
+export { type ExcludeOptions, type ExclusionState, exclude } from './govern/exclude.ts';
+export { type ExtendOptions, type Extension, extend } from './govern/extend.ts';
+export { type FoundedRun, type FoundOptions, found } from './govern/found.ts';
+export { type InvitedLink, type InviteOptions, invite } from './govern/invite.ts';
+export { type RecoverOptions, type Recovery, type RecoveryPlan, recover } from './govern/recover.ts';
+export { type Release, type ReleaseOptions, release } from './govern/release.ts';
+export {
+  type SignedBySpare,
+  type SpareOptions,
+  type SparePlan,
+  signWithSpare,
+} from './govern/sign-with-spare.ts';
+export { type Spare, spareIn } from './govern/spare-key.ts';
+export type { WayOn } from './govern/way-on.ts';
+
+// Join: links to a run, and connection diagnostics.
+
+export { checkpointLink } from './join/checkpoint-link.ts';
+export { type CurrentLink, currentLink } from './join/current-link.ts';
+export { diagnose } from './join/diagnose.ts';
 export type {
   DiagnoseOptions,
   Diagnosis,
   MachineDiagnosis,
   NetworkDiagnosis,
   Verdict,
-} from './diagnosis/diagnosis.ts';
-export { RunError } from './errors.ts';
+} from './join/diagnosis.ts';
+export { formatRunLink } from './join/link-url.ts';
+export { formatRunWord } from './join/link-word.ts';
+export { parseRunLink } from './join/parse-link.ts';
+export type { RunLink } from './join/run-link.ts';
+
+// Operate: limit, stop, back up and remove a peer.
+
+export { type Backup, type BackupOptions, backUp } from './operate/backup/back-up.ts';
+export type { BackupFacts } from './operate/backup/backup-format.ts';
+export { type Restored, type RestoreOptions, restore } from './operate/backup/restore.ts';
+export { type Farewell, type LeaveOptions, leave, leaveWaitMs } from './operate/leave.ts';
+export type { LimitCost, RoundPace } from './operate/limit-costs.ts';
+export { type LimitsReport, limitsOf } from './operate/limits.ts';
+export { peerOf } from './operate/peer-of.ts';
+export { type PolicyReport, policyOf } from './operate/policy.ts';
+export { removeFolder } from './operate/remove-folder.ts';
+export { stopPeer } from './operate/stop-peer.ts';
+
+// Monitor: status, warnings, and a local-only baseline.
+
+export { trainAlone } from './monitor/baseline/open-alone.ts';
+export type { Comparison, SetCurves } from './monitor/baseline/set-curves.ts';
+export type { AloneNews, AloneResult, TrainAloneOptions } from './monitor/baseline/train-alone.ts';
+export type { Finding } from './monitor/findings.ts';
+export { watchRun } from './monitor/open-watch.ts';
+export { type RunRules, type RunStatus, statusOf } from './monitor/status.ts';
+export type { Warning } from './monitor/warnings.ts';
+export type { LearningCurves, RunPicture, RunWatch, WatchedPeer } from './monitor/watch-run.ts';
+
+// Audit: the ledger, evaluation results, and what a peer has sent.
+
+export type { ContributionLine, PeerSummary } from './audit/contributions.ts';
+export { evaluationsIn } from './audit/evaluations-in.ts';
 export type {
   EvaluatedRound,
   ReleasedRound,
   RunEvaluations,
   StateEvaluation,
-} from './evaluations/evaluations-of.ts';
-export { limitInWords, resultInWords, valueInWords } from './evaluations/result-in-words.ts';
-export { exportedRound, exportKindsOf } from './export/export-choices.ts';
-export { type SavedModel, type SaveModelOptions, saveModel } from './export/save-model.ts';
-export { evaluationsIn } from './folder/evaluations-in.ts';
-export { type Farewell, type LeaveOptions, leave, leaveWaitMs } from './folder/leave.ts';
-export type { LimitCost, RoundPace } from './folder/limit-costs.ts';
-export { type LimitsReport, limitsOf } from './folder/limits.ts';
-export { peerOf } from './folder/peer-of.ts';
-export { type PolicyReport, policyOf } from './folder/policy.ts';
-export { removeFolder } from './folder/remove-folder.ts';
-export { settingsOf } from './folder/run-of.ts';
-export { type RunRules, type RunStatus, statusOf } from './folder/status.ts';
-export { stopPeer } from './folder/stop-peer.ts';
-export { type ExcludeOptions, type ExclusionState, exclude } from './founders/exclude.ts';
-export { type ExtendOptions, type Extension, extend } from './founders/extend.ts';
-export { type FoundedRun, type FoundOptions, found } from './founders/found.ts';
-export { type InvitedLink, type InviteOptions, invite } from './founders/invite.ts';
-export { type RecoverOptions, type Recovery, type RecoveryPlan, recover } from './founders/recover.ts';
-export { type Release, type ReleaseOptions, release } from './founders/release.ts';
-export {
-  type SignedBySpare,
-  type SpareOptions,
-  type SparePlan,
-  signWithSpare,
-} from './founders/sign-with-spare.ts';
-export { type Spare, spareIn } from './founders/spare-key.ts';
-export type { WayOn } from './founders/way-on.ts';
-export type { ContributionLine, PeerSummary } from './ledger/contributions.ts';
-export { checkProofFile, type ProvenShare, writeProofFile } from './ledger/proof-file.ts';
-export { type ProveOptions, proveShare } from './ledger/prove-share.ts';
-export { type Log, type LogOptions, type LogRound, readLog } from './ledger/read-log.ts';
-export { type LedgerPlace, type Verification, type VerifyOptions, verify } from './ledger/verify.ts';
-export { checkpointLink } from './links/checkpoint-link.ts';
-export { type CurrentLink, currentLink } from './links/current-link.ts';
-export { formatRunLink } from './links/link-url.ts';
-export { formatRunWord } from './links/link-word.ts';
-export { parseRunLink } from './links/parse-link.ts';
-export type { RunLink } from './links/run-link.ts';
-export { type BestRound, bestRound } from './model/best-round.ts';
-export type { CertifiedModel, CommonModel } from './model/common-model.ts';
-export type { EvaluatedSet, EvaluateSetsOptions, SetProgress } from './model/evaluate-sets.ts';
-export { type MadeVocabulary, makeVocabulary, type VocabularyOptions } from './model/make-vocabulary.ts';
-export {
-  contextDefault,
-  type FileModel,
-  type FileModelOptions,
-  modelFromFile,
-} from './model/model-from-file.ts';
-export { checkModelSize, type ModelUse } from './model/model-size.ts';
-export type { ChosenSet, SetLimit } from './model/named-sets.ts';
-export type { NewestModel, NewestModelOptions, ReadyModel } from './model/newest-model.ts';
-export { openCommonModel, openNewestModel } from './model/open-model.ts';
+} from './audit/evaluations-of.ts';
+export { type DeltaTensor, type OpenedDelta, type OpenedThing, openSent } from './audit/open-sent.ts';
+export { checkProofFile, type ProvenShare, writeProofFile } from './audit/proof-file.ts';
+export { type ProveOptions, proveShare } from './audit/prove-share.ts';
+export { type Log, type LogOptions, type LogRound, readLog } from './audit/read-log.ts';
+export { readSent, type SentOptions, type SentReport } from './audit/read-sent.ts';
+export { limitInWords, resultInWords, valueInWords } from './audit/result-in-words.ts';
+export { type SentSums, sumSent } from './audit/sum-sent.ts';
+export { type LedgerPlace, type Verification, type VerifyOptions, verify } from './audit/verify.ts';
+
+// Use: evaluate, generate and export.
+
+export { type BestRound, bestRound } from './use/best-round.ts';
+export type { CertifiedModel, CommonModel } from './use/common-model.ts';
+export type { EvaluatedSet, EvaluateSetsOptions, SetProgress } from './use/evaluate-sets.ts';
+export { exportedRound, exportKindsOf } from './use/export/export-choices.ts';
+export { type SavedModel, type SaveModelOptions, saveModel } from './use/export/save-model.ts';
+export type { ChosenSet, SetLimit } from './use/named-sets.ts';
+export type { NewestModel, NewestModelOptions, ReadyModel } from './use/newest-model.ts';
+export { openCommonModel, openNewestModel } from './use/open-model.ts';
 export {
   type EvaluatedData,
   type EvaluateFileOptions,
@@ -107,16 +139,5 @@ export {
   type GenerateOptions,
   generate,
   type ModelPlace,
-} from './model/use-model.ts';
-export { evaluateSets, setsToFoundWith } from './model/use-sets.ts';
-export { type DeltaTensor, type OpenedDelta, type OpenedThing, openSent } from './sent/open-sent.ts';
-export { readSent, type SentOptions, type SentReport } from './sent/read-sent.ts';
-export { type SentSums, sumSent } from './sent/sum-sent.ts';
-export { describeRows } from './texts/describe-rows.ts';
-export { type DescribedTexts, describeTexts, type TextsOptions } from './texts/describe-texts.ts';
-export { type MeasureTextsOptions, measureTexts, type TextMeasure } from './texts/measure-texts.ts';
-export { type OwnTexts, ownTexts } from './texts/own-texts.ts';
-export type { Finding } from './watching/findings.ts';
-export { watchRun } from './watching/open-watch.ts';
-export type { Warning } from './watching/warnings.ts';
-export type { LearningCurves, RunPicture, RunWatch, WatchedPeer } from './watching/watch-run.ts';
+} from './use/use-model.ts';
+export { evaluateSets, setsToFoundWith } from './use/use-sets.ts';

@@ -1,0 +1,17 @@
+import { openStore } from '@murmuration/store';
+import { runOf } from '../run-of.ts';
+import type { RunEvaluations } from './evaluations-of.ts';
+
+/**
+ * What members found on the evaluation sets of a folder's run, and what founders released; `undefined` for a run that
+ * evaluates nothing. Its peer may be running. Throws `RunError` `no-store` for a folder without a run.
+ */
+export async function evaluationsIn(directory: string): Promise<RunEvaluations | undefined> {
+  const { evaluationsOf } = await import('./evaluations-of.ts');
+  const store = openStore({ directory, readOnly: true });
+  try {
+    return evaluationsOf(store, (await runOf(store)).run);
+  } finally {
+    store.close();
+  }
+}

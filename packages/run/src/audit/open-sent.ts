@@ -1,0 +1,152 @@
+/** Opens one thing that has left a peer: what a delta changes, who made it, and what its author said of it. */
+import {
+  type Cid,
+  createLayout,
+  DigestError,
+  digestOfCid,
+  type PeerId,
+  parseCid,
+  peerIdOf,
+  type RunConfig,
+  unitOf,
+} from '@murmuration/base';
+import { decodeDelta, deltaLimits } from '@murmuration/delta';
+import { parametersOf, readModel } from '@murmuration/onnx';
+import { type Contribution, readLedgerEntry } from '@murmuration/protocol';
+import { openStore, type SentLine, type Store } from '@murmuration/store';
+import { RunError } from '../errors.ts';
+import { runOf } from '../run-of.ts';
+
+/** The values that a delta has for one tensor. */
+export interface DeltaTensor {
+  readonly name: string;
+  readonly shape: readonly number[];
+  /** Of so many values of the tensor, so many are said. */
+  readonly length: number;
+  readonly values: number;
+  /** The largest change, without its sign. */
+  readonly largest: number;
+}
+
+export interface OpenedDelta {
+  /** What work is counted in. */
+  readonly unit: 'tokens' | 'samples';
+  readonly author: PeerId;
+  readonly bytes: number;
+  readonly bits: number;
+  /** Values said, and parameters of the model. */
+  readonly values: number;
+  readonly parameters: number;
+  /** Second moments of the author's gradients. */
+  readonly moments: number;
+  /** Only tensors of which something is said. */
+  readonly tensors: readonly DeltaTensor[];
+  /** What its author announced, and the round that took it, if one has. */
+  readonly announced: Contribution | undefined;
+  readonly round: number | undefined;
+}
+
+export interface OpenedThing {
+  readonly name: Cid;
+  /** How it left: announced, sent; none where it never did. */
+  readonly lines: readonly SentLine[];
+  /** Absent for all that is no delta, and for a delta that is no longer kept here. */
+  readonly delta: OpenedDelta | undefined;
+}
+
+/** The one thing whose hash is, begins or ends so. */
+function nameIn(store: Store, hash: string): Cid {
+  const names = new Set(store.sent().flatMap(({ name }) => name ?? []));
+  const found = [...names].filter((name) => name.startsWith(hash) || name.endsWith(hash));
+  const [name] = found;
+  if (found.length === 1 && name !== undefined) return name as Cid;
+  if (found.length > 1)
+    throw new RunError(
+      `The hash ${hash} is ambiguous: it matches ${found.length} entries of the egress log. ` +
+        'Pass more of its characters.',
+      { code: 'bad-hash', hash, found: found.length },
+    );
+  if (isCid(hash) && store.hasBlob(hash)) return hash;
+  throw new RunError(
+    `The egress log of ${store.directory} has no entry with the hash ${hash}. List the entries with \`murmur sent\`.`,
+    { code: 'bad-hash', hash },
+  );
+}
+
+function isCid(text: string): text is Cid {
+  try {
+    return digestOfCid(parseCid(text)).length > 0;
+  } catch (error) {
+    if (error instanceof DigestError) return false;
+    throw error;
+  }
+}
+
+/** The announcement of a delta in the newest rounds that can have it, and which round took it. */
+function findAnnounced(
+  store: Store,
+  { runId, run }: { readonly runId: Cid; readonly run: RunConfig },
+  blob: Cid,
+  round: number | undefined,
+): Pick<OpenedDelta, 'announced' | 'round'> {
+  const last = store.lastHeight() ?? 0;
+  const [from, to] =
+    round === undefined ? [store.firstHeight() ?? 1, last] : [round, round + run.lateHeights];
+  for (let height = Math.min(to, last); height >= from; height--)
+    for (const { bytes } of store.entries(height, 1)) {
+      const announced = readLedgerEntry(bytes, runId).contributions.find((one) => one.blob === blob);
+      if (announced) return { announced, round: height };
+    }
+  return { announced: undefined, round: undefined };
+}
+
+async function openDelta(
+  store: Store,
+  name: Cid,
+  bytes: Uint8Array,
+  round: number | undefined,
+): Promise<OpenedDelta> {
+  const { run, runId } = await runOf(store);
+  const graph = await store.getBlob(run.model.graph);
+  const { header, settings, delta, moments } = decodeDelta(bytes, deltaLimits(run));
+  const { slots } = createLayout(graph ? parametersOf(readModel(graph)) : []);
+  const { indices, values } = delta;
+  let at = 0;
+  const tensors = slots.map(({ name: tensor, shape, offset, length }) => {
+    const first = at;
+    let largest = 0;
+    for (; at < indices.length && (indices[at] as number) < offset + length; at++)
+      largest = Math.max(largest, Math.abs(values[at] as number));
+    return { name: tensor, shape, length, values: at - first, largest };
+  });
+  return {
+    unit: unitOf(run),
+    author: peerIdOf(header.author),
+    bytes: bytes.length,
+    bits: settings.bits,
+    values: values.length,
+    parameters: delta.length,
+    moments: moments.length,
+    tensors: tensors.filter((tensor) => tensor.values > 0),
+    ...findAnnounced(store, { runId, run }, name, round),
+  };
+}
+
+/**
+ * Opens what left the peer of a folder under this hash, of which a part is enough. Throws `RunError` `bad-hash` where that
+ * is none, or several.
+ */
+export async function openSent(directory: string, hash: string): Promise<OpenedThing> {
+  const store = openStore({ directory, readOnly: true });
+  try {
+    const name = nameIn(store, hash);
+    const lines = store.sent().filter((line) => line.name === name);
+    const isDelta =
+      lines.length === 0 || lines.some(({ kind }) => kind === 'delta' || kind === 'contribution');
+    const bytes = isDelta ? await store.getBlob(name) : undefined;
+    const round = lines.find((line) => line.round !== undefined)?.round;
+    return { name, lines, delta: bytes && (await openDelta(store, name, bytes, round)) };
+  } finally {
+    store.close();
+  }
+}

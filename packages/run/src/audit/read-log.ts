@@ -1,0 +1,138 @@
+import type { PeerId, RunConfig } from '@murmuration/base';
+import {
+  type AuditedBlock,
+  type AuditedChange,
+  type AuditedOpening,
+  type Block,
+  type BlockId,
+  createAudit,
+  nameResults,
+} from '@murmuration/protocol';
+import { hashBytes } from '@murmuration/store';
+import { toString as textOf } from 'uint8arrays/to-string';
+import { RunError } from '../errors.ts';
+import { type ContributionLine, contributionsOf, createSummary, type PeerSummary } from './contributions.ts';
+import { evaluationsIn } from './evaluations-in.ts';
+import type { EvaluatedRound, ReleasedRound } from './evaluations-of.ts';
+
+export interface LogOptions {
+  /** Folder of a peer, which may be running. */
+  readonly directory: string;
+  /** The first round, the last one, and how many of the last before it; absent: all. */
+  readonly from?: number | undefined;
+  readonly to?: number | undefined;
+  readonly last?: number | undefined;
+  /** Only what this peer did: its id, or the end of it. */
+  readonly peer?: string | undefined;
+  /** Called with each chosen round, in their order. */
+  onRound?(round: LogRound, run: RunConfig): void;
+  /** Called with each block that was read before them, and the newest one there is. */
+  onProgress?(height: number, newest: number | undefined): void;
+}
+
+/** One certified round: who took part, and what it changed. */
+export interface LogRound extends Pick<Block, 'height' | 'epoch' | 'view' | 'proposer'> {
+  readonly block: BlockId;
+  /** Hex. */
+  readonly stateRoot: string;
+  readonly signers: AuditedBlock['signers'];
+  readonly contributions: readonly ContributionLine[];
+  readonly changes: readonly AuditedChange[];
+  /** By which the run was reopened with this round. */
+  readonly opening: AuditedOpening | undefined;
+  /** What members agreed on with this round about earlier states; absent where that is nothing. */
+  readonly evaluated?: readonly EvaluatedRound[];
+  /** Whether founders release the state after this round; absent where none does. */
+  readonly release?: ReleasedRound;
+  /** Whom the round after it counts on. */
+  readonly next: {
+    readonly epoch: number;
+    readonly members: readonly PeerId[];
+    readonly voters: readonly PeerId[];
+  };
+}
+
+export interface Log {
+  readonly run: RunConfig;
+  /** Certified rounds in the folder. */
+  readonly rounds: number;
+  /** What each peer did in the chosen rounds; who brought most comes first. */
+  readonly peers: readonly PeerSummary[];
+}
+
+type Told = Pick<LogRound, 'evaluated' | 'release'>;
+
+function evaluatedWith(
+  run: RunConfig,
+  { block, results }: AuditedBlock,
+  releases: readonly ReleasedRound[],
+): Told {
+  const release = releases.find(({ round }) => round === block.height);
+  const evaluated = results.map(({ height, values }) => ({
+    round: height,
+    results: nameResults(run, values),
+  }));
+  return { ...(evaluated.length > 0 && { evaluated }), ...(release && { release }) };
+}
+
+function roundOf(audited: AuditedBlock, told: Told, isOf: (peer: PeerId) => boolean): LogRound | undefined {
+  const { block, nextEpoch, members, voters, signers } = audited;
+  const { id, height, epoch, view, proposer } = block;
+  const contributions = contributionsOf(audited).filter(({ author }) => isOf(author));
+  const changes = audited.changes.filter(({ peer }) => isOf(peer));
+  const opening = audited.opening?.signers.some(isOf) ? audited.opening : undefined;
+  if (!isOf(proposer) && !opening && contributions.length === 0 && changes.length === 0) return undefined;
+  return {
+    height,
+    epoch,
+    view,
+    block: id,
+    proposer,
+    stateRoot: textOf(block.stateRoot, 'base16'),
+    signers,
+    contributions,
+    changes,
+    opening,
+    ...told,
+    next: { epoch: nextEpoch, members, voters },
+  };
+}
+
+/**
+ * Reads the ledger of a folder: who contributed what to each round, who came and went. It trusts the folder; `verify`
+ * does not. Throws `RunError` `bad-ledger` where a block does not follow.
+ */
+export async function readLog(options: LogOptions): Promise<Log> {
+  const { directory, peer, last, onRound, onProgress } = options;
+  const { openStoredLedger } = await import('@murmuration/peer');
+  const source = await openStoredLedger(directory);
+  try {
+    const { run, runId, base, height: newest = 0 } = source;
+    const to =
+      last === undefined ? (options.to ?? Number.POSITIVE_INFINITY) : Math.min(options.to ?? newest, newest);
+    const from = Math.max(options.from ?? 1, last === undefined ? 1 : to - last + 1);
+    const isOf = (one: PeerId): boolean => peer === undefined || one.endsWith(peer);
+    const releases = (await evaluationsIn(directory))?.releases ?? [];
+    const audit = createAudit({ run, runId, base }, { hash: hashBytes, verify: () => true });
+    const summary = createSummary();
+    for await (const { height, bytes } of source.entries()) {
+      if (height > to) break;
+      const { audited, fault } = audit.take(bytes);
+      if (!audited)
+        throw new RunError(`Ledger block ${fault.height} is invalid: ${fault.reason}.`, {
+          code: 'bad-ledger',
+          ...fault,
+        });
+      if (height < from) {
+        onProgress?.(height, source.height);
+        continue;
+      }
+      summary.add(audited);
+      const round = roundOf(audited, evaluatedWith(run, audited, releases), isOf);
+      if (round) onRound?.(round, run);
+    }
+    return { run, rounds: newest, peers: summary.peers().filter((one) => isOf(one.peer)) };
+  } finally {
+    await source.close();
+  }
+}

@@ -1,0 +1,57 @@
+import type { Cid, RunConfig } from '@murmuration/base';
+import type { LedgerSource, LedgerVerdict } from '@murmuration/peer';
+import { processUsing } from '@murmuration/store';
+import type { RunLink } from '../join/run-link.ts';
+
+/** Whose ledger: that of a folder, whose peer may be running, or what the peers of a link serve. */
+export type LedgerPlace = { readonly directory: string } | { readonly link: RunLink };
+
+export type VerifyOptions = LedgerPlace & {
+  /** `false`: believe the certificates instead of computing the parameters from the deltas. */
+  readonly parameters?: boolean;
+  /** With a link, `false`: do not look for peers on the local network. */
+  readonly mdns?: boolean;
+  /** Called with each block that was checked, and the newest one where that is known. */
+  onProgress?(height: number, newest: number | undefined): void;
+};
+
+/** What a ledger says where all of it follows, and the first block that does not. */
+export interface Verification extends LedgerVerdict {
+  readonly run: RunConfig;
+  readonly runId: Cid;
+}
+
+async function openSource(options: VerifyOptions): Promise<LedgerSource> {
+  const { openRemoteLedger, openStoredLedger } = await import('@murmuration/peer');
+  if ('directory' in options) return openStoredLedger(options.directory);
+  const { runId, peers, secret } = options.link;
+  return openRemoteLedger({ runId, peers, secret, mdns: options.mdns });
+}
+
+/**
+ * Checks a ledger from its first block on: structure, signatures, certificates, and the parameters where their deltas
+ * are kept. What does not follow is the verdict's `fault`, not an error.
+ */
+export async function verify(options: VerifyOptions): Promise<Verification> {
+  const { parameters, onProgress } = options;
+  const { verifyLedger } = await import('@murmuration/peer');
+  const grows = !('directory' in options) || processUsing(options.directory) !== undefined;
+  const source = await openSource(options);
+  try {
+    const verdict = await verifyLedger(source, {
+      ...(parameters !== undefined && { replay: parameters }),
+      onProgress: ({ height }) => onProgress?.(height, source.height),
+    });
+    return { run: source.run, runId: source.runId, ...withLooseEnd(verdict, grows) };
+  } finally {
+    await source.close();
+  }
+}
+
+/** A ledger that still grows may end with blocks whose certificate is on its way; one that lies still may not. */
+function withLooseEnd(verdict: LedgerVerdict, grows: boolean): LedgerVerdict {
+  if (verdict.fault || verdict.uncovered === 0 || grows) return verdict;
+  const reason =
+    'no certificate covers it; if the peer was stopped abruptly, start it again to fetch the certificate';
+  return { ...verdict, fault: { height: verdict.height + 1, reason } };
+}

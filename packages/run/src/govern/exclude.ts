@@ -1,0 +1,98 @@
+import { type PeerId, publicKeyOf, type RunConfig, runDigest } from '@murmuration/base';
+import type { SavedStatus } from '@murmuration/peer';
+import { type Exclusions, type ExclusionTerms, signExclusion } from '@murmuration/protocol';
+import { openStore } from '@murmuration/store';
+import { RunError } from '../errors.ts';
+import { runOf } from '../run-of.ts';
+
+export interface ExcludeOptions {
+  /** Folder of a founder; its peer may be running, and tells the others. */
+  readonly directory: string;
+  readonly peer: string;
+  /** Takes back what this founder said before. */
+  readonly readmit?: boolean;
+}
+
+/** What is known of a peer after a founder has spoken. */
+export interface ExclusionState {
+  readonly peer: PeerId;
+  readonly excluded: boolean;
+  /** The founders who exclude it, and how many it takes. */
+  readonly by: readonly PeerId[];
+  readonly needed: number;
+  /**
+   * Whether those excluded may be so many of the members that the others certify nothing, and so never retire them.
+   * `recover` without them helps then.
+   */
+  readonly mayStall: boolean;
+}
+
+/**
+ * As a founder, excludes a peer from the run, or readmits it: peers that hear of it refuse its connections and ignore
+ * what it says. Throws `RunError` `bad-option` for a folder of somebody else, and for a founder, who can only be left
+ * out by `recover`.
+ */
+export async function exclude({ directory, peer, readmit = false }: ExcludeOptions): Promise<ExclusionState> {
+  publicKeyOf(peer);
+  const excluded = peer as PeerId;
+  const { lastStatus, loadExclusions, writeSigned } = await import('@murmuration/peer');
+  const store = openStore({ directory, readOnly: true });
+  try {
+    const { run, runId } = await runOf(store);
+    const { identity } = store;
+    const founder = identity.peer;
+    if (!run.founders.includes(founder))
+      throw new RunError(
+        'Only a founder can exclude or readmit peers. ' +
+          `${directory} belongs to ${founder}, which is not a founder. Use a founder's data directory.`,
+        { code: 'bad-option' },
+      );
+    if (run.founders.includes(excluded))
+      throw new RunError(
+        `Cannot exclude ${peer}: it is a founder. ` +
+          'To remove a founder, recover the run without it: `murmur recover --keep`',
+        { code: 'bad-option', peer },
+      );
+    const exclusions = loadExclusions(store, run);
+    const last = exclusions.lastOf(founder, excluded);
+    const state: ExclusionTerms['state'] = readmit ? 'readmitted' : 'excluded';
+    if ((last?.state ?? 'readmitted') !== state) {
+      checkRoom(exclusions, founder, last === undefined);
+      const number = Math.max(Date.now(), (last?.number ?? 0) + 1);
+      const terms = {
+        run: runDigest(runId),
+        founder,
+        peer: excluded,
+      };
+      exclusions.take(signExclusion({ ...terms, state, number }, (message) => identity.sign(message)));
+      writeSigned(directory, 'exclusions', exclusions.statementsOf(founder));
+    }
+    return {
+      peer: excluded,
+      excluded: exclusions.has(excluded),
+      by: exclusions.foundersAgainst(excluded),
+      needed: run.invitationSignatures,
+      mayStall: mayStall(run, lastStatus(store), exclusions.peers()),
+    };
+  } finally {
+    store.close();
+  }
+}
+
+/** Where a folder does not say who the members are, all who are excluded count as if they were. */
+function mayStall(run: RunConfig, last: SavedStatus | undefined, excluded: readonly PeerId[]): boolean {
+  const { status, roster } = last ?? {};
+  const members = status?.members ?? run.founders.length;
+  const gone = roster ? excluded.filter((peer) => roster.includes(peer)).length : excluded.length;
+  const share = run.quorum === 'byzantine' ? 2 / 3 : 1 / 2;
+  return gone > 0 && members - gone <= share * members;
+}
+
+function checkRoom(exclusions: Exclusions, founder: PeerId, isNew: boolean): void {
+  if (isNew && exclusions.countOf(founder) >= exclusions.countMax)
+    throw new RunError(
+      `Cannot exclude another peer: this founder has reached the limit of ${exclusions.countMax}. ` +
+        'Use a closed run or an allowlist to keep untrusted peers out.',
+      { code: 'bad-option' },
+    );
+}

@@ -1,0 +1,73 @@
+import { existsSync } from 'node:fs';
+import type { Cid, PeerId, RunConfig } from '@murmuration/base';
+import { removeTree } from '@murmuration/files';
+import type { RunOptions } from '@murmuration/peer';
+import { openStore } from '@murmuration/store';
+import { RunError } from '../errors.ts';
+import { checkMultiaddr } from '../join/link-address.ts';
+import { formatRunLink } from '../join/link-url.ts';
+
+/** Where a run begins, and what it is made of; everything but folder, name and model has a default. */
+export interface FoundOptions extends Omit<RunOptions, 'nonce' | 'founders' | 'spares'> {
+  /** Folder of the first founder, made if missing: it holds all that newcomers ask for. */
+  readonly directory: string;
+  /** Peer ids of the other founders. */
+  readonly coFounders?: readonly string[];
+  /** Ids of spare keys, as `spareIn` makes them. */
+  readonly spares?: readonly string[];
+  /** Multiaddrs where the first founder will be reached: for the link, and announced once its peer runs. */
+  readonly addresses?: readonly string[];
+  /** Whether only those can connect who have a link of the run, by a secret in it; default no. */
+  readonly closed?: boolean;
+}
+
+export interface FoundedRun {
+  readonly run: RunConfig;
+  readonly runId: Cid;
+  /** The first founder. */
+  readonly peer: PeerId;
+  readonly link: string;
+}
+
+/**
+ * Makes a run and puts it into the folder of its first founder, whose peer can be started then. Throws `RunError`
+ * `store-exists` for a folder that has a run, `bad-link` for an address that is no multiaddr, and `RunConfigError`
+ * that names each bad setting, and `PeerError` `forbidden` by a policy that lies in the folder.
+ */
+export async function found(options: FoundOptions): Promise<FoundedRun> {
+  const { directory, coFounders = [], spares = [], addresses = [], closed = false, ...chosen } = options;
+  // As `start` prints them, with the peer's own id, or without.
+  const places = addresses.map((address) => checkMultiaddr(address).replace(/\/p2p\/[^/]+$/, ''));
+  const { announceAt, checkRunIn, createRun, freshNonce, storeRun } = await import('@murmuration/peer');
+  const isNew = !existsSync(directory);
+  const { checkRun } = await import('@murmuration/engine');
+  const store = openStore({ directory });
+  try {
+    if (store.runId)
+      throw new RunError(`${directory} already belongs to run ${store.runId}.`, { code: 'store-exists' });
+    const { peer } = store.identity;
+    const founders = [peer, ...(coFounders as readonly PeerId[])];
+    const created = createRun({
+      ...chosen,
+      nonce: freshNonce(),
+      founders,
+      ...(spares.length > 0 && { spares: spares as readonly PeerId[] }),
+    });
+    const { run, runId } = created;
+    await checkRun(run, created.blobs);
+    checkRunIn(directory, run, created.blobs.get(run.model.graph) ?? new Uint8Array());
+    const secret = closed ? crypto.getRandomValues(new Uint8Array(32)) : undefined;
+    const peers = places.map((address) => `${address}/p2p/${peer}`);
+    const link = formatRunLink({ runId, peers, ...(secret && { secret }) });
+    if (secret) store.putRunSecret(secret);
+    await storeRun(store, created);
+    if (places.length > 0) announceAt(store, places);
+    return { run, runId, peer, link };
+  } catch (error) {
+    store.close();
+    if (isNew) removeTree(directory);
+    throw error;
+  } finally {
+    store.close();
+  }
+}

@@ -1,0 +1,186 @@
+import { type Cid, type PeerId, type RunConfig, runDigest } from '@murmuration/base';
+import {
+  type AgreedResults,
+  areNear,
+  type EvaluatedState,
+  nameResults,
+  type ReleasedState,
+  type ReleasedStates,
+  type ReleaseTerms,
+  readLedgerEntry,
+  releaseTextBytesMax,
+  signRelease,
+} from '@murmuration/protocol';
+import { openStore, type Store } from '@murmuration/store';
+import type { ReleasedRound } from '../audit/evaluations-of.ts';
+import { resultInWords } from '../audit/result-in-words.ts';
+import { RunError } from '../errors.ts';
+import { runOf } from '../run-of.ts';
+
+export interface ReleaseOptions {
+  /** Folder of a founder; its peer may be running, and tells the others. */
+  readonly directory: string;
+  /**
+   * The round after which the state was evaluated; unless given the newest such, or the newest that this founder has
+   * released and withdraws.
+   */
+  readonly round?: number | undefined;
+  /** What founders found when they looked at results that hold the run: without it nothing is released then. */
+  readonly reviewed?: string | undefined;
+  /** What the founder wants to say of the state. */
+  readonly note?: string | undefined;
+  /** Takes back what this founder said before. */
+  readonly withdraw?: boolean | undefined;
+}
+
+/** What is known of a state after a founder has spoken; `null`: no founder releases it. */
+export interface Release {
+  readonly round: number;
+  readonly release: ReleasedRound | null;
+  /** Whether this folder has the state, so that it can export it. */
+  readonly isKept: boolean;
+}
+
+const refuse = (message: string, code: 'bad-option' | 'not-evaluated' | 'held' = 'bad-option'): RunError =>
+  new RunError(message, { code });
+
+/**
+ * The results of a state: those that members agreed on, or, of the run's last one, what this founder's peer has measured,
+ * in the words of the founder who signed before it.
+ */
+async function resultsFor(
+  store: Store,
+  run: RunConfig,
+  releases: ReleasedStates,
+  asked: number | undefined,
+): Promise<AgreedResults> {
+  const { knownEnd, knownResults, ownResults } = await import('@murmuration/peer');
+  const { every } = run.evaluation as NonNullable<RunConfig['evaluation']>;
+  const { agreed } = knownResults(store);
+  const [newest, own, final] = [agreed.at(-1), ownResults(store), store.lastHeight() ?? 0];
+  const found = agreed.find(({ height }) => height === asked);
+  if (found) return found;
+  if (own?.height === knownEnd(store, run).rounds && (asked ?? own.height) === own.height) {
+    const others = releases.list().filter(({ height }) => height === own.height);
+    return others.find(({ values }) => areNear(values, own.values)) ?? own;
+  }
+  if (asked === undefined && newest) return newest;
+  if (asked !== undefined && asked > final)
+    throw refuse(`Round ${asked} is not final yet. The latest final round is ${final}.`, 'not-evaluated');
+  throw refuse(
+    newest
+      ? `Round ${asked} has no agreed evaluation results. ` +
+          `Members evaluate every ${every} rounds, and the latest results are for round ${newest.height}.`
+      : `There are no agreed evaluation results yet. Members evaluate the shared model every ${every} rounds ` +
+          'and report the results with their next contribution.',
+    'not-evaluated',
+  );
+}
+
+/** What the ledger says of the state with these results. */
+function stateOf(store: Store, runId: Cid, { height, values }: AgreedResults): EvaluatedState {
+  const [entry] = store.entries(height, 1);
+  if (entry?.height !== height)
+    throw refuse(
+      `Cannot release round ${height}: the ledger in this data directory starts after it.`,
+      'not-evaluated',
+    );
+  const { id, tensors } = readLedgerEntry(entry.bytes, runId);
+  return { height, block: id, tensors, values };
+}
+
+/** While results are beyond a limit founders say that they have looked. */
+async function checkHold(store: Store, run: RunConfig, { height, values }: EvaluatedState): Promise<void> {
+  const { evaluationsOf } = await import('../audit/evaluations-of.ts');
+  const held = evaluationsOf(store, run)?.held;
+  const own = nameResults(run, values).filter(({ isBeyond }) => isBeyond);
+  const [round, beyond] = own.length > 0 ? [height, own] : [held?.round, held?.beyond ?? []];
+  if (beyond.length > 0)
+    throw refuse(
+      `Evaluation results of round ${round} miss their limits: ${beyond.map(resultInWords).join('; ')}. ` +
+        'Review the model, then record your findings with --reviewed "…"',
+      'held',
+    );
+}
+
+function checkText(option: 'reviewed' | 'note', text: string): void {
+  const { length } = new TextEncoder().encode(text);
+  if (length > releaseTextBytesMax)
+    throw refuse(`--${option} must be at most ${releaseTextBytesMax} bytes long, got ${length}.`);
+}
+
+function checkFounder({ founders, evaluation }: RunConfig, founder: PeerId, directory: string): void {
+  if (!evaluation)
+    throw refuse(
+      'Cannot release a model: this run has no evaluation sets. ' +
+        'They are chosen when a run is created: `murmur init --evaluation`',
+    );
+  if (!founders.includes(founder))
+    throw refuse(
+      'Only a founder can sign or withdraw a release. ' +
+        `${directory} belongs to ${founder}, which is not a founder. Use a founder's data directory.`,
+    );
+}
+
+type Said = Pick<ReleaseTerms, 'height' | 'block' | 'tensors' | 'values' | 'state' | 'reviewed' | 'note'>;
+
+/** What a founder says of an evaluated state. */
+async function releaseOf(
+  store: Store,
+  { run, runId }: Awaited<ReturnType<typeof runOf>>,
+  releases: ReleasedStates,
+  options: ReleaseOptions,
+): Promise<Said> {
+  const [reviewed, note] = [options.reviewed?.trim() ?? '', options.note?.trim() ?? ''];
+  checkText('reviewed', reviewed);
+  checkText('note', note);
+  const state = stateOf(store, runId, await resultsFor(store, run, releases, options.round));
+  if (reviewed === '') await checkHold(store, run, state);
+  return { ...state, state: 'released', reviewed, note };
+}
+
+/** What a founder said, taken back: of the newest state that it releases, unless a round is given. */
+function withdrawalOf(releases: ReleasedStates, founder: PeerId, round: number | undefined): Said {
+  const isOwn = ({ signers }: ReleasedState): boolean => signers.some((signer) => signer.founder === founder);
+  const found = releases.list().find((one) => isOwn(one) && (round ?? one.height) === one.height);
+  if (!found)
+    throw refuse(`This founder has not released ${round === undefined ? 'anything' : `round ${round}`}.`);
+  const { height, block, tensors, values } = found;
+  return { height, block, tensors, values, state: 'withdrawn', reviewed: '', note: '' };
+}
+
+/**
+ * As a founder, signs a certified state with what members agreed on about it, or takes that back. Once as many founders
+ * have signed the same state as an invitation needs, all peers show it as a release. Throws `RunError` `bad-option` for a
+ * folder of somebody else and a run without evaluation sets, `not-evaluated`, and `held` where results are beyond a limit
+ * and the founder does not say that it has looked.
+ */
+export async function release(options: ReleaseOptions): Promise<Release> {
+  const { directory, withdraw = false } = options;
+  const { loadReleases, writeSigned } = await import('@murmuration/peer');
+  const { evaluationsOf } = await import('../audit/evaluations-of.ts');
+  const store = openStore({ directory, readOnly: true });
+  try {
+    const ofRun = await runOf(store);
+    const { run, runId } = ofRun;
+    const { identity } = store;
+    const founder = identity.peer;
+    checkFounder(run, founder, directory);
+    const releases = loadReleases(store, run);
+    const said = withdraw
+      ? withdrawalOf(releases, founder, options.round)
+      : await releaseOf(store, ofRun, releases, options);
+    const { number = 0 } = releases.lastOf(founder, said.height) ?? {};
+    const terms = { run: runDigest(runId), founder, ...said, number: Math.max(Date.now(), number + 1) };
+    releases.take(signRelease(terms, (message) => identity.sign(message)));
+    writeSigned(directory, 'releases', releases.statementsOf(founder));
+    const found = evaluationsOf(store, run)?.releases.find(({ round }) => round === said.height);
+    return {
+      round: said.height,
+      release: found ?? null,
+      isKept: store.evaluatedState(said.height) !== undefined,
+    };
+  } finally {
+    store.close();
+  }
+}

@@ -1,0 +1,95 @@
+/** What `diagnose` is asked, and what it finds. */
+import type { Cid, PeerId } from '@murmuration/base';
+import type { DeviceChoice, DialReport, PeerStatus, Surroundings } from '@murmuration/peer';
+import type { Store } from '@murmuration/store';
+import type { PyTorch } from '@murmuration/trainer';
+import type { RunLink } from './run-link.ts';
+
+export interface DiagnoseOptions {
+  /** Folder of a peer, which may be running; one that is not there yet is where a peer would be. */
+  readonly directory: string;
+  /** A run that the folder's peer is in, or is to join. */
+  readonly link?: RunLink | undefined;
+  /** `false`: say nothing on the local network, and do not ask the router for a port. */
+  readonly mdns?: boolean | undefined;
+  readonly signal?: AbortSignal;
+  /** Called before a node of our own looks around, which takes half a minute at most. */
+  onTrial?(): void;
+}
+
+/** A folder as it is while one looks. */
+export interface Folder {
+  readonly store: Store;
+  readonly isRunning: boolean;
+  /** What its peer saved last, and how old that is. */
+  readonly last: { readonly status: PeerStatus; readonly ageMs: number } | undefined;
+}
+
+/** `bad` keeps a peer from taking part, `poor` makes it harder, `unknown` could not be found out. */
+export type Verdict = 'good' | 'poor' | 'bad' | 'unknown';
+
+export interface MachineDiagnosis {
+  readonly version: { readonly verdict: Verdict; readonly murmur: string; readonly node: string };
+  readonly disk: {
+    readonly verdict: Verdict;
+    readonly freeBytes: number;
+    /** The network file system that the folder is on; absent for a local disk. */
+    readonly networkDrive?: string;
+  };
+  readonly memory: {
+    readonly verdict: Verdict;
+    readonly bytes: number;
+    /** Whether that is the limit of a container or a service instead of the machine's memory. */
+    readonly isLimited: boolean;
+    /** What the run's model takes at least; absent where the folder has no run. */
+    readonly neededBytes?: number;
+  };
+  /** Where the engine trains, or why it does not start. */
+  readonly device: {
+    readonly verdict: Verdict;
+    readonly name?: DeviceChoice['name'];
+    readonly reason: string;
+  };
+  /** What `murmur start --trainer torch` would find. */
+  readonly pytorch?: { readonly verdict: Verdict } & PyTorch;
+  /** As last seen. */
+  readonly speed?: { readonly perSecond: number; readonly unit: PeerStatus['unit'] };
+}
+
+export interface NetworkDiagnosis {
+  readonly runId: Cid;
+  /** The folder's peer; absent before it has joined the run. */
+  readonly peer?: PeerId;
+  /** Who looked: the folder's running peer, or a node of our own for some seconds. */
+  readonly by: 'peer' | 'trial';
+  /** How long ago that was; absent for a peer that has not told anything yet. */
+  readonly ageMs?: number;
+  readonly others: {
+    readonly verdict: Verdict;
+    /** Peers of the run that are connected. */
+    readonly connected: number;
+    /** Addresses that were dialled, and what came of it; a running peer does not keep that. */
+    readonly dialled: readonly DialReport[];
+    /** Whether the founders have excluded this peer. */
+    readonly isExcluded: boolean;
+    /** Whether this peer was the run's only member when it ran last. */
+    readonly isOnlyMember: boolean;
+  };
+  readonly reach: Surroundings & {
+    readonly verdict: Verdict;
+    /** The port that the peer listens on; absent before its first start. */
+    readonly port?: number;
+    /** This machine in its own network: where a router is to forward the port to. Absent without a router. */
+    readonly behindRouterAt?: string;
+  };
+  readonly clock: { readonly verdict: Verdict; readonly aheadMs?: number };
+}
+
+export interface Diagnosis {
+  /** Whether nothing keeps the peer from taking part. */
+  readonly ok: boolean;
+  readonly directory: string;
+  readonly machine: MachineDiagnosis;
+  /** Absent where neither a folder nor a link names a run. */
+  readonly network?: NetworkDiagnosis;
+}

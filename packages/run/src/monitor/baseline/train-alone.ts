@@ -1,0 +1,247 @@
+/**
+ * What the folder's peer would be alone. The run's first model does again what the peer has contributed, one
+ * contribution after another: as many inner steps, on the peer's own data only, at that round's learning rate. It is
+ * measured where the common model was, on the same samples. All of it is in the subfolder `alone`; of the rest nothing
+ * is written.
+ */
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { type RunConfig, second, unitOf } from '@murmuration/base';
+import { createEngine, type Engine, type ReadingProgress } from '@murmuration/engine';
+import {
+  lastStatus,
+  measuredBytes,
+  measuredCurve,
+  measureLoss,
+  type PeerConfig,
+  parsePeerConfig,
+  runFiles,
+  savedConfig,
+} from '@murmuration/peer';
+import { genesisBlockId } from '@murmuration/protocol';
+import { lockFolder, openStore, processUsing, type Store } from '@murmuration/store';
+import { RunError } from '../../errors.ts';
+import { runOf } from '../../run-of.ts';
+import {
+  type AloneLine,
+  addAlone,
+  aloneFolder,
+  doneBy,
+  isTrained,
+  readAlone,
+  writeAlone,
+} from './alone-file.ts';
+import { type OwnWork, OwnWorkReader } from './own-work.ts';
+import { type SetCurves, SetCurvesReader } from './set-curves.ts';
+
+/** How the common model and the one alone do on each set. */
+export interface AloneResult {
+  /** Of text the losses are nats per byte. */
+  readonly unit: 'tokens' | 'samples';
+  readonly curves: readonly SetCurves[];
+}
+
+export type AloneNews =
+  /** `lost`: what was done before is gone, and it starts again. */
+  | { readonly kind: 'opened'; readonly round: number; readonly lost: boolean }
+  | { readonly kind: 'reading'; readonly progress: ReadingProgress }
+  /** The work of the contribution in `round` is done; the run's newest round is `newest`. */
+  | { readonly kind: 'trained'; readonly round: number; readonly newest: number }
+  | { readonly kind: 'measured'; readonly result: AloneResult }
+  /** All that the peer has contributed is done; it runs, so there will be more. */
+  | { readonly kind: 'waiting' };
+
+export interface TrainAloneOptions {
+  /** Of a peer, which may be running. */
+  readonly directory: string;
+  readonly threads?: number;
+  /** Ends it; the next time it goes on from there. */
+  readonly signal?: AbortSignal;
+  onNews?(news: AloneNews): void;
+}
+
+/** The lowest priority that there is: whatever else runs goes first. */
+const niceness = 19;
+const lookEveryMs = 0.5 * second;
+/** A peer measures the last round of a run after its end; so long after it nothing more is expected. */
+const afterEndMs = 15 * second;
+
+interface Alone {
+  readonly store: Store;
+  readonly run: RunConfig;
+  readonly config: PeerConfig;
+  readonly engine: Engine;
+  readonly signal: AbortSignal;
+  readonly lines: AloneLine[];
+  /** For each set the next round that the common model was measured in: reading all of them takes long. */
+  readonly upcoming: Map<string | undefined, number>;
+}
+
+const lastTrained = ({ lines }: Pick<Alone, 'lines'>): { readonly round: number; readonly steps: number } =>
+  lines.findLast(isTrained) ?? { round: 0, steps: 0 };
+
+function note(alone: Alone, line: AloneLine): void {
+  addAlone(alone.store.directory, line);
+  alone.lines.push(line);
+}
+
+/** Does the work of one contribution, or the rest of it. Returns the steps so far. */
+async function train(alone: Alone, { round, steps }: OwnWork, done: number): Promise<number> {
+  const { engine, signal } = alone;
+  const due = lastTrained(alone).steps + steps;
+  const reached = due > done ? (await engine.train({ steps: due - done, round })).step : done;
+  if (signal.aborted) return reached;
+  note(alone, { round, steps: reached });
+  // Now and then this writes a checkpoint.
+  await engine.settle(genesisBlockId(alone.store.runId as NonNullable<Store['runId']>));
+  return reached;
+}
+
+/** The first round from this one on in which the common model was measured on a set, if there is one so far. */
+function nextMeasured(
+  { store, upcoming }: Alone,
+  set: string | undefined,
+  round: number,
+): number | undefined {
+  const known = upcoming.get(set);
+  if (known !== undefined && known >= round) return known;
+  const found = measuredCurve(store, set, round).rounds[0]?.round;
+  if (found !== undefined) upcoming.set(set, found);
+  return found;
+}
+
+/** Whether the common model was measured on this between the newest work and the next, and the one alone was not. */
+function isDue(alone: Alone, set: string | undefined, next: OwnWork | undefined): boolean {
+  const newest = alone.lines.findLastIndex(isTrained);
+  const isMeasured = alone.lines.slice(newest + 1).some((line) => !isTrained(line) && line.set === set);
+  if (newest < 0 || isMeasured) return false;
+  const beside = nextMeasured(alone, set, lastTrained(alone).round);
+  return beside !== undefined && beside < (next?.round ?? Number.POSITIVE_INFINITY);
+}
+
+/** Measures where the common model was; returns whether there was something to measure. */
+async function measure(alone: Alone, next: OwnWork | undefined): Promise<boolean> {
+  const { store, config, engine, signal } = alone;
+  const { round } = lastTrained(alone);
+  const due = [...new Set([undefined, ...config.evaluate])].filter((set) => isDue(alone, set, next));
+  for (const set of due) {
+    if (signal.aborted) return false;
+    const what = { config, set, bytesMax: measuredBytes(store) };
+    const { loss, sample } = await measureLoss(engine, what, 'local').catch(
+      (error: Error & { readonly code?: string }) => {
+        // The peer itself says that a set is gone.
+        if (set === undefined || error.code === 'engine-died' || error.code === 'closed') throw error;
+        return { loss: 0, sample: 0 };
+      },
+    );
+    note(alone, { round, loss, sample, ...(set !== undefined && { set }) });
+  }
+  return due.length > 0;
+}
+
+/** Whether more work of the peer may come. */
+function goesOn(store: Store, sinceMs: number): boolean {
+  if (processUsing(store.directory) === undefined) return false;
+  const hasEnded = lastStatus(store)?.status.phase === 'ended';
+  return !hasEnded || performance.now() - sinceMs < afterEndMs;
+}
+
+async function follow(alone: Alone, startStep: number, tell: (news: AloneNews) => void): Promise<void> {
+  const { store, run, signal } = alone;
+  const work = new OwnWorkReader(store, { run, self: store.identity.peer, round: lastTrained(alone).round });
+  const curves = new SetCurvesReader(store);
+  let step = startStep;
+  let idleSinceMs: number | undefined;
+  while (!signal.aborted) {
+    const next = work.next();
+    if (await measure(alone, next))
+      tell({ kind: 'measured', result: { unit: unitOf(run), curves: curves.read() } });
+    if (next) {
+      idleSinceMs = undefined;
+      step = await train(alone, next, step);
+      if (signal.aborted) return;
+      work.take();
+      tell({ kind: 'trained', round: next.round, newest: store.lastHeight() ?? next.round });
+      continue;
+    }
+    if (idleSinceMs === undefined) tell({ kind: 'waiting' });
+    idleSinceMs ??= performance.now();
+    if (!goesOn(store, idleSinceMs)) return;
+    await new Promise((resolve) => setTimeout(resolve, lookEveryMs));
+  }
+}
+
+async function openEngine(
+  { store, run, config }: Pick<Alone, 'store' | 'run' | 'config'>,
+  { threads = 1, signal, onNews }: TrainAloneOptions,
+): Promise<Engine> {
+  const { runId, directory, identity } = store;
+  const graph = await store.getBlob(run.model.graph);
+  if (config.data.length === 0 || !graph || !runId)
+    throw new RunError(`The peer in ${directory} has no training data. Start it with --data first.`, {
+      code: 'no-data',
+      directory,
+    });
+  return createEngine({
+    run,
+    runId,
+    self: identity.peer,
+    graph,
+    ...runFiles(run, store),
+    directory: join(aloneFolder(directory), 'engine'),
+    data: config.data,
+    field: config.field ?? undefined,
+    speaker: config.speaker ?? undefined,
+    badRowsMax: config.badRowsMax,
+    unit: config.privacy?.unit,
+    checkpointActivations: config.checkpointActivations,
+    threads,
+    niceness,
+    signal,
+    onReading: (progress) => onNews?.({ kind: 'reading', progress }),
+  });
+}
+
+async function trainIn(store: Store, run: RunConfig, options: TrainAloneOptions): Promise<void> {
+  const { signal = new AbortController().signal, onNews = () => undefined } = options;
+  const { directory } = store;
+  const config = parsePeerConfig({ ...savedConfig(store), directory });
+  const engine = await openEngine({ store, run, config }, options);
+  const pause = (): void => void engine.pause().catch(() => undefined);
+  signal.addEventListener('abort', pause, { once: true });
+  try {
+    const { step } = await engine.open(genesisBlockId(store.runId as NonNullable<Store['runId']>));
+    const before = readAlone(directory);
+    const lines = [...doneBy(before, step)];
+    writeAlone(directory, lines);
+    const { round } = lastTrained({ lines });
+    onNews({ kind: 'opened', round, lost: round === 0 && before.length > 0 });
+    await follow({ store, run, config, engine, signal, lines, upcoming: new Map() }, step, onNews);
+  } finally {
+    signal.removeEventListener('abort', pause);
+    await engine.close();
+  }
+}
+
+/** As `trainAlone` says. */
+export async function trainBeside(options: TrainAloneOptions): Promise<AloneResult> {
+  const { directory, signal } = options;
+  const store = openStore({ directory, readOnly: true });
+  try {
+    const { run } = await runOf(store);
+    const folder = aloneFolder(directory);
+    mkdirSync(folder, { recursive: true });
+    const lock = lockFolder(folder);
+    try {
+      await trainIn(store, run, options);
+    } catch (error) {
+      // Whoever stops it while text is read has stopped it, too.
+      if (!signal?.aborted) throw error;
+    } finally {
+      lock.release();
+    }
+    return { unit: unitOf(run), curves: new SetCurvesReader(store).read() };
+  } finally {
+    store.close();
+  }
+}

@@ -1,0 +1,186 @@
+/** Whether all is well with a peer and its run, and what is not: what a page, a terminal or an alarm tells first. */
+import type { PeerId } from '@murmuration/base';
+import { hour, second } from '@murmuration/base';
+import type { SavedStatus } from '@murmuration/peer';
+import type { WayOn } from '../govern/way-on.ts';
+
+interface Kinds {
+  /** The peer's process does not run; `sinceMs`: when it was last heard of. */
+  readonly stopped: { readonly sinceMs?: number };
+  /** It computed another model than the others did. */
+  readonly diverged: object;
+  /** It has seen two final blocks of one height. */
+  readonly conflict: object;
+  readonly starting: object;
+  readonly 'catching-up': { readonly round: number };
+  /** No other peer of the run is connected. */
+  readonly alone: { readonly sinceMs?: number };
+  /** Members are not connected. `stops`: too few of them are left to certify rounds. */
+  readonly 'members-missing': {
+    readonly peers: readonly PeerId[];
+    readonly members: number;
+    readonly sinceMs?: number;
+    readonly stops: boolean;
+    /** What this peer's owner can do if they never come back, where the run stops without them. */
+    readonly wayOn?: WayOn;
+  };
+  /** No round has been certified for long. */
+  readonly stalled: { readonly sinceMs: number };
+  /** Somebody started a copy of the folder; `address`: where others saw it, as a multiaddr. */
+  readonly copied: { readonly address: string; readonly sinceMs: number };
+  /** The owner, or a limit, lets it train nothing. */
+  readonly resting: { readonly reason: string; readonly untilMs?: number };
+  /** What members found after a round is beyond a limit: no state is released until founders have looked. */
+  readonly held: { readonly round: number };
+  /** Nobody from outside of its network can connect to it. */
+  readonly unreachable: { readonly port?: number };
+  readonly ended: object;
+  /** No peer's validation loss improves; a latecomer or new data resume the run. */
+  readonly converged: object;
+  readonly well: object;
+}
+
+/** `bad`: nothing gets on until somebody acts; `notice`: worth knowing. */
+export type Weight = 'bad' | 'notice' | 'good';
+
+export type Finding = {
+  [Kind in keyof Kinds]: { readonly kind: Kind; readonly weight: Weight } & Kinds[Kind];
+}[keyof Kinds];
+
+type MissingMembers = Extract<Finding, { kind: 'members-missing' }>;
+
+export interface Facts {
+  readonly nowMs: number;
+  readonly isRunning: boolean;
+  readonly saved: SavedStatus | undefined;
+  /** Members that it takes to certify a round. */
+  readonly quorum: number;
+  /** When the newest rounds were certified, the oldest first. */
+  readonly certifiedMs: readonly number[];
+  readonly port: number | undefined;
+  /** The round whose evaluation holds the run. */
+  readonly heldSince?: number | undefined;
+  /** How the run goes on if these members never come back. */
+  wayOnWithout(missing: readonly PeerId[]): WayOn;
+}
+
+/** A round that takes so many times as long as others, and at least so long, is not on its way. */
+export const stalledRounds = 10;
+export const stalledMinMs: number = 120 * second;
+
+function stalledSince({ nowMs, certifiedMs }: Facts): number | undefined {
+  const newest = certifiedMs.at(-1);
+  if (newest === undefined) return undefined;
+  const gaps = certifiedMs.slice(1).map((timeMs, index) => timeMs - (certifiedMs[index] as number));
+  const usual = gaps.sort((a, b) => a - b)[gaps.length >> 1] ?? 0;
+  return nowMs - newest > Math.max(stalledMinMs, stalledRounds * usual) ? newest : undefined;
+}
+
+/** The copy stops by itself; whoever looks on the next day still hears of it. */
+const copyToldMs = 24 * hour;
+
+/**
+ * Members that are not connected, and since when the run has to do without the last of them. Whom this peer has not met
+ * since its start was there in the newest round, if the run stops without it.
+ */
+function missingOf(saved: SavedStatus, facts: Facts): MissingMembers | undefined {
+  const { status, roster = [], met = [] } = saved;
+  // Of many members who are all away at once, this machine is.
+  if (status.members > 2 && aloneOf(saved)) return undefined;
+  const connected = new Set(met.flatMap(({ peer, isConnected }) => (isConnected ? [peer] : [])));
+  const peers = roster.filter((peer) => peer !== status.peer && !connected.has(peer));
+  if (peers.length === 0) return undefined;
+  const gone = met.filter(({ peer }) => peers.includes(peer)).map(({ sinceMs }) => sinceMs);
+  const stops = roster.length - peers.length < facts.quorum;
+  const newestMs = stops ? facts.certifiedMs.at(-1) : undefined;
+  const sinceMs = gone.length > 0 ? Math.max(...gone) : newestMs;
+  return {
+    kind: 'members-missing',
+    weight: stops ? 'bad' : 'notice',
+    peers,
+    members: roster.length,
+    ...(sinceMs !== undefined && { sinceMs }),
+    stops,
+    // Who was never there may still be on its way.
+    ...(stops && sinceMs !== undefined && { wayOn: facts.wayOnWithout(peers) }),
+  };
+}
+
+/** Nobody is there, though the run has others: whoever is no member itself has at least one. */
+function aloneOf({ status, met = [] }: SavedStatus): Finding | undefined {
+  if (status.connected > 0 || (status.role === 'member' && status.members === 1)) return undefined;
+  const lastMs = Math.max(...met.map(({ sinceMs }) => sinceMs));
+  return { kind: 'alone', weight: 'bad', ...(met.length > 0 && { sinceMs: lastMs }) };
+}
+
+const heldBy = ({ heldSince }: Facts): readonly Finding[] =>
+  heldSince === undefined ? [] : [{ kind: 'held', weight: 'notice', round: heldSince }];
+
+function findingsOfRunning(facts: Facts, saved: SavedStatus): readonly Finding[] {
+  const { status } = saved;
+  const alone = aloneOf(saved);
+  switch (status.phase) {
+    case 'diverged':
+    case 'conflict':
+      return [{ kind: status.phase, weight: 'bad' }];
+    case 'ended':
+      return [...heldBy(facts), { kind: 'ended', weight: 'good' }];
+    case 'starting':
+      return [{ kind: 'starting', weight: 'notice' }];
+    case 'syncing':
+      if (alone) return [alone];
+      // A founder that nobody has joined yet has only itself to catch up with.
+      return status.connected === 0
+        ? [{ kind: 'starting', weight: 'notice' }]
+        : [{ kind: 'catching-up', weight: 'notice', round: status.round }];
+    case 'running':
+  }
+  if (status.trusted?.converged) return [...heldBy(facts), { kind: 'converged', weight: 'good' }];
+  const missing = missingOf(saved, facts);
+  const sinceMs = stalledSince(facts);
+  const isHidden = status.surroundings?.reachable === false;
+  const { reason, until } = status.rests ?? {};
+  const { copy } = status;
+  return [
+    ...(copy && facts.nowMs - copy.startedMs < copyToldMs
+      ? [{ kind: 'copied', weight: 'notice', address: copy.address, sinceMs: copy.startedMs } as const]
+      : []),
+    ...(reason === undefined
+      ? []
+      : [
+          {
+            kind: 'resting',
+            weight: 'notice',
+            reason,
+            ...(until !== undefined && { untilMs: until }),
+          } as const,
+        ]),
+    ...(alone ? [alone] : []),
+    ...(missing ? [missing] : []),
+    ...(sinceMs === undefined ? [] : [{ kind: 'stalled', weight: 'bad', sinceMs } as const]),
+    ...heldBy(facts),
+    ...(isHidden
+      ? [{ kind: 'unreachable', weight: 'notice', ...(facts.port && { port: facts.port }) } as const]
+      : []),
+  ];
+}
+
+/** What matters most comes first; `well` where there is nothing else. */
+export function findingsOf(facts: Facts): readonly Finding[] {
+  const { isRunning, saved } = facts;
+  if (!isRunning) {
+    if (saved?.status.phase === 'ended') return [...heldBy(facts), { kind: 'ended', weight: 'good' }];
+    // Whoever was missing when the peer was stopped is so still, as far as anybody knows here.
+    const missing = saved?.status.phase === 'running' ? missingOf(saved, facts) : undefined;
+    return [
+      { kind: 'stopped', weight: 'bad', ...(saved && { sinceMs: saved.timeMs }) },
+      ...(missing?.stops ? [missing] : []),
+      ...heldBy(facts),
+    ];
+  }
+  const found = saved ? findingsOfRunning(facts, saved) : [{ kind: 'starting', weight: 'notice' } as const];
+  const order: readonly Weight[] = ['bad', 'notice', 'good'];
+  return found.length === 0
+    ? [{ kind: 'well', weight: 'good' }]
+    : found.toSorted((a, b) => order.indexOf(a.weight) - order.indexOf(b.weight));
+}

@@ -1,0 +1,72 @@
+import { type Cid, decodeRunConfig, type PeerId, type RunConfig } from '@murmuration/base';
+import type { SavedStatus } from '@murmuration/peer';
+import { readLedgerEntry } from '@murmuration/protocol';
+import { openStore, processUsing } from '@murmuration/store';
+import { toString as textOf } from 'uint8arrays/to-string';
+import type { RunEvaluations } from '../audit/evaluations-of.ts';
+import { RunError } from '../errors.ts';
+
+/** How a run weighs what its peers bring, and who votes. */
+export type RunRules = Pick<RunConfig, 'aggregation' | 'scores' | 'quorum'>;
+
+/** Where the run of a folder is. */
+export interface RunStatus {
+  readonly runId: Cid;
+  /** The folder's peer. */
+  readonly peer: PeerId;
+  /** The process that it runs in, if it does. */
+  readonly pid: number | null;
+  /** Whether only those can connect who have a link of the run. */
+  readonly closed: boolean;
+  readonly excluded: readonly PeerId[];
+  /** Of this peer and others, by their ids; absent if none is known. They are not unique. */
+  readonly nicknames?: Readonly<Record<string, string>>;
+  /** Height of the newest final block, and the state root after it, hex; `null` before the first. */
+  readonly round: number;
+  readonly stateRoot: string | null;
+  /** `null` while the run's settings are not here. */
+  readonly rules: RunRules | null;
+  /** What members found on the run's evaluation sets; `null` in runs that have none. */
+  readonly evaluations: RunEvaluations | null;
+  /** What the peer said last of itself, and when; `null` before its first start. */
+  readonly status: SavedStatus | null;
+}
+
+const rulesOf = ({ aggregation, scores, quorum }: RunConfig): RunRules => ({
+  aggregation,
+  quorum,
+  ...(scores && { scores }),
+});
+
+/** Where the run of a folder is, whose peer may be running. Throws `RunError` `no-store` for a folder without a run. */
+export async function statusOf(directory: string): Promise<RunStatus> {
+  const { excludedPeers, knownNicknames, lastStatus } = await import('@murmuration/peer');
+  const { evaluationsOf } = await import('../audit/evaluations-of.ts');
+  const pid = processUsing(directory);
+  const store = openStore({ directory, readOnly: true });
+  try {
+    const { runId } = store;
+    if (!runId)
+      throw new RunError(`${directory} does not belong to a run yet.`, { code: 'no-store', directory });
+    const settings = await store.getBlob(runId);
+    const run = settings && decodeRunConfig(settings);
+    const round = store.lastHeight() ?? 0;
+    const [newest] = store.entries(round, 1);
+    const nicknames = knownNicknames(store);
+    return {
+      runId,
+      peer: store.identity.peer,
+      pid: pid ?? null,
+      closed: store.runSecret !== undefined,
+      excluded: excludedPeers(store),
+      ...(nicknames.size > 0 && { nicknames: Object.fromEntries(nicknames) }),
+      round,
+      stateRoot: newest ? textOf(readLedgerEntry(newest.bytes, runId).stateRoot, 'base16') : null,
+      rules: run ? rulesOf(run) : null,
+      evaluations: (run && evaluationsOf(store, run)) ?? null,
+      status: lastStatus(store) ?? null,
+    };
+  } finally {
+    store.close();
+  }
+}

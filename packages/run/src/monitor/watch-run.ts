@@ -1,0 +1,347 @@
+/** Looks at a run again and again through the folder of a peer, whether that runs or not. */
+import { type Cid, type PeerId, type RunConfig, unitOf } from '@murmuration/base';
+import {
+  dataRead,
+  hasHadPrivacy,
+  knownNicknames,
+  lastPort,
+  lastStatus,
+  type MeasuredRound,
+  type MetPeer,
+  measuredCurve,
+  measuredRounds,
+  type PeerStatus,
+  type RoundMetrics,
+  readWish,
+  roundMetrics,
+  type SavedStatus,
+  stepsLeftMin,
+  untimedRounds,
+  usualPort,
+} from '@murmuration/peer';
+import { quorumOf } from '@murmuration/protocol';
+import { openStore, processUsing, type Store } from '@murmuration/store';
+import { evaluationsOf, type RunEvaluations } from '../audit/evaluations-of.ts';
+import { opensWithout } from '../govern/signed-opening.ts';
+import { wayOnWithout } from '../govern/way-on.ts';
+import { runOf } from '../run-of.ts';
+import { type SetCurves, SetCurvesReader } from './baseline/set-curves.ts';
+import { type Finding, findingsOf } from './findings.ts';
+import { longConversations, type OwnData, ownDataOf } from './own-data.ts';
+import { latelyRounds, type Participant, Participants, roundsPerDelta } from './participants.ts';
+import { otherState, ownState, type PeerState } from './peer-states.ts';
+import { type Estimate, estimateOf, roundSecondsOf } from './round-time.ts';
+import { modelOf, type TrainedModel } from './trained-model.ts';
+import { lowWeights, risingLoss, type Warning } from './warnings.ts';
+
+/** A participant, and the line to it. */
+export interface WatchedPeer extends Participant {
+  /** What it calls itself. Anybody can choose any: show it as text, beside the id. */
+  readonly nickname?: string;
+  /** Whether it was met since this peer started, and how. */
+  readonly met?: MetPeer;
+  /** Of its certified work in the latest rounds, while the run goes on. */
+  readonly tokensPerSecond?: number;
+  /** As far as the folder's peer can know: while that does not run, all are `offline`. */
+  readonly state: PeerState;
+}
+
+/** The run as the folder's peer sees it. */
+export interface RunPicture {
+  readonly timeMs: number;
+  readonly run: {
+    readonly id: Cid;
+    readonly name: string;
+    readonly rounds: number;
+    /** Then `rounds` is only a bound that the run does not come near. */
+    readonly stopsEarly?: true;
+    /** Of text the losses are nats per byte. */
+    readonly unit: 'tokens' | 'samples';
+    readonly isClosed: boolean;
+    readonly model: TrainedModel;
+  };
+  /** The text that this peer trains on; absent before it is read, and of observers. */
+  readonly data?: OwnData;
+  /** Absent before a round was timed, and while the run does not advance. */
+  readonly estimate?: Estimate;
+  readonly warnings: readonly Warning[];
+  /** Those in the newest certified round. */
+  readonly deltas: readonly { readonly author: PeerId; readonly bytes?: number }[];
+  /** The folder's peer. */
+  readonly peer: PeerId;
+  readonly isRunning: boolean;
+  /** Whether its owner lets it train nothing for now; the peer itself may hear of it a moment later. */
+  readonly isPaused: boolean;
+  /** What it said last of itself, and when; absent before its first start. */
+  readonly status?: PeerStatus;
+  readonly statusMs?: number;
+  readonly findings: readonly Finding[];
+  /** What members found on the run's evaluation sets; absent in runs that have none. */
+  readonly evaluations?: RunEvaluations;
+  /** The newest certified round, and when this peer heard of it. */
+  readonly round: number;
+  readonly certifiedMs?: number;
+  readonly peers: readonly WatchedPeer[];
+  /** So many peers were connected since this one started; absent before its first start. */
+  readonly peersMet?: number;
+}
+
+/** What was learned: in bits or loss by round, the oldest first. */
+export interface LearningCurves {
+  /** Each certified round, with the loss of this peer's own work. */
+  readonly rounds: readonly RoundMetrics[];
+  /** The common model on what nobody trains on; round 0 is the model that the run began with. */
+  readonly heldOut: readonly MeasuredRound[];
+}
+
+export interface RunWatch {
+  readonly run: RunConfig;
+  /** The newest certified round; much cheaper than a look. */
+  newest(): number;
+  look(): RunPicture;
+  /** From a round on; measurements, which come later than their rounds, from `measuredFrom` up to `measuredTo`. */
+  curves(from?: number, measuredFrom?: number, measuredTo?: number): LearningCurves;
+  /** Whether the peer trains with noise: then others should not see what it measures on its data. */
+  isPrivate(): boolean;
+  /** The common model and the peer's model alone, on each evaluation set; the same list while nothing is new. */
+  sets(): readonly SetCurves[];
+  close(): void;
+}
+
+/** A long ledger is read over several looks: the peer's process has other things to do. */
+const followMs = 50;
+/** Before the first look, which may be the only one. */
+const firstFollowMs = 2_000;
+
+/** The port to forward: where the peer listened last, is to listen, or was dialled in vain. */
+function portOf(store: Store, status: PeerStatus | undefined): number | undefined {
+  const tried = status?.surroundings?.tried.map(({ address }) => Number(/\/tcp\/(\d+)/.exec(address)?.[1]));
+  return lastPort(store) || usualPort(store) || tried?.find((port) => port > 0);
+}
+
+/** What one look has read. */
+interface Moment {
+  readonly nowMs: number;
+  readonly saved: SavedStatus | undefined;
+  readonly isRunning: boolean;
+  readonly isPaused: boolean;
+  readonly isLearning: boolean;
+  /** The latest ones. */
+  readonly rounds: readonly RoundMetrics[];
+  readonly roundSeconds: number | undefined;
+}
+
+class FolderWatch implements RunWatch {
+  readonly run: RunConfig;
+  readonly #runId: Cid;
+  readonly #store: Store;
+  readonly #participants: Participants;
+  readonly #sets: SetCurvesReader;
+  #model: TrainedModel;
+  /** Whether `#model` has what the graph says: a newcomer gets that after the settings. */
+  #hasGraph: boolean;
+  #measured: readonly MeasuredRound[] = [];
+
+  constructor(
+    store: Store,
+    { run, runId }: { readonly run: RunConfig; readonly runId: Cid },
+    model: TrainedModel,
+    hasGraph: boolean,
+  ) {
+    this.#model = model;
+    this.#hasGraph = hasGraph;
+    this.#store = store;
+    this.run = run;
+    this.#runId = runId;
+    this.#participants = new Participants(run, store);
+    this.#sets = new SetCurvesReader(store);
+  }
+
+  /** Reads the ledger up to its newest round, between the process's other work. */
+  async catchUp(): Promise<this> {
+    const beganMs = performance.now();
+    while (this.#participants.follow(this.#store) && performance.now() - beganMs < firstFollowMs)
+      await new Promise((resolve) => setImmediate(resolve));
+    return this;
+  }
+
+  newest(): number {
+    return this.#store.lastHeight() ?? 0;
+  }
+
+  look(): RunPicture {
+    const store = this.#store;
+    const nowMs = Date.now();
+    const saved = lastStatus(store);
+    const isRunning = processUsing(store.directory) !== undefined;
+    const newest = this.newest();
+    const rounds = roundMetrics(store, newest - latelyRounds + 1);
+    const beganMs = performance.now();
+    while (this.#participants.follow(store) && performance.now() - beganMs < followMs);
+    this.#lookForGraph();
+    const roundSeconds = roundSecondsOf(rounds, untimedRounds(store, newest - latelyRounds + 1));
+    const isLearning = isRunning && saved?.status.phase !== 'ended' && !saved?.status.trusted?.converged;
+    const isPaused = readWish(store.directory)?.paused ?? false;
+    const lastRound = saved?.status.rounds || this.run.rounds;
+    const port = portOf(store, saved?.status);
+    const certifiedMs = rounds.at(-1)?.timeMs;
+    const evaluations = evaluationsOf(store, this.run);
+    const findings = findingsOf({
+      nowMs,
+      isRunning,
+      saved,
+      quorum: quorumOf(this.run.quorum, saved?.status.voters ?? this.run.founders.length),
+      certifiedMs: rounds.map(({ timeMs }) => timeMs),
+      port,
+      heldSince: evaluations?.held?.round,
+      wayOnWithout: (missing) =>
+        !isRunning && opensWithout(store, missing)
+          ? { kind: 'reopen', commands: [['start']] }
+          : wayOnWithout(this.run, {
+              self: store.identity.peer,
+              members: saved?.roster ?? this.run.founders,
+              missing,
+            }),
+    });
+    const peers = this.#peers({ nowMs, saved, isRunning, isPaused, isLearning, rounds, roundSeconds });
+    const isFollowed = this.#participants.round >= newest;
+    const trains = saved?.status.trains !== false;
+    const read = trains ? dataRead(store) : undefined;
+    const advances =
+      saved?.status.phase === 'running' &&
+      peers.some(({ state }) => state === 'training') &&
+      findings.every(({ weight }) => weight !== 'bad');
+    const estimate =
+      advances && roundSeconds
+        ? estimateOf(this.run, {
+            round: newest,
+            rounds: lastRound,
+            roundSeconds,
+            stepsLeftMin: trains ? stepsLeftMin(store) : undefined,
+          })
+        : undefined;
+    return {
+      timeMs: nowMs,
+      run: {
+        id: this.#runId,
+        name: this.run.name,
+        rounds: lastRound,
+        ...(this.run.trusted?.earlyStopping && { stopsEarly: true }),
+        unit: unitOf(this.run),
+        isClosed: store.runSecret !== undefined,
+        model: this.#model,
+      },
+      ...(read && { data: ownDataOf(this.run, read, saved?.status) }),
+      ...(estimate && { estimate }),
+      warnings: [
+        ...(isFollowed ? lowWeights(peers, (peer) => this.#participants.deltasOf(peer)) : []),
+        ...(read ? longConversations(this.run, read) : []),
+        ...risingLoss(this.#measuredRounds(), this.run.trusted?.earlyStopping ?? false),
+      ],
+      deltas: isFollowed
+        ? this.#participants.newestDeltas.map(({ author, blobBytes }) => ({ author, bytes: blobBytes }))
+        : [],
+      peer: store.identity.peer,
+      isRunning,
+      isPaused,
+      ...(saved && { status: saved.status, statusMs: saved.timeMs }),
+      findings,
+      ...(evaluations && { evaluations }),
+      round: newest,
+      ...(certifiedMs !== undefined && { certifiedMs }),
+      peers,
+      ...(saved?.met && { peersMet: saved.met.length }),
+    };
+  }
+
+  #peers({
+    nowMs,
+    saved,
+    isRunning,
+    isPaused,
+    isLearning,
+    rounds,
+    roundSeconds,
+  }: Moment): readonly WatchedPeer[] {
+    const participants = this.#participants;
+    const self = this.#store.identity.peer;
+    const met = new Map(saved?.met?.map((one) => [one.peer, one]));
+    const nicknames = knownNicknames(this.#store);
+    const connected = [...met.values()].flatMap(({ peer, isConnected }) => (isConnected ? [peer] : []));
+    const certifiedMs = new Map(rounds.map(({ round, timeMs }) => [round, timeMs]));
+    const moment = {
+      nowMs,
+      isLearning,
+      hasNeighbours: connected.length > 0,
+      roundMs: 1_000 * (roundSeconds ?? 0),
+    };
+    const stateOf = ({ peer, round }: Participant): PeerState => {
+      if (!isRunning) return 'offline';
+      if (peer === self) return ownState(saved?.status, isPaused);
+      const silenceMax = Math.max(this.run.lateHeights, 2 * roundsPerDelta(participants.deltasOf(peer)));
+      const contributes = round > 0 && participants.round - round < silenceMax;
+      return otherState({ contributes, contributedMs: certifiedMs.get(round), met: met.get(peer) }, moment);
+    };
+    return participants.list(saved?.roster, isRunning ? [self, ...connected] : []).map((participant) => {
+      const line = met.get(participant.peer);
+      const seconds = roundSeconds && roundSeconds * participants.roundsLately(participant.peer);
+      const nickname = nicknames.get(participant.peer);
+      return {
+        ...participant,
+        ...(nickname && { nickname }),
+        state: stateOf(participant),
+        ...(line && { met: line }),
+        ...(seconds && isLearning && { tokensPerSecond: participant.tokensLately / seconds }),
+      };
+    });
+  }
+
+  #lookForGraph(): void {
+    if (this.#hasGraph || !this.#store.hasBlob(this.run.model.graph)) return;
+    this.#hasGraph = true;
+    void modelOf(this.run, this.#store).then((model) => {
+      this.#model = model;
+    });
+  }
+
+  /** Reads on from the newest known measurement; if that is missing, the samples are other ones now. */
+  #measuredRounds(): readonly MeasuredRound[] {
+    const known = this.#measured.at(-1)?.round ?? 0;
+    const [first, ...later] = measuredRounds(this.#store, known);
+    if (this.#measured.length === 0 || first?.round !== known) this.#measured = measuredRounds(this.#store);
+    else if (later.length > 0) this.#measured = [...this.#measured, ...later];
+    return this.#measured;
+  }
+
+  curves(from = 0, measuredFrom = from, measuredTo?: number): LearningCurves {
+    return {
+      rounds: roundMetrics(this.#store, from),
+      heldOut: measuredCurve(this.#store, undefined, measuredFrom, measuredTo).rounds,
+    };
+  }
+
+  isPrivate(): boolean {
+    return hasHadPrivacy(this.#store);
+  }
+
+  sets(): readonly SetCurves[] {
+    return this.#sets.read();
+  }
+
+  close(): void {
+    this.#store.close();
+  }
+}
+
+/** As `watchRun` says. */
+export async function openWatch(directory: string): Promise<RunWatch> {
+  const store = openStore({ directory, readOnly: true });
+  try {
+    const ofFolder = await runOf(store);
+    const hasGraph = store.hasBlob(ofFolder.run.model.graph);
+    return await new FolderWatch(store, ofFolder, await modelOf(ofFolder.run, store), hasGraph).catchUp();
+  } catch (error) {
+    store.close();
+    throw error;
+  }
+}

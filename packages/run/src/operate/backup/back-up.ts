@@ -1,0 +1,206 @@
+import { existsSync, readdirSync, statSync } from 'node:fs';
+import { type FileHandle, open } from 'node:fs/promises';
+import { dirname, join, relative, resolve } from 'node:path';
+import { decodeRunConfig, MiB } from '@murmuration/base';
+import { removeFile } from '@murmuration/files';
+import { copyLedger, openStore, type Store } from '@murmuration/store';
+import { noteFile } from '../../audit/note-file.ts';
+import { RunError } from '../../errors.ts';
+import { linkOf } from '../../join/current-link.ts';
+import { formatRunWord } from '../../join/link-word.ts';
+import { writeWhole } from '../../use/export/whole-folder.ts';
+import {
+  type BackupFacts,
+  backupFormat,
+  budgetFiles,
+  budgetFolder,
+  factsName,
+  mayHold,
+  policyFile,
+  protectedFile,
+  sealName,
+  smallFiles,
+} from './backup-format.ts';
+import { checkTarget } from './check-target.ts';
+import { isOnlyMember } from './only-member.ts';
+import { Seal } from './seal.ts';
+import { paddingAfter, tarBlockBytes, tarHeader } from './tar-header.ts';
+
+export interface BackupOptions {
+  /** Folder of the peer, which may be running. */
+  readonly directory: string;
+  /** Where the backup goes. */
+  readonly file: string;
+  /** Only the key and how to find the run, a few kilobytes. */
+  readonly keyOnly?: boolean;
+  /** Whether it may take the place of an earlier backup of the same peer and run, and of a whole one if it is whole. */
+  readonly replaces?: boolean;
+  /** Ends it; nothing stays behind. */
+  readonly signal?: AbortSignal;
+}
+
+/** What was written; without the link, which may hold the secret of a closed run. */
+export interface Backup extends Omit<BackupFacts, 'link'> {
+  /** Whether no other member has the model: then only a whole backup brings it back. */
+  readonly isOnlyMember: boolean;
+  readonly bytes: number;
+}
+
+const copiedBytes: number = 1 * MiB;
+
+/** Writes a tar archive with its seal, piece by piece. */
+class BackupFile {
+  readonly #file: FileHandle;
+  readonly #seconds: number;
+  readonly #signal: AbortSignal | undefined;
+  readonly #seal = new Seal();
+
+  constructor(file: FileHandle, madeMs: number, signal: AbortSignal | undefined) {
+    this.#file = file;
+    this.#seconds = Math.floor(madeMs / 1_000);
+    this.#signal = signal;
+  }
+
+  async addText(name: string, text: string): Promise<void> {
+    const bytes = new TextEncoder().encode(text);
+    await this.#write(tarHeader({ name, size: bytes.length, seconds: this.#seconds }));
+    await this.#write(bytes);
+    await this.#write(new Uint8Array(paddingAfter(bytes.length)));
+  }
+
+  /** Adds a file as long as it is now; returns whether it is there. */
+  async addFile(name: string, path: string): Promise<boolean> {
+    let source: FileHandle;
+    try {
+      source = await open(path, 'r');
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return false;
+      throw error;
+    }
+    try {
+      const { size } = await source.stat();
+      await this.#write(tarHeader({ name, size, seconds: this.#seconds }));
+      const buffer = new Uint8Array(copiedBytes);
+      for (let at = 0; at < size; ) {
+        const { bytesRead } = await source.read(buffer, 0, Math.min(buffer.length, size - at), at);
+        if (bytesRead === 0)
+          throw new RunError(
+            `Cannot back up ${path}: the file shrank from ${size} to ${at} bytes while it was read. Try again.`,
+            { code: 'bad-file', path },
+          );
+        await this.#write(buffer.subarray(0, bytesRead));
+        at += bytesRead;
+      }
+      await this.#write(new Uint8Array(paddingAfter(size)));
+      return true;
+    } finally {
+      await source.close();
+    }
+  }
+
+  /** Durable when it resolves. */
+  async seal(): Promise<void> {
+    await this.addText(sealName, `${this.#seal.close()}\n`);
+    await this.#file.writeFile(new Uint8Array(2 * tarBlockBytes));
+    await this.#file.sync();
+  }
+
+  async #write(bytes: Uint8Array): Promise<void> {
+    this.#signal?.throwIfAborted();
+    this.#seal.add(bytes);
+    await this.#file.writeFile(bytes);
+  }
+}
+
+async function factsOf(store: Store, keyOnly: boolean): Promise<BackupFacts> {
+  const { lastStatus } = await import('@murmuration/peer');
+  const { runId = null, identity } = store;
+  return {
+    kind: keyOnly ? 'key' : 'whole',
+    peer: identity.peer,
+    runId,
+    run: lastStatus(store)?.status.run ?? null,
+    round: runId && (store.lastHeight() ?? 0),
+    link: runId && keyOnly ? formatRunWord(await linkOf(store)) : null,
+    madeMs: Date.now(),
+  };
+}
+
+/** A peer that goes on elsewhere takes along what was given away of its data. */
+async function addBudget(archive: BackupFile, directory: string): Promise<void> {
+  const folder = join(directory, budgetFolder);
+  const collections = existsSync(folder) ? readdirSync(folder).sort() : [];
+  for (const name of collections.flatMap((id) => budgetFiles.map((file) => `${budgetFolder}/${id}/${file}`)))
+    if (mayHold(name)) await archive.addFile(name, join(directory, name));
+}
+
+/** The file of the newest release. */
+async function releasedState(store: Store): Promise<string | undefined> {
+  const { releasesIn } = await import('@murmuration/peer');
+  const settings = store.runId && (await store.getBlob(store.runId));
+  const releases = settings ? releasesIn(store, decodeRunConfig(settings)) : [];
+  const newest = releases.find(({ isValid }) => isValid);
+  return newest && store.evaluatedState(newest.height);
+}
+
+/** Adds what the peer goes on from, the engine's part first: it may be behind the ledger, but not ahead of it. */
+async function addFolder(archive: BackupFile, store: Store, workplace: string): Promise<void> {
+  const { copyCheckpoint } = await import('@murmuration/engine');
+  const { savedConfig } = await import('@murmuration/peer');
+  const { directory } = store;
+  const copy = join(workplace, 'copy');
+  const checkpoint = await copyCheckpoint(join(directory, 'engine'), copy);
+  if (checkpoint) await archive.addFile(`engine/${checkpoint}`, copy);
+  removeFile(copy);
+  await addBudget(archive, directory);
+  const hasEveryBlob = savedConfig(store).archive ?? false;
+  const files = copyLedger({ directory, target: copy, hasEveryBlob });
+  await archive.addFile('ledger.sqlite', copy);
+  removeFile(copy);
+  for (const path of [store.bestState()?.path, await releasedState(store)])
+    if (path !== undefined) await archive.addFile(relative(directory, path), path);
+  for (const name of smallFiles) await archive.addFile(name, join(directory, name));
+  for (const { name } of files) await archive.addFile(name, join(directory, name));
+}
+
+/**
+ * Writes the peer of a folder into one file that only its owner can read, also while the peer runs. Throws `RunError`
+ * `store-exists` where a file is that it may not replace, `no-folder` where the file's folder is missing, `EngineError`
+ * `busy`, `StoreError`, `PeerError` `forbidden` by the folder's policy.
+ */
+export async function backUp(options: BackupOptions): Promise<Backup> {
+  const { directory, keyOnly = false, replaces = false, signal } = options;
+  const file = resolve(options.file);
+  const { checkWay } = await import('@murmuration/peer');
+  checkWay(directory, 'backup');
+  const store = openStore({ directory, readOnly: true });
+  try {
+    const facts = await factsOf(store, keyOnly);
+    await checkTarget(file, facts, replaces);
+    await writeWhole(file, async (path) => {
+      const handle = await open(path, 'wx', 0o600);
+      try {
+        const archive = new BackupFile(handle, facts.madeMs, signal);
+        await archive.addText(
+          factsName,
+          `${JSON.stringify({ format: backupFormat, ...facts }, undefined, 2)}\n`,
+        );
+        await archive.addFile('key', join(directory, 'key'));
+        await archive.addFile(protectedFile, join(directory, protectedFile));
+        // Whoever is this peer again is to keep to it.
+        if (keyOnly) await archive.addFile(policyFile, join(directory, policyFile));
+        else await addFolder(archive, store, dirname(path));
+        await archive.seal();
+      } finally {
+        await handle.close();
+      }
+      await checkTarget(file, facts, replaces);
+    });
+    const { link: _, ...told } = facts;
+    const bytes = statSync(file).size;
+    noteFile(directory, 'backup', { path: file });
+    return { ...told, isOnlyMember: await isOnlyMember(store), bytes };
+  } finally {
+    store.close();
+  }
+}

@@ -1,0 +1,109 @@
+import { existsSync, readdirSync, renameSync, rmdirSync, statSync } from 'node:fs';
+import { open } from 'node:fs/promises';
+import { dirname, join, resolve } from 'node:path';
+import { flushFile, flushFolder, makeFolder, removeTree, whenFree } from '@murmuration/files';
+import { openStore } from '@murmuration/store';
+import { RunError } from '../../errors.ts';
+import type { BackupFacts } from './backup-format.ts';
+import { BackupReader } from './backup-reader.ts';
+import { missingFolders } from './missing-folders.ts';
+import { isOnlyMember } from './only-member.ts';
+
+export interface RestoreOptions {
+  /** A backup, as `backUp` writes it. */
+  readonly file: string;
+  /** A folder that does not exist yet, or is empty. */
+  readonly directory: string;
+  /** Ends it; nothing stays behind. */
+  readonly signal?: AbortSignal;
+}
+
+/** Where files wait until all have come. */
+const workplaceName = 'restoring';
+/** What the root of a disk has. */
+const ofSystems: readonly string[] = ['lost+found', '.DS_Store'];
+
+function checkPlace(directory: string): void {
+  const found = statSync(directory, { throwIfNoEntry: false });
+  const [first] = found?.isDirectory()
+    ? readdirSync(directory).filter((name) => name !== workplaceName && !ofSystems.includes(name))
+    : [];
+  if (found && (!found.isDirectory() || first !== undefined))
+    throw new RunError(
+      `Cannot restore into ${directory}: it ` +
+        `${first === undefined ? 'is a file' : 'is not empty'}. Choose a new or empty directory.`,
+      { code: 'store-exists', path: directory },
+    );
+}
+
+async function unpack(reader: BackupReader, workplace: string): Promise<void> {
+  for (let entry = await reader.next(); entry; entry = await reader.next()) {
+    const path = join(workplace, entry.name);
+    makeFolder(dirname(path), 0o700);
+    const file = await open(path, 'wx', 0o600);
+    try {
+      await reader.contents(entry, (piece) => file.writeFile(piece));
+    } finally {
+      await file.close();
+    }
+    // Whoever reads a blob compares it with its name; there may be very many.
+    if (!entry.name.startsWith('blobs/')) await flushFile(path);
+  }
+}
+
+/** The ledger last: without it nobody takes the folder for that of a peer. */
+async function moveUp(workplace: string, directory: string): Promise<void> {
+  const names = readdirSync(workplace).filter((name) => name !== 'ledger.sqlite');
+  if (existsSync(join(workplace, 'ledger.sqlite'))) names.push('ledger.sqlite');
+  for (const name of names) await whenFree(() => renameSync(join(workplace, name), join(directory, name)));
+  await flushFolder(directory);
+}
+
+/** What was restored. */
+export interface Restored extends BackupFacts {
+  /** Of a whole backup: whether the rounds after it are with peers that only follow the run, if with anybody. */
+  readonly isOnlyMember: boolean;
+}
+
+async function isWholeOfOnlyMember(directory: string): Promise<boolean> {
+  const store = openStore({ directory, readOnly: true });
+  try {
+    return await isOnlyMember(store);
+  } finally {
+    store.close();
+  }
+}
+
+/**
+ * Makes a folder of a backup. Its peer is a copy: it votes by a new key, and must not run beside the original. Throws
+ * `RunError` `store-exists` for a folder in which something is, `bad-file` for what is no whole backup. Then nothing
+ * stays behind.
+ */
+export async function restore({ file, directory, signal }: RestoreOptions): Promise<Restored> {
+  const place = resolve(directory);
+  checkPlace(place);
+  const handle = await open(file, 'r');
+  const missing = missingFolders(place);
+  const workplace = join(place, workplaceName);
+  try {
+    const reader = new BackupReader(file, handle, signal);
+    const facts = await reader.facts();
+    makeFolder(place, 0o700);
+    removeTree(workplace);
+    makeFolder(workplace, 0o700);
+    await unpack(reader, workplace);
+    const isAlone = facts.kind === 'whole' && (await isWholeOfOnlyMember(workplace));
+    const { noteRestored } = await import('@murmuration/peer');
+    noteRestored(workplace);
+    await moveUp(workplace, place);
+    removeTree(workplace);
+    return { ...facts, isOnlyMember: isAlone };
+  } catch (error) {
+    removeTree(workplace);
+    for (const folder of missing)
+      if (existsSync(folder) && readdirSync(folder).length === 0) rmdirSync(folder);
+    throw error;
+  } finally {
+    await handle.close();
+  }
+}

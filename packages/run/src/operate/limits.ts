@@ -1,0 +1,78 @@
+import type { Cid } from '@murmuration/base';
+import type { LimitsChange, PeerLimits, Rest } from '@murmuration/peer';
+import { readLedgerEntry } from '@murmuration/protocol';
+import { openStore, processUsing, type Store } from '@murmuration/store';
+import { runOf } from '../run-of.ts';
+import type { LimitCost, RoundPace } from './limit-costs.ts';
+
+/** Newest rounds that the pace of a run is taken from. */
+const pacedRounds = 64;
+/** And the sizes of its deltas. */
+const sizedRounds = 8;
+
+/** What the owner of a folder allows its peer, and what that costs. */
+export interface LimitsReport {
+  readonly limits: PeerLimits;
+  readonly paused: boolean;
+  /** Whether a peer runs in the folder, which keeps to what is written within a second. */
+  readonly isRunning: boolean;
+  /** Why it trains nothing, as it said last; `null` also where it has not seen a change yet. */
+  readonly rests: Rest | null;
+  readonly costs: readonly LimitCost[];
+}
+
+function paceOf(store: Store, runId: Cid): RoundPace {
+  const newest = store.lastHeight() ?? 0;
+  const entries = store.entries(Math.max(1, newest - sizedRounds + 1), sizedRounds);
+  const deltas = entries
+    .flatMap(({ bytes }) => readLedgerEntry(bytes, runId).contributions)
+    .map(({ blobBytes }) => blobBytes);
+  const bytes = deltas.reduce((sum, size) => sum + size, 0);
+  const times = store.metrics('loss').slice(-pacedRounds);
+  const seconds = times
+    .slice(1)
+    .map(({ height, timeMs }, index) => {
+      const before = times[index] as (typeof times)[number];
+      return (timeMs - before.timeMs) / (height - before.height) / 1_000;
+    })
+    .sort((a, b) => a - b);
+  return {
+    // Half of them are shorter: nights in between do not count.
+    seconds: seconds[Math.floor(seconds.length / 2)],
+    bytes: bytes / Math.max(1, entries.length),
+    deltaBytes: bytes / Math.max(1, deltas.length),
+  };
+}
+
+/**
+ * What a folder's owner allows its peer, which may be running, and what it costs; first the change is written, if there
+ * is one. Throws `RunError` `no-store` for a folder without a run, `PeerError` `bad-settings` for limits that are none,
+ * `forbidden` for those that its policy does not allow.
+ */
+export async function limitsOf(
+  directory: string,
+  change: LimitsChange = {},
+  paused?: boolean,
+): Promise<LimitsReport> {
+  const { changedLimits, checkLimitsIn, lastStatus, readWish, writeWish } = await import('@murmuration/peer');
+  const { costsOf } = await import('./limit-costs.ts');
+  checkLimitsIn(directory, change);
+  const store = openStore({ directory, readOnly: true });
+  try {
+    const { run, runId } = await runOf(store);
+    const before = readWish(directory) ?? { limits: {}, paused: false };
+    const wish = { limits: changedLimits(before.limits, change), paused: paused ?? before.paused };
+    const isNew = JSON.stringify(wish) !== JSON.stringify(before);
+    if (isNew) writeWish(directory, wish);
+    const isRunning = processUsing(directory) !== undefined;
+    const status = lastStatus(store)?.status;
+    return {
+      ...wish,
+      isRunning,
+      rests: (isRunning && !isNew && status?.rests) || null,
+      costs: costsOf(wish.limits, run, paceOf(store, runId), status, wish.paused),
+    };
+  } finally {
+    store.close();
+  }
+}

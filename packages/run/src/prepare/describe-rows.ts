@@ -1,0 +1,33 @@
+import type { CountedRows } from '@murmuration/engine';
+import { openStore } from '@murmuration/store';
+import { runOf } from '../run-of.ts';
+import type { TextsOptions } from './describe-texts.ts';
+
+async function settingsIn(
+  directory: string,
+): Promise<{ readonly isText: boolean; readonly unit: string | undefined }> {
+  const { savedConfig } = await import('@murmuration/peer');
+  const store = openStore({ directory, readOnly: true });
+  try {
+    const { run } = await runOf(store);
+    return { isText: run.data.kind === 'text', unit: savedConfig(store).privacy?.unit };
+  } finally {
+    store.close();
+  }
+}
+
+/**
+ * The privacy units of a folder of arrays or images. Absent for text, and without a unit. Throws `EngineError`
+ * `bad-privacy` where nothing names the units.
+ */
+export async function describeRows(
+  options: Pick<TextsOptions, 'paths' | 'directory' | 'unit'>,
+): Promise<CountedRows | undefined> {
+  const { paths, directory } = options;
+  const saved = directory === undefined ? undefined : await settingsIn(directory);
+  const [path] = paths;
+  const unit = options.unit ?? saved?.unit;
+  if (path === undefined || paths.length > 1 || unit === undefined || saved?.isText) return undefined;
+  const { countRows } = await import('@murmuration/engine');
+  return countRows(path, unit, saved !== undefined);
+}

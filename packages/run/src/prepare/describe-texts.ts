@@ -1,0 +1,157 @@
+import { FactError, MiB } from '@murmuration/base';
+import { byteTokenizer, type TextTaker, type Tokenizer } from '@murmuration/data';
+import type { CheckedRun, ReadingProgress, TextsReport } from '@murmuration/engine';
+import { openStore } from '@murmuration/store';
+import { RunError } from '../errors.ts';
+import { runOf } from '../run-of.ts';
+import { FirstConversation } from './first-conversation.ts';
+
+export interface TextsOptions {
+  /** Files and folders, or patterns such as `texts/*.md`. */
+  readonly paths: readonly string[];
+  /** The folder of a run, whose tokens are counted. */
+  readonly directory?: string | undefined;
+  /** Or the path of a `tokenizer.json`, or of the folder that has it. Without both, bytes are the tokens. */
+  readonly tokenizer?: string | undefined;
+  /** The column or field with the text, in tables and JSON. */
+  readonly field?: string | undefined;
+  /** Whose replies are learned from chat exports. */
+  readonly speaker?: string | undefined;
+  /** Share of a file's rows that may be broken; 1 % unless given. */
+  readonly badRowsMax?: number | undefined;
+  /** The unit of a privacy guarantee, by which records are grouped and counted. By default that of the folder's peer. */
+  readonly unit?: string | undefined;
+  /** Told often enough for a progress bar. */
+  onProgress?(progress: ReadingProgress): void;
+}
+
+/** `training` is there for the folder of a run, whose context decides it. */
+export interface DescribedTexts extends TextsReport {
+  /** What a peer would warn of when it starts. */
+  readonly warnings: readonly string[];
+  /** Why it would not start. */
+  readonly refusal?: string;
+}
+
+/** So much text is split as a peer would, which takes room on the disk and as much time again. */
+const checkedBytesMax: number = 16 * MiB;
+
+interface Reader {
+  readonly tokenizer: Tokenizer;
+  readonly run?: CheckedRun;
+  /** Of a peer that trains with differential privacy. */
+  readonly unit?: string | undefined;
+}
+
+async function readerOf(directory: string): Promise<Reader> {
+  const store = openStore({ directory, readOnly: true });
+  try {
+    const { run, runId } = await runOf(store);
+    const { data } = run;
+    if (data.kind !== 'text')
+      throw new RunError(`The run in ${directory} trains on ${data.kind}, not on text.`, {
+        code: 'not-text',
+        kind: data.kind,
+      });
+    const { openRunTokenizer } = await import('@murmuration/engine');
+    const { savedConfig } = await import('@murmuration/peer');
+    const tokenizer = openRunTokenizer(
+      data,
+      data.tokenizer === 'bytes' ? undefined : store.blobPath(data.tokenizer.file),
+    );
+    const graph = await store.getBlob(run.model.graph);
+    return { tokenizer, run: { runId, data, graph }, unit: savedConfig(store).privacy?.unit };
+  } finally {
+    store.close();
+  }
+}
+
+/** That of a `tokenizer.json`, or of the folder that has it; bytes without a path. */
+export async function tokenizerAt(path: string | undefined): Promise<Tokenizer> {
+  const { readTokenizer } = await import('@murmuration/engine');
+  const { openTokenizer } = await import('@murmuration/tokenizer');
+  const source = readTokenizer(path);
+  return source ? openTokenizer(source) : byteTokenizer;
+}
+
+async function check(
+  { paths, field, speaker, badRowsMax }: TextsOptions,
+  { tokenizer, run, unit }: Reader,
+  bytes: number,
+): Promise<Pick<DescribedTexts, 'training' | 'warnings' | 'refusal'>> {
+  const { checkTexts } = await import('@murmuration/engine');
+  const isWhole = bytes <= checkedBytesMax;
+  const bytesMax = isWhole ? undefined : checkedBytesMax;
+  const ofPart = (text: string): string =>
+    isWhole ? text : `In the first ${checkedBytesMax / MiB} MiB: ${text}`;
+  try {
+    const training = await checkTexts({ paths, field, speaker, badRowsMax, tokenizer, unit, bytesMax }, run);
+    return { ...(run && isWhole && { training }), warnings: training.warnings.map(ofPart) };
+  } catch (error) {
+    if (!(error instanceof FactError) || !['too-little-text', 'bad-privacy'].includes(error.code))
+      throw error;
+    return isWhole ? { warnings: [], refusal: error.message } : { warnings: [ofPart(error.message)] };
+  }
+}
+
+async function read(
+  { paths, field, speaker, badRowsMax, onProgress }: TextsOptions,
+  { tokenizer, unit }: Reader,
+): Promise<TextsReport> {
+  const { countTokens, createPace, UnitCounter } = await import('@murmuration/corpus');
+  const { readTexts } = await import('@murmuration/documents');
+  const { unitFieldOf } = await import('@murmuration/engine');
+  const secondsLeft = createPace();
+  const tokens = countTokens(tokenizer);
+  const first = new FirstConversation(tokenizer);
+  const units = unit === undefined ? undefined : new UnitCounter(unit);
+  const taker: TextTaker = {
+    recall: tokens.recall,
+    take(piece) {
+      first.note(piece);
+      units?.take(piece);
+      return tokens.take(piece);
+    },
+    keep(file) {
+      units?.keep();
+      return tokens.keep(file);
+    },
+    drop(double) {
+      units?.drop();
+      tokens.drop(double);
+    },
+  };
+  const report = await readTexts(paths, taker, {
+    field,
+    speaker,
+    badRowsMax,
+    units: unit === undefined ? undefined : unitFieldOf(unit),
+    onProgress: (done) => onProgress?.({ ...done, secondsLeft: secondsLeft(done) }),
+  });
+  return {
+    ...report,
+    ...(first.text !== '' && { beginning: first.text }),
+    ...(unit !== undefined && units && { unitCount: { unit, ...units.count } }),
+  };
+}
+
+/**
+ * What a peer would learn from files, and what it would leave out and why. Throws `TokenizerError`, `DocumentsError`
+ * for a path where nothing is, and `RunError` `no-store`, `not-text` for a folder without a run of text.
+ */
+export async function describeTexts(options: TextsOptions): Promise<DescribedTexts> {
+  const { directory } = options;
+  const found: Reader =
+    directory === undefined ? { tokenizer: await tokenizerAt(options.tokenizer) } : await readerOf(directory);
+  const reader = { ...found, unit: options.unit ?? found.unit };
+  try {
+    const report = await read(options, reader);
+    return {
+      ...report,
+      ...(report.documents > 0 ? await check(options, reader, report.bytes) : { warnings: [] }),
+    };
+  } catch (error) {
+    if (!(error instanceof FactError) || error.code !== 'no-unit') throw error;
+    return { ...(await read(options, { ...reader, unit: undefined })), warnings: [], refusal: error.message };
+  }
+}

@@ -1,0 +1,101 @@
+/** How much there is to train on, before a run exists: quick for data of any size, since it is estimated from a sample. */
+import { KiB, MiB } from '@murmuration/base';
+import { type TextPiece, type TextTaker, type Tokenizer, unlearned } from '@murmuration/data';
+import { type TextsOptions, tokenizerAt } from './describe-texts.ts';
+import { SampledTexts } from './sampled-texts.ts';
+
+/** Of the files, only so much is read: about a second. The rest is taken to be alike. */
+const readBytesMax: number = 32 * MiB;
+
+/** Of each kind of text, so much is tokenized: a thousand short conversations, in about a second. */
+const sampledBytesMax: number = 256 * KiB;
+
+export interface MeasureTextsOptions
+  extends Pick<TextsOptions, 'paths' | 'field' | 'speaker' | 'badRowsMax'> {
+  /** A tokenizer, or the path of a `tokenizer.json` or of its folder. Bytes are the tokens unless given. */
+  readonly tokenizer?: Tokenizer | string | undefined;
+}
+
+/** Before the validation split. Without a chat template, conversations count as plain text. */
+export interface TextMeasure {
+  readonly conversations: number;
+  /** The context that each conversation needs, rising; of an even sample of them where there are many. */
+  readonly lengths: readonly number[];
+  /** Of all conversations, and of their answers alone. */
+  readonly conversationTokens: number;
+  readonly learnedTokens: number;
+  /** Of plain text. */
+  readonly textTokens: number;
+  /** Whether everything was counted. Otherwise a conversation may be longer than all of `lengths`. */
+  readonly isExact: boolean;
+}
+
+const sum = (values: readonly number[]): number => values.reduce((all, value) => all + value, 0);
+
+/** Samples the texts; returns the share of the files that was read. */
+async function sampleInto(
+  sampleOf: (piece: TextPiece) => SampledTexts,
+  samples: readonly SampledTexts[],
+  { paths, field, speaker, badRowsMax }: MeasureTextsOptions,
+): Promise<number> {
+  const { noText, readTexts } = await import('@murmuration/documents');
+  const enough = new AbortController();
+  let share = 1;
+  const taker: TextTaker = {
+    recall: () => undefined,
+    take: (piece) => sampleOf(piece).take(piece),
+    keep: (file) => sum(samples.map((sample) => sample.keep(file))),
+    drop() {
+      if (!enough.signal.aborted) for (const sample of samples) sample.drop();
+    },
+  };
+  try {
+    const report = await readTexts(paths, taker, {
+      field,
+      speaker,
+      badRowsMax,
+      signal: enough.signal,
+      onProgress({ doneBytes, totalBytes }) {
+        if (enough.signal.aborted || doneBytes < readBytesMax || doneBytes >= totalBytes) return;
+        if (samples.every(({ count }) => count === 0)) return;
+        share = doneBytes / totalBytes;
+        enough.abort();
+      },
+    });
+    if (report.documents === 0 && !enough.signal.aborted) throw noText(paths, report.left);
+  } catch (error) {
+    if (!enough.signal.aborted) throw error;
+  }
+  return share;
+}
+
+/** Throws `TokenizerError`, and `DocumentsError` for a path where nothing is, or no text. */
+export async function measureTexts(options: MeasureTextsOptions): Promise<TextMeasure> {
+  const { encodeConversation } = await import('@murmuration/corpus');
+  const given = options.tokenizer;
+  const tokenizer = typeof given === 'object' ? given : await tokenizerAt(given);
+  const [chats, plain] = [new SampledTexts(sampledBytesMax), new SampledTexts(sampledBytesMax)];
+  const share = await sampleInto(
+    ({ turns }) => (turns && tokenizer.arrange ? chats : plain),
+    [chats, plain],
+    options,
+  );
+
+  const sequences = chats.pieces
+    .map(({ turns = [] }) => encodeConversation(turns, { tokenizer, learnsAll: false })?.tokens ?? [])
+    .filter(({ length }) => length > 0);
+  const lengths = sequences.map(({ length }) => length - 1).sort((left, right) => left - right);
+  const learned = sum(sequences.map((tokens) => [...tokens].filter((token) => token < unlearned).length));
+  const ofAllChats = (count: number): number =>
+    Math.round((count * chats.count) / Math.max(1, chats.pieces.length) / share);
+  const sampledTokens = sum(plain.texts.map((text) => tokenizer.encode(text).length));
+  const sampledBytes = sum(plain.texts.map(({ length }) => length));
+  return {
+    conversations: ofAllChats(lengths.length),
+    lengths,
+    conversationTokens: ofAllChats(sum(lengths)),
+    learnedTokens: ofAllChats(learned),
+    textTokens: Math.round((sampledTokens * plain.bytes) / Math.max(1, sampledBytes) / share),
+    isExact: share === 1 && [chats, plain].every(({ count, pieces }) => count === pieces.length),
+  };
+}

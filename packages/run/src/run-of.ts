@@ -1,0 +1,22 @@
+import { type Cid, decodeRunConfig, type RunConfig } from '@murmuration/base';
+import { openStore, type Store } from '@murmuration/store';
+import { RunError } from './errors.ts';
+
+/** The run of a folder, and its settings. Throws `RunError` `no-store` for a folder that has none. */
+export async function runOf(store: Store): Promise<{ readonly run: RunConfig; readonly runId: Cid }> {
+  const { runId, directory } = store;
+  const settings = runId && (await store.getBlob(runId));
+  if (!settings)
+    throw new RunError(`${directory} does not belong to a run.`, { code: 'no-store', path: directory });
+  return { run: decodeRunConfig(settings), runId };
+}
+
+/** The settings of the run in a data directory, whose peer may be running. Throws as `runOf`, and `StoreError`. */
+export async function settingsOf(directory: string): Promise<RunConfig> {
+  const store = openStore({ directory, readOnly: true });
+  try {
+    return (await runOf(store)).run;
+  } finally {
+    store.close();
+  }
+}

@@ -1,0 +1,40 @@
+import { type RunConfig, unitOf } from '@murmuration/base';
+import type { MeasuredRound } from '@murmuration/peer';
+import { type BestState, openStore } from '@murmuration/store';
+import { RunError } from '../errors.ts';
+import { runOf } from '../run-of.ts';
+
+/** How the common model did on the held-out data of a folder's peer. */
+export interface BestRound {
+  readonly run: RunConfig;
+  /** Of text the losses are nats per byte. */
+  readonly unit: 'tokens' | 'samples';
+  readonly best: MeasuredRound;
+  /** Every round that was measured, the oldest first. */
+  readonly rounds: readonly MeasuredRound[];
+  /** θ of the best round, if its file is there. */
+  readonly state: BestState | undefined;
+}
+
+/**
+ * Which round was best on the held-out data of a folder's peer, which may be running. Throws `RunError` `no-best` where
+ * none was measured.
+ */
+export async function bestRound(directory: string): Promise<BestRound> {
+  const { bestOf, measuredRounds } = await import('@murmuration/peer');
+  const store = openStore({ directory, readOnly: true });
+  try {
+    const { run } = await runOf(store);
+    const rounds = measuredRounds(store);
+    const best = bestOf(rounds);
+    if (!best)
+      throw new RunError(
+        `${directory} has no validation loss yet. A training peer evaluates the shared model periodically, ` +
+          'starting after a few rounds, unless its dataset is too small for a validation split.',
+        { code: 'no-best', directory },
+      );
+    return { run, unit: unitOf(run), best, rounds, state: store.bestState() };
+  } finally {
+    store.close();
+  }
+}

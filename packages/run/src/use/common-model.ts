@@ -1,0 +1,152 @@
+/** The common model of a folder, whose peer may be running: it is read, and nothing of the peer is disturbed. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type Cid, nameBlob, nameVector, type RunConfig } from '@murmuration/base';
+import { type Checkpoint, checkpointIn } from '@murmuration/checkpoints';
+import type { Tokenizer } from '@murmuration/data';
+import { deltaRules, execute, readDelta } from '@murmuration/delta';
+import { type CommonState, openStoredModel, type StoredModel } from '@murmuration/engine';
+import type { Model } from '@murmuration/onnx';
+import { blocksAfter, keptState, runFiles, type StateChoice } from '@murmuration/peer';
+import { readLedgerEntry } from '@murmuration/protocol';
+import { hashBytes, openStore, processUsing, type Store } from '@murmuration/store';
+import type { TokenizerSource } from '@murmuration/tokenizer';
+import { toString as textOf } from 'uint8arrays/to-string';
+import { RunError } from '../errors.ts';
+import { runOf } from '../run-of.ts';
+
+/** The model as it was after a certified round. */
+export interface CertifiedModel extends CommonState {
+  /** What all peers signed of it, hex; `null` before the first round. */
+  readonly stateRoot: string | null;
+  /**
+   * The model as programs know it, adapters beside its weights or merged into them. Nothing where the run began with an
+   * ONNX file: that has no settings that others read.
+   */
+  checkpoint(how: { readonly adapters: 'beside' | 'merged' }): Checkpoint | undefined;
+  /** As a graph from tokens to logits, adapters merged. */
+  onnx(): Model;
+}
+
+export interface CommonModel {
+  readonly run: RunConfig;
+  readonly runId: Cid;
+  /** As the engine holds it. */
+  readonly stored: StoredModel;
+  readonly tokenizer: Tokenizer;
+  /**
+   * The newest certified round whose deltas are on the disk, or the one that it was opened for. The checkpoint of a running
+   * peer can be a round behind, and catching up reads the whole ledger: `mayLag` skips that while the peer runs.
+   */
+  newest(how?: { readonly mayLag?: boolean }): CertifiedModel;
+  /** The model before the first round: the pretrained weights, or the random initialization. */
+  base(): CertifiedModel;
+  close(): void;
+}
+
+/** The files of the run's tokenizer; nothing where each byte is a token. */
+async function sourceOf({ data }: RunConfig, store: Store): Promise<TokenizerSource | undefined> {
+  if (data.kind !== 'text' || data.tokenizer === 'bytes') return undefined;
+  const { file, bytes: _, ...marks } = data.tokenizer;
+  const bytes = await store.getBlob(file);
+  return bytes && { file: bytes, ...marks };
+}
+
+function intactBlob(store: Store, blob: Cid): Uint8Array | undefined {
+  const path = store.blobPath(blob);
+  const bytes = path === undefined ? undefined : readFileSync(path);
+  return bytes && nameBlob(bytes, hashBytes).cid === blob ? bytes : undefined;
+}
+
+/** Applies the certified rounds that the checkpoint lacks, in place, as far as the deltas are kept. */
+function caughtUp(state: CommonState, store: Store, run: RunConfig, runId: Cid): CommonState {
+  if (state.height === (store.lastHeight() ?? 0)) return state;
+  const rules = deltaRules(run, runId);
+  let { height } = state;
+  for (const { execution } of blocksAfter(store, { run, runId }, height)) {
+    const deltas = execution.inputs.flatMap((input) => {
+      const bytes = intactBlob(store, input.blob);
+      return bytes ? [readDelta(bytes, rules, input).delta] : [];
+    });
+    if (deltas.length < execution.inputs.length) break;
+    if (deltas.length > 0) execute(state.parameters, execution, deltas, { ...rules, hash: hashBytes });
+    height++;
+  }
+  return { ...state, height };
+}
+
+/**
+ * What the ledger says of a state that was read. Throws `RunError` `bad-ledger` where it is another one.
+ */
+function rootOf({ height, parameters }: CommonState, store: Store, runId: Cid): string | null {
+  const [entry] = height === 0 ? [] : store.entries(height, 1);
+  if (!entry) return null;
+  const { tensors, stateRoot } = readLedgerEntry(entry.bytes, runId);
+  const { cid } = nameVector(parameters, hashBytes);
+  if (cid === tensors) return textOf(stateRoot, 'base16');
+  throw new RunError(
+    `The parameters of round ${height} in ${store.directory} do not match the ledger: they are ${cid}, ` +
+      `not ${tensors}. Start the peer once to repair them.`,
+    { code: 'bad-ledger', height },
+  );
+}
+
+/**
+ * Opens the model of text of a folder. Throws `RunError` `no-store` for a folder without a run, `not-text` for a model
+ * of other samples, `PeerError` `no-best`, `no-release`, and what opening its engine throws.
+ */
+export async function readCommonModel(directory: string, choice: StateChoice = {}): Promise<CommonModel> {
+  const store = openStore({ directory, readOnly: true });
+  try {
+    const { run, runId } = await runOf(store);
+    const graph = await store.getBlob(run.model.graph);
+    if (!graph)
+      throw new RunError(
+        `${directory} does not contain the run's model yet. Start the peer to download it.`,
+        { code: 'no-store', path: directory },
+      );
+    if (run.data.kind !== 'text')
+      throw new RunError(`This needs a text model, but the run trains on ${run.data.kind}.`, {
+        code: 'not-text',
+      });
+    const stored = await openStoredModel({
+      run,
+      runId,
+      graph,
+      ...runFiles(run, store),
+      directory: join(directory, 'engine'),
+    });
+    const tokenizer = await sourceOf(run, store);
+    const modelAt = (state: CommonState): CertifiedModel => ({
+      ...state,
+      stateRoot: rootOf(state, store, runId),
+      checkpoint({ adapters }) {
+        const { plain, merged, adapters: beside } = stored.weightsAt(state);
+        const found = checkpointIn(
+          stored.model,
+          adapters === 'merged' ? { weights: merged } : { weights: plain, adapters: beside },
+        );
+        return found && { ...found, tokenizer };
+      },
+      onnx: () => stored.exportAt(state),
+    });
+    return {
+      run,
+      runId,
+      stored,
+      tokenizer: stored.tokenizer,
+      newest({ mayLag = false } = {}) {
+        const kept = keptState(store, run, choice);
+        if (kept) return modelAt(stored.stateIn({ ...kept, height: kept.round }));
+        const state = stored.stateAt(store.lastHeight() ?? 0);
+        const lags = mayLag && processUsing(directory) !== undefined;
+        return modelAt(lags ? state : caughtUp(state, store, run, runId));
+      },
+      base: () => modelAt(stored.initialState()),
+      close: () => store.close(),
+    };
+  } catch (error) {
+    store.close();
+    throw error;
+  }
+}

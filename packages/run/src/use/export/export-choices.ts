@@ -1,0 +1,52 @@
+/** What to know before an export: which kinds the run supports, and what the destination contains. */
+import { readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { openStore } from '@murmuration/store';
+import { runOf } from '../../run-of.ts';
+import type { SaveModelOptions } from './save-model.ts';
+
+/**
+ * The kinds of `saveModel`, `onnx` aside, that fit the run's architecture and training method; `undefined` until the peer
+ * has the graph. It reads no weights, so an unusual tokenizer or setting can still fail an export.
+ * Throws `RunError` `no-store`.
+ */
+export async function exportKindsOf(
+  directory: string,
+): Promise<readonly SaveModelOptions['kind'][] | undefined> {
+  const store = openStore({ directory, readOnly: true });
+  try {
+    const { run } = await runOf(store);
+    if (run.data.kind !== 'text') return [];
+    const graph = await store.getBlob(run.model.graph);
+    if (!graph) return undefined;
+    const { adaptersOf } = await import('@murmuration/autodiff');
+    const { hasGgufForm, modelTypeOf } = await import('@murmuration/checkpoints');
+    const { readModel } = await import('@murmuration/onnx');
+    const model = readModel(graph);
+    const type = modelTypeOf(model);
+    if (type === undefined) return [];
+    const hasAdapters = adaptersOf(model).length > 0;
+    const hasGguf = hasGgufForm(type);
+    return [
+      'transformers',
+      ...(hasGguf ? (['gguf', 'ollama'] as const) : []),
+      ...(hasAdapters ? (['peft'] as const) : []),
+      ...(hasAdapters && hasGguf ? (['gguf-adapter'] as const) : []),
+    ];
+  } finally {
+    store.close();
+  }
+}
+
+/** The round of the model that `saveModel` wrote to a folder or GGUF file; `undefined` for anything else. */
+export async function exportedRound(path: string): Promise<number | undefined> {
+  const { ggufDescriptionOf } = await import('@murmuration/checkpoints');
+  try {
+    const round = statSync(path).isFile()
+      ? Number(/^Round (\d+) of the Murmuration run /.exec(ggufDescriptionOf(path) ?? '')?.[1])
+      : JSON.parse(readFileSync(join(path, 'murmuration.json'), 'utf8')).round;
+    return Number.isInteger(round) ? round : undefined;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,219 @@
+/** The page that Hugging Face shows of a model: what it is, and how anybody can check where it comes from. */
+import type { Origin } from '@murmuration/checkpoints';
+import type { NamedResult } from '@murmuration/protocol';
+import type { ReleasedRound, StateEvaluation } from '../../audit/evaluations-of.ts';
+import { limitInWords, valueInWords } from '../../audit/result-in-words.ts';
+import type { RunFacts } from './run-facts.ts';
+
+/** For which programs a folder is. */
+export type FolderKind = 'transformers' | 'peft' | 'onnx' | 'ollama';
+
+export interface CardInit {
+  readonly kind: FolderKind;
+  readonly facts: RunFacts;
+  readonly origin: Origin | undefined;
+  /** How the weights are stored. */
+  readonly storage: string;
+}
+
+const codeOf = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
+
+/** A text in YAML: quoted as in JSON, and nothing in it that YAML refuses or takes for the end of a line. */
+const inYaml = (text: string): string =>
+  JSON.stringify(text.toWellFormed()).replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\ufffe\uffff]/gu, (found) =>
+    [...Array(found.length).keys()].map((at) => codeOf(found.charAt(at))).join(''),
+  );
+
+/** A text as Markdown shows it: in one line, and no part of it is markup, a link or a mention. */
+export const inMarkdown = (text: string): string =>
+  text
+    .toWellFormed()
+    .replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\s]+/gu, ' ')
+    .trim()
+    .replace(/[\\`*_[\]<>#|~&!$@]|:(?=\/)/g, '\\$&')
+    .replace(/\bwww\./gi, (found) => `${found.slice(0, -1)}\\.`);
+
+const isRepository = (name: string | undefined): name is string =>
+  name !== undefined && /^[\w-][\w.-]*\/[\w.-]+$/.test(name);
+
+const relations: Readonly<Record<FolderKind, string>> = {
+  transformers: 'finetune',
+  peft: 'adapter',
+  onnx: 'finetune',
+  ollama: 'finetune',
+};
+
+const libraries: Readonly<Record<FolderKind, string>> = {
+  transformers: 'transformers',
+  peft: 'peft',
+  onnx: 'transformers.js',
+  ollama: 'gguf',
+};
+
+/** Lines of YAML that the hub reads. */
+function headOf({ kind, origin = {} }: CardInit): readonly string[] {
+  const { languages = [], license, licenseName, licenseLink, repository } = origin;
+  const line = (key: string, value: string | undefined): string[] =>
+    value === undefined ? [] : [`${key}: ${inYaml(value)}`];
+  return [
+    ...(languages.length > 0 ? ['language:', ...languages.map((code) => `- ${inYaml(code)}`)] : []),
+    ...line('license', license),
+    ...line('license_name', licenseName),
+    ...line('license_link', licenseLink),
+    ...(isRepository(repository)
+      ? [...line('base_model', repository), ...line('base_model_relation', relations[kind])]
+      : []),
+    `library_name: ${libraries[kind]}`,
+    'pipeline_tag: text-generation',
+    'tags:',
+    '- murmuration',
+    ...(kind === 'onnx' ? ['- onnx'] : []),
+  ];
+}
+
+/** How a program opens the folder. */
+function usageOf({ kind, origin }: CardInit): string {
+  const base = isRepository(origin?.repository) ? origin.repository : 'the model that the run began with';
+  if (kind === 'ollama') return '```sh\nollama create our-model  # in this folder\nollama run our-model\n```';
+  if (kind === 'onnx')
+    return `\`\`\`js
+import { pipeline } from "@huggingface/transformers";
+
+const generate = await pipeline("text-generation", "this folder");
+console.log(await generate("Once", { max_new_tokens: 40 }));
+\`\`\``;
+  const open =
+    kind === 'peft'
+      ? `from peft import PeftModel
+from transformers import AutoModelForCausalLM, AutoTokenizer
+
+base = AutoModelForCausalLM.from_pretrained('${base}')
+model = PeftModel.from_pretrained(base, 'this folder')`
+      : `from transformers import AutoModelForCausalLM, AutoTokenizer
+
+model = AutoModelForCausalLM.from_pretrained('this folder')`;
+  return `\`\`\`python
+${open}
+tokenizer = AutoTokenizer.from_pretrained('this folder')
+text = tokenizer('Once', return_tensors='pt')
+print(tokenizer.decode(model.generate(**text, max_new_tokens=40)[0]))
+\`\`\``;
+}
+
+const counted = (count: number, one: string, several: string): string =>
+  `${count.toLocaleString('en')} ${count === 1 ? one : several}`;
+
+function originText({ kind, origin }: CardInit): string {
+  const name = origin?.name ?? origin?.repository;
+  if (name === undefined) return '';
+  const what = kind === 'peft' ? 'It is a LoRA adapter for' : 'Its base model is';
+  const license = origin?.license;
+  return ` ${what} ${inMarkdown(name)}${license === undefined ? '' : ` (license: ${inMarkdown(license)})`}.`;
+}
+
+function trainingTable({ facts, storage }: CardInit): string {
+  const { runId, round, rounds, from, stateRoot, tokens, unit, loss, privacy, heldOut, peers } = facts;
+  const ofLedger = from > 1 ? ` since round ${from}` : '';
+  const rows: readonly (readonly [string, string | undefined])[] = [
+    ['run', `\`${runId}\``],
+    ['certified rounds', `${round.toLocaleString('en')} of ${rounds.toLocaleString('en')}`],
+    ['training peers', `${peers.toLocaleString('en')}${ofLedger}`],
+    [`certified ${unit}`, `${tokens.toLocaleString('en')}${ofLedger}`],
+    [
+      'training loss (last round)',
+      loss === undefined
+        ? undefined
+        : `${(loss / Math.LN2).toFixed(3)} bits per byte, as reported by the peers`,
+    ],
+    [
+      'validation loss',
+      heldOut &&
+        `${(heldOut.loss / Math.LN2).toFixed(3)} bits per byte after round ` +
+          `${heldOut.round.toLocaleString('en')}, on the exporting peer's validation split`,
+    ],
+    [
+      'differential privacy',
+      privacy &&
+        `ε ≤ ${privacy.epsilon}, δ ≤ ${privacy.delta.toExponential()} per ${privacy.unit === undefined ? 'privacy unit' : inMarkdown(privacy.unit)} in a peer's data, as declared by the peers`,
+    ],
+    ['state root', stateRoot === null ? undefined : `\`${stateRoot}\``],
+    ['weights', storage],
+  ];
+  const known = rows.flatMap(([name, value]) => (value === undefined ? [] : [`| ${name} | ${value} |`]));
+  return ['| | |', '| --- | --- |', ...known].join('\n');
+}
+
+/** Which state was measured, and by whom. */
+function measuredText({ evaluated, release }: StateEvaluation, round: number): string {
+  if (!evaluated) return 'The model was not evaluated at or before this round.';
+  if (evaluated.round !== round)
+    return `This round was not evaluated. Members of the run evaluated round ${evaluated.round.toLocaleString('en')}:`;
+  return release?.isAgreed === false
+    ? "The founders who signed this release evaluated it on the run's evaluation sets:"
+    : "Members evaluated this model on the run's evaluation sets and agreed on the results:";
+}
+
+const resultRow = (result: NamedResult): string =>
+  `| ${inMarkdown(result.name)} | ${valueInWords(result)} | ${limitInWords(result)}${result.isBeyond ? ', **missed**' : ''} |`;
+
+function signerLine({ founder, reviewed, note, timeMs }: ReleasedRound['signers'][number]): string {
+  const texts = [...(reviewed ? [`reviewed the results: “${inMarkdown(reviewed)}”`] : [])];
+  if (note) texts.push(`“${inMarkdown(note)}”`);
+  return `- ${[`\`${founder}\``, new Date(timeMs).toISOString().slice(0, 10), ...texts].join(', ')}`;
+}
+
+/** How good the state is, and who answers for it. */
+function evaluationText({ facts: { evaluation, round } }: CardInit): string {
+  if (!evaluation) return '';
+  const { evaluated, release } = evaluation;
+  const rows = evaluated?.results.map(resultRow) ?? [];
+  const parts = [
+    '## Evaluations',
+    measuredText(evaluation, round),
+    ...(evaluated ? [['| set | result | limit |', '| --- | --- | --- |', ...rows].join('\n')] : []),
+    ...(release
+      ? ['This is a release, signed by founders of the run:', release.signers.map(signerLine).join('\n')]
+      : ["This is not a release: the run's founders have not signed this model."]),
+  ];
+  return parts.map((part) => `${part}\n\n`).join('');
+}
+
+function proofText({ facts: { round, stateRoot, runId } }: CardInit): string {
+  if (stateRoot === null) return "No round is certified yet: these are the run's initial weights.";
+  const shown = `murmur log --from ${round} --to ${round}`;
+  return `The run's members signed the state root. Anyone with the run link can verify the ledger from the first round
+and look up the root:
+
+\`\`\`sh
+${'murmur verify --from LINK'.padEnd(shown.length)}    # prints the run id, ${runId.slice(0, 16)}…
+${shown}    # on a peer, prints root ${stateRoot.slice(0, 16)}
+\`\`\`
+
+Every peer that exports this round gets byte-identical weights.`;
+}
+
+/** A README.md with the head that Hugging Face reads. Texts of people, such as the run's name, stay texts. */
+export function modelCard(init: CardInit): string {
+  const { facts } = init;
+  const trained =
+    facts.peers > 0
+      ? `trained by ${counted(facts.peers, 'peer', 'peers')} with Murmuration (peer-to-peer federated ` +
+        'training). Each peer kept its data local'
+      : 'to be trained with Murmuration (peer-to-peer federated training)';
+  return `---
+${headOf(init).join('\n')}
+---
+
+# ${inMarkdown(facts.name) || 'A model'}
+
+A language model ${trained}.${originText(init)}
+
+${usageOf(init)}
+
+${evaluationText(init)}## Training
+
+${trainingTable(init)}
+
+${proofText(init)}
+`;
+}

@@ -1,0 +1,89 @@
+import { type Cid, type RunConfig, unitOf } from '@murmuration/base';
+import type { MeasuredRound } from '@murmuration/peer';
+import { type AskedPrivacy, meanLoss } from '@murmuration/protocol';
+import { openStore } from '@murmuration/store';
+import type { StateEvaluation } from '../../audit/evaluations-of.ts';
+import { readLog } from '../../audit/read-log.ts';
+import type { CertifiedModel, CommonModel } from '../common-model.ts';
+
+/** What can be said in public of a run, up to some round: its ledger has all of it, and its link's secret is not there. */
+export interface RunFacts {
+  readonly name: string;
+  readonly runId: Cid;
+  /** The round after which the model was read, and how many there are in all. */
+  readonly round: number;
+  readonly rounds: number;
+  /** Hex; `null` before the first round. */
+  readonly stateRoot: string | null;
+  /** The first round in the ledger that was read: later than 1 for a peer that began at a checkpoint. */
+  readonly from: number;
+  /** Who brought work to these rounds. */
+  readonly peers: number;
+  readonly tokens: number;
+  readonly unit: ReturnType<typeof unitOf>;
+  /** Mean training loss of the last round, of those of its peers that say theirs: of text in nats per byte. */
+  readonly loss: number | undefined;
+  /** What all work of the run promises to the people in its authors' data, where the run asks for that. */
+  readonly privacy?: AskedPrivacy | undefined;
+  /**
+   * What the folder's peer measured on data that nobody trains on, at this round or the last one before it; a peer that
+   * trains with noise keeps that to itself.
+   */
+  readonly heldOut: MeasuredRound | undefined;
+  /** What members found on the run's evaluation sets, and whether founders released the state. */
+  readonly evaluation?: StateEvaluation | undefined;
+}
+
+/** What the folder's peer has measured and heard: founders may have moved the end of the run. */
+async function notesOf(
+  directory: string,
+  run: RunConfig,
+  height: number,
+): Promise<Pick<RunFacts, 'heldOut' | 'rounds' | 'evaluation'>> {
+  const { hasHadPrivacy, knownEnd, measuredRounds } = await import('@murmuration/peer');
+  const store = openStore({ directory, readOnly: true });
+  try {
+    const heldOut = hasHadPrivacy(store)
+      ? undefined
+      : measuredRounds(store).findLast(({ round }) => round <= height);
+    const { stateEvaluation } = await import('../../audit/evaluations-of.ts');
+    const evaluation = stateEvaluation(store, run, height);
+    return { heldOut, rounds: run.trusted?.earlyStopping ? height : knownEnd(store, run).rounds, evaluation };
+  } finally {
+    store.close();
+  }
+}
+
+/** What a folder's ledger says up to the round of a model. */
+export async function runFactsOf(
+  directory: string,
+  { run, runId }: Pick<CommonModel, 'run' | 'runId'>,
+  { height, stateRoot }: Pick<CertifiedModel, 'height' | 'stateRoot'>,
+): Promise<RunFacts> {
+  let from: number | undefined;
+  let loss: number | undefined;
+  const { peers } =
+    height === 0
+      ? { peers: [] }
+      : await readLog({
+          directory,
+          to: height,
+          onRound({ height: round, contributions }) {
+            from ??= round;
+            if (contributions.length > 0) loss = meanLoss(contributions);
+          },
+        });
+  return {
+    name: run.name,
+    runId,
+    round: height,
+    stateRoot,
+    from: from ?? 1,
+    peers: peers.length,
+    tokens: peers.reduce((sum, peer) => sum + peer.tokens, 0),
+    unit: unitOf(run satisfies RunConfig),
+    loss,
+    privacy: run.privacy?.asked ?? undefined,
+    ...(await notesOf(directory, run, height)),
+  };
+}

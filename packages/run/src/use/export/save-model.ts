@@ -1,0 +1,136 @@
+/** The common model of a folder as files that other programs open. Its peer may run meanwhile. */
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Checkpoint, SaveGgufOptions } from '@murmuration/checkpoints';
+import type { StateChoice } from '@murmuration/peer';
+import { noteFile } from '../../audit/note-file.ts';
+import { RunError } from '../../errors.ts';
+import type { CertifiedModel, CommonModel } from '../common-model.ts';
+import { openCommonModel } from '../open-model.ts';
+import { type FolderKind, modelCard } from './model-card.ts';
+import { type RunFacts, runFactsOf } from './run-facts.ts';
+import { checkPlace, writeWhole, writeWholeFolder } from './whole-folder.ts';
+
+type FileKind = 'gguf' | 'gguf-adapter';
+
+export interface SaveModelOptions extends StateChoice {
+  /** Of the peer. */
+  readonly directory: string;
+  /** The folder to write: a new one, or an earlier export; or the GGUF file. */
+  readonly path: string;
+  /**
+   * For whom: a whole model for `transformers`, its adapters alone for `peft`, or `onnx` for transformers.js and
+   * onnxruntime-genai, or `ollama` with a GGUF file and a Modelfile; or a `gguf` file for llama.cpp and all that is built
+   * on it, or a `gguf-adapter` file with the adapters alone.
+   */
+  readonly kind: FolderKind | FileKind;
+  /**
+   * How the weights are stored, but in ONNX files: `float32`, as the run has them, unless given; in GGUF files `float16`.
+   * `q8_0` is for these alone.
+   */
+  readonly storage?: 'float32' | 'bfloat16' | 'float16' | 'q8_0' | undefined;
+  /** Ends it: the promise rejects with the signal's reason, and nothing is written. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** What was written: the model as it was after a round. */
+export interface SavedModel extends RunFacts {
+  readonly path: string;
+}
+
+const refused = (message: string): RunError => new RunError(message, { code: 'no-checkpoint' });
+
+const isFile = (kind: SaveModelOptions['kind']): kind is FileKind =>
+  kind === 'gguf' || kind === 'gguf-adapter';
+
+/** A model with the tokenizer that its run has. */
+async function checkpointOf(
+  { run, stored }: CommonModel,
+  state: CertifiedModel,
+  kind: SaveModelOptions['kind'],
+): Promise<Checkpoint> {
+  const { byteTokenizerSource, withSpecialTokens } = await import('@murmuration/checkpoints');
+  const beside = state.checkpoint({ adapters: 'beside' });
+  if (!beside)
+    throw refused(
+      'Cannot export this format: the run was created from an ONNX file, which does not describe its ' +
+        'architecture. Only pretrained language models and transformers trained from scratch do. ' +
+        'Export to an ONNX file instead, such as model.onnx',
+    );
+  const isAdapter = kind === 'peft' || kind === 'gguf-adapter';
+  if (isAdapter && !beside.adapters)
+    throw refused(
+      'Cannot export LoRA adapters: this run trains the full weights (it was created without --train ' +
+        'lora). Export the whole model instead.',
+    );
+  const found = isAdapter ? beside : (state.checkpoint({ adapters: 'merged' }) ?? beside);
+  const hasBytes = run.data.kind === 'text' && run.data.tokenizer === 'bytes';
+  if (hasBytes) return { ...found, tokenizer: byteTokenizerSource() };
+  return { ...found, tokenizer: found.tokenizer && withSpecialTokens(found.tokenizer, stored.model) };
+}
+
+type FolderStorage = Exclude<SaveModelOptions['storage'], 'q8_0'>;
+
+type Saving = Pick<SaveModelOptions, 'path' | 'storage' | 'signal'> & {
+  readonly checkpoint: Checkpoint;
+  readonly facts: RunFacts;
+};
+
+function ggufOptionsOf({ storage, signal, facts }: Saving): SaveGgufOptions {
+  const { name, runId, round, stateRoot } = facts;
+  const description = `Round ${round} of the Murmuration run ${runId}${stateRoot === null ? '' : `, state root ${stateRoot}`}`;
+  return { storage, name, description, signal };
+}
+
+async function saveToFolder(kind: FolderKind, saving: Saving): Promise<void> {
+  const { path, storage = kind === 'ollama' ? 'float16' : 'float32', signal, checkpoint, facts } = saving;
+  const { saveAdapters, saveFolder, saveOllama, saveOnnx } = await import('@murmuration/checkpoints');
+  const { name, runId: run, round, stateRoot } = facts;
+  await writeWholeFolder(path, { name, run, round, stateRoot }, async (folder) => {
+    const { origin } = checkpoint;
+    const options = { storage: storage as FolderStorage, signal };
+    if (kind === 'ollama') await saveOllama(folder, checkpoint, ggufOptionsOf(saving));
+    else if (kind === 'peft')
+      await saveAdapters(folder, checkpoint, { ...options, base: origin?.repository });
+    else if (kind === 'onnx') await saveOnnx(folder, checkpoint, { signal });
+    else await saveFolder(folder, checkpoint, options);
+    await writeFile(join(folder, 'README.md'), modelCard({ kind, facts, origin, storage }), { flush: true });
+  });
+}
+
+async function saveToFile(kind: FileKind, saving: Saving): Promise<void> {
+  const { saveGguf, saveGgufAdapters } = await import('@murmuration/checkpoints');
+  const save = kind === 'gguf' ? saveGguf : saveGgufAdapters;
+  await writeWhole(saving.path, (file) => save(file, saving.checkpoint, ggufOptionsOf(saving)));
+}
+
+/**
+ * Writes the common model as it was after the newest certified round, into a folder with a page about it. Throws
+ * `RunError` `store-exists` where the folder is not ours to replace, `not-text`, `no-checkpoint` for a run whose model
+ * others do not know, or that has no adapters, `CheckpointError`, and `PeerError` `forbidden` by the folder's policy.
+ */
+export async function saveModel(options: SaveModelOptions): Promise<SavedModel> {
+  const { directory, path, kind, storage } = options;
+  if (!isFile(kind)) checkPlace(path);
+  if (!isFile(kind) && kind !== 'ollama' && storage === 'q8_0')
+    throw new RunError(
+      'Cannot export q8_0 to a folder: only .gguf files support it. Choose float32, bfloat16 or float16.',
+      { code: 'bad-option' },
+    );
+  const { checkBestMayLeave, checkWay } = await import('@murmuration/peer');
+  checkWay(directory, 'export');
+  if (options.best) checkBestMayLeave(directory);
+  const common = await openCommonModel(directory, options);
+  try {
+    const state = common.newest();
+    const checkpoint = await checkpointOf(common, state, kind);
+    const facts = await runFactsOf(directory, common, state);
+    const saving = { ...options, checkpoint, facts };
+    if (isFile(kind)) await saveToFile(kind, saving);
+    else await saveToFolder(kind, saving);
+    noteFile(directory, 'export', { path, round: facts.round });
+    return { path, ...facts };
+  } finally {
+    common.close();
+  }
+}

@@ -1,0 +1,185 @@
+/** The common model of a folder, whose peer may be running: its newest certified round. */
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Evaluation, ExportOptions, MeasuredPart } from '@murmuration/engine';
+import { writeWholeFile } from '@murmuration/files';
+import type { OfflineRun, StateChoice } from '@murmuration/peer';
+import type { StateEvaluation } from '../audit/evaluations-of.ts';
+import { noteFile } from '../audit/note-file.ts';
+import { openNewestModel } from './open-model.ts';
+
+export interface EvaluateOptions {
+  readonly directory: string;
+  /** Files or folders of samples: one result each. */
+  readonly data: readonly string[];
+  /** The column or field with the text, in tables and JSON; found by its name and content unless given. */
+  readonly field?: string;
+  /** Whose replies are learned from chat exports. */
+  readonly speaker?: string;
+  /**
+   * Unless given, `held-out` for what the folder's peer trains on, so that the model has not seen it, and `all` for
+   * anything else, so that models of different runs are measured on the same.
+   */
+  readonly part?: MeasuredPart;
+  /** The best round so far instead of the newest. */
+  readonly best?: boolean | undefined;
+  readonly threads?: number;
+}
+
+/**
+ * A model of text in a file that `exportModel` wrote, or an open one on disk. All of the text is measured: the file tells
+ * no run.
+ */
+export interface EvaluateFileOptions extends Pick<EvaluateOptions, 'data' | 'field' | 'speaker'> {
+  readonly file: string;
+}
+
+export interface EvaluatedData extends Evaluation {
+  readonly data: string;
+}
+
+/** Where the model is: with the peer of a folder, or in a file that `exportModel` wrote. */
+export type ModelPlace = { readonly directory: string } | { readonly file: string };
+
+export type GenerateOptions = ModelPlace & {
+  readonly prompt?: string;
+  /** How many to write; 200 by default. */
+  readonly bytes?: number;
+  /** 0 takes the likeliest byte; 0.8 by default. */
+  readonly temperature?: number;
+  /** The same seed gives the same text. */
+  readonly seed?: string;
+  /** Of a folder: the best round so far instead of the newest. */
+  readonly best?: boolean | undefined;
+  /** Computes with the weights as they are, not with large ones rounded to 8 bits. */
+  readonly exact?: boolean | undefined;
+};
+
+export interface ExportModelOptions extends ExportOptions, StateChoice {
+  readonly directory: string;
+  /** The ONNX file to write. */
+  readonly file: string;
+}
+
+export interface ExportedFiles {
+  /** The certified round that the model is of. */
+  readonly round: number;
+  /**
+   * A folder with the tokenizer of a run that has one, as `transformers` reads it: beside `model.onnx`
+   * `model.tokenizer`.
+   */
+  readonly tokenizer?: string;
+  /** What members found on the run's evaluation sets, and whether founders released the state. */
+  readonly evaluation?: StateEvaluation;
+}
+
+export async function withOffline<T>(
+  options: Pick<EvaluateOptions, 'directory' | 'threads'> & StateChoice,
+  work: (offline: OfflineRun) => Promise<T>,
+): Promise<T> {
+  const { openOffline } = await import('@murmuration/peer');
+  const offline = await openOffline(options);
+  try {
+    return await work(offline);
+  } finally {
+    await offline.close();
+  }
+}
+
+/**
+ * Measures the model: bits per byte of text, the loss of other samples. Each result says what was measured; `onResult`
+ * hears it at once.
+ */
+export async function evaluate(
+  options: EvaluateOptions | EvaluateFileOptions,
+  onResult?: (result: EvaluatedData) => void,
+): Promise<readonly EvaluatedData[]> {
+  async function measureEach(measure: (path: string) => Promise<Evaluation>): Promise<EvaluatedData[]> {
+    const results: EvaluatedData[] = [];
+    for (const path of options.data) {
+      const result = { data: path, ...(await measure(path)) };
+      results.push(result);
+      onResult?.(result);
+    }
+    return results;
+  }
+  if ('file' in options) {
+    const { withFile } = await import('./evaluate-file.ts');
+    const { evaluateText } = await import('@murmuration/engine');
+    return withFile(options.file, (model) =>
+      measureEach((path) => evaluateText(model, [path], options.field, options.speaker)),
+    );
+  }
+  const { directory, field, speaker, part, best, threads } = options;
+  return withOffline({ directory, best, ...(threads && { threads }) }, ({ engine }) =>
+    measureEach((path) =>
+      engine.evaluate({
+        data: [path],
+        ...(field && { field }),
+        ...(speaker && { speaker }),
+        ...(part && { part }),
+      }),
+    ),
+  );
+}
+
+/** Lets a model of text continue a prompt; returns what it wrote. The folder's peer may be running. */
+export async function generate(options: GenerateOptions): Promise<string> {
+  const { prompt = '', bytes = 200, temperature = 0.8, seed = 'murmuration' } = options;
+  const { promptOfText } = await import('@murmuration/writer');
+  const model = await openNewestModel(options, { best: options.best, exact: options.exact });
+  try {
+    const { writer, tokenizer } = await model.newest();
+    const { tokens } = promptOfText(tokenizer, prompt);
+    const how = { bytesMax: bytes, temperature, seed, slides: true };
+    const [written] = await writer.write([{ tokens, ends: [] }], how);
+    return written?.text ?? '';
+  } finally {
+    await model.close();
+  }
+}
+
+/** Writes the run's tokenizer into a folder, if it has one. */
+async function exportTokenizer(
+  { run: { data, model }, store }: Pick<OfflineRun, 'run' | 'store'>,
+  folder: string,
+): Promise<Pick<ExportedFiles, 'tokenizer'>> {
+  if (data.kind !== 'text' || data.tokenizer === 'bytes') return {};
+  const { file, bytes: _, ...marks } = data.tokenizer;
+  const [bytes, graph] = await Promise.all([store.getBlob(file), store.getBlob(model.graph)]);
+  if (!bytes || !graph) return {};
+  const { tokenizerFiles, withSpecialTokens } = await import('@murmuration/checkpoints');
+  const { readModel } = await import('@murmuration/onnx');
+  const source = withSpecialTokens({ file: bytes, ...marks }, readModel(graph));
+  mkdirSync(folder, { recursive: true });
+  for (const [name, content] of Object.entries(tokenizerFiles(source))) {
+    const path = join(folder, name);
+    writeWholeFile(path, content, { temporary: `${path}.new` });
+  }
+  return { tokenizer: folder };
+}
+
+/**
+ * Writes the model as an ONNX file that stock onnxruntime runs, with the tokenizer in its metadata and beside it. Throws
+ * `PeerError` `forbidden` by the folder's policy.
+ */
+export async function exportModel({
+  directory,
+  file,
+  best,
+  release,
+  ...options
+}: ExportModelOptions): Promise<ExportedFiles> {
+  const { checkBestMayLeave, checkWay } = await import('@murmuration/peer');
+  const { stateEvaluation } = await import('../audit/evaluations-of.ts');
+  checkWay(directory, 'export');
+  if (best) checkBestMayLeave(directory);
+  const exported = await withOffline({ directory, best, release }, async (offline) => {
+    await offline.engine.exportOnnx(file, options);
+    const tokenizer = await exportTokenizer(offline, `${file.replace(/\.onnx$/, '')}.tokenizer`);
+    const evaluation = stateEvaluation(offline.store, offline.run, offline.round);
+    return { round: offline.round, ...tokenizer, ...(evaluation && { evaluation }) };
+  });
+  noteFile(directory, 'export', { path: file, round: exported.round });
+  return exported;
+}
