@@ -1,6 +1,6 @@
 /** The values of exported defaults, and what a peer's settings are where a program gives none. */
 import { pathToFileURL } from 'node:url';
-import { machineCores } from '@murmuration/engine';
+import { machineCores } from '@murmuration/machine';
 import { parsePeerConfig } from '@murmuration/peer';
 import { valueLines } from './value-lines.ts';
 

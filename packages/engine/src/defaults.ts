@@ -135,9 +135,6 @@ export const comparedSteps = 3;
  */
 export const memoryShareMax = 0.9;
 
-/** How often the engine's memory is looked at: a graph fills a few hundred megabytes in that time. */
-export const memoryWatchMs: number = 1 * second;
-
 /** Authors whose second moments go into a mean. */
 export const momentAuthorsMax = 256;
 

@@ -11,6 +11,7 @@
  */
 
 export { EngineError, type EngineErrorCode } from '@murmuration/base';
+export { isOnBattery, type MachineMemory, machineCores, machineMemory, othersMs } from '@murmuration/machine';
 export type { EncodedDelta, ExecutionInput, ReplicatedParameters } from '@murmuration/parameters';
 export { createEngine } from './child/create-engine.ts';
 export { checkpointPosition } from './child/engine-checkpoint.ts';
@@ -38,10 +39,6 @@ export { vocabularyOf } from './graph/vocabulary.ts';
 export type { LocalTrainer, TimeUse, TrainProgress } from './local-trainer.ts';
 export { momentCount } from './optimizers/factored-moments.ts';
 export { checkParameterCount } from './optimizers/parameters-max.ts';
-export { machineCores } from './process/machine-cores.ts';
-export { type MachineMemory, machineMemory } from './process/machine-memory.ts';
-export { isOnBattery } from './process/on-battery.ts';
-export { othersMs } from './process/processor-use.ts';
 export { type DeviceChoice, type DeviceName, type DeviceWish, deviceWishes } from './runtime/devices.ts';
 export { loadRuntime, ownErrorsOnly } from './runtime/load-runtime.ts';
 export { openInPlaceSession } from './runtime/open-session.ts';

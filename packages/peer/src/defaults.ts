@@ -1,5 +1,5 @@
 import { GiB, hour, KiB, MiB, minute, second } from '@murmuration/base';
-import { machineCores } from '@murmuration/engine';
+import { machineCores } from '@murmuration/machine';
 import type { FetchPriority } from '@murmuration/protocol';
 
 export const defaults = {

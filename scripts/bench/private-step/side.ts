@@ -7,8 +7,8 @@ import { createRandom } from '@murmuration/base';
 import { type Model, parametersOf } from '@murmuration/onnx';
 import { Tensor } from 'onnxruntime-node';
 import { heldShareMax } from '../../../packages/engine/src/defaults.ts';
-import { machineMemory } from '../../../packages/engine/src/process/machine-memory.ts';
 import { createInPlaceSession } from '../../../packages/engine/src/runtime/session.ts';
+import { machineMemory } from '../../../packages/machine/src/machine-memory.ts';
 import { privateCases } from './cases.ts';
 
 const [name = '', kind = ''] = process.argv.slice(2);

@@ -1,6 +1,6 @@
 /** Founds the run of `murmur train`: measures model and data, chooses the settings, and prints that plan. */
 import { contextOf, isCheckpoint, readModelHeader, weightShapes } from '@murmuration/checkpoints';
-import { machineCores } from '@murmuration/engine';
+import { machineCores } from '@murmuration/machine';
 import { type FoundOptions, measureTexts } from '@murmuration/run';
 import type { Command } from 'commander';
 import { settledDataPaths } from '../commands/data-paths.ts';

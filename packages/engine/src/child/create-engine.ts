@@ -11,12 +11,12 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { EngineError, type EngineErrorCode } from '@murmuration/base';
 import { diskError } from '@murmuration/files';
+import { machineMemory, watchMemory } from '@murmuration/machine';
 import { removeLeft } from '@murmuration/trainer';
 import { callsMax, closeTimeoutMs, errorTailBytes, memoryShareMax, trainerCloseMs } from '../defaults.ts';
 import { flushFile } from '../disk/whole-files.ts';
 import type { Engine, EngineInit } from '../engine.ts';
 import { childSettings } from '../process/child-options.ts';
-import { machineMemory } from '../process/machine-memory.ts';
 import type {
   ChildInit,
   EngineCall,
@@ -25,7 +25,6 @@ import type {
   Request,
   Response,
 } from '../process/messages.ts';
-import { watchMemory } from '../process/watch-memory.ts';
 import type { DeviceChoice } from '../runtime/devices.ts';
 import { loadRuntime } from '../runtime/load-runtime.ts';
 import { resolveDevice } from '../training/device/resolve-device.ts';

@@ -1,10 +1,10 @@
 /** Programs: sessions of onnxruntime over vectors that stay where they are. */
 import { gradientName, outsideTraining, withExactRows } from '@murmuration/autodiff';
 import { type ParameterLayout, tensorView } from '@murmuration/base';
+import { machineMemory } from '@murmuration/machine';
 import { type Model, pruneModel } from '@murmuration/onnx';
 import { Tensor } from 'onnxruntime-node';
 import { heldShareMax } from '../defaults.ts';
-import { machineMemory } from '../process/machine-memory.ts';
 import type { DeviceName } from '../runtime/devices.ts';
 import { createProviderSession } from '../runtime/provider-session.ts';
 import { createInPlaceSession, createSession, runSession } from '../runtime/session.ts';

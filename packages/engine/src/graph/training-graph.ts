@@ -7,9 +7,9 @@ import {
   noiseOf,
 } from '@murmuration/autodiff';
 import { EngineError, FactError } from '@murmuration/base';
+import { machineMemory } from '@murmuration/machine';
 import type { Model } from '@murmuration/onnx';
 import { Tensor } from 'onnxruntime-node';
-import { machineMemory } from '../process/machine-memory.ts';
 import {
   createInput,
   type Inputs,

@@ -1,5 +1,6 @@
 /** Makes the learner of a run on the chosen device, or on the CPU when the device does not take the run. */
 import { createRandom, EngineError, type ParameterLayout, type RunConfig } from '@murmuration/base';
+import { machineMemory } from '@murmuration/machine';
 import { comparedSteps, deviceErrorMax, integerShareMax } from '../defaults.ts';
 import type { FrozenWeights } from '../graph/frozen-weights.ts';
 import type { PackedModel } from '../graph/packed-model.ts';
@@ -8,7 +9,6 @@ import { createTrainingProgram } from '../graph/program.ts';
 import type { RunModel } from '../graph/run-model.ts';
 import { createTrainingGraph, type TrainingGraphInit } from '../graph/training-graph.ts';
 import type { Optimizer } from '../optimizers/optimizer.ts';
-import { machineMemory } from '../process/machine-memory.ts';
 import { type DeviceChoice, type DeviceName, oneLine } from '../runtime/devices.ts';
 import { createDeviceLearner } from './device/device-learner.ts';
 import { createHostLearner, type Learner } from './learner.ts';

@@ -1,6 +1,7 @@
 /** Time and memory of fine-tuning an open language model on the CPU, from its sizes alone. */
+
+import { machineMemory } from '@murmuration/machine';
 import { cost, integerShareMax, passTokensMax } from '../defaults.ts';
-import { machineMemory } from '../process/machine-memory.ts';
 
 export interface TrainingSizes {
   /** Of the model's weights. */

@@ -7,11 +7,10 @@ import { fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import type { TrainingRequest } from '@murmuration/autodiff';
 import { EngineError, type EngineErrorCode, second } from '@murmuration/base';
+import { machineMemory, watchMemory } from '@murmuration/machine';
 import { errorTailBytes, inspectionTimeoutMs, memoryShareMax } from '../defaults.ts';
 import { childSettings } from '../process/child-options.ts';
-import { machineMemory } from '../process/machine-memory.ts';
 import type { ErrorMessage } from '../process/messages.ts';
-import { watchMemory } from '../process/watch-memory.ts';
 import { loadRuntime } from '../runtime/load-runtime.ts';
 import type { InspectionOptions, InspectionProgress, ModelInspection } from './inspect-model.ts';
 

@@ -29,6 +29,7 @@ import {
 } from '@murmuration/base';
 import { byteTokenizer } from '@murmuration/data';
 import { removeTree } from '@murmuration/files';
+import { machineMemory } from '@murmuration/machine';
 import {
   initializeParameters,
   type Model,
@@ -48,7 +49,6 @@ import {
   memoryShareMax,
 } from '../defaults.ts';
 import { readTokenizer, type TokenizerChoice } from '../graph/tokenizer-choice.ts';
-import { machineMemory } from '../process/machine-memory.ts';
 import { createSession, runSession } from '../runtime/session.ts';
 import { madeUpSamples } from '../samples/made-up-samples.ts';
 import { readerOf } from '../samples/readers.ts';

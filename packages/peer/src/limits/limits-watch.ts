@@ -1,5 +1,5 @@
 /** What the owner allows the peer, with a look at the clock, the battery, the processor and the disk now and then. */
-import { isOnBattery, othersMs } from '@murmuration/engine';
+import { isOnBattery, othersMs } from '@murmuration/machine';
 import { diskOf, folderBytes, type Store } from '@murmuration/store';
 import { diskEveryMs } from '../defaults.ts';
 import type { PeerEvent } from '../events/peer-event.ts';

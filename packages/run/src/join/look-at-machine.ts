@@ -1,5 +1,6 @@
 import { GiB, MiB, thisRelease } from '@murmuration/base';
-import { EngineError, machineMemory, resolveDevice } from '@murmuration/engine';
+import { EngineError, resolveDevice } from '@murmuration/engine';
+import { machineMemory } from '@murmuration/machine';
 import { savedConfig } from '@murmuration/peer';
 import { diskOf } from '@murmuration/store';
 import { isTorch, lookForPyTorch } from '@murmuration/trainer';

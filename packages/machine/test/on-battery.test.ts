@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { isOnBattery } from '../../src/process/on-battery.ts';
-import { temporaryFolder } from '../setting.ts';
+import { temporaryFolder } from '../../../test/temporary-folder.ts';
+import { isOnBattery } from '../src/on-battery.ts';
 
 test('isOnBattery follows the machine and not its mouse', (t) => {
   const folder = temporaryFolder(t);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { test } from 'node:test';
-import { othersMs } from '../../src/process/processor-use.ts';
+import { othersMs } from '../src/processor-use.ts';
 
 const busyMs = 300;
 

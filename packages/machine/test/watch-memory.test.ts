@@ -3,8 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { test } from 'node:test';
-import { memoryWatchMs } from '../../src/defaults.ts';
-import { watchMemory } from '../../src/process/watch-memory.ts';
+import { memoryWatchMs, watchMemory } from '../src/watch-memory.ts';
 
 const skip = existsSync('/proc/self/status') ? false : 'needs /proc';
 

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { containerLimits } from '../../src/process/container-limits.ts';
-import { machineCores } from '../../src/process/machine-cores.ts';
-import { temporaryFolder } from '../setting.ts';
+import { temporaryFolder } from '../../../test/temporary-folder.ts';
+import { containerLimits } from '../src/container-limits.ts';
+import { machineCores } from '../src/machine-cores.ts';
 
 /** A system's control groups, as files. */
 function groupsOf(t: TestContext, own: string, files: Readonly<Record<string, string>>) {

@@ -1,7 +1,9 @@
 import type { ChildProcess } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { KiB } from '@murmuration/base';
-import { memoryWatchMs } from '../defaults.ts';
+import { KiB, second } from '@murmuration/base';
+
+/** The polling interval: a graph fills a few hundred megabytes in that time. */
+export const memoryWatchMs: number = 1 * second;
 
 /** Ends a process that takes too much memory. */
 export interface MemoryWatch {

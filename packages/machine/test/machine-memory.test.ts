@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { totalmem } from 'node:os';
 import { test } from 'node:test';
-import { machineMemory } from '../../src/process/machine-memory.ts';
+import { machineMemory } from '../src/machine-memory.ts';
 
 test('machineMemory is what the machine has, or the limit of a container below it', () => {
   const machine = { bytes: 16e9, isLimited: false };
