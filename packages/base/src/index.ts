@@ -14,6 +14,7 @@ export * from './errors.ts';
 export * from './example-run.ts';
 export * from './half-precision.ts';
 export * from './layout.ts';
+export * from './local-settings.ts';
 export * from './merkle.ts';
 export * from './nickname.ts';
 export * from './random.ts';

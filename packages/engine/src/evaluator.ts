@@ -1,4 +1,4 @@
-import type { Cid } from '@murmuration/base';
+import type { Cid, TextSettings } from '@murmuration/base';
 import type { EvaluationSet, SetResult } from '@murmuration/evaluations';
 import type { ExecutionInput } from '@murmuration/parameters';
 
@@ -31,18 +31,17 @@ export interface Evaluator {
   /**
    * Loss on the engine's own data, or on other files. Unless `part` says which, the held-out part of what the peer
    * trains on is measured, and all of anything else: so models of different runs are measured on the same samples.
+   * For what the peer trains on, the text settings default to the engine's.
    */
-  evaluate(options?: {
-    readonly data?: readonly string[];
-    /** The column or field with the text; that of the engine for what the peer trains on. */
-    readonly field?: string;
-    /** The same for the speaker in chat exports. */
-    readonly speaker?: string;
-    readonly part?: MeasuredPart;
-    /** `initial` are those that the run began with, wherever the engine stands. */
-    readonly parameters?: 'common' | 'local' | 'initial';
-    readonly bytesMax?: number;
-  }): Promise<Evaluation>;
+  evaluate(
+    options?: TextSettings & {
+      readonly data?: readonly string[];
+      readonly part?: MeasuredPart;
+      /** `initial` are those that the run began with, wherever the engine stands. */
+      readonly parameters?: 'common' | 'local' | 'initial';
+      readonly bytesMax?: number;
+    },
+  ): Promise<Evaluation>;
   /**
    * Measures the certified parameters on evaluation sets, all of each, in their order: the same passes on every peer.
    * Training goes on meanwhile. Throws `not-a-text-model`.

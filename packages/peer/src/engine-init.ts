@@ -1,17 +1,21 @@
-/** Maps a peer's configuration to the options of its engine. */
+import { computeSettingsOf, dataSettingsOf } from '@murmuration/base';
 import type { EngineInit } from '@murmuration/engine';
 import type { Store } from '@murmuration/store';
 import { trainerCommand } from '@murmuration/trainer';
-import { type PeerConfig, trainsWith } from './peer-config.ts';
+import { type PeerConfig, type PeerConfigInput, trainsWith } from './peer-config.ts';
 import { ledgerOf } from './privacy/protected-data.ts';
 import { runFiles } from './session/run-files.ts';
 
-/** The options of the engine of the peer that owns `store`. The caller adds callbacks and memory limits. */
+/**
+ * Maps a peer's configuration, or a part of it, to the options of an engine on its store. The caller adds callbacks and
+ * memory limits.
+ */
 export function engineInitOf(
   { run, runId, graph }: Pick<EngineInit, 'run' | 'runId' | 'graph'>,
   store: Store,
-  config: PeerConfig,
+  config: Partial<PeerConfigInput> & Pick<PeerConfig, 'threads' | 'niceness'>,
 ): EngineInit {
+  const { data = [], privacy, trainer, launch, role = 'guest' } = config;
   return {
     run,
     runId,
@@ -19,25 +23,17 @@ export function engineInitOf(
     graph,
     ...runFiles(run, store),
     directory: `${store.directory}/engine`,
-    data: config.data,
-    field: config.field ?? undefined,
-    speaker: config.speaker ?? undefined,
-    privacy: config.privacy
-      ? {
-          guarantee: config.privacy,
-          ledger: ledgerOf(store),
-          paths: config.data,
-          declaredUnits: config.privacyUnits,
-        }
-      : undefined,
+    data,
+    ...dataSettingsOf(config),
+    ...computeSettingsOf(config),
     threads: config.threads,
-    device: config.device,
-    trainer:
-      config.trainer !== null && trainsWith(config)
-        ? trainerCommand({ program: config.trainer, launch: config.launch ?? undefined })
-        : undefined,
-    checkpointActivations: config.checkpointActivations,
     niceness: config.niceness,
-    badRowsMax: config.badRowsMax,
+    privacy: privacy
+      ? { guarantee: privacy, ledger: ledgerOf(store), paths: data, declaredUnits: config.privacyUnits }
+      : undefined,
+    trainer:
+      trainer && trainsWith({ data, role })
+        ? trainerCommand({ program: trainer, launch: launch ?? undefined })
+        : undefined,
   };
 }

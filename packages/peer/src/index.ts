@@ -35,6 +35,7 @@ export {
   textModel,
   type UnstoredRunModel,
 } from './create-run.ts';
+export { engineInitOf } from './engine-init.ts';
 export { PeerError } from './errors.ts';
 export type { PeerListener } from './events/listeners.ts';
 export type { MetPeer } from './events/met-peers.ts';

@@ -1,13 +1,18 @@
-import { type Cid, decodeRunConfig, type RunConfig } from '@murmuration/base';
+import {
+  type Cid,
+  computeDefaults,
+  decodeRunConfig,
+  type RunConfig,
+  textSettingsOf,
+} from '@murmuration/base';
 import { checkpointPosition, createEngine, type Engine, type EngineState } from '@murmuration/engine';
 import { type Block, genesisBlockId, readLedgerEntry } from '@murmuration/protocol';
 import { openStore, type Store, StoreError } from '@murmuration/store';
-import { defaults } from './defaults.ts';
+import { engineInitOf } from './engine-init.ts';
 import { PeerError } from './errors.ts';
 import { blocksAfter } from './ledger/blocks-after.ts';
 import { savedConfig } from './peer-config.ts';
 import { type KeptState, keptState, type StateChoice } from './releases/kept-state.ts';
-import { runFiles } from './session/run-files.ts';
 
 /** A peer's folder opened without a network: to evaluate, generate, export. */
 export interface OfflineRun {
@@ -112,22 +117,14 @@ export async function openOffline(options: OfflineOptions): Promise<OfflineRun> 
         directory: options.directory,
       });
     const saved = savedConfig(store);
-    const directory = `${options.directory}/engine`;
+    const { data = [], threads = 1 } = options;
+    const config = { ...textSettingsOf(saved), data: [...data], threads, niceness: computeDefaults.niceness };
+    const init = engineInitOf({ run, runId, graph }, store, config);
     const engine = await createEngine({
-      run,
-      runId,
-      self: store.identity.peer,
-      graph,
-      ...runFiles(run, store),
-      directory,
-      isReader: isRunning || options.best || options.release || !isUpToDate(store, runId, directory),
-      data: options.data ?? [],
-      field: saved.field ?? undefined,
-      speaker: saved.speaker ?? undefined,
-      trainedOn: [...(options.data ?? []), ...(saved.data ?? [])],
+      ...init,
+      isReader: isRunning || options.best || options.release || !isUpToDate(store, runId, init.directory),
+      trainedOn: [...data, ...(saved.data ?? [])],
       unit: saved.privacy?.unit,
-      threads: options.threads ?? 1,
-      niceness: defaults.niceness,
     });
     const genesis = genesisBlockId(runId);
     const close = async (): Promise<void> => {

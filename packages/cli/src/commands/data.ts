@@ -10,16 +10,13 @@ import { formatTable } from '../terminal/table.ts';
 import { printable } from '../terminal/text-width.ts';
 import { counted, formatBytes, formatCount } from '../words/format.ts';
 import { unitsInWords } from '../words/units-in-words.ts';
-import { badRowsOption, fieldOption, guaranteeOf, speakerOption, withJson } from './options.ts';
+import { type DataOptions, dataSettingsIn, guaranteeOf, withDataOptions, withJson } from './options.ts';
 import { resolveModelOptions } from './resolve-model.ts';
 
-interface DataOptions {
+interface ShowOptions extends DataOptions {
   readonly json: boolean;
   readonly store?: string;
   readonly tokenizer?: string;
-  readonly field?: string;
-  readonly speaker?: string;
-  readonly badRows?: number;
   readonly privacy?: Guarantee;
 }
 
@@ -34,7 +31,7 @@ export function addData(program: Command): void {
 Example:
   murmur data show ~/texts`,
     );
-  withJson(data.command('show'))
+  const show = withJson(data.command('show'))
     .argument('<paths...>', 'files, folders, or glob patterns such as "texts/*.md"')
     .summary('count tokens, and list the files that would be skipped')
     .description(
@@ -50,10 +47,8 @@ Example:
         '--tokenizer <path>',
         'count with this tokenizer: a tokenizer.json, a model folder or a Hugging Face name',
       ).conflicts('store'),
-    )
-    .addOption(fieldOption())
-    .addOption(speakerOption())
-    .addOption(badRowsOption())
+    );
+  withDataOptions(show)
     .option(
       '--privacy <guarantee>',
       'count records and privacy units as `murmur start` does; also for a folder of NumPy arrays or images',
@@ -74,10 +69,7 @@ The exit code is 1 if there is no text, or if a peer would reject the data.`,
     .action(showData);
 }
 
-async function showData(
-  paths: string[],
-  { json, store, badRows, privacy, ...how }: DataOptions,
-): Promise<void> {
+async function showData(paths: string[], { json, store, privacy, ...how }: ShowOptions): Promise<void> {
   const { describeRows, describeTexts } = await import('@murmuration/run');
   const source = { paths, directory: store, unit: privacy?.unit };
   const rows = await describeRows(source);
@@ -92,7 +84,7 @@ async function showData(
   const report = await describeTexts({
     ...source,
     ...resolved,
-    badRowsMax: badRows && badRows / 100,
+    ...dataSettingsIn(how),
     onProgress: view.show,
   }).finally(view.close);
   const { warnings, ...facts } = report;

@@ -1,3 +1,4 @@
+import { type TextSettings, textSettingsOf } from '@murmuration/base';
 import {
   type EvaluatedData,
   type EvaluatedSet,
@@ -14,26 +15,16 @@ import { formatTable } from '../terminal/table.ts';
 import { printable } from '../terminal/text-width.ts';
 import { createTimedLine } from '../terminal/timed-line.ts';
 import { counted } from '../words/format.ts';
-import {
-  collect,
-  fieldOption,
-  speakerOption,
-  wholeNumber,
-  withBest,
-  withJson,
-  withStore,
-} from './options.ts';
+import { collect, wholeNumber, withBest, withJson, withStore, withTextOptions } from './options.ts';
 import { resolveModel } from './resolve-model.ts';
 
-interface EvalOptions {
+interface EvalOptions extends TextSettings {
   readonly store: string;
   readonly json: boolean;
   readonly model?: string;
   readonly best: boolean;
   readonly data?: string[];
   readonly evaluation?: string[];
-  readonly field?: string;
-  readonly speaker?: string;
   readonly all?: boolean;
   readonly heldOut?: boolean;
   readonly threads: number;
@@ -76,7 +67,7 @@ const progressInWords = ({ name, number, count, share }: SetProgress): string =>
   `evaluating ${printable(name)}, set ${number} of ${count}${share > 0 ? `, ${Math.floor(100 * share)} % done` : ''}`;
 
 export function addEval(program: Command): void {
-  withJson(withBest(withStore(program.command('eval'))))
+  const command = withJson(withBest(withStore(program.command('eval'))))
     .summary('evaluate the model on data, benchmarks or prompt tests')
     .description(
       'Evaluate the shared model: bits per byte on text, loss on other data (lower is better for both), ' +
@@ -97,9 +88,8 @@ export function addEval(program: Command): void {
       'evaluation set: a file of multiple-choice questions or prompt tests, or the built-in fluency or ' +
         "manners; repeatable (default without --data: the run's sets)",
       collect,
-    )
-    .addOption(fieldOption())
-    .addOption(speakerOption())
+    );
+  withTextOptions(command)
     .option('--all', "evaluate on all of the data (default, except for this peer's training data)")
     .addOption(
       new Option(
@@ -119,10 +109,6 @@ To compare models, evaluate them on data that none of them was trained on.`,
     )
     .action(
       async ({ store, json, model, best, data, evaluation, all, heldOut, threads, ...how }: EvalOptions) => {
-        const reading = {
-          ...(how.field && { field: how.field }),
-          ...(how.speaker && { speaker: how.speaker }),
-        };
         if (model && !data && !evaluation)
           throw new CliError('--model requires --data or --evaluation.', { code: 'bad-option' });
         const part: EvaluateOptions['part'] = all ? 'all' : heldOut ? 'held-out' : undefined;
@@ -133,7 +119,7 @@ To compare models, evaluate them on data that none of them was trained on.`,
         const tell = (result: unknown): void => line.giveWay(() => console.log(JSON.stringify(result)));
         try {
           if (data)
-            await evaluate({ ...place, data, ...reading, ...(part && { part }) }, (result) => {
+            await evaluate({ ...place, data, ...textSettingsOf(how), ...(part && { part }) }, (result) => {
               if (json) tell(result);
               else line.giveWay(() => console.log(inWords(result)));
             });

@@ -1,4 +1,11 @@
-import { nicknameLengthMax, problemOfNickname } from '@murmuration/base';
+import {
+  type ComputeSettings,
+  type DataSettings,
+  dataSettingsOf,
+  nicknameLengthMax,
+  problemOfNickname,
+  type TextSettings,
+} from '@murmuration/base';
 import type { DeviceWish } from '@murmuration/engine';
 import { type Guarantee, PrivacyError, parseGuarantee } from '@murmuration/privacy';
 import { type Command, InvalidArgumentError, Option } from 'commander';
@@ -113,25 +120,38 @@ export const withStore = (command: Command): Command =>
 export const withJson = (command: Command): Command =>
   command.option('--json', 'print JSON, one object per line', false);
 
-/** Of every command that reads texts. */
-export const fieldOption = (): Option =>
-  new Option(
+/** A flag is its setting's key in kebab case, so commander's options contain the settings. */
+const textOptions = (): Record<keyof TextSettings, Option> => ({
+  field: new Option(
     '--field <name>',
     'column or JSON field that contains the text (default: detected by name and content)',
-  );
-
-export const speakerOption = (): Option =>
-  new Option(
+  ),
+  speaker: new Option(
     '--speaker <name>',
     'whose replies to train on in Telegram, WhatsApp, Discord and Slack exports (default: the owner ' +
       'of the export, or else the most active speaker)',
-  );
+  ),
+});
 
-export const badRowsOption = (): Option =>
-  new Option(
+const dataOptions = (): Record<keyof DataSettings, Option> => ({
+  ...textOptions(),
+  badRowsMax: new Option(
     '--bad-rows <percent>',
     'maximum percentage of invalid rows to skip in tables, JSON Lines, arrays or images (default: 1)',
-  ).argParser(decimalNumber(0, 100));
+  ).argParser(decimalNumber(0, 100)),
+});
+
+const withAll = (command: Command, options: Record<string, Option>): Command =>
+  Object.values(options).reduce((all, option) => all.addOption(option), command);
+
+export const withTextOptions = (command: Command): Command => withAll(command, textOptions());
+export const withDataOptions = (command: Command): Command => withAll(command, dataOptions());
+
+/** What `withDataOptions` parses: `--bad-rows` alone differs from its setting, in name and unit. */
+export type DataOptions = Omit<DataSettings, 'badRowsMax'> & { readonly badRows?: number };
+
+export const dataSettingsIn = ({ badRows, ...options }: DataOptions): DataSettings =>
+  dataSettingsOf({ ...options, badRowsMax: badRows && badRows / 100 });
 
 /** The options that most peers need. Help lists them first. */
 export const withCommonPeerOptions = (command: Command): Command =>
@@ -168,12 +188,8 @@ export const withCommonPeerOptions = (command: Command): Command =>
       ),
   );
 
-const withDataOptions = (command: Command): Command =>
-  command
-    .optionsGroup('Data and evaluation:')
-    .addOption(fieldOption())
-    .addOption(speakerOption())
-    .addOption(badRowsOption())
+const withDataAndPrivacyOptions = (command: Command): Command =>
+  withDataOptions(command.optionsGroup('Data and evaluation:'))
     .option(
       '--evaluate <path>',
       'also evaluate the shared model on this data, which must not be training data; repeatable, with ' +
@@ -260,7 +276,9 @@ const withNetworkOptions = (command: Command): Command =>
 /** All options of a running peer but the common ones, under headings. */
 export const withAdvancedPeerOptions = (command: Command): Command =>
   withLimitOptions(
-    withNetworkOptions(withEngineOptions(withDataOptions(command))).optionsGroup('Resource limits:'),
+    withNetworkOptions(withEngineOptions(withDataAndPrivacyOptions(command))).optionsGroup(
+      'Resource limits:',
+    ),
   )
     .optionsGroup('Dashboard and storage:')
     .addOption(
@@ -291,7 +309,7 @@ export const savedOptionsNote = `The peer's options are saved in the data direct
 except for --json, --[no-]page, --[no-]until-end, --checkpoint-activations,
 --tensorboard, --privacy-new-cohort and --privacy-spent.`;
 
-export interface PeerOptions extends LimitOptions {
+export interface PeerOptions extends LimitOptions, DataOptions, ComputeSettings {
   readonly store: string;
   /** `false`: none; absent: at the usual address. */
   readonly page?: Listening | false;
@@ -300,8 +318,6 @@ export interface PeerOptions extends LimitOptions {
   /** `false`: none; absent: that of the last time. */
   readonly nickname?: string | false;
   readonly data?: string[];
-  readonly field?: string;
-  readonly speaker?: string;
   /** `false`: none; absent: those of the last time. */
   readonly evaluate?: string[] | false;
   readonly listen?: string[];
@@ -312,14 +328,9 @@ export interface PeerOptions extends LimitOptions {
   readonly privacyUnits?: number;
   readonly privacyNewCohort?: boolean;
   readonly privacySpent?: number;
-  readonly threads?: number;
-  readonly device?: DeviceWish;
   /** `false`: none; absent, as `launch`: that of the last time. */
   readonly trainer?: string[] | false;
   readonly launch?: string[];
-  readonly checkpointActivations: boolean;
-  readonly niceness?: number;
-  readonly badRows?: number;
   readonly archive?: boolean;
   readonly announce?: string[];
   /** Absent, as the next two: the choice of the last time. */

@@ -1,6 +1,6 @@
 /** Runs one peer until its run ends or somebody stops it; tells what happens as JSON lines or as text. */
 import { resolve } from 'node:path';
-import { minute } from '@murmuration/base';
+import { computeSettingsOf, minute, textSettings } from '@murmuration/base';
 import type { Page } from '@murmuration/page';
 import {
   createPeer,
@@ -27,7 +27,7 @@ import { reachInWords } from '../words/reach-in-words.ts';
 import { withSentence } from '../words/remedy.ts';
 import { lacksMembers } from '../words/status-rows.ts';
 import { settledDataPaths } from './data-paths.ts';
-import type { PeerOptions } from './options.ts';
+import { dataSettingsIn, type PeerOptions } from './options.ts';
 
 /** Programs and scripts wait for the end of the command; people see that it goes on. */
 const endsWithRun = ({ untilEnd, json }: PeerOptions): boolean =>
@@ -114,23 +114,19 @@ const configOf = (options: PeerOptions): PeerConfigInput => ({
   directory: options.store,
   nickname: options.nickname === false ? null : options.nickname,
   data: options.data && settledDataPaths(options.data),
-  // It is said of these data, and not of those of the last time.
-  field: options.field ?? (options.data && null),
-  speaker: options.speaker ?? (options.data && null),
+  // The saved text settings describe the saved data, not these.
+  ...(options.data && Object.fromEntries(Object.keys(textSettings).map((key) => [key, null]))),
+  ...dataSettingsIn(options),
   evaluate:
     options.evaluate === false ? [] : options.evaluate && settledDataPaths(options.evaluate, '--evaluate'),
   listen: options.listen,
   announce: options.announce,
   privacy: options.privacy === false ? null : options.privacy,
   privacyUnits: options.privacyUnits,
-  threads: options.threads,
-  device: options.device,
+  ...computeSettingsOf(options),
   trainer: options.trainer === false ? null : options.trainer,
   // It is said of this trainer, and not of that of the last time.
   launch: options.launch ?? (options.trainer === undefined ? undefined : null),
-  checkpointActivations: options.checkpointActivations,
-  niceness: options.niceness,
-  badRowsMax: options.badRows === undefined ? undefined : options.badRows / 100,
   archive: options.archive,
   patience: options.patience === false ? null : options.patience,
   role: options.observer === undefined ? undefined : options.observer ? 'observer' : 'guest',

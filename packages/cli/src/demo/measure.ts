@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { assert } from '@murmuration/base';
 import { createEngine } from '@murmuration/engine';
 import { removeTree } from '@murmuration/files';
-import { openOffline } from '@murmuration/peer';
+import { engineInitOf, openOffline } from '@murmuration/peer';
 import { CliError } from '../errors.ts';
 import { evaluationBytesMax, languageName } from './defaults.ts';
 import type { DemoRun } from './demo.ts';
@@ -81,16 +81,9 @@ async function trainAlone(
   const graph = await offline.store.getBlob(offline.run.model.graph);
   const runId = offline.store.runId;
   assert(graph && runId, 'an opened run has its graph');
-  const engine = await createEngine({
-    run: offline.run,
-    runId,
-    self: offline.store.identity.peer,
-    graph,
-    directory,
-    data: [run.textFolder(language)],
-    threads: availableParallelism(),
-    niceness: 0,
-  });
+  const config = { data: [run.textFolder(language)], threads: availableParallelism(), niceness: 0 };
+  const init = engineInitOf({ run: offline.run, runId, graph }, offline.store, config);
+  const engine = await createEngine({ ...init, directory });
   try {
     await engine.open(offline.genesis);
     for (let round = 0, done = 0; done < steps; round++) {

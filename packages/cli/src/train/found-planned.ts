@@ -5,6 +5,7 @@ import { type FoundOptions, measureTexts } from '@murmuration/run';
 import type { Command } from 'commander';
 import { settledDataPaths } from '../commands/data-paths.ts';
 import { foundRun } from '../commands/init.ts';
+import { dataSettingsIn } from '../commands/options.ts';
 import { resolveModel, resolveModelOptions, trainingUse } from '../commands/resolve-model.ts';
 import { CliError } from '../errors.ts';
 import type { TrainOptions } from './command.ts';
@@ -83,8 +84,11 @@ export async function foundPlanned(model: string, typed: TrainOptions, command: 
     Object.entries(options).filter(([option]) => command.getOptionValueSource(option) === 'cli'),
   );
   const size = sizeOf(path);
-  const { field, speaker, badRows, tokenizer = path } = options;
-  const data = await measureTexts({ paths, tokenizer, field, speaker, badRowsMax: badRows && badRows / 100 });
+  const data = await measureTexts({
+    ...dataSettingsIn(options),
+    paths,
+    tokenizer: options.tokenizer ?? path,
+  });
   const plan = planRun({
     model: size,
     // All peers see the settings, so with differential privacy they must not follow from the data.

@@ -1,4 +1,5 @@
 /** Samples of the owner's choice that the common model is measured on, and that this peer does not train on. */
+import { type TextSettings, textSettingsOf } from '@murmuration/base';
 import type { Engine } from '@murmuration/engine';
 import type { Store } from '@murmuration/store';
 import { PeerError } from '../errors.ts';
@@ -43,13 +44,13 @@ export const setStatuses = (
  */
 export async function checkSets(
   engine: Pick<Engine, 'evaluate'>,
-  { evaluate, field, speaker }: Pick<PeerConfig, 'evaluate' | 'field' | 'speaker'>,
+  config: Pick<PeerConfig, 'evaluate' | keyof TextSettings>,
 ): Promise<void> {
-  for (const path of evaluate) {
+  for (const path of config.evaluate) {
     const bad = (problem: string, cause?: unknown): PeerError =>
       new PeerError(`Evaluation set ${path}: ${problem}`, { code: 'bad-evaluation-set', path }, { cause });
     const { part } = await engine
-      .evaluate({ data: [path], bytesMax: 1, ...(field !== null && { field }), ...(speaker && { speaker }) })
+      .evaluate({ data: [path], bytesMax: 1, ...textSettingsOf(config) })
       .catch((error: Error & { readonly code?: string }) => {
         throw error.code === 'engine-died' ? error : bad(error.message, error);
       });

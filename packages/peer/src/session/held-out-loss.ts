@@ -6,6 +6,7 @@
  * Round 0 and a few early rounds are measured besides, for the curves. They leave the schedule as it is, and early
  * stopping does not count them.
  */
+import type { TextSettings } from '@murmuration/base';
 import type { Engine } from '@murmuration/engine';
 import type { BlockId } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
@@ -70,7 +71,7 @@ interface HeldOutLossComponents {
     Store,
     'metrics' | 'bestState' | 'keepBestState' | 'putMetric' | 'getSetting' | 'putSetting' | 'atomically'
   >;
-  readonly config: Pick<PeerConfig, 'data' | 'field' | 'speaker' | 'evaluate' | 'role'>;
+  readonly config: Pick<PeerConfig, 'data' | keyof TextSettings | 'evaluate' | 'role'>;
   /** In runs with early stopping it decides when to measure, in place of the clock. */
   readonly stopping?: Pick<EarlyStopping, 'isValidationDue'> | undefined;
   onEvent(event: PeerEvent): void;

@@ -1,3 +1,4 @@
+import { type TextSettings, textSettingsOf } from '@murmuration/base';
 import type { Engine } from '@murmuration/engine';
 import { hashBytes } from '@murmuration/store';
 import { fromString as bytesOf } from 'uint8arrays/from-string';
@@ -5,8 +6,8 @@ import type { PeerConfig } from '../peer-config.ts';
 
 /** What a model is measured on, and how much of it. */
 export interface MeasuredSamples {
-  /** What the peer trains on, and the column or field of its text. */
-  readonly config: Pick<PeerConfig, 'data' | 'field' | 'speaker'>;
+  /** What the peer trains on, and which text of it is read. */
+  readonly config: Pick<PeerConfig, 'data' | keyof TextSettings>;
   /** Path of an evaluation set; `undefined`: the held-out part of the peer's own data. */
   readonly set: string | undefined;
   readonly bytesMax: number;
@@ -27,19 +28,17 @@ const nameOfSample = (facts: readonly (string | number | undefined)[]): number =
 /** Measures the certified parameters, the local ones or the run's first. Throws as `Engine.evaluate`. */
 export async function measureLoss(
   engine: Pick<Engine, 'evaluate'>,
-  { config: { data, field, speaker }, set, bytesMax }: MeasuredSamples,
+  { config, set, bytesMax }: MeasuredSamples,
   parameters: 'common' | 'local' | 'initial' = 'common',
 ): Promise<MeasuredLoss> {
   const found = await engine.evaluate({
-    ...(set === undefined
-      ? { part: 'held-out' }
-      : { data: [set], part: 'all', ...(field !== null && { field }), ...(speaker && { speaker }) }),
+    ...(set === undefined ? { part: 'held-out' } : { data: [set], part: 'all', ...textSettingsOf(config) }),
     parameters,
     bytesMax,
   });
   return {
     loss: found.bitsPerByte === undefined ? found.loss : found.bitsPerByte * Math.LN2,
-    sample: nameOfSample(set === undefined ? [...data, found.bytes, found.measured] : [found.digest]),
+    sample: nameOfSample(set === undefined ? [...config.data, found.bytes, found.measured] : [found.digest]),
     bytes: found.bytes,
   };
 }

@@ -1,4 +1,4 @@
-import { FactError, MiB } from '@murmuration/base';
+import { type DataSettings, dataSettingsOf, FactError, MiB } from '@murmuration/base';
 import { byteTokenizer, type TextTaker, type Tokenizer } from '@murmuration/data';
 import type { CheckedRun, ReadingProgress, TextsReport } from '@murmuration/engine';
 import { openStore } from '@murmuration/store';
@@ -6,19 +6,13 @@ import { RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
 import { FirstConversation } from './first-conversation.ts';
 
-export interface TextsOptions {
+export interface TextsOptions extends DataSettings {
   /** Files and folders, or patterns such as `texts/*.md`. */
   readonly paths: readonly string[];
   /** The folder of a run, whose tokens are counted. */
   readonly directory?: string | undefined;
   /** Or the path of a `tokenizer.json`, or of the folder that has it. Without both, bytes are the tokens. */
   readonly tokenizer?: string | undefined;
-  /** The column or field with the text, in tables and JSON. */
-  readonly field?: string | undefined;
-  /** Whose replies are learned from chat exports. */
-  readonly speaker?: string | undefined;
-  /** Share of a file's rows that may be broken; 1 % unless given. */
-  readonly badRowsMax?: number | undefined;
   /** The unit of a privacy guarantee, by which records are grouped and counted. By default that of the folder's peer. */
   readonly unit?: string | undefined;
   /** Told often enough for a progress bar. */
@@ -75,7 +69,7 @@ export async function tokenizerAt(path: string | undefined): Promise<Tokenizer> 
 }
 
 async function check(
-  { paths, field, speaker, badRowsMax }: TextsOptions,
+  options: TextsOptions,
   { tokenizer, run, unit }: Reader,
   bytes: number,
 ): Promise<Pick<DescribedTexts, 'training' | 'warnings' | 'refusal'>> {
@@ -85,7 +79,8 @@ async function check(
   const ofPart = (text: string): string =>
     isWhole ? text : `In the first ${checkedBytesMax / MiB} MiB: ${text}`;
   try {
-    const training = await checkTexts({ paths, field, speaker, badRowsMax, tokenizer, unit, bytesMax }, run);
+    const files = { ...dataSettingsOf(options), paths: options.paths, tokenizer, unit, bytesMax };
+    const training = await checkTexts(files, run);
     return { ...(run && isWhole && { training }), warnings: training.warnings.map(ofPart) };
   } catch (error) {
     if (!(error instanceof FactError) || !['too-little-text', 'bad-privacy'].includes(error.code))
@@ -94,10 +89,7 @@ async function check(
   }
 }
 
-async function read(
-  { paths, field, speaker, badRowsMax, onProgress }: TextsOptions,
-  { tokenizer, unit }: Reader,
-): Promise<TextsReport> {
+async function read(options: TextsOptions, { tokenizer, unit }: Reader): Promise<TextsReport> {
   const { countTokens, createPace, UnitCounter } = await import('@murmuration/corpus');
   const { readTexts } = await import('@murmuration/documents');
   const { unitFieldOf } = await import('@murmuration/engine');
@@ -121,12 +113,10 @@ async function read(
       tokens.drop(double);
     },
   };
-  const report = await readTexts(paths, taker, {
-    field,
-    speaker,
-    badRowsMax,
+  const report = await readTexts(options.paths, taker, {
+    ...dataSettingsOf(options),
     units: unit === undefined ? undefined : unitFieldOf(unit),
-    onProgress: (done) => onProgress?.({ ...done, secondsLeft: secondsLeft(done) }),
+    onProgress: (done) => options.onProgress?.({ ...done, secondsLeft: secondsLeft(done) }),
   });
   return {
     ...report,

@@ -1,5 +1,5 @@
 /** How much there is to train on, before a run exists: quick for data of any size, since it is estimated from a sample. */
-import { KiB, MiB } from '@murmuration/base';
+import { type DataSettings, dataSettingsOf, KiB, MiB } from '@murmuration/base';
 import { type TextPiece, type TextTaker, type Tokenizer, unlearned } from '@murmuration/data';
 import { type TextsOptions, tokenizerAt } from './describe-texts.ts';
 import { SampledTexts } from './sampled-texts.ts';
@@ -10,8 +10,7 @@ const readBytesMax: number = 32 * MiB;
 /** Of each kind of text, so much is tokenized: a thousand short conversations, in about a second. */
 const sampledBytesMax: number = 256 * KiB;
 
-export interface MeasureTextsOptions
-  extends Pick<TextsOptions, 'paths' | 'field' | 'speaker' | 'badRowsMax'> {
+export interface MeasureTextsOptions extends DataSettings, Pick<TextsOptions, 'paths'> {
   /** A tokenizer, or the path of a `tokenizer.json` or of its folder. Bytes are the tokens unless given. */
   readonly tokenizer?: Tokenizer | string | undefined;
 }
@@ -36,7 +35,7 @@ const sum = (values: readonly number[]): number => values.reduce((all, value) =>
 async function sampleInto(
   sampleOf: (piece: TextPiece) => SampledTexts,
   samples: readonly SampledTexts[],
-  { paths, field, speaker, badRowsMax }: MeasureTextsOptions,
+  { paths, ...options }: MeasureTextsOptions,
 ): Promise<number> {
   const { noText, readTexts } = await import('@murmuration/documents');
   const enough = new AbortController();
@@ -51,9 +50,7 @@ async function sampleInto(
   };
   try {
     const report = await readTexts(paths, taker, {
-      field,
-      speaker,
-      badRowsMax,
+      ...dataSettingsOf(options),
       signal: enough.signal,
       onProgress({ doneBytes, totalBytes }) {
         if (enough.signal.aborted || doneBytes < readBytesMax || doneBytes >= totalBytes) return;

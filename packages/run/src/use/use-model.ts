@@ -1,6 +1,8 @@
 /** The common model of a folder, whose peer may be running: its newest certified round. */
+
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { type TextSettings, textSettingsOf } from '@murmuration/base';
 import type { Evaluation, ExportOptions, MeasuredPart } from '@murmuration/engine';
 import { writeWholeFile } from '@murmuration/files';
 import type { OfflineRun, StateChoice } from '@murmuration/peer';
@@ -8,14 +10,10 @@ import type { StateEvaluation } from '../audit/evaluations-of.ts';
 import { noteFile } from '../audit/note-file.ts';
 import { openNewestModel } from './open-model.ts';
 
-export interface EvaluateOptions {
+export interface EvaluateOptions extends TextSettings {
   readonly directory: string;
   /** Files or folders of samples: one result each. */
   readonly data: readonly string[];
-  /** The column or field with the text, in tables and JSON; found by its name and content unless given. */
-  readonly field?: string;
-  /** Whose replies are learned from chat exports. */
-  readonly speaker?: string;
   /**
    * Unless given, `held-out` for what the folder's peer trains on, so that the model has not seen it, and `all` for
    * anything else, so that models of different runs are measured on the same.
@@ -30,7 +28,7 @@ export interface EvaluateOptions {
  * A model of text in a file that `exportModel` wrote, or an open one on disk. All of the text is measured: the file tells
  * no run.
  */
-export interface EvaluateFileOptions extends Pick<EvaluateOptions, 'data' | 'field' | 'speaker'> {
+export interface EvaluateFileOptions extends TextSettings, Pick<EvaluateOptions, 'data'> {
   readonly file: string;
 }
 
@@ -103,23 +101,20 @@ export async function evaluate(
     }
     return results;
   }
+  // An empty value counts as not given.
+  const settings: TextSettings = Object.fromEntries(
+    Object.entries(textSettingsOf(options)).filter(([, value]) => value !== ''),
+  );
   if ('file' in options) {
     const { withFile } = await import('./evaluate-file.ts');
     const { evaluateText } = await import('@murmuration/engine');
     return withFile(options.file, (model) =>
-      measureEach((path) => evaluateText(model, [path], options.field, options.speaker)),
+      measureEach((path) => evaluateText(model, [path], settings.field, settings.speaker)),
     );
   }
-  const { directory, field, speaker, part, best, threads } = options;
+  const { directory, part, best, threads } = options;
   return withOffline({ directory, best, ...(threads && { threads }) }, ({ engine }) =>
-    measureEach((path) =>
-      engine.evaluate({
-        data: [path],
-        ...(field && { field }),
-        ...(speaker && { speaker }),
-        ...(part && { part }),
-      }),
-    ),
+    measureEach((path) => engine.evaluate({ ...settings, data: [path], ...(part && { part }) })),
   );
 }
 

@@ -9,13 +9,13 @@ import { join } from 'node:path';
 import { type RunConfig, second, unitOf } from '@murmuration/base';
 import { createEngine, type Engine, type ReadingProgress } from '@murmuration/engine';
 import {
+  engineInitOf,
   lastStatus,
   measuredBytes,
   measuredCurve,
   measureLoss,
   type PeerConfig,
   parsePeerConfig,
-  runFiles,
   savedConfig,
 } from '@murmuration/peer';
 import { genesisBlockId } from '@murmuration/protocol';
@@ -175,28 +175,19 @@ async function openEngine(
   { store, run, config }: Pick<Alone, 'store' | 'run' | 'config'>,
   { threads = 1, signal, onNews }: TrainAloneOptions,
 ): Promise<Engine> {
-  const { runId, directory, identity } = store;
+  const { runId, directory } = store;
   const graph = await store.getBlob(run.model.graph);
   if (config.data.length === 0 || !graph || !runId)
     throw new RunError(`The peer in ${directory} has no training data. Start it with --data first.`, {
       code: 'no-data',
       directory,
     });
+  // The baseline never leaves the machine, so it needs no noise, and it leaves the GPU and the trainer to the peer.
+  const baseline = { ...config, privacy: null, trainer: null, device: 'cpu', threads, niceness } as const;
   return createEngine({
-    run,
-    runId,
-    self: identity.peer,
-    graph,
-    ...runFiles(run, store),
+    ...engineInitOf({ run, runId, graph }, store, baseline),
     directory: join(aloneFolder(directory), 'engine'),
-    data: config.data,
-    field: config.field ?? undefined,
-    speaker: config.speaker ?? undefined,
-    badRowsMax: config.badRowsMax,
     unit: config.privacy?.unit,
-    checkpointActivations: config.checkpointActivations,
-    threads,
-    niceness,
     signal,
     onReading: (progress) => onNews?.({ kind: 'reading', progress }),
   });

@@ -1,0 +1,71 @@
+/**
+ * The settings that each peer chooses for itself, in groups. A setting is declared here once, with its type, validation
+ * and default. Options on the way from the command line to the code that uses it extend the group's type and pass the
+ * group on with its `…SettingsOf`, so they name no single setting. A key is also the key in the saved configuration.
+ */
+import { z } from 'zod';
+
+/**
+ * Which text of a file is read. These are part of the cache key of token files, so each must default to `null` or be
+ * optional: otherwise existing stores would tokenize their data again. A new `--data` resets them.
+ */
+export const textSettings = {
+  /** The column or field with the text, in tables and JSON. By default it is detected by name and content. */
+  field: z.string().min(1).nullable().default(null),
+  /** Whose replies are learned from chat exports. By default the owner of each export, or else whoever wrote most. */
+  speaker: z.string().min(1).nullish(),
+};
+
+/** How data are read. */
+export const dataSettings = {
+  ...textSettings,
+  /**
+   * Share of the rows of tables, JSON Lines, arrays and images that may be invalid and are skipped. By default 1 %: a row
+   * among thousands may be damaged, but more mean that something is wrong with the file.
+   */
+  badRowsMax: z.number().min(0).max(1).default(0.01),
+};
+
+/** By the names of onnxruntime's backends, in the order in which `auto` tries them. */
+export const acceleratorNames = ['cuda', 'dml', 'coreml', 'webgpu'] as const;
+/** What can be asked for: a device, or the best there is. */
+export const deviceWishes = ['auto', 'cpu', ...acceleratorNames] as const;
+
+/** How training uses the machine. */
+export const computeSettings = {
+  /** CPU threads. A peer's default depends on its machine. */
+  threads: z.int().min(1).max(256),
+  /**
+   * Where inner steps run. `auto`, a peer's default, is the best device that starts; an engine's default is `cpu`. A
+   * device that does not start is replaced by the CPU: `EngineState.device` has the reason.
+   */
+  device: z.enum(deviceWishes).default('auto'),
+  /** Recomputes activations in the backward pass instead of keeping them: less memory, more time. */
+  checkpointActivations: z.boolean().default(false),
+  /** Added to the engine's nice value, so that a laptop stays usable and the network stays responsive. */
+  niceness: z.int().min(0).max(19).default(10),
+};
+
+type Group = Readonly<Record<string, z.ZodType>>;
+type Settings<Of extends Group> = { readonly [Key in keyof Of]?: NonNullable<z.output<Of[Key]>> | undefined };
+
+export type TextSettings = Settings<typeof textSettings>;
+export type DataSettings = Settings<typeof dataSettings>;
+export type ComputeSettings = Settings<typeof computeSettings>;
+
+/** Picks a group's settings out of wider options, and omits those that are `null` or `undefined`. */
+const pickerOf =
+  <Of extends Group>(group: Of) =>
+  (options: { readonly [Key in keyof Of]?: z.output<Of[Key]> | null | undefined }): Settings<Of> =>
+    Object.fromEntries(
+      Object.keys(group)
+        .map((key) => [key, options[key]])
+        .filter(([, value]) => value !== undefined && value !== null),
+    );
+
+export const textSettingsOf = pickerOf(textSettings);
+export const dataSettingsOf = pickerOf(dataSettings);
+export const computeSettingsOf = pickerOf(computeSettings);
+
+export const dataDefaults = z.object(dataSettings).parse({});
+export const computeDefaults = z.object(computeSettings).omit({ threads: true }).parse({});
