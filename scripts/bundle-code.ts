@@ -4,7 +4,7 @@ import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
-import { cmapFolder } from '../packages/documents/src/pdf/cmaps.ts';
+import { cmapFolder } from '../packages/datasets/src/documents/pdf/cmaps.ts';
 import { nativePackages } from './locked-versions.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -35,7 +35,7 @@ function copyTrainer(dist: string): void {
     });
 }
 
-/** Where `packages/documents/src/pdf/cmaps.ts` looks for them, with their licence. Returns the folder that was copied. */
+/** Where `packages/datasets/src/documents/pdf/cmaps.ts` looks for them, with their licence. Returns the folder that was copied. */
 function copyCmaps(dist: string): string {
   cpSync(cmapFolder(), join(dist, 'cmaps'), { recursive: true });
   return relative(root, cmapFolder()).replaceAll(sep, '/');
@@ -61,7 +61,7 @@ export async function bundleCode(dist: string): Promise<string[]> {
       main: 'packages/cli/src/entry.ts',
       child: 'packages/engine/src/child/child.ts',
       'inspect-child': 'packages/engine/src/use/inspect-child.ts',
-      'pdf-worker': 'packages/documents/src/pdf/pdf-worker.ts',
+      'pdf-worker': 'packages/datasets/src/documents/pdf/pdf-worker.ts',
       'trial-child': 'packages/engine/src/training/device/trial-child.ts',
       ...Object.fromEntries(libraries.map((name) => [name, `packages/${name}/src/index.ts`])),
     },

@@ -31,24 +31,33 @@ const rules: Readonly<Record<string, Rule>> = {
   machine: { layer: 1, doors: ['node:fs', 'node:os', 'node:child_process'] },
   web: { layer: 1, doors: ['node:http', 'node:crypto'] },
   onnx: { layer: 1, doors: pure },
-  data: { layer: 1, doors: pure },
   delta: { layer: 1, doors: pure },
   privacy: { layer: 1, doors: pure },
   autodiff: { layer: 2, doors: pure },
   protocol: { layer: 2, doors: pure },
-  documents: {
-    layer: 2,
-    doors: ['node:fs', 'node:zlib', 'node:buffer', 'node:crypto', 'node:stream', 'node:worker_threads'],
+  datasets: {
+    layer: 4,
+    doors: [
+      'node:fs',
+      'node:zlib',
+      'node:buffer',
+      'node:crypto',
+      'node:os',
+      'node:stream',
+      'node:worker_threads',
+    ],
   },
-  tokenizer: { layer: 2, doors: ['node:fs'] },
+  tokenizer: { layer: 1, doors: ['node:fs'] },
   budget: { layer: 2, doors: ['node:fs', 'node:crypto', 'node:zlib'] },
-  corpus: { layer: 2, doors: ['node:fs', 'node:crypto'] },
-  images: { layer: 2, doors: ['node:fs', 'node:zlib'] },
   trainer: { layer: 2, doors: ['node:child_process', 'node:net', 'node:fs', 'node:os'] },
   checkpoints: { layer: 3, doors: ['node:fs'] },
   parameters: { layer: 3, doors: pure },
   hub: { layer: 4, doors: ['node:fs', 'node:crypto', 'node:os'] },
   evaluations: { layer: 5, doors: [] },
+  data: { layer: 5, doors: [] },
+  documents: { layer: 5, doors: [] },
+  corpus: { layer: 5, doors: [] },
+  images: { layer: 5, doors: [] },
   engine: {
     layer: 8,
     doors: ['onnxruntime-node', 'node:child_process', 'node:fs', 'node:os', 'node:crypto'],
@@ -115,6 +124,7 @@ interface Source {
 const toPath = (path: string): string => relative(root, path).replaceAll('\\', '/');
 
 function readSources(folder: string): Source[] {
+  if (!existsSync(join(root, folder))) return [];
   return readdirSync(join(root, folder), { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile() && /\.(tsx?|mjs)$/.test(entry.name))
     .map(({ parentPath, name }) => {

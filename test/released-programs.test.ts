@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { exportModel, prepareTraining } from '@murmuration/autodiff';
 import { nameBlob, type PeerId, vectorBytes } from '@murmuration/base';
-import { byteTokenizer, createSampler, evaluationWindows } from '@murmuration/data';
+import { createSampler, evaluationWindows } from '@murmuration/datasets';
 import { generateFromFile } from '@murmuration/engine';
 import {
   createGraphBuilder,
@@ -29,6 +29,7 @@ import {
   summarize,
   tasksOf,
 } from '@murmuration/simulator';
+import { byteTokenizer } from '@murmuration/tokenizer';
 
 test('generateFromFile continues a prompt with an exported file', async (context) => {
   const directory = mkdtempSync(join(tmpdir(), 'murmuration-released-'));

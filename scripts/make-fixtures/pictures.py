@@ -1,7 +1,7 @@
 """Pictures and what Pillow makes of them, by the steps of torchvision's evaluation transforms.
 
     pip install pillow numpy
-    python scripts/make-fixtures/pictures.py packages/images/test/fixtures
+    python scripts/make-fixtures/pictures.py packages/datasets/test/images/fixtures
 
 Each picture is scaled until it covers the frame (bilinear, with antialiasing) and cut to its middle; `pictures.json`
 has the values [height, width, channels].

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { createRandom } from '@murmuration/base';
-import { byteTokenizer } from '@murmuration/data';
+import { byteTokenizer } from '@murmuration/tokenizer';
 import { readFixture } from '../../packages/checkpoints/test/setting.ts';
 import { converse } from '../../scripts/bench/finetune/conversations.ts';
 import { play } from '../../scripts/bench/finetune/play.ts';

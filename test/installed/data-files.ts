@@ -3,8 +3,8 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { parquetWriteBuffer } from 'hyparquet-writer';
-import { cjkPdfOf } from '../../packages/documents/test/formats/pdf-files.ts';
-import { jsonLinesOf, mill, zipOf } from '../../packages/documents/test/setting.ts';
+import { cjkPdfOf } from '../../packages/datasets/test/documents/formats/pdf-files.ts';
+import { jsonLinesOf, mill, zipOf } from '../../packages/datasets/test/documents/setting.ts';
 
 type Files = Readonly<Record<string, string | Uint8Array>>;
 
@@ -57,7 +57,7 @@ export const documents: Files = {
   'a.pdf': pdf,
   'japanese.pdf': cjkPdfOf(mill.japanese.trim(), 'UniJIS-UCS2-H', 'Japan1'),
   'lz4.parquet': readFileSync(
-    new URL('../../packages/documents/test/formats/fixtures/lz4.parquet', import.meta.url),
+    new URL('../../packages/datasets/test/documents/formats/fixtures/lz4.parquet', import.meta.url),
   ),
   'a.parquet': new Uint8Array(
     parquetWriteBuffer({ columnData: [{ name: 'text', data: [textOf('Parquet')], type: 'STRING' }] }),
@@ -126,7 +126,7 @@ function idx(sizes: readonly number[], values: Uint8Array): Buffer {
 }
 
 const scene = (name: string): Buffer =>
-  readFileSync(new URL(`../../packages/images/test/fixtures/${name}`, import.meta.url));
+  readFileSync(new URL(`../../packages/datasets/test/images/fixtures/${name}`, import.meta.url));
 const labels = Uint8Array.from({ length: samples }, (_, sample) => sample % 5);
 
 /** Folders of 20 samples for a classifier of 32 × 32 images into 5 classes. */

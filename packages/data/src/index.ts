@@ -1,81 +1,82 @@
-/**
- * Tokens, shards, rows of arrays, the held-out split, and which sample comes next. Pure: bytes come in, nothing is read
- * here.
- *
- * @example
- * const shard = createShard([{ name: 'a.txt', bytes }], { seed: runId });
- * const sampler = createSampler(shard.training, { context: 128, batch: 8, seed: peerId });
- * sampler.fill(tokens, targets); // BigInt64Array of 8 × 128 each
- * for (const window of evaluationWindows(shard.heldOut, { context: 128, batch: 8 })) evaluate(window);
- */
-
-export { countUnits, type UnitCount } from './count-units.ts';
-export { heldOutShare, npyHeaderBytesMax } from './defaults.ts';
-export { drawUnits } from './draw-units.ts';
-export { DataError, type DataErrorCode } from './errors.ts';
-export { type EvaluationOptions, type EvaluationWindow, evaluationWindows } from './evaluation.ts';
+/** A former entry point, kept for compatibility. */
 export {
   type ArrayType,
+  type ChatSpeakers,
+  type ConversationFit,
+  countUnits,
+  createDraw,
+  createRowSampler,
+  createSampler,
+  createSegmentCutter,
+  createShard,
+  createTokenStream,
+  cutSentences,
+  DataError,
+  type DataErrorCode,
+  type Document,
+  type Draw,
+  type DrawnSegments,
+  type DroppedRows,
+  drawUnits,
+  type EvaluationOptions,
+  type EvaluationWindow,
+  evaluationWindows,
+  type FileMark,
+  fittingLength,
+  forEachLineKey,
+  heldOutShare,
+  isKnown,
+  isLongNumber,
+  lastAtMost,
+  learnedLength,
+  type NoUnit,
   type NpyHeader,
+  type NpyNames,
+  noUnitInWords,
+  npyHeaderBytesMax,
   parseNpyDictionary,
   parseNpyHeader,
-  type StoredType,
-  valueBytes,
-} from './npy.ts';
-export { type NpyNames, parseNpyNames } from './npy-names.ts';
-export { encodePrompt, stopTokensOf } from './prompt-tokens.ts';
-export { risingOnce } from './rising-once.ts';
-export { risingOrder } from './rising-order.ts';
-export {
-  createRowSampler,
+  parseNpyNames,
+  planSamples,
+  type ReadFile,
   type RowSampler,
   type RowSamplerOptions,
   type RowSplit,
-  splitRows,
-} from './rows.ts';
-export {
-  type ConversationFit,
-  fittingLength,
-  lastAtMost,
-  learnedLength,
-  planSamples,
+  readUnit,
+  risingOnce,
+  risingOrder,
   type SamplePlan,
-} from './sample-plan.ts';
-export {
-  createSampler,
   type Sampler,
   type SamplerOptions,
-  type TokenArray,
-  writeRows,
-  writeWindow,
-} from './sampler.ts';
-export { createSegmentCutter, type SegmentCutter } from './segments.ts';
-export { cutSentences } from './sentences.ts';
-export {
-  createShard,
-  createTokenStream,
-  type Document,
+  type SegmentCutter,
   type Shard,
   type ShardOptions,
+  type SkippedRows,
+  type Span,
+  type StoredType,
+  splitRows,
+  streamOfTokens,
+  type TextPiece,
+  type TextTaker,
+  type TokenArray,
+  type TokenRecord,
+  type TokenStream,
   type TokensInMemory,
-} from './shard.ts';
-export { createDraw, type Draw, type DrawnSegments, forEachLineKey, isKnown, thresholdOf } from './split.ts';
-export type {
-  ChatSpeakers,
-  DroppedRows,
-  FileMark,
-  ReadFile,
-  SkippedRows,
-  TextPiece,
-  TextTaker,
-} from './text-taker.ts';
-export { type Span, streamOfTokens, type TokenRecord, type TokenStream, unlearned } from './token-stream.ts';
+  thresholdOf,
+  type UnitCount,
+  unitValueOf,
+  unlearned,
+  valueBytes,
+  writeRows,
+  writeWindow,
+} from '@murmuration/datasets';
 export {
   byteTokenizer,
   type ConversationPart,
+  encodePrompt,
+  stopTokensOf,
   type TokenIds,
   type Tokenizer,
   type ToolCall,
   type Turn,
-} from './tokenizer.ts';
-export { isLongNumber, type NoUnit, noUnitInWords, readUnit, unitValueOf } from './unit-value.ts';
+} from '@murmuration/tokenizer';

@@ -1,15 +1,19 @@
-/**
- * Finds people's files and reads the text that is in them, whatever their names, encodings and formats are. What holds
- * no text is left out, and the report says why.
- *
- * @example
- * const report = await readTexts(['texts'], taker); // a `TextTaker` of `@murmuration/data`
- * console.log(report.documents, report.left);
- */
-export { speakersInWords } from './chats/speakers.ts';
-export { DocumentsError, type DocumentsErrorCode } from './errors.ts';
-export { type FileRecords, type PlacedRecord, readRecords } from './read-records.ts';
-export { readTexts } from './read-texts.ts';
-export type { ReadingOptions, ReadingProgress, UnitOptions } from './reading.ts';
-export { countReasons, noText } from './reasons.ts';
-export type { Amount, DocumentsReport, LeftFile } from './report.ts';
+/** A former entry point, kept for compatibility. */
+
+export type { DocumentsProgress as ReadingProgress } from '@murmuration/datasets';
+export {
+  type Amount,
+  countReasons,
+  DocumentsError,
+  type DocumentsErrorCode,
+  type DocumentsReport,
+  type FileRecords,
+  type LeftFile,
+  noText,
+  type PlacedRecord,
+  type ReadingOptions,
+  readRecords,
+  readTexts,
+  speakersInWords,
+  type UnitOptions,
+} from '@murmuration/datasets';

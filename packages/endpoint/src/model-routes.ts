@@ -1,5 +1,5 @@
 /** What the endpoint does with its model, by path. */
-import type { Tokenizer } from '@murmuration/data';
+import type { Tokenizer } from '@murmuration/tokenizer';
 import { createEventStream, Refusal, type Route, readJson, sendJson } from '@murmuration/web';
 import { type AnswerForm, chatForm, completionForm } from './answers/answer-form.ts';
 import { answerOrder } from './answers/answer-order.ts';

@@ -1,4 +1,4 @@
-import type { Tokenizer } from '@murmuration/data';
+import type { Tokenizer } from '@murmuration/tokenizer';
 import type { Writer } from '@murmuration/writer';
 
 /** The model as it is for one answer. */

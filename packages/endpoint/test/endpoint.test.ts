@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { byteTokenizer } from '@murmuration/data';
+import { byteTokenizer } from '@murmuration/tokenizer';
 import OpenAI from 'openai';
 import { createEndpoint, type Endpoint } from '../src/index.ts';
 import { createScriptedModel, type ScriptedModel } from './scripted-model.ts';

@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { byteTokenizer, type Tokenizer, type Turn } from '@murmuration/data';
+import type { Turn } from '@murmuration/tokenizer';
+import { byteTokenizer, type Tokenizer } from '@murmuration/tokenizer';
 import { type Prompt, type WriteOptions, type Writer, WriterError, type Written } from '@murmuration/writer';
 import type { ModelNow, NewestModel } from '../src/index.ts';
 

@@ -30,25 +30,6 @@ export const freshOptimizerSteps = 10;
  */
 export const threadedMatrixMin = 262_144;
 
-/** Values of one input of a micro-batch: 2 GiB of int64, more than any graph of 4 GiB of parameters has use for. */
-export const inputValuesMax: number = 2 ** 28;
-
-/**
- * Of each array so much is read when it is opened, in pieces, to find values that no step could use: seconds from a
- * disk. What lies behind is checked as it is read.
- */
-export const scannedBytesMax: number = GiB;
-export const scanPieceBytes: number = MiB;
-
-/** Share of the rows with such values that is left out; where there are more, something went wrong with the file. */
-export const badRowsShareMax = 0.01;
-
-/** Height or width of pictures where a graph takes any: what networks for ImageNet are trained with. */
-export const pictureSide = 224;
-
-/** Batches of samples in a row that are left out for wrong values before that is what the whole data is like. */
-export const badBatchesMax = 1_000;
-
 /** Steps that the mean loss is taken over, and how many times its lowest level it rises to before that is told. */
 export const lossMeanSteps = 50;
 export const risenLossMin = 10;
@@ -148,12 +129,6 @@ export const heldShareMax: number = 1 / 32;
 export const inspectedTextBytesMax: number = 4 * MiB;
 
 /**
- * Where a part of some text is measured, the last window may reach further: so much more is read for each of its
- * tokens, which have some 4 bytes.
- */
-export const beyondTokenBytes = 32;
-
-/**
  * A peer with a privacy budget plans for so many passes over its data at most: then the budget is used up. A run may go on
  * for years, and noise that lasts for years leaves nothing to learn in any round.
  */
@@ -201,9 +176,6 @@ export const clippingMargin = 1.001;
 
 /** A trainer may take so long to keep what it needs when an engine closes. */
 export const trainerCloseMs: number = 3 * minute;
-
-/** Tokens of a conversation that is evaluated whole, beyond a run's context: their logits take 0.8 GB at 50,000 classes. */
-export const evaluationContextMax = 4_096;
 
 /**
  * Tokens of one packed pass, unless a single sample has more. Attention's cost grows with their square, while each pass

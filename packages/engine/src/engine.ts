@@ -1,8 +1,6 @@
 /** What an engine is asked and what it answers. */
 import type { Cid, FactError, PeerId, RunConfig } from '@murmuration/base';
-import type { ConversationFit, UnitCount } from '@murmuration/data';
-import type { DocumentsReport } from '@murmuration/documents';
-import type { PictureClass } from '@murmuration/images';
+import type { ReadingProgress, SamplesReport, TextsReport } from '@murmuration/datasets';
 import type { EncodedDelta, ReplicatedParameters } from '@murmuration/parameters';
 import type { Guarantee } from '@murmuration/privacy';
 import type { TrainerInit } from '@murmuration/trainer';
@@ -108,39 +106,6 @@ export interface EngineInit {
   onExit?(error: FactError<string>): void;
 }
 
-/** How far the files of text are read, by their sizes. */
-export interface ReadingProgress {
-  readonly doneBytes: number;
-  readonly totalBytes: number;
-  /** Absent until the pace is known. */
-  readonly secondsLeft: number | undefined;
-}
-
-/** What text comes to as samples, at the run's context. */
-export interface TextSamplesReport {
-  /** Training samples in one epoch: conversations, passages and windows. */
-  readonly samples: number;
-  /** Their tokens, without padding. */
-  readonly tokens: number;
-  /** Of the training and the validation split together. */
-  readonly conversations: ConversationFit;
-  /** Without a validation split there is no validation loss. */
-  readonly hasValidation: boolean;
-  /** Each with its cause and remedy. */
-  readonly warnings: readonly string[];
-}
-
-/** How the records are grouped by the `unit` of a guarantee. Exact, so it must never be sent, exported or published. */
-export interface UnitsReport extends UnitCount {
-  readonly unit: string;
-}
-
-/** What was read of text files, and what is trained on. */
-export interface TextsReport extends DocumentsReport {
-  readonly training?: TextSamplesReport;
-  readonly unitCount?: UnitsReport;
-}
-
 /** What keeps an engine from some of its steps. It trains on. */
 export type TrainingTrouble =
   /** `count` files that were read at an earlier start are missing; `first` is one of them. */
@@ -218,13 +183,6 @@ export interface EngineState {
   readonly samples: SamplesReport | undefined;
   /** Absent where nothing was promised. */
   readonly privacy?: PrivacyState | undefined;
-}
-
-/** Rows of arrays, or pictures with their classes in the order of their numbers. */
-export interface SamplesReport {
-  readonly count: number;
-  readonly classes?: readonly PictureClass[] | undefined;
-  readonly unitCount?: UnitsReport;
 }
 
 /** How far a promise to those in the data is used up. */

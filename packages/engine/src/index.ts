@@ -11,6 +11,20 @@
  */
 
 export { EngineError, type EngineErrorCode } from '@murmuration/base';
+export {
+  type CheckedRun,
+  type CountedRows,
+  checkTexts,
+  countRows,
+  type MeasuredPart,
+  openRunTokenizer,
+  type ReadingProgress,
+  type SamplesReport,
+  type TextSamplesReport,
+  type TextsReport,
+  type UnitsReport,
+  unitFieldOf,
+} from '@murmuration/datasets';
 export { isOnBattery, type MachineMemory, machineCores, machineMemory, othersMs } from '@murmuration/machine';
 export type { EncodedDelta, ExecutionInput, ReplicatedParameters } from '@murmuration/parameters';
 export { createEngine } from './child/create-engine.ts';
@@ -24,14 +38,9 @@ export type {
   EngineState,
   ExportOptions,
   PrivacyState,
-  ReadingProgress,
-  SamplesReport,
-  TextSamplesReport,
-  TextsReport,
   TrainingTrouble,
-  UnitsReport,
 } from './engine.ts';
-export type { Evaluation, Evaluator, MeasuredPart, ScoredDelta } from './evaluator.ts';
+export type { Evaluation, Evaluator, ScoredDelta } from './evaluator.ts';
 export { checkRun } from './graph/check-run.ts';
 export { type ModelWithTokenizer, readModelFile, readModelWithTokenizer } from './graph/model-file.ts';
 export { checkTokenizer, readTokenizer, type TokenizerChoice } from './graph/tokenizer-choice.ts';
@@ -43,10 +52,6 @@ export { type DeviceChoice, type DeviceName, type DeviceWish, deviceWishes } fro
 export { loadRuntime, ownErrorsOnly } from './runtime/load-runtime.ts';
 export { openInPlaceSession } from './runtime/open-session.ts';
 export type { InPlaceSession } from './runtime/session.ts';
-export { type CheckedRun, checkTexts } from './samples/check-texts.ts';
-export { type CountedRows, countRows } from './samples/count-rows.ts';
-export { openRunTokenizer } from './samples/run-tokenizer.ts';
-export { unitFieldOf } from './samples/unit-samples.ts';
 export { resolveDevice } from './training/device/resolve-device.ts';
 export { estimateTraining, type TrainingEstimate, type TrainingSizes } from './training/estimate-training.ts';
 export type { StepParts } from './training/step-parts.ts';

@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { createRandom, nameBlob, type RunConfigInput } from '@murmuration/base';
 import { createGraphBuilder, gpt, int, type Model, renameValues } from '@murmuration/onnx';
 import sharp from 'sharp';
-import { bytesOf, classifier, npyFile } from './arrays.ts';
+import { bytesOf, npyFile } from '../../../test/npy-files.ts';
+import { classifier } from './arrays.ts';
 
 export interface Visit {
   readonly patient: number;

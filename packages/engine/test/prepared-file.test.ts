@@ -22,7 +22,7 @@ import {
   writeModel,
 } from '@murmuration/onnx';
 import { InferenceSession, Tensor } from 'onnxruntime-node';
-import { bytesOf, npyFile } from './arrays.ts';
+import { bytesOf, npyFile } from '../../../test/npy-files.ts';
 import { genesis, peer, type Setting, startEngineHere, temporaryFolder } from './setting.ts';
 
 const width = 48;

@@ -11,11 +11,11 @@ import { graphOf } from '@murmuration/checkpoints';
 import { parametersOf, writeModel } from '@murmuration/onnx';
 import { parseGuarantee } from '@murmuration/privacy';
 import { pythonFolder, type RunMessage } from '@murmuration/trainer';
+import { bytesOf } from '../../../test/npy-files.ts';
 import { readFixture } from '../../../test/tiny-checkpoints.ts';
 import { torchPython } from '../../../test/torch-python.ts';
 import type { EngineInit, TrainingTrouble } from '../src/engine.ts';
 import type { PrivateRandomness } from '../src/training/private/secret-random.ts';
-import { bytesOf } from './arrays.ts';
 import { type DataKind, dataKinds, visitsOf } from './neighbours.ts';
 import { genesis, settingOf, startEngineHere, temporaryFolder } from './setting.ts';
 

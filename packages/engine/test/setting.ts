@@ -16,7 +16,6 @@ import {
   type RunConfigInput,
   runIdOf,
 } from '@murmuration/base';
-import { byteTokenizer } from '@murmuration/data';
 import {
   type GptConfig,
   gpt,
@@ -35,9 +34,6 @@ import { createSchedule } from '../src/process/schedule.ts';
 import type { PrivateRandomness } from '../src/training/private/secret-random.ts';
 
 export const french: string = fileURLToPath(new URL('./fixtures/french.txt', import.meta.url));
-
-/** What a reader is told that has no text to read. */
-export const withoutText = { tokenizer: byteTokenizer, directory: '', ignored: undefined };
 
 /** The peer whose key is 32 times this byte. */
 export const peer = (byte: number): PeerId => peerIdOf(new Uint8Array(32).fill(byte));

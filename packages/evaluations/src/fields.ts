@@ -1,5 +1,5 @@
 /** What records say by fields that have many names. */
-import type { PlacedRecord } from '@murmuration/documents';
+import type { PlacedRecord } from '@murmuration/datasets';
 import { headerRowMax } from './defaults.ts';
 
 /** By names in small letters without signs: `answerKey`, `answer_key` and `Answer key` are one. */

@@ -1,5 +1,5 @@
 /** Measures a model on a set: always the same passes in the same order, with nothing drawn. */
-import { encodePrompt } from '@murmuration/data';
+import { encodePrompt } from '@murmuration/tokenizer';
 import { bitsPerByteMax } from './defaults.ts';
 import type { EvaluationSet, PromptItem, Question, TextItem } from './evaluation-set.ts';
 import { beginningOf, type MeasuredModel } from './measured-model.ts';

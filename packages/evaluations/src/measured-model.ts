@@ -1,4 +1,4 @@
-import type { Tokenizer } from '@murmuration/data';
+import type { Tokenizer } from '@murmuration/tokenizer';
 
 /** A model of text, as far as it takes to measure it. */
 export interface MeasuredModel {

@@ -1,7 +1,7 @@
 /** Reads sets from people's files, however these were saved. What is no question and no prompt is text. */
 import { MiB } from '@murmuration/base';
-import type { TextPiece, TextTaker } from '@murmuration/data';
-import { DocumentsError, type FileRecords, noText, readRecords, readTexts } from '@murmuration/documents';
+import type { TextPiece, TextTaker } from '@murmuration/datasets';
+import { DocumentsError, type FileRecords, noText, readRecords, readTexts } from '@murmuration/datasets';
 import { textBytesMax } from './defaults.ts';
 import { EvaluationError } from './errors.ts';
 import type { EvaluationSet, SetKind } from './evaluation-set.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { byteTokenizer } from '@murmuration/data';
+import { byteTokenizer } from '@murmuration/tokenizer';
 import type { EvaluationSet } from '../src/evaluation-set.ts';
 import { joined, measureSet, type SetResult } from '../src/measure-set.ts';
 import type { MeasuredModel } from '../src/measured-model.ts';

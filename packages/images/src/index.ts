@@ -1,69 +1,14 @@
-/**
- * Pictures with their classes, as people keep them: a folder for each class, a table of files and labels, IDX files.
- * Each is decoded when it is needed, and brought to the size and the channels that a model wants.
- *
- * @example
- * const frame = { height: 224, width: 224, channels: 3 };
- * const pictures = await openPictures({ path: 'photos', frame, classes: 2 });
- * pictures?.classOf(0); // 0 for photos/cat/001.jpg, beside photos/dog
- * await pictures?.read(0); // 224 × 224 × 3 bytes, row by row
- */
-import type { Frame } from './decode.ts';
+/** A former entry point, kept for compatibility. */
 
-export type { Frame } from './decode.ts';
-export { ImagesError, type ImagesErrorCode } from './errors.ts';
-export { listPictures, openPictures } from './open-pictures.ts';
-
-export interface PicturesInit {
-  /** A folder; where that has several tables or IDX files, one of them. */
-  readonly path: string;
-  readonly frame: Frame;
-  /** So many classes has the model; absent where it does not say that. */
-  readonly classes: number | undefined;
-  /** Present where training is private. */
-  readonly unit?: UnitColumn | undefined;
-  /** Short for a `unit` whose column must exist. */
-  readonly unitField?: string | undefined;
-}
-
-/** The column of the table that says whose a picture is. */
-export interface UnitColumn {
-  readonly field: string;
-  /** Whether it may be missing. */
-  readonly isOptional: boolean;
-}
-
-/** A picture that cannot be learned, and why. */
-export interface PictureProblem {
-  readonly index: number;
-  readonly problem: string;
-}
-
-/** A class as people call it, the number that the model learns for it, and how many pictures it has. */
-export interface PictureClass {
-  readonly name: string;
-  readonly number: number;
-  readonly count: number;
-}
-
-/** Pictures in an order that stays the same as long as the files do. */
-export interface Pictures {
-  readonly count: number;
-  /** In the order of their numbers. */
-  readonly classes: readonly PictureClass[];
-  /** Throws `ImagesError` `unreadable-picture` for one without a class. */
-  classOf(index: number): number;
-  /** Whose each picture is, as the table says it; present with `unit`, if there is such a column. */
-  readonly units: readonly string[] | undefined;
-  /** Some bytes that tell a picture from others, wherever its file lies. Rejects with the system's errors. */
-  traceOf(index: number): Promise<Uint8Array>;
-  /** Begins to decode a picture that will soon be read. */
-  expect(index: number): void;
-  /**
-   * Gives the values [height, width, channels]. Rejects with `ImagesError` `unreadable-picture`, which others of the
-   * same folder do not share, and `no-decoder`.
-   */
-  read(index: number): Promise<Uint8Array>;
-  /** Finds pictures without a class, and files that are no pictures, as far as their first bytes tell. */
-  check(): Promise<readonly PictureProblem[]>;
-}
+export type { UnitColumn } from '@murmuration/datasets';
+export {
+  type Frame,
+  ImagesError,
+  type ImagesErrorCode,
+  listPictures,
+  openPictures,
+  type PictureClass,
+  type PictureProblem,
+  type Pictures,
+  type PicturesInit,
+} from '@murmuration/datasets';

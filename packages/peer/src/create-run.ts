@@ -18,7 +18,6 @@ import {
   type TokenizerFile,
   vectorBytes,
 } from '@murmuration/base';
-import { byteTokenizer } from '@murmuration/data';
 import { deltaBytesMax } from '@murmuration/delta';
 import { checkParameterCount, momentCount } from '@murmuration/engine';
 import {
@@ -30,7 +29,7 @@ import {
   writeModel,
 } from '@murmuration/onnx';
 import { hashBytes, type Store } from '@murmuration/store';
-import { specialTokensMetadata, type TokenizerSource } from '@murmuration/tokenizer';
+import { byteTokenizer, specialTokensMetadata, type TokenizerSource } from '@murmuration/tokenizer';
 import { toString as toText } from 'uint8arrays/to-string';
 
 /** What a run trains. */

@@ -11,7 +11,7 @@
  * const invited = await invite({ directory: 'my-run', guest: '12D3KooW…', link });
  */
 export { type Cid, FactError, type PeerId, type RunConfig } from '@murmuration/base';
-export type { DocumentsReport } from '@murmuration/documents';
+export type { DocumentsReport } from '@murmuration/datasets';
 export type {
   LedgerVerdict,
   MeasuredRound,

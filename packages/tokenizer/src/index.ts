@@ -7,6 +7,15 @@ export { readTokenizerFiles } from './files/read-tokenizer-files.ts';
 export { type SpecialTokens, specialTokensKey, specialTokensMetadata } from './files/special-tokens.ts';
 export { createTokenizerSource, type TokenizerSource } from './files/tokenizer-source.ts';
 export { openTokenizer, type TokenizerInit } from './open-tokenizer.ts';
+export { encodePrompt, stopTokensOf } from './prompt-tokens.ts';
+export {
+  byteTokenizer,
+  type ConversationPart,
+  type TokenIds,
+  type Tokenizer,
+  type ToolCall,
+  type Turn,
+} from './tokenizer.ts';
 export { VocabularyError, type VocabularyErrorCode } from './training/errors.ts';
 export {
   type GroupCost,

@@ -1,9 +1,9 @@
-import type { TokenIds, Tokenizer } from '@murmuration/data';
 import { type Arranger, createArranger, withoutMarks } from './conversations/arrange.ts';
 import { readDecoder } from './decoders.ts';
 import { anySpecial, createEncoder } from './encoder.ts';
 import { TokenizerError } from './errors.ts';
 import { listTokens } from './models/read-model.ts';
+import type { TokenIds, Tokenizer } from './tokenizer.ts';
 import { parseTokenizerJson, type TokenizerJson } from './tokenizer-json.ts';
 
 export interface TokenizerInit {

@@ -1,6 +1,7 @@
 /** A tokenizer of bytes with the special tokens of ChatML. */
-import type { ConversationPart } from '@murmuration/data';
+
 import { createTokenizerSource, letterOfByte, type ModelFiles, type TokenizerSource } from '../src/index.ts';
+import type { ConversationPart } from '../src/tokenizer.ts';
 
 const special = ['<|endoftext|>', '<|im_start|>', '<|im_end|>', '<s>', '<pad>'];
 const byteLevel = { type: 'ByteLevel', add_prefix_space: false, use_regex: true };

@@ -1,5 +1,5 @@
 import { createRandom } from '@murmuration/base';
-import type { Tokenizer } from '@murmuration/data';
+import type { Tokenizer } from '@murmuration/tokenizer';
 import { promptsMax, stopCharactersMax, stopsMax } from './defaults.ts';
 import { drawToken } from './draw-token.ts';
 import { WriterError } from './errors.ts';

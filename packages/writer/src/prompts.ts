@@ -1,4 +1,5 @@
-import { encodePrompt, stopTokensOf, type Tokenizer, type Turn } from '@murmuration/data';
+import type { Turn } from '@murmuration/tokenizer';
+import { encodePrompt, stopTokensOf, type Tokenizer } from '@murmuration/tokenizer';
 import { WriterError } from './errors.ts';
 import type { Prompt } from './writer.ts';
 

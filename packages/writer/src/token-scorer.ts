@@ -1,4 +1,4 @@
-import type { Tokenizer } from '@murmuration/data';
+import type { Tokenizer } from '@murmuration/tokenizer';
 import { WriterError } from './errors.ts';
 import type { ScoredToken } from './writer.ts';
 import { WrittenText } from './written-text.ts';

@@ -3,7 +3,7 @@
  * before. So text is told when its last character is whole, and when it cannot be the beginning of a text at which
  * writing ends.
  */
-import type { Tokenizer } from '@murmuration/data';
+import type { Tokenizer } from '@murmuration/tokenizer';
 
 /** What stands for bytes that are no UTF-8, or not yet. */
 const unfinished = '\ufffd';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { graphOf } from '@murmuration/checkpoints';
-import { byteTokenizer } from '@murmuration/data';
 import { createExportedModel } from '@murmuration/engine';
+import { byteTokenizer } from '@murmuration/tokenizer';
 import {
   createRememberingModel,
   createRereadingModel,

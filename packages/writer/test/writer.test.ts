@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { byteTokenizerSource, graphOf } from '@murmuration/checkpoints';
-import { byteTokenizer } from '@murmuration/data';
 import { createExportedModel } from '@murmuration/engine';
-import { openTokenizer } from '@murmuration/tokenizer';
+import { byteTokenizer, openTokenizer } from '@murmuration/tokenizer';
 import {
   createRememberingModel,
   createRereadingModel,

@@ -2,8 +2,8 @@
 import type { Cid } from '@murmuration/base';
 import type { ScoredDelta } from '@murmuration/engine';
 import type { Execution, Scores } from '@murmuration/protocol';
+import type { RunData } from '../../../packages/datasets/src/batches/samples.ts';
 import { createSchedule } from '../../../packages/engine/src/process/schedule.ts';
-import type { RunData } from '../../../packages/engine/src/samples/samples.ts';
 import { DeltaScores as EngineScores } from '../../../packages/engine/src/use/delta-scores.ts';
 import { gradientsOfLearner } from '../../../packages/engine/src/use/held-out-gradient.ts';
 import { DeltaScores } from '../../../packages/peer/src/session/delta-scores.ts';

@@ -7,22 +7,22 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Cid, cidOf, runDigest, runIdOf } from '@murmuration/base';
-import { byteTokenizer } from '@murmuration/data';
 import { deltaRules } from '@murmuration/delta';
 import { sha256 } from '@murmuration/files';
+import { byteTokenizer } from '@murmuration/tokenizer';
+import {
+  type Inputs,
+  type RunData,
+  type SampleSource,
+  sizeInputs,
+} from '../../../packages/datasets/src/batches/samples.ts';
+import { readTextData } from '../../../packages/datasets/src/batches/text/text-samples.ts';
 import type { TrainingTrouble } from '../../../packages/engine/src/engine.ts';
 import { openFrozenWeights } from '../../../packages/engine/src/graph/frozen-weights.ts';
 import { createForwardProgram, createTrainingProgram } from '../../../packages/engine/src/graph/program.ts';
 import { type RunModel, readRunModel } from '../../../packages/engine/src/graph/run-model.ts';
 import { createOptimizer, type Optimizer } from '../../../packages/engine/src/optimizers/optimizer.ts';
 import { TimeCount } from '../../../packages/engine/src/process/time-use.ts';
-import {
-  type Inputs,
-  type RunData,
-  type SampleSource,
-  sizeInputs,
-} from '../../../packages/engine/src/samples/samples.ts';
-import { readTextData } from '../../../packages/engine/src/samples/text-samples.ts';
 import {
   type CommonMoments,
   createCommonMoments,

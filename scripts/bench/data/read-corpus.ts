@@ -3,10 +3,8 @@
  * `read-corpus.ts '{"directory": …, "paths": […], "tokenizer"?: …}'`. Without a tokenizer file, bytes are tokens.
  */
 import { readFileSync } from 'node:fs';
-import { createCorpus } from '@murmuration/corpus';
-import { byteTokenizer } from '@murmuration/data';
-import { readTexts } from '@murmuration/documents';
-import { openTokenizer } from '@murmuration/tokenizer';
+import { createCorpus, readTexts } from '@murmuration/datasets';
+import { byteTokenizer, openTokenizer } from '@murmuration/tokenizer';
 import { peakMB } from '../timed-models/peak-memory.ts';
 
 export interface CorpusToRead {

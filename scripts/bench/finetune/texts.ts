@@ -9,8 +9,8 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createRandom } from '@murmuration/base';
-import type { Tokenizer } from '@murmuration/data';
 import { readTokenizer } from '@murmuration/engine';
+import type { Tokenizer } from '@murmuration/tokenizer';
 import { openTokenizer } from '@murmuration/tokenizer';
 import { prepareCorpus } from '../../../packages/cli/src/demo/corpus.ts';
 import { type PublishedPackage, publishedFiles } from '../../../packages/cli/src/demo/published-files.ts';

@@ -1,8 +1,8 @@
 /** The observer's own computer: the loss and the gradient of any text, at any state of the run. */
 import type { ParameterLayout, SampleSettings } from '@murmuration/base';
-import { byteTokenizer, type Tokenizer } from '@murmuration/data';
 import type { CreatedRun } from '@murmuration/peer';
-import { openTokenizer } from '@murmuration/tokenizer';
+import { byteTokenizer, openTokenizer, type Tokenizer } from '@murmuration/tokenizer';
+import { type Inputs, type InputValues, sizeInputs } from '../../../packages/datasets/src/batches/samples.ts';
 import { openFrozenWeights } from '../../../packages/engine/src/graph/frozen-weights.ts';
 import {
   createForwardProgram,
@@ -11,7 +11,6 @@ import {
 } from '../../../packages/engine/src/graph/program.ts';
 import { readRunModel } from '../../../packages/engine/src/graph/run-model.ts';
 import { factorMoments } from '../../../packages/engine/src/optimizers/factored-moments.ts';
-import { type Inputs, type InputValues, sizeInputs } from '../../../packages/engine/src/samples/samples.ts';
 
 export interface Observer {
   readonly tokenizer: Tokenizer;

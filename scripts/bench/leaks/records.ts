@@ -3,8 +3,8 @@ import { hash } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createRandom } from '@murmuration/base';
-import { createDraw, heldOutShare } from '@murmuration/data';
-import { lettersOf } from '../../../packages/corpus/src/text-marker.ts';
+import { createDraw, heldOutShare } from '@murmuration/datasets';
+import { lettersOf } from '../../../packages/datasets/src/corpus/text-marker.ts';
 
 export interface DividedRecords {
   /** What the peers have, each its own. */

@@ -3,10 +3,9 @@
  * text say, and which of many is it?
  */
 import { join } from 'node:path';
-import { byteTokenizer, type Tokenizer } from '@murmuration/data';
 import { createRun, type RunModel, textModel } from '@murmuration/peer';
 import { makeVocabulary } from '@murmuration/run';
-import { openTokenizer } from '@murmuration/tokenizer';
+import { byteTokenizer, openTokenizer, type Tokenizer } from '@murmuration/tokenizer';
 import { model } from '../../../packages/cli/src/demo/defaults.ts';
 import { demoRun } from '../../../packages/cli/src/demo/found-run.ts';
 import { peerOf } from '../convergence/plan.ts';

@@ -3,12 +3,16 @@
 import { type Cid, deltaSettings, type RunConfig, runDigest, runIdOf } from '@murmuration/base';
 import { deltaRules } from '@murmuration/delta';
 import { sha256 } from '@murmuration/files';
+import {
+  type Inputs,
+  type SampleSource,
+  sizeInputs,
+} from '../../../packages/datasets/src/batches/samples.ts';
 import { openFrozenWeights } from '../../../packages/engine/src/graph/frozen-weights.ts';
 import { createForwardProgram, createTrainingProgram } from '../../../packages/engine/src/graph/program.ts';
 import { readRunModel } from '../../../packages/engine/src/graph/run-model.ts';
 import { createOptimizer } from '../../../packages/engine/src/optimizers/optimizer.ts';
 import { TimeCount } from '../../../packages/engine/src/process/time-use.ts';
-import { type Inputs, type SampleSource, sizeInputs } from '../../../packages/engine/src/samples/samples.ts';
 import { createHostLearner } from '../../../packages/engine/src/training/learner.ts';
 import { createTraining, freshCounters } from '../../../packages/engine/src/training/training.ts';
 import { encodeTrained } from '../../../packages/parameters/src/contribution.ts';

@@ -1,4 +1,4 @@
-import type { Tokenizer } from '@murmuration/data';
+import type { Tokenizer } from '@murmuration/tokenizer';
 import { createWriter, type LanguageModel } from '@murmuration/writer';
 import type { Side, Task } from './side.ts';
 

@@ -1,5 +1,4 @@
-import { byteTokenizer } from '@murmuration/data';
-import { letterOfByte, type TokenizerSource } from '@murmuration/tokenizer';
+import { byteTokenizer, letterOfByte, type TokenizerSource } from '@murmuration/tokenizer';
 
 /** Of the tokens that are no bytes; two have none. */
 const names: Readonly<Record<number, string>> = {

@@ -1,5 +1,4 @@
-import { stopTokensOf } from '@murmuration/data';
-import { filesOfTokenizer, openTokenizer, type TokenizerSource } from '@murmuration/tokenizer';
+import { filesOfTokenizer, openTokenizer, stopTokensOf, type TokenizerSource } from '@murmuration/tokenizer';
 
 type Json = Readonly<Record<string, unknown>>;
 

@@ -2,8 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { byteTokenizer } from '@murmuration/data';
-import { openTokenizer } from '@murmuration/tokenizer';
+import { byteTokenizer, openTokenizer } from '@murmuration/tokenizer';
 import { fc } from '../../../../test/properties.ts';
 import { readFixture } from '../../../../test/tiny-checkpoints.ts';
 import {

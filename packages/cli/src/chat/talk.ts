@@ -1,6 +1,7 @@
 /** What was said so far, as the model reads it. */
-import type { Turn } from '@murmuration/data';
+
 import type { ReadyModel } from '@murmuration/run';
+import type { Turn } from '@murmuration/tokenizer';
 import { type Prompt, promptOfText, promptOfTurns, type WriteOptions } from '@murmuration/writer';
 
 export interface Talk {

@@ -1,4 +1,4 @@
-import type { DocumentsReport } from '@murmuration/documents';
+import type { DocumentsReport } from '@murmuration/datasets';
 import type { CountedRows } from '@murmuration/engine';
 import type { Guarantee } from '@murmuration/privacy';
 import type { DescribedTexts } from '@murmuration/run';
@@ -110,7 +110,7 @@ async function printFiles(title: string, files: DocumentsReport['left']): Promis
   for (const { path, reason } of files.slice(0, filesShown)) sayWrapped(printable(`  ${path}: ${reason}`));
   const rest = files.slice(filesShown);
   if (rest.length === 0) return;
-  const { countReasons } = await import('@murmuration/documents');
+  const { countReasons } = await import('@murmuration/datasets');
   sayWrapped(`  and ${rest.length} more, listed by --json: ${printable(countReasons(rest).join(', '))}`);
 }
 
@@ -148,7 +148,7 @@ async function print({ formats, left, guesses, beginning, ...total }: DescribedT
     'Encoding was guessed (if characters are wrong, save the file as UTF-8)',
     guesses.map(({ path, guess }) => ({ path, reason: guess })),
   );
-  const { speakersInWords } = await import('@murmuration/documents');
+  const { speakersInWords } = await import('@murmuration/datasets');
   await printFiles(
     'Chat exports (--speaker chooses whose replies to train on)',
     (total.speakers ?? []).map((chat) => ({

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { FactError } from '@murmuration/base';
-import { byteTokenizer, type Tokenizer } from '@murmuration/data';
 import type { NewestModel } from '@murmuration/run';
+import { byteTokenizer, type Tokenizer } from '@murmuration/tokenizer';
 import type { WriteOptions, Writer } from '@murmuration/writer';
 import { chat } from '../../src/chat/chat.ts';
 import type { Turns } from '../../src/chat/turns.ts';

@@ -1,4 +1,4 @@
-import type { Tokenizer, Turn } from '@murmuration/data';
+import type { Tokenizer, Turn } from '@murmuration/tokenizer';
 import { Refusal } from '@murmuration/web';
 import { promptOfTurns } from '@murmuration/writer';
 import { z } from 'zod';

@@ -1,4 +1,4 @@
-import type { Tokenizer } from '@murmuration/data';
+import type { Tokenizer } from '@murmuration/tokenizer';
 import { Refusal } from '@murmuration/web';
 import { type Prompt, promptOfText } from '@murmuration/writer';
 import { z } from 'zod';

@@ -1,5 +1,6 @@
 /** The messages of a chat request, as turns. */
-import type { ToolCall, Turn } from '@murmuration/data';
+
+import type { ToolCall, Turn } from '@murmuration/tokenizer';
 import { z } from 'zod';
 import { checkNesting } from './nesting.ts';
 

@@ -1,5 +1,7 @@
 import { classesOf } from '@murmuration/autodiff';
 import { type Cid, EngineError, nameBlob, runDigest } from '@murmuration/base';
+import type { RunData, SampleSource } from '@murmuration/datasets';
+import { shareFiles } from '@murmuration/datasets';
 import { heardOf } from '@murmuration/delta';
 import type { EvaluationSet, SetResult } from '@murmuration/evaluations';
 import { nameVector, readVector, sha256 } from '@murmuration/files';
@@ -30,8 +32,6 @@ import type { OptimizerMemory } from '../optimizers/optimizer.ts';
 import type { ChildInit, EngineCall, EngineCalls } from '../process/messages.ts';
 import type { Schedule } from '../process/schedule.ts';
 import type { DeviceChoice } from '../runtime/devices.ts';
-import type { RunData, SampleSource } from '../samples/samples.ts';
-import { shareFiles } from '../samples/shared-files.ts';
 import type { CommonMoments } from '../training/common-moments.ts';
 import type { Learner, SharedVectors } from '../training/learner.ts';
 import type { Lots } from '../training/private/lots.ts';

@@ -4,15 +4,15 @@
  */
 import { exportModel, type TrainedWeights, trainedWeights } from '@murmuration/autodiff';
 import type { Cid } from '@murmuration/base';
-import type { Tokenizer } from '@murmuration/data';
+import { openRunTokenizer } from '@murmuration/datasets';
 import { readVector } from '@murmuration/files';
 import type { Model } from '@murmuration/onnx';
 import { createHead, errorFeedbackOf, type Head, undoBlock } from '@murmuration/parameters';
+import type { Tokenizer } from '@murmuration/tokenizer';
 import { readCheckpoint } from '../disk/checkpoint.ts';
 import type { EngineInit } from '../engine.ts';
 import { firstParameters, frozenWeights } from '../graph/first-weights.ts';
 import { type RunModel, readRunModel } from '../graph/run-model.ts';
-import { openRunTokenizer } from '../samples/run-tokenizer.ts';
 import { restoreHeadAlone } from './engine-checkpoint.ts';
 
 /** What an engine's folder is read by; the same as for the engine itself. */

@@ -24,7 +24,7 @@ import { copyFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Cid, decodeCbor, EngineError, encodeCbor, vectorBytes } from '@murmuration/base';
 import { diskError, flushFolderSync } from '@murmuration/files';
-import type { CheckpointArray, CheckpointContents } from '@murmuration/parameters';
+import type { CheckpointContents } from '@murmuration/parameters';
 import { checkedPieceBytes, checkpointFactsBytesMax, pieceBytesMax } from '../defaults.ts';
 
 /**

@@ -1,10 +1,10 @@
 /** Programs that take padded rows like the others, and compute them as packed passes (passes.ts). */
 import { fixDimensions } from '@murmuration/autodiff';
+import { createInput, type Inputs, sizeInputs } from '@murmuration/datasets';
 import type { Model } from '@murmuration/onnx';
 import { Tensor } from 'onnxruntime-node';
 import { fullRowShare, passTokensMax } from '../defaults.ts';
 import { createInPlaceSession, createSession, runSession } from '../runtime/session.ts';
-import { createInput, type Inputs, sizeInputs } from '../samples/samples.ts';
 import { createIntegerWeights, type IntegerWeights } from './integer-weights.ts';
 import type { PackedModel } from './packed-model.ts';
 import { countedIn, paddedRow, passesOf, type Sequence, sequencesIn } from './passes.ts';

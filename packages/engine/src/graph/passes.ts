@@ -3,7 +3,7 @@
  * a prefix that samples share, such as a system prompt, is computed once. A token attends to its ancestors only, which
  * gives exactly what its own row gives.
  */
-import type { Inputs, InputValues } from '../samples/samples.ts';
+import type { Inputs, InputValues } from '@murmuration/datasets';
 
 /** A row up to the last token whose target counts. */
 export interface Sequence {

@@ -1,6 +1,7 @@
 /** Programs: sessions of onnxruntime over vectors that stay where they are. */
 import { gradientName, outsideTraining, withExactRows } from '@murmuration/autodiff';
 import { type ParameterLayout, tensorView } from '@murmuration/base';
+import type { Inputs } from '@murmuration/datasets';
 import { machineMemory } from '@murmuration/machine';
 import { type Model, pruneModel } from '@murmuration/onnx';
 import { Tensor } from 'onnxruntime-node';
@@ -8,7 +9,6 @@ import { heldShareMax } from '../defaults.ts';
 import type { DeviceName } from '../runtime/devices.ts';
 import { createProviderSession } from '../runtime/provider-session.ts';
 import { createInPlaceSession, createSession, runSession } from '../runtime/session.ts';
-import type { Inputs } from '../samples/samples.ts';
 import { withCausalBlocks } from './causal-attention.ts';
 import { skipFinalReshapes } from './final-reshapes.ts';
 import type { FrozenWeights } from './frozen-weights.ts';

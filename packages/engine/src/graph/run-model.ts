@@ -7,6 +7,7 @@ import {
   type ParameterLayout,
   type RunConfig,
 } from '@murmuration/base';
+import { readerOf } from '@murmuration/datasets';
 import {
   type Model,
   type ParameterDeclaration,
@@ -16,7 +17,6 @@ import {
 } from '@murmuration/onnx';
 import { factorCount, type MomentTensor, momentTensors } from '../optimizers/factored-moments.ts';
 import { type AverageRange, parameterRanges } from '../optimizers/ranges.ts';
-import { readerOf } from '../samples/readers.ts';
 
 /** A run's forward graph, and how its parameters lie in the flat vectors. */
 export interface RunModel {

@@ -3,9 +3,13 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { EngineError } from '@murmuration/base';
 import { openCheckpoint } from '@murmuration/checkpoints';
-import { byteTokenizer } from '@murmuration/data';
 import type { Model } from '@murmuration/onnx';
-import { openTokenizer, readTokenizerFiles, type TokenizerSource } from '@murmuration/tokenizer';
+import {
+  byteTokenizer,
+  openTokenizer,
+  readTokenizerFiles,
+  type TokenizerSource,
+} from '@murmuration/tokenizer';
 import { vocabularyOf } from './vocabulary.ts';
 
 /** `bytes`, or the path of a `tokenizer.json`, a folder or a GGUF file that has one; absent where nobody chose. */

@@ -7,16 +7,16 @@ import {
   noiseOf,
 } from '@murmuration/autodiff';
 import { EngineError, FactError } from '@murmuration/base';
-import { machineMemory } from '@murmuration/machine';
-import type { Model } from '@murmuration/onnx';
-import { Tensor } from 'onnxruntime-node';
 import {
   createInput,
   type Inputs,
   type InputValues,
   isArrayType,
   type SizedInputs,
-} from '../samples/samples.ts';
+} from '@murmuration/datasets';
+import { machineMemory } from '@murmuration/machine';
+import type { Model } from '@murmuration/onnx';
+import { Tensor } from 'onnxruntime-node';
 import { createNoise, type Noise } from './dropout-noise.ts';
 import type { RunModel } from './run-model.ts';
 

@@ -5,7 +5,8 @@
  * for it.
  */
 import { type ErrorFacts, FactError } from '@murmuration/base';
-import type { Engine, EngineInit, ReadingProgress, TrainingTrouble } from '../engine.ts';
+import type { ReadingProgress } from '@murmuration/datasets';
+import type { Engine, EngineInit, TrainingTrouble } from '../engine.ts';
 import type { TrainProgress } from '../local-trainer.ts';
 import type { DeviceChoice } from '../runtime/devices.ts';
 

@@ -3,9 +3,9 @@
  * keeps them there and has them on the host as a copy, which `pull` and `push` keep true.
  */
 
+import type { Inputs } from '@murmuration/datasets';
 import type { TrainingProgram } from '../graph/program.ts';
 import type { Optimizer } from '../optimizers/optimizer.ts';
-import type { Inputs } from '../samples/samples.ts';
 
 /** Vectors that the host has, and whoever makes the steps, too. */
 export interface SharedVectors {

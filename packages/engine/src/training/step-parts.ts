@@ -4,8 +4,8 @@
  */
 import { classesOf } from '@murmuration/autodiff';
 import type { RunConfig } from '@murmuration/base';
+import { createInput, type Inputs, type InputValues, type SampleSource } from '@murmuration/datasets';
 import type { RunModel } from '../graph/run-model.ts';
-import { createInput, type Inputs, type InputValues, type SampleSource } from '../samples/samples.ts';
 
 export interface StepParts {
   /** Each micro-batch of the run is computed in so many. */

@@ -4,14 +4,13 @@
  * is part of the checkpoint.
  */
 import { type RunConfig, tokensPerStep } from '@murmuration/base';
-import type { DeltaCounters } from '@murmuration/parameters';
-import { learningRateAt } from '@murmuration/parameters';
+import type { SampleSource } from '@murmuration/datasets';
+import { type DeltaCounters, learningRateAt } from '@murmuration/parameters';
 import { progressMs, rateRise, skippedStepsMax } from '../defaults.ts';
 import type { TrainingTrouble } from '../engine.ts';
 import { sequencesIn } from '../graph/passes.ts';
 import type { TimeUse, TrainProgress } from '../local-trainer.ts';
 import type { Job } from '../process/schedule.ts';
-import type { SampleSource } from '../samples/samples.ts';
 import { giveUp } from './give-up.ts';
 import type { Learner } from './learner.ts';
 import { createLossWatch } from './loss-watch.ts';

@@ -7,13 +7,12 @@
  * several, for better or worse, also where the samples are of another language.
  */
 import type { Cid } from '@murmuration/base';
+import { heldOutInputs, type Inputs, type RunData } from '@murmuration/datasets';
 import type { SparseDelta } from '@murmuration/delta';
 import type { ExecutionInput, Executor } from '@murmuration/parameters';
 import { blobsRemembered, scoringBatchesMax, scoringShare, weightlessShare } from '../defaults.ts';
 import type { ScoredDelta } from '../evaluator.ts';
 import type { Schedule } from '../process/schedule.ts';
-import { heldOutInputs } from '../samples/held-out-inputs.ts';
-import type { Inputs, RunData } from '../samples/samples.ts';
 import type { HeldOutGradients } from './held-out-gradient.ts';
 import { repeatedIn } from './repeated-deltas.ts';
 

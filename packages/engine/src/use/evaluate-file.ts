@@ -1,11 +1,9 @@
 import { tmpdir } from 'node:os';
 import { EngineError } from '@murmuration/base';
+import { evaluationBatches, evaluationContextMax, readCorpusOnce } from '@murmuration/datasets';
 import { surprise } from '@murmuration/evaluations';
-import { evaluationContextMax } from '../defaults.ts';
 import type { Evaluation } from '../evaluator.ts';
 import { checkGrows } from '../graph/text-model.ts';
-import { readCorpusOnce } from '../samples/corpus.ts';
-import { evaluationBatches } from '../samples/text-evaluation.ts';
 import { type ExportedModel, openExportedModel } from './exported-model.ts';
 
 /** No token: the target of one that is read and never predicted. */

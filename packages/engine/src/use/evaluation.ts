@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
-import type { Evaluation, MeasuredPart } from '../evaluator.ts';
+import type { EvaluationBatch, MeasuredPart } from '@murmuration/datasets';
+import type { Evaluation } from '../evaluator.ts';
 import type { ForwardProgram } from '../graph/program.ts';
 import type { Job } from '../process/schedule.ts';
-import type { EvaluationBatch } from '../samples/samples.ts';
 
 /** The mean loss of samples, one batch per slice. `parameters` must not change until the end. */
 export function createEvaluation(init: {

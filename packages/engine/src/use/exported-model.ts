@@ -2,9 +2,9 @@
 import { readFileSync } from 'node:fs';
 import { EngineError } from '@murmuration/base';
 import { contextIn } from '@murmuration/checkpoints';
-import type { Tokenizer } from '@murmuration/data';
 import { diskError } from '@murmuration/files';
 import { type Model, readModel, type ValueInfo, writeModel } from '@murmuration/onnx';
+import type { Tokenizer } from '@murmuration/tokenizer';
 import type { Tensor } from 'onnxruntime-node';
 import { loadRuntime, ownErrorsOnly } from '../runtime/load-runtime.ts';
 import { tokenizerIn } from './exported-tokenizer.ts';

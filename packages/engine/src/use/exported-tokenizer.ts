@@ -1,8 +1,7 @@
 /** An exported model carries its tokenizer, as metadata: without it nobody could feed the model. */
 import { readFileSync } from 'node:fs';
 import type { SampleSettings } from '@murmuration/base';
-import { byteTokenizer, type Tokenizer } from '@murmuration/data';
-import { openTokenizer } from '@murmuration/tokenizer';
+import { byteTokenizer, openTokenizer, type Tokenizer } from '@murmuration/tokenizer';
 
 /** Metadata of an exported model; absent where each byte is a token. */
 export const tokenizerKey = 'murmuration.tokenizer';

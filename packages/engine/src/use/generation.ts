@@ -1,5 +1,5 @@
 import { createRandom, EngineError } from '@murmuration/base';
-import { encodePrompt, type Tokenizer } from '@murmuration/data';
+import { encodePrompt, type Tokenizer } from '@murmuration/tokenizer';
 import { generateBytesMax } from '../defaults.ts';
 import type { Job } from '../process/schedule.ts';
 

@@ -1,7 +1,7 @@
+import type { Inputs } from '@murmuration/datasets';
 import type { Head } from '@murmuration/parameters';
 import { readArray } from '@murmuration/trainer';
 import type { Elsewhere, Job } from '../process/schedule.ts';
-import type { Inputs } from '../samples/samples.ts';
 import type { Learner } from '../training/learner.ts';
 import type { OpenedTrainer } from '../training/trainer/open-trainer.ts';
 

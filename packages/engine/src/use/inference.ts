@@ -1,8 +1,16 @@
 /** What a run's model is used for beside training: measuring its loss, continuing text, a file to take away. */
 import { EngineError, type RunConfig, unitOf } from '@murmuration/base';
-import type { Tokenizer } from '@murmuration/data';
+import type {
+  EvaluationBatch,
+  EvaluationBatches,
+  EvaluationRequest,
+  Inputs,
+  RunData,
+  SkippedSamples,
+} from '@murmuration/datasets';
 import type { EvaluationSet, MeasuredModel, SetResult } from '@murmuration/evaluations';
 import type { ValueInfo } from '@murmuration/onnx';
+import type { Tokenizer } from '@murmuration/tokenizer';
 import { evaluationBatchMax } from '../defaults.ts';
 import type { ExportOptions } from '../engine.ts';
 import type { Evaluation } from '../evaluator.ts';
@@ -13,14 +21,6 @@ import { createForwardProgram, type ForwardProgram } from '../graph/program.ts';
 import type { RunModel } from '../graph/run-model.ts';
 import { textContextOf } from '../graph/text-model.ts';
 import type { Schedule } from '../process/schedule.ts';
-import type {
-  EvaluationBatch,
-  EvaluationBatches,
-  EvaluationRequest,
-  Inputs,
-  RunData,
-  SkippedSamples,
-} from '../samples/samples.ts';
 import { createEvaluation } from './evaluation.ts';
 import { createGeneration, type GenerationOptions } from './generation.ts';
 import { createSetEvaluation } from './set-evaluation.ts';

@@ -27,7 +27,14 @@ import {
   sampleKinds,
   tensorView,
 } from '@murmuration/base';
-import { byteTokenizer } from '@murmuration/data';
+import {
+  createInput,
+  madeUpSamples,
+  type RunData,
+  readerOf,
+  sizeInputs,
+  valueRulesOf,
+} from '@murmuration/datasets';
 import { removeTree } from '@murmuration/files';
 import { machineMemory } from '@murmuration/machine';
 import {
@@ -39,7 +46,7 @@ import {
   type ValueInfo,
 } from '@murmuration/onnx';
 import { memoryBytesMax } from '@murmuration/parameters';
-import { openTokenizer } from '@murmuration/tokenizer';
+import { byteTokenizer, openTokenizer } from '@murmuration/tokenizer';
 import { type InferenceSession, Tensor as RuntimeTensor } from 'onnxruntime-node';
 import {
   inspectedTextBytesMax,
@@ -50,10 +57,6 @@ import {
 } from '../defaults.ts';
 import { readTokenizer, type TokenizerChoice } from '../graph/tokenizer-choice.ts';
 import { createSession, runSession } from '../runtime/session.ts';
-import { madeUpSamples } from '../samples/made-up-samples.ts';
-import { readerOf } from '../samples/readers.ts';
-import { createInput, type RunData, sizeInputs } from '../samples/samples.ts';
-import { valueRulesOf } from '../samples/value-rules.ts';
 
 /** A training model with its values, as preparing a file gives it. */
 export interface InspectedModel {

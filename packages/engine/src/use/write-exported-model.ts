@@ -1,10 +1,10 @@
 import { exportModel, type FrozenValues } from '@murmuration/autodiff';
 import { EngineError, FactError, type RunConfig } from '@murmuration/base';
+import { readerOf } from '@murmuration/datasets';
 import { writeModel } from '@murmuration/onnx';
 import { writeWholeFile } from '../disk/whole-files.ts';
 import type { ExportOptions } from '../engine.ts';
 import type { RunModel } from '../graph/run-model.ts';
-import { readerOf } from '../samples/readers.ts';
 import { contextKey } from './exported-model.ts';
 import { tokenizerMetadata } from './exported-tokenizer.ts';
 

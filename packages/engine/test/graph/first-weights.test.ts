@@ -4,8 +4,9 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { exampleRun, nameBlob, type RunConfigInput } from '@murmuration/base';
 import { initializeParameters, type Model, parametersKey, parametersOf } from '@murmuration/onnx';
+import { bytesOf } from '../../../../test/npy-files.ts';
 import { openCheckpoints } from '../../src/disk/checkpoint.ts';
-import { bytesOf, classifier, writeSamples } from '../arrays.ts';
+import { classifier, writeSamples } from '../arrays.ts';
 import {
   block,
   executionOf,

@@ -3,12 +3,12 @@ import assert from 'node:assert/strict';
 import { frozenOf, prepareTraining, storeWeights, type TrainingRequest } from '@murmuration/autodiff';
 import { createLayout, createRandom } from '@murmuration/base';
 import { type Checkpoint, graphOf } from '@murmuration/checkpoints';
+import { type Inputs, type InputValues, sizeInputs } from '@murmuration/datasets';
 import { parametersOf } from '@murmuration/onnx';
 import fc from 'fast-check';
 import { openFrozenWeights } from '../../src/graph/frozen-weights.ts';
 import { packedModelOf } from '../../src/graph/packed-model.ts';
 import type { RunModel } from '../../src/graph/run-model.ts';
-import { type Inputs, type InputValues, sizeInputs } from '../../src/samples/samples.ts';
 
 export const ignored = -100;
 

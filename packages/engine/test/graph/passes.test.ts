@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { createInput } from '@murmuration/datasets';
 import fc from 'fast-check';
 import { type Pass, passesOf, sequencesIn } from '../../src/graph/passes.ts';
-import { createInput } from '../../src/samples/samples.ts';
 import { fillRows, ignored, type Row, rowsOf } from './open-model.ts';
 
 function passesFor(rows: readonly Row[], context: number, tokensMax: number): readonly Pass[] {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { sizeInputs } from '@murmuration/datasets';
 import { openFrozenWeights } from '../../src/graph/frozen-weights.ts';
 import { readRunModel } from '../../src/graph/run-model.ts';
 import { createOptimizer } from '../../src/optimizers/optimizer.ts';
-import { sizeInputs } from '../../src/samples/samples.ts';
 import { compareLearners, createLearner } from '../../src/training/create-learner.ts';
 import type { Learner } from '../../src/training/learner.ts';
 import { classifier } from '../arrays.ts';

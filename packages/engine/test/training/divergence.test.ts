@@ -4,8 +4,9 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { exampleRun } from '@murmuration/base';
 import { decodeDelta } from '@murmuration/delta';
+import { bytesOf, npyFile } from '../../../../test/npy-files.ts';
 import type { Engine, TrainingTrouble } from '../../src/engine.ts';
-import { bytesOf, classifier, npyFile, writeSamples } from '../arrays.ts';
+import { classifier, writeSamples } from '../arrays.ts';
 import {
   createSetting,
   genesis,

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { exampleRun, parseRunConfig } from '@murmuration/base';
+import { createInput, type Inputs } from '@murmuration/datasets';
 import type { TrainingTrouble } from '../../src/engine.ts';
-import { createInput, type Inputs } from '../../src/samples/samples.ts';
 import type { Learner } from '../../src/training/learner.ts';
 import { createTraining, freshCounters } from '../../src/training/training.ts';
 

@@ -2,9 +2,10 @@ import assert from 'node:assert/strict';
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { bytesOf, npyFile } from '../../../../test/npy-files.ts';
 import type { Evaluation } from '../../src/evaluator.ts';
 import { evaluateText, openTextModel } from '../../src/index.ts';
-import { bytesOf, classifier, npyFile, writeSamples } from '../arrays.ts';
+import { classifier, writeSamples } from '../arrays.ts';
 import { createSetting, french, genesis, settingOf, startEngineHere, temporaryFolder } from '../setting.ts';
 
 /** A text that no engine here trains on. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { byteTokenizer } from '@murmuration/data';
+import { byteTokenizer } from '@murmuration/tokenizer';
 import { createGeneration, drawToken } from '../../src/use/generation.ts';
 
 test('drawToken takes the likeliest byte at temperature 0, draws in proportion above it, and never a special token', () => {

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { byteTokenizer } from '@murmuration/data';
+import { createInput, type EvaluationBatch, type Inputs, type RunData } from '@murmuration/datasets';
 import type { Model } from '@murmuration/onnx';
+import { byteTokenizer } from '@murmuration/tokenizer';
 import { openFrozenWeights } from '../../src/graph/frozen-weights.ts';
 import { readRunModel } from '../../src/graph/run-model.ts';
 import { createSchedule } from '../../src/process/schedule.ts';
-import { createInput, type EvaluationBatch, type Inputs, type RunData } from '../../src/samples/samples.ts';
 import { createInference } from '../../src/use/inference.ts';
 import { classifier } from '../arrays.ts';
 import { settingOf } from '../setting.ts';

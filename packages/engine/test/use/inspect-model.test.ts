@@ -13,8 +13,9 @@ import {
   parametersKey,
   parametersOf,
 } from '@murmuration/onnx';
+import { bytesOf, npyFile } from '../../../../test/npy-files.ts';
 import { inspectModel } from '../../src/use/inspect-model.ts';
-import { bytesOf, classifier, npyFile } from '../arrays.ts';
+import { classifier } from '../arrays.ts';
 import { temporaryFolder } from '../setting.ts';
 
 const options = { sizes: { batch: 4, context: 4, named: {} }, threads: 1 };

@@ -1,7 +1,8 @@
 import { type DataSettings, dataSettingsOf, FactError, MiB } from '@murmuration/base';
-import { byteTokenizer, type TextTaker, type Tokenizer } from '@murmuration/data';
+import type { TextTaker } from '@murmuration/datasets';
 import type { CheckedRun, ReadingProgress, TextsReport } from '@murmuration/engine';
 import { openStore } from '@murmuration/store';
+import { byteTokenizer, type Tokenizer } from '@murmuration/tokenizer';
 import { RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
 import { FirstConversation } from './first-conversation.ts';
@@ -90,9 +91,9 @@ async function check(
 }
 
 async function read(options: TextsOptions, { tokenizer, unit }: Reader): Promise<TextsReport> {
-  const { countTokens, createPace, UnitCounter } = await import('@murmuration/corpus');
-  const { readTexts } = await import('@murmuration/documents');
-  const { unitFieldOf } = await import('@murmuration/engine');
+  const { countTokens, createPace, readTexts, UnitCounter, unitFieldOf } = await import(
+    '@murmuration/datasets'
+  );
   const secondsLeft = createPace();
   const tokens = countTokens(tokenizer);
   const first = new FirstConversation(tokenizer);

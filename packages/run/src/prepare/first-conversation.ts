@@ -1,4 +1,5 @@
-import type { TextPiece, Tokenizer } from '@murmuration/data';
+import type { TextPiece } from '@murmuration/datasets';
+import type { Tokenizer } from '@murmuration/tokenizer';
 
 /** How much of a conversation is shown. */
 const shownCharacters = 400;

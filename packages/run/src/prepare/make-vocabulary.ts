@@ -47,7 +47,7 @@ export async function makeVocabulary({
   texts,
   field,
 }: VocabularyOptions): Promise<MadeVocabulary> {
-  const { readTexts } = await import('@murmuration/documents');
+  const { readTexts } = await import('@murmuration/datasets');
   const { trainVocabulary } = await import('@murmuration/tokenizer');
   const paths = groupsOf(texts);
   const groups: { name: string; texts: readonly Uint8Array[] }[] = [];

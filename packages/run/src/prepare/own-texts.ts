@@ -20,7 +20,7 @@ const isIn = (file: string, path: string): boolean => {
 /** Which texts a folder's peer reads, and how much of them; it may be running. */
 export async function ownTexts(directory: string): Promise<OwnTexts> {
   const { savedConfig } = await import('@murmuration/peer');
-  const { filesRead } = await import('@murmuration/corpus');
+  const { filesRead } = await import('@murmuration/datasets');
   const store = openStore({ directory, readOnly: true });
   try {
     const { data: paths = [] } = savedConfig(store);

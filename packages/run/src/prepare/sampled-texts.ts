@@ -1,4 +1,4 @@
-import type { ReadFile, TextPiece, TextTaker } from '@murmuration/data';
+import type { ReadFile, TextPiece, TextTaker } from '@murmuration/datasets';
 
 /** Keeps an even part of some texts in memory, as much as fits: each piece, or every second, fourth, … one. */
 export class SampledTexts implements TextTaker {

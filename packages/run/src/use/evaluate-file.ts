@@ -1,7 +1,6 @@
 import { contextOf, graphOf, isCheckpoint, openCheckpoint } from '@murmuration/checkpoints';
-import { byteTokenizer } from '@murmuration/data';
 import { createExportedModel, type ExportedModel, openTextModel } from '@murmuration/engine';
-import { openTokenizer } from '@murmuration/tokenizer';
+import { byteTokenizer, openTokenizer } from '@murmuration/tokenizer';
 
 /** Tokens that an open model looks back while it is measured: more take memory, and hardly change the loss. */
 const contextMax = 512;

@@ -10,9 +10,8 @@ import {
   openCheckpoint,
   type Values,
 } from '@murmuration/checkpoints';
-import { byteTokenizer, type Tokenizer } from '@murmuration/data';
 import { createExportedModel, type ExportedFile, loadRuntime, readExportedModel } from '@murmuration/engine';
-import { openTokenizer } from '@murmuration/tokenizer';
+import { byteTokenizer, openTokenizer, type Tokenizer } from '@murmuration/tokenizer';
 import {
   createRememberingModel,
   createRereadingModel,

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { byteTokenizer, type Tokenizer, type Turn } from '@murmuration/data';
+import { byteTokenizer, type Tokenizer, type Turn } from '@murmuration/tokenizer';
 import { measureTexts } from '../../src/prepare/measure-texts.ts';
 
 const arrange = (turns: readonly Turn[]) =>

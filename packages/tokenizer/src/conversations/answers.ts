@@ -1,4 +1,4 @@
-import type { Turn } from '@murmuration/data';
+import type { Turn } from '../tokenizer.ts';
 import { probeMark } from './guard.ts';
 import type { RenderTurns } from './messages.ts';
 

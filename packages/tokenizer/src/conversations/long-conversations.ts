@@ -1,6 +1,7 @@
 /** `findAnswers` renders a conversation once for each answer. A few exchanges at a time, the cost stays linear. */
-import type { Turn } from '@murmuration/data';
+
 import { exchangesAtOnce } from '../defaults.ts';
+import type { Turn } from '../tokenizer.ts';
 import { type Answer, attempt, findAnswers, type Written } from './answers.ts';
 
 /**

@@ -1,5 +1,5 @@
 /** Turns as the `messages` of `transformers`, in the form that one template can write. */
-import type { ToolCall, Turn } from '@murmuration/data';
+import type { ToolCall, Turn } from '../tokenizer.ts';
 import type { RenderTemplate } from './interpreter.ts';
 
 /** Turns as the model reads them; then, if wanted, the generation prompt. */

@@ -1,4 +1,4 @@
-import type { Turn } from '@murmuration/data';
+import type { Turn } from '../tokenizer.ts';
 
 /** What data sets call those who speak. */
 const roles: ReadonlyMap<string, string> = new Map([

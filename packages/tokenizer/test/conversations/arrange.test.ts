@@ -1,9 +1,10 @@
 /** The expected texts are what `apply_chat_template` of transformers 5 writes for these templates. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { encodePrompt, stopTokensOf, type Tokenizer, type ToolCall, type Turn } from '@murmuration/data';
 import { strftime } from '../../src/conversations/python-text.ts';
 import { type ModelFiles, openTokenizer } from '../../src/index.ts';
+import { encodePrompt, stopTokensOf } from '../../src/prompt-tokens.ts';
+import type { Tokenizer, ToolCall, Turn } from '../../src/tokenizer.ts';
 import { chatSource, shown, shownParts } from '../chat-tokenizer.ts';
 
 const open = (template: string, settings: ModelFiles = {}): Tokenizer =>

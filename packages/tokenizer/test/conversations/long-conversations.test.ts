@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Turn } from '@murmuration/data';
 import { findAnswers } from '../../src/conversations/answers.ts';
 import { findAnswersInGroups } from '../../src/conversations/long-conversations.ts';
 import type { RenderTurns } from '../../src/conversations/messages.ts';
+import type { Turn } from '../../src/tokenizer.ts';
 
 const conversation = (exchanges: number): readonly Turn[] => [
   { role: 'system', content: 'Be kind.' },

@@ -4,9 +4,9 @@
  */
 import { attachLoss, classesOf } from '@murmuration/autodiff';
 import { EngineError } from '@murmuration/base';
+import { fillerTarget } from '@murmuration/datasets';
 import { createGraphBuilder, type Model, pruneModel } from '@murmuration/onnx';
 import type { RunModel } from '../../graph/run-model.ts';
-import { fillerTarget } from '../../samples/unit-samples.ts';
 
 function withIgnoredTarget(model: Model): Model {
   if (!model.graph.outputs.some(({ name }) => name === 'logits'))

@@ -1,7 +1,8 @@
 /** Makes the learner of private steps: on the processor, or with the gradients of a trainer. */
+
+import { sizeInputs } from '@murmuration/datasets';
 import { unitNormShare } from '../../defaults.ts';
 import { parameterRanges } from '../../optimizers/ranges.ts';
-import { sizeInputs } from '../../samples/samples.ts';
 import type { LearnerInit, PlacedLearner } from '../create-learner.ts';
 import { withFrozenStatistics } from './frozen-statistics.ts';
 import { createLots, type Lots, paddedSize } from './lots.ts';

@@ -4,8 +4,7 @@
  * micro-batches, since a step's duration would show its size.
  */
 import { EngineError } from '@murmuration/base';
-import type { Inputs, SampleSource } from '../../samples/samples.ts';
-import type { UnitData } from '../../samples/unit-samples.ts';
+import type { Inputs, SampleSource, UnitData } from '@murmuration/datasets';
 import { type PrivateRandomness, secretRandomness } from './secret-random.ts';
 
 export interface Lots extends SampleSource {

@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import type { RunConfig } from '@murmuration/base';
 import { EngineError } from '@murmuration/base';
 import { type Budget, BudgetError, openBudget, type StepPlan } from '@murmuration/budget';
+import type { UnitData } from '@murmuration/datasets';
 import { guaranteeInWords } from '@murmuration/privacy';
 import { plannedPassesMax } from '../../defaults.ts';
 import type { EngineInit, PrivacyState, TrainingTrouble } from '../../engine.ts';
-import type { UnitData } from '../../samples/unit-samples.ts';
 import type { PrivateRandomness } from './secret-random.ts';
 
 export interface Protection {

@@ -3,9 +3,8 @@
  * the noise away again.
  */
 import { randomFillSync } from 'node:crypto';
-import { drawUnits } from '@murmuration/data';
+import { drawUnits, type UnitData } from '@murmuration/datasets';
 import type { CoordinateRange } from '@murmuration/parameters';
-import type { UnitData } from '../../samples/unit-samples.ts';
 
 /** 64 KiB at once; two words make one number. */
 const words = new Uint32Array(16_384);

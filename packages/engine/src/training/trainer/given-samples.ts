@@ -1,7 +1,7 @@
+import { createInput, type Inputs, type InputValues, type SampleSource } from '@murmuration/datasets';
 import type { SamplesPlace } from '@murmuration/trainer';
 import { writeArrays } from '@murmuration/trainer';
 import { givenBytesMax } from '../../defaults.ts';
-import { createInput, type Inputs, type InputValues, type SampleSource } from '../../samples/samples.ts';
 
 /** Writes samples for trainers that do not read the data themselves. */
 export interface GivenSamples {

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { classesOf } from '@murmuration/autodiff';
 import { EngineError } from '@murmuration/base';
 import { configIn } from '@murmuration/checkpoints';
+import { createInput, type Inputs, type RunData, sizeInputs } from '@murmuration/datasets';
 import { diskError, removeTree } from '@murmuration/files';
 import { writeModel as encodeModel } from '@murmuration/onnx';
 import {
@@ -24,7 +25,6 @@ import type { RunModel } from '../../graph/run-model.ts';
 import type { OptimizerMemory } from '../../optimizers/optimizer.ts';
 import { momentSlots } from '../../optimizers/ranges.ts';
 import type { ChildInit } from '../../process/messages.ts';
-import { createInput, type Inputs, type RunData, sizeInputs } from '../../samples/samples.ts';
 import { withFrozenStatistics } from '../private/frozen-statistics.ts';
 import { createGivenSamples, type GivenSamples } from './given-samples.ts';
 import { KeptTrainer } from './kept-trainer.ts';

@@ -3,12 +3,12 @@
  * serves calls and evaluates. What an order has trained is in θ_local, and counts, when it has been answered.
  */
 import { tokensPerStep } from '@murmuration/base';
+import type { SampleSource } from '@murmuration/datasets';
 import { learningRateAt } from '@murmuration/parameters';
 import { type Progress, type Trained, TrainerError } from '@murmuration/trainer';
 import { orderSeconds, orderSecondsMax, progressMs, rateRise, skippedStepsMax } from '../../defaults.ts';
 import type { TrainProgress } from '../../local-trainer.ts';
 import type { Elsewhere } from '../../process/schedule.ts';
-import type { SampleSource } from '../../samples/samples.ts';
 import { giveUp } from '../give-up.ts';
 import { createLossWatch } from '../loss-watch.ts';
 import type { Training, TrainingContext } from '../training.ts';

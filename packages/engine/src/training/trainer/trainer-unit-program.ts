@@ -4,9 +4,9 @@
  * repeat it would stall for good on a record that ends the trainer.
  */
 import { rmSync } from 'node:fs';
+import { createInput, type Inputs } from '@murmuration/datasets';
 import { readArray, type Trainer, TrainerError, writeArrays } from '@murmuration/trainer';
 import { clippedSamplesMax, clippingMargin, givenBytesMax } from '../../defaults.ts';
-import { createInput, type Inputs } from '../../samples/samples.ts';
 import type { RemoteProgramInit, RemoteUnits, UnitProgram } from '../private/unit-program.ts';
 import { createGivenSamples } from './given-samples.ts';
 import { aborted, type Turn } from './kept-trainer.ts';

@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createRandom, exampleRun, type ParameterLayout, type RunConfigInput } from '@murmuration/base';
+import { sizeInputs } from '@murmuration/datasets';
 import { gpt, initializeParameters, type Model } from '@murmuration/onnx';
 import { isThorough, sampleOf } from '../../../../../test/thorough.ts';
 import { openFrozenWeights } from '../../../src/graph/frozen-weights.ts';
 import { readRunModel } from '../../../src/graph/run-model.ts';
 import { createEngine } from '../../../src/index.ts';
 import { createOptimizer, type Optimizer } from '../../../src/optimizers/optimizer.ts';
-import { sizeInputs } from '../../../src/samples/samples.ts';
 import { createLearner } from '../../../src/training/create-learner.ts';
 import type { Learner } from '../../../src/training/learner.ts';
 import { classifier } from '../../arrays.ts';

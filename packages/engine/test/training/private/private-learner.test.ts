@@ -1,14 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createRandom } from '@murmuration/base';
+import { fillerTarget, type Inputs, sizeInputs, type UnitData } from '@murmuration/datasets';
 import { createHead, errorFeedbackOf } from '@murmuration/parameters';
 import { describeEngine } from '../../../src/child/engine-checkpoint.ts';
 import { openFrozenWeights } from '../../../src/graph/frozen-weights.ts';
 import { readRunModel } from '../../../src/graph/run-model.ts';
 import { createOptimizer, type Optimizer } from '../../../src/optimizers/optimizer.ts';
 import { parameterRanges } from '../../../src/optimizers/ranges.ts';
-import { type Inputs, sizeInputs } from '../../../src/samples/samples.ts';
-import { fillerTarget, type UnitData } from '../../../src/samples/unit-samples.ts';
 import type { Learner } from '../../../src/training/learner.ts';
 import { withCountableTargets } from '../../../src/training/private/countable-targets.ts';
 import { createLots } from '../../../src/training/private/lots.ts';

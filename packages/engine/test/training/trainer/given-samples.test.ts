@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { createInput, type Inputs, type InputValues } from '../../../src/samples/samples.ts';
+import { createInput, type Inputs, type InputValues } from '@murmuration/datasets';
 import { createGivenSamples } from '../../../src/training/trainer/given-samples.ts';
 import { temporaryFolder } from '../../setting.ts';
 

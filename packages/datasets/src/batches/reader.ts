@@ -1,0 +1,54 @@
+import type { ValueInfo } from '@murmuration/onnx';
+import type { Tokenizer } from '@murmuration/tokenizer';
+import type { ReadingProgress } from './reports.ts';
+import type { RunData, SkippedSamples } from './samples.ts';
+import type { ValueRules } from './value-rules.ts';
+
+/** Files to read, and what a model wants of them. */
+export interface SampleFiles {
+  readonly paths: readonly string[];
+  /** The column or field with the text, where people named it. */
+  readonly field?: string | undefined;
+  /** Whose replies are learned from chat exports. */
+  readonly speaker?: string | undefined;
+  /**
+   * What counts as one where training is private: the name of a field whose value says whose a record is. With
+   * `document`, `conversation` or `row`, a record without such a field is a unit by itself.
+   */
+  readonly unit?: string | undefined;
+  /** What the peer trains on, where this engine has no `paths`. */
+  readonly trainedOn?: readonly string[] | undefined;
+  /** Decides what is held out. */
+  readonly splitSeed: string;
+  readonly batch: number;
+  readonly inputs: readonly ValueInfo[];
+  readonly rules: ValueRules;
+  /** What makes tokens of text. */
+  readonly tokenizer: Tokenizer;
+  /** Where tokens stay until the next start: the engine's folder. */
+  readonly directory: string;
+  /** The target that does not count, if the model has one. */
+  readonly ignored: number | undefined;
+  /** Of a pretrained model: the longest context that it has positions for. */
+  readonly modelContext?: number | undefined;
+  /** Only so much text is read, for a look at its beginning. */
+  readonly bytesMax?: number | undefined;
+  /** Hears how far text is read. */
+  readonly onReading?: ((progress: ReadingProgress) => void) | undefined;
+  /** Hears of files that were read earlier and are gone. */
+  readonly onMissing?: ((files: readonly string[]) => void) | undefined;
+  /** Share of the rows that may be broken, or have values which no step could use; 1 % unless given. */
+  readonly badRowsMax?: number | undefined;
+  /** Hears of samples to train on that are left out for such values. */
+  readonly onSkipped?: ((skipped: SkippedSamples) => void) | undefined;
+}
+
+/** What the engine must know of a kind of samples. */
+export interface SampleReader<Settings> {
+  /** Every value that it gives is checked by the rules. Throws `EngineError` as `createEngine` says. */
+  read(from: SampleFiles, settings: Settings): RunData | Promise<RunData>;
+  /** What is wrong with the inputs of a graph that is to be fed with such samples; absent where any will do. */
+  problemOf?(inputs: readonly ValueInfo[]): string | undefined;
+  /** Of text, which a model can continue: so many tokens it looks back. */
+  contextOf?(settings: Settings): number;
+}

@@ -1,0 +1,49 @@
+/** What is reported of a dataset once it is loaded. */
+
+import type { DocumentsReport } from '../documents/report.ts';
+import type { PictureClass } from '../images/pictures.ts';
+import type { ConversationFit } from '../sampling/sample-plan.ts';
+import type { UnitCount } from '../split/count-units.ts';
+
+/** How far the files of text are read, by their sizes. */
+export interface ReadingProgress {
+  readonly doneBytes: number;
+  readonly totalBytes: number;
+  /** Absent until the pace is known. */
+  readonly secondsLeft: number | undefined;
+}
+
+/** What text comes to as samples, at the run's context. */
+export interface TextSamplesReport {
+  /** Training samples in one epoch: conversations, passages and windows. */
+  readonly samples: number;
+  /** Their tokens, without padding. */
+  readonly tokens: number;
+  /** Of the training and the validation split together. */
+  readonly conversations: ConversationFit;
+  /** Without a validation split there is no validation loss. */
+  readonly hasValidation: boolean;
+  /** Each with its cause and remedy. */
+  readonly warnings: readonly string[];
+}
+
+/** How the records are grouped by the `unit` of a guarantee. Exact, so it must never be sent, exported or published. */
+export interface UnitsReport extends UnitCount {
+  readonly unit: string;
+}
+
+/** What was read of text files, and what is trained on. */
+export interface TextsReport extends DocumentsReport {
+  readonly training?: TextSamplesReport;
+  readonly unitCount?: UnitsReport;
+}
+
+/** Rows of arrays, or pictures with their classes in the order of their numbers. */
+export interface SamplesReport {
+  readonly count: number;
+  readonly classes?: readonly PictureClass[] | undefined;
+  readonly unitCount?: UnitsReport;
+}
+
+/** Samples that training never sees, chosen by the run's id, or all. */
+export type MeasuredPart = 'held-out' | 'all';

@@ -1,0 +1,71 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import type { SettingsOf } from '@murmuration/base';
+import { EngineError } from '@murmuration/base';
+import type { ValueInfo } from '@murmuration/onnx';
+import type { SampleReader } from '../reader.ts';
+import { type UnitField, unitFieldOf } from '../unit-samples.ts';
+import type { ValueRules } from '../value-rules.ts';
+import { arrayFileName, openArrays } from './array-files.ts';
+import type { Column } from './column.ts';
+import { openPictureColumns } from './picture-samples.ts';
+import { markOwners, markRows, type RowMarks } from './row-marks.ts';
+import { ownersIn } from './row-owners.ts';
+import { readRowData } from './row-samples.ts';
+
+function folderOf(paths: readonly string[]): string {
+  const [folder, ...more] = paths;
+  if (folder === undefined)
+    throw new EngineError('No data: this model needs a folder of images or arrays.', { code: 'no-data' });
+  if (more.length > 0)
+    throw new EngineError(
+      `Cannot use ${paths.join(', ')}: images and arrays are read from a single folder. Pass only one.`,
+      {
+        code: 'bad-data-path',
+        folders: paths,
+      },
+    );
+  return folder;
+}
+
+/** What a folder holds decides: pictures are read where the model takes them and no array is named after an input. */
+async function openRows(
+  folder: string,
+  inputs: readonly ValueInfo[],
+  rules: ValueRules,
+  unitField: UnitField | undefined,
+): Promise<readonly Column[]> {
+  const holdsArrays = inputs.some(({ name }) => existsSync(join(folder, arrayFileName(name))));
+  return (
+    (holdsArrays ? undefined : await openPictureColumns(folder, inputs, rules, unitField)) ??
+    openArrays(folder, inputs, rules)
+  );
+}
+
+/**
+ * Rows of the arrays in one folder, fed by input name, or its pictures. Values are checked by their rules: those to
+ * train on at once, as far as `scannedBytesMax`, and all when they are read. Throws `EngineError` as `openArrays`,
+ * `bad-data-path` for more than one folder, `too-little-data`, `bad-samples`.
+ */
+export const arrayReader = {
+  read({ inputs, rules, unit, directory, ...from }) {
+    const field = unit === undefined ? undefined : unitFieldOf(unit);
+    async function marksOf(columns: readonly Column[], paths: readonly string[]): Promise<RowMarks> {
+      const pictures = columns.find((column) => 'owners' in column);
+      const owners = pictures
+        ? pictures.owners
+        : field && ownersIn(folderOf(paths), field, columns[0]?.rows ?? 0);
+      const byContent = await markRows(
+        columns,
+        paths === from.paths ? join(directory, 'row-marks') : undefined,
+      );
+      return field && owners ? markOwners(field, owners, byContent.marks) : byContent;
+    }
+    return readRowData({
+      ...from,
+      unit,
+      open: (paths) => openRows(folderOf(paths), inputs, rules, field),
+      marksOf: unit === undefined ? undefined : marksOf,
+    });
+  },
+} satisfies SampleReader<SettingsOf<'arrays'>>;

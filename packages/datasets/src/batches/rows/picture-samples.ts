@@ -1,0 +1,178 @@
+/** Pictures as rows: one column for the input that takes them, one for the input that takes their classes. */
+import { hash } from 'node:crypto';
+import { EngineError, type EngineErrorCode } from '@murmuration/base';
+import type { ValueInfo } from '@murmuration/onnx';
+import { pictureSide } from '../../defaults.ts';
+import type { Frame } from '../../images/decode.ts';
+import { ImagesError } from '../../images/errors.ts';
+import { listPictures, openPictures } from '../../images/open-pictures.ts';
+import type { Pictures } from '../../images/pictures.ts';
+import type { InputArray } from '../samples.ts';
+import type { UnitField } from '../unit-samples.ts';
+import type { ValueRules } from '../value-rules.ts';
+import type { Column } from './column.ts';
+
+/** Systems let a process open some hundred files. */
+const filesAtOnce = 32;
+
+/** How a graph's input takes pictures. */
+interface PictureInput {
+  readonly name: string;
+  readonly type: 'float32' | 'uint8';
+  readonly frame: Frame;
+  readonly channelsFirst: boolean;
+}
+
+const isChannels = (size: number | string | undefined): size is Frame['channels'] =>
+  size === 1 || size === 3 || size === 4;
+
+/** [batch, channels, height, width] or [batch, height, width, channels]; absent for any other input. */
+function pictureInputOf({ name, type, shape = [] }: ValueInfo): PictureInput | undefined {
+  const [, first, second, third] = shape;
+  if (shape.length !== 4 || (type !== 'float32' && type !== 'uint8')) return undefined;
+  const channelsFirst = isChannels(first);
+  const channels = channelsFirst ? first : third;
+  if (!isChannels(channels)) return undefined;
+  const [height, width] = (channelsFirst ? [second, third] : [first, second]).map((size) =>
+    typeof size === 'number' ? size : pictureSide,
+  ) as [number, number];
+  return { name, type, channelsFirst, frame: { height, width, channels } };
+}
+
+/** One number for each picture, [batch] or [batch, 1]. */
+const takesClasses = ({ type, shape = [] }: ValueInfo): boolean =>
+  /^int(32|64)$/.test(type) && shape.slice(1).every((size) => size === 1);
+
+/** Bytes as a model takes them: floats from 0 to 1, as by torchvision's `ToTensor`. */
+const shares = Float32Array.from({ length: 256 }, (_, value) => value / 255);
+
+function writePicture(
+  pixels: Uint8Array,
+  { type, channelsFirst, frame: { channels } }: PictureInput,
+  target: InputArray,
+  at: number,
+): void {
+  const plane = pixels.length / channels;
+  const [step, apart] = channelsFirst ? [1, plane] : [channels, 1];
+  for (let channel = 0; channel < channels; channel++)
+    for (let i = 0, from = channel, to = at + channel * apart; i < plane; i++, from += channels, to += step)
+      target[to] = type === 'uint8' ? (pixels[from] as number) : (shares[pixels[from] as number] as number);
+}
+
+/** A picture that cannot be read is a row that is left out; all else ends the reading. */
+function engineErrorOf(error: unknown): unknown {
+  if (!(error instanceof ImagesError)) return error;
+  const codes: Readonly<Record<string, EngineErrorCode>> = {
+    'unreadable-picture': 'bad-samples',
+    'no-units': 'bad-privacy',
+  };
+  const code = codes[error.code] ?? 'bad-data-path';
+  return new EngineError(error.message, { code }, { cause: error });
+}
+
+function columnsOf(pictures: Pictures, input: PictureInput, target: ValueInfo): readonly Column[] {
+  const { count: rows } = pictures;
+  const { height, width, channels } = input.frame;
+  const isWide = target.type === 'int64';
+  return [
+    {
+      input: input.name,
+      type: input.type,
+      rows,
+      sample: input.channelsFirst ? [channels, height, width] : [height, width, channels],
+      rowBytes: height * width * channels,
+      owners: pictures.units,
+      async content(first, count) {
+        const found: Buffer[] = [];
+        for (let begin = first; begin < first + count; begin += filesAtOnce) {
+          const length = Math.min(filesAtOnce, first + count - begin);
+          const rows = Array.from({ length }, (_, index) => begin + index);
+          // One that is gone adds nothing when its turn comes. Its row number would depend on other pictures.
+          const traces = await Promise.all(rows.map((row) => pictures.traceOf(row).catch(() => '')));
+          found.push(...traces.map((trace) => hash('sha256', trace, 'buffer')));
+        }
+        return Buffer.concat(found);
+      },
+      expect: (row) => pictures.expect(row),
+      async read(row, values, at) {
+        try {
+          writePicture(await pictures.read(row), input, values, at);
+        } catch (error) {
+          throw engineErrorOf(error);
+        }
+      },
+      async scan() {
+        try {
+          return (await pictures.check()).map(({ index, problem }) => ({ row: index, problem }));
+        } catch (error) {
+          throw engineErrorOf(error);
+        }
+      },
+    },
+    {
+      input: target.name,
+      type: isWide ? 'int64' : 'int32',
+      rows,
+      classes: pictures.classes,
+      sample: (target.shape ?? []).slice(1) as readonly 1[],
+      rowBytes: isWide ? 8 : 4,
+      read(row, values, at) {
+        try {
+          const number = pictures.classOf(row);
+          values[at] = isWide ? BigInt(number) : number;
+        } catch (error) {
+          throw engineErrorOf(error);
+        }
+      },
+    },
+  ];
+}
+
+/** As `listPictures`; unless `isSure`, only of a folder that has mostly pictures. Throws `EngineError`. */
+export function listPicturesIn(
+  path: string,
+  unit: UnitField,
+  isSure: boolean,
+): Pick<Pictures, 'count' | 'units'> | undefined {
+  try {
+    return listPictures(path, unit, !isSure);
+  } catch (error) {
+    throw engineErrorOf(error);
+  }
+}
+
+/**
+ * Opens a folder's pictures for a model with two inputs: pictures, and a class for each. Absent where the model takes
+ * no pictures. Throws `EngineError` `bad-data-path` for other inputs beside them, where there are no pictures, and
+ * where their classes cannot be known.
+ */
+export async function openPictureColumns(
+  path: string,
+  inputs: readonly ValueInfo[],
+  rules: ValueRules,
+  unit?: UnitField,
+): Promise<readonly Column[] | undefined> {
+  const input = inputs.map(pictureInputOf).find((found) => found !== undefined);
+  if (!input) return undefined;
+  const others = inputs.filter(({ name }) => name !== input.name);
+  const target = others.find(takesClasses);
+  if (!target || others.length > 1)
+    throw new EngineError(
+      `Cannot use ${path}: it has no .npy file for each model input. An image folder needs a model with one ` +
+        "other input, int64 [batch] for the class, which `--loss cross-entropy` adds. This model's other " +
+        `inputs: ${others.map(({ name, type, shape }) => `${name} ${type} [${shape}]`).join(', ') || 'none'}.`,
+      { code: 'bad-data-path', path },
+    );
+  try {
+    const classes = rules.get(target.name)?.classes;
+    const pictures = await openPictures({ path, frame: input.frame, classes, unit });
+    if (pictures) return columnsOf(pictures, input, target);
+  } catch (error) {
+    throw engineErrorOf(error);
+  }
+  throw new EngineError(
+    `No images or arrays found in ${path}. Provide images (a folder for each class, a CSV file with file and ` +
+      'label, or IDX files) or one .npy file for each model input.',
+    { code: 'bad-data-path', path },
+  );
+}

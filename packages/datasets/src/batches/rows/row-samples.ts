@@ -1,0 +1,288 @@
+/**
+ * Samples that are rows, of whatever files: which are held out, which come next, and batches to evaluate on. A row that
+ * no step could use is left out, as long as there are few of them.
+ */
+
+import { EngineError } from '@murmuration/base';
+import { badRowsShareMax } from '../../defaults.ts';
+import { DataError } from '../../errors.ts';
+import { createRowSampler, type RowSplit, splitRows } from '../../sampling/rows.ts';
+import type { UnitCount } from '../../split/count-units.ts';
+import {
+  createInput,
+  type EvaluationBatch,
+  type EvaluationRequest,
+  type Inputs,
+  type RunData,
+  type SkippedSamples,
+} from '../samples.ts';
+import { largestGroupOf, type UnitData } from '../unit-samples.ts';
+import { type Column, closeAll, type Rows, readRow } from './column.ts';
+import { countOf, type RowMarks } from './row-marks.ts';
+import { type RowUnits, sampleUnits, splitByUnits } from './row-units.ts';
+
+interface TrainingRows extends Rows {
+  readonly split: RowSplit;
+  readonly units?: UnitData;
+  readonly unitCount?: UnitCount;
+}
+
+function expectRow(columns: readonly Column[], row: number): void {
+  for (const column of columns) column.expect?.(row);
+}
+
+/** The first samples of a batch. */
+const firstOf = (inputs: Inputs, count: number): Inputs =>
+  Object.fromEntries(
+    Object.entries(inputs).map(([name, { type, shape, data }]) => {
+      const [rows = 1, ...sample] = shape;
+      return [
+        name,
+        { type, shape: [count, ...sample], data: data.subarray(0, (data.length / rows) * count) },
+      ];
+    }),
+  );
+
+const rowBytesOf = (columns: readonly Column[]): number =>
+  columns.reduce((sum, column) => sum + column.rowBytes, 0);
+
+/** So many whole rows, but at least one. */
+const rowsWithin = (bytesMax: number | undefined, columns: readonly Column[]): number =>
+  bytesMax === undefined ? Number.POSITIVE_INFINITY : Math.max(1, Math.floor(bytesMax / rowBytesOf(columns)));
+
+/**
+ * Samples that are rows, from whatever `open` makes columns of. A tenth of the rows, chosen by the split's seed, is
+ * held out. Throws `EngineError` `too-little-data`, `bad-samples` where more than a share of `badRowsMax` is bad, and
+ * what `open` and the columns throw.
+ */
+export async function readRowData(init: {
+  readonly paths: readonly string[];
+  readonly splitSeed: string;
+  readonly batch: number;
+  /** Share of the rows that may be bad; 1 % by default. */
+  readonly badRowsMax?: number | undefined;
+  /** Hears of rows to train on that are left out. */
+  readonly onSkipped?: ((skipped: SkippedSamples) => void) | undefined;
+  /** A column for each input of the graph, all of as many rows. */
+  readonly open: (paths: readonly string[]) => readonly Column[] | Promise<readonly Column[]>;
+  /** That of the guarantee, for the report. */
+  readonly unit?: string | undefined;
+  /** Whose the rows are, where they are wanted by units: then any number of them may be bad. */
+  readonly marksOf?:
+    | ((columns: readonly Column[], paths: readonly string[]) => Promise<RowMarks>)
+    | undefined;
+}): Promise<RunData> {
+  const { paths, splitSeed, batch, onSkipped, marksOf, unit } = init;
+  const badRowsMax = marksOf ? 1 : (init.badRowsMax ?? badRowsShareMax);
+
+  const badMaxOf = (count: number): number => Math.floor(badRowsMax * count);
+
+  function tooManyBad(count: number, problem: string): EngineError {
+    const share = `${Number((100 * badRowsMax).toPrecision(3))}%`;
+    return new EngineError(
+      `More than ${share} of the ${count} rows are invalid. Example: ${problem.replace(/\.$/, '')}. ` +
+        'Fix the rows, or raise the limit with `murmur start --bad-rows`.',
+      { code: 'bad-samples', rows: count, badMax: badMaxOf(count) },
+    );
+  }
+
+  async function open(from: readonly string[]): Promise<Rows> {
+    const columns = await init.open(from);
+    return { columns, count: columns[0]?.rows ?? 0, bad: new Set() };
+  }
+
+  function splitOf(count: number, from: readonly string[]): RowSplit {
+    try {
+      return splitRows(count, splitSeed);
+    } catch (error) {
+      if (!(error instanceof DataError)) throw error;
+      throw new EngineError(
+        `Cannot use ${from.join(', ')}: ${error.message}`,
+        { code: 'too-little-data', rows: count },
+        { cause: error },
+      );
+    }
+  }
+
+  /** Each unit on one side as a whole, where they are wanted. */
+  async function unitsOf(
+    { columns, count, bad }: Rows,
+    from: readonly string[],
+  ): Promise<(RowUnits & { readonly count: UnitCount }) | undefined> {
+    if (!marksOf) return undefined;
+    const marks = await marksOf(columns, from);
+    for (const { row } of marks.bad) bad.add(row);
+    const [first] = marks.bad;
+    if (first) onSkipped?.({ count: bad.size, first: first.problem });
+    // Which rows a scan reaches depends on the other rows, so those that it found stay in their units.
+    const units = splitByUnits(marks, { seed: splitSeed, bad: new Set(marks.bad.map(({ row }) => row)) });
+    if (units.training > 0 && units.heldOut > 0 && bad.size < count)
+      return { ...units, count: countOf(marks) };
+    throw new EngineError(
+      `Cannot make a validation split of ${from.join(', ')}: there are ${units.marks.length} privacy units ` +
+        `to train on and ${units.heldOut} validation rows. ` +
+        'About one unit in 10 is used for validation. Add more units.' +
+        (bad.size > 0
+          ? ` ${bad.size} of ${count} rows were skipped${first ? `: ${first.problem}` : '.'}`
+          : ''),
+      { code: 'too-little-data', rows: count },
+    );
+  }
+
+  /** Finds the bad rows before they are trained on, as far as the columns look. */
+  async function scan({ columns, count, bad }: Rows): Promise<void> {
+    let first: string | undefined;
+    for (const column of columns)
+      for (const { row, problem } of (await column.scan?.(badMaxOf(count))) ?? []) {
+        first ??= problem;
+        bad.add(row);
+        if (bad.size > badMaxOf(count)) throw tooManyBad(count, first);
+      }
+    if (first !== undefined) onSkipped?.({ count: bad.size, first });
+  }
+
+  async function openForTraining(): Promise<TrainingRows> {
+    const opened = await open(paths);
+    try {
+      const byRows = marksOf ? undefined : splitOf(opened.count, paths);
+      await scan(opened);
+      const units = await unitsOf(opened, paths);
+      const split = units ?? byRows ?? splitOf(opened.count, paths);
+      return {
+        ...opened,
+        split,
+        ...(units && { units: sampleUnits(opened, units), unitCount: units.count }),
+      };
+    } catch (error) {
+      closeAll(opened.columns);
+      throw error;
+    }
+  }
+
+  const rows = paths.length > 0 ? await openForTraining() : undefined;
+
+  /** Rows 0 … count − 1 of an order, in batches of whole rows; the last one may be smaller. */
+  async function* batchesOf(
+    { columns, count }: Rows,
+    among: number,
+    rowOf: (index: number) => number,
+    request: EvaluationRequest,
+  ): AsyncGenerator<EvaluationBatch> {
+    const { batch: size, bytesMax, onSkipped: skip } = request;
+    const rowBytes = rowBytesOf(columns);
+    const end = Math.min(among, rowsWithin(bytesMax, columns));
+    let skipped: SkippedSamples | undefined;
+    let expected = 0;
+    for (let index = 0; index < end; ) {
+      while (expected < Math.min(end, index + 2 * size)) expectRow(columns, rowOf(expected++));
+      const length = Math.min(size, end - index);
+      const inputs = Object.fromEntries(
+        columns.map(({ input, type, sample }) => [input, createInput(type, [length, ...sample])]),
+      );
+      let filled = 0;
+      while (filled < length && index < end) {
+        const problem = await readRow(columns, rowOf(index++), inputs, filled);
+        if (problem === undefined) {
+          filled++;
+          continue;
+        }
+        skipped = { count: (skipped?.count ?? 0) + 1, first: skipped?.first ?? problem };
+        if (skipped.count > badMaxOf(count)) throw tooManyBad(count, skipped.first);
+        skip?.(skipped);
+      }
+      if (filled > 0)
+        yield {
+          inputs: filled < length ? firstOf(inputs, filled) : inputs,
+          weight: filled,
+          bytes: filled * rowBytes,
+        };
+    }
+  }
+
+  async function batchesFrom(
+    from: Rows & Partial<TrainingRows>,
+    data: readonly string[],
+    request: EvaluationRequest,
+  ): Promise<AsyncGenerator<EvaluationBatch>> {
+    if (request.part === 'all') {
+      // Rows may be sorted, as pictures are by their classes: a part has some from everywhere.
+      const measured = Math.min(from.count, rowsWithin(request.bytesMax, from.columns));
+      return batchesOf(from, measured, (index) => Math.floor((index * from.count) / measured), request);
+    }
+    const { heldOut, rowOf } = from.split ?? (await unitsOf(from, data)) ?? splitOf(from.count, data);
+    return batchesOf(from, heldOut, rowOf, request);
+  }
+
+  async function* batchesOnce(
+    others: readonly string[],
+    request: EvaluationRequest,
+  ): AsyncGenerator<EvaluationBatch> {
+    const from = await open(others);
+    try {
+      yield* await batchesFrom(from, others, request);
+    } finally {
+      closeAll(from.columns);
+    }
+  }
+
+  const units = rows?.units && { ...rows.units, largestGroup: largestGroupOf(unit, rows.unitCount) };
+
+  return {
+    ...(units && { units: () => units }),
+    samples: rows && {
+      count: rows.count,
+      classes: rows.columns.find(({ classes }) => classes)?.classes,
+      ...(unit !== undefined && rows.unitCount && { unitCount: { unit, ...rows.unitCount } }),
+    },
+    sampleShapes: rows && Object.fromEntries(rows.columns.map(({ input, sample }) => [input, sample])),
+    source({ seed, position }) {
+      if (!rows) throw new EngineError('Cannot train: this peer has no training data.', { code: 'no-data' });
+      const { columns, split, bad } = rows;
+      const sampler = createRowSampler(split, { seed, position });
+      const coming = createRowSampler(split, { seed, position });
+
+      function expectRows(end: number): void {
+        while (coming.position < end) {
+          const row = coming.next();
+          if (!bad.has(row)) expectRow(columns, row);
+        }
+      }
+
+      /** Takes the next row that is not bad; what was not scanned shows only here what it is. */
+      async function fillPlace(target: Inputs, place: number): Promise<void> {
+        let last = '';
+        // The rest of one pass and all of the next have each row at least once.
+        for (let tries = 0; tries < 2 * split.training; tries++) {
+          const row = sampler.next();
+          if (bad.has(row)) continue;
+          const problem = await readRow(columns, row, target, place);
+          if (problem === undefined) return;
+          bad.add(row);
+          last = problem;
+          onSkipped?.({ count: bad.size, first: problem });
+        }
+        throw new EngineError(
+          `Nothing to train on in ${paths.join(', ')}: ` +
+            `none of the ${rows?.count} rows is usable${last ? ` (${last})` : ''}. Fix the rows.`,
+          { code: 'bad-samples', rows: rows?.count },
+        );
+      }
+
+      return {
+        get position() {
+          return sampler.position;
+        },
+        async fill(target) {
+          // While a step works with this batch, slow columns read the next one.
+          expectRows(sampler.position + 2 * batch);
+          for (let place = 0; place < batch; place++) await fillPlace(target, place);
+        },
+      };
+    },
+    async batches(request) {
+      if (request.data) return batchesOnce(request.data, request);
+      if (!rows) throw new EngineError('Cannot evaluate: this peer has no data.', { code: 'no-data' });
+      return batchesFrom(rows, paths, request);
+    },
+  };
+}

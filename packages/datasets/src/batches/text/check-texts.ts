@@ -1,0 +1,40 @@
+/** What an engine would report of texts, or refuse them for, without starting one. */
+import { tmpdir } from 'node:os';
+import { classesOf } from '@murmuration/autodiff';
+import type { Cid, SettingsOf } from '@murmuration/base';
+import { contextIn } from '@murmuration/checkpoints';
+import { readModel } from '@murmuration/onnx';
+import type { TextSamplesReport } from '../reports.ts';
+import { fillerTarget } from '../unit-samples.ts';
+import { readCorpusOnce, type TextFiles } from './corpus.ts';
+import { planText } from './text-report.ts';
+import { readingOf } from './text-samples.ts';
+
+export interface CheckedRun {
+  readonly runId: Cid;
+  readonly data: SettingsOf<'text'>;
+  /** Absent where the peer has not fetched it yet. */
+  readonly graph: Uint8Array | undefined;
+}
+
+/** Without a run, any length fits. Throws `EngineError` as `createEngine` does for these texts. */
+export async function checkTexts(
+  files: Omit<TextFiles, 'seed' | 'learnsAll' | 'hasPassages'>,
+  run?: CheckedRun,
+): Promise<TextSamplesReport> {
+  const model = run?.graph && readModel(run.graph);
+  const padding = files.unit === undefined && model ? undefined : fillerTarget;
+  const ignored = (model && classesOf(model)?.ignore) ?? padding;
+  const reading = readingOf({
+    splitSeed: run?.runId ?? '',
+    ignored,
+    modelContext: model && contextIn(model),
+  });
+  const corpus = await readCorpusOnce(tmpdir(), { ...files, ...reading });
+  try {
+    const context = run?.data.context ?? Number.MAX_SAFE_INTEGER;
+    return planText(corpus, { paths: files.paths, context, ignored }).report;
+  } finally {
+    corpus.close();
+  }
+}

@@ -1,0 +1,71 @@
+/** What a peer's text comes to as samples, and what its owner should know of that: for `start` and `data show` alike. */
+
+import { EngineError } from '@murmuration/base';
+import { type ConversationFit, planSamples, type SamplePlan } from '../../sampling/sample-plan.ts';
+import { createSampler } from '../../sampling/sampler.ts';
+import type { TextSamplesReport } from '../reports.ts';
+import type { TextCorpus } from './corpus.ts';
+
+const some = (count: number, of: number, verb: string): string =>
+  `${count} of ${of} ${of === 1 ? 'conversation' : 'conversations'} ${count === 1 ? 'is' : 'are'} ${verb}`;
+
+/** What of some conversations does not fit a context, in words. */
+export function misfitsOf({ count, skipped, truncated }: ConversationFit, context: number): string[] {
+  const limit = `the context of ${context} tokens`;
+  return [
+    ...(skipped > 0 ? [`${some(skipped, count, 'skipped')}: the first answer ends beyond ${limit}`] : []),
+    ...(truncated > 0
+      ? [`${some(truncated, count, 'truncated')} after the last answer that fits ${limit}`]
+      : []),
+  ];
+}
+
+const noValidation =
+  'No validation split: the data set is too small, consists of near-duplicates, or its validation ' +
+  'conversations do not fit the context. Training continues without a validation loss. ' +
+  'To get one, add different texts or conversations.';
+
+const noLossMask =
+  'Conversations are trained on as plain text, prompts included: the loss of this model has no ignore index. ' +
+  'To train on each conversation separately, and only on its answers, fine-tune a pretrained model (--model).';
+
+const isEmpty = ({ starts, text }: SamplePlan): boolean => starts.length === 0 && text.length < 2;
+
+export interface PlannedText {
+  readonly plan: SamplePlan;
+  readonly report: TextSamplesReport;
+}
+
+/** Throws `EngineError` `too-little-text` where there is no sample to train on. */
+export function planText(
+  { training, heldOut }: Pick<TextCorpus, 'training' | 'heldOut'>,
+  options: {
+    readonly paths: readonly string[];
+    readonly context: number;
+    readonly ignored: number | undefined;
+  },
+): PlannedText {
+  const { paths, context, ignored } = options;
+  const [plan, validation] = [planSamples(training, options), planSamples(heldOut, options)];
+  const [own, other] = [plan.conversations, validation.conversations];
+  const conversations: ConversationFit = {
+    count: own.count + other.count,
+    truncated: own.truncated + other.truncated,
+    skipped: own.skipped + other.skipped,
+    contextNeeded: Math.max(own.contextNeeded, other.contextNeeded),
+  };
+  const misfits = misfitsOf(conversations, context);
+  const remedy = `To train on all, create the run with --context ${conversations.contextNeeded} or more, or shorten them.`;
+  const warnings = misfits.length > 0 ? [`${misfits.join('; ')}. ${remedy}`] : [];
+  if (isEmpty(plan))
+    throw new EngineError(
+      `Nothing to train on in ${paths.join(', ')}: ${warnings[0] ?? 'it contains no text and no assistant answer to train on. Add some.'}`,
+      { code: 'too-little-text', paths, ...conversations },
+    );
+  const hasValidation = !isEmpty(validation);
+  if (!hasValidation) warnings.push(noValidation);
+  const [span] = training.spans?.() ?? [];
+  if (span && ignored === undefined) warnings.push(noLossMask);
+  const { windows: samples, tokens } = createSampler(training, { ...options, plan, batch: 1, seed: '' });
+  return { plan, report: { samples, tokens, conversations, hasValidation, warnings } };
+}

@@ -1,0 +1,200 @@
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import type { SettingsOf } from '@murmuration/base';
+import { EngineError } from '@murmuration/base';
+import { smallBytesMax } from '../../corpus/defaults.ts';
+import { filesRead } from '../../corpus/files-read.ts';
+import { beyondTokenBytes, evaluationContextMax } from '../../defaults.ts';
+import { createSampler, type TokenArray } from '../../sampling/sampler.ts';
+import type { TokenStream } from '../../sampling/token-stream.ts';
+import { withCheckedSamples } from '../checked-samples.ts';
+import type { SampleReader } from '../reader.ts';
+import type { EvaluationBatch, EvaluationRequest, InputValues, RunData } from '../samples.ts';
+import { largestGroupOf } from '../unit-samples.ts';
+import { readCorpus, readCorpusOnce, recallText, removeOnceRead, type TextFiles } from './corpus.ts';
+import { shareFiles } from './shared-files.ts';
+import { evaluationBatches } from './text-evaluation.ts';
+import { type PlannedText, planText } from './text-report.ts';
+import { textUnits } from './text-units.ts';
+
+const tensor = (data: BigInt64Array, shape: readonly number[]): InputValues => ({
+  type: 'int64',
+  shape,
+  data,
+});
+
+/** Batches of a corpus that is closed after the last one, unless it stays. */
+function* batchesOf(
+  { stream, close }: MeasuredText,
+  options: Parameters<typeof evaluationBatches>[1],
+): Generator<EvaluationBatch> {
+  try {
+    for (const { tokens, targets, rows, columns, predicted, bytes } of evaluationBatches(stream, options)) {
+      const shape = [rows, columns];
+      const inputs = { tokens: tensor(tokens, shape), targets: tensor(targets, shape) };
+      yield { inputs, weight: predicted, bytes };
+    }
+  } finally {
+    close?.();
+  }
+}
+
+interface MeasuredText {
+  readonly stream: TokenStream;
+  readonly close?: () => void;
+}
+
+export interface TextDataInit extends Omit<TextFiles, 'seed' | 'learnsAll' | 'hasPassages'> {
+  /** Where the tokens stay, for the next start. */
+  readonly directory: string;
+  readonly splitSeed: string;
+  /** What the peer trains on, where this engine has no `paths`. */
+  readonly trainedOn?: readonly string[] | undefined;
+  readonly context: number;
+  readonly batch: number;
+  /** Target of a token that is read and never predicted; unless given, all are predicted. */
+  readonly ignored: number | undefined;
+  /** Of a pretrained model: the longest context that it has positions for. */
+  readonly modelContext?: number | undefined;
+  /** Hears of files that were read earlier and are gone. */
+  readonly onMissing?: ((files: readonly string[]) => void) | undefined;
+}
+
+/** How text is read for a model. */
+export const readingOf = ({
+  splitSeed,
+  ignored,
+  modelContext,
+}: Pick<TextDataInit, 'splitSeed' | 'ignored' | 'modelContext'>): Pick<
+  TextFiles,
+  'seed' | 'learnsAll' | 'hasPassages'
+> => ({
+  seed: splitSeed,
+  learnsAll: ignored === undefined,
+  hasPassages: ignored !== undefined && modelContext !== undefined,
+});
+
+/**
+ * Conversations one by one and windows of `context` tokens of other text, as inputs `tokens` and `targets`, the tokens
+ * that follow. The split's seed is the run's. Throws as `readCorpus` and `planText`.
+ */
+export async function readTextData(init: TextDataInit): Promise<RunData> {
+  const { paths, directory, tokenizer, context, batch, ignored } = init;
+  const { badRowsMax, unit, modelContext } = init;
+  const reading = { ...readingOf(init), tokenizer, badRowsMax, unit };
+  const texts = join(directory, 'texts');
+  removeOnceRead(directory);
+  const corpus =
+    paths.length > 0
+      ? await readCorpus(texts, {
+          ...reading,
+          paths,
+          field: init.field,
+          speaker: init.speaker,
+          bytesMax: init.bytesMax,
+          onReading: init.onReading,
+        })
+      : undefined;
+  let planned: PlannedText | undefined;
+  try {
+    planned = corpus && planText(corpus, init);
+  } catch (error) {
+    corpus?.close();
+    throw error;
+  }
+  const plan = planned?.plan;
+  if (corpus && corpus.missing.length > 0) init.onMissing?.(corpus.missing);
+
+  /** All of a small data set decides its split: some of its files alone would hold out what the peer trains on. */
+  async function splitFor(from: readonly string[]): Promise<TextFiles['split']> {
+    const { trainedOn = paths, field, speaker } = init;
+    if (unit !== undefined || !shareFiles(from, trainedOn)) return undefined;
+    if (corpus) return corpus.split;
+    if (isDeepStrictEqual(from, trainedOn)) return undefined;
+    const files = { ...reading, paths: trainedOn, field, speaker, bytesMax: smallBytesMax };
+    // Files that are gone must not keep the others from being measured.
+    const whole = await readCorpusOnce(directory, files).catch(() => undefined);
+    whole?.close();
+    return whole?.split;
+  }
+
+  async function measured(request: EvaluationRequest): Promise<MeasuredText> {
+    const { data, field, speaker, part, bytesMax } = request;
+    const from = data ?? paths;
+    if (from.length === 0)
+      throw new EngineError('Cannot evaluate: this peer has no data.', { code: 'no-data' });
+    if (corpus && !data && part === 'held-out') return { stream: corpus.heldOut };
+    if (part === 'held-out') {
+      const files = { ...reading, paths: from, field, speaker };
+      const { heldOut, close } =
+        (await recallText(texts, files)) ??
+        (await readCorpusOnce(directory, { ...files, split: await splitFor(from) }));
+      return { stream: heldOut, close };
+    }
+    const beginning = bytesMax && bytesMax + beyondTokenBytes * request.batch * context;
+    const all = { ...reading, unit: undefined, paths: from, field, speaker, bytesMax: beginning };
+    const { training, close } = await readCorpusOnce(directory, all, 0);
+    return { stream: training, close };
+  }
+
+  const counted = unit !== undefined && corpus?.unitCount && { unitCount: { unit, ...corpus.unitCount } };
+  const units = corpus?.units && {
+    ...textUnits(corpus.training, corpus.units, { context, ignored }),
+    largestGroup: largestGroupOf(unit, corpus.unitCount),
+  };
+
+  return {
+    ...(units && { units: () => units }),
+    sampleShapes: corpus && { tokens: [context], targets: [context] },
+    tokensPerByte: corpus && corpus.training.textTokens / corpus.training.bytes,
+    tokenFile() {
+      const hasOnlyWindows =
+        plan && plan.text.length === corpus?.training.length && plan.text.length > context;
+      return corpus && { ...corpus.trainingFile(), ...(!hasOnlyWindows && { samples: 'given' }) };
+    },
+    filesRead: () => filesRead(texts)?.map(({ path }) => path),
+    source({ seed, position }) {
+      if (!corpus)
+        throw new EngineError('Cannot train: this peer has no training data.', { code: 'no-data' });
+      const spare = new BigInt64Array(batch * context);
+      const sampler = createSampler(corpus.training, { context, batch, seed, position, ignored, plan });
+      return {
+        get position() {
+          return sampler.position;
+        },
+        sequences: sampler.sequences,
+        fill({ tokens, targets }) {
+          sampler.fill((tokens?.data ?? spare) as TokenArray, (targets?.data ?? spare) as TokenArray);
+        },
+      };
+    },
+    async batches(request) {
+      // The validation loss is measured beside training, in its memory.
+      const isWhole = request.part === 'all' && !request.isPadded;
+      const longest = isWhole ? Math.min(modelContext ?? 0, evaluationContextMax) : 0;
+      const conversationContext = Math.max(context, longest);
+      return batchesOf(await measured(request), { ...request, context, conversationContext, ignored });
+    },
+    report: corpus?.report && planned && { ...corpus.report, training: planned.report, ...counted },
+    close: () => corpus?.close(),
+  };
+}
+
+export const textReader: SampleReader<SettingsOf<'text'>> = {
+  read: async ({ rules, onSkipped, ...from }, { context }) =>
+    withCheckedSamples(await readTextData({ ...from, context }), rules, onSkipped),
+  problemOf(inputs) {
+    const other = inputs.find(
+      ({ name, type }) => (name !== 'tokens' && name !== 'targets') || type !== 'int64',
+    );
+    if (other)
+      return (
+        `a text model must have only the int64 inputs tokens and targets, but this one has ${other.type} ` +
+        `${other.name}`
+      );
+    return inputs.some(({ name }) => name === 'tokens')
+      ? undefined
+      : 'a text model needs an int64 input named tokens';
+  },
+  contextOf: ({ context }) => context,
+};

@@ -1,0 +1,189 @@
+import { GiB, KiB, MiB, minute, second } from '@murmuration/base';
+
+export const filesMax = 200_000;
+export const folderDepthMax = 32;
+
+/** A longer text is handed on in pieces. */
+export const textPieceBytes: number = 4 * MiB;
+
+/** Short texts are handed on together, about so many bytes at once. */
+export const batchBytes: number = MiB;
+
+/** Often enough for a progress bar, and for others who wait for the process. */
+export const progressEveryMs = 100;
+
+/** What is read of a file to find out what it is; most pictures and programs are known by less. */
+export const probeBytes: number = 64 * KiB;
+/** What is read at once: more makes nothing faster. */
+export const readBytes: number = MiB;
+/** Values of a Parquet column that are decoded at once. A few bytes of a page can stand for thousands. */
+export const parquetBatchValues: number = 16_384;
+/** A zero this early tells that a file is no UTF-8 text. */
+export const binaryProbeBytes: number = 8 * KiB;
+
+/**
+ * Tabs and zeros in UTF-8. In UTF-16, where all letters of a script begin with the same byte, it may be one of them.
+ */
+export const controlsShareMax = 0.1;
+/** Enough to tell UTF-16 and UTF-32 without a mark from programs and pictures, which also have zeros. */
+export const markSampleBytes: number = 4 * KiB;
+
+/** How far is read ahead to find out an encoding, or what ends the lines; most texts tell it in their first lines. */
+export const lookAheadBytes: number = 16 * MiB;
+/** Text is decoded in such pieces, so that no string of a whole file is made. */
+export const decodedPieceBytes: number = MiB;
+/** Lines with foreign letters by which a code page is recognized; more do not change the answer. */
+export const codePageSampleBytes: number = 32 * KiB;
+/** Below this confidence, of 100, a code page is said to be a guess. chardet gives short but clear texts about 50. */
+export const codePageConfidenceMin = 30;
+/** So is one whose runner-up is this close: the pages of neighbours differ in a few letters. */
+export const codePageLeadMin = 10;
+/** Fewer letters beyond ASCII than these do not tell a code page for sure. */
+export const codePageLettersMin = 12;
+/**
+ * Letters of an alphabet in an East Asian page, of all beyond ASCII; Japanese has half of them, Chinese almost none.
+ */
+export const alphabetShareMin = 0.4;
+/** Of one long line, what is looked at before and after a foreign letter. */
+export const codePagePieceBytes: number = 4 * KiB;
+/** Of all bytes, those beyond ASCII: fewer are quotation marks and some names, and tell chardet nothing. */
+export const foreignShareMin = 0.04;
+/** How much text must be like a language, of 1, so that no other code page is tried: some names are foreign. */
+export const likenessMin = 0.99;
+export const likenessSampleBytes: number = 4 * KiB;
+
+/** Of what a sample begins with, characters that are shown. */
+export const beginningCharacters = 200;
+
+/** A file within a packed file within a packed file is made to be endless. */
+export const packedTimesMax = 2;
+
+/** What packed files may unpack to, times their size: text reaches 3 to 20, logs of equal lines 100. */
+export const packedRatioMax = 250;
+/** Small ones in any case. */
+export const unpackedBytesMin: number = 64 * MiB;
+export const unpackedBytesMaxOf = (fileBytes: number): number =>
+  Math.max(packedRatioMax * fileBytes, unpackedBytesMin);
+
+/** JSON in one piece, which becomes values in memory of several times its size. JSON lines have no such limit. */
+export const jsonBytesMax: number = 128 * MiB;
+/** Records that are looked at to find the field with the text. */
+export const sampledRecords = 200;
+/** Fewer of long ones. */
+export const sampledBytesMax: number = 16 * MiB;
+/** Of the names of a file's fields, where people named another one: in characters. */
+export const shownNamesMax = 200;
+/** Fields within each other among which text is looked for. */
+export const nestedFieldsMax = 3;
+/** Letters in a field on average, from which on it is taken for text though its name says nothing. */
+export const textLettersMin = 20;
+/** That field has so many times the letters of any other one. An abstract has 8 to 15 times those of its title. */
+export const textLeadMin = 4;
+/** Spellings of names and flags that are remembered; a data set has some dozens. */
+export const knownNamesMax = 10_000;
+/** Rows among which the names of a table's columns are looked for. */
+export const headerRowMax = 10;
+/** A text with fewer rows below names is no table, unless its name says so. */
+export const tableRowsMin = 5;
+/** A table is read in such pieces. */
+export const tablePieceBytes: number = MiB;
+/** One row. A quotation mark that nobody closes would make one of the whole file. */
+export const rowCharactersMax: number = 64 * MiB;
+
+/** A longer pause ends a conversation in a chat export: people often reply after a meeting or a meal. */
+export const chatPauseMs: number = 180 * minute;
+/** Of a conversation from a chat export: 200 to 400 tokens, so that it fits a context of 512. */
+export const chatBytesMax = 800;
+/** What a chat template adds to a turn, 4 or 5 tokens, as bytes of text. */
+export const chatTurnBytes = 16;
+/** Speakers of a chat export that are named in its report. */
+export const shownSpeakersMax = 20;
+
+/** Of XML, what must be sentences in a book or an article: those with notes for linguists have few. */
+export const proseShareMin = 0.2;
+/** HTML and RTF, which are one text each. */
+export const markupBytesMax: number = 128 * MiB;
+/**
+ * Elements of pages and documents, or lists of JSON, within each other. Pages that close nothing reach some hundreds;
+ * each end looks through all of them.
+ */
+export const markupDepthMax = 4_000;
+
+/** Word, OpenDocument, EPUB and PDF files, with their pictures. */
+export const documentBytesMax: number = 512 * MiB;
+/** What the files in a document unpack to, together. */
+export const unpackedBytesMax: number = 256 * MiB;
+
+export const pdfPagesMax = 20_000;
+/** The library remembers pages, 100 kB each, until it is told to forget them; then it reads their fonts again. */
+export const pdfPagesKept = 100;
+/** A page takes 10 to 50 ms, a map some seconds; drawings with millions of letters take for ever. */
+export const pdfPageTimeMaxMs: number = 30 * second;
+/** A file's values in memory; books take some hundred megabytes. */
+export const pdfMemoryMaxBytes: number = GiB;
+/** A thread starts in a quarter of a second, so that it waits for the next file. */
+export const pdfIdleMs: number = 10 * second;
+
+/** From this many bytes on, a segment ends at the next line whose hash says so. */
+export const segmentBytesMin: number = 1 * KiB;
+
+/**
+ * From this many bytes on, a segment ends at the next line end, whatever its hash; a longer line is cut. With lines of
+ * 60 to 130 bytes the mean is 2 to 3 KiB.
+ */
+export const segmentBytesMax: number = 4 * KiB;
+
+/** One line in so many ends a segment. */
+export const segmentLinesMean = 16;
+
+/** A shorter sentence, such as a heading or a list's number, joins the next one. */
+export const sentenceBytesMin = 16;
+
+/** From this many bytes on, a sentence ends with its line: code and verse may have no full stop. */
+export const sentenceBytesMax = 256;
+
+/** Share of the segments, or rows, that is held out of training. */
+export const heldOutShare = 0.1;
+
+/** A held-out segment of which more than this share, in bytes, stands in training line for line measures memory. */
+export const knownShareMax = 0.5;
+
+/** Conversations that are evaluated however little is asked for: the loss of one answer is mostly chance. */
+export const evaluatedSpansMin = 8;
+
+/** Most bytes of one token stream: token counts and positions stay far below 2³². */
+export const textBytesMax: number = 1 * GiB;
+
+/** Longest header of a `.npy` file: version 1.0 holds at most 65,535 bytes, and NumPy's own are below 128. */
+export const npyHeaderBytesMax: number = 64 * KiB;
+
+/** Most dimensions of an array: as many as a tensor of `onnx` may have. */
+export const rankMax = 16;
+
+/** Values of one input of a micro-batch: 2 GiB of int64, more than any graph of 4 GiB of parameters has use for. */
+export const inputValuesMax: number = 2 ** 28;
+
+/**
+ * Of each array so much is read when it is opened, in pieces, to find values that no step could use: seconds from a
+ * disk. What lies behind is checked as it is read.
+ */
+export const scannedBytesMax: number = GiB;
+export const scanPieceBytes: number = MiB;
+
+/** Share of the rows with such values that is left out; where there are more, something went wrong with the file. */
+export const badRowsShareMax = 0.01;
+
+/** Height or width of pictures where a graph takes any: what networks for ImageNet are trained with. */
+export const pictureSide = 224;
+
+/** Batches of samples in a row that are left out for wrong values before that is what the whole data is like. */
+export const badBatchesMax = 1_000;
+
+/**
+ * Where a part of some text is measured, the last window may reach further: so much more is read for each of its
+ * tokens, which have some 4 bytes.
+ */
+export const beyondTokenBytes = 32;
+
+/** Tokens of a conversation that is evaluated whole, beyond a run's context: their logits take 0.8 GB at 50,000 classes. */
+export const evaluationContextMax = 4_096;

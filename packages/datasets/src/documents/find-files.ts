@@ -1,0 +1,142 @@
+/**
+ * What paths stand for: files, folders with all that is below them, patterns. Paths are bytes, because a file's name
+ * may be in any encoding. Links are followed once, after all else, so that a link never changes the order of the files.
+ */
+import { type BigIntStats, type Dirent, globSync, readdirSync, statSync } from 'node:fs';
+import { sep } from 'node:path';
+import { filesMax, folderDepthMax } from '../defaults.ts';
+import { DocumentsError } from '../errors.ts';
+import type { LeftFile } from './report.ts';
+import { isOfExport, type SlackFolder, slackFolderAt } from './source/slack-folder.ts';
+
+/** A path is text where its bytes are that, which takes less memory. */
+export type FilePath = string | Buffer;
+
+export interface FoundFiles {
+  readonly files: readonly (FilePath | SlackFolder)[];
+  /** Of all files together, on disk. */
+  readonly bytes: number;
+  readonly left: readonly LeftFile[];
+}
+
+/** Names that are no one's text, and why. */
+const passedOver: readonly (readonly [name: RegExp, reason: string])[] = [
+  [/^~\$|^\.~lock\./, 'editor lock file'],
+  [/^\./, 'hidden'],
+  [/~$|\.(bak|backup|old|orig|swp|tmp)$/i, 'backup or temporary file'],
+  [/^(thumbs\.db|desktop\.ini|__MACOSX)$/i, 'system file'],
+];
+
+const join = (folder: Buffer, name: Buffer): Buffer =>
+  Buffer.concat([folder, Buffer.from(folder.at(-1) === sep.charCodeAt(0) ? '' : sep), name]);
+
+const reasonOf = (error: unknown): string => {
+  const { code, message } = error as NodeJS.ErrnoException;
+  if (code === 'EACCES' || code === 'EPERM') return 'not readable: permission denied';
+  return code === 'ENOENT' ? 'broken symbolic link' : `not readable: ${message}`;
+};
+
+/** A file or folder is one, whatever names lead to it. */
+const identityOf = ({ dev, ino }: BigIntStats): string => `${dev}/${ino}`;
+
+class Search {
+  readonly files: (FilePath | SlackFolder)[] = [];
+  bytes = 0;
+  readonly left: LeftFile[] = [];
+  readonly #links: { readonly path: Buffer; readonly depth: number }[] = [];
+  readonly #known = new Map<string, string>();
+
+  leave(path: Buffer, reason: string): void {
+    this.left.push({ path: path.toString(), reason });
+  }
+
+  /** Takes a path that is there, once. */
+  take(path: Buffer, depth = 0, isInExport = false): void {
+    try {
+      const stats = statSync(path, { bigint: true });
+      const name = path.toString();
+      const known = this.#known.get(identityOf(stats));
+      // Some file systems number nothing: all their files have 0.
+      if (known !== undefined && stats.ino !== 0n) {
+        if (known !== name) this.leave(path, `same file as ${known}`);
+        return;
+      }
+      this.#known.set(identityOf(stats), name);
+      if (stats.isDirectory()) this.#takeFolder(path, depth, isInExport);
+      else if (stats.isFile()) this.#takeFile(Buffer.from(name).equals(path) ? name : path, stats.size);
+      else this.leave(path, 'neither a file nor a folder');
+    } catch (error) {
+      if (error instanceof DocumentsError) throw error;
+      this.leave(path, reasonOf(error));
+    }
+  }
+
+  #takeFile(path: FilePath | SlackFolder, size: bigint | number): void {
+    this.bytes += Number(size);
+    if (this.files.push(path) > filesMax)
+      throw new DocumentsError(`Too many files: the limit is ${filesMax}. Pass fewer folders.`, {
+        code: 'too-much-text',
+      });
+  }
+
+  #takeFolder(folder: Buffer, depth: number, isInExport: boolean): void {
+    if (depth > folderDepthMax) {
+      this.leave(folder, `folders nested more than ${folderDepthMax} deep`);
+      return;
+    }
+    const slack = slackFolderAt(folder.toString(), depth === 0);
+    if (slack) this.#takeFile(slack, slack.size);
+    for (const entry of listFolder(folder)) {
+      const path = join(folder, entry.name);
+      const name = entry.name.toString();
+      if ((slack || isInExport) && isOfExport(name)) continue;
+      const reason = passedOver.find(([pattern]) => pattern.test(name))?.[1];
+      if (reason !== undefined) this.leave(path, reason);
+      else if (entry.isSymbolicLink()) this.#links.push({ path, depth: depth + 1 });
+      else this.take(path, depth + 1, slack !== undefined);
+    }
+  }
+
+  followLinks(): void {
+    for (let link = this.#links.shift(); link; link = this.#links.shift()) this.take(link.path, link.depth);
+  }
+}
+
+const listFolder = (folder: Buffer): Dirent<Buffer>[] =>
+  readdirSync(folder, { withFileTypes: true, encoding: 'buffer' })
+    .map((entry) => ({ entry, name: entry.name.toString() }))
+    .sort((left, right) => {
+      if (left.name === right.name) return Buffer.compare(left.entry.name, right.entry.name);
+      return left.name < right.name ? -1 : 1;
+    })
+    .map(({ entry }) => entry);
+
+/** What a path names, or a pattern such as `texts/*.md` matches. */
+export function namedBy(path: string): readonly string[] {
+  if (statSync(path, { throwIfNoEntry: false })) return [path];
+  return /[*?[{]/.test(path)
+    ? globSync(path)
+        .filter((match) => statSync(match, { throwIfNoEntry: false })?.isFile())
+        .sort()
+    : [];
+}
+
+/**
+ * Finds all files, each once, in an order that depends on their names only. Throws `DocumentsError` where there is
+ * nothing at any path.
+ */
+export function findFiles(paths: readonly string[]): FoundFiles {
+  const search = new Search();
+  const named = paths.map((path) => ({ path, found: namedBy(path) }));
+  if (paths.length > 0 && named.every(({ found }) => found.length === 0))
+    throw new DocumentsError(`Cannot read ${paths.join(', ')}: no such file or folder. Check the path.`, {
+      code: 'no-documents',
+      paths,
+    });
+  for (const { path, found } of named) {
+    if (found.length === 0) search.leave(Buffer.from(path), 'no such file or folder');
+    for (const each of found) search.take(Buffer.from(each));
+  }
+  search.followLinks();
+  return search;
+}

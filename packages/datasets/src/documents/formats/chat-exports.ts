@@ -1,0 +1,143 @@
+/** Exports of messengers, from which the replies of one speaker are learned. */
+import { posix } from 'node:path';
+import { jsonBytesMax, probeBytes } from '../../defaults.ts';
+import { LeftOut, TooLong } from '../../errors.ts';
+import type { ChatExport } from '../chats/chat.ts';
+import { discordIn } from '../chats/discord.ts';
+import { conversationsIn } from '../chats/exchanges.ts';
+import { isSlackDay, slackIn, slackUsers } from '../chats/slack.ts';
+import { chooseSpeaker, speakersInWords } from '../chats/speakers.ts';
+import { telegramIn } from '../chats/telegram.ts';
+import { isWhatsApp, whatsAppIn } from '../chats/whatsapp.ts';
+import { type Fields, isFields } from '../conversations/fields.ts';
+import { conversationOf } from '../conversations/turns.ts';
+import type { SourceFile } from '../source/source-file.ts';
+import type { Format, FormatOptions } from './format.ts';
+import { TextBatch, type Texts } from './texts.ts';
+import { namesInZip, readZip } from './zip-files.ts';
+
+/** Messengers write a mention of somebody who is not in the contacts as their phone number. */
+const mentionedNumber = /(?<!\S)@(\+\d[\d ()‑-]{6,20}\d|\d{7,})\b ?/g;
+
+const tidied = ({ chats, owner }: ChatExport): ChatExport => ({
+  owner,
+  chats: chats.map((chat) =>
+    chat
+      .map((message) => ({ ...message, text: message.text.replace(mentionedNumber, '').trim() }))
+      .filter(({ text }) => text !== ''),
+  ),
+});
+
+/** Throws `LeftOut` where nothing is learned. */
+export function* textsOfChats(read: ChatExport, { speaker, units, rows }: FormatOptions): Generator<Texts> {
+  if (units)
+    throw new LeftOut(
+      'a chat export, unsupported with differential privacy: one message affects the conversations around ' +
+        'it. Convert it to JSON Lines with one conversation per line',
+    );
+  const all = tidied(read);
+  const speakers = chooseSpeaker(all, speaker);
+  const batch = new TextBatch();
+  let [written, learned] = [0, 0];
+  for (const chat of all.chats) {
+    written += chat.filter(({ author }) => author.name === speakers.learned).length;
+    // A channel, or notes to oneself.
+    if (speakers.count === 1) {
+      for (const { text } of chat) batch.add(text);
+      learned += chat.length;
+      continue;
+    }
+    const { conversations, answers } = conversationsIn(chat, speakers.learned);
+    learned += answers;
+    for (const conversation of conversations.map((turns) => conversationOf(turns)))
+      if ('text' in conversation) batch.add(conversation.text, conversation);
+  }
+  if (learned === 0)
+    throw new LeftOut(
+      `no replies by "${speakers.learned}": choose another \`--speaker\` from ${speakersInWords(speakers)}`,
+    );
+  rows.good(written);
+  rows.drop('messages by the speaker that are not replies', written - learned);
+  yield { ...batch.take(), speakers };
+}
+
+/** `open` gives nothing for other files. `--field` reads an export as ordinary JSON. */
+function chatFormat(name: string, open: (file: SourceFile) => Promise<ChatExport | undefined>): Format {
+  const opened = new WeakMap<SourceFile, ChatExport>();
+  return {
+    name,
+    async matches(file, { field }) {
+      const chats = field !== undefined && file.extension === '.json' ? undefined : await open(file);
+      if (chats) opened.set(file, chats);
+      return chats !== undefined;
+    },
+    async *read(file, options) {
+      yield* textsOfChats(opened.get(file) ?? { chats: [] }, options);
+    },
+  };
+}
+
+async function wholeText({ text }: SourceFile): Promise<string> {
+  try {
+    return (await text?.whole(jsonBytesMax))?.toString() ?? '';
+  } catch (error) {
+    throw error instanceof TooLong
+      ? new LeftOut(`${error.message}: export fewer chats, or a shorter period`)
+      : error;
+  }
+}
+
+/** The object in a file whose beginning has a sign of a messenger. `json` reports broken ones. */
+async function objectIn(file: SourceFile, sign: RegExp): Promise<Fields> {
+  const beginning = file.text?.beginning ?? '';
+  const isOneObject = /^\s*\{/.test(beginning) && !/^\s*\{.*\}\s*\n\{/.test(beginning);
+  if (!isOneObject || !sign.test(beginning)) return {};
+  const json = await wholeText(file);
+  try {
+    const value: unknown = JSON.parse(json);
+    return isFields(value) ? value : {};
+  } catch {
+    return {};
+  }
+}
+
+export const telegram: Format = chatFormat('Telegram', async (file) =>
+  telegramIn(
+    await objectIn(
+      file,
+      /"(personal_information|from_id|actor_id|date_unixtime)"\s*:|telegram\.org|"type"\s*:\s*"(personal_chat|p\w+_(super)?group)"/,
+    ),
+  ),
+);
+
+export const discord: Format = chatFormat('Discord', async (file) =>
+  discordIn(await objectIn(file, /"(guild|isBot)"\s*:/)),
+);
+
+export const whatsApp: Format = chatFormat('WhatsApp', async (file) => {
+  if (file.text)
+    return /^(\.(txt|text))?$/.test(file.extension) && isWhatsApp(file.text.beginning, file.name)
+      ? whatsAppIn(await wholeText(file), file.name)
+      : undefined;
+  const texts = (await namesInZip(file)).filter((name) => /^[^/]*\.txt$/.test(name));
+  const name = texts.length === 1 ? texts[0] : texts.find((each) => /whatsapp|^_chat/i.test(each));
+  if (name === undefined) return undefined;
+  const text = (await readZip(file, (each) => each === name)).get(name) ?? '';
+  return isWhatsApp(text.slice(0, probeBytes), name) ? whatsAppIn(text, `${file.name} ${name}`) : undefined;
+});
+
+/** Its zip, or the file of one day. `findFiles` recognizes its folder. */
+export const slack: Format = chatFormat('Slack', async (file) => {
+  if (file.text) {
+    const { beginning } = file.text;
+    const isDay =
+      /^\s*\[\s*\{/.test(beginning) &&
+      /"ts"\s*:\s*"\d{10}\.\d{6}"/.test(beginning) &&
+      /"type"\s*:\s*"message"/.test(beginning);
+    return isDay ? slackIn(new Map([['day.json', await wholeText(file)]])) : undefined;
+  }
+  const isUsers = (name: string): boolean => posix.basename(name) === slackUsers;
+  const names = await namesInZip(file);
+  if (!names.some(isUsers) || !names.some(isSlackDay)) return undefined;
+  return slackIn(await readZip(file, (name) => isUsers(name) || isSlackDay(name)));
+});

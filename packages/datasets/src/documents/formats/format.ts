@@ -1,0 +1,34 @@
+import type { SourceFile } from '../source/source-file.ts';
+import { requiredFieldOf, type UnitOptions } from './reading.ts';
+import type { RowCheck } from './row-check.ts';
+import type { Texts } from './texts.ts';
+
+/** How texts are looked for in tables and records. */
+export interface FormatOptions {
+  /** The field or column that has the text. */
+  readonly field?: string | undefined;
+  /** Whose replies are learned from a chat export. */
+  readonly speaker?: string | undefined;
+  readonly units?: UnitOptions | undefined;
+  /** Is told of broken rows. */
+  readonly rows: RowCheck;
+}
+
+/** Names of fields that people gave: a table has all of them. */
+export const namedFields = ({ field, units }: Pick<FormatOptions, 'field' | 'units'>): readonly string[] =>
+  [field, requiredFieldOf(units)].filter((name) => name !== undefined);
+
+/** How the text in one kind of file is read. */
+export interface Format {
+  /** What people call it. */
+  readonly name: string;
+  /**
+   * By the content. The name's extension, or the fields that people named, may decide where the content leaves it open.
+   */
+  matches(file: SourceFile, options: Pick<FormatOptions, 'field' | 'units'>): boolean | Promise<boolean>;
+  /**
+   * The text of a document; or piece by piece what may be more than memory holds. Throws `LeftOut` with the reason if
+   * there is no text in it; any other error says that the file is damaged.
+   */
+  read(file: SourceFile, options: FormatOptions): string | Promise<string> | AsyncIterable<Texts>;
+}

@@ -1,0 +1,153 @@
+import { brotliDecompressSync, gunzipSync, zstdDecompressSync } from 'node:zlib';
+import type { Compressors, SchemaTree } from 'hyparquet';
+import { documentBytesMax, sampledRecords } from '../../defaults.ts';
+import { LeftOut, WithoutUnit } from '../../errors.ts';
+import { isConversationField, isTaskField } from '../conversations/conversation.ts';
+import { isMarkField } from '../conversations/marks.ts';
+import { isPreferenceField } from '../conversations/preferences.ts';
+import type { Parts, SourceFile } from '../source/source-file.ts';
+import type { Format } from './format.ts';
+import type { ParquetFile } from './parquet-rows.ts';
+import { requiredFieldOf } from './reading.ts';
+import { nameLike } from './record-owners.ts';
+import {
+  type FileRecord,
+  fieldMissing,
+  isTextName,
+  textFieldsOf,
+  textsOfRecords,
+  withoutText,
+} from './records.ts';
+import type { RowCheck } from './row-check.ts';
+import type { Texts } from './texts.ts';
+
+const limit = (length: number): { readonly maxOutputLength: number } => ({
+  maxOutputLength: Math.max(length, 1),
+});
+
+/** Snappy is the library's own. Pages say how long they are when unpacked. */
+const zlibCompressors: Compressors = {
+  GZIP: (input, length) => gunzipSync(input, limit(length)),
+  BROTLI: (input, length) => brotliDecompressSync(input, limit(length)),
+  ZSTD: (input, length) => zstdDecompressSync(input, limit(length)),
+};
+
+/** The table of contents is at the end, so that a packed file is unpacked first. */
+async function partsOf(file: SourceFile): Promise<Parts> {
+  if (file.parts) return file.parts;
+  const bytes = await file.whole(documentBytesMax);
+  return { size: bytes.length, read: async (start, end) => bytes.subarray(start, end) };
+}
+
+async function openParquet(file: SourceFile): Promise<ParquetFile> {
+  const { parquetMetadataAsync, parquetSchema } = await import('hyparquet');
+  const { decompressLz4, decompressLz4Raw } = await import('hyparquet-compressors');
+  const parts = await partsOf(file);
+  const metadata = await parquetMetadataAsync({
+    byteLength: parts.size,
+    async slice(start, end = parts.size) {
+      const bytes = await parts.read(start, end);
+      return Uint8Array.from(bytes).buffer;
+    },
+  });
+  const groups = metadata.row_groups;
+  if (groups.some(({ columns }) => columns.some((column) => column.meta_data?.codec === 'LZO')))
+    throw new LeftOut('Parquet with LZO compression: rewrite it with Snappy or zstd');
+  const compressors = { ...zlibCompressors, LZ4: decompressLz4, LZ4_RAW: decompressLz4Raw };
+  return { parts, schema: parquetSchema(metadata), groups, compressors };
+}
+
+/** Texts, and lists that may be conversations; numbers and pictures are never unpacked. */
+const mayHaveText = ({ element, children }: SchemaTree): boolean =>
+  children.length > 0 ? isConversationField(element.name) : element.type === 'BYTE_ARRAY';
+
+/** From here on a float32 skips integers. */
+const float32IntegerMax = 2 ** 24;
+
+/** An identifier that a float32 has rounded is written with the digits that are left, which shows that. */
+function withShownRounding(record: FileRecord, name: string): FileRecord {
+  const value = record[name];
+  const isRounded = typeof value === 'number' && Math.abs(value) >= float32IntegerMax;
+  return isRounded ? { ...record, [name]: value.toExponential(6) } : record;
+}
+
+/** Tells of each record that it is whole. `owner` is the column of the privacy unit. */
+async function* counted(
+  records: AsyncIterable<readonly FileRecord[]>,
+  rows: RowCheck,
+  owner: SchemaTree | undefined,
+): AsyncGenerator<readonly FileRecord[]> {
+  for await (const some of records) {
+    rows.good(some.length);
+    yield owner?.element.type === 'FLOAT'
+      ? some.map((record) => withShownRounding(record, owner.element.name))
+      : some;
+  }
+}
+
+async function firstOf(records: AsyncIterable<readonly FileRecord[]>): Promise<readonly FileRecord[]> {
+  const first: FileRecord[] = [];
+  for await (const some of records) {
+    first.push(...some.slice(0, sampledRecords - first.length));
+    if (first.length === sampledRecords) break;
+  }
+  return first;
+}
+
+const isParquet = ({ head }: SourceFile): boolean => head.toString('latin1', 0, 4) === 'PAR1';
+
+/** Whole records; `undefined` for other files. */
+export async function recordsInParquet(source: SourceFile): Promise<readonly FileRecord[] | undefined> {
+  if (!isParquet(source)) return undefined;
+  const { recordsOf } = await import('./parquet-rows.ts');
+  const file = await openParquet(source);
+  return (await Array.fromAsync(recordsOf(file, file.schema.children))).flat();
+}
+
+export const parquet: Format = {
+  name: 'Parquet',
+  matches: isParquet,
+  async *read(source, options) {
+    const { recordsOf } = await import('./parquet-rows.ts');
+    const file = await openParquet(source);
+    const { children } = file.schema;
+    const columnOf = (field: string): SchemaTree | undefined =>
+      children.find(({ element }) => element.name === field || field.startsWith(`${element.name}.`));
+    const names = children.map(({ element }) => element.name);
+    const missing = (field: string): string => fieldMissing(field, names);
+    const { field, units, rows } = options;
+    const owner =
+      units?.field === undefined ? undefined : columnOf(nameLike(names, units.field) ?? units.field);
+    const required = requiredFieldOf(units);
+    if (required !== undefined && !owner) throw new WithoutUnit(missing(required));
+    const marks = children.filter(({ element: { name } }) => isMarkField(name) || name === 'role');
+    const textsIn = (columns: readonly SchemaTree[]): AsyncGenerator<Texts> =>
+      textsOfRecords(
+        counted(
+          recordsOf(file, [...new Set([...columns, ...marks, ...(owner ? [owner] : [])])]),
+          rows,
+          owner,
+        ),
+        options,
+      );
+    if (field !== undefined) {
+      const column = columnOf(field);
+      if (!column) throw new LeftOut(missing(field));
+      const isRelated = (name: string): boolean =>
+        isTaskField(name) || name === 'tools' || (isPreferenceField(field) && isPreferenceField(name));
+      yield* textsIn([column, ...children.filter(({ element }) => isRelated(element.name))]);
+      return;
+    }
+    const candidates = children.filter(mayHaveText);
+    if (candidates.length === 0) throw new LeftOut('no text columns');
+    const found = textFieldsOf(await firstOf(recordsOf(file, candidates)));
+    const columns = children.filter(
+      ({ element: { name } }) =>
+        found.includes(name) ||
+        isConversationField(name) ||
+        (units && isTextName(name) && candidates.some((each) => each.element.name === name)),
+    );
+    if (columns.length === 0) throw new LeftOut(withoutText);
+    yield* textsIn(columns);
+  },
+};

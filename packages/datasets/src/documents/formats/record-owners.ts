@@ -1,0 +1,40 @@
+import { noUnitInWords, readUnit } from '../../split/unit-value.ts';
+import { unquoted } from '../conversations/fields.ts';
+import type { TextPiece } from '../text-taker.ts';
+import type { UnitOptions } from './reading.ts';
+import type { RowCheck } from './row-check.ts';
+
+/** The name among some that is `field`, or else differs from it only by letter case or surrounding spaces. */
+export const nameLike = (names: readonly string[], field: string): string | undefined =>
+  names.includes(field) ? field : names.find((name) => name.trim().toLowerCase() === field.toLowerCase());
+
+/** Finds the privacy unit of each record, from that record alone. */
+export class RecordOwners {
+  readonly #units: UnitOptions;
+  readonly #rows: RowCheck;
+
+  constructor(units: UnitOptions | undefined, rows: RowCheck) {
+    this.#units = units ?? {};
+    this.#rows = rows;
+  }
+
+  /** `value` is that of the unit's field. Absent where the record is left out. */
+  of(
+    value: unknown,
+    record: { readonly number: number; readonly text: string | undefined },
+  ): Pick<TextPiece, 'unit'> | undefined {
+    const { field, isOptional } = this.#units;
+    if (field === undefined) return {};
+    // A field called `document` or `conversation` may contain the text or the messages themselves.
+    if (isOptional && (value === record.text || typeof unquoted(value) === 'object')) return {};
+    const unit = readUnit(value);
+    if (typeof unit === 'string') return { unit };
+    if (unit.problem === 'lost') this.#rows.drop(`records with ${noUnitInWords(unit, field)}`);
+    else if (isOptional) return {};
+    else {
+      this.#rows.good(-1);
+      this.#rows.bad(`record ${record.number} has ${noUnitInWords(unit, field)}`);
+    }
+    return undefined;
+  }
+}

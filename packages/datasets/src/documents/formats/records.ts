@@ -1,0 +1,318 @@
+/** Where the text of a record is: rows of tables, and objects of JSON, with the same fields in each. */
+
+import {
+  nestedFieldsMax,
+  sampledBytesMax,
+  sampledRecords,
+  shownNamesMax,
+  textLeadMin,
+  textLettersMin,
+} from '../../defaults.ts';
+import { LeftOut, WithoutUnit } from '../../errors.ts';
+import {
+  conversationIn,
+  isAnswerIn,
+  isConversationColumn,
+  isConversationField,
+} from '../conversations/conversation.ts';
+import { givenIn, isFields, isGiven, snakeCase, UnknownShape, unquoted } from '../conversations/fields.ts';
+import { lowGradeAmong } from '../conversations/grades.ts';
+import { isMarkedBad } from '../conversations/marks.ts';
+import { isMessages } from '../conversations/messages.ts';
+import { isPreferenceField, isRejectedField, preferenceIn } from '../conversations/preferences.ts';
+import type { Conversation, Dropped } from '../conversations/turns.ts';
+import type { FormatOptions } from './format.ts';
+import { requiredFieldOf } from './reading.ts';
+import { nameLike, RecordOwners } from './record-owners.ts';
+import { nothingLeftInWords } from './row-check.ts';
+import { TextBatch, type Texts } from './texts.ts';
+
+export type FileRecord = Readonly<Record<string, unknown>>;
+
+/** Names of fields with text, the surest first. */
+const textNames = (
+  'text full_text fulltext content contents body article document story message markdown sentence paragraph ' +
+  'texte texto testo inhalt nachricht текст テキスト 本文 文本 内容 正文 텍스트 내용 نص النص טקסט पाठ'
+).split(' ');
+
+/** Of a field within others, the last name counts. */
+const rankOf = (name: string): number => textNames.indexOf(name.replace(/.*\./, '').trim().toLowerCase());
+
+/** Whether a field's name says that it has the text. */
+export const isTextName = (name: string): boolean => rankOf(name) >= 0;
+
+const lettersIn = (value: unknown): number =>
+  typeof value === 'string' ? (value.slice(0, 10_000).match(/\p{L}/gu)?.length ?? 0) : 0;
+
+/** Codes and addresses have letters, but no words. Some scripts have no spaces. */
+const words = /[\p{L}\p{M}\p{P}]\s+\p{L}|[\u0e00-\u0eff\u1000-\u109f\u1780-\u17ff\u3040-\u9fff]{4}/u;
+
+const namesIn = (records: readonly FileRecord[]): readonly string[] => [
+  ...new Set(records.flatMap((record) => Object.keys(record))),
+];
+
+/** The fields that may have the text: the one that is called so, or else those with about the most words. */
+export function textFieldsOf(records: readonly FileRecord[]): readonly string[] {
+  const fields = namesIn(records)
+    .map((name) => ({
+      name,
+      rank: rankOf(name),
+      letters: records.reduce((sum, record) => sum + lettersIn(record[name]), 0) / records.length,
+    }))
+    .filter(({ name, letters }) => letters > 0 && !name.split('.').some(isRejectedField));
+  const [named] = fields.filter(({ rank }) => rank >= 0).sort((left, right) => left.rank - right.rank);
+  if (named) return [named.name];
+  const wordy = fields
+    .filter(
+      ({ name, letters }) =>
+        letters >= textLettersMin && records.some((record) => words.test(String(record[name]))),
+    )
+    .sort((left, right) => right.letters - left.letters);
+  return wordy
+    .filter(({ letters }) => letters * textLeadMin > (wordy[0]?.letters ?? 0))
+    .map(({ name }) => name);
+}
+
+/** The likeliest of them. */
+export const textFieldOf = (records: readonly FileRecord[]): string | undefined => textFieldsOf(records)[0];
+
+/** A value of JSON as a record: a list of messages is a conversation. */
+export const asRecord = (value: unknown, name: string): FileRecord =>
+  isFields(value) ? value : { [Array.isArray(value) && isMessages(value) ? 'messages' : name]: value };
+
+/** With the fields of those within it beside its own: `data.text`. */
+export const flattened = (record: FileRecord, depth = 0): FileRecord =>
+  Object.fromEntries(
+    Object.entries(record).flatMap(([name, value]) =>
+      isFields(value) && depth < nestedFieldsMax
+        ? Object.entries(flattened(value, depth + 1)).map(([inner, each]) => [`${name}.${inner}`, each])
+        : [[name, value]],
+    ),
+  );
+
+const textMaybeIn = (field: string): LeftOut =>
+  new LeftOut(`no recognized text field: try \`--field ${field}\``);
+
+/** Text within other fields counts where it is called so. Throws `LeftOut` if people have to say that it is one. */
+function nestedTextFieldOf(records: readonly FileRecord[]): string | undefined {
+  const field = textFieldOf(records.map((record) => flattened(record)));
+  if (field === undefined || isTextName(field)) return field;
+  throw textMaybeIn(field);
+}
+
+/** Why a table or a list is left out. */
+export const withoutText = 'numbers and short values: name the text field "text", "content" or "messages"';
+
+/** What a field says, also one within others: `data.text`. */
+export function valueIn(record: FileRecord, field: string): unknown {
+  if (Object.hasOwn(record, field)) return record[field];
+  return field
+    .split('.')
+    .reduce<unknown>(
+      (value, name) =>
+        typeof value === 'object' && value !== null && Object.hasOwn(value, name)
+          ? (value as FileRecord)[name]
+          : undefined,
+      record,
+    );
+}
+
+/** The same in any letter case. */
+const unitIn = (record: FileRecord, field: string | undefined): unknown =>
+  field === undefined ? undefined : valueIn(record, nameLike(Object.keys(record), field) ?? field);
+
+const sizeOf = (record: FileRecord): number =>
+  Object.values(record).reduce<number>(
+    (sum, value) => sum + (typeof value === 'string' ? value.length : 0),
+    0,
+  );
+
+export const fieldMissing = (field: string, names: readonly string[]): string =>
+  `no field "${field}"; there are: ${names.join(', ').slice(0, shownNamesMax)}`;
+
+type Found = Conversation | Dropped | undefined;
+/** Throws `UnknownShape`. */
+type TextOf = (record: FileRecord) => Found;
+
+/** A text that was taken from a record counts only if the record is not marked as bad. */
+const unlessBad = (record: FileRecord, found: Found, field?: string): Found =>
+  found && isMarkedBad(record, isAnswerIn(record, field)) ? { dropped: 'bad' } : found;
+
+/** What the field contains that people named. Of several answers it counts where it is the preferred one. */
+function namedFieldIn(record: FileRecord, field: string): Found {
+  const value = valueIn(record, field);
+  const isListed = Array.isArray(value) || (/^\s*\[/.test(String(value)) && isMessages(unquoted(value)));
+  const { tools, functions } = record;
+  const text = typeof value === 'string' ? { text: value } : undefined;
+  const found = isListed ? conversationIn({ messages: value, tools, functions }) : text;
+  const preference =
+    isPreferenceField(field) && isAnswerIn(record) ? preferenceIn(givenIn(record), false) : undefined;
+  if (preference) return preference.field === snakeCase(field) ? found : { dropped: 'bad' };
+  return isListed && isMarkedBad(record, true) ? { dropped: 'bad' } : unlessBad(record, found, field);
+}
+
+/** The text of a record in the field that has the surest name for it. */
+function namedTextIn(record: FileRecord): Conversation | undefined {
+  let [text, lowest] = ['', Number.POSITIVE_INFINITY];
+  for (const [name, value] of Object.entries(record)) {
+    const rank = typeof value === 'string' ? rankOf(name) : -1;
+    if (rank < 0 || rank >= lowest || !/\p{L}/u.test(value as string)) continue;
+    [text, lowest] = [value as string, rank];
+  }
+  return text === '' ? undefined : { text };
+}
+
+/** What a record says by itself. Others may have their text elsewhere, and change nothing. */
+function ownText(record: FileRecord): Found {
+  const named = namedTextIn(record);
+  const others = (): FileRecord =>
+    Object.fromEntries(Object.entries(record).filter(([name]) => !isRejectedField(name)));
+  return (
+    conversationIn(record, named !== undefined) ??
+    unlessBad(record, named ?? namedTextIn(flattened(others())))
+  );
+}
+
+/** Finds out by the first records where the text is. Throws `LeftOut` where that is not clear. */
+function chooseText(first: readonly FileRecord[], field: string | undefined): TextOf {
+  const names = namesIn(first);
+  if (field !== undefined) {
+    if (field.split('.').some((name) => isRejectedField(name) && /reject|preferred/i.test(name)))
+      throw new LeftOut(
+        `the field "${field}" contains rejected answers, which are never trained on: omit \`--field\``,
+      );
+    return (record) => namedFieldIn(record, field);
+  }
+  const isChat = names.some(isConversationField);
+  const fields = textFieldsOf(first);
+  const found = fields[0] ?? (names.some(isConversationColumn) ? undefined : nestedTextFieldOf(first));
+  const isNamed = found !== undefined && isTextName(found);
+  const text: TextOf = (record) => {
+    const value = found === undefined ? undefined : valueIn(record, found);
+    return unlessBad(record, typeof value === 'string' ? { text: value } : undefined, found);
+  };
+  const conversation: TextOf = (record) =>
+    isChat ? conversationIn(record, isNamed && isGiven(valueIn(record, found))) : undefined;
+  if (isNamed) return (record) => conversation(record) ?? text(record);
+  // Among conversations, the longest field of another record is a prompt or an answer that lacks its other half.
+  if (first.some((record) => orUnknown(conversation, record) !== undefined))
+    return (record) => conversation(record) ?? namedOrUnanswered(record);
+  if (fields.length > 1)
+    throw new LeftOut(
+      `several text fields: ${fields.join(', ').slice(0, shownNamesMax)}. ` +
+        'Choose one with `--field`, or name a pair "prompt" and "completion"',
+    );
+  if (found !== undefined && names.length > 1 && isQuestions(first, found))
+    throw new LeftOut(
+      `the field "${found}" contains questions, but no answer field was recognized. ` +
+        'Name the fields "question" and "answer", or choose one with `--field`',
+    );
+  return text;
+}
+
+/** In any language: most of its values end with a question mark. */
+const isQuestions = (records: readonly FileRecord[], field: string): boolean =>
+  2 * records.filter((record) => /[?？؟]\s*$/.test(String(valueIn(record, field)))).length > records.length;
+
+const namedOrUnanswered: TextOf = (record) =>
+  unlessBad(record, namedTextIn(record)) ?? { dropped: 'unanswered' };
+
+/** `isAlone`: whatever is wrong with the record, it must not end the reading of the others. */
+function orUnknown(textOf: TextOf, record: FileRecord, isAlone = false): Found | UnknownShape {
+  try {
+    return textOf(record);
+  } catch (error) {
+    if (error instanceof UnknownShape) return error;
+    if (isAlone) return new UnknownShape();
+    throw error;
+  }
+}
+
+const droppedInWords: Readonly<Record<Dropped['dropped'], string>> = {
+  bad: 'records that are marked as bad',
+  undecided: 'records without a preferred answer',
+  unanswered: 'records without an answer',
+};
+
+/**
+ * The texts of records, which are conversations or have a field for it: the first ones tell which. Throws `LeftOut` if
+ * there are none.
+ */
+export async function* textsOfRecords(
+  records: AsyncIterable<Iterable<FileRecord>>,
+  { field, units, rows }: FormatOptions,
+): AsyncGenerator<Texts> {
+  const owners = new RecordOwners(units, rows);
+  const batch = new TextBatch();
+  const first: FileRecord[] = [];
+  let firstBytes = 0;
+  let textOf: TextOf | undefined;
+  let hasLowGrade = lowGradeAmong([]);
+  let hasTexts = false;
+  let count = 0;
+  const add = (record: FileRecord): void => {
+    count++;
+    const found = textOf && orUnknown(textOf, record, units !== undefined);
+    const text = found && 'text' in found ? found.text : undefined;
+    const owner = owners.of(unitIn(record, units?.field), { number: count, text });
+    if (!owner || !found) return;
+    if (found instanceof UnknownShape) {
+      // The first records show what the file is, unless each one counts for itself.
+      if (!units && count <= sampledRecords)
+        throw new LeftOut(`unsupported record format: record ${count} has ${found.message}`);
+      rows.drop('records in an unsupported format');
+    } else if ('dropped' in found) rows.drop(droppedInWords[found.dropped]);
+    else if (found.turns && hasLowGrade(record)) rows.drop('answers with a low rating');
+    else {
+      if (found.hasBadAnswer) rows.drop('bad answers in otherwise usable conversations');
+      batch.add(found.text, { ...owner, turns: found.turns, identity: found.identity });
+    }
+  };
+  /** Why the file is left out, if no record turns out to have a text. */
+  let whyEmpty = new LeftOut(withoutText);
+  const choose = (): void => {
+    const unitField = requiredFieldOf(units);
+    if (unitField !== undefined && first.every((record) => unitIn(record, unitField) === undefined))
+      throw new WithoutUnit(fieldMissing(unitField, namesIn(first)));
+    if (field !== undefined && first.every((record) => valueIn(record, field) === undefined)) {
+      whyEmpty = new LeftOut(fieldMissing(field, namesIn(first)));
+      if (!units) throw whyEmpty;
+    }
+    const isOwn = units !== undefined && field === undefined;
+    const maybeText = isOwn ? textFieldOf(first) : undefined;
+    if (maybeText !== undefined) whyEmpty = textMaybeIn(maybeText);
+    textOf = isOwn ? ownText : chooseText(first, field);
+    // With differential privacy no record may decide about another: each shows its own scale.
+    hasLowGrade = units ? (record) => lowGradeAmong([record])(record) : lowGradeAmong(first);
+    for (const record of first.splice(0)) add(record);
+  };
+  for await (const some of records)
+    for (const record of some) {
+      if (textOf) add(record);
+      else {
+        firstBytes += sizeOf(record);
+        if (first.push(record) === sampledRecords || firstBytes > sampledBytesMax) choose();
+      }
+      if (!batch.isFull) continue;
+      hasTexts = true;
+      yield batch.take();
+    }
+  if (!textOf && first.length === 0) throw new LeftOut('no records');
+  if (!textOf) choose();
+  if (!batch.isEmpty) yield batch.take();
+  else if (hasTexts) return;
+  else if (rows.dropped.length > 0) throw new LeftOut(nothingLeftInWords(rows.dropped));
+  else throw whyEmpty;
+}
+
+/** The same for records that are in memory. */
+export async function* textsOfList(
+  list: readonly FileRecord[],
+  options: FormatOptions,
+): AsyncGenerator<Texts> {
+  options.rows.good(list.length);
+  async function* once(): AsyncGenerator<Iterable<FileRecord>> {
+    yield list;
+  }
+  yield* textsOfRecords(once(), options);
+}

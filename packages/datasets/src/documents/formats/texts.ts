@@ -1,0 +1,92 @@
+import type { Turn } from '@murmuration/tokenizer';
+import { batchBytes } from '../../defaults.ts';
+import type { ChatSpeakers, TextPiece } from '../text-taker.ts';
+
+type Conversed = Pick<TextPiece, 'turns' | 'identity'>;
+
+/** Texts of a file, one after another in one piece of memory. */
+export interface Texts {
+  /** One byte, a line feed, stands between two texts and belongs to neither. */
+  readonly bytes: Buffer;
+  /** Where each text ends, if there are several. */
+  readonly ends?: readonly number[];
+  /** The last one goes on with the next bytes. */
+  readonly isContinued?: boolean;
+  /** Who says what, for each text that is a conversation. */
+  readonly turns?: ReadonlyMap<number, Conversed>;
+  /** Whose each text is, where people named a field for that. */
+  readonly units?: readonly (string | undefined)[];
+  /** Of a chat export. */
+  readonly speakers?: ChatSpeakers;
+}
+
+const lineFeed = 10;
+/** The most that UTF-8 takes for a unit of a string. */
+const unitBytesMax = 3;
+
+/** Puts short texts together. */
+export class TextBatch {
+  #bytes = Buffer.alloc(0);
+  #size = 0;
+  /** The next batch will be as long. */
+  #lastSize = 0;
+  #ends: number[] = [];
+  #turns = new Map<number, Conversed>();
+  #units: (string | undefined)[] = [];
+
+  /** Text without anything but white space is none. */
+  add(
+    text: string,
+    {
+      turns,
+      identity,
+      unit,
+    }: {
+      readonly turns?: readonly Turn[] | undefined;
+      readonly identity?: string | undefined;
+      readonly unit?: string;
+    } = {},
+  ): void {
+    if (!/\S/.test(text)) return;
+    const normal = text.includes('\r') ? text.replace(/\r\n?/g, '\n') : text;
+    const start = this.#ends.length === 0 ? 0 : this.#size + 1;
+    this.#reserve(start + unitBytesMax * normal.length);
+    if (start > 0) this.#bytes[this.#size] = lineFeed;
+    this.#size = start + this.#bytes.write(normal, start);
+    if (turns) this.#turns.set(this.#ends.length, identity === undefined ? { turns } : { turns, identity });
+    if (unit !== undefined) this.#units[this.#ends.length] = unit;
+    this.#ends.push(this.#size);
+  }
+
+  get isFull(): boolean {
+    return this.#size >= batchBytes;
+  }
+
+  get isEmpty(): boolean {
+    return this.#ends.length === 0;
+  }
+
+  /** Its texts; afterwards it has none. */
+  take(): Texts {
+    const texts = {
+      bytes: this.#bytes.subarray(0, this.#size),
+      ends: this.#ends,
+      turns: this.#turns,
+      ...(this.#units.length > 0 && { units: this.#units }),
+    };
+    this.#lastSize = this.#size;
+    this.#bytes = Buffer.alloc(0);
+    this.#size = 0;
+    this.#ends = [];
+    this.#turns = new Map();
+    this.#units = [];
+    return texts;
+  }
+
+  #reserve(size: number): void {
+    if (size <= this.#bytes.length) return;
+    const larger = Buffer.allocUnsafeSlow(Math.max(size, 2 * this.#bytes.length, this.#lastSize));
+    this.#bytes.copy(larger, 0, 0, this.#size);
+    this.#bytes = larger;
+  }
+}

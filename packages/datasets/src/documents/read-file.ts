@@ -1,0 +1,124 @@
+import { createHash } from 'node:crypto';
+import { beginningCharacters, packedRatioMax, unpackedBytesMaxOf } from '../defaults.ts';
+import { LeftOut, TakerFailed, WithoutUnit } from '../errors.ts';
+import { slackIn } from './chats/slack.ts';
+import { reasonUnread } from './encodings/unread.ts';
+import { slack, textsOfChats } from './formats/chat-exports.ts';
+import type { Format, FormatOptions } from './formats/format.ts';
+import { formats } from './formats/formats.ts';
+import { type ReadingOptions, requiredFieldOf } from './formats/reading.ts';
+import type { Texts } from './formats/texts.ts';
+import { readSlackFolder, type SlackFolder } from './source/slack-folder.ts';
+import type { SourceFile } from './source/source-file.ts';
+import type { FileMark, ReadFile, TextPiece, TextTaker } from './text-taker.ts';
+import { PieceCutter } from './texts-to-pieces.ts';
+
+async function formatOf(file: SourceFile, options: FormatOptions): Promise<Format> {
+  for (const format of formats) if (await format.matches(file, options)) return format;
+  throw new LeftOut(reasonUnread(file.head));
+}
+
+async function* textsIn(file: SourceFile, format: Format, options: FormatOptions): AsyncGenerator<Texts> {
+  const read = format.read(file, options);
+  if (typeof read === 'object' && Symbol.asyncIterator in read) yield* read;
+  else yield { bytes: Buffer.from(await read) };
+}
+
+const beginningOf = ({ bytes, ends }: Texts): string =>
+  Array.from(bytes.toString('utf8', 0, Math.min(ends?.[0] ?? bytes.length, 4 * beginningCharacters)))
+    .slice(0, beginningCharacters)
+    .join('');
+
+async function handOn(pieces: Iterable<TextPiece>, taker: TextTaker): Promise<void> {
+  try {
+    for (const piece of pieces) {
+      const taken = taker.take(piece);
+      if (taken) await taken;
+    }
+  } catch (cause) {
+    throw new TakerFailed('', { cause });
+  }
+}
+
+type FileOptions = FormatOptions & Pick<ReadingOptions, 'signal'>;
+
+/** Hands all texts of a file to the taker. Throws `LeftOut`, the signal's reason, and anything for a damaged file. */
+export async function readFile(
+  file: SourceFile,
+  mark: FileMark,
+  taker: TextTaker,
+  options: FileOptions,
+): Promise<ReadFile> {
+  if (file.head.length === 0) throw new LeftOut('empty');
+  const format = await formatOf(file, options);
+  const read = await takeTexts(
+    textsIn(file, format, options),
+    { ...mark, format: format.name },
+    taker,
+    options,
+  );
+  const guess = file.text?.guess;
+  return guess === undefined ? read : { ...read, guess };
+}
+
+/** The same for the folder of a Slack export. */
+export async function readFolder(
+  folder: SlackFolder,
+  mark: FileMark,
+  taker: TextTaker,
+  options: FileOptions,
+): Promise<ReadFile> {
+  const chats = slackIn(await readSlackFolder(folder, options.signal));
+  return await takeTexts(textsOfChats(chats, options), { ...mark, format: slack.name }, taker, options);
+}
+
+async function takeTexts(
+  all: AsyncIterable<Texts> | Iterable<Texts>,
+  mark: FileMark & Pick<ReadFile, 'format'>,
+  taker: TextTaker,
+  options: FileOptions,
+): Promise<ReadFile> {
+  const cutter = new PieceCutter();
+  const digest = createHash('sha256');
+  const bytesMax = unpackedBytesMaxOf(mark.size);
+  const unitField = requiredFieldOf(options.units);
+  let documents = 0;
+  let bytes = 0;
+  let beginning = '';
+  let goesOn = false;
+  let speakers: Texts['speakers'];
+  for await (const texts of all) {
+    speakers ??= texts.speakers;
+    if (unitField !== undefined && !texts.units)
+      throw new WithoutUnit(
+        `${mark.format} files have no field "${unitField}". ` +
+          'Pass only tables and records, or use the document as the privacy unit.',
+      );
+    if (bytes > 0 && !goesOn) {
+      digest.update('\n');
+      bytes++;
+    }
+    digest.update(texts.bytes);
+    if (beginning === '') beginning = beginningOf(texts);
+    bytes += texts.bytes.length;
+    documents += (texts.ends?.length ?? 1) - (goesOn ? 1 : 0);
+    goesOn = texts.isContinued === true;
+    if (bytes > bytesMax) throw new LeftOut(`expands to more than ${packedRatioMax} times its size`);
+    await handOn(cutter.cut(texts), taker);
+    options.signal?.throwIfAborted();
+  }
+  await handOn(cutter.end(), taker);
+  if (bytes === 0) throw new LeftOut('contains no text');
+  const skipped = options.rows.end();
+  const { dropped } = options.rows;
+  return {
+    ...mark,
+    documents,
+    bytes,
+    ...(speakers && { speakers }),
+    ...(skipped && { skipped }),
+    ...(dropped.length > 0 && { dropped }),
+    beginning,
+    digest: digest.digest('hex'),
+  };
+}

@@ -1,0 +1,115 @@
+import { basename } from 'node:path';
+import { DocumentsError, reasonOf, TakerFailed, WithoutUnit } from '../errors.ts';
+import { type FilePath, type FoundFiles, findFiles } from './find-files.ts';
+import type { ReadingOptions } from './formats/reading.ts';
+import { isTooMany, RowCheck } from './formats/row-check.ts';
+import { Progress } from './progress.ts';
+import { readFile, readFolder } from './read-file.ts';
+import type { DocumentsReport } from './report.ts';
+import { ReportWriter } from './report-writer.ts';
+import { DiskFile } from './source/disk-file.ts';
+import type { SlackFolder } from './source/slack-folder.ts';
+import { sourceOf } from './source/source-file.ts';
+import { unpack } from './source/unpack.ts';
+import type { FileMark, ReadFile, TextTaker } from './text-taker.ts';
+
+/** Gives what the taker recalls of a file, or else hands it all texts of the file. */
+async function recallOrRead(
+  file: DiskFile | SlackFolder,
+  name: string,
+  taker: TextTaker,
+  { field, speaker, units, badRowsMax: shareMax, signal }: ReadingOptions,
+): Promise<ReadFile> {
+  const badRowsMax = units ? 1 : shareMax;
+  const mark: FileMark = {
+    path: name,
+    size: file.size,
+    modifiedMs: file.modifiedMs,
+    ...(field !== undefined && { field }),
+    ...(speaker !== undefined && { speaker }),
+  };
+  const recalled = taker.recall(mark);
+  if (recalled && !(recalled.skipped && isTooMany(recalled.skipped, badRowsMax))) return recalled;
+  const options = { field, speaker, units, signal, rows: new RowCheck(badRowsMax) };
+  if (!(file instanceof DiskFile)) return await readFolder(file, mark, taker, options);
+  const source = await sourceOf({
+    name: basename(name),
+    head: file.head,
+    parts: file,
+    chunks: (start = 0) => file.chunks(start, signal),
+  });
+  return await readFile(await unpack(source, file.size), mark, taker, options);
+}
+
+/** Reads file after file, and knows what texts there were. */
+class Reading {
+  readonly report: ReportWriter;
+  readonly #taker: TextTaker;
+  readonly #options: ReadingOptions;
+  readonly #progress: Progress;
+  /** Paths by the digests of their texts. */
+  readonly #known = new Map<string, string>();
+
+  constructor(found: FoundFiles, taker: TextTaker, options: ReadingOptions) {
+    this.report = new ReportWriter(found.left);
+    this.#taker = taker;
+    this.#options = options;
+    this.#progress = new Progress(found.files.length, found.bytes, options.onProgress);
+  }
+
+  /** Throws the signal's reason, and what the taker throws. */
+  async add(path: FilePath | SlackFolder): Promise<void> {
+    const isFile = typeof path === 'string' || Buffer.isBuffer(path);
+    const name = isFile ? path.toString() : path.path;
+    let file: DiskFile | SlackFolder | undefined;
+    try {
+      file = isFile ? new DiskFile(path, (bytes) => this.#progress.reach(bytes)) : path;
+      this.#keep(await recallOrRead(file, name, this.#taker, this.#options), name);
+    } catch (error) {
+      const { signal } = this.#options;
+      if (error instanceof TakerFailed && !signal?.aborted) throw error.cause;
+      if (error instanceof WithoutUnit)
+        throw new DocumentsError(`Cannot use ${name}: ${error.message}`, { code: 'no-unit', path: name });
+      this.#taker.drop();
+      signal?.throwIfAborted();
+      this.report.leave(name, reasonOf(error));
+    } finally {
+      if (file instanceof DiskFile) await file.close();
+    }
+    await this.#progress.finish(file?.size ?? 0);
+  }
+
+  #keep(read: ReadFile, name: string): void {
+    const double = this.#options.units ? undefined : this.#known.get(read.digest);
+    this.#known.set(read.digest, double ?? name);
+    try {
+      if (double === undefined) this.report.add(read, this.#taker.keep(read));
+      else {
+        this.#taker.drop(read);
+        this.report.leave(name, `same text as ${double}`);
+      }
+    } catch (cause) {
+      throw new TakerFailed('', { cause });
+    }
+  }
+}
+
+/**
+ * Reads all text in files and folders into `taker`, one file after another, in memory that does not grow with them.
+ * What holds no text is left out, with the reason in the report, also if that is everything. Throws `DocumentsError`
+ * `no-documents` where nothing is at any path, and `too-much-text` for more files than can be listed, `no-unit` for a
+ * file in which nothing says whose its texts are, if people named a field for that.
+ */
+export async function readTexts(
+  paths: readonly string[],
+  taker: TextTaker,
+  options: ReadingOptions = {},
+): Promise<DocumentsReport> {
+  const found = findFiles(paths);
+  const reading = new Reading(found, taker, options);
+  for (const path of found.files) {
+    options.signal?.throwIfAborted();
+    await reading.add(path);
+  }
+  return reading.report.written;
+}

@@ -1,0 +1,32 @@
+/** Why files were left out, in a few words for people. */
+import { DocumentsError } from '../errors.ts';
+import { formats } from './formats/formats.ts';
+import type { LeftFile } from './report.ts';
+
+/** Behind a colon stands what differs from file to file, or what people can do. */
+const kindOf = (reason: string): string => reason.replace(/(; there are)?: .*/s, '');
+
+/** How often each reason occurs, the most frequent first: `3 × hidden`, `1 × an archive: unpack it`. */
+export function countReasons(left: readonly LeftFile[]): string[] {
+  const reasons = left.map(({ reason }) => reason.replace(/^(same (?:file|text) as) .*/s, '$1 another'));
+  return [...Map.groupBy(reasons, kindOf)]
+    .sort(([, one], [, other]) => other.length - one.length)
+    .map(([kind, all]) => `${all.length} × ${new Set(all).size === 1 ? all[0] : kind}`);
+}
+
+/** What to throw where a report has no text though some is needed. */
+export function noText(paths: readonly string[], left: readonly LeftFile[]): DocumentsError {
+  const [first, ...more] = left;
+  const found =
+    more.length > 0
+      ? `all ${left.length} files were skipped: ${countReasons(left).join('; ')}`
+      : first?.reason;
+  const names = formats.map(({ name }) => name).join(', ');
+  const hasRemedy = more.length === 0 && found?.includes('. ');
+  return new DocumentsError(
+    hasRemedy
+      ? `Cannot use ${paths.join(', ')}: ${found?.replace(/\.$/, '')}.`
+      : `No text found in ${paths.join(', ')} (${found ?? 'no files'}). Supported formats: ${names}.`,
+    { code: 'no-documents', paths },
+  );
+}

@@ -1,0 +1,51 @@
+import { droppedInWords, skippedInWords } from './formats/row-check.ts';
+import type { Amount, DocumentsReport, LeftFile } from './report.ts';
+import type { ChatSpeakers, ReadFile } from './text-taker.ts';
+
+const nothing: Amount = { files: 0, documents: 0, bytes: 0, tokens: 0 };
+
+const sum = (amount: Amount, { documents, bytes }: ReadFile, tokens: number): Amount => ({
+  files: amount.files + 1,
+  documents: amount.documents + documents,
+  bytes: amount.bytes + bytes,
+  tokens: amount.tokens + tokens,
+});
+
+/** Writes down what becomes of each file. */
+export class ReportWriter {
+  readonly #left: LeftFile[];
+  readonly #guesses: { readonly path: string; readonly guess: string }[] = [];
+  readonly #speakers: (ChatSpeakers & { readonly path: string })[] = [];
+  readonly #formats = new Map<string, Amount>();
+  #total = nothing;
+  #beginning = '';
+
+  constructor(left: readonly LeftFile[]) {
+    this.#left = [...left];
+  }
+
+  add(file: ReadFile, tokens: number): void {
+    if (this.#total.files === 0) this.#beginning = file.beginning;
+    this.#total = sum(this.#total, file, tokens);
+    this.#formats.set(file.format, sum(this.#formats.get(file.format) ?? nothing, file, tokens));
+    if (file.skipped) this.leave(file.path, skippedInWords(file.skipped));
+    for (const dropped of file.dropped ?? []) this.leave(file.path, droppedInWords(dropped));
+    if (file.speakers) this.#speakers.push({ path: file.path, ...file.speakers });
+    if (file.guess !== undefined) this.#guesses.push({ path: file.path, guess: file.guess });
+  }
+
+  leave(path: string, reason: string): void {
+    this.#left.push({ path, reason });
+  }
+
+  get written(): DocumentsReport {
+    return {
+      ...this.#total,
+      formats: Object.fromEntries(this.#formats),
+      left: this.#left,
+      guesses: this.#guesses,
+      ...(this.#speakers.length > 0 && { speakers: this.#speakers }),
+      beginning: this.#beginning,
+    };
+  }
+}

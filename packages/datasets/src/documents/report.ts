@@ -1,0 +1,29 @@
+/** What was read, what was left out and why: for people, and for programs as JSON. */
+import type { ChatSpeakers } from './text-taker.ts';
+
+/** A file that nothing is learned from, or rows of one. */
+export interface LeftFile {
+  readonly path: string;
+  readonly reason: string;
+}
+
+export interface Amount {
+  readonly files: number;
+  readonly documents: number;
+  /** Of text, as UTF-8. */
+  readonly bytes: number;
+  /** 0 where nobody makes tokens. */
+  readonly tokens: number;
+}
+
+export interface DocumentsReport extends Amount {
+  /** By the formats' names. */
+  readonly formats: Readonly<Record<string, Amount>>;
+  readonly left: readonly LeftFile[];
+  /** Files in a code page that is not sure, and what they were read as. */
+  readonly guesses: readonly { readonly path: string; readonly guess: string }[];
+  /** For each chat export; absent where there is none. */
+  readonly speakers?: readonly (ChatSpeakers & { readonly path: string })[];
+  /** How the first text begins. */
+  readonly beginning: string;
+}

@@ -1,0 +1,87 @@
+/** How texts get from people's files, which `@murmuration/documents` reads, to whoever makes tokens of them. */
+import type { Turn } from '@murmuration/tokenizer';
+
+/** A text, or a piece of a long one. */
+export interface TextPiece {
+  /** UTF-8 with lines that end with 0x0a; bytes of damaged text are as they were. */
+  readonly bytes: Uint8Array;
+  /** The next piece goes on with the same text. */
+  readonly isContinued?: boolean;
+  /** Who says what, if the text is a conversation, which is always in one piece; `bytes` is it in readable form. */
+  readonly turns?: readonly Turn[];
+  /** By what privacy budgets recognize a conversation, where that is not `bytes`. */
+  readonly identity?: string;
+  /** Whose it is, where people named a field for that: texts with the same value belong together. */
+  readonly unit?: string;
+}
+
+/** By what one knows that a file is still the same. */
+export interface FileMark {
+  readonly path: string;
+  readonly size: number;
+  readonly modifiedMs: number;
+  /** The field that people named for the texts in records; another one makes another text of the same file. */
+  readonly field?: string;
+  /** The same for the speaker whose replies are learned from a chat export. */
+  readonly speaker?: string;
+}
+
+/** Rows of a file that were skipped because they are broken. */
+export interface SkippedRows {
+  readonly count: number;
+  /** Of all rows. */
+  readonly of: number;
+  /** Where the first one is, and what is wrong with it. */
+  readonly first: string;
+}
+
+/** Rows of a file that are whole and are not learned, such as answers that are marked as bad. */
+export interface DroppedRows {
+  /** In words, as a plural. */
+  readonly what: string;
+  readonly count: number;
+  /** Of all rows. */
+  readonly of: number;
+}
+
+/** Who writes in a chat export. */
+export interface ChatSpeakers {
+  /** Whose replies are learned. */
+  readonly learned: string;
+  /** Those who wrote most, in that order. */
+  readonly names: readonly string[];
+  /** Of all. */
+  readonly count: number;
+}
+
+/** What a file's texts were, all together: plain data, to be kept as JSON. */
+export interface ReadFile extends FileMark {
+  /** What people call its kind. */
+  readonly format: string;
+  readonly documents: number;
+  /** Of text, as UTF-8. */
+  readonly bytes: number;
+  /** The code page that it was read in, where that is not sure. */
+  readonly guess?: string;
+  readonly skipped?: SkippedRows;
+  readonly dropped?: readonly DroppedRows[];
+  readonly speakers?: ChatSpeakers;
+  /** How its first text begins. */
+  readonly beginning: string;
+  /** Equal for files with the same text. */
+  readonly digest: string;
+}
+
+/** Takes the texts of one file after another. */
+export interface TextTaker {
+  /** What `keep` was told of this very file before, if its texts are still there: it is not read again. */
+  recall(file: FileMark): ReadFile | undefined;
+  take(piece: TextPiece): void | Promise<void>;
+  /** The file was read to its end, and counts. Also called for a recalled one. Returns the number of its tokens. */
+  keep(file: ReadFile): number;
+  /**
+   * Nothing of the file counts that was taken since the last `keep`: it is damaged. Or it is a `double`, with the text
+   * of a file that was kept: while that one is, `recall` knows this one, too.
+   */
+  drop(double?: ReadFile): void;
+}

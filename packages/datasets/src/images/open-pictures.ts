@@ -1,0 +1,195 @@
+import { existsSync, readdirSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { countClasses, createNumbering, readClassNames } from './class-numbers.ts';
+import type { Collection } from './collection.ts';
+import { checkPicture, decodePicture } from './decode.ts';
+import { aheadBytesMax, checkedAtOnce, checkedPicturesMax, keptBytesMax } from './defaults.ts';
+import { ImagesError } from './errors.ts';
+import { findPictures, isFolder } from './find-pictures.ts';
+import type { PictureProblem, Pictures, PicturesInit, UnitColumn } from './pictures.ts';
+import { readFolders, trainingPartOf } from './read-folders.ts';
+import { idxPictures, readIdxPair } from './read-idx.ts';
+import { readTable } from './read-table.ts';
+import { readTrace } from './read-trace.ts';
+import { ReadyPictures } from './ready-pictures.ts';
+
+const tableName = /\.(csv|tsv|tab)$/i;
+
+/** The one of several that is to train on. Throws `ImagesError` `no-labels` where that cannot be told. */
+function chosenOf<Found extends { readonly path: string }>(found: readonly Found[]): Found | undefined {
+  if (found.length < 2) return found[0];
+  const training = found.filter(({ path }) => /(^|[^a-z])train/i.test(path));
+  if (training.length === 1) return training[0];
+  const paths = found.map(({ path }) => path);
+  throw new ImagesError(
+    `${paths.join(', ')}: only one of these files can be used. Pass that file instead of its folder.`,
+    { code: 'no-labels', paths },
+  );
+}
+
+/** Tables beside or above the pictures. What is wrong with one counts only where no other says the classes. */
+function tablesIn(
+  folders: readonly string[],
+  root: string,
+  paths: readonly string[],
+  unitField: string | undefined,
+): { readonly collection: Collection | undefined; readonly problem: unknown } {
+  const tables = [...new Set(folders)].flatMap((folder) =>
+    readdirSync(folder)
+      .filter((name) => tableName.test(name) && !name.startsWith('.'))
+      .map((name) => join(folder, name)),
+  );
+  const found: { readonly path: string; readonly collection: Collection }[] = [];
+  let problem: unknown;
+  for (const path of tables)
+    try {
+      const collection = readTable(path, root, paths, unitField);
+      if (collection) found.push({ path, collection });
+    } catch (error) {
+      if (!(error instanceof ImagesError)) throw error;
+      problem ??= error;
+    }
+  return { collection: chosenOf(found)?.collection, problem };
+}
+
+function collectionIn(folder: string, unitField: string | undefined): Collection | undefined {
+  const idx = readdirSync(folder).filter((name) => idxPictures.test(name));
+  const chosen = chosenOf(idx.map((path) => ({ path })));
+  if (chosen) return readIdxPair(join(folder, chosen.path));
+  const root = trainingPartOf(folder);
+  const paths = findPictures(root);
+  if (paths.length === 0) return undefined;
+  const { collection, problem } = tablesIn([folder, root], root, paths, unitField);
+  const labelled = collection ?? readFolders(root, paths);
+  if (labelled) return labelled;
+  throw (
+    problem ??
+    new ImagesError(
+      `${folder}: the ${paths.length} images have no labels. ` +
+        'Use one folder per class, or add a CSV file with the columns "file" and "label".',
+      { code: 'no-labels', folder },
+    )
+  );
+}
+
+function collectionAt(path: string, unitField: string | undefined): Collection | undefined {
+  if (isFolder(path)) return collectionIn(path, unitField);
+  if (!existsSync(path)) return undefined;
+  return idxPictures.test(path)
+    ? readIdxPair(path)
+    : readTable(path, dirname(path), findPictures(dirname(path)), unitField);
+}
+
+const problemOf = (name: string, error: unknown): string =>
+  existsSync(name)
+    ? `${name}: unreadable image: ${(error as Error).message.replace(`${name}: `, '')}`
+    : `${name}: no such image`;
+
+/** Reads the first bytes of some files, spread over all, and says which are no pictures. */
+async function checkFiles({ labels, pictureAt }: Collection): Promise<readonly PictureProblem[]> {
+  const problems: PictureProblem[] = [];
+  const step = Math.max(1, Math.ceil(labels.length / checkedPicturesMax));
+  const places = Array.from({ length: Math.ceil(labels.length / step) }, (_, place) => place * step).values();
+  async function checkNext(): Promise<void> {
+    for (const index of places) {
+      const picture = pictureAt(index);
+      if (typeof picture !== 'string') return;
+      try {
+        await checkPicture(picture);
+      } catch (error) {
+        if (error instanceof ImagesError) throw error;
+        problems.push({ index, problem: problemOf(picture, error) });
+      }
+    }
+  }
+  await Promise.all(Array.from({ length: checkedAtOnce }, checkNext));
+  return problems.sort((left, right) => left.index - right.index);
+}
+
+/** Whose each picture is. Throws `ImagesError` `no-units` where no table says it. */
+function unitsIn({ table }: Collection, path: string, { field, isOptional }: UnitColumn): Pictures['units'] {
+  if (table?.units || isOptional) return table?.units;
+  const found = table ? `the table has ${table.fields.join(', ') || 'no header'}` : 'there is no table';
+  throw new ImagesError(
+    `${path}: privacy units need a table of the images with the column "${field}", but ${found}.`,
+    { code: 'no-units', path, field },
+  );
+}
+
+/**
+ * Counts pictures without a model. With `isMostly`, absent for a folder in which half of the files or more are no pictures.
+ * Throws as `openPictures`.
+ */
+export function listPictures(
+  path: string,
+  unit: UnitColumn,
+  isMostly = false,
+): Pick<Pictures, 'count' | 'units'> | undefined {
+  if (isMostly && !hasMostlyPictures(path)) return undefined;
+  const collection = collectionAt(path, unit.field);
+  return collection && { count: collection.labels.length, units: unitsIn(collection, path, unit) };
+}
+
+function hasMostlyPictures(folder: string): boolean {
+  const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter(
+    (entry) => !entry.isDirectory() && !entry.name.startsWith('.'),
+  );
+  return files.some(({ name }) => idxPictures.test(name)) || 2 * findPictures(folder).length > files.length;
+}
+
+export async function openPictures({
+  path,
+  frame,
+  classes: count,
+  unitField,
+  unit = unitField === undefined ? undefined : { field: unitField, isOptional: false },
+}: PicturesInit): Promise<Pictures | undefined> {
+  const collection = collectionAt(path, unit?.field);
+  if (!collection || collection.labels.length === 0) return undefined;
+  const units = unit && unitsIn(collection, path, unit);
+  const { labels, pictureAt, nameOf, withoutLabel } = collection;
+  const folders = isFolder(path) ? [path, trainingPartOf(path)] : [dirname(path)];
+  const numberOf = createNumbering(labels, {
+    folder: folders[0] as string,
+    count,
+    names: readClassNames(folders),
+    isPrivate: unit !== undefined,
+  });
+  const classes = labels.map((label) => (label === '' ? withoutLabel : numberOf(label)));
+
+  const unreadable = (problem: string, cause?: unknown): ImagesError =>
+    new ImagesError(problem, { code: 'unreadable-picture' }, { cause });
+
+  async function decode(index: number): Promise<Uint8Array> {
+    try {
+      return await decodePicture(pictureAt(index), frame);
+    } catch (error) {
+      throw error instanceof ImagesError ? error : unreadable(problemOf(nameOf(index), error), error);
+    }
+  }
+  const bytes = frame.height * frame.width * frame.channels;
+  const ready = new ReadyPictures(decode, {
+    aheadMax: Math.max(1, Math.floor(aheadBytesMax / bytes)),
+    keptMax: Math.floor(keptBytesMax / bytes),
+  });
+
+  return {
+    count: labels.length,
+    classes: countClasses(labels, classes),
+    classOf(index) {
+      const number = classes[index];
+      if (typeof number === 'number') return number;
+      throw unreadable(`${nameOf(index)}: ${number}`);
+    },
+    units,
+    traceOf: (index) => readTrace(pictureAt(index)),
+    expect: (index) => ready.expect(index),
+    read: (index) => ready.read(index),
+    async check() {
+      const withoutClass = classes.flatMap((number, index) =>
+        typeof number === 'number' ? [] : [{ index, problem: `${nameOf(index)}: ${number}` }],
+      );
+      return [...withoutClass, ...(await checkFiles(collection))];
+    },
+  };
+}

@@ -1,0 +1,142 @@
+export {
+  type ArrayType,
+  type NpyHeader,
+  parseNpyDictionary,
+  parseNpyHeader,
+  type StoredType,
+  valueBytes,
+} from './arrays/npy.ts';
+export { type NpyNames, parseNpyNames } from './arrays/npy-names.ts';
+export { heldOutInputs } from './batches/held-out-inputs.ts';
+export { madeUpSamples } from './batches/made-up-samples.ts';
+export type {
+  MeasuredPart,
+  ReadingProgress,
+  SamplesReport,
+  TextSamplesReport,
+  TextsReport,
+  UnitsReport,
+} from './batches/reports.ts';
+export { type CountedRows, countRows } from './batches/rows/count-rows.ts';
+export {
+  createInput,
+  type EvaluationBatch,
+  type EvaluationBatches,
+  type EvaluationRequest,
+  type Inputs,
+  type InputValues,
+  isArrayType,
+  type RunData,
+  type SampleSource,
+  type SizedInputs,
+  type SkippedSamples,
+  sizeInputs,
+} from './batches/samples.ts';
+export { type CheckedRun, checkTexts } from './batches/text/check-texts.ts';
+export { readCorpusOnce } from './batches/text/corpus.ts';
+export { openRunTokenizer } from './batches/text/run-tokenizer.ts';
+export { shareFiles } from './batches/text/shared-files.ts';
+export { evaluationBatches } from './batches/text/text-evaluation.ts';
+export { fillerTarget, type UnitData, unitFieldOf } from './batches/unit-samples.ts';
+export { tablesOf, valueRulesOf } from './batches/value-rules.ts';
+export type { Units } from './corpus/choose-units.ts';
+export type {
+  Corpus,
+  CorpusInit,
+  CorpusProgress,
+  ReadInto,
+  UnitCorpus,
+  UnitCorpusInit,
+} from './corpus/corpus.ts';
+export { countTokens } from './corpus/count-tokens.ts';
+export { createCorpus, recallCorpus } from './corpus/create-corpus.ts';
+export { createUnitCorpus, recallUnitCorpus } from './corpus/create-unit-corpus.ts';
+export { smallBytesMax } from './corpus/defaults.ts';
+export { encodeConversation } from './corpus/encoded.ts';
+export { CorpusError, type CorpusErrorCode } from './corpus/errors.ts';
+export { filesRead } from './corpus/files-read.ts';
+export { createPace, type FilesRead } from './corpus/reading-pace.ts';
+export type { TokenFile } from './corpus/stored-stream.ts';
+export type { Split } from './corpus/take-split.ts';
+export { UnitCounter } from './corpus/unit-counter.ts';
+export { evaluationContextMax, heldOutShare, npyHeaderBytesMax } from './defaults.ts';
+export { speakersInWords } from './documents/chats/speakers.ts';
+export type {
+  ReadingOptions,
+  ReadingProgress as DocumentsProgress,
+  UnitOptions,
+} from './documents/formats/reading.ts';
+export type { FileRecords, PlacedRecord } from './documents/read-records.ts';
+export { readRecords } from './documents/read-records.ts';
+export { readTexts } from './documents/read-texts.ts';
+export { countReasons, noText } from './documents/reasons.ts';
+export type { Amount, DocumentsReport, LeftFile } from './documents/report.ts';
+export type {
+  ChatSpeakers,
+  DroppedRows,
+  FileMark,
+  ReadFile,
+  SkippedRows,
+  TextPiece,
+  TextTaker,
+} from './documents/text-taker.ts';
+export { DataError, type DataErrorCode, DocumentsError, type DocumentsErrorCode } from './errors.ts';
+export type { Frame } from './images/decode.ts';
+export { ImagesError, type ImagesErrorCode } from './images/errors.ts';
+export { listPictures, openPictures } from './images/open-pictures.ts';
+export type { PictureClass, PictureProblem, Pictures, PicturesInit, UnitColumn } from './images/pictures.ts';
+export { readerOf } from './readers.ts';
+export { drawUnits } from './sampling/draw-units.ts';
+export { type EvaluationOptions, type EvaluationWindow, evaluationWindows } from './sampling/evaluation.ts';
+export {
+  createRowSampler,
+  type RowSampler,
+  type RowSamplerOptions,
+  type RowSplit,
+  splitRows,
+} from './sampling/rows.ts';
+export {
+  type ConversationFit,
+  fittingLength,
+  lastAtMost,
+  learnedLength,
+  planSamples,
+  type SamplePlan,
+} from './sampling/sample-plan.ts';
+export {
+  createSampler,
+  type Sampler,
+  type SamplerOptions,
+  type TokenArray,
+  writeRows,
+  writeWindow,
+} from './sampling/sampler.ts';
+export {
+  createShard,
+  createTokenStream,
+  type Document,
+  type Shard,
+  type ShardOptions,
+  type TokensInMemory,
+} from './sampling/shard.ts';
+export {
+  type Span,
+  streamOfTokens,
+  type TokenRecord,
+  type TokenStream,
+  unlearned,
+} from './sampling/token-stream.ts';
+export { countUnits, type UnitCount } from './split/count-units.ts';
+export { risingOnce } from './split/rising-once.ts';
+export { risingOrder } from './split/rising-order.ts';
+export { createSegmentCutter, type SegmentCutter } from './split/segments.ts';
+export { cutSentences } from './split/sentences.ts';
+export {
+  createDraw,
+  type Draw,
+  type DrawnSegments,
+  forEachLineKey,
+  isKnown,
+  thresholdOf,
+} from './split/split.ts';
+export { isLongNumber, type NoUnit, noUnitInWords, readUnit, unitValueOf } from './split/unit-value.ts';

@@ -1,0 +1,171 @@
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { createRandom } from '@murmuration/base';
+import { byteTokenizer, type Tokenizer } from '@murmuration/tokenizer';
+import { heldOutInputs } from '../../../src/batches/held-out-inputs.ts';
+import {
+  createInput,
+  type EvaluationRequest,
+  type Inputs,
+  type RunData,
+} from '../../../src/batches/samples.ts';
+import { readTextData, type TextDataInit } from '../../../src/batches/text/text-samples.ts';
+import { unlearned } from '../../../src/sampling/token-stream.ts';
+import { temporaryFolder } from '../../setting.ts';
+
+const ignored = -100;
+const context = 24;
+
+const part = (text: string, isLearned: boolean) => ({ tokens: byteTokenizer.encode(text), isLearned });
+
+const tokenizer: Tokenizer = {
+  ...byteTokenizer,
+  applyChatTemplate: (turns) =>
+    turns.flatMap(({ role, content }) => [part(content, role === 'assistant'), part('|', false)]),
+};
+
+/** Each conversation is its turns between bars, a user's first. */
+function fileOf(t: TestContext, conversations: readonly string[]): string {
+  const path = join(temporaryFolder(t), 'chats.jsonl');
+  const turnOf = (content: string, index: number) => ({ role: index % 2 ? 'assistant' : 'user', content });
+  const lines = conversations.map((turns) =>
+    JSON.stringify({ who: 'ada', messages: turns.split('|').map(turnOf) }),
+  );
+  writeFileSync(path, lines.join('\n'));
+  return path;
+}
+
+async function read(
+  t: TestContext,
+  paths: readonly string[],
+  changes: Partial<TextDataInit> = {},
+): Promise<RunData> {
+  const directory = temporaryFolder(t);
+  const data = await readTextData({
+    paths,
+    directory,
+    splitSeed: 'run',
+    tokenizer,
+    context,
+    batch: 1,
+    ignored,
+    ...changes,
+  });
+  t.after(() => data.close?.());
+  return data;
+}
+
+const emptyInputs = (rows: number): Inputs => ({
+  tokens: createInput('int64', [rows, context]),
+  targets: createInput('int64', [rows, context]),
+});
+
+/** What the model reads, and what it predicts. */
+const textsOf = ({ tokens, targets }: Inputs): string[] =>
+  [tokens, targets].map((input) =>
+    byteTokenizer.decode(Array.from(input?.data ?? [], Number).filter((id) => id > 0)),
+  );
+
+async function measured(data: RunData, request: Partial<EvaluationRequest>): Promise<Inputs[]> {
+  const batches = await data.batches({
+    data: undefined,
+    part: 'all',
+    batch: 4,
+    bytesMax: undefined,
+    ...request,
+  });
+  return (await Array.fromAsync(batches)).map(({ inputs }) => inputs);
+}
+
+const short = 'Who?|Ada.';
+const twoExchanges = 'Where?|Here.|And when is it?|At nine.';
+const longQuestion = 'The word is "walnut". What is the word?|walnut';
+const numbered = (from: number, count: number): string[] =>
+  Array.from({ length: count }, (_, i) => `Kettle ${from + i}?|Shed ${from + i}.`);
+
+test('readTextData trains on the exchanges that fit, and reports the rest with the context that it needs', async (t) => {
+  const data = await read(t, [fileOf(t, [short, twoExchanges, longQuestion])]);
+  const source = data.source({ seed: 'peer', position: 0 });
+  const epoch = [0, 1].flatMap(() => source.sequences?.() ?? []);
+  assert.deepEqual(epoch.map((tokens) => byteTokenizer.decode(tokens.map((id) => id % unlearned))).sort(), [
+    'Where?|Here.',
+    short,
+  ]);
+  const { warnings = [], ...counts } = data.report?.training ?? {};
+  assert.deepEqual(counts, {
+    samples: 2,
+    tokens: 11 + 8,
+    conversations: { count: 3, truncated: 1, skipped: 1, contextNeeded: longQuestion.length - 1 },
+    hasValidation: false,
+  });
+  assert.match(
+    warnings.join('\n'),
+    /^1 of 3 conversations is skipped.*1 of 3 conversations is truncated.*--context 45 .*\nNo validation split/,
+  );
+  assert.equal(data.tokenFile?.()?.samples, 'given');
+  await assert.rejects(read(t, [fileOf(t, [longQuestion])]), {
+    code: 'too-little-text',
+    message: /--context 45 /,
+  });
+  assert.ok(await read(t, [fileOf(t, [longQuestion])], { context: 45 }));
+});
+
+test('readTextData evaluates each conversation alone and unpadded, as long as the model allows', async (t) => {
+  const data = [fileOf(t, [short, longQuestion])];
+  const whole = await measured(await read(t, [], { modelContext: 64 }), { data });
+  assert.deepEqual(whole.map(textsOf), [
+    [short.slice(0, -1), 'Ada.'],
+    [longQuestion.slice(0, -1), 'walnut'],
+  ]);
+  assert.deepEqual(
+    whole.map(({ tokens }) => tokens?.shape),
+    [
+      [1, 8],
+      [1, 45],
+    ],
+  );
+  const skipped: number[] = [];
+  const fitting = await measured(await read(t, []), { data, onSkipped: ({ count }) => skipped.push(count) });
+  assert.deepEqual([fitting.length, skipped], [1, [1]]);
+});
+
+test('readTextData holds out of one file what the peer holds out of it among all its files', async (t) => {
+  for (const others of [40, 400]) {
+    const paths = [fileOf(t, numbered(0, 60)), fileOf(t, numbered(100, others))];
+    const questions = async (data: RunData, request: Partial<EvaluationRequest>): Promise<string[]> =>
+      (await measured(data, { part: 'held-out', ...request })).map((inputs) => textsOf(inputs)[0] as string);
+    const peer = await read(t, paths);
+    const expected = (await questions(peer, {})).filter((text) => /^Kettle \d\d?\?/.test(text));
+    for (const data of [peer, await read(t, [], { trainedOn: paths })])
+      assert.deepEqual(await questions(data, { data: paths.slice(0, 1) }), expected);
+  }
+});
+
+test('heldOutInputs pads a few held-out conversations to a whole batch, and ends where there are none', async (t) => {
+  const { value } = await heldOutInputs(await read(t, [fileOf(t, numbered(10, 20))]), emptyInputs(4)).next();
+  assert.match(textsOf(value as Inputs)[1] as string, /^(Shed \d\d\.){2}$/);
+  assert.ok((await heldOutInputs(await read(t, [fileOf(t, [short])]), emptyInputs(4)).next()).done);
+});
+
+test('a sample of a unit is one of its conversations, never an answer without its question', async (t) => {
+  const path = fileOf(t, [short, twoExchanges, longQuestion]);
+  const other = join(temporaryFolder(t), 'others.jsonl');
+  writeFileSync(
+    other,
+    ['ben', 'eve', 'kim'].map((who) => JSON.stringify({ who, text: `${who} writes.` })).join('\n'),
+  );
+  const units = (await read(t, [path, other], { unit: 'who' })).units?.();
+  const random = createRandom('samples');
+  const seen = new Set<string>();
+  for (let i = 0; units && i < 30 * units.count; i++) {
+    const inputs = emptyInputs(1);
+    await units.fill(i % units.count, inputs, 0, () => random.unit());
+    seen.add(textsOf(inputs).join(' → '));
+  }
+  assert.deepEqual([...seen].filter((text) => !text.includes('writes')).sort(), [
+    'Where?|Here → Here.',
+    'Who?|Ada → Ada.',
+  ]);
+});
