@@ -1,10 +1,23 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { type Cid, decodeRunConfig, nameBlob } from '@murmuration/base';
 import { parametersOf, readModel } from '@murmuration/onnx';
+import { type Commands, writeCommand } from '@murmuration/peer';
 import { readLedgerEntry } from '@murmuration/protocol';
-import { evaluationsIn, exportModel, restore, statusOf, verify } from '@murmuration/run';
+import {
+  backUp,
+  evaluationsIn,
+  exclude,
+  exportModel,
+  limitsOf,
+  peerOf,
+  removeFolder,
+  restore,
+  statusOf,
+  verify,
+} from '@murmuration/run';
 import { openStore } from '@murmuration/store';
 import { backupFile, privateRun, strangers, unpack } from './releases/2af499b/stores.ts';
 
@@ -57,6 +70,35 @@ test(
       );
     }
     await assertExports(at('a'), 40, true);
+  },
+);
+
+test(
+  'pending commands are read, changed, backed up and restored, and deleted with the directory',
+  bounded,
+  async (t) => {
+    const at = unpack(t, 'strangers-two');
+    const [directory, restored, file] = [at('a'), at('restored'), at('a.murmur')];
+    const textOf = (folder: string, name: keyof Commands): string => readFileSync(join(folder, name), 'utf8');
+    const releases = textOf(directory, 'releases');
+    writeFileSync(join(directory, 'limits'), '{"limits":{"whenIdle":true},"paused":false}');
+    writeFileSync(join(directory, 'ending'), '{"rounds":300,"number":0}');
+    await limitsOf(directory, {}, true);
+    const guests = [peerOf(at('guest')), peerOf(at('other'))];
+    await Promise.all(guests.map((peer) => exclude({ directory, peer })));
+    assert.equal(writeCommand(directory, 'exclusions', (stored = []) => stored).length, 2);
+    const pending: Record<keyof Commands, string> = {
+      limits: '{"limits":{"whenIdle":true},"paused":true}',
+      ending: '{"rounds":300,"number":0}',
+      exclusions: textOf(directory, 'exclusions'),
+      releases,
+    };
+    await backUp({ directory, file });
+    await restore({ file, directory: restored });
+    for (const [name, text] of Object.entries(pending))
+      assert.equal(textOf(restored, name as keyof Commands), text);
+    removeFolder(directory);
+    assert.equal(existsSync(directory), false);
   },
 );
 

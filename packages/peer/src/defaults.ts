@@ -29,7 +29,7 @@ export const saveStatusEveryMs: number = 5 * second;
 export const metPeersMax = 512;
 /** Addresses change rarely; a crash loses at most this much of what was learned. */
 export const saveAddressesEveryMs: number = 30 * second;
-/** How often it is looked whether the owner has changed who may connect. */
+/** How often it is looked whether the owner has changed the allowlist. */
 export const admissionEveryMs: number = 1 * second;
 /**
  * Connected peers that are told at once what founders have said; they tell others, and every new connection hears it.
@@ -138,10 +138,8 @@ export const lingerMs: number = 30 * second;
 export const newcomerLingerMs: number = 30 * minute;
 /** After the run's end an engine that nobody has called for so long ends, and gives its memory back. */
 export const engineRestMs: number = 10 * second;
-/** What a founder wants of the run's end: two numbers. */
-export const endingFileBytesMax: number = 1 * KiB;
-/** What an owner allows the peer: a handful of numbers. */
-export const limitsFileBytesMax: number = 4 * KiB;
+/** A command in JSON, such as the limits: a handful of numbers. */
+export const jsonCommandBytesMax: number = 4 * KiB;
 /**
  * Left free on the disk for what a peer writes while it follows the run: the ledger, and copies of the parameters
  * (a checkpoint holds some six, a snapshot one) that are there before older ones go.

@@ -15,11 +15,12 @@ export type { DialReport, Surroundings, Traffic } from '@murmuration/network';
 export type { GptConfig, Model } from '@murmuration/onnx';
 export type { AuditedOpening, Checkpoint, LedgerEntry, LedgerFault, Role } from '@murmuration/protocol';
 export type { Store } from '@murmuration/store';
+export { type Commands, writeCommand } from './commands/commands.ts';
+export { readWish, writeSigned, writeWantedEnd, writeWish } from './commands/shorthands.ts';
 export { announceAt } from './connecting/announce-at.ts';
 export { type LinkAddresses, type LinkAddressOptions, linkAddresses } from './connecting/link-addresses.ts';
 export { usualPort } from './connecting/listen-addresses.ts';
 export { lastAddresses, lastPort } from './connecting/saved-addresses.ts';
-export { writeSigned } from './connecting/signed-statements.ts';
 export { excludedPeers, loadExclusions } from './connecting/stored-exclusions.ts';
 export { type NetworkTrial, type NetworkTrialInit, tryNetwork } from './connecting/try-network.ts';
 export { createPeer } from './create-peer.ts';
@@ -48,11 +49,11 @@ export { openRemoteLedger, type RemoteLedgerInit } from './ledger/remote-ledger.
 export type { ReplayedRange } from './ledger/replay.ts';
 export { type AuditProgress, type LedgerVerdict, verifyLedger } from './ledger/verify-ledger.ts';
 export { lengthOf } from './limits/hours.ts';
-export { type OwnersWish, readWish, writeWish } from './limits/limits-file.ts';
 export {
   changedLimits,
   type Hours,
   type LimitsChange,
+  type OwnersWish,
   type PeerLimits,
   type Rest,
 } from './limits/peer-limits.ts';
@@ -90,5 +91,5 @@ export {
   measuredRounds,
 } from './session/measured-rounds.ts';
 export { type RoundMetrics, roundMetrics, untimedRounds } from './session/round-metrics.ts';
-export { type KnownEnd, knownEnd, type WantedEnd, writeWantedEnd } from './session/run-end.ts';
+export { type KnownEnd, knownEnd, type WantedEnd } from './session/run-end.ts';
 export { runFiles } from './session/run-files.ts';

@@ -5,6 +5,7 @@ import { checkInvitation, parseInvitation, provisionalEntries } from '@murmurati
 import { type Store, verifySignature } from '@murmuration/store';
 import { findFasterTrainer } from '@murmuration/trainer';
 import { toString as textOf } from 'uint8arrays/to-string';
+import { CommandReader } from './commands/commands.ts';
 import { Admission } from './connecting/admission.ts';
 import { Copies } from './connecting/copies.ts';
 import { DialNews } from './connecting/dial-news.ts';
@@ -37,6 +38,7 @@ import { ReleaseNotices } from './releases/release-notices.ts';
 import { SentNotes } from './sent/note-sent.ts';
 import { ignored } from './session/logged.ts';
 import { type LoopDelay, measureLoopDelay } from './session/loop-delay.ts';
+import type { WantedEnd } from './session/run-end.ts';
 import type { Session } from './session/session.ts';
 import { invitationSetting, Sessions } from './session/sessions.ts';
 import { sleep } from './sleep.ts';
@@ -77,6 +79,7 @@ export class RunningPeer implements Peer {
     'secret' | 'serves' | 'privacyBefore' | 'promise' | 'withdraw' | 'enter' | 'remember' | 'onSend'
   >;
   readonly #store: Store;
+  readonly #commands: CommandReader;
   readonly #sent: SentNotes;
   readonly #policy: PolicyWatch;
   readonly #listeners = new Listeners();
@@ -98,6 +101,8 @@ export class RunningPeer implements Peer {
   /** As the last status told it. */
   #view: Session['view'] | undefined;
   #contributors = 0;
+  /** Kept here, because each new session needs it. */
+  #wantedEnd: WantedEnd | undefined;
   #statusSavedMs = Number.NEGATIVE_INFINITY;
   #intervals: NodeJS.Timeout[] = [];
   #stopping: Promise<void> | undefined;
@@ -113,6 +118,7 @@ export class RunningPeer implements Peer {
     this.#config = config;
     this.#init = init;
     this.#store = store;
+    this.#commands = new CommandReader(store.directory);
     this.#sent = new SentNotes(store);
     this.#policy = new PolicyWatch(init, store);
     this.on((event) => {
@@ -432,12 +438,20 @@ export class RunningPeer implements Peer {
     const { surroundings } = this.#tellStatus(isDue);
     this.#dials.noteReach(surroundings);
     if (this.#policy.look()) this.#limitsChanged();
+    this.#commands.poll({
+      limits: (wish) => this.#limits.take(wish),
+      ending: (wanted) => {
+        this.#wantedEnd = wanted;
+      },
+      exclusions: (signed) => this.#admission.take(signed),
+      releases: (signed) => this.#released.take(signed),
+    });
     this.#limits.look();
     this.#released.look();
     this.#nicknames.look();
     if (this.#network) this.#sent.noteTraffic(this.#network.traffic());
     if (this.#session) this.#releases.runNeeds(this.#session.view.format);
-    await this.#sessions.look();
+    await this.#sessions.look(this.#wantedEnd);
   }
 
   #tellStatus(isSaved: boolean): PeerStatus {

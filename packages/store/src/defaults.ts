@@ -39,6 +39,8 @@ export const busyTimeoutMs: number = 5 * second;
 
 /** Two processes that look at the lock file at the same instant wait for each other, not for the holder's life. */
 export const lockTimeoutMs = 200;
+/** The holder of a short lock flushes one small file, which can take seconds on a busy disk. */
+export const shortLockTimeoutMs = 10_000;
 
 /** The write-ahead log is folded into the ledger after this many pages of 4 KiB (SQLite's own default). */
 export const checkpointPages = 1_000;

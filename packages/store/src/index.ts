@@ -24,7 +24,7 @@ export {
   verifySignature,
 } from './identity.ts';
 export type { Entries, Ledger, Metrics, Records, Settings, StoredEntry, StoredRecord } from './ledger.ts';
-export { type Lock, lockFolder, processUsing } from './lock.ts';
+export { type Lock, lockFolder, processUsing, withLock } from './lock.ts';
 export { type OpenedBook, openSentBook } from './open-sent-book.ts';
 export type { Sending, SentBook, SentLine, SentSum } from './sent-book.ts';
 export { openStore, type Store, type StoreInit } from './store.ts';

@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
-import { lockTimeoutMs } from './defaults.ts';
+import { lockTimeoutMs, shortLockTimeoutMs } from './defaults.ts';
 import { StoreError, storeErrorOf } from './errors.ts';
 
 /** The right to write to a folder. */
@@ -44,6 +44,25 @@ export function lockFolder(directory: string): Lock {
         'Stop that process first.',
       { code: 'locked', directory, pid },
     );
+  }
+}
+
+/** Runs `work` under the same kind of lock on the file at `path`, after waiting for its holder. Throws `StoreError`. */
+export function withLock<Result>(path: string, work: () => Result): Result {
+  let database: DatabaseSync | undefined;
+  try {
+    database = new DatabaseSync(path);
+    database.exec(
+      `PRAGMA busy_timeout = ${shortLockTimeoutMs}; PRAGMA journal_mode = MEMORY; BEGIN IMMEDIATE;`,
+    );
+  } catch (error) {
+    database?.close();
+    throw storeErrorOf(error, path);
+  }
+  try {
+    return work();
+  } finally {
+    database.close();
   }
 }
 

@@ -11,7 +11,6 @@ import { admissionEveryMs, noticeTargetsMax } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
 import { AllowList } from './allow-list.ts';
-import { SignedStatements } from './signed-statements.ts';
 import { excludedPeers, loadExclusions, saveExclusions } from './stored-exclusions.ts';
 
 type AdmissionNetwork = Pick<Network, 'connected' | 'dropRefused' | 'exchangeNotices'>;
@@ -26,7 +25,6 @@ export interface AdmissionInit {
 export class Admission {
   readonly #allowList: AllowList | undefined;
   readonly #store: AdmissionInit['store'];
-  readonly #signed: SignedStatements;
   readonly #onEvent: (event: PeerEvent) => void;
   #network: AdmissionNetwork | undefined;
   /** Absent until the run's founders are known. */
@@ -39,15 +37,16 @@ export class Admission {
   constructor({ allow, store, onEvent }: AdmissionInit) {
     this.#allowList = allow === null ? undefined : new AllowList(allow);
     this.#store = store;
-    this.#signed = new SignedStatements(store.directory, 'exclusions');
     this.#excluded = new Set(excludedPeers(store));
     this.#onEvent = onEvent;
   }
 
   start(network: AdmissionNetwork): void {
     this.#network = network;
-    if (this.#allowList) this.#tellList(this.#allowList);
-    this.#timer = setInterval(() => this.#refresh(), admissionEveryMs);
+    const list = this.#allowList;
+    if (!list) return;
+    this.#tellList(list);
+    this.#timer = setInterval(() => this.#refreshList(list), admissionEveryMs);
   }
 
   stop(): void {
@@ -73,14 +72,15 @@ export class Admission {
   /** What founders have said, for the network to exchange. */
   readonly notices: NonNullable<NetworkComponents['notices']> = {
     list: () => this.#exclusions?.statements() ?? [],
-    take: (_, notices) => this.#take(notices),
+    take: (_, notices) => this.take(notices),
   };
 
   met(peer: PeerId): void {
     if (this.#exclusions) void this.#tell(peer);
   }
 
-  #take(notices: readonly Uint8Array[]): boolean {
+  /** Takes statements from another peer or from the command `exclusions`. Returns whether they are valid. */
+  take(notices: readonly Uint8Array[]): boolean {
     const exclusions = this.#exclusions;
     if (!exclusions) return true;
     let isNew = false;
@@ -120,11 +120,6 @@ export class Admission {
   /** An older release does not know what notices are; who has gone hears them another time. */
   async #tell(peer: PeerId): Promise<void> {
     await this.#network?.exchangeNotices(peer).catch(() => undefined);
-  }
-
-  #refresh(): void {
-    if (this.#exclusions) this.#take(this.#signed.read());
-    if (this.#allowList) this.#refreshList(this.#allowList);
   }
 
   #refreshList(list: AllowList): void {

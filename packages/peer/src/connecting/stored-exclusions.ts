@@ -2,7 +2,7 @@
 import { decodeCbor, encodeCbor, type PeerId, type RunConfig, runIdOf } from '@murmuration/base';
 import { Exclusions } from '@murmuration/protocol';
 import { type Store, verifySignature } from '@murmuration/store';
-import { SignedStatements } from './signed-statements.ts';
+import { readCommand } from '../commands/commands.ts';
 
 const statementsSetting = 'exclusions';
 const peersSetting = 'excluded-peers';
@@ -12,7 +12,7 @@ export function loadExclusions(store: Pick<Store, 'getSetting' | 'directory'>, r
   const exclusions = new Exclusions({ run, runId: runIdOf(run), verify: verifySignature });
   const heard = store.getSetting(statementsSetting);
   const statements = heard ? (decodeCbor(heard) as Uint8Array[]) : [];
-  for (const bytes of [...statements, ...new SignedStatements(store.directory, 'exclusions').read()])
+  for (const bytes of [...statements, ...(readCommand(store.directory, 'exclusions') ?? [])])
     exclusions.take(bytes);
   return exclusions;
 }

@@ -5,9 +5,8 @@ import { diskEveryMs } from '../defaults.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
 import { type PeerConfig, trainsWith } from '../peer-config.ts';
 import { diskRoom } from './disk-room.ts';
-import type { OwnersWish } from './limits-file.ts';
 import { MachineUse } from './machine-use.ts';
-import type { LimitsChange, PeerLimits, Rest } from './peer-limits.ts';
+import type { LimitsChange, OwnersWish, PeerLimits, Rest } from './peer-limits.ts';
 import { RestWatch } from './rest-watch.ts';
 
 interface LimitsWatchInit {
@@ -79,6 +78,10 @@ export class LimitsWatch {
 
   change(change: Partial<OwnersWish>): void {
     this.#rest.change(change);
+  }
+
+  take(wish: OwnersWish): void {
+    this.#rest.take(wish);
   }
 
   /** Something is wrong, or is well again, that keeps the peer from training. */

@@ -1,5 +1,4 @@
 /** What a peer may take of its owner's machine. All of it is the owner's choice, and none of it the run's. */
-import { z } from 'zod';
 
 /** Hours of the day by the machine's clock, 0 to 24, such as 20.5; over midnight where `to` is the smaller one. */
 export interface Hours {
@@ -23,6 +22,12 @@ export interface PeerLimits {
   readonly onBattery?: boolean | undefined;
 }
 
+export interface OwnersWish {
+  readonly limits: PeerLimits;
+  /** Whether the owner has told the peer to train nothing until told otherwise. */
+  readonly paused: boolean;
+}
+
 /** What an owner changes: `null` takes a limit back, and what is absent stays. */
 export type LimitsChange = { readonly [Limit in keyof PeerLimits]: PeerLimits[Limit] | null };
 
@@ -34,23 +39,6 @@ export interface Rest {
   /** For `memory`: bytes that the peer would need. */
   readonly needs?: number | undefined;
 }
-
-const bytes = z.number().min(1);
-const hour = z.number().min(0).max(24);
-
-/** What a later release knows besides is left out. */
-export const limitsSchema: z.ZodType<PeerLimits> = z.object({
-  memoryBytesMax: bytes.optional(),
-  diskBytesMax: bytes.optional(),
-  upBytesPerSecond: bytes.optional(),
-  downBytesPerSecond: bytes.optional(),
-  hours: z
-    .object({ from: hour, to: hour })
-    .refine(({ from, to }) => from % 24 !== to % 24, 'expected two different hours')
-    .optional(),
-  whenIdle: z.boolean().optional(),
-  onBattery: z.boolean().optional(),
-});
 
 export const changedLimits = (limits: PeerLimits, change: LimitsChange): PeerLimits =>
   Object.fromEntries(

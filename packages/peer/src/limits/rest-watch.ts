@@ -1,12 +1,19 @@
 /**
  * Keeps what the owner allows, and decides whether the peer rests: then its engine trains nothing, and the peer goes on
- * to follow the run, to vote and to serve. Looks at the owner's file, the clock and the machine now and then, and tells
+ * to follow the run, to vote and to serve. Looks at the clock and the machine now and then, and tells
  * what has changed.
  */
+
+import { readCommand, writeCommand } from '../commands/commands.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
 import { hoursBegin } from './hours.ts';
-import { type OwnersWish, readWish, WishFile, writeWish } from './limits-file.ts';
-import { changedLimits, type LimitsChange, type PeerLimits, type Rest } from './peer-limits.ts';
+import {
+  changedLimits,
+  type LimitsChange,
+  type OwnersWish,
+  type PeerLimits,
+  type Rest,
+} from './peer-limits.ts';
 
 /** What the machine says of itself. */
 export interface MachineSigns {
@@ -36,7 +43,6 @@ interface RestWatchComponents {
 export class RestWatch {
   readonly #init: RestWatchInit;
   readonly #components: RestWatchComponents;
-  readonly #file: WishFile;
   #wish: OwnersWish;
   /** Whether somebody has said what the peer may do, if only that it may do what is usual. */
   #isOwned: boolean;
@@ -47,8 +53,7 @@ export class RestWatch {
   constructor(init: RestWatchInit, components: RestWatchComponents) {
     this.#init = init;
     this.#components = components;
-    this.#file = new WishFile(init.directory);
-    const said = readWish(init.directory);
+    const said = readCommand(init.directory, 'limits');
     const { limits, paused } = said ?? { limits: {}, paused: false };
     this.#isOwned = said !== undefined || init.change !== undefined;
     this.#wish = { limits: changedLimits(limits, init.change ?? {}), paused };
@@ -68,15 +73,17 @@ export class RestWatch {
 
   /** Keeps in the folder what the owner said at this start, and tells of a rest that begins with it. */
   start(): void {
-    if (Object.values(this.#init.change ?? {}).some((value) => value !== undefined))
-      writeWish(this.#init.directory, this.#wish);
+    const { directory, change = {} } = this.#init;
+    if (Object.values(change).some((value) => value !== undefined))
+      writeCommand(directory, 'limits', (wish = this.#wish) => ({
+        limits: changedLimits(wish.limits, change),
+        paused: wish.paused,
+      }));
     if (this.#rest) this.#components.onEvent({ kind: 'rests', ...this.#rest });
   }
 
   change(change: Partial<OwnersWish>): void {
-    const wish = { ...this.#wish, ...change };
-    writeWish(this.#init.directory, wish);
-    this.#take(wish);
+    this.take(writeCommand(this.#init.directory, 'limits', (wish = this.#wish) => ({ ...wish, ...change })));
     this.look();
   }
 
@@ -89,8 +96,6 @@ export class RestWatch {
 
   /** To be called now and then. */
   look(): void {
-    const wish = this.#file.read();
-    if (wish) this.#take(wish);
     const [before, rest] = [this.#rest, this.#current()];
     this.#rest = rest;
     if (before?.reason === rest?.reason && before?.until === rest?.until) return;
@@ -98,7 +103,8 @@ export class RestWatch {
     this.#components.onChange();
   }
 
-  #take(wish: OwnersWish): void {
+  /** Handles the command `limits`. The next `look` decides on the rest. */
+  take(wish: OwnersWish): void {
     const isSame = JSON.stringify(wish.limits) === JSON.stringify(this.#wish.limits);
     this.#wish = wish;
     this.#isOwned = true;

@@ -3,7 +3,6 @@ import type { RunConfig } from '@murmuration/base';
 import type { Network, NetworkComponents } from '@murmuration/network';
 import { ProtocolError, parseRelease, type ReleasedState, type ReleasedStates } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
-import { SignedStatements } from '../connecting/signed-statements.ts';
 import { noticeTargetsMax } from '../defaults.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
 import { isInLedger, loadReleases, saveReleases } from './stored-releases.ts';
@@ -27,7 +26,6 @@ function isRelease(notice: Uint8Array): boolean {
 
 export class ReleaseNotices {
   readonly #components: ReleaseNoticesComponents;
-  readonly #signed: SignedStatements;
   /** Absent until the run's founders are known, and in runs that evaluate nothing. */
   #releases: ReleasedStates | undefined;
   #run: RunConfig | undefined;
@@ -36,7 +34,6 @@ export class ReleaseNotices {
 
   constructor(components: ReleaseNoticesComponents) {
     this.#components = components;
-    this.#signed = new SignedStatements(components.store.directory, 'releases');
   }
 
   /** The run's settings have come. */
@@ -51,13 +48,12 @@ export class ReleaseNotices {
   /** For the network to exchange. */
   readonly notices: NonNullable<NetworkComponents['notices']> = {
     list: () => this.#releases?.statements() ?? [],
-    take: (_, notices) => this.#take(notices),
+    take: (_, notices) => this.take(notices),
   };
 
-  /** Called now and then: the owner may have signed something, and the ledger may have come to what others signed. */
+  /** Called now and then: the ledger may have come to what founders signed. */
   look(): void {
     if (!this.#releases) return;
-    this.#take(this.#signed.read());
     for (const { height, signers } of this.#news()) {
       this.#told.add(height);
       this.#components.onEvent({
@@ -91,7 +87,8 @@ export class ReleaseNotices {
     );
   }
 
-  #take(notices: readonly Uint8Array[]): boolean {
+  /** Takes statements from another peer or from the command `releases`. Returns whether they are valid. */
+  take(notices: readonly Uint8Array[]): boolean {
     const releases = this.#releases;
     if (!releases) return true;
     let isNew = false;

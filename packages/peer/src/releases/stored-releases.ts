@@ -2,7 +2,7 @@
 import { decodeCbor, encodeCbor, type RunConfig, runIdOf } from '@murmuration/base';
 import { areNear, type ReleasedState, ReleasedStates, readLedgerEntry } from '@murmuration/protocol';
 import { type Store, verifySignature } from '@murmuration/store';
-import { SignedStatements } from '../connecting/signed-statements.ts';
+import { readCommand } from '../commands/commands.ts';
 import { knownResults } from './known-results.ts';
 
 const setting = 'releases';
@@ -14,7 +14,7 @@ export function loadReleases(store: Omit<ReadStore, 'entries'>, run: RunConfig):
   const releases = new ReleasedStates({ run, runId: runIdOf(run), verify: verifySignature });
   const heard = store.getSetting(setting);
   const statements = heard ? (decodeCbor(heard) as Uint8Array[]) : [];
-  for (const bytes of [...statements, ...new SignedStatements(store.directory, 'releases').read()])
+  for (const bytes of [...statements, ...(readCommand(store.directory, 'releases') ?? [])])
     releases.take(bytes);
   return releases;
 }

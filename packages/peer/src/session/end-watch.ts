@@ -18,7 +18,7 @@ import type { PeerConfig } from '../peer-config.ts';
 import type { EarlyStopping } from './early-stopping.ts';
 import { HeldOutLoss } from './held-out-loss.ts';
 import type { RestingEngine } from './resting-engine.ts';
-import { endWithoutProgress, OwnersEnd, saveEnd, type WantedEnd } from './run-end.ts';
+import { endWithoutProgress, saveEnd, type WantedEnd } from './run-end.ts';
 
 interface EndWatchInit {
   readonly config: Pick<PeerConfig, 'data' | keyof TextSettings | 'evaluate' | 'role' | 'patience'>;
@@ -45,7 +45,7 @@ export class EndWatch {
   readonly #init: EndWatchInit;
   readonly #components: EndWatchComponents;
   readonly #heldOut: HeldOutLoss;
-  readonly #ownersEnd: OwnersEnd;
+  #commanded: WantedEnd | undefined;
   #wanted: WantedEnd | undefined;
   /** The wish of which the others were told, or that they could not follow so far. */
   #asked: WantedEnd | undefined;
@@ -63,7 +63,6 @@ export class EndWatch {
       stopping,
       onEvent,
     });
-    this.#ownersEnd = new OwnersEnd(store.directory);
   }
 
   /** What was measured last, on held-out data and on evaluation sets. */
@@ -92,13 +91,14 @@ export class EndWatch {
     if (this.#init.measures) this.#heldOut.measureStart(roundMs);
   }
 
-  /** To be called now and then. */
-  async look(): Promise<void> {
+  /** To be called now and then, with the newest command `ending`. */
+  async look(commanded: WantedEnd | undefined): Promise<void> {
     const { store, resting, view, post } = this.#components;
     const now = view();
     if (now.phase === 'starting') return;
     saveEnd(store, now);
-    this.#wanted = this.#ownersEnd.read() ?? this.#wanted;
+    if (commanded !== this.#commanded) this.#wanted = commanded;
+    this.#commanded = commanded;
     this.#tellVoid(now);
     if (this.#wanted && this.#isUnderstood(now, this.#wanted)) {
       post({ kind: 'end', ...this.#wanted });

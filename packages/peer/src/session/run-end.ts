@@ -1,18 +1,11 @@
-/**
- * Where a folder keeps the end of its run: what the ledger and the founders say, in a setting, and what its owner wants
- * as a founder, in the file `ending`, which can be written while the peer runs.
- */
-import { join } from 'node:path';
+/** The end of a run: what the ledger and the founders say, kept in a setting, and what this founder wants. */
 import type { PeerId, RunConfig } from '@murmuration/base';
-import { type ChangingText, changingText, writeWholeFile } from '@murmuration/files';
 import type { ReplicaView } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
-import { z } from 'zod';
-import { endingFileBytesMax, patienceRounds } from '../defaults.ts';
+import { patienceRounds } from '../defaults.ts';
 import { getJson, putJson } from '../json-settings.ts';
 
 const setting = 'run-end';
-const pathIn = (directory: string): string => join(directory, 'ending');
 
 /** What a folder's peer knew last of its run's end. */
 export interface KnownEnd {
@@ -58,35 +51,4 @@ export function endWithoutProgress(
 export interface WantedEnd {
   readonly rounds: number;
   readonly number: number;
-}
-
-/** Tells the folder's peer, at once if it runs. */
-export function writeWantedEnd(directory: string, wanted: WantedEnd): void {
-  const path = pathIn(directory);
-  writeWholeFile(path, JSON.stringify(wanted), { temporary: `${path}.tmp`, mode: 0o600 });
-}
-
-const wantedSchema: z.ZodType<WantedEnd> = z.strictObject({
-  rounds: z.int().min(1),
-  number: z.int().min(0),
-});
-
-/** The owner's wish, each time that it has changed. What is no wish counts as none. */
-export class OwnersEnd {
-  readonly #text: ChangingText;
-
-  constructor(directory: string) {
-    this.#text = changingText(pathIn(directory), endingFileBytesMax);
-  }
-
-  read(): WantedEnd | undefined {
-    try {
-      const text = this.#text.read();
-      return text === undefined ? undefined : wantedSchema.safeParse(JSON.parse(text)).data;
-    } catch (error) {
-      const isAbsent = (error as NodeJS.ErrnoException).code === 'ENOENT';
-      if (isAbsent || error instanceof SyntaxError || error instanceof RangeError) return undefined;
-      throw error;
-    }
-  }
 }

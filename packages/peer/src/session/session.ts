@@ -54,6 +54,7 @@ import { ignored, loggedCalls, loggedReplica } from './logged.ts';
 import { type PerformedEffect, ReplicaPump } from './replica-pump.ts';
 import { createRestingEngine, type RestingEngine } from './resting-engine.ts';
 import { putRoundMetrics, RoundTiming } from './round-metrics.ts';
+import type { WantedEnd } from './run-end.ts';
 import { RunEvaluation } from './run-evaluation.ts';
 import { TestimonyNotes } from './testimony-notes.ts';
 import { Timers } from './timers.ts';
@@ -369,8 +370,8 @@ export class Session {
   }
 
   /** What is looked at now and then: the founder's wishes, and whether the engine has anything left to do. */
-  look(): void {
-    if (!this.#abort.signal.aborted) this.#end.look().catch((error: unknown) => this.#fail(error));
+  look(wantedEnd: WantedEnd | undefined): void {
+    if (!this.#abort.signal.aborted) this.#end.look(wantedEnd).catch((error: unknown) => this.#fail(error));
   }
 
   /** The owner has the peer rest, or train again. */

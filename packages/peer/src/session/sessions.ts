@@ -21,6 +21,7 @@ import type { PeerConfig } from '../peer-config.ts';
 import { sleep } from '../sleep.ts';
 import { type EngineMemory, engineMemory, lessMemory } from './engine-memory.ts';
 import { InterimSession } from './interim-session.ts';
+import type { WantedEnd } from './run-end.ts';
 import { Session, type SessionComponents, type SessionInit } from './session.ts';
 
 /** The key of the invitation that the folder's peer goes by. */
@@ -95,8 +96,8 @@ export class Sessions {
   }
 
   /** Called now and then. */
-  async look(): Promise<void> {
-    this.#current?.look();
+  async look(wantedEnd: WantedEnd | undefined): Promise<void> {
+    this.#current?.look(wantedEnd);
     await this.#keepToMemory();
     if (performance.now() - this.#engineMemoryMs < engineMemoryEveryMs) return;
     this.#engineMemoryMs = performance.now();

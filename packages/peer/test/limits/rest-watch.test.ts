@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { CommandReader } from '../../src/commands/commands.ts';
 import { type LimitsChange, type PeerEvent, readWish, writeWish } from '../../src/index.ts';
 import { RestWatch } from '../../src/limits/rest-watch.ts';
 
@@ -57,18 +58,35 @@ test('RestWatch rests outside the hours, on battery and while others use the mac
 
 test('RestWatch takes what the owner writes while the peer runs, and remembers it', (t) => {
   const { directory, watch, open, changes } = createWatch(t, { upBytesPerSecond: 1e6 });
+  const commands = new CommandReader(directory);
+  const look = (): void => {
+    const wish = commands.read('limits');
+    if (wish) watch.take(wish);
+    watch.look();
+  };
   writeWish(directory, { limits: { ...watch.limits, downBytesPerSecond: 5e6 }, paused: true });
-  watch.look();
+  look();
   assert.deepEqual(watch.limits, { upBytesPerSecond: 1e6, downBytesPerSecond: 5e6 });
   assert.deepEqual(watch.rest, { reason: 'paused' });
   assert.equal(changes(), 2);
   writeFileSync(join(directory, 'limits'), 'no JSON');
-  watch.look();
+  look();
   assert.deepEqual(watch.rest, { reason: 'paused' }, 'a damaged file changes nothing');
   watch.change({ paused: false });
   const next = open({ upBytesPerSecond: null });
   next.start();
   assert.deepEqual(readWish(directory), { limits: { downBytesPerSecond: 5e6 }, paused: false });
+});
+
+test('RestWatch keeps a command that it has not polled yet when it writes its own', (t) => {
+  const { directory, watch, open } = createWatch(t);
+  writeWish(directory, { limits: { diskBytesMax: 1e9 }, paused: false });
+  watch.change({ paused: true });
+  assert.deepEqual(readWish(directory), { limits: { diskBytesMax: 1e9 }, paused: true });
+  const next = open({ whenIdle: true });
+  writeWish(directory, { limits: {}, paused: false });
+  next.start();
+  assert.deepEqual(readWish(directory), { limits: { whenIdle: true }, paused: false });
 });
 
 test('RestWatch never rests where the peer trains nothing', (t) => {

@@ -7,6 +7,7 @@ import type { PeerId } from '@murmuration/base';
 import type { Engine } from '@murmuration/engine';
 import type { ReplicaEvent, ReplicaView } from '@murmuration/protocol';
 import { openStore } from '@murmuration/store';
+import { readCommand } from '../../src/commands/commands.ts';
 import { type PeerEvent, parsePeerConfig, writeWantedEnd } from '../../src/index.ts';
 import { EndWatch } from '../../src/session/end-watch.ts';
 import { createRestingEngine } from '../../src/session/resting-engine.ts';
@@ -39,18 +40,19 @@ test('EndWatch says nothing of another end while no quorum would understand it',
     },
   );
   writeWantedEnd(directory, { rounds: 300, number: 0 });
-  await watch.look();
-  await watch.look();
+  const wanted = readCommand(directory, 'ending');
+  await watch.look(wanted);
+  await watch.look(wanted);
   assert.deepEqual(posted, [], 'two of three have an older murmur');
   assert.deepEqual(told, [{ kind: 'end-stays', wanted: 300, rounds: 100, peers: ['b', 'c'] }], 'once');
   formats.set('b' as PeerId, 2);
-  await watch.look();
-  await watch.look();
+  await watch.look(wanted);
+  await watch.look(wanted);
   assert.deepEqual(posted, [{ kind: 'end', rounds: 300, number: 0 }], 'once');
 
   end = { rounds: 200, number: 1, height: 50 };
-  await watch.look();
-  await watch.look();
+  await watch.look(wanted);
+  await watch.look(wanted);
   assert.deepEqual(told.slice(1), [{ kind: 'end-stays', wanted: 300, rounds: 200, peers: [] }], 'it is void');
 });
 
@@ -77,7 +79,7 @@ test('EndWatch tells of convergence again when a late delta has made one more ro
       onEvent: (event) => told.push(event),
     },
   );
-  for (head.height of [37, 37, 38, 38]) await watch.look();
+  for (head.height of [37, 37, 38, 38]) await watch.look(undefined);
   assert.deepEqual(
     told,
     [37, 38].map((round) => ({ kind: 'converged', round })),

@@ -35,7 +35,7 @@ export interface ExclusionState {
 export async function exclude({ directory, peer, readmit = false }: ExcludeOptions): Promise<ExclusionState> {
   publicKeyOf(peer);
   const excluded = peer as PeerId;
-  const { lastStatus, loadExclusions, writeSigned } = await import('@murmuration/peer');
+  const { lastStatus, loadExclusions, writeCommand } = await import('@murmuration/peer');
   const store = openStore({ directory, readOnly: true });
   try {
     const { run, runId } = await runOf(store);
@@ -65,7 +65,10 @@ export async function exclude({ directory, peer, readmit = false }: ExcludeOptio
         peer: excluded,
       };
       exclusions.take(signExclusion({ ...terms, state, number }, (message) => identity.sign(message)));
-      writeSigned(directory, 'exclusions', exclusions.statementsOf(founder));
+      writeCommand(directory, 'exclusions', (stored = []) => {
+        for (const statement of stored) exclusions.take(statement);
+        return exclusions.statementsOf(founder);
+      });
     }
     return {
       peer: excluded,

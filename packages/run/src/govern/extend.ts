@@ -54,7 +54,7 @@ function checkRounds(rounds: number, before: number, round: number, floor: Exten
  * of somebody else, and for an end that no block could bring any more.
  */
 export async function extend({ directory, rounds }: ExtendOptions): Promise<Extension> {
-  const { knownEnd, writeWantedEnd } = await import('@murmuration/peer');
+  const { knownEnd, writeCommand } = await import('@murmuration/peer');
   const store = openStore({ directory, readOnly: true });
   try {
     const { run } = await runOf(store);
@@ -69,7 +69,7 @@ export async function extend({ directory, rounds }: ExtendOptions): Promise<Exte
     const round = store.lastHeight() ?? 0;
     const floor = floorOf(run, rounds);
     checkRounds(rounds, before, round, floor);
-    writeWantedEnd(directory, { rounds, number });
+    writeCommand(directory, 'ending', { rounds, number });
     const others = wanted.filter((one) => one.rounds === rounds && one.founder !== founder);
     return {
       rounds,

@@ -157,7 +157,7 @@ function withdrawalOf(releases: ReleasedStates, founder: PeerId, round: number |
  */
 export async function release(options: ReleaseOptions): Promise<Release> {
   const { directory, withdraw = false } = options;
-  const { loadReleases, writeSigned } = await import('@murmuration/peer');
+  const { loadReleases, writeCommand } = await import('@murmuration/peer');
   const { evaluationsOf } = await import('../audit/evaluations-of.ts');
   const store = openStore({ directory, readOnly: true });
   try {
@@ -173,7 +173,10 @@ export async function release(options: ReleaseOptions): Promise<Release> {
     const { number = 0 } = releases.lastOf(founder, said.height) ?? {};
     const terms = { run: runDigest(runId), founder, ...said, number: Math.max(Date.now(), number + 1) };
     releases.take(signRelease(terms, (message) => identity.sign(message)));
-    writeSigned(directory, 'releases', releases.statementsOf(founder));
+    writeCommand(directory, 'releases', (stored = []) => {
+      for (const statement of stored) releases.take(statement);
+      return releases.statementsOf(founder);
+    });
     const found = evaluationsOf(store, run)?.releases.find(({ round }) => round === said.height);
     return {
       round: said.height,

@@ -1,5 +1,5 @@
 import type { Cid } from '@murmuration/base';
-import type { LimitsChange, PeerLimits, Rest } from '@murmuration/peer';
+import type { LimitsChange, OwnersWish, PeerLimits, Rest } from '@murmuration/peer';
 import { readLedgerEntry } from '@murmuration/protocol';
 import { openStore, processUsing, type Store } from '@murmuration/store';
 import { runOf } from '../run-of.ts';
@@ -54,16 +54,21 @@ export async function limitsOf(
   change: LimitsChange = {},
   paused?: boolean,
 ): Promise<LimitsReport> {
-  const { changedLimits, checkLimitsIn, lastStatus, readWish, writeWish } = await import('@murmuration/peer');
+  const { changedLimits, checkLimitsIn, lastStatus, readWish, writeCommand } = await import(
+    '@murmuration/peer'
+  );
   const { costsOf } = await import('./limit-costs.ts');
   checkLimitsIn(directory, change);
   const store = openStore({ directory, readOnly: true });
   try {
     const { run, runId } = await runOf(store);
+    const changed = (stored: OwnersWish): OwnersWish => ({
+      limits: changedLimits(stored.limits, change),
+      paused: paused ?? stored.paused,
+    });
     const before = readWish(directory) ?? { limits: {}, paused: false };
-    const wish = { limits: changedLimits(before.limits, change), paused: paused ?? before.paused };
-    const isNew = JSON.stringify(wish) !== JSON.stringify(before);
-    if (isNew) writeWish(directory, wish);
+    const isNew = JSON.stringify(changed(before)) !== JSON.stringify(before);
+    const wish = isNew ? writeCommand(directory, 'limits', (stored = before) => changed(stored)) : before;
     const isRunning = processUsing(directory) !== undefined;
     const status = lastStatus(store)?.status;
     return {
