@@ -76,6 +76,7 @@ const rules: Readonly<Record<string, Rule>> = {
       'node:os',
     ],
   },
+  session: { layer: 9, doors: pure },
   writer: { layer: 10, doors: ['onnxruntime-node'] },
   peer: { layer: 10, doors: ['node:os', 'node:perf_hooks'] },
   endpoint: { layer: 11, doors: ['node:http', 'node:crypto'] },

@@ -1,0 +1,16 @@
+/** The round loop of a peer. It has no platform: storage, transport, clock and the engine are handed in as ports. */
+export { Cancellation } from './cancellation.ts';
+export type {
+  BlobRequest,
+  Clock,
+  Download,
+  EntriesRequest,
+  Hooks,
+  ParametersPort,
+  Ports,
+  Snapshot,
+  Storage,
+  TrainerPort,
+  Transport,
+} from './ports.ts';
+export { Deferred, type Pending } from './task.ts';

@@ -1,0 +1,178 @@
+/**
+ * Everything that the round loop needs from outside. A peer builds these ports from its engine, store and network; the
+ * simulator builds them in virtual time. A port that throws or rejects ends the loop, unless noted otherwise.
+ */
+import type { Cid, PeerId } from '@murmuration/base';
+import type { EncodedDelta, LocalTrainer, ReplicatedParameters, TrainProgress } from '@murmuration/engine';
+import type { DownloadProgress, Uplink } from '@murmuration/network';
+import type {
+  Block,
+  DurableRecord,
+  Effect,
+  Execution,
+  LedgerEntry,
+  Replica,
+  ReplicaEvent,
+} from '@murmuration/protocol';
+import type { Cancellation } from './cancellation.ts';
+import type { Pending } from './task.ts';
+
+export type EffectOf<Kind extends Effect['kind']> = Extract<Effect, { kind: Kind }>;
+type Draft = Extract<ReplicaEvent, { kind: 'contributed' }>['draft'];
+
+/** The same methods, which may return any thenable. */
+type Port<Methods> = {
+  readonly [Name in keyof Methods]: Methods[Name] extends (...values: infer Values) => Promise<infer Result>
+    ? (...values: Values) => Pending<Result>
+    : never;
+};
+
+/** A handle of a copy of θ: a plain object whose other fields only `parameters` and `storage` know. */
+export interface Snapshot {
+  readonly tensors: Cid;
+}
+
+/** A handle of a snapshot being downloaded. Only `storage` and `transport` know how it is filled. */
+export interface Download {
+  /** Stores the complete download as the snapshot of a height. */
+  finish(height: number): Pending<void>;
+  /** What has arrived is kept for the next attempt. */
+  close(): void;
+}
+
+/** `ReplicatedParameters`, with snapshots as handles. */
+export interface ParametersPort
+  extends Port<Pick<ReplicatedParameters, 'validate' | 'undo' | 'settle' | 'expire' | 'fork' | 'rewind'>> {
+  execute(execution: Execution, blobs: ReadonlyMap<Cid, Uint8Array>): Pending<Cid | undefined>;
+  apply(
+    block: Cid,
+    execution: Execution,
+    blobs: ReadonlyMap<Cid, Uint8Array>,
+    own: readonly Cid[],
+    carried: boolean,
+  ): Pending<void>;
+  snapshot(): Pending<Snapshot>;
+  install(state: Snapshot & Pick<EffectOf<'install'>, 'block' | 'height' | 'own'>): Pending<void>;
+}
+
+/** Up to two calls of `train` are outstanding, and are served in order. Errors are recognized by their `code`. */
+export type TrainerPort = Port<LocalTrainer>;
+
+/** Every write is durable when it returns or resolves. */
+export interface Storage {
+  records(): readonly DurableRecord[];
+  putRecord(record: DurableRecord): void;
+  forgetRecords(below: number, prefix?: string): void;
+  everyEntry(fromHeight: number): Iterable<LedgerEntry>;
+  putEntry(entry: LedgerEntry): void;
+  putState(height: number, state: Uint8Array): void;
+  /** `undefined` if absent or corrupt. */
+  getBlob(blob: Cid): Pending<Uint8Array | undefined>;
+  putBlob(blob: Cid, bytes: Uint8Array): Pending<void>;
+  /** Keeps and serves what `parameters.snapshot` returned. */
+  adoptSnapshot(snapshot: Snapshot): Pending<void>;
+  /** Whether an intact copy is stored. */
+  hasSnapshot(tensors: Cid): Pending<boolean>;
+  /** The handle of a stored snapshot, for `parameters.install`. */
+  storedSnapshot(tensors: Cid): Snapshot;
+  /** Unfinished downloads, with the bytes that have arrived. */
+  downloads(): readonly { readonly cid: Cid; readonly bytes: number }[];
+  openDownload(tensors: Cid): Pending<Download>;
+}
+
+export interface BlobRequest {
+  readonly bytesMax: number;
+  /** Tried first, before other connected peers. */
+  readonly from: readonly PeerId[];
+  onProgress?(progress: DownloadProgress): void;
+}
+
+export interface EntriesRequest {
+  readonly fromHeight: number;
+  readonly countMax: number;
+  /** Asks for the provisional entries of this recovery. */
+  readonly opening?: Cid | undefined;
+}
+
+/** A request that fails in the network, or is canceled, resolves with nothing; the loop decides about retries. */
+export interface Transport {
+  connected(): readonly PeerId[];
+  uplink(): Uplink;
+  /** False while the link is too slow for gossip: the loop then polls for blocks. Absent: gossip always arrives. */
+  isListening?(): boolean;
+  /** Best effort. */
+  publish(bytes: Uint8Array): void;
+  /** The bytes match the CID. */
+  fetchBlob(blob: Cid, request: BlobRequest, cancellation: Cancellation): Pending<Uint8Array | undefined>;
+  /** Resolves with whether the download is complete and matches the CID. */
+  downloadBlob(
+    tensors: Cid,
+    download: Download,
+    request: BlobRequest,
+    cancellation: Cancellation,
+  ): Pending<boolean>;
+  fetchEntries(
+    peer: PeerId,
+    request: EntriesRequest,
+    cancellation: Cancellation,
+  ): Pending<readonly LedgerEntry[]>;
+}
+
+export interface Clock {
+  /** Milliseconds; the replica's timers are on this clock. */
+  now(): number;
+  /** Calls back when `now` reaches the time, never before it has returned. Returns a function that clears the timer. */
+  at(timeMs: number, onDue: () => void): () => void;
+  /** Resolves after the calls made so far have reached their ports. */
+  nextTurn(): Pending<void>;
+}
+
+export interface Ports {
+  readonly replica: Replica;
+  readonly parameters: ParametersPort;
+  readonly trainer: TrainerPort;
+  readonly storage: Storage;
+  readonly transport: Transport;
+  readonly clock: Clock;
+}
+
+/** The progress of catching up from a snapshot. */
+export type CatchUpEvent =
+  | {
+      readonly kind: 'downloading';
+      readonly round: number;
+      readonly bytes: number;
+      readonly size: number;
+      readonly sources: number;
+    }
+  | { readonly kind: 'installed'; readonly round: number; readonly bytes: number };
+
+/** What the owner of a loop adds to a round. */
+export interface Hooks {
+  /** Called once; the loop has stopped. */
+  onFailure(error: unknown): void;
+  /** The deltas of the checkpoint are stored; the replica starts next. */
+  onRestored?(): void;
+  /** The replica has started; training starts next. */
+  onStarted?(): void;
+  /** Receives every effect. The loop itself does nothing for `report` and for kinds that it does not know. */
+  beforeEffect?(effect: Effect): void;
+  /** The effect is performed, or queued in the lane. `kill` here prevents the next one. */
+  afterEffect?(effect: Effect): void;
+  /** All effects of an event are performed. */
+  onHandled?(): void;
+  /** θ is that of this final block, and stays so until the result resolves. */
+  onSettled?(block: Block): Pending<void>;
+  onCatchUp?(event: CatchUpEvent): void;
+  /** Whether training is paused; a delta that is due is still sent. Call `restChanged` when it changes. */
+  rests?(): boolean;
+  /** Whether nothing is to be trained or sent, because the run has converged. */
+  isIdle?(): boolean;
+  onProgress?(progress: TrainProgress): void;
+  /** The privacy budget is used up: the trainer takes no more steps. */
+  onBudgetSpent?(): void;
+  /** The privacy claim of a delta. A delta whose claim the run does not accept is expired instead of announced. */
+  claimOf?(delta: EncodedDelta): Draft['claim'];
+  /** The delta is stored, and is announced next with the testimony that this returns. */
+  onAnnounce?(delta: EncodedDelta): Draft['testimony'];
+}
