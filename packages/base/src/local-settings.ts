@@ -6,10 +6,10 @@
 import { z } from 'zod';
 
 /**
- * Which text of a file is read. These are part of the cache key of token files, so each must default to `null` or be
- * optional: otherwise existing stores would tokenize their data again. A new `--data` resets them.
+ * Which text of a file is read. These are part of the cache key of token files, so each must be unset by default:
+ * otherwise existing stores would tokenize their data again. A new `--data` resets them to `null`.
  */
-export const textSettings = {
+const textSettings = {
   /** The column or field with the text, in tables and JSON. By default it is detected by name and content. */
   field: z.string().min(1).nullable().default(null),
   /** Whose replies are learned from chat exports. By default the owner of each export, or else whoever wrote most. */
@@ -67,5 +67,9 @@ export const textSettingsOf = pickerOf(textSettings);
 export const dataSettingsOf = pickerOf(dataSettings);
 export const computeSettingsOf = pickerOf(computeSettings);
 
+/** Spread over other settings, it unsets their text settings. */
+export const noTextSettings = Object.fromEntries(
+  Object.keys(textSettings).map((key) => [key, null]),
+) as Record<keyof TextSettings, null>;
 export const dataDefaults = z.object(dataSettings).parse({});
 export const computeDefaults = z.object(computeSettings).omit({ threads: true }).parse({});

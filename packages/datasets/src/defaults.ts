@@ -170,9 +170,6 @@ export const inputValuesMax: number = 2 ** 28;
 export const scannedBytesMax: number = GiB;
 export const scanPieceBytes: number = MiB;
 
-/** Share of the rows with such values that is left out; where there are more, something went wrong with the file. */
-export const badRowsShareMax = 0.01;
-
 /** Height or width of pictures where a graph takes any: what networks for ImageNet are trained with. */
 export const pictureSide = 224;
 

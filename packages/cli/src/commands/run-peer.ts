@@ -1,6 +1,6 @@
 /** Runs one peer until its run ends or somebody stops it; tells what happens as JSON lines or as text. */
 import { resolve } from 'node:path';
-import { computeSettingsOf, minute, textSettings } from '@murmuration/base';
+import { computeSettingsOf, minute, noTextSettings } from '@murmuration/base';
 import type { Page } from '@murmuration/page';
 import {
   createPeer,
@@ -115,7 +115,7 @@ const configOf = (options: PeerOptions): PeerConfigInput => ({
   nickname: options.nickname === false ? null : options.nickname,
   data: options.data && settledDataPaths(options.data),
   // The saved text settings describe the saved data, not these.
-  ...(options.data && Object.fromEntries(Object.keys(textSettings).map((key) => [key, null]))),
+  ...(options.data && noTextSettings),
   ...dataSettingsIn(options),
   evaluate:
     options.evaluate === false ? [] : options.evaluate && settledDataPaths(options.evaluate, '--evaluate'),

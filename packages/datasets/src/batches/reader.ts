@@ -1,3 +1,4 @@
+import type { DataSettings } from '@murmuration/base';
 import type { ValueInfo } from '@murmuration/onnx';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import type { ReadingProgress } from './reports.ts';
@@ -5,12 +6,8 @@ import type { RunData, SkippedSamples } from './samples.ts';
 import type { ValueRules } from './value-rules.ts';
 
 /** Files to read, and what a model wants of them. */
-export interface SampleFiles {
+export interface SampleFiles extends DataSettings {
   readonly paths: readonly string[];
-  /** The column or field with the text, where people named it. */
-  readonly field?: string | undefined;
-  /** Whose replies are learned from chat exports. */
-  readonly speaker?: string | undefined;
   /**
    * What counts as one where training is private: the name of a field whose value says whose a record is. With
    * `document`, `conversation` or `row`, a record without such a field is a unit by itself.
@@ -37,9 +34,7 @@ export interface SampleFiles {
   readonly onReading?: ((progress: ReadingProgress) => void) | undefined;
   /** Hears of files that were read earlier and are gone. */
   readonly onMissing?: ((files: readonly string[]) => void) | undefined;
-  /** Share of the rows that may be broken, or have values which no step could use; 1 % unless given. */
-  readonly badRowsMax?: number | undefined;
-  /** Hears of samples to train on that are left out for such values. */
+  /** Hears of samples to train on that are left out for invalid values. */
   readonly onSkipped?: ((skipped: SkippedSamples) => void) | undefined;
 }
 

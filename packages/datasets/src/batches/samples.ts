@@ -3,7 +3,7 @@
  * samples, and batches to evaluate on. Each kind of samples has a reader that makes it (`readers.ts`).
  */
 
-import { EngineError } from '@murmuration/base';
+import { EngineError, type TextSettings } from '@murmuration/base';
 import type { ValueInfo } from '@murmuration/onnx';
 import type { ArrayType } from '../arrays/npy.ts';
 import type { TokenFile } from '../corpus/stored-stream.ts';
@@ -59,12 +59,8 @@ export interface SkippedSamples {
 export type EvaluationBatches = Iterable<EvaluationBatch> | AsyncIterable<EvaluationBatch>;
 
 /** Which samples to measure on. */
-export interface EvaluationRequest {
+export interface EvaluationRequest extends TextSettings {
   readonly data: readonly string[] | undefined;
-  /** The column or field with the text, where people named it. */
-  readonly field?: string | undefined;
-  /** Whose replies are learned from chat exports. */
-  readonly speaker?: string | undefined;
   readonly part: MeasuredPart;
   readonly batch: number;
   readonly bytesMax: number | undefined;

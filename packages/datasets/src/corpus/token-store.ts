@@ -4,8 +4,11 @@
  * So whatever ended the last process, the columns are cut behind the last file of the index, and reading goes on there.
  * `half-read.json` tells how much of the next file stands behind it.
  */
+
 import { existsSync, mkdirSync, readFileSync, renameSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { textSettingsOf } from '@murmuration/base';
 import { removeTree, whenFreeSync } from '@murmuration/files';
 import type { FileMark, ReadFile } from '../documents/text-taker.ts';
 import { Column, type Extent } from './column.ts';
@@ -86,8 +89,7 @@ const isSame = (stored: FileMark, mark: FileMark): boolean =>
   resolve(stored.path) === resolve(mark.path) &&
   stored.size === mark.size &&
   stored.modifiedMs === mark.modifiedMs &&
-  stored.field === mark.field &&
-  stored.speaker === mark.speaker;
+  isDeepStrictEqual(textSettingsOf(stored), textSettingsOf(mark));
 
 const firstLineOf = (making: Making): string => JSON.stringify({ version: formatVersion, ...making });
 

@@ -1,4 +1,5 @@
 import { basename } from 'node:path';
+import { textSettingsOf } from '@murmuration/base';
 import { DocumentsError, reasonOf, TakerFailed, WithoutUnit } from '../errors.ts';
 import { type FilePath, type FoundFiles, findFiles } from './find-files.ts';
 import type { ReadingOptions } from './formats/reading.ts';
@@ -18,19 +19,14 @@ async function recallOrRead(
   file: DiskFile | SlackFolder,
   name: string,
   taker: TextTaker,
-  { field, speaker, units, badRowsMax: shareMax, signal }: ReadingOptions,
+  { units, signal, ...settings }: ReadingOptions,
 ): Promise<ReadFile> {
-  const badRowsMax = units ? 1 : shareMax;
-  const mark: FileMark = {
-    path: name,
-    size: file.size,
-    modifiedMs: file.modifiedMs,
-    ...(field !== undefined && { field }),
-    ...(speaker !== undefined && { speaker }),
-  };
+  const badRowsMax = units ? 1 : settings.badRowsMax;
+  const text = textSettingsOf(settings);
+  const mark: FileMark = { path: name, size: file.size, modifiedMs: file.modifiedMs, ...text };
   const recalled = taker.recall(mark);
   if (recalled && !(recalled.skipped && isTooMany(recalled.skipped, badRowsMax))) return recalled;
-  const options = { field, speaker, units, signal, rows: new RowCheck(badRowsMax) };
+  const options = { ...text, units, signal, rows: new RowCheck(badRowsMax) };
   if (!(file instanceof DiskFile)) return await readFolder(file, mark, taker, options);
   const source = await sourceOf({
     name: basename(name),

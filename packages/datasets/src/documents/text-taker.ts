@@ -1,4 +1,5 @@
 /** How texts get from people's files, which `@murmuration/documents` reads, to whoever makes tokens of them. */
+import type { TextSettings } from '@murmuration/base';
 import type { Turn } from '@murmuration/tokenizer';
 
 /** A text, or a piece of a long one. */
@@ -15,15 +16,11 @@ export interface TextPiece {
   readonly unit?: string;
 }
 
-/** By what one knows that a file is still the same. */
-export interface FileMark {
+/** The cache key of a file's tokens: other text settings give another text of the same file. */
+export interface FileMark extends TextSettings {
   readonly path: string;
   readonly size: number;
   readonly modifiedMs: number;
-  /** The field that people named for the texts in records; another one makes another text of the same file. */
-  readonly field?: string;
-  /** The same for the speaker whose replies are learned from a chat export. */
-  readonly speaker?: string;
 }
 
 /** Rows of a file that were skipped because they are broken. */

@@ -1,10 +1,25 @@
+interface RowsInit extends DataSettings {
+  readonly paths: readonly string[];
+  readonly splitSeed: string;
+  readonly batch: number;
+  /** Hears of rows to train on that are left out. */
+  readonly onSkipped?: ((skipped: SkippedSamples) => void) | undefined;
+  /** A column for each input of the graph, all of as many rows. */
+  readonly open: (paths: readonly string[]) => readonly Column[] | Promise<readonly Column[]>;
+  /** That of the guarantee, for the report. */
+  readonly unit?: string | undefined;
+  /** Whose the rows are, where they are wanted by units: then any number of them may be bad. */
+  readonly marksOf?:
+    | ((columns: readonly Column[], paths: readonly string[]) => Promise<RowMarks>)
+    | undefined;
+}
+
 /**
  * Samples that are rows, of whatever files: which are held out, which come next, and batches to evaluate on. A row that
  * no step could use is left out, as long as there are few of them.
  */
 
-import { EngineError } from '@murmuration/base';
-import { badRowsShareMax } from '../../defaults.ts';
+import { type DataSettings, dataDefaults, EngineError } from '@murmuration/base';
 import { DataError } from '../../errors.ts';
 import { createRowSampler, type RowSplit, splitRows } from '../../sampling/rows.ts';
 import type { UnitCount } from '../../split/count-units.ts';
@@ -50,12 +65,7 @@ const rowBytesOf = (columns: readonly Column[]): number =>
 const rowsWithin = (bytesMax: number | undefined, columns: readonly Column[]): number =>
   bytesMax === undefined ? Number.POSITIVE_INFINITY : Math.max(1, Math.floor(bytesMax / rowBytesOf(columns)));
 
-/**
- * Samples that are rows, from whatever `open` makes columns of. A tenth of the rows, chosen by the split's seed, is
- * held out. Throws `EngineError` `too-little-data`, `bad-samples` where more than a share of `badRowsMax` is bad, and
- * what `open` and the columns throw.
- */
-export async function readRowData(init: {
+interface RowsInit extends DataSettings {
   readonly paths: readonly string[];
   readonly splitSeed: string;
   readonly batch: number;
@@ -71,9 +81,16 @@ export async function readRowData(init: {
   readonly marksOf?:
     | ((columns: readonly Column[], paths: readonly string[]) => Promise<RowMarks>)
     | undefined;
-}): Promise<RunData> {
+}
+
+/**
+ * Samples that are rows, from whatever `open` makes columns of. A tenth of the rows, chosen by the split's seed, is
+ * held out. Throws `EngineError` `too-little-data`, `bad-samples` where more than a share of `badRowsMax` is bad, and
+ * what `open` and the columns throw.
+ */
+export async function readRowData(init: RowsInit): Promise<RunData> {
   const { paths, splitSeed, batch, onSkipped, marksOf, unit } = init;
-  const badRowsMax = marksOf ? 1 : (init.badRowsMax ?? badRowsShareMax);
+  const badRowsMax = marksOf ? 1 : (init.badRowsMax ?? dataDefaults.badRowsMax);
 
   const badMaxOf = (count: number): number => Math.floor(badRowsMax * count);
 

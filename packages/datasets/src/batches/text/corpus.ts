@@ -1,7 +1,7 @@
 /** Texts of a peer as streams of tokens: what it trains on stays in its folder, what it only measures does not. */
 import { existsSync, mkdirSync, mkdtempSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { EngineError, type EngineErrorCode } from '@murmuration/base';
+import { type DataSettings, dataSettingsOf, EngineError, type EngineErrorCode } from '@murmuration/base';
 import { diskError, removeTree } from '@murmuration/files';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import type { Units } from '../../corpus/choose-units.ts';
@@ -24,16 +24,10 @@ export interface TextCorpus extends Corpus<DocumentsReport | undefined> {
   readonly unitCount?: UnitCount;
 }
 
-export interface TextFiles {
+export interface TextFiles extends DataSettings {
   readonly paths: readonly string[];
-  /** The column or field with the text, where people named it. */
-  readonly field?: string | undefined;
-  /** Whose replies are learned from chat exports. */
-  readonly speaker?: string | undefined;
   /** What counts as one where training is private: as in a guarantee of `@murmuration/privacy`. */
   readonly unit?: string | undefined;
-  /** Share of a file's rows that may be broken; 1 % unless given. */
-  readonly badRowsMax?: number | undefined;
   /** The run's: text that two peers have is held out by both. */
   readonly seed: string;
   readonly tokenizer: Tokenizer;
@@ -69,12 +63,12 @@ function engineError(error: unknown, paths: readonly string[]): unknown {
 }
 
 const readerOf =
-  ({ paths, field, speaker, unit, badRowsMax, bytesMax }: TextFiles): ReadInto<DocumentsReport | undefined> =>
+  ({ paths, unit, bytesMax, ...files }: TextFiles): ReadInto<DocumentsReport | undefined> =>
   async (taker, options) => {
-    const units = unit === undefined ? undefined : unitFieldOf(unit);
+    const how = { ...dataSettingsOf(files), units: unit === undefined ? undefined : unitFieldOf(unit) };
     const report = await (bytesMax === undefined
-      ? readTexts(paths, taker, { ...options, field, speaker, units, badRowsMax })
-      : readBeginning(paths, taker, { field, speaker, units, badRowsMax, bytesMax }));
+      ? readTexts(paths, taker, { ...options, ...how })
+      : readBeginning(paths, taker, { ...how, bytesMax }));
     if (report?.documents === 0) throw noText(paths, report.left);
     return report;
   };

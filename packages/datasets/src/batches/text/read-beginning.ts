@@ -18,10 +18,7 @@ const unknown: ReadFile = {
 export async function readBeginning(
   paths: readonly string[],
   taker: TextTaker,
-  {
-    bytesMax,
-    ...options
-  }: Pick<ReadingOptions, 'field' | 'speaker' | 'units' | 'badRowsMax'> & { readonly bytesMax: number },
+  { bytesMax, ...options }: Omit<ReadingOptions, 'signal'> & { readonly bytesMax: number },
 ): Promise<DocumentsReport | undefined> {
   const enough = new AbortController();
   let bytes = 0;

@@ -1,7 +1,12 @@
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import type { SettingsOf } from '@murmuration/base';
-import { EngineError } from '@murmuration/base';
+import {
+  dataSettingsOf,
+  EngineError,
+  noTextSettings,
+  type SettingsOf,
+  textSettingsOf,
+} from '@murmuration/base';
 import { smallBytesMax } from '../../corpus/defaults.ts';
 import { filesRead } from '../../corpus/files-read.ts';
 import { beyondTokenBytes, evaluationContextMax } from '../../defaults.ts';
@@ -80,20 +85,14 @@ export const readingOf = ({
  */
 export async function readTextData(init: TextDataInit): Promise<RunData> {
   const { paths, directory, tokenizer, context, batch, ignored } = init;
-  const { badRowsMax, unit, modelContext } = init;
-  const reading = { ...readingOf(init), tokenizer, badRowsMax, unit };
+  const { unit, modelContext } = init;
+  const reading = { ...readingOf(init), tokenizer, unit };
+  const own = { ...reading, ...dataSettingsOf(init) };
   const texts = join(directory, 'texts');
   removeOnceRead(directory);
   const corpus =
     paths.length > 0
-      ? await readCorpus(texts, {
-          ...reading,
-          paths,
-          field: init.field,
-          speaker: init.speaker,
-          bytesMax: init.bytesMax,
-          onReading: init.onReading,
-        })
+      ? await readCorpus(texts, { ...own, paths, bytesMax: init.bytesMax, onReading: init.onReading })
       : undefined;
   let planned: PlannedText | undefined;
   try {
@@ -107,11 +106,11 @@ export async function readTextData(init: TextDataInit): Promise<RunData> {
 
   /** All of a small data set decides its split: some of its files alone would hold out what the peer trains on. */
   async function splitFor(from: readonly string[]): Promise<TextFiles['split']> {
-    const { trainedOn = paths, field, speaker } = init;
+    const { trainedOn = paths } = init;
     if (unit !== undefined || !shareFiles(from, trainedOn)) return undefined;
     if (corpus) return corpus.split;
     if (isDeepStrictEqual(from, trainedOn)) return undefined;
-    const files = { ...reading, paths: trainedOn, field, speaker, bytesMax: smallBytesMax };
+    const files = { ...own, paths: trainedOn, bytesMax: smallBytesMax };
     // Files that are gone must not keep the others from being measured.
     const whole = await readCorpusOnce(directory, files).catch(() => undefined);
     whole?.close();
@@ -119,20 +118,21 @@ export async function readTextData(init: TextDataInit): Promise<RunData> {
   }
 
   async function measured(request: EvaluationRequest): Promise<MeasuredText> {
-    const { data, field, speaker, part, bytesMax } = request;
+    const { data, part, bytesMax } = request;
     const from = data ?? paths;
     if (from.length === 0)
       throw new EngineError('Cannot evaluate: this peer has no data.', { code: 'no-data' });
     if (corpus && !data && part === 'held-out') return { stream: corpus.heldOut };
+    const settings = dataSettingsOf({ ...init, ...noTextSettings, ...textSettingsOf(request) });
+    const files = { ...reading, ...settings, paths: from };
     if (part === 'held-out') {
-      const files = { ...reading, paths: from, field, speaker };
       const { heldOut, close } =
         (await recallText(texts, files)) ??
         (await readCorpusOnce(directory, { ...files, split: await splitFor(from) }));
       return { stream: heldOut, close };
     }
     const beginning = bytesMax && bytesMax + beyondTokenBytes * request.batch * context;
-    const all = { ...reading, unit: undefined, paths: from, field, speaker, bytesMax: beginning };
+    const all = { ...files, unit: undefined, bytesMax: beginning };
     const { training, close } = await readCorpusOnce(directory, all, 0);
     return { stream: training, close };
   }

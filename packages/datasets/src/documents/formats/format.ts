@@ -1,14 +1,11 @@
+import type { TextSettings } from '@murmuration/base';
 import type { SourceFile } from '../source/source-file.ts';
 import { requiredFieldOf, type UnitOptions } from './reading.ts';
 import type { RowCheck } from './row-check.ts';
 import type { Texts } from './texts.ts';
 
 /** How texts are looked for in tables and records. */
-export interface FormatOptions {
-  /** The field or column that has the text. */
-  readonly field?: string | undefined;
-  /** Whose replies are learned from a chat export. */
-  readonly speaker?: string | undefined;
+export interface FormatOptions extends TextSettings {
   readonly units?: UnitOptions | undefined;
   /** Is told of broken rows. */
   readonly rows: RowCheck;

@@ -1,4 +1,5 @@
 /** How a reading is steered and followed. */
+import type { DataSettings } from '@murmuration/base';
 
 /** Whose texts are. */
 export interface UnitOptions {
@@ -12,13 +13,7 @@ export interface UnitOptions {
 export const requiredFieldOf = (units: UnitOptions | undefined): string | undefined =>
   units?.isOptional ? undefined : units?.field;
 
-export interface ReadingOptions {
-  /** The column or field with the text, in tables and records. Without it, it is found by its name and content. */
-  readonly field?: string | undefined;
-  /** Whose replies are learned from chat exports. By default the owner of each export, or else whoever wrote most. */
-  readonly speaker?: string | undefined;
-  /** Share of a file's rows that may be broken: they are skipped. 1 % by default, and one in any case. */
-  readonly badRowsMax?: number | undefined;
+export interface ReadingOptions extends DataSettings {
   /**
    * Wanted where one record must change nothing for others: files with the same text all count, and of broken rows
    * only those are left out.

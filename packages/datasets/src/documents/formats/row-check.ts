@@ -1,4 +1,4 @@
-import { badRowsShareMax } from '../../defaults.ts';
+import { dataDefaults } from '@murmuration/base';
 import { LeftOut } from '../../errors.ts';
 import type { DroppedRows, SkippedRows } from '../text-taker.ts';
 
@@ -16,7 +16,7 @@ const refusedInWords = ({ count, of, first }: SkippedRows): string =>
   `Pass \`--bad-rows ${Math.ceil((100 * count) / of)}\` to skip them`;
 
 /** One may always be broken, such as the last one of a program that was stopped; unless none may. */
-export const isTooMany = ({ count, of }: SkippedRows, shareMax: number = badRowsShareMax): boolean =>
+export const isTooMany = ({ count, of }: SkippedRows, shareMax: number = dataDefaults.badRowsMax): boolean =>
   count > (shareMax === 0 ? 0 : Math.max(shareMax * of, 1));
 
 /** Counts the rows of a file, and the broken ones among them, which are skipped. */
