@@ -1,10 +1,7 @@
 import { type Model, pruneModel, simplifyModel, type Tensor, type ValueInfo } from '@murmuration/onnx';
-import { loweringPasses, type Pass } from './passes/table.ts';
+import { runPasses } from './passes/pass.ts';
+import { loweringPasses } from './passes/table.ts';
 import type { DifferentiateRequest } from './request.ts';
-
-/** One pass after the other. */
-export const runPasses = (model: Model, passes: readonly Pass[], parameters: readonly string[]): Model =>
-  passes.reduce((result, pass) => pass(result, parameters), model);
 
 /** The canonical form of what the loss needs; parameters with data are inputs while constants are folded. */
 export function canonicalForm(model: Model, { loss, parameters }: DifferentiateRequest): Model {

@@ -1,5 +1,5 @@
 import { type Model, withRunnableOpset } from '@murmuration/onnx';
-import { runPasses } from './canonical-form.ts';
+import { runPasses } from './passes/pass.ts';
 import { type Gradient, renameOutputs } from './passes/rename-outputs.ts';
 import { fusingPasses, schedulingPasses } from './passes/table.ts';
 import type { DifferentiateRequest } from './request.ts';

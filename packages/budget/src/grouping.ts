@@ -1,5 +1,5 @@
+import type { BudgetData } from './budget.ts';
 import { BudgetError } from './errors.ts';
-import type { BudgetData } from './index.ts';
 import type { Spending } from './spendings.ts';
 
 /** What a charge records of how the data are grouped. */

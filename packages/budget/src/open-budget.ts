@@ -16,6 +16,7 @@ import {
   pldNoiseFor,
   pldStepsWithin,
 } from '@murmuration/privacy';
+import type { Budget, BudgetData, BudgetInit, CountedBudgetInit } from './budget.ts';
 import { type Cohort, cohortOf, linksOf, versionOf } from './cohorts.ts';
 import {
   type Collection,
@@ -27,7 +28,6 @@ import {
 import { declarationIn, declare } from './declaration.ts';
 import { BudgetError, diskError } from './errors.ts';
 import { expectSameGrouping, groupingOf } from './grouping.ts';
-import type { Budget, BudgetData, BudgetInit, CountedBudgetInit } from './index.ts';
 import { shared, union } from './marks.ts';
 import { noisyCount } from './noisy-count.ts';
 import { clearRestored } from './restored.ts';

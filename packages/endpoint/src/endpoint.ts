@@ -5,9 +5,33 @@
 import { createWebServer, isLoopback, makeKey } from '@murmuration/web';
 import { clientNameOf } from './answers/model-name.ts';
 import { portDefault } from './defaults.ts';
-import type { Endpoint, EndpointInit } from './index.ts';
+import type { ModelRoutesInit } from './model-routes.ts';
 import { createModelRoutes } from './model-routes.ts';
 import { refusalOf } from './refusal.ts';
+
+export interface EndpointInit extends ModelRoutesInit {
+  /** 127.0.0.1 unless given: only this machine reaches it. */
+  readonly host?: string | undefined;
+  /** 8080 unless given; 0 takes a free one. */
+  readonly port?: number | undefined;
+  /** What clients must send. Unless given, one is made where other machines reach the endpoint. */
+  readonly key?: string | undefined;
+  /** Web pages that may use it, such as `https://example.org`; `*` is all of them. None unless given. */
+  readonly origins?: readonly string[] | undefined;
+  /** Hears why a request got no answer though nothing is wrong with it. */
+  onFault?(error: unknown): void;
+}
+
+export interface Endpoint {
+  /** What clients call the base URL. */
+  readonly url: string;
+  /** What they call the model: the name of its run, with hyphens for blanks. */
+  readonly model: string;
+  /** Absent where none is needed. */
+  readonly key: string | undefined;
+  /** Ends answers that are being written, and tells their clients. */
+  close(): Promise<void>;
+}
 
 /** Throws `WebError`. */
 export async function createEndpoint(init: EndpointInit): Promise<Endpoint> {

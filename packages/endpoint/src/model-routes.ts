@@ -2,19 +2,27 @@
 import type { Tokenizer } from '@murmuration/tokenizer';
 import { createEventStream, Refusal, type Route, readJson, sendJson } from '@murmuration/web';
 import { type AnswerForm, chatForm, completionForm } from './answers/answer-form.ts';
+import type { Answered } from './answers/answer-order.ts';
 import { answerOrder } from './answers/answer-order.ts';
 import { checkName } from './answers/model-name.ts';
 import { createStreamedReply } from './answers/streamed-reply.ts';
 import { createWaitingLine } from './answers/waiting-line.ts';
 import { createWholeReply } from './answers/whole-reply.ts';
-import type { EndpointInit } from './index.ts';
+import type { NewestModel } from './newest-model.ts';
 import { readChatRequest } from './requests/chat-request.ts';
 import { readCompletionRequest } from './requests/completion-request.ts';
 import type { Order } from './requests/order.ts';
 
+export interface ModelRoutesInit {
+  /** Stays open when the endpoint closes. */
+  readonly model: NewestModel;
+  /** Hears of each answer that came about, never of its text. */
+  onAnswer?(answer: Answered): void;
+}
+
 /** `name` is what clients call the model. */
 export async function createModelRoutes(
-  { model, onAnswer }: EndpointInit,
+  { model, onAnswer }: ModelRoutesInit,
   name: string,
 ): Promise<readonly Route[]> {
   const line = createWaitingLine();

@@ -10,9 +10,18 @@
 import { gptBounds, initialDeviation } from './defaults.ts';
 import { OnnxError } from './errors.ts';
 import { createGraphBuilder, type GraphBuilder } from './graph-builder.ts';
-import type { GptConfig, InitialDistribution, ParameterDeclaration } from './index.ts';
 import { float, float32Tensor, int, ints, type Model, tensorAttribute } from './model.ts';
+import type { InitialDistribution, ParameterDeclaration } from './parameters.ts';
 import { parametersKey } from './parameters.ts';
+
+/** Sizes of the transformer. `context` is the longest one; `width` is a multiple of `heads`. */
+export interface GptConfig {
+  readonly vocabulary: number;
+  readonly context: number;
+  readonly width: number;
+  readonly layers: number;
+  readonly heads: number;
+}
 
 /** A uniform distribution of standard deviation d has the limit d·√3. */
 const uniform = (deviation: number): InitialDistribution => ({

@@ -1,9 +1,38 @@
 import { createLayout, createRandom, tensorView } from '@murmuration/base';
 import { rankMax } from './defaults.ts';
 import { OnnxError } from './errors.ts';
-import type { ParameterDeclaration } from './index.ts';
 import type { Model, Tensor } from './model.ts';
 import { pruneModel } from './prune.ts';
+
+/** How a parameter's first values are drawn, exact on every platform; or `given`: they come from elsewhere. */
+export type InitialDistribution =
+  | { readonly kind: 'uniform'; readonly limit: number }
+  | { readonly kind: 'constant'; readonly value: number }
+  | { readonly kind: 'given' };
+
+/**
+ * How a parameter changes when the optimizer does not move it: a running mean of what batches show (batch
+ * normalization). Its "gradient" is its difference to the batch's value, and a step does
+ * value ← value − (1 − momentum) · gradient, outside of clipping and weight decay.
+ */
+export interface AverageUpdate {
+  readonly kind: 'average';
+  /** In [0, 1). */
+  readonly momentum: number;
+}
+
+/** One parameter of a training model: a float32 input of the graph. */
+export interface ParameterDeclaration {
+  readonly name: string;
+  readonly shape: readonly number[];
+  readonly initial: InitialDistribution;
+  /** Whether weight decay applies. */
+  readonly decays: boolean;
+  /** Unless given, the optimizer moves it. */
+  readonly update?: AverageUpdate;
+  /** False for a matrix at the network's border (an embedding, an output layer), which Muon leaves to AdamW. */
+  readonly hidden?: boolean;
+}
 
 /** The metadata key under which a training model lists its parameters, as JSON. */
 export const parametersKey = 'murmuration.parameters';

@@ -1,8 +1,9 @@
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { type Connection, connect, type Heard, nothingHeard } from './connection.ts';
 import { Overview } from './overview/overview.tsx';
-import { type ChatState, useChat } from './overview/use-chat.ts';
+import { useChat } from './overview/use-chat.ts';
 import type { Texts } from './texts/en.ts';
+import type { ViewProps } from './view-props.ts';
 import { DialogButton } from './views/dialog.tsx';
 import { DoView } from './views/do-view.tsx';
 import { Invite } from './views/invite.tsx';
@@ -10,23 +11,7 @@ import { LearningView } from './views/learning-view.tsx';
 import { MineView } from './views/mine-view.tsx';
 import { PeersView } from './views/peers-view.tsx';
 import { SaveModel } from './views/save-model.tsx';
-import {
-  isolated,
-  keepLanguage,
-  languages,
-  preferredLanguage,
-  type Words,
-  wantedLanguages,
-  wordsOf,
-} from './words.ts';
-
-export interface ViewProps {
-  readonly heard: Heard & Required<Pick<Heard, 'picture'>>;
-  readonly words: Words;
-  readonly connection: Connection;
-  /** Outlives a change of the tab. */
-  readonly chat: ChatState;
-}
+import { isolated, keepLanguage, languages, preferredLanguage, wantedLanguages, wordsOf } from './words.ts';
 
 type Part = keyof Texts['parts'];
 

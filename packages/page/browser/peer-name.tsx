@@ -1,5 +1,5 @@
-import type { ViewProps } from './app.tsx';
 import { shortName } from './facts.tsx';
+import type { ViewProps } from './view-props.ts';
 
 export type ShownPeer = ViewProps['heard']['picture']['peers'][number];
 

@@ -10,11 +10,37 @@ import {
   type WebServer,
   type WebServerInit,
 } from '@murmuration/web';
-import { actionRoutes } from './actions.ts';
+import { type Actions, actionRoutes } from './actions.ts';
 import { portDefault, portsTried } from './defaults.ts';
-import type { Page, PageInit } from './index.ts';
 import { metricsText } from './metrics.ts';
 import { Updates } from './updates.ts';
+
+export interface PageInit {
+  /** The folder of the peer. */
+  readonly directory: string;
+  /** 127.0.0.1 unless given: only this machine reaches it. */
+  readonly host?: string | undefined;
+  /** 0 takes a free one; `usualPort` unless given. */
+  readonly port?: number | undefined;
+  /** Where it was the last time, so that a bookmark finds it; 7645 unless given. The next free one where that is taken. */
+  readonly usualPort?: number | undefined;
+  /** What the address ends in, and whoever has it may do what the page offers. One is made unless given. */
+  readonly key?: string | undefined;
+  /**
+   * A page for everybody who can reach it: the run and its peers, nothing of this machine, nothing to do. It needs no key.
+   */
+  readonly isPublic?: boolean | undefined;
+  /** What people can do from the page; none on a public one. */
+  readonly actions?: Actions | undefined;
+  /** Hears why a request got no answer though nothing is wrong with it. */
+  onFault?(error: unknown): void;
+}
+
+export interface Page {
+  /** What to open, key included. */
+  readonly address: string;
+  close(): Promise<void>;
+}
 
 /** Beside this file once it is compiled or bundled, and where the compiler puts it while it runs from its source. */
 const places = ['browser/', '../dist/browser/'].map((place) =>

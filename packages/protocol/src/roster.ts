@@ -1,5 +1,36 @@
 import type { PeerId, RunConfig } from '@murmuration/base';
-import type { Member } from './state.ts';
+
+export interface Member {
+  readonly peer: PeerId;
+  /** The Ed25519 key (as a peer id) that its votes and proposals are signed with; at first its own. */
+  readonly key: PeerId;
+  /** How often that key was renewed. */
+  readonly renewed: number;
+  /** Height of the block that took that key; 0 for founders. */
+  readonly keySince: number;
+  /** Height of the block that admitted it; 0 for founders. */
+  readonly since: number;
+  /** Height of the newest block with a contribution of it, or `since`. */
+  readonly contributed: number;
+  /** The newest epoch in which it was a voter; −1: none yet. */
+  readonly voted: number;
+  /** Its certified tokens, those from before its admission included. */
+  readonly tokens: number;
+}
+
+export interface Membership {
+  /** Members of the epoch of the next block, in the order in which they were admitted. */
+  readonly members: readonly Member[];
+  /** Those of them that vote in it, in the same order. */
+  readonly voters: readonly PeerId[];
+}
+
+export const memberOf = (state: Pick<Membership, 'members'>, peer: PeerId): Member | undefined =>
+  state.members.find((member) => member.peer === peer);
+
+/** Whom a member's votes are signed by. */
+export const keyOf = (state: Pick<Membership, 'members'>, peer: PeerId): PeerId | undefined =>
+  memberOf(state, peer)?.key;
 
 /** How many of `voters` make a certificate: ⌊n/2⌋+1 in `crash` runs, ⌊2n/3⌋+1 in `byzantine` ones. */
 export const quorumOf = (mode: RunConfig['quorum'], voters: number): number =>

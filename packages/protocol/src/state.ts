@@ -3,10 +3,12 @@ import type { Cid, PeerId, RunConfig } from '@murmuration/base';
 import type { Contribution } from './block.ts';
 import { once } from './collections.ts';
 import { guestsKept } from './defaults.ts';
-import type { ImprovingPeer } from './ledger/convergence.ts';
-import type { Evaluations } from './ledger/evaluations.ts';
-import { type Standings, standingFactor } from './ledger/standings.ts';
-import type { KnownText } from './ledger/texts.ts';
+import type { ConvergencePart } from './ledger/convergence.ts';
+import type { EvaluationsPart } from './ledger/evaluations.ts';
+import type { StandingsPart } from './ledger/standings.ts';
+import { standingFactor } from './ledger/standings.ts';
+import type { TextsPart } from './ledger/texts.ts';
+import type { Membership } from './roster.ts';
 import { chooseVoters } from './roster.ts';
 import type { WeightContext } from './weights.ts';
 
@@ -18,24 +20,6 @@ export interface RecentBlock {
   readonly authors: readonly PeerId[];
   /** The heights that their contributions build on, in the same order. */
   readonly bases: readonly number[];
-}
-
-export interface Member {
-  readonly peer: PeerId;
-  /** The Ed25519 key (as a peer id) that its votes and proposals are signed with; at first its own. */
-  readonly key: PeerId;
-  /** How often that key was renewed. */
-  readonly renewed: number;
-  /** Height of the block that took that key; 0 for founders. */
-  readonly keySince: number;
-  /** Height of the block that admitted it; 0 for founders. */
-  readonly since: number;
-  /** Height of the newest block with a contribution of it, or `since`. */
-  readonly contributed: number;
-  /** The newest epoch in which it was a voter; −1: none yet. */
-  readonly voted: number;
-  /** Its certified tokens, those from before its admission included. */
-  readonly tokens: number;
 }
 
 /** A peer that is no member: it was in certified rounds, was invited as a guest, or was a member once. */
@@ -58,13 +42,9 @@ interface InvitationUse {
   readonly uses: number;
 }
 
-export interface LedgerState {
+export interface LedgerState extends Membership, TextsPart, StandingsPart, EvaluationsPart, ConvergencePart {
   /** The epoch to which the next block belongs. */
   readonly epoch: number;
-  /** Members of that epoch, in the order in which they were admitted. */
-  readonly members: readonly Member[];
-  /** Those of them that vote in it, in the same order. */
-  readonly voters: readonly PeerId[];
   /** By the height at which they were seen, the oldest first. */
   readonly guests: readonly Guest[];
   /** Who contradicted its own signature: never a member again, and no contribution of it counts. Sorted. */
@@ -80,14 +60,6 @@ export interface LedgerState {
   readonly recoveries: readonly Recovery[];
   /** Where the run ends, once founders have moved that; absent while it is where the settings say. */
   readonly end?: RunEnd;
-  /** How much text is behind the deltas of members; only in runs that weigh by it. */
-  readonly texts?: readonly KnownText[];
-  /** What scores say of those who contributed lately; only in runs that have scores. */
-  readonly standings?: Standings;
-  /** What members found on the run's evaluation sets; only in runs that have some. */
-  readonly evaluations?: Evaluations;
-  /** Whose validation loss still improves; only in runs with early stopping. */
-  readonly improving?: readonly ImprovingPeer[];
 }
 
 /** Height of the run's last block, the number of that change, and the height of the block that made it. */
@@ -107,13 +79,6 @@ export interface Recovery {
   readonly height: number;
   readonly authority: 'survivors' | 'founders';
 }
-
-export const memberOf = (state: Pick<LedgerState, 'members'>, peer: PeerId): Member | undefined =>
-  state.members.find((member) => member.peer === peer);
-
-/** Whom a member's votes are signed by. */
-export const keyOf = (state: Pick<LedgerState, 'members'>, peer: PeerId): PeerId | undefined =>
-  memberOf(state, peer)?.key;
 
 const peersOf = once((members: LedgerState['members']): readonly PeerId[] => members.map(({ peer }) => peer));
 

@@ -15,7 +15,8 @@ import { buildRecord, encodeList, listCid } from '../src/ledger/block-record.ts'
 import { decodeEntry, encodeEntry } from '../src/ledger/entry.ts';
 import { nextState, stateRootOf } from '../src/ledger/next-state.ts';
 import { openedRecord } from '../src/ledger/opened-record.ts';
-import { type LedgerState, type Member, memberOf } from '../src/state.ts';
+import { type Member, memberOf } from '../src/roster.ts';
+import type { LedgerState } from '../src/state.ts';
 import { certificateBody } from '../src/statements/certificate.ts';
 import { decodeHeader, encodeHeader, type Header } from '../src/statements/header.ts';
 import { createOpening, parseOpening, signOpening } from '../src/statements/opening.ts';

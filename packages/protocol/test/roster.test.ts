@@ -5,9 +5,10 @@ import { createInvitation, type Report, signInvitation } from '@murmuration/prot
 import { fc } from '../../../test/properties.ts';
 import { genesisState } from '../src/ledger/next-state.ts';
 import { type Change, checkChanges } from '../src/ledger/roster-change.ts';
+import type { Member } from '../src/roster.ts';
 import { chooseVoters, mayGrowTo, quorumOf } from '../src/roster.ts';
 import type { Rules } from '../src/rules.ts';
-import type { LedgerState, Member } from '../src/state.ts';
+import type { LedgerState } from '../src/state.ts';
 import { type Bus, type BusPeer, createBus, createKey, createRun } from './harness.ts';
 
 const membership = { votersMax: 64, earnedAfter: 0, silentAfter: 0, stallMs: 0 };

@@ -126,7 +126,7 @@ export type { EvaluatedSet, EvaluateSetsOptions, SetProgress } from './use/evalu
 export { exportedRound, exportKindsOf } from './use/export/export-choices.ts';
 export { type SavedModel, type SaveModelOptions, saveModel } from './use/export/save-model.ts';
 export type { ChosenSet, SetLimit } from './use/named-sets.ts';
-export type { NewestModel, NewestModelOptions, ReadyModel } from './use/newest-model.ts';
+export type { ModelPlace, NewestModel, NewestModelOptions, ReadyModel } from './use/newest-model.ts';
 export { openCommonModel, openNewestModel } from './use/open-model.ts';
 export {
   type EvaluatedData,
@@ -138,6 +138,5 @@ export {
   exportModel,
   type GenerateOptions,
   generate,
-  type ModelPlace,
 } from './use/use-model.ts';
 export { evaluateSets, setsToFoundWith } from './use/use-sets.ts';

@@ -5,7 +5,6 @@ import { storeFormat } from '@murmuration/base';
 import { busyTimeoutMs, checkedBytesMax, checkpointPages, walBytesKept } from './defaults.ts';
 import { StoreError, storeErrorOf } from './errors.ts';
 import { applicationId, checkFormat } from './ledger-format.ts';
-import { sentSchema } from './sent-book.ts';
 
 /** One row, by the names of its columns. */
 export type Row = Record<string, SQLOutputValue>;
@@ -42,6 +41,14 @@ const schema = `
   CREATE TABLE pins (cid TEXT PRIMARY KEY) STRICT, WITHOUT ROWID;
   PRAGMA application_id = ${applicationId};
   PRAGMA user_version = ${storeFormat};
+`;
+
+/** The tables of the sent log, for a folder that has none yet. Earlier releases leave them alone. */
+const sentSchema = `
+  CREATE TABLE sent (kind TEXT NOT NULL, name TEXT NOT NULL, hours INTEGER NOT NULL, first_ms INTEGER NOT NULL,
+    last_ms INTEGER NOT NULL, times INTEGER NOT NULL, bytes INTEGER NOT NULL, size INTEGER, readers TEXT NOT NULL,
+    round INTEGER, spent REAL, PRIMARY KEY (kind, name)) STRICT, WITHOUT ROWID;
+  CREATE TABLE readers (id INTEGER PRIMARY KEY, peer TEXT NOT NULL UNIQUE) STRICT;
 `;
 
 /**

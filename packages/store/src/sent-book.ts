@@ -67,14 +67,6 @@ export interface SentBook {
   sentNotedSince(): number | 'always' | 'never';
 }
 
-/** The tables, for a folder that has none yet. Earlier releases leave them alone. */
-export const sentSchema = `
-  CREATE TABLE sent (kind TEXT NOT NULL, name TEXT NOT NULL, hours INTEGER NOT NULL, first_ms INTEGER NOT NULL,
-    last_ms INTEGER NOT NULL, times INTEGER NOT NULL, bytes INTEGER NOT NULL, size INTEGER, readers TEXT NOT NULL,
-    round INTEGER, spent REAL, PRIMARY KEY (kind, name)) STRICT, WITHOUT ROWID;
-  CREATE TABLE readers (id INTEGER PRIMARY KEY, peer TEXT NOT NULL UNIQUE) STRICT;
-`;
-
 /** A row of `sent`. `hours`: what it sums up, 0 for a thing of its own. */
 interface StoredLine {
   readonly kind: string;

@@ -2,9 +2,8 @@ import { type Arranger, createArranger, withoutMarks } from './conversations/arr
 import { readDecoder } from './decoders.ts';
 import { anySpecial, createEncoder } from './encoder.ts';
 import { TokenizerError } from './errors.ts';
-import { listTokens } from './models/read-model.ts';
 import type { TokenIds, Tokenizer } from './tokenizer.ts';
-import { parseTokenizerJson, type TokenizerJson } from './tokenizer-json.ts';
+import { listTokens, parseTokenizerJson, type TokenizerJson } from './tokenizer-json.ts';
 
 export interface TokenizerInit {
   /** The bytes of a `tokenizer.json`. */

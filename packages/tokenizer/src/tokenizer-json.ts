@@ -3,7 +3,7 @@ import type { DecoderSettings } from './decoders.ts';
 import { TokenizerError } from './errors.ts';
 import type { ModelSettings } from './models/read-model.ts';
 import type { NormalizerSettings } from './normalizing/normalizers.ts';
-import type { PreTokenizerSettings } from './splitting/pre-tokenizers.ts';
+import type { PreTokenizerSettings } from './splitting/splitter.ts';
 
 /** What a `tokenizer.json` says, as far as text is concerned. */
 export interface TokenizerJson {
@@ -44,3 +44,14 @@ export function parseTokenizerJson(file: Uint8Array): TokenizerJson {
     code: 'bad-tokenizer',
   });
 }
+
+/** The text of each token, added ones included, by its id. */
+export function listTokens({ model: { vocab }, added_tokens: added = [] }: TokenizerJson): TokenTexts {
+  const texts: (string | undefined)[] = Array.isArray(vocab) ? vocab.map(([text]) => text) : [];
+  if (!Array.isArray(vocab)) for (const [text, id] of Object.entries(vocab)) texts[id] = text;
+  for (const { id, content } of added) texts[id] = content;
+  return texts;
+}
+
+/** `undefined` where no token has the id. */
+export type TokenTexts = readonly (string | undefined)[];

@@ -7,8 +7,6 @@
  * const order = { steps: 30, learningRate: 1e-3, changed: true, fresh: false, seconds: 600 };
  * const { steps, loss } = await trainer.train(order);
  */
-import type { TrainerLimits } from './defaults.ts';
-import type { ClipOrder, GradientOrder, RunMessage, TrainOrder } from './messages.ts';
 
 export { makeZeros, readArray, writeArrays } from './array-file.ts';
 export type { TrainerLimits } from './defaults.ts';
@@ -29,69 +27,5 @@ export type {
 } from './messages.ts';
 export { examplesFolder, protocolFile, pythonFolder } from './shipped.ts';
 export { startTrainer } from './start-trainer.ts';
+export type { Progress, Trained, Trainer, TrainerInit, Waiting } from './trainer.ts';
 export { isTorch, type TrainerChoice, trainerCommand } from './trainer-command.ts';
-
-/** Which program, and what it trains. */
-export interface TrainerInit {
-  /** The program, then its arguments: no shell reads them. */
-  readonly command: readonly string[];
-  /** Added to the environment of this process. */
-  readonly environment?: Readonly<Record<string, string>> | undefined;
-  /** The trainer's own folder, with the file `output.log` of what it writes. Made if missing. */
-  readonly directory: string;
-  readonly run: RunMessage;
-  readonly limits?: Partial<TrainerLimits> | undefined;
-  /** Hears now and then that a start takes long, or that the program has fallen silent. */
-  readonly onWaiting?: ((waiting: Waiting) => void) | undefined;
-  /** Ends a start that is under way: `startTrainer` then rejects with `closed`. */
-  readonly signal?: AbortSignal | undefined;
-  /** That of this machine unless given. */
-  readonly platform?: NodeJS.Platform;
-}
-
-/** How far a program is that is waited for. */
-export interface Waiting {
-  readonly seconds: number;
-  /** Whether it has connected: then it loads the model. */
-  readonly isConnected: boolean;
-  /** It has an order, and `seconds` count from its last word. */
-  readonly isAtWork: boolean;
-  /** The file of all that it writes. */
-  readonly output: string;
-}
-
-/** What an order has come to so far. */
-export interface Progress {
-  readonly steps: number;
-  /** The mean over these steps; 0 before the first. */
-  readonly loss: number;
-  /** Tokens of text, or samples. */
-  readonly tokens: number;
-}
-
-export interface Trained extends Progress {
-  /** Steps that were not taken since they were not finite. */
-  readonly skipped: number;
-}
-
-/** One life of a program that trains. After any `TrainerError` it is over. */
-export interface Trainer {
-  /** What it says that it is. */
-  readonly name: string;
-  /** `given`: each order comes with its samples. */
-  readonly samples: 'own' | 'given';
-  /** Whether it answers `gradient`. */
-  readonly gradients: boolean;
-  /** Whether it answers `clip`. */
-  readonly clips: boolean;
-  /** One order at a time. Throws `TrainerError` `ended`, `silent`, `nonsense`, `refused`, `closed`. */
-  train(order: TrainOrder, onProgress?: (progress: Progress) => void): Promise<Trained>;
-  /** The loss of some samples; the gradient is where an order's parameters are. Throws as `train`. */
-  gradient(order: GradientOrder): Promise<number>;
-  /** The mean loss of some samples; the sum of their clipped gradients is in `trained`. Throws as `train`. */
-  clip(order: ClipOrder): Promise<number>;
-  /** Ends the order under way after the present step. */
-  stop(): void;
-  /** Lets the program keep what it needs, and ends it with all that it has started. */
-  close(): Promise<void>;
-}

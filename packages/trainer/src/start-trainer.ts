@@ -10,7 +10,6 @@ import { removeTree } from '@murmuration/files';
 import { clipSilenceSeconds, hungUpMs, type TrainerLimits, trainerLimits } from './defaults.ts';
 import { diskError, TrainerError } from './errors.ts';
 import { makeSocketFolder, socketPathOf } from './exchange-folder.ts';
-import type { Progress, Trained, Trainer, TrainerInit } from './index.ts';
 import {
   type ClipOrder,
   createLineReader,
@@ -25,6 +24,7 @@ import { meaningOf, type OutputLog, openOutputLog } from './output-log.ts';
 import { endLeftProcesses, type Program, startProgram } from './program.ts';
 import { protocolFile } from './shipped.ts';
 import { Silence, tellWaiting } from './silence.ts';
+import type { Progress, Trained, Trainer, TrainerInit } from './trainer.ts';
 
 type Answer = Extract<Said, { kind: 'trained' | 'gradient' | 'clipped' }>;
 type Ready = Extract<Said, { kind: 'ready' }>;

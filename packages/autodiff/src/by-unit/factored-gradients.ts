@@ -11,7 +11,8 @@ import { typeCodes } from '../element-types.ts';
 import { appendGradients, dependenciesOf } from '../reverse.ts';
 import type { RuleTable } from '../rules/rule.ts';
 import type { GradientPart, UnitFactors } from './gradient-parts.ts';
-import { inFloat64, limited, sumOf } from './unit-norms.ts';
+import { inFloat64 } from './gradient-parts.ts';
+import { limited, sumOf } from './unit-norms.ts';
 
 const products: ReadonlySet<string> = new Set(['MatMul', 'FusedMatMul', 'Gemm']);
 

@@ -1,7 +1,10 @@
 /** The gradients of some parameters, unit by unit, in whichever form is cheapest to measure and to sum. */
 import { int } from '@murmuration/onnx';
 import type { Backward } from '../backward.ts';
-import { inFloat64 } from './unit-norms.ts';
+import { typeCodes } from '../element-types.ts';
+
+export const inFloat64 = ({ op }: Backward, value: string): string =>
+  op('Cast', [value], { to: int(typeCodes.float64) });
 
 /** What each unit's gradient is multiplied by before it is added. */
 export interface UnitFactors {

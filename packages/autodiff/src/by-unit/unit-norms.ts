@@ -13,9 +13,6 @@ const normMax = 2 ** 64;
 /** Worst-case rounding errors up to this share of a norm do not count, so that ordinary gradients are clipped exactly. */
 const roundingShare = 1e-3;
 
-export const inFloat64 = ({ op }: Backward, value: string): string =>
-  op('Cast', [value], { to: int(typeCodes.float64) });
-
 export const sumOf = ({ op }: Backward, values: readonly string[]): string =>
   values.reduce((sum, value) => op('Add', [sum, value]));
 

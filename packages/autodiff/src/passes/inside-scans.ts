@@ -10,7 +10,7 @@ import {
 } from '@murmuration/onnx';
 import { type Backward, createBackward } from '../backward.ts';
 import { bodyModel, repeats, scanParts } from '../scan-node.ts';
-import type { Pass } from './table.ts';
+import type { Pass } from './pass.ts';
 
 /** A Scan with its body rewritten as if it were a model whose inputs are all trained. */
 function rewritten(node: Node, backward: Backward, pass: Pass, names: ReadonlySet<string>): Node {

@@ -1,4 +1,3 @@
-import type { Model } from '@murmuration/onnx';
 import { lossLowerings } from '../lowerings/losses.ts';
 import { lowerings } from '../lowerings/table.ts';
 import { checkpointActivations } from './checkpoint-activations.ts';
@@ -17,14 +16,12 @@ import { mergeEqualNodes } from './merge-equal-nodes.ts';
 import { mergeReshapes } from './merge-reshapes.ts';
 import { mergeTransposes } from './merge-transposes.ts';
 import { orderNodes } from './order-nodes.ts';
+import type { Pass } from './pass.ts';
 import { recognizeOperators } from './recognize-operators.ts';
 import { recognizeRotations } from './recognize-rotations.ts';
 import { recomputeCheap } from './recompute-cheap.ts';
 import { scaleRowsLast } from './scale-rows-last.ts';
 import { transposeInProducts } from './transpose-in-products.ts';
-
-/** Rewrites a model into one that computes the same; the parameters are the values by which it is differentiated. */
-export type Pass = (model: Model, parameters: readonly string[]) => Model;
 
 const lower: Pass = (model, parameters) => lowerOperators(model, parameters, lowerings);
 const lowerLosses: Pass = (model, parameters) => lowerOperators(model, parameters, lossLowerings);

@@ -1,9 +1,19 @@
-import { text } from '@murmuration/onnx';
+import { type GraphBuilder, text } from '@murmuration/onnx';
 import { CheckpointError } from '../errors.ts';
-import type { DecoderGraph } from './decoder-graph.ts';
+import type { Weights } from './weights.ts';
+
+/** A graph under construction, and the weights that its nodes may read. */
+export interface WeightedGraph {
+  readonly graph: GraphBuilder;
+  readonly weights: Weights;
+  /**
+   * Numbers that no training changes: one without dimensions, or a list. As initializers they would count as weights.
+   */
+  constant(values: number | readonly number[]): string;
+}
 
 /** Adds an activation of the layer with this name to a graph and gives its value. */
-export type Activation = (building: DecoderGraph, x: string, layer: string) => string;
+export type Activation = (building: WeightedGraph, x: string, layer: string) => string;
 
 const gelu =
   (approximate: 'none' | 'tanh'): Activation =>

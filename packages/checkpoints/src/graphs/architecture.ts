@@ -2,8 +2,43 @@
  * How an architecture is described. All have the same plan: an embedding, layers of causal attention (or a short
  * convolution, or linear attention) and a perceptron, each added to the stream, a last norm and a head.
  */
-import type { Layer } from './decoder.ts';
+
+import type { Rotary, RotaryForm } from './rotary.ts';
 import type { Settings, SettingsForm } from './settings.ts';
+
+/** Heads of linear attention; each head of queries and keys serves as many heads of values. */
+export interface LinearHeads {
+  readonly heads: number;
+  readonly keyHeads: number;
+  readonly keyWidth: number;
+  readonly valueWidth: number;
+}
+
+export interface LayerSizes {
+  readonly innerWidth: number;
+  /** Heads of keys and values; each serves as many heads of queries. */
+  readonly keyHeads: number;
+  readonly headWidth: number;
+}
+
+/** What one layer's attention does in its own way. */
+export interface Layer {
+  /** Queries times keys are multiplied by it. */
+  readonly scale: number;
+  /** How many tokens a query sees, itself included; all unless given. */
+  readonly window?: number;
+  readonly rotary?: Rotary;
+  /** A convolution over so many tokens takes the place of attention. */
+  readonly taps?: number;
+  /** Linear attention follows that convolution. */
+  readonly linear?: LinearHeads;
+  /** In place of the decoder's. */
+  readonly sizes?: LayerSizes;
+  /** The earlier layer whose keys and values it reuses. */
+  readonly keysFrom?: number;
+  /** The matrix of keys gives the values, too. */
+  readonly keysAreValues?: true;
+}
 
 /** Names of norms, relative to their layer. */
 export interface Norms {
@@ -46,7 +81,7 @@ export interface ConvolutionWeights {
 }
 
 /** What tells an architecture from others. */
-export interface Architecture {
+export interface Architecture extends RotaryForm {
   readonly settings: SettingsForm;
   readonly weights: {
     /** What stands before the names of all weights but the head's; the first that the file has. */
@@ -71,13 +106,10 @@ export interface Architecture {
     readonly beside?: RegExp;
   };
   readonly norm: 'mean-square' | 'mean-square-plus-one' | 'mean-and-variance';
-  readonly turns: 'not' | 'wholly' | 'partly';
   /** The perceptron's width, where that is not `intermediate_size`. */
   readonly innerWidth?: (settings: Settings) => number;
   /** Whether a layer has rotary embeddings; all unless given. */
   readonly turnsIn?: (settings: Settings, layer: number) => boolean;
-  /** RoPE scaling that the file gives for all layers holds only for those without a window. */
-  readonly stretchesFullOnly?: true;
   /** Queries grow with their position, by `llama_4_scaling_beta`. */
   readonly growsQueries?: true;
   /** The file has factors for the embedding, the scores, the blocks' outputs and the logits. */

@@ -1,6 +1,5 @@
 import { int, ints } from '@murmuration/onnx';
-import type { AttentionWeights } from './architecture.ts';
-import type { Layer } from './decoder.ts';
+import type { AttentionWeights, Layer } from './architecture.ts';
 import type { DecoderGraph } from './decoder-graph.ts';
 import { rotated } from './rotation.ts';
 import { float32Code, type Sight, type WholeAttention } from './span.ts';

@@ -1,11 +1,12 @@
 import { createGraphBuilder, int, type Model, withRunnableOpset } from '@murmuration/onnx';
 import type { Checkpoint } from '../checkpoint.ts';
 import { CheckpointError } from '../errors.ts';
+import type { Layer } from './architecture.ts';
 import { attention, capped } from './attention.ts';
 import { byteMatrices } from './byte-matrices.ts';
 import { continuedTexts } from './continued-texts.ts';
 import { gatedConvolution } from './convolution.ts';
-import type { Decoder, Layer } from './decoder.ts';
+import type { Decoder } from './decoder.ts';
 import { createDecoderGraph, type DecoderGraph } from './decoder-graph.ts';
 import { keptTexts } from './kept-texts.ts';
 import { layerEmbeddings, withLayerEmbedding } from './layer-embeddings.ts';

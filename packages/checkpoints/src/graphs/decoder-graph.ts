@@ -4,6 +4,7 @@
  * far, the weights, and the operations on them that several blocks use.
  */
 import { float, float32Tensor, type GraphBuilder, int, tensorAttribute } from '@murmuration/onnx';
+import type { WeightedGraph } from './activations.ts';
 import type { Architecture } from './architecture.ts';
 import type { Decoder } from './decoder.ts';
 import type { Matrices } from './matrices.ts';
@@ -11,9 +12,7 @@ import type { Span, SpanInit } from './span.ts';
 import type { Weights } from './weights.ts';
 
 /** What the blocks of a decoder are added to. */
-export interface DecoderGraph {
-  readonly graph: GraphBuilder;
-  readonly weights: Weights;
+export interface DecoderGraph extends WeightedGraph {
   readonly matrices: Matrices;
   readonly decoder: Decoder;
   readonly span: Span;
@@ -25,10 +24,6 @@ export interface DecoderGraph {
   norm(x: string, name: string | undefined, size: number): string;
   /** The RMS norm without weights. */
   bareNorm(x: string, size: number): string;
-  /**
-   * Numbers that no training changes: one without dimensions, or a list. As initializers they would count as weights.
-   */
-  constant(values: number | readonly number[]): string;
   /** x times a number; x itself without one. */
   times(x: string, factor: number | undefined): string;
   /** The value that `make` adds to the graph, once for each key. */

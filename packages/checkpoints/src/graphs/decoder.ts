@@ -1,47 +1,14 @@
 import { CheckpointError } from '../errors.ts';
 import { type Activation, activationOf } from './activations.ts';
-import type { Architecture } from './architecture.ts';
-import { type LayerKind, parametersOf, type Rotary, rotaryOf } from './rotary.ts';
+import type { Architecture, Layer, LayerSizes } from './architecture.ts';
+import { type LayerKind, parametersOf, rotaryOf } from './rotary.ts';
 import { createSettings, type Settings } from './settings.ts';
 
-/** Heads of linear attention; each head of queries and keys serves as many heads of values. */
-export interface LinearHeads {
-  readonly heads: number;
-  readonly keyHeads: number;
-  readonly keyWidth: number;
-  readonly valueWidth: number;
-}
-
-export type LayerSizes = Pick<Decoder, 'headWidth' | 'keyHeads' | 'innerWidth'>;
-
-/** What one layer's attention does in its own way. */
-export interface Layer {
-  /** Queries times keys are multiplied by it. */
-  readonly scale: number;
-  /** How many tokens a query sees, itself included; all unless given. */
-  readonly window?: number;
-  readonly rotary?: Rotary;
-  /** A convolution over so many tokens takes the place of attention. */
-  readonly taps?: number;
-  /** Linear attention follows that convolution. */
-  readonly linear?: LinearHeads;
-  /** In place of the decoder's. */
-  readonly sizes?: LayerSizes;
-  /** The earlier layer whose keys and values it reuses. */
-  readonly keysFrom?: number;
-  /** The matrix of keys gives the values, too. */
-  readonly keysAreValues?: true;
-}
-
 /** A decoder in numbers. */
-export interface Decoder {
+export interface Decoder extends LayerSizes {
   readonly architecture: Architecture;
   readonly width: number;
-  readonly innerWidth: number;
   readonly heads: number;
-  /** Heads of keys and values; each serves as many heads of queries. */
-  readonly keyHeads: number;
-  readonly headWidth: number;
   readonly epsilon: number;
   readonly activation: Activation;
   /** Both blocks of a layer read what came into it. */

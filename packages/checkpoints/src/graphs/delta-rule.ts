@@ -4,7 +4,7 @@
  * few matrix products, so only the chunks follow each other, and training stores one S for each chunk.
  */
 import { graphAttribute, int, ints } from '@murmuration/onnx';
-import type { Layer, LinearHeads } from './decoder.ts';
+import type { Layer, LinearHeads } from './architecture.ts';
 import type { DecoderGraph } from './decoder-graph.ts';
 import { float32Code } from './span.ts';
 

@@ -1,6 +1,6 @@
 /** How the layers of Gemma 4 differ from each other, as `transformers` reads it in `configuration_gemma4.py`. */
 import { CheckpointError } from '../errors.ts';
-import type { Layer, LayerSizes } from './decoder.ts';
+import type { Layer, LayerSizes } from './architecture.ts';
 import { createSettings, type Settings } from './settings.ts';
 
 const overridable: readonly string[] = ['head_dim', 'num_key_value_heads'];

@@ -1,6 +1,6 @@
 import { float, int } from '@murmuration/onnx';
+import type { Layer, LinearHeads } from './architecture.ts';
 import { convolved } from './convolution.ts';
-import type { Layer, LinearHeads } from './decoder.ts';
 import type { DecoderGraph } from './decoder-graph.ts';
 import { deltaRule } from './delta-rule.ts';
 

@@ -3,8 +3,14 @@
  * `transformers` computes them in `modeling_rope_utils.py`.
  */
 import { CheckpointError } from '../errors.ts';
-import type { Architecture } from './architecture.ts';
 import type { Settings } from './settings.ts';
+
+/** How an architecture applies RoPE. */
+export interface RotaryForm {
+  readonly turns: 'not' | 'wholly' | 'partly';
+  /** RoPE scaling that the file gives for all layers holds only for those without a window. */
+  readonly stretchesFullOnly?: true;
+}
 
 /** How queries and keys turn with their position. */
 export interface Rotary {
@@ -153,7 +159,7 @@ export function rotaryOf(
   settings: Settings,
   kind: LayerKind,
   headWidth: number,
-  { turns, stretchesFullOnly }: Architecture,
+  { turns, stretchesFullOnly }: RotaryForm,
 ): Rotary {
   const turnsPartly = turns === 'partly';
   const localTheta =

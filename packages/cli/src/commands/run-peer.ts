@@ -16,8 +16,11 @@ import { exitCodes } from '../exit-codes.ts';
 import { printError } from '../print-error.ts';
 import { checkTensorboardFolder } from '../tensorboard/check-folder.ts';
 import { logToTensorboard } from '../tensorboard/log-peer.ts';
+import { canRedraw } from '../terminal/live-view.ts';
 import { tellNextSteps, tellStopped } from '../terminal/next-steps.ts';
-import { createPeerView, type PeerView } from '../terminal/peer-view.ts';
+import { createPeerLog } from '../terminal/peer-log.ts';
+import { createPeerScreen } from '../terminal/peer-screen.ts';
+import type { PeerView } from '../terminal/peer-view.ts';
 import { stopOnSignals } from '../terminal/signals.ts';
 import { commandLine } from '../words/command-line.ts';
 import { limitsChangeOf } from '../words/limits-from-words.ts';
@@ -45,7 +48,8 @@ export async function runPeer(options: PeerOptions, link?: RunLink, start?: Peer
     printError(
       'Warning: this peer does not train on --data, because --observer is saved. Pass --no-observer to train.',
     );
-  const view = options.json ? undefined : createPeerView();
+  const createView = canRedraw(process.stdout, process.env) ? createPeerScreen : createPeerLog;
+  const view = options.json ? undefined : createView();
   let status: PeerStatus | undefined;
   const onEvent = (event: PeerEvent): void => {
     if (event.kind === 'status') status = event.status;

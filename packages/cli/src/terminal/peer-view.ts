@@ -1,9 +1,6 @@
 /** What `murmur join` and `murmur start` show: in a terminal a steady view, elsewhere the lines of a log. */
 import type { PeerEvent } from '@murmuration/peer';
 import type { Level } from '../words/event-level.ts';
-import { canRedraw } from './live-view.ts';
-import { createPeerLog } from './peer-log.ts';
-import { createPeerScreen } from './peer-screen.ts';
 
 export interface PeerView {
   show(event: PeerEvent): void;
@@ -13,6 +10,3 @@ export interface PeerView {
   give(word: string): void;
   close(): void;
 }
-
-export const createPeerView = (): PeerView =>
-  canRedraw(process.stdout, process.env) ? createPeerScreen() : createPeerLog();

@@ -1,13 +1,13 @@
 import { Command } from 'commander';
-import { type InitOptions, withInitOptions } from '../commands/init-options.ts';
+import { withInitOptions } from '../commands/init-options.ts';
 import {
-  type PeerOptions,
   savedOptionsNote,
   withAdvancedPeerOptions,
   withCommonPeerOptions,
   withPeerOptions,
 } from '../commands/options.ts';
 import { withPatience } from '../commands/start.ts';
+import type { TrainOptions } from './found-planned.ts';
 
 /** Options of `init` that `train` lists, with what it does without them. */
 const listed: Readonly<Record<string, string>> = {
@@ -29,8 +29,6 @@ function runOnlyOptions(): Command['options'] {
   const taken = new Set([...peer.options.map((option) => option.attributeName()), ...ofOtherModels]);
   return withInitOptions(new Command()).options.filter((option) => !taken.has(option.attributeName()));
 }
-
-export type TrainOptions = InitOptions & PeerOptions;
 
 export function addTrain(program: Command): void {
   const command = withCommonPeerOptions(program.command('train'))

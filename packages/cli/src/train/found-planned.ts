@@ -5,10 +5,11 @@ import { type FoundOptions, measureTexts } from '@murmuration/run';
 import type { Command } from 'commander';
 import { settledDataPaths } from '../commands/data-paths.ts';
 import { foundRun } from '../commands/init.ts';
+import type { InitOptions } from '../commands/init-options.ts';
+import type { PeerOptions } from '../commands/options.ts';
 import { dataSettingsIn } from '../commands/options.ts';
 import { resolveModel, resolveModelOptions, trainingUse } from '../commands/resolve-model.ts';
 import { CliError } from '../errors.ts';
-import type { TrainOptions } from './command.ts';
 import {
   adamw,
   errorFeedback,
@@ -23,6 +24,8 @@ import {
 } from './defaults.ts';
 import { type ModelSize, planRun } from './plan.ts';
 import { printPlan } from './print-plan.ts';
+
+export type TrainOptions = InitOptions & PeerOptions;
 
 function sizeOf(path: string): ModelSize {
   if (!isCheckpoint(path))

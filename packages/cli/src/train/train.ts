@@ -9,7 +9,7 @@ import { CliError } from '../errors.ts';
 import { printError } from '../print-error.ts';
 import { checkTensorboardFolder } from '../tensorboard/check-folder.ts';
 import { commandLine } from '../words/command-line.ts';
-import type { TrainOptions } from './command.ts';
+import type { TrainOptions } from './found-planned.ts';
 import { foundPlanned } from './found-planned.ts';
 
 interface Typed {

@@ -1,6 +1,12 @@
 import { foldedElementsMax, rankMax } from '../defaults.ts';
-import type { ElementType, Tensor } from '../model.ts';
+import type { ElementType, Node, Tensor } from '../model.ts';
 import { countOf, elementFormats } from '../tensor-data.ts';
+
+/** A node's outputs when its inputs are constant; nothing, or nothing in some place, when they are not computed. */
+export type Folded = readonly (Tensor | undefined)[] | undefined;
+
+/** Computes a node from constants; an input that is left out is undefined. */
+export type Fold = (node: Node, inputs: readonly (Tensor | undefined)[]) => Folded;
 
 /** One value of a tensor: a bigint for 64-bit integers. */
 export type Element = number | bigint;

@@ -5,6 +5,7 @@
  */
 import { type ElementType, intOf, type Tensor } from '../model.ts';
 import { elementFormats } from '../tensor-data.ts';
+import type { Fold } from './constant-tensor.ts';
 import {
   axesOf,
   broadcast,
@@ -19,7 +20,6 @@ import {
   numbersOf,
   stridesOf,
 } from './constant-tensor.ts';
-import type { Fold } from './fold.ts';
 
 const rounded: ReadonlySet<ElementType> = new Set(['float32', 'float64']);
 

@@ -1,6 +1,7 @@
 /** Constant forms of operators that move elements and never change them. */
 import { intOf, intsOf, type Node, type Tensor } from '../model.ts';
 import { countOf } from '../tensor-data.ts';
+import type { Fold, Folded } from './constant-tensor.ts';
 import {
   axesOf,
   axisOf,
@@ -13,7 +14,6 @@ import {
   pick,
   stridesOf,
 } from './constant-tensor.ts';
-import type { Fold, Folded } from './fold.ts';
 
 const reshaped = (tensor: Tensor, shape: readonly number[]): Folded =>
   countOf(shape) === tensor.data.length ? [pick(tensor, shape, (index) => index)] : undefined;

@@ -1,15 +1,17 @@
 import { foldedElementsMax } from '../defaults.ts';
 import { intOf, type Node, type Tensor, tensorOf } from '../model.ts';
 import { elementTypeOf } from '../tensor-data.ts';
-import { build, coordinatesOf, isInteger, isWide, numbersOf } from './constant-tensor.ts';
+import {
+  build,
+  coordinatesOf,
+  type Fold,
+  type Folded,
+  isInteger,
+  isWide,
+  numbersOf,
+} from './constant-tensor.ts';
 import { arithmeticFolds, castTensor } from './fold-arithmetic.ts';
 import { layoutFolds } from './fold-layout.ts';
-
-/** A node's outputs when its inputs are constant; nothing, or nothing in some place, when they are not computed. */
-export type Folded = readonly (Tensor | undefined)[] | undefined;
-
-/** Computes a node from constants; an input that is left out is undefined. */
-export type Fold = (node: Node, inputs: readonly (Tensor | undefined)[]) => Folded;
 
 const int64List = (values: readonly number[]): Tensor | undefined =>
   build('int64', [values.length], (index) => BigInt(values[index] as number));

@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import type { ViewProps } from '../app.tsx';
 import type { ChatModel } from '../connection.ts';
 import { Said } from '../facts.tsx';
+import type { ViewProps } from '../view-props.ts';
 import { type Answer, chatModels, isPending } from './use-chat.ts';
 
 interface ReplyProps extends Pick<ViewProps, 'words'> {

@@ -1,4 +1,4 @@
-import type { ViewProps } from '../app.tsx';
+import type { ViewProps } from '../view-props.ts';
 import type { LossSummary } from './loss-summary.ts';
 
 interface Stat {

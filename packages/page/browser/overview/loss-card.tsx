@@ -1,5 +1,5 @@
 import { useMemo } from 'preact/hooks';
-import type { ViewProps } from '../app.tsx';
+import type { ViewProps } from '../view-props.ts';
 import { Chart, type Curve } from '../views/chart.tsx';
 import type { Words } from '../words.ts';
 import type { LossSummary } from './loss-summary.ts';

@@ -1,7 +1,7 @@
 import type { Finding } from '@murmuration/run';
-import type { ViewProps } from '../app.tsx';
 import { asWord, Command, hostOf, Said, shortName } from '../facts.tsx';
 import type { ShownPeer } from '../peer-name.tsx';
+import type { ViewProps } from '../view-props.ts';
 import { isolated, type Words } from '../words.ts';
 
 type Warning = ViewProps['heard']['picture']['warnings'][number];

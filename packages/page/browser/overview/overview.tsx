@@ -1,5 +1,5 @@
 import { useMemo } from 'preact/hooks';
-import type { ViewProps } from '../app.tsx';
+import type { ViewProps } from '../view-props.ts';
 import { Chat } from './chat.tsx';
 import { Headline } from './headline.tsx';
 import { LossCard } from './loss-card.tsx';

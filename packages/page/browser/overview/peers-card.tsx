@@ -1,5 +1,5 @@
-import type { ViewProps } from '../app.tsx';
 import { inOrder, PeerName } from '../peer-name.tsx';
+import type { ViewProps } from '../view-props.ts';
 import { colorOf, Flock } from './flock.tsx';
 
 /** The Peers tab lists the others. */

@@ -1,8 +1,8 @@
 import type { ComponentChildren } from 'preact';
 import { useRef, useState } from 'preact/hooks';
-import type { ViewProps } from '../app.tsx';
 import type { ActionError } from '../connection.ts';
 import { Command, Said } from '../facts.tsx';
+import type { ViewProps } from '../view-props.ts';
 
 /** What must be said before something is done. */
 interface Question {

@@ -1,5 +1,5 @@
-import type { ViewProps } from '../app.tsx';
 import { asWord } from '../facts.tsx';
+import type { ViewProps } from '../view-props.ts';
 import { Action } from './action.tsx';
 import { ChangeLimits } from './limits.tsx';
 

@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'preact/hooks';
-import type { ViewProps } from '../app.tsx';
 import { asWord, Command, Said } from '../facts.tsx';
+import type { ViewProps } from '../view-props.ts';
 import { QrCode } from './qr-code.tsx';
 
 interface Invitation {

@@ -1,5 +1,5 @@
 import { useMemo, useState } from 'preact/hooks';
-import type { ViewProps } from '../app.tsx';
+import type { ViewProps } from '../view-props.ts';
 import { Chart } from './chart.tsx';
 import { Evaluations } from './evaluations.tsx';
 import { type ChartRow, leadInWords, measuredCurves, rowsOf, trainedCurves } from './learning-curves.ts';

@@ -1,7 +1,7 @@
 import type { PolicyReport, SentSums } from '@murmuration/run';
 import { useEffect, useState } from 'preact/hooks';
-import type { ViewProps } from '../app.tsx';
 import { asWord, Command } from '../facts.tsx';
+import type { ViewProps } from '../view-props.ts';
 
 /** What the folder's policy says, one rule a line, as a terminal would have it. */
 type Policy = Pick<PolicyReport, 'path'> & { readonly rules: readonly string[] };

@@ -1,8 +1,8 @@
 import type { LimitsReport } from '@murmuration/run';
 import { useEffect, useState } from 'preact/hooks';
-import type { ViewProps } from '../app.tsx';
 import type { ActionError } from '../connection.ts';
 import { asWord, Facts } from '../facts.tsx';
+import type { ViewProps } from '../view-props.ts';
 import { Action } from './action.tsx';
 import {
   changedIn,

@@ -1,7 +1,7 @@
 import type { MetPeer, OwnTexts } from '@murmuration/run';
 import { useEffect, useState } from 'preact/hooks';
-import type { ViewProps } from '../app.tsx';
 import { Facts, Said } from '../facts.tsx';
+import type { ViewProps } from '../view-props.ts';
 import { Leaving } from './leaving.tsx';
 import { Limits } from './limits.tsx';
 

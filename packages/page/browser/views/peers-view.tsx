@@ -1,7 +1,7 @@
 import type { MetPeer } from '@murmuration/run';
 import { useState } from 'preact/hooks';
-import type { ViewProps } from '../app.tsx';
 import { inOrder, PeerName, type ShownPeer } from '../peer-name.tsx';
+import type { ViewProps } from '../view-props.ts';
 import type { Words } from '../words.ts';
 
 type Shown = ShownPeer & { readonly met?: MetPeer };

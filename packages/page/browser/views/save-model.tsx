@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
-import type { ViewProps } from '../app.tsx';
 import { asWord, Command } from '../facts.tsx';
+import type { ViewProps } from '../view-props.ts';
 import { Action } from './action.tsx';
 
 type Offer = NonNullable<ViewProps['heard']['picture']['exports']>[number];

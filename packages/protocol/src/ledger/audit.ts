@@ -14,8 +14,9 @@ import { type Cid, DigestError, type PeerId, type RunConfig, runDigest } from '@
 import type { Block } from '../block.ts';
 import { ProtocolError } from '../errors.ts';
 import type { AgreedResults } from '../results.ts';
+import { memberOf } from '../roster.ts';
 import type { Hash, Rules } from '../rules.ts';
-import { endOf, type LedgerState, memberOf } from '../state.ts';
+import { endOf, type LedgerState } from '../state.ts';
 import { type Certificate, checkFinality } from '../statements/certificate.ts';
 import type { Opening, OpeningAuthority } from '../statements/opening.ts';
 import { type BlockRecord, buildRecord, electorOf, genesisRecord } from './block-record.ts';

@@ -5,11 +5,11 @@ import { equals } from 'uint8arrays/equals';
 import type { Block, BlockId, Contribution } from '../block.ts';
 import { recoveryBlocksMax } from '../defaults.ts';
 import { ProtocolError } from '../errors.ts';
+import { memberOf } from '../roster.ts';
 import type { Hash, Rules } from '../rules.ts';
 import {
   endOf,
   type LedgerState,
-  memberOf,
   openEpoch,
   recentNames,
   recentSlots,

@@ -2,7 +2,6 @@
 import type { PeerId } from '@murmuration/base';
 import type { Contribution } from '../block.ts';
 import { improvingHeights } from '../defaults.ts';
-import type { LedgerState } from '../state.ts';
 
 /** A peer whose newest contribution, in the block of this height, has `improving`. */
 export interface ImprovingPeer {
@@ -10,9 +9,14 @@ export interface ImprovingPeer {
   readonly height: number;
 }
 
+export interface ConvergencePart {
+  /** Whose validation loss still improves; only in runs with early stopping. */
+  readonly improving?: readonly ImprovingPeer[];
+}
+
 /** R141: Those who still improve after a block, sorted by peer. A peer that is gone keeps nobody training for long. */
 export function nextImproving(
-  { improving = [] }: Pick<LedgerState, 'improving'>,
+  { improving = [] }: ConvergencePart,
   height: number,
   contributions: readonly Contribution[],
 ): readonly ImprovingPeer[] {
@@ -27,5 +31,5 @@ export function nextImproving(
 }
 
 /** R141: Whether the run has trained, and nobody improves any more. */
-export const hasConverged = ({ improving, tokens }: Pick<LedgerState, 'improving' | 'tokens'>): boolean =>
+export const hasConverged = ({ improving, tokens }: ConvergencePart & { readonly tokens: number }): boolean =>
   improving?.length === 0 && tokens > 0;

@@ -3,8 +3,8 @@ import type { PeerId, RunConfig } from '@murmuration/base';
 import type { Contribution } from '../block.ts';
 import { agreedKept, reportsKept, resultTolerance } from '../defaults.ts';
 import type { AgreedResults } from '../results.ts';
+import type { Membership } from '../roster.ts';
 import { quorumOf } from '../roster.ts';
-import type { LedgerState } from '../state.ts';
 import { lowerMedian } from '../weights.ts';
 
 interface Report extends AgreedResults {
@@ -18,11 +18,20 @@ export interface Evaluations {
   readonly agreed: readonly AgreedResults[];
 }
 
+export interface EvaluationsPart {
+  /** What members found on the run's evaluation sets; only in runs that have some. */
+  readonly evaluations?: Evaluations;
+}
+
+interface StateBefore extends EvaluationsPart, Pick<Membership, 'voters'> {
+  readonly recent: readonly { readonly height: number }[];
+}
+
 export const noEvaluations: Evaluations = { reports: [], agreed: [] };
 
 /** R130: What voters report with the contributions of a block on this state, each of its newest heights once. */
 function reportsWith(
-  { evaluations = noEvaluations, voters, recent }: Pick<LedgerState, 'evaluations' | 'voters' | 'recent'>,
+  { evaluations = noEvaluations, voters, recent }: StateBefore,
   contributions: readonly Contribution[],
 ): readonly Report[] {
   const { reports, agreed } = evaluations;
@@ -57,7 +66,7 @@ function agreementOf(reports: readonly Report[], quorum: number): readonly numbe
 /** The evaluations after a block with these contributions; `state` is that before it. */
 export function nextEvaluations(
   { quorum }: Pick<RunConfig, 'quorum'>,
-  state: Pick<LedgerState, 'evaluations' | 'voters' | 'recent'>,
+  state: StateBefore,
   contributions: readonly Contribution[],
 ): Evaluations {
   const reports = reportsWith(state, contributions);

@@ -4,8 +4,9 @@ import { type Cid, encodeCbor, merkleRoot, type PeerId, type RunConfig } from '@
 import { fromString } from 'uint8arrays/from-string';
 import type { Contribution } from '../block.ts';
 import { normHistory } from '../defaults.ts';
+import { memberOf } from '../roster.ts';
 import type { Hash } from '../rules.ts';
-import { type Guest, keepGuests, type LedgerState, memberOf, openEpoch, type RecentBlock } from '../state.ts';
+import { type Guest, keepGuests, type LedgerState, openEpoch, type RecentBlock } from '../state.ts';
 import { medianNorm } from '../weights.ts';
 import { nextImproving } from './convergence.ts';
 import { nextEvaluations, noEvaluations } from './evaluations.ts';

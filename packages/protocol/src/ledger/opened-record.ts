@@ -1,9 +1,9 @@
 /** What an opening makes of the block that it goes on from. */
 import type { PeerId, RunConfig } from '@murmuration/base';
 import { recoveriesKept } from '../defaults.ts';
-import { mayCertify } from '../roster.ts';
+import { mayCertify, memberOf } from '../roster.ts';
 import type { Rules } from '../rules.ts';
-import { type LedgerState, memberOf, openEpoch } from '../state.ts';
+import { type LedgerState, openEpoch } from '../state.ts';
 import {
   forgedOpening,
   type Opening,

@@ -13,9 +13,9 @@
 import { DigestError, decodeCbor, encodeCbor, type PeerId } from '@murmuration/base';
 import { changesBytesMax, convictedMax, endingsAhead, membersMax, rekeyEvery } from '../defaults.ts';
 import { ProtocolError } from '../errors.ts';
-import { mayGrowTo } from '../roster.ts';
+import { mayGrowTo, memberOf } from '../roster.ts';
 import type { Rules } from '../rules.ts';
-import { endOf, keepGuests, type LedgerState, memberOf, recentAuthors } from '../state.ts';
+import { endOf, keepGuests, type LedgerState, recentAuthors } from '../state.ts';
 import { type AgreedEnding, checkAgreedEnding, parseAgreedEnding } from '../statements/ending.ts';
 import { checkEvidence, type Evidence, parseEvidence } from '../statements/evidence.ts';
 import { bytesField, type Fields, peerField, readFields, wordField } from '../statements/fields.ts';

@@ -2,8 +2,8 @@
 import { encodeCbor, encodeRunConfig, merkleProof, type PeerId } from '@murmuration/base';
 import { proofEpochsMax, shareProofBytesMax } from '../defaults.ts';
 import { ProtocolError } from '../errors.ts';
+import { memberOf } from '../roster.ts';
 import type { Rules } from '../rules.ts';
-import { memberOf } from '../state.ts';
 import { type Certificate, certificateBody } from '../statements/certificate.ts';
 import { encodeOpening, type Opening } from '../statements/opening.ts';
 import {

@@ -26,7 +26,8 @@ import {
   trustGrowth,
   workTrace,
 } from '../defaults.ts';
-import { type LedgerState, memberOf } from '../state.ts';
+import type { Membership } from '../roster.ts';
+import { memberOf } from '../roster.ts';
 import { type Scores, scoresMax } from '../statements/testimony.ts';
 
 export interface Standing {
@@ -59,6 +60,11 @@ export interface Standings {
   readonly authors: readonly PeerId[];
   /** Who was scored last comes last. */
   readonly peers: readonly Standing[];
+}
+
+export interface StandingsPart {
+  /** What scores say of those who contributed lately; only in runs that have scores. */
+  readonly standings?: Standings;
 }
 
 export const noStandings: Standings = {
@@ -190,7 +196,7 @@ function judge(
 /** The standings after a block of this height with these contributions; `state` is that before it. */
 export function nextStandings(
   run: Pick<RunConfig, 'scores'>,
-  state: Pick<LedgerState, 'standings' | 'members'>,
+  state: StandingsPart & Pick<Membership, 'members'>,
   height: number,
   contributions: readonly Contribution[],
 ): Standings {
@@ -211,7 +217,7 @@ export function nextStandings(
 }
 
 /** R128: By how much a peer's deltas count for what scores say of it: in (0, 1], 1 where nothing speaks against it. */
-export function standingFactor({ standings }: Pick<LedgerState, 'standings'>, peer: PeerId): number {
+export function standingFactor({ standings }: StandingsPart, peer: PeerId): number {
   const standing = standings?.peers.find((one) => one.peer === peer);
   if (!standings || !standing || standing.scored < standingPeriodsMin) return 1;
   const work = Math.min(workTrace, usualTrace(standings.peers) / 2);

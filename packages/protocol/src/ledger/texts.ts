@@ -1,12 +1,17 @@
 /** How much text is behind the deltas of a run's members, as they say: a part of the ledger state. */
 import type { PeerId } from '@murmuration/base';
 import type { Contribution } from '../block.ts';
-import type { LedgerState } from '../state.ts';
+import type { Membership } from '../roster.ts';
 
 export interface KnownText {
   readonly peer: PeerId;
   /** Distinct tokens, a power of two. */
   readonly text: number;
+}
+
+export interface TextsPart {
+  /** How much text is behind the deltas of members; only in runs that weigh by it. */
+  readonly texts?: readonly KnownText[];
 }
 
 /** What the authors of some contributions say of their text, each with its newest one. */
@@ -17,7 +22,7 @@ export function saidTexts(contributions: readonly Contribution[]): ReadonlyMap<P
 
 /** The texts after a block with these contributions; `state` is that before it. */
 export function nextTexts(
-  { members, texts = [] }: Pick<LedgerState, 'members' | 'texts'>,
+  { members, texts = [] }: TextsPart & Pick<Membership, 'members'>,
   contributions: readonly Contribution[],
 ): readonly KnownText[] {
   const known = new Map([

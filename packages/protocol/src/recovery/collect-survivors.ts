@@ -35,8 +35,7 @@ import {
 import { ownRekey } from '../machine/votes/own-signatures.ts';
 import { quorum } from '../machine/votes/views.ts';
 import { countVotes, ownVoteKey, renewalOf } from '../machine/votes/vote-key.ts';
-import { quorumOf } from '../roster.ts';
-import { keyOf } from '../state.ts';
+import { keyOf, quorumOf } from '../roster.ts';
 import type { Electorate } from '../statements/certificate.ts';
 import {
   createOpening,

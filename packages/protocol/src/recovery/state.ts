@@ -1,9 +1,9 @@
 /** What a machine knows of recoveries: of the one that has its engine, of the one that it is of, of those to come. */
 
 import type { Cid, PeerId } from '@murmuration/base';
+import type { Seen } from '../collections.ts';
 import { longAgo } from '../defaults.ts';
 import type { BlockRecord } from '../ledger/block-record.ts';
-import type { Machine } from '../machine/machine.ts';
 import type { Opening } from '../statements/opening.ts';
 
 /** A regular machine whose engine a recovery has. */
@@ -45,4 +45,5 @@ export const createRecovery = (): Recovery => ({
 });
 
 /** The part that this room writes; others read `machine.recovery`. */
-export const writable = (machine: Machine): Recovery => machine.recovery as Recovery;
+export const writable = (machine: { readonly recovery: Seen<Recovery> }): Recovery =>
+  machine.recovery as Recovery;

@@ -28,9 +28,10 @@ import { equals } from 'uint8arrays/equals';
 import type { BlockId } from '../block.ts';
 import { attemptsMax, listedMax, openingPlacesMax } from '../defaults.ts';
 import { ProtocolError } from '../errors.ts';
+import type { Member } from '../roster.ts';
 import { quorumOf } from '../roster.ts';
 import type { Rules } from '../rules.ts';
-import type { LedgerState, Member } from '../state.ts';
+import type { LedgerState } from '../state.ts';
 import {
   areRising,
   bytesField,

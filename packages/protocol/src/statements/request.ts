@@ -6,8 +6,9 @@
 import { DigestError, decodeCbor, encodeCbor, type PeerId } from '@murmuration/base';
 import { equals } from 'uint8arrays/equals';
 import { ProtocolError } from '../errors.ts';
+import { memberOf } from '../roster.ts';
 import type { Rules } from '../rules.ts';
-import { type LedgerState, memberOf } from '../state.ts';
+import type { LedgerState } from '../state.ts';
 import { bytesField, integerField, peerField, readFields, wordField } from './fields.ts';
 import { signedBytes } from './signing.ts';
 

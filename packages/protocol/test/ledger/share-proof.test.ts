@@ -11,7 +11,7 @@ import {
 import { checkShareProof, createShareProver, ProtocolError } from '@murmuration/protocol';
 import { fc } from '../../../../test/properties.ts';
 import { createWalk } from '../../src/ledger/audit.ts';
-import { memberOf } from '../../src/state.ts';
+import { memberOf } from '../../src/roster.ts';
 import { createKey, type Key } from '../harness.ts';
 import { changeEntry, reopenLedger, writeLedger } from '../ledgers.ts';
 

@@ -10,7 +10,8 @@ import {
 import type { OfflineRun } from '@murmuration/peer';
 import { RunError } from '../errors.ts';
 import { type NamedSet, openNamedSets, type SetLimit } from './named-sets.ts';
-import { type EvaluateOptions, type ModelPlace, withOffline } from './use-model.ts';
+import type { ModelPlace } from './newest-model.ts';
+import { type EvaluateOptions, withOffline } from './use-model.ts';
 
 export type EvaluateSetsOptions = ModelPlace &
   Pick<EvaluateOptions, 'best' | 'threads'> & {

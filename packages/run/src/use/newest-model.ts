@@ -20,7 +20,9 @@ import {
   type Writer,
 } from '@murmuration/writer';
 import { type CertifiedModel, type CommonModel, readCommonModel } from './common-model.ts';
-import type { ModelPlace } from './use-model.ts';
+
+/** Where the model is: with the peer of a folder, or in a file that `exportModel` wrote. */
+export type ModelPlace = { readonly directory: string } | { readonly file: string };
 
 export interface NewestModelOptions {
   /** Threads that compute; 1 unless given. */

@@ -1,8 +1,7 @@
 /** What reads models is loaded when somebody wants one: most commands do not. */
 import type { StateChoice } from '@murmuration/peer';
 import type { CommonModel } from './common-model.ts';
-import type { NewestModel, NewestModelOptions } from './newest-model.ts';
-import type { ModelPlace } from './use-model.ts';
+import type { ModelPlace, NewestModel, NewestModelOptions } from './newest-model.ts';
 
 /**
  * Opens the model of text of a folder, whose peer may be running. Throws `RunError` `no-store` for a folder without a

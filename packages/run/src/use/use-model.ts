@@ -8,6 +8,7 @@ import { writeWholeFile } from '@murmuration/files';
 import type { OfflineRun, StateChoice } from '@murmuration/peer';
 import type { StateEvaluation } from '../audit/evaluations-of.ts';
 import { noteFile } from '../audit/note-file.ts';
+import type { ModelPlace } from './newest-model.ts';
 import { openNewestModel } from './open-model.ts';
 
 export interface EvaluateOptions extends TextSettings {
@@ -35,9 +36,6 @@ export interface EvaluateFileOptions extends TextSettings, Pick<EvaluateOptions,
 export interface EvaluatedData extends Evaluation {
   readonly data: string;
 }
-
-/** Where the model is: with the peer of a folder, or in a file that `exportModel` wrote. */
-export type ModelPlace = { readonly directory: string } | { readonly file: string };
 
 export type GenerateOptions = ModelPlace & {
   readonly prompt?: string;

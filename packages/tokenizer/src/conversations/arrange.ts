@@ -1,7 +1,7 @@
 import type { Encoder, Section } from '../encoder.ts';
 import { TokenizerError } from '../errors.ts';
-import type { TokenTexts } from '../models/read-model.ts';
 import type { ConversationPart, TokenIds, Turn } from '../tokenizer.ts';
+import type { TokenTexts } from '../tokenizer-json.ts';
 import { generationEnd, generationStart, guardSpecial, readGuarded } from './guard.ts';
 import { TemplateLimit } from './interpreter.ts';
 import { findLearned } from './learned.ts';

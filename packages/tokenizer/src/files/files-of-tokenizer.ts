@@ -1,6 +1,5 @@
-import { listTokens } from '../models/read-model.ts';
 import type { TokenizerInit } from '../open-tokenizer.ts';
-import { parseTokenizerJson } from '../tokenizer-json.ts';
+import { listTokens, parseTokenizerJson } from '../tokenizer-json.ts';
 import { splitChat } from './model-files.ts';
 import { readSpecialTokens, type SpecialTokens } from './special-tokens.ts';
 

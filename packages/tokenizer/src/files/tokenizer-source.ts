@@ -1,5 +1,4 @@
-import { listTokens } from '../models/read-model.ts';
-import { parseTokenizerJson, toUtf8 } from '../tokenizer-json.ts';
+import { listTokens, parseTokenizerJson, toUtf8 } from '../tokenizer-json.ts';
 import { findMarks } from './marks.ts';
 import { type ModelFiles, readChat } from './model-files.ts';
 import { readSpecialTokens, type SpecialTokens } from './special-tokens.ts';

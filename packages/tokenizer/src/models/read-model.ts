@@ -1,5 +1,4 @@
 import { toByteLetters } from '../byte-letters.ts';
-import type { TokenizerJson } from '../tokenizer-json.ts';
 import { type BytePairSettings, createBytePairModel } from './byte-pairs.ts';
 import type { Model } from './model.ts';
 import { createUnigramModel, type UnigramSettings } from './unigram.ts';
@@ -42,14 +41,3 @@ function guessType(settings: ModelSettings): string {
   if (Array.isArray(settings.vocab)) return 'Unigram';
   return 'continuing_subword_prefix' in settings ? 'WordPiece' : 'WordLevel';
 }
-
-/** The text of each token, added ones included, by its id. */
-export function listTokens({ model: { vocab }, added_tokens: added = [] }: TokenizerJson): TokenTexts {
-  const texts: (string | undefined)[] = Array.isArray(vocab) ? vocab.map(([text]) => text) : [];
-  if (!Array.isArray(vocab)) for (const [text, id] of Object.entries(vocab)) texts[id] = text;
-  for (const { id, content } of added) texts[id] = content;
-  return texts;
-}
-
-/** `undefined` where no token has the id. */
-export type TokenTexts = readonly (string | undefined)[];

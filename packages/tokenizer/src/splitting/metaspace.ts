@@ -1,5 +1,4 @@
-import type { PreTokenizerSettings } from './pre-tokenizers.ts';
-import type { Splitter, TakePiece } from './splitter.ts';
+import type { PreTokenizerSettings, Splitter, TakePiece } from './splitter.ts';
 
 interface Scheme {
   /** Stands for a space, and at the beginning of each word. */

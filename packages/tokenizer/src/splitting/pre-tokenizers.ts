@@ -3,13 +3,7 @@ import { numbers, punctuation, whitespace } from '../character-set.ts';
 import { type PatternSettings, readPattern } from '../pattern.ts';
 import { signsAllWords, splitBeforeSigns, splitWordsWithSigns } from './metaspace.ts';
 import { type Behavior, invert, searchCharacters, searchPattern, splitAt } from './split-at.ts';
-import type { Splitter } from './splitter.ts';
-
-export interface PreTokenizerSettings {
-  readonly type: string;
-  readonly pretokenizers?: readonly PreTokenizerSettings[];
-  readonly [setting: string]: unknown;
-}
+import type { PreTokenizerSettings, Splitter } from './splitter.ts';
 
 /** How GPT-2 splits text, in all byte-level tokenizers that say nothing else. */
 const byteLevelPattern = String.raw`'s|'t|'re|'ve|'m|'ll|'d| ?\p{L}+| ?\p{N}+| ?[^\s\p{L}\p{N}]+|\s+(?!\S)|\s+`;

@@ -3,3 +3,9 @@ export type TakePiece = (text: string, from: number, to: number, isStart: boolea
 
 /** Splits a piece into smaller ones, and gives each to `take`. */
 export type Splitter = (text: string, from: number, to: number, isStart: boolean, take: TakePiece) => void;
+
+export interface PreTokenizerSettings {
+  readonly type: string;
+  readonly pretokenizers?: readonly PreTokenizerSettings[];
+  readonly [setting: string]: unknown;
+}

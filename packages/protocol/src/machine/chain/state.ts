@@ -1,8 +1,8 @@
 /** What a machine knows of blocks, and where its engine stands among them. */
 import type { Cid, PeerId } from '@murmuration/base';
 import type { BlockId } from '../../block.ts';
+import type { Seen } from '../../collections.ts';
 import type { BlockRecord } from '../../ledger/block-record.ts';
-import type { Machine } from '../machine.ts';
 
 export interface ExecutionStatus {
   readonly request: number;
@@ -92,4 +92,4 @@ export const createChain = (genesis: BlockRecord): Chain => ({
 });
 
 /** The part that this room writes; others read `machine.chain`. */
-export const writable = (machine: Machine): Chain => machine.chain as Chain;
+export const writable = (machine: { readonly chain: Seen<Chain> }): Chain => machine.chain as Chain;

@@ -8,7 +8,6 @@
  */
 
 import type { PeerId } from '@murmuration/base';
-import type { BlockId } from '../../block.ts';
 import { keepAtMost } from '../../collections.ts';
 import {
   blockBytesMax,
@@ -19,36 +18,11 @@ import {
   verifiedMax,
 } from '../../defaults.ts';
 import type { Machine } from '../machine.ts';
-import { classOf, type PeerClass } from './lottery.ts';
-import { writable } from './state.ts';
+import { classOf } from './lottery.ts';
+import { type Bucket, type PeerClass, writable } from './state.ts';
 
 /** Statements that anybody may send. */
 export type OpenKind = 'contribution' | 'presence';
-
-/** Checks left at a time; it fills up again. */
-interface Bucket {
-  left: number;
-  at: number;
-}
-
-export interface Budget {
-  readonly buckets: Map<string, Bucket>;
-  /** The final block since which the deltas below were asked for. */
-  of: BlockId | undefined;
-  readonly bytes: Record<PeerClass, number>;
-  /** Deltas asked for, by author. */
-  readonly asked: Map<PeerId, number>;
-  /** Lots of the round, so that a flood is hashed once. */
-  readonly lots: Map<PeerId, string>;
-}
-
-export const createBudget = (): Budget => ({
-  buckets: new Map(),
-  of: undefined,
-  bytes: { member: 0, guest: 0, stranger: 0 },
-  asked: new Map(),
-  lots: new Map(),
-});
 
 function bucketOf(machine: Machine, kind: OpenKind, peer: PeerId): { bucket: Bucket; peerClass: PeerClass } {
   const peerClass = classOf(machine, peer);

@@ -19,12 +19,6 @@ import type { Machine } from '../machine.ts';
 import { classOf } from './lottery.ts';
 import { writable } from './state.ts';
 
-/** A statement of the next epoch, and who is said to have signed it: of a certificate nobody. */
-export interface Deferred {
-  readonly signer: PeerId | undefined;
-  readonly bytes: Uint8Array;
-}
-
 /** Keeps a statement of the next epoch; one that is kept already is not kept twice. */
 export function defer(
   machine: Machine,

@@ -17,9 +17,7 @@ import { lotsMax } from '../../defaults.ts';
 import type { Hash } from '../../rules.ts';
 import type { Guest, LedgerState } from '../../state.ts';
 import { type Machine, tipOf } from '../machine.ts';
-
-/** How well the ledger knows a peer. */
-export type PeerClass = 'member' | 'guest' | 'stranger';
+import type { PeerClass } from './state.ts';
 
 type Known = 'member' | Guest;
 

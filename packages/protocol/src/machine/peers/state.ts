@@ -1,10 +1,42 @@
 /** Where the other peers stand, and what they may still cost us. */
 import type { Cid, PeerId } from '@murmuration/base';
 import type { BlockId } from '../../block.ts';
+import type { Seen } from '../../collections.ts';
 import { CountedMap } from '../../collections.ts';
-import type { Machine } from '../machine.ts';
-import { type Budget, createBudget } from './budget.ts';
-import type { Deferred } from './early-statements.ts';
+
+/** How well the ledger knows a peer. */
+export type PeerClass = 'member' | 'guest' | 'stranger';
+
+/** Checks left at a time; it fills up again. */
+export interface Bucket {
+  left: number;
+  at: number;
+}
+
+export interface Budget {
+  readonly buckets: Map<string, Bucket>;
+  /** The final block since which the deltas below were asked for. */
+  of: BlockId | undefined;
+  readonly bytes: Record<PeerClass, number>;
+  /** Deltas asked for, by author. */
+  readonly asked: Map<PeerId, number>;
+  /** Lots of the round, so that a flood is hashed once. */
+  readonly lots: Map<PeerId, string>;
+}
+
+const createBudget = (): Budget => ({
+  buckets: new Map(),
+  of: undefined,
+  bytes: { member: 0, guest: 0, stranger: 0 },
+  asked: new Map(),
+  lots: new Map(),
+});
+
+/** A statement of the next epoch, and who is said to have signed it: of a certificate nobody. */
+export interface Deferred {
+  readonly signer: PeerId | undefined;
+  readonly bytes: Uint8Array;
+}
 
 export interface PeerStanding {
   /** Of its newest presence. */
@@ -64,4 +96,4 @@ export const createPeers = (): Peers => ({
 });
 
 /** The part that this room writes; others read `machine.peers`. */
-export const writable = (machine: Machine): Peers => machine.peers as Peers;
+export const writable = (machine: { readonly peers: Seen<Peers> }): Peers => machine.peers as Peers;

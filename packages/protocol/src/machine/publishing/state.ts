@@ -2,9 +2,9 @@
 
 import type { PeerId } from '@murmuration/base';
 import type { BlockId } from '../../block.ts';
+import type { Seen } from '../../collections.ts';
 import { longAgo } from '../../defaults.ts';
-import type { Machine } from '../machine.ts';
-import type { PeerClass } from '../peers/lottery.ts';
+import type { PeerClass } from '../peers/state.ts';
 
 /** Of the newest presence; the two machines of a replica speak with one voice. */
 export interface Voice {
@@ -38,4 +38,4 @@ export const createSpeech = (voice: Voice): Speech => ({
 });
 
 /** The part that this room writes; others read `machine.speech`. */
-export const writable = (machine: Machine): Speech => machine.speech as Speech;
+export const writable = (machine: { readonly speech: Seen<Speech> }): Speech => machine.speech as Speech;

@@ -1,4 +1,4 @@
-import { memberOf } from '../../state.ts';
+import { memberOf } from '../../roster.ts';
 import { checkEvidence } from '../../statements/evidence.ts';
 import type { Statement } from '../../statements/statement.ts';
 import { type Machine, tipOf } from '../machine.ts';

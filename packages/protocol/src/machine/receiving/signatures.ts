@@ -1,8 +1,7 @@
 /** Signatures of what arrives: by which key, whether a check may be paid for, and each checked once. */
 import type { PeerId } from '@murmuration/base';
 import { toString as toText } from 'uint8arrays/to-string';
-import { renewalsMax } from '../../roster.ts';
-import { keyOf } from '../../state.ts';
+import { keyOf, renewalsMax } from '../../roster.ts';
 import { checkRequest, staleRequest } from '../../statements/request.ts';
 import type { SignedStatement } from '../../statements/statement.ts';
 import { type Machine, tipOf } from '../machine.ts';

@@ -1,7 +1,7 @@
 /** Whether the current height may be closed: who has contributed, and how late the others usually are. */
 import type { PeerId } from '@murmuration/base';
 import type { BlockId } from '../../block.ts';
-import type { Machine } from '../machine.ts';
+import type { Seen } from '../../collections.ts';
 
 export interface Round {
   /** The head that the round goes on from. */
@@ -37,4 +37,4 @@ export const createRound = (): Round => ({
 });
 
 /** The part that this room writes; others read `machine.round`. */
-export const writable = (machine: Machine): Round => machine.round as Round;
+export const writable = (machine: { readonly round: Seen<Round> }): Round => machine.round as Round;

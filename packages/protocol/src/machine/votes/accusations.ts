@@ -10,7 +10,7 @@ import { equals } from 'uint8arrays/equals';
 import { keepAtMost } from '../../collections.ts';
 import { decidedViewsMax, evidenceMax, givenBackMax } from '../../defaults.ts';
 import type { Change } from '../../ledger/roster-change.ts';
-import { keyOf, memberOf } from '../../state.ts';
+import { keyOf, memberOf } from '../../roster.ts';
 import type { Certificate } from '../../statements/certificate.ts';
 import {
   checkEvidence,

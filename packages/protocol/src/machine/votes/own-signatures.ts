@@ -5,7 +5,7 @@ import type { BlockId } from '../../block.ts';
 import { derived } from '../../collections.ts';
 import { forever } from '../../defaults.ts';
 import { type BlockRecord, encodeList } from '../../ledger/block-record.ts';
-import { memberOf } from '../../state.ts';
+import { memberOf } from '../../roster.ts';
 import { encodeRekey, parseRekey, type RekeyRequest } from '../../statements/request.ts';
 import {
   encodeProposal,

@@ -2,6 +2,7 @@
 
 import type { Cid, PeerId } from '@murmuration/base';
 import type { BlockId } from '../../block.ts';
+import type { Seen } from '../../collections.ts';
 import { longAgo } from '../../defaults.ts';
 import type { Announcement, BlockRecord } from '../../ledger/block-record.ts';
 import type { LedgerState } from '../../state.ts';
@@ -12,7 +13,6 @@ import type { RekeyRequest } from '../../statements/request.ts';
 import type { Proposal } from '../../statements/statement.ts';
 import type { EpochId } from '../../statements/vote.ts';
 import type { DurableRecord } from '../interface.ts';
-import type { Machine } from '../machine.ts';
 
 export interface CountedVote {
   readonly block: BlockId | undefined;
@@ -116,4 +116,4 @@ export const createVotes = (): Votes => ({
 });
 
 /** The part that this room writes; others read `machine.votes`. */
-export const writable = (machine: Machine): Votes => machine.votes as Votes;
+export const writable = (machine: { readonly votes: Seen<Votes> }): Votes => machine.votes as Votes;

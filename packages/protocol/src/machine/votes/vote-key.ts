@@ -1,8 +1,8 @@
 /** By which keys this peer and others vote, and whose votes count. */
 
 import type { PeerId } from '@murmuration/base';
-import { renewalsMax } from '../../roster.ts';
-import { keyOf, type LedgerState } from '../../state.ts';
+import { keyOf, renewalsMax } from '../../roster.ts';
+import type { LedgerState } from '../../state.ts';
 import type { RekeyRequest } from '../../statements/request.ts';
 import type { VoteKey } from '../interface.ts';
 import { hasDiverged, type Machine, tipOf, votersOf } from '../machine.ts';

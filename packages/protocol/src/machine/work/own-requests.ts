@@ -1,6 +1,6 @@
 /** What this peer asks of the roster: to be admitted, to leave, to vote by another key. */
 import { ProtocolError } from '../../errors.ts';
-import { memberOf } from '../../state.ts';
+import { memberOf } from '../../roster.ts';
 import { checkInvitation, parseInvitation } from '../../statements/invitation.ts';
 import { encodeLeave } from '../../statements/request.ts';
 import { encodeInvitationStatement } from '../../statements/statement.ts';

@@ -1,12 +1,12 @@
 /** What waits for a block: contributions of all authors with their blobs, and changes of the roster. */
 import type { Cid, PeerId } from '@murmuration/base';
 import type { BlockId, Contribution, Execution } from '../../block.ts';
+import type { Seen } from '../../collections.ts';
 import { CountedMap } from '../../collections.ts';
 import type { Announcement } from '../../ledger/block-record.ts';
 import type { Change } from '../../ledger/roster-change.ts';
 import type { Ending } from '../../statements/ending.ts';
 import type { FetchPriority } from '../interface.ts';
-import type { Machine } from '../machine.ts';
 
 export interface PoolEntry extends Announcement {
   /** How presences name it. */
@@ -89,4 +89,4 @@ export const createWork = (): Work => ({
 });
 
 /** The part that this room writes; others read `machine.work`. */
-export const writable = (machine: Machine): Work => machine.work as Work;
+export const writable = (machine: { readonly work: Seen<Work> }): Work => machine.work as Work;

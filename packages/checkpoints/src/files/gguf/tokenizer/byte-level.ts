@@ -1,6 +1,6 @@
 import { CheckpointError } from '../../../errors.ts';
 import type { Metadata } from '../metadata.ts';
-import type { GgufTokenizer } from './read-tokenizer.ts';
+import type { GgufTokenizer } from './tokens.ts';
 import { readTokens } from './tokens.ts';
 import { usualSplits, wordSplits } from './word-splits.ts';
 

@@ -3,14 +3,7 @@ import { CheckpointError } from '../../../errors.ts';
 import type { Metadata } from '../metadata.ts';
 import { readByteLevel } from './byte-level.ts';
 import { readSentencePieces } from './sentence-pieces.ts';
-
-/** What a kind of tokenizer says in its own way. */
-export interface GgufTokenizer {
-  /** Texts begin with the token for it, unless the file says something else. */
-  readonly begins: boolean;
-  /** Parts of a `tokenizer.json`. */
-  readonly json: Readonly<Record<string, unknown>>;
-}
+import type { GgufTokenizer } from './tokens.ts';
 
 /** By `tokenizer.ggml.model`. */
 const kinds: Readonly<Record<string, (metadata: Metadata) => GgufTokenizer>> = {

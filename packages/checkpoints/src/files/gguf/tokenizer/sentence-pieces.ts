@@ -1,5 +1,5 @@
 import type { Metadata } from '../metadata.ts';
-import type { GgufTokenizer } from './read-tokenizer.ts';
+import type { GgufTokenizer } from './tokens.ts';
 import { readTokens } from './tokens.ts';
 
 const space = '▁';

@@ -1,5 +1,13 @@
 import type { Metadata } from '../metadata.ts';
 
+/** What a kind of tokenizer says in its own way. */
+export interface GgufTokenizer {
+  /** Texts begin with the token for it, unless the file says something else. */
+  readonly begins: boolean;
+  /** Parts of a `tokenizer.json`. */
+  readonly json: Readonly<Record<string, unknown>>;
+}
+
 /** A token that is found in a text before the model sees it, as a `tokenizer.json` has it. */
 export interface AddedToken {
   readonly id: number;
