@@ -60,9 +60,9 @@ export async function bundleCode(dist: string): Promise<string[]> {
     entryPoints: {
       main: 'packages/cli/src/entry.ts',
       child: 'packages/engine/src/child/child.ts',
-      'inspect-child': 'packages/engine/src/use/inspect-child.ts',
+      'inspect-child': 'packages/evaluator/src/inspect-child.ts',
       'pdf-worker': 'packages/datasets/src/documents/pdf/pdf-worker.ts',
-      'trial-child': 'packages/engine/src/training/device/trial-child.ts',
+      'trial-child': 'packages/training/src/device/trial-child.ts',
       ...Object.fromEntries(libraries.map((name) => [name, `packages/${name}/src/index.ts`])),
     },
     outdir: dist,

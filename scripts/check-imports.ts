@@ -58,10 +58,12 @@ const rules: Readonly<Record<string, Rule>> = {
   documents: { layer: 5, doors: [] },
   corpus: { layer: 5, doors: [] },
   images: { layer: 5, doors: [] },
-  engine: {
-    layer: 8,
-    doors: ['onnxruntime-node', 'node:child_process', 'node:fs', 'node:os', 'node:crypto'],
+  training: {
+    layer: 6,
+    doors: ['onnxruntime-node', 'node:module', 'node:child_process', 'node:fs', 'node:os', 'node:crypto'],
   },
+  evaluator: { layer: 7, doors: ['node:child_process', 'node:fs', 'node:os', 'node:crypto'] },
+  engine: { layer: 8, doors: ['node:child_process', 'node:fs', 'node:os', 'node:crypto'] },
   store: { layer: 3, doors: ['node:sqlite', 'node:fs', 'node:crypto'] },
   network: {
     layer: 3,

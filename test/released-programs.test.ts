@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { exportModel, prepareTraining } from '@murmuration/autodiff';
 import { nameBlob, type PeerId, vectorBytes } from '@murmuration/base';
 import { createSampler, evaluationWindows } from '@murmuration/datasets';
-import { generateFromFile } from '@murmuration/engine';
+import { generateFromFile } from '@murmuration/evaluator';
 import {
   createGraphBuilder,
   float32Tensor,

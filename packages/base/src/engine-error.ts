@@ -1,4 +1,4 @@
-import { FactError } from './errors.ts';
+import { type ErrorFacts, FactError } from './errors.ts';
 
 export type EngineErrorCode =
   /** A data path is missing, unreadable or contains no usable data. */
@@ -82,3 +82,22 @@ export type EngineErrorCode =
 
 /** The engine (the training process) failed or rejected a call. */
 export class EngineError extends FactError<EngineErrorCode> {}
+
+/** An `EngineError` as data. */
+export interface ErrorMessage {
+  readonly message: string;
+  readonly facts: ErrorFacts<string>;
+}
+
+/** Facts travel as structured clones; an error that has none is a defect, told with its stack. */
+export const toErrorMessage = (error: unknown): ErrorMessage =>
+  error instanceof FactError
+    ? { message: error.message, facts: error.facts }
+    : {
+        message: error instanceof Error ? (error.stack ?? error.message) : String(error),
+        facts: { code: 'internal' },
+      };
+
+/** The error that another process sent. */
+export const toEngineError = ({ message, facts }: ErrorMessage): EngineError =>
+  new EngineError(message, { ...facts, code: facts.code as EngineErrorCode });

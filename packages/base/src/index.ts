@@ -9,7 +9,13 @@
  */
 export * from './blob.ts';
 export * from './digest.ts';
-export { EngineError, type EngineErrorCode } from './engine-error.ts';
+export {
+  EngineError,
+  type EngineErrorCode,
+  type ErrorMessage,
+  toEngineError,
+  toErrorMessage,
+} from './engine-error.ts';
 export * from './errors.ts';
 export * from './example-run.ts';
 export * from './half-precision.ts';

@@ -25,49 +25,66 @@ export {
   type UnitsReport,
   unitFieldOf,
 } from '@murmuration/datasets';
+export type {
+  Evaluation,
+  Evaluator,
+  ExportOptions,
+  GenerationOptions,
+  InspectionOptions,
+  InspectionProgress,
+  ModelInspection,
+  SampleSizes,
+  ScoredDelta,
+} from '@murmuration/evaluator';
+export {
+  createExportedModel,
+  type ExportedFile,
+  type ExportedModel,
+  evaluateText,
+  type FileInspection,
+  generateFromFile,
+  type InspectionLimits,
+  inspectFile,
+  openTextModel,
+  readExportedModel,
+} from '@murmuration/evaluator';
 export { isOnBattery, type MachineMemory, machineCores, machineMemory, othersMs } from '@murmuration/machine';
 export type { EncodedDelta, ExecutionInput, ReplicatedParameters } from '@murmuration/parameters';
+export type {
+  InPlaceSession,
+  LocalTrainer,
+  PrivacyState,
+  StepParts,
+  TimeUse,
+  TrainingTrouble,
+  TrainProgress,
+} from '@murmuration/training';
+export {
+  checkParameterCount,
+  checkRun,
+  checkTokenizer,
+  type DeviceChoice,
+  type DeviceName,
+  type DeviceWish,
+  deviceWishes,
+  estimateTraining,
+  loadRuntime,
+  type ModelWithTokenizer,
+  momentCount,
+  openInPlaceSession,
+  ownErrorsOnly,
+  readModelFile,
+  readModelWithTokenizer,
+  readTokenizer,
+  resolveDevice,
+  type TokenizerChoice,
+  type TrainingEstimate,
+  type TrainingSizes,
+  vocabularyOf,
+} from '@murmuration/training';
 export { createEngine } from './child/create-engine.ts';
 export { checkpointPosition } from './child/engine-checkpoint.ts';
 export { openStoredModel } from './child/open-stored-model.ts';
 export type { CommonState, StoredModel, StoredModelInit } from './child/stored-model.ts';
 export { copyCheckpoint } from './disk/checkpoint.ts';
-export type {
-  Engine,
-  EngineInit,
-  EngineState,
-  ExportOptions,
-  PrivacyState,
-  TrainingTrouble,
-} from './engine.ts';
-export type { Evaluation, Evaluator, ScoredDelta } from './evaluator.ts';
-export { checkRun } from './graph/check-run.ts';
-export { type ModelWithTokenizer, readModelFile, readModelWithTokenizer } from './graph/model-file.ts';
-export { checkTokenizer, readTokenizer, type TokenizerChoice } from './graph/tokenizer-choice.ts';
-export { vocabularyOf } from './graph/vocabulary.ts';
-export type { LocalTrainer, TimeUse, TrainProgress } from './local-trainer.ts';
-export { momentCount } from './optimizers/factored-moments.ts';
-export { checkParameterCount } from './optimizers/parameters-max.ts';
-export { type DeviceChoice, type DeviceName, type DeviceWish, deviceWishes } from './runtime/devices.ts';
-export { loadRuntime, ownErrorsOnly } from './runtime/load-runtime.ts';
-export { openInPlaceSession } from './runtime/open-session.ts';
-export type { InPlaceSession } from './runtime/session.ts';
-export { resolveDevice } from './training/device/resolve-device.ts';
-export { estimateTraining, type TrainingEstimate, type TrainingSizes } from './training/estimate-training.ts';
-export type { StepParts } from './training/step-parts.ts';
-export { evaluateText, openTextModel } from './use/evaluate-file.ts';
-export {
-  createExportedModel,
-  type ExportedFile,
-  type ExportedModel,
-  readExportedModel,
-} from './use/exported-model.ts';
-export { generateFromFile } from './use/generate-from-file.ts';
-export type { GenerationOptions } from './use/generation.ts';
-export { type FileInspection, type InspectionLimits, inspectFile } from './use/inspect-file.ts';
-export type {
-  InspectionOptions,
-  InspectionProgress,
-  ModelInspection,
-  SampleSizes,
-} from './use/inspect-model.ts';
+export type { Engine, EngineInit, EngineState } from './engine.ts';

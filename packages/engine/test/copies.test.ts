@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { digestOfCid, exampleRun, publicKeyOf } from '@murmuration/base';
 import { decodeDelta, deltaLimits, deltaNorm, encodeDelta } from '@murmuration/delta';
-import { createSetting, genesis, peer, startEngineHere } from './setting.ts';
+import { createSetting, genesis, peer } from '../../../test/run-setting.ts';
+import { startEngineHere } from './setting.ts';
 
 const setting = createSetting({
   run: { protocol: 5, aggregation: { ...exampleRun.aggregation, before: ['copies'] } },

@@ -4,24 +4,15 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { createRandom, exampleRun, matchesCid, nameBlob } from '@murmuration/base';
 import { decodeDelta, deltaNorm, encodeDelta, type ValueBits } from '@murmuration/delta';
+import type { Evaluation } from '@murmuration/evaluator';
 import { gpt, initializeParameters, parametersOf } from '@murmuration/onnx';
+import type { TrainProgress } from '@murmuration/training';
+import { createForwardProgram, openFrozenWeights, readRunModel } from '@murmuration/training';
 import { InferenceSession, Tensor } from 'onnxruntime-node';
-import type { Evaluation } from '../src/evaluator.ts';
-import { openFrozenWeights } from '../src/graph/frozen-weights.ts';
-import { createForwardProgram } from '../src/graph/program.ts';
-import { readRunModel } from '../src/graph/run-model.ts';
+import { block, createSetting, genesis, peer } from '../../../test/run-setting.ts';
+import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { momentCount } from '../src/index.ts';
-import type { TrainProgress } from '../src/local-trainer.ts';
-import {
-  block,
-  createSetting,
-  executionOf,
-  genesis,
-  peer,
-  startEngine,
-  startEngineHere,
-  temporaryFolder,
-} from './setting.ts';
+import { executionOf, startEngine, startEngineHere } from './setting.ts';
 
 const setting = createSetting();
 const base = { base: genesis, baseHeight: 0 };

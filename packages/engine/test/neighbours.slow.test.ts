@@ -8,10 +8,12 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { createRandom, exampleRun } from '@murmuration/base';
 import { parseGuarantee } from '@murmuration/privacy';
+import type { PrivateRandomness } from '@murmuration/training';
 import fc from 'fast-check';
-import type { PrivateRandomness } from '../src/training/private/secret-random.ts';
+import { block, genesis, peer, settingOf } from '../../../test/run-setting.ts';
+import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { type DataKind, dataKinds, type Visit, visitsOf } from './neighbours.ts';
-import { block, executionOf, genesis, peer, settingOf, startEngineHere, temporaryFolder } from './setting.ts';
+import { executionOf, startEngineHere } from './setting.ts';
 
 const patients = 80;
 const rounds = 3;

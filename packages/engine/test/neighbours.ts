@@ -5,7 +5,7 @@ import { createRandom, nameBlob, type RunConfigInput } from '@murmuration/base';
 import { createGraphBuilder, gpt, int, type Model, renameValues } from '@murmuration/onnx';
 import sharp from 'sharp';
 import { bytesOf, npyFile } from '../../../test/npy-files.ts';
-import { classifier } from './arrays.ts';
+import { classifier } from '../../../test/tiny-classifier.ts';
 
 export interface Visit {
   readonly patient: number;

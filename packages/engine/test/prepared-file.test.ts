@@ -23,7 +23,9 @@ import {
 } from '@murmuration/onnx';
 import { InferenceSession, Tensor } from 'onnxruntime-node';
 import { bytesOf, npyFile } from '../../../test/npy-files.ts';
-import { genesis, peer, type Setting, startEngineHere, temporaryFolder } from './setting.ts';
+import { genesis, peer, type Setting } from '../../../test/run-setting.ts';
+import { temporaryFolder } from '../../../test/temporary-folder.ts';
+import { startEngineHere } from './setting.ts';
 
 const width = 48;
 const classes = 3;

@@ -3,19 +3,11 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { parseGuarantee } from '@murmuration/privacy';
+import { block, createSetting, genesis, peer, settingOf } from '../../../test/run-setting.ts';
+import { temporaryFolder } from '../../../test/temporary-folder.ts';
+import { classifier, writeSamples } from '../../../test/tiny-classifier.ts';
 import type { EngineInit } from '../src/engine.ts';
-import { classifier, writeSamples } from './arrays.ts';
-import {
-  block,
-  createSetting,
-  executionOf,
-  french,
-  genesis,
-  peer,
-  settingOf,
-  startEngineHere,
-  temporaryFolder,
-} from './setting.ts';
+import { executionOf, french, startEngineHere } from './setting.ts';
 
 const setting = createSetting({ run: { rounds: 40, batch: 8 } });
 

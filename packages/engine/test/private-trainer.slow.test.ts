@@ -11,13 +11,15 @@ import { graphOf } from '@murmuration/checkpoints';
 import { parametersOf, writeModel } from '@murmuration/onnx';
 import { parseGuarantee } from '@murmuration/privacy';
 import { pythonFolder, type RunMessage } from '@murmuration/trainer';
+import type { PrivateRandomness, TrainingTrouble } from '@murmuration/training';
 import { bytesOf } from '../../../test/npy-files.ts';
+import { genesis, settingOf } from '../../../test/run-setting.ts';
+import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { readFixture } from '../../../test/tiny-checkpoints.ts';
 import { torchPython } from '../../../test/torch-python.ts';
-import type { EngineInit, TrainingTrouble } from '../src/engine.ts';
-import type { PrivateRandomness } from '../src/training/private/secret-random.ts';
+import type { EngineInit } from '../src/engine.ts';
 import { type DataKind, dataKinds, visitsOf } from './neighbours.ts';
-import { genesis, settingOf, startEngineHere, temporaryFolder } from './setting.ts';
+import { startEngineHere } from './setting.ts';
 
 const bounded = { timeout: 240_000 };
 const from = { base: genesis, baseHeight: 0 };

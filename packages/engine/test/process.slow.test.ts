@@ -8,21 +8,13 @@ import { test } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
 import { type Cid, createRandom, type FactError, nameBlob } from '@murmuration/base';
 import type { ExecutionInput } from '@murmuration/parameters';
+import { childOptions } from '@murmuration/training';
+import { block, createSetting, genesis, peer } from '../../../test/run-setting.ts';
+import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { isThorough } from '../../../test/thorough.ts';
 import { until } from '../../../test/until.ts';
 import type { Engine } from '../src/engine.ts';
-import { childOptions } from '../src/process/child-options.ts';
-import {
-  block,
-  createSetting,
-  executionOf,
-  genesis,
-  isAlive,
-  peer,
-  startEngine,
-  startEngineHere,
-  temporaryFolder,
-} from './setting.ts';
+import { executionOf, isAlive, startEngine, startEngineHere } from './setting.ts';
 
 const setting = createSetting();
 const base = { base: genesis, baseHeight: 0 };

@@ -4,25 +4,15 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { exampleRun, type RunConfigInput } from '@murmuration/base';
 import { gpt, parametersOf } from '@murmuration/onnx';
+import { momentCount } from '@murmuration/training';
 import { fc } from '../../../test/properties.ts';
+import { block, createSetting, genesis, peer, type Setting, settingOf } from '../../../test/run-setting.ts';
+import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { isThorough } from '../../../test/thorough.ts';
+import { classifier, writeSamples } from '../../../test/tiny-classifier.ts';
 import { type LoadedCheckpoint, openCheckpoints } from '../src/disk/checkpoint.ts';
-import { momentCount } from '../src/optimizers/factored-moments.ts';
 import type { EngineCalls } from '../src/process/messages.ts';
-import { classifier, writeSamples } from './arrays.ts';
-import {
-  block,
-  createSetting,
-  executionOf,
-  french,
-  genesis,
-  peer,
-  type Setting,
-  settingOf,
-  startEngine,
-  startEngineHere,
-  temporaryFolder,
-} from './setting.ts';
+import { executionOf, french, startEngine, startEngineHere } from './setting.ts';
 
 const momentum = { momentum: 0.9, nesterov: true };
 const moments = { beta1: 0.9, beta2: 0.95, epsilon: 1e-8 };

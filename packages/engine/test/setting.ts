@@ -1,4 +1,5 @@
 /** Runs, keys, folders and texts that the engine's tests share. */
+
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -16,6 +17,7 @@ import {
   type RunConfigInput,
   runIdOf,
 } from '@murmuration/base';
+import { flushFile } from '@murmuration/files';
 import {
   type GptConfig,
   gpt,
@@ -25,60 +27,16 @@ import {
   writeModel,
 } from '@murmuration/onnx';
 import type { EncodedDelta, ExecutionInput } from '@murmuration/parameters';
+import type { PrivateRandomness, TrainingTrouble } from '@murmuration/training';
+import { createSchedule } from '@murmuration/training';
+import { peer, type Setting } from '../../../test/run-setting.ts';
+import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { createChildEngine } from '../src/child/create-child-engine.ts';
-import { flushFile } from '../src/disk/whole-files.ts';
-import type { Engine, EngineInit, TrainingTrouble } from '../src/engine.ts';
+import type { Engine, EngineInit } from '../src/engine.ts';
 import { createEngine } from '../src/index.ts';
 import type { EngineCall, EngineCalls } from '../src/process/messages.ts';
-import { createSchedule } from '../src/process/schedule.ts';
-import type { PrivateRandomness } from '../src/training/private/secret-random.ts';
 
 export const french: string = fileURLToPath(new URL('./fixtures/french.txt', import.meta.url));
-
-/** The peer whose key is 32 times this byte. */
-export const peer = (byte: number): PeerId => peerIdOf(new Uint8Array(32).fill(byte));
-
-/** A block's name, for tests that need no block. */
-export const block = (name: string): Cid => cidOf(new TextEncoder().encode(name), 'dag-cbor');
-export const genesis: Cid = block('genesis');
-
-export interface Setting {
-  readonly run: RunConfig;
-  readonly runId: Cid;
-  readonly graph: Uint8Array;
-}
-
-/** A run around a training model whose first parameters the seed draws. */
-export function settingOf(model: Model, changes: Partial<RunConfigInput> = {}, seed = 'seed'): Setting {
-  const graph = writeModel(model);
-  const initial = initializeParameters(parametersOf(model), seed);
-  const run = parseRunConfig({
-    ...exampleRun,
-    name: 'engine test',
-    model: { graph: nameBlob(graph).cid, bytes: graph.length },
-    initial: {
-      seed: 'seed',
-      tensors: nameBlob(new Uint8Array(initial.buffer)).cid,
-      parameters: initial.length,
-    },
-    delta: { ...exampleRun.delta, blobBytesMax: 65_536 },
-    founders: [peer(1), peer(2)],
-    ...changes,
-  });
-  return { run, runId: runIdOf(run), graph };
-}
-
-/** A run of a transformer of about 30,000 parameters, eight samples of 32 bytes a step. */
-export function createSetting(
-  changes: {
-    readonly model?: Partial<GptConfig>;
-    readonly seed?: string;
-    readonly run?: Partial<RunConfigInput>;
-  } = {},
-): Setting {
-  const model = gpt({ vocabulary: 260, context: 32, width: 32, layers: 2, heads: 2, ...changes.model });
-  return settingOf(model, changes.run, changes.seed);
-}
 
 /** A process that has ended may stay in the list until somebody asks how. */
 export const isAlive = (pid: number): boolean => {
@@ -89,13 +47,6 @@ export const isAlive = (pid: number): boolean => {
     return false;
   }
 };
-
-/** A folder that is removed after the test. */
-export function temporaryFolder(test: TestContext): string {
-  const folder = mkdtempSync(join(tmpdir(), 'murmuration-engine-'));
-  test.after(() => rmSync(folder, { recursive: true, force: true }));
-  return folder;
-}
 
 /** An engine in its own folder, closed after the test. */
 export async function startEngine(

@@ -4,19 +4,12 @@ import { test } from 'node:test';
 import { exampleRun } from '@murmuration/base';
 import { gpt, parametersOf } from '@murmuration/onnx';
 import { pythonFolder } from '@murmuration/trainer';
+import type { TrainingTrouble } from '@murmuration/training';
+import { block, createSetting, genesis, peer } from '../../../test/run-setting.ts';
+import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { torchPython } from '../../../test/torch-python.ts';
-import type { TrainingTrouble } from '../src/engine.ts';
 import { momentCount } from '../src/index.ts';
-import {
-  block,
-  createSetting,
-  executionOf,
-  french,
-  genesis,
-  peer,
-  startEngineHere,
-  temporaryFolder,
-} from './setting.ts';
+import { executionOf, french, startEngineHere } from './setting.ts';
 
 const trainer = {
   command: [torchPython.path, '-m', 'murmuration_trainer'],

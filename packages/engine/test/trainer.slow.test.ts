@@ -5,22 +5,15 @@ import { type TestContext, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { exampleRun } from '@murmuration/base';
 import { parseGuarantee } from '@murmuration/privacy';
+import type { TrainingTrouble } from '@murmuration/training';
 import { stopClock } from '../../../test/clock.ts';
+import { block, genesis, peer, settingOf } from '../../../test/run-setting.ts';
+import { temporaryFolder } from '../../../test/temporary-folder.ts';
+import { classifier, writeSamples } from '../../../test/tiny-classifier.ts';
 import { until } from '../../../test/until.ts';
-import type { EngineInit, TrainingTrouble } from '../src/engine.ts';
+import type { EngineInit } from '../src/engine.ts';
 import type { EngineCalls } from '../src/process/messages.ts';
-import { classifier, writeSamples } from './arrays.ts';
-import {
-  block,
-  executionOf,
-  genesis,
-  isAlive,
-  peer,
-  settingOf,
-  startEngine,
-  startEngineHere,
-  temporaryFolder,
-} from './setting.ts';
+import { executionOf, isAlive, startEngine, startEngineHere } from './setting.ts';
 
 const program = fileURLToPath(new URL('../../trainer/test/classifier-trainer.ts', import.meta.url));
 const trainerWith = (...words: string[]): Required<Pick<EngineInit, 'trainer'>> => ({

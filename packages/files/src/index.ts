@@ -16,4 +16,5 @@ export { whenFree, whenFreeSync } from './held-files.ts';
 export { makeFolder } from './make-folder.ts';
 export { nameVector, readNamed, readVector, sha256 } from './named-vectors.ts';
 export { removeFile, removeTree } from './remove.ts';
+export { removeFilesBut, saveFile } from './save-file.ts';
 export { type WholeFileInit, writeWholeFile } from './whole-file.ts';

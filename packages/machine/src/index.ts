@@ -7,7 +7,7 @@
  */
 
 export { machineCores } from './machine-cores.ts';
-export { type MachineMemory, machineMemory } from './machine-memory.ts';
+export { type MachineMemory, machineMemory, memoryShareMax } from './machine-memory.ts';
 export { isOnBattery } from './on-battery.ts';
 export { othersMs } from './processor-use.ts';
 export { watchMemory } from './watch-memory.ts';

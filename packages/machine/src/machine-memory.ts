@@ -20,3 +20,9 @@ export function machineMemory(total: number = totalmem(), constrained: number = 
   const isLimited = constrained > 0 && constrained < total;
   return { bytes: isLimited ? constrained : total, isLimited };
 }
+
+/**
+ * Share of the machine's memory, or of its container's limit, that an engine may hold: beyond it the system would end
+ * some process, perhaps another.
+ */
+export const memoryShareMax = 0.9;

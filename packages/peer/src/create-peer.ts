@@ -1,7 +1,7 @@
 import { type Cid, runDigest } from '@murmuration/base';
-import { loadRuntime } from '@murmuration/engine';
 import { parseAddress } from '@murmuration/network';
 import { openStore, type Store, StoreError } from '@murmuration/store';
+import { loadRuntime } from '@murmuration/training';
 import { checkTrainer } from './check-trainer.ts';
 import { isPort } from './connecting/listen-addresses.ts';
 import { PeerError } from './errors.ts';

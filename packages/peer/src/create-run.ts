@@ -19,7 +19,6 @@ import {
   vectorBytes,
 } from '@murmuration/base';
 import { deltaBytesMax } from '@murmuration/delta';
-import { checkParameterCount, momentCount } from '@murmuration/engine';
 import {
   type GptConfig,
   gpt,
@@ -30,6 +29,7 @@ import {
 } from '@murmuration/onnx';
 import { hashBytes, type Store } from '@murmuration/store';
 import { byteTokenizer, specialTokensMetadata, type TokenizerSource } from '@murmuration/tokenizer';
+import { checkParameterCount, momentCount } from '@murmuration/training';
 import { toString as toText } from 'uint8arrays/to-string';
 
 /** What a run trains. */

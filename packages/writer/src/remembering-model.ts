@@ -3,8 +3,8 @@
  * are finished. At first each text is read alone, in pieces; then all go on together.
  */
 import { adapterInputs, type Checkpoint, contextOf, keepingGraphOf } from '@murmuration/checkpoints';
-import { type InPlaceSession, loadRuntime, openInPlaceSession } from '@murmuration/engine';
 import type { Model } from '@murmuration/onnx';
+import { type InPlaceSession, loadRuntime, openInPlaceSession } from '@murmuration/training';
 import type { Tensor } from 'onnxruntime-node';
 import { readAtOnceMax } from './defaults.ts';
 import { KeptMemory, type KeptShape } from './kept-memory.ts';

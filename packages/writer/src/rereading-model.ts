@@ -1,5 +1,5 @@
 /** A graph that knows whole texts alone: all tokens are read again for each new one. */
-import type { ExportedModel } from '@murmuration/engine';
+import type { ExportedModel } from '@murmuration/evaluator';
 import type { LanguageModel } from './language-model.ts';
 
 export function createRereadingModel(model: ExportedModel): LanguageModel {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { byteTokenizerSource, graphOf } from '@murmuration/checkpoints';
-import { createExportedModel } from '@murmuration/engine';
+import { createExportedModel } from '@murmuration/evaluator';
 import { byteTokenizer, openTokenizer } from '@murmuration/tokenizer';
 import {
   createRememberingModel,

@@ -1,7 +1,7 @@
 /** How peers become one model: data-parallel, DiLoCo, ours, and each alone. */
 import { type Cid, createRandom, digestOfCid, type RunConfig, runIdOf } from '@murmuration/base';
 import { heardOf, type SparseDelta } from '@murmuration/delta';
-import type { ScoredDelta } from '@murmuration/engine';
+import type { ScoredDelta } from '@murmuration/evaluator';
 import type { Execution, Testimony } from '@murmuration/protocol';
 import type { EncodedDelta } from '../../../packages/parameters/src/parameters.ts';
 import { applyBlock, expire, settleBlock } from '../../../packages/parameters/src/parameters.ts';

@@ -16,8 +16,8 @@ import {
   parametersOf,
   writeModel,
 } from '@murmuration/onnx';
-import { momentCount } from '../../../packages/engine/src/optimizers/factored-moments.ts';
 import type { AttackName } from '../../../packages/simulator/src/attacks/attacks.ts';
+import { momentCount } from '../../../packages/training/src/optimizers/factored-moments.ts';
 
 /** `alone` is each peer by itself, its loss the mean over the peers. */
 export type Method = 'data-parallel' | 'diloco' | 'ours' | 'alone';

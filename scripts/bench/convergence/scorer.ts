@@ -1,12 +1,12 @@
 /** Members that score each other's deltas, as peers of a run with `scores` do. */
 import type { Cid } from '@murmuration/base';
-import type { ScoredDelta } from '@murmuration/engine';
+import type { ScoredDelta } from '@murmuration/evaluator';
 import type { Execution, Scores } from '@murmuration/protocol';
 import type { RunData } from '../../../packages/datasets/src/batches/samples.ts';
-import { createSchedule } from '../../../packages/engine/src/process/schedule.ts';
-import { DeltaScores as EngineScores } from '../../../packages/engine/src/use/delta-scores.ts';
-import { gradientsOfLearner } from '../../../packages/engine/src/use/held-out-gradient.ts';
+import { DeltaScores as EngineScores } from '../../../packages/evaluator/src/delta-scores.ts';
+import { gradientsOfLearner } from '../../../packages/evaluator/src/held-out-gradient.ts';
 import { DeltaScores } from '../../../packages/peer/src/session/delta-scores.ts';
+import { createSchedule } from '../../../packages/training/src/schedule/schedule.ts';
 import { peerOf } from './plan.ts';
 import type { Trainee, World } from './world.ts';
 

@@ -17,28 +17,28 @@ import {
   sizeInputs,
 } from '../../../packages/datasets/src/batches/samples.ts';
 import { readTextData } from '../../../packages/datasets/src/batches/text/text-samples.ts';
-import type { TrainingTrouble } from '../../../packages/engine/src/engine.ts';
-import { openFrozenWeights } from '../../../packages/engine/src/graph/frozen-weights.ts';
-import { createForwardProgram, createTrainingProgram } from '../../../packages/engine/src/graph/program.ts';
-import { type RunModel, readRunModel } from '../../../packages/engine/src/graph/run-model.ts';
-import { createOptimizer, type Optimizer } from '../../../packages/engine/src/optimizers/optimizer.ts';
-import { TimeCount } from '../../../packages/engine/src/process/time-use.ts';
-import {
-  type CommonMoments,
-  createCommonMoments,
-} from '../../../packages/engine/src/training/common-moments.ts';
-import { createHostLearner, type Learner } from '../../../packages/engine/src/training/learner.ts';
-import {
-  createTraining,
-  freshCounters,
-  type TrainingCounters,
-} from '../../../packages/engine/src/training/training.ts';
-import { createEvaluation } from '../../../packages/engine/src/use/evaluation.ts';
+import { createEvaluation } from '../../../packages/evaluator/src/evaluation.ts';
 import { encodeTrained } from '../../../packages/parameters/src/contribution.ts';
 import { errorFeedbackOf } from '../../../packages/parameters/src/error-feedback.ts';
 import { createExecutor, type Executor } from '../../../packages/parameters/src/execution.ts';
 import type { EncodedDelta, Head } from '../../../packages/parameters/src/parameters.ts';
 import { createHead } from '../../../packages/parameters/src/parameters-checkpoint.ts';
+import { openFrozenWeights } from '../../../packages/training/src/graph/frozen-weights.ts';
+import { createForwardProgram, createTrainingProgram } from '../../../packages/training/src/graph/program.ts';
+import { type RunModel, readRunModel } from '../../../packages/training/src/graph/run-model.ts';
+import { createOptimizer, type Optimizer } from '../../../packages/training/src/optimizers/optimizer.ts';
+import { TimeCount } from '../../../packages/training/src/schedule/time-use.ts';
+import {
+  type CommonMoments,
+  createCommonMoments,
+} from '../../../packages/training/src/steps/common-moments.ts';
+import { createHostLearner, type Learner } from '../../../packages/training/src/steps/learner.ts';
+import {
+  createTraining,
+  freshCounters,
+  type TrainingCounters,
+} from '../../../packages/training/src/steps/training.ts';
+import type { TrainingTrouble } from '../../../packages/training/src/trouble.ts';
 import { peerOf, type Setting, settingOf, type TrainingPlan } from './plan.ts';
 
 const splitSeed = 'split';

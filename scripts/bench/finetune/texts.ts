@@ -9,9 +9,9 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createRandom } from '@murmuration/base';
-import { readTokenizer } from '@murmuration/engine';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import { openTokenizer } from '@murmuration/tokenizer';
+import { readTokenizer } from '@murmuration/training';
 import { prepareCorpus } from '../../../packages/cli/src/demo/corpus.ts';
 import { type PublishedPackage, publishedFiles } from '../../../packages/cli/src/demo/published-files.ts';
 import { type Country, converse, type Message, type Names } from './conversations.ts';

@@ -3,14 +3,14 @@ import type { ParameterLayout, SampleSettings } from '@murmuration/base';
 import type { CreatedRun } from '@murmuration/peer';
 import { byteTokenizer, openTokenizer, type Tokenizer } from '@murmuration/tokenizer';
 import { type Inputs, type InputValues, sizeInputs } from '../../../packages/datasets/src/batches/samples.ts';
-import { openFrozenWeights } from '../../../packages/engine/src/graph/frozen-weights.ts';
+import { openFrozenWeights } from '../../../packages/training/src/graph/frozen-weights.ts';
 import {
   createForwardProgram,
   createTrainingProgram,
   type TrainingProgram,
-} from '../../../packages/engine/src/graph/program.ts';
-import { readRunModel } from '../../../packages/engine/src/graph/run-model.ts';
-import { factorMoments } from '../../../packages/engine/src/optimizers/factored-moments.ts';
+} from '../../../packages/training/src/graph/program.ts';
+import { readRunModel } from '../../../packages/training/src/graph/run-model.ts';
+import { factorMoments } from '../../../packages/training/src/optimizers/factored-moments.ts';
 
 export interface Observer {
   readonly tokenizer: Tokenizer;

@@ -2,14 +2,9 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Cid } from '@murmuration/base';
-import {
-  createEngine,
-  type Engine,
-  EngineError,
-  type EngineInit,
-  type TrainProgress,
-} from '@murmuration/engine';
+import { createEngine, type Engine, EngineError, type EngineInit } from '@murmuration/engine';
 import type { CreatedRun } from '@murmuration/peer';
+import type { TrainProgress } from '@murmuration/training';
 import { runFiles } from '../../../packages/peer/src/session/run-files.ts';
 import { genesisState } from '../../../packages/protocol/src/ledger/next-state.ts';
 import { decide } from '../convergence/methods.ts';

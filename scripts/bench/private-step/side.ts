@@ -6,9 +6,9 @@ import { differentiate, differentiateByUnit, gradientName } from '@murmuration/a
 import { createRandom } from '@murmuration/base';
 import { type Model, parametersOf } from '@murmuration/onnx';
 import { Tensor } from 'onnxruntime-node';
-import { heldShareMax } from '../../../packages/engine/src/defaults.ts';
-import { createInPlaceSession } from '../../../packages/engine/src/runtime/session.ts';
 import { machineMemory } from '../../../packages/machine/src/machine-memory.ts';
+import { heldShareMax } from '../../../packages/training/src/defaults.ts';
+import { createInPlaceSession } from '../../../packages/training/src/runtime/session.ts';
 import { privateCases } from './cases.ts';
 
 const [name = '', kind = ''] = process.argv.slice(2);

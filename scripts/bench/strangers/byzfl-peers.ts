@@ -8,18 +8,18 @@ import {
   type SampleSource,
   sizeInputs,
 } from '../../../packages/datasets/src/batches/samples.ts';
-import { openFrozenWeights } from '../../../packages/engine/src/graph/frozen-weights.ts';
-import { createForwardProgram, createTrainingProgram } from '../../../packages/engine/src/graph/program.ts';
-import { readRunModel } from '../../../packages/engine/src/graph/run-model.ts';
-import { createOptimizer } from '../../../packages/engine/src/optimizers/optimizer.ts';
-import { TimeCount } from '../../../packages/engine/src/process/time-use.ts';
-import { createHostLearner } from '../../../packages/engine/src/training/learner.ts';
-import { createTraining, freshCounters } from '../../../packages/engine/src/training/training.ts';
 import { encodeTrained } from '../../../packages/parameters/src/contribution.ts';
 import { errorFeedbackOf } from '../../../packages/parameters/src/error-feedback.ts';
 import { createExecutor, type Executor } from '../../../packages/parameters/src/execution.ts';
 import type { EncodedDelta, Head } from '../../../packages/parameters/src/parameters.ts';
 import { createHead } from '../../../packages/parameters/src/parameters-checkpoint.ts';
+import { openFrozenWeights } from '../../../packages/training/src/graph/frozen-weights.ts';
+import { createForwardProgram, createTrainingProgram } from '../../../packages/training/src/graph/program.ts';
+import { readRunModel } from '../../../packages/training/src/graph/run-model.ts';
+import { createOptimizer } from '../../../packages/training/src/optimizers/optimizer.ts';
+import { TimeCount } from '../../../packages/training/src/schedule/time-use.ts';
+import { createHostLearner } from '../../../packages/training/src/steps/learner.ts';
+import { createTraining, freshCounters } from '../../../packages/training/src/steps/training.ts';
 import { peerOf } from '../convergence/plan.ts';
 import { blockAt } from '../convergence/world.ts';
 import type { Pictures } from './byzfl-images.ts';

@@ -14,7 +14,7 @@ import {
   runIdOf,
 } from '@murmuration/base';
 import { deltaNorm, encodeDelta } from '@murmuration/delta';
-import type { ScoredDelta } from '@murmuration/engine';
+import type { ScoredDelta } from '@murmuration/evaluator';
 import { standingFactor } from '@murmuration/protocol';
 import { prepareCorpus } from '../../../packages/cli/src/demo/corpus.ts';
 import type { Inputs } from '../../../packages/datasets/src/batches/samples.ts';

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { type Checkpoint, contextOf, graphOf, openCheckpoint } from '@murmuration/checkpoints';
-import { createExportedModel } from '@murmuration/engine';
+import { createExportedModel } from '@murmuration/evaluator';
 import { byteTokenizer, openTokenizer } from '@murmuration/tokenizer';
 import { createRememberingModel, createRereadingModel } from '@murmuration/writer';
 import { fetchOpenModel } from '../../fetch-open-model.ts';

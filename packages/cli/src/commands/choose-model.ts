@@ -1,6 +1,5 @@
 import type { FrozenBits } from '@murmuration/autodiff';
 import { isCheckpoint } from '@murmuration/checkpoints';
-import { readTokenizer } from '@murmuration/engine';
 import { textModel } from '@murmuration/peer';
 import {
   type FileModel,
@@ -9,6 +8,7 @@ import {
   modelFromFile,
   RunError,
 } from '@murmuration/run';
+import { readTokenizer } from '@murmuration/training';
 import { CliError } from '../errors.ts';
 import { settledDataPaths } from './data-paths.ts';
 import { strayOption, type TrainingOptions, trainingRequest } from './training-options.ts';

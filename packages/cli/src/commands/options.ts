@@ -6,8 +6,8 @@ import {
   problemOfNickname,
   type TextSettings,
 } from '@murmuration/base';
-import type { DeviceWish } from '@murmuration/engine';
 import { type Guarantee, PrivacyError, parseGuarantee } from '@murmuration/privacy';
+import type { DeviceWish } from '@murmuration/training';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { defaultStore } from '../default-store.ts';
 import { type LimitOptions, limitReaders } from '../words/limits-from-words.ts';

@@ -1,6 +1,6 @@
 /** The settings of a fine-tuning run, chosen from the sizes of model and data and this machine's threads and memory. */
 import { second } from '@murmuration/base';
-import { estimateTraining } from '@murmuration/engine';
+import { estimateTraining } from '@murmuration/training';
 import type { InitOptions } from '../commands/init-options.ts';
 import type { DataSize } from './defaults.ts';
 import * as defaults from './defaults.ts';

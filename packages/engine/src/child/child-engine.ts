@@ -4,6 +4,19 @@ import type { RunData, SampleSource } from '@murmuration/datasets';
 import { shareFiles } from '@murmuration/datasets';
 import { heardOf } from '@murmuration/delta';
 import type { EvaluationSet, SetResult } from '@murmuration/evaluations';
+import type {
+  Evaluation,
+  ExportOptions,
+  GenerationOptions,
+  Inference,
+  ScoredDelta,
+} from '@murmuration/evaluator';
+import {
+  DeltaScores,
+  gradientsOfLearner,
+  gradientsOfTrainer,
+  type HeldOutGradients,
+} from '@murmuration/evaluator';
 import { nameVector, readVector, sha256 } from '@murmuration/files';
 import type { CheckpointContents, EncodedDelta, ExecutionInput, Executor } from '@murmuration/parameters';
 import {
@@ -20,38 +33,39 @@ import {
   settleBlock,
   undoBlock,
 } from '@murmuration/parameters';
-import { checkpointIntervalMs } from '../defaults.ts';
-import type { Checkpoints } from '../disk/checkpoint.ts';
-import { StateFiles } from '../disk/state-files.ts';
-import type { Engine, EngineState, ExportOptions, TrainingTrouble } from '../engine.ts';
-import type { Evaluation, ScoredDelta } from '../evaluator.ts';
-import { firstParameters } from '../graph/first-weights.ts';
-import type { RunModel } from '../graph/run-model.ts';
-import type { TrainProgress } from '../local-trainer.ts';
-import type { OptimizerMemory } from '../optimizers/optimizer.ts';
-import type { ChildInit, EngineCall, EngineCalls } from '../process/messages.ts';
-import type { Schedule } from '../process/schedule.ts';
-import type { DeviceChoice } from '../runtime/devices.ts';
-import type { CommonMoments } from '../training/common-moments.ts';
-import type { Learner, SharedVectors } from '../training/learner.ts';
-import type { Lots } from '../training/private/lots.ts';
-import type { Protection } from '../training/private/protection.ts';
-import { partedRun, partedSource, type StepParts } from '../training/step-parts.ts';
-import type { OpenedTrainer } from '../training/trainer/open-trainer.ts';
-import { createOrderedTraining } from '../training/trainer/ordered-training.ts';
+import type {
+  CommonMoments,
+  DeviceChoice,
+  Learner,
+  Lots,
+  OpenedTrainer,
+  OptimizerMemory,
+  Protection,
+  RunModel,
+  Schedule,
+  SharedVectors,
+  TrainingTrouble,
+  TrainProgress,
+} from '@murmuration/training';
 import {
+  createOrderedTraining,
   createTraining,
+  firstParameters,
   freshCounters,
+  partedRun,
+  partedSource,
+  type StepParts,
   type Training,
   type TrainingContext,
   type TrainingCounters,
-} from '../training/training.ts';
-import { DeltaScores } from '../use/delta-scores.ts';
-import type { GenerationOptions } from '../use/generation.ts';
-import { gradientsOfLearner, gradientsOfTrainer, type HeldOutGradients } from '../use/held-out-gradient.ts';
-import type { Inference } from '../use/inference.ts';
+  TrainingQueue,
+} from '@murmuration/training';
+import { checkpointIntervalMs } from '../defaults.ts';
+import type { Checkpoints } from '../disk/checkpoint.ts';
+import { StateFiles } from '../disk/state-files.ts';
+import type { Engine, EngineState } from '../engine.ts';
+import type { ChildInit, EngineCall, EngineCalls } from '../process/messages.ts';
 import { describeEngine, restoreEngine } from './engine-checkpoint.ts';
-import { TrainingQueue } from './training-queue.ts';
 
 /** What a call needs of the vectors of a step on the host, where a device has newer ones. */
 const pulls: Readonly<Partial<Record<EngineCall, 'parameters' | 'all'>>> = {

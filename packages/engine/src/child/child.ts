@@ -1,10 +1,9 @@
 /** The child process: messages in, calls of the engine, messages out. It ends as soon as its parent is gone. */
 import { writeSync } from 'node:fs';
 import { getPriority, setPriority } from 'node:os';
-import { EngineError } from '@murmuration/base';
-import { type ChildInit, type Request, type Response, toErrorMessage } from '../process/messages.ts';
-import { createSchedule } from '../process/schedule.ts';
-import { whenDoubled } from '../training/when-doubled.ts';
+import { EngineError, toErrorMessage } from '@murmuration/base';
+import { createSchedule, whenDoubled } from '@murmuration/training';
+import type { ChildInit, Request, Response } from '../process/messages.ts';
 import type { ServedEngine } from './child-engine.ts';
 import { createChildEngine } from './create-child-engine.ts';
 

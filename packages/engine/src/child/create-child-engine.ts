@@ -4,28 +4,34 @@ import { contextIn } from '@murmuration/checkpoints';
 import type { ReadingProgress } from '@murmuration/datasets';
 import { openRunTokenizer, readerOf, sizeInputs, valueRulesOf } from '@murmuration/datasets';
 import { deltaRules } from '@murmuration/delta';
+import { createInference } from '@murmuration/evaluator';
 import { sha256 } from '@murmuration/files';
 import { machineMemory } from '@murmuration/machine';
 import { createExecutor } from '@murmuration/parameters';
+import type { PrivateRandomness, Schedule, TrainingTrouble, TrainProgress } from '@murmuration/training';
+import {
+  createCommonMoments,
+  createLearner,
+  createLearnerByUnits,
+  createOptimizer,
+  frozenWeights,
+  type LearnerWithLots,
+  type OpenedTrainer,
+  type OptimizerMemory,
+  openProtection,
+  openTrainer,
+  type Protection,
+  packedModelOf,
+  partedRun,
+  readRunModel,
+  type StepParts,
+  unitsByTrainer,
+  warnOfMiscount,
+  waysToStep,
+  withCountableTargets,
+} from '@murmuration/training';
 import { foreignCheckpoints, openCheckpoints } from '../disk/checkpoint.ts';
-import type { TrainingTrouble } from '../engine.ts';
-import { frozenWeights } from '../graph/first-weights.ts';
-import { packedModelOf } from '../graph/packed-model.ts';
-import { readRunModel } from '../graph/run-model.ts';
-import type { TrainProgress } from '../local-trainer.ts';
-import { createOptimizer, type OptimizerMemory } from '../optimizers/optimizer.ts';
 import type { ChildInit } from '../process/messages.ts';
-import type { Schedule } from '../process/schedule.ts';
-import { createCommonMoments } from '../training/common-moments.ts';
-import { createLearner } from '../training/create-learner.ts';
-import { withCountableTargets } from '../training/private/countable-targets.ts';
-import { createLearnerByUnits, type LearnerWithLots } from '../training/private/create-private-learner.ts';
-import { openProtection, type Protection, warnOfMiscount } from '../training/private/protection.ts';
-import type { PrivateRandomness } from '../training/private/secret-random.ts';
-import { partedRun, type StepParts, waysToStep } from '../training/step-parts.ts';
-import { type OpenedTrainer, openTrainer } from '../training/trainer/open-trainer.ts';
-import { unitsByTrainer } from '../training/trainer/trainer-unit-program.ts';
-import { createInference } from '../use/inference.ts';
 import { ChildEngine, type ServedEngine } from './child-engine.ts';
 
 const megabytes = (bytes: number): number => Math.ceil(bytes / 1e6);

@@ -9,26 +9,17 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { EngineError, type EngineErrorCode } from '@murmuration/base';
-import { diskError } from '@murmuration/files';
-import { machineMemory, watchMemory } from '@murmuration/machine';
+import type { ErrorMessage } from '@murmuration/base';
+import { EngineError, toEngineError } from '@murmuration/base';
+import { errorTailBytes } from '@murmuration/evaluator';
+import { diskError, flushFile } from '@murmuration/files';
+import { machineMemory, memoryShareMax, watchMemory } from '@murmuration/machine';
 import { removeLeft } from '@murmuration/trainer';
-import { callsMax, closeTimeoutMs, errorTailBytes, memoryShareMax, trainerCloseMs } from '../defaults.ts';
-import { flushFile } from '../disk/whole-files.ts';
+import type { DeviceChoice } from '@murmuration/training';
+import { childSettings, loadRuntime, resolveDevice, trainerFolder } from '@murmuration/training';
+import { callsMax, closeTimeoutMs, trainerCloseMs } from '../defaults.ts';
 import type { Engine, EngineInit } from '../engine.ts';
-import { childSettings } from '../process/child-options.ts';
-import type {
-  ChildInit,
-  EngineCall,
-  EngineCalls,
-  ErrorMessage,
-  Request,
-  Response,
-} from '../process/messages.ts';
-import type { DeviceChoice } from '../runtime/devices.ts';
-import { loadRuntime } from '../runtime/load-runtime.ts';
-import { resolveDevice } from '../training/device/resolve-device.ts';
-import { trainerFolder } from '../training/trainer/trainer-folder.ts';
+import type { ChildInit, EngineCall, EngineCalls, Request, Response } from '../process/messages.ts';
 
 interface Waiting {
   resolve(value: unknown): void;
@@ -58,9 +49,6 @@ const callNames: { readonly [Call in EngineCall]: true } = {
   memory: true,
   close: true,
 };
-
-const toEngineError = ({ message, facts }: ErrorMessage): EngineError =>
-  new EngineError(message, { ...facts, code: facts.code as EngineErrorCode });
 
 class EngineProcess {
   readonly #child: ChildProcess;
@@ -206,7 +194,7 @@ class EngineProcess {
       this.#send({ kind: 'flushed', path });
       this.#take(id)?.resolve(value);
     } catch (error) {
-      this.#take(id)?.reject(error as EngineError);
+      this.#take(id)?.reject(diskError(error, 'write', path));
     }
   }
 

@@ -11,10 +11,8 @@ import {
   describeHead,
   restoreHead,
 } from '@murmuration/parameters';
+import type { CommonMoments, OptimizerMemory, TrainingCounters } from '@murmuration/training';
 import { type LoadedCheckpoint, readCheckpoint } from '../disk/checkpoint.ts';
-import type { OptimizerMemory } from '../optimizers/optimizer.ts';
-import type { CommonMoments } from '../training/common-moments.ts';
-import type { TrainingCounters } from '../training/training.ts';
 
 /** What the checkpoint holds beside the arrays. */
 interface SavedState {

@@ -1,4 +1,4 @@
-import { loadRuntime } from '../runtime/load-runtime.ts';
+import { loadRuntime } from '@murmuration/training';
 import type { StoredModel, StoredModelInit } from './stored-model.ts';
 
 /**

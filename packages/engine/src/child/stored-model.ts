@@ -9,10 +9,9 @@ import { readVector } from '@murmuration/files';
 import type { Model } from '@murmuration/onnx';
 import { createHead, errorFeedbackOf, type Head, undoBlock } from '@murmuration/parameters';
 import type { Tokenizer } from '@murmuration/tokenizer';
+import { firstParameters, frozenWeights, type RunModel, readRunModel } from '@murmuration/training';
 import { readCheckpoint } from '../disk/checkpoint.ts';
 import type { EngineInit } from '../engine.ts';
-import { firstParameters, frozenWeights } from '../graph/first-weights.ts';
-import { type RunModel, readRunModel } from '../graph/run-model.ts';
 import { restoreHeadAlone } from './engine-checkpoint.ts';
 
 /** What an engine's folder is read by; the same as for the engine itself. */

@@ -1,10 +1,9 @@
 /** θ as files in the engine's folder: snapshots that others download, and what a fork keeps. */
 import { join } from 'node:path';
 import { type Cid, vectorBytes } from '@murmuration/base';
-import { nameVector, readVector } from '@murmuration/files';
+import { nameVector, readVector, removeFilesBut, saveFile } from '@murmuration/files';
 import type { Head } from '@murmuration/parameters';
 import { snapshotsKept } from '../defaults.ts';
-import { removeFilesBut, writeFileOnce, writeWholeFile } from '../disk/whole-files.ts';
 import type { Engine } from '../engine.ts';
 
 const snapshotPattern = /^snapshot-\d+-\w+$/;
@@ -24,7 +23,7 @@ export class StateFiles {
     const { cid: tensors, manifest } = nameVector(parameters);
     const name = `snapshot-${position.height}-${tensors.slice(-12)}`;
     const path = join(this.#directory, name);
-    writeFileOnce(path, vectorBytes(parameters));
+    saveFile(path, vectorBytes(parameters), { isFlushed: false });
     if (this.#snapshots.at(-1) !== name) this.#snapshots.push(name);
     this.#snapshots.splice(0, this.#snapshots.length - snapshotsKept);
     removeFilesBut(this.#directory, new Set(this.#snapshots), snapshotPattern);
@@ -32,7 +31,7 @@ export class StateFiles {
   }
 
   writeFork({ parameters }: Head): void {
-    writeWholeFile(this.#forkPath, vectorBytes(parameters));
+    saveFile(this.#forkPath, vectorBytes(parameters));
   }
 
   /** θ of the newest fork; throws `EngineError` `bad-snapshot` where it is not `tensors`. */

@@ -4,11 +4,10 @@
  * carries an id that its response repeats. The parent waits for the disk where the child would have to stop training
  * for it.
  */
-import { type ErrorFacts, FactError } from '@murmuration/base';
+import type { ErrorMessage } from '@murmuration/base';
 import type { ReadingProgress } from '@murmuration/datasets';
-import type { Engine, EngineInit, TrainingTrouble } from '../engine.ts';
-import type { TrainProgress } from '../local-trainer.ts';
-import type { DeviceChoice } from '../runtime/devices.ts';
+import type { DeviceChoice, TrainingTrouble, TrainProgress } from '@murmuration/training';
+import type { Engine, EngineInit } from '../engine.ts';
 
 export type EngineCalls = Omit<Engine, 'pid'>;
 export type EngineCall = keyof EngineCalls;
@@ -32,21 +31,6 @@ export type Request =
       readonly parameters: readonly unknown[];
     }
   | { readonly kind: 'flushed'; readonly path: string };
-
-/** An `EngineError` as data. */
-export interface ErrorMessage {
-  readonly message: string;
-  readonly facts: ErrorFacts<string>;
-}
-
-/** Facts travel as structured clones; an error that has none is a defect, told with its stack. */
-export const toErrorMessage = (error: unknown): ErrorMessage =>
-  error instanceof FactError
-    ? { message: error.message, facts: error.facts }
-    : {
-        message: error instanceof Error ? (error.stack ?? error.message) : String(error),
-        facts: { code: 'internal' },
-      };
 
 export type Response =
   | { readonly kind: 'ready' }

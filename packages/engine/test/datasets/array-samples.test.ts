@@ -6,8 +6,10 @@ import { digestOfCid, publicKeyOf, runDigest } from '@murmuration/base';
 import { encodeDelta } from '@murmuration/delta';
 import { InferenceSession, Tensor } from 'onnxruntime-node';
 import { npyFile } from '../../../../test/npy-files.ts';
-import { classifier, writeSamples } from '../arrays.ts';
-import { genesis, peer, settingOf, startEngineHere, temporaryFolder } from '../setting.ts';
+import { genesis, peer, settingOf } from '../../../../test/run-setting.ts';
+import { temporaryFolder } from '../../../../test/temporary-folder.ts';
+import { classifier, writeSamples } from '../../../../test/tiny-classifier.ts';
+import { startEngineHere } from '../setting.ts';
 
 test('Engine learns a classifier from arrays, measures its loss, and exports it', async (t) => {
   const folder = writeSamples(join(temporaryFolder(t), 'samples'), 800);

@@ -11,7 +11,9 @@ import {
   parametersKey,
 } from '@murmuration/onnx';
 import sharp from 'sharp';
-import { genesis, settingOf, startEngineHere, temporaryFolder } from '../setting.ts';
+import { genesis, settingOf } from '../../../../test/run-setting.ts';
+import { temporaryFolder } from '../../../../test/temporary-folder.ts';
+import { startEngineHere } from '../setting.ts';
 
 /** One layer from pictures of 4 × 4 to two classes. */
 function pictureClassifier(): Model {

@@ -2,7 +2,9 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { createSetting, genesis, startEngineHere, temporaryFolder } from '../setting.ts';
+import { createSetting, genesis } from '../../../../test/run-setting.ts';
+import { temporaryFolder } from '../../../../test/temporary-folder.ts';
+import { startEngineHere } from '../setting.ts';
 
 test('an engine trains on a text shorter than its context, and has no validation loss', async (t) => {
   const path = join(temporaryFolder(t), 'short.txt');

@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { copyFileSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { block } from '../../../../test/run-setting.ts';
+import { temporaryFolder } from '../../../../test/temporary-folder.ts';
 import { copyCheckpoint, openCheckpoints } from '../../src/disk/checkpoint.ts';
-import { block, temporaryFolder } from '../setting.ts';
 
 const run = block('run');
 const contents = (value: number) => ({

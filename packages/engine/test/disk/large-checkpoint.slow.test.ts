@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { block } from '../../../../test/run-setting.ts';
+import { temporaryFolder } from '../../../../test/temporary-folder.ts';
 import { openCheckpoints } from '../../src/disk/checkpoint.ts';
-import { block, temporaryFolder } from '../setting.ts';
 
 test('load takes a damaged file of more than 2 GiB for absent, and the other one', (t) => {
   const directory = temporaryFolder(t);

@@ -5,18 +5,11 @@ import { test } from 'node:test';
 import { exampleRun, nameBlob, type RunConfigInput } from '@murmuration/base';
 import { initializeParameters, type Model, parametersKey, parametersOf } from '@murmuration/onnx';
 import { bytesOf } from '../../../../test/npy-files.ts';
+import { block, genesis, peer, type Setting, settingOf } from '../../../../test/run-setting.ts';
+import { temporaryFolder } from '../../../../test/temporary-folder.ts';
+import { classifier, writeSamples } from '../../../../test/tiny-classifier.ts';
 import { openCheckpoints } from '../../src/disk/checkpoint.ts';
-import { classifier, writeSamples } from '../arrays.ts';
-import {
-  block,
-  executionOf,
-  genesis,
-  peer,
-  type Setting,
-  settingOf,
-  startEngineHere,
-  temporaryFolder,
-} from '../setting.ts';
+import { executionOf, startEngineHere } from '../setting.ts';
 
 const arrays: Partial<RunConfigInput> = { data: { kind: 'arrays' }, batch: 8 };
 const fileOf = (folder: string, name: string, values: Float32Array): string => {

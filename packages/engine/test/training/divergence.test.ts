@@ -4,17 +4,13 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { exampleRun } from '@murmuration/base';
 import { decodeDelta } from '@murmuration/delta';
+import type { TrainingTrouble } from '@murmuration/training';
 import { bytesOf, npyFile } from '../../../../test/npy-files.ts';
-import type { Engine, TrainingTrouble } from '../../src/engine.ts';
-import { classifier, writeSamples } from '../arrays.ts';
-import {
-  createSetting,
-  genesis,
-  settingOf,
-  startEngine,
-  startEngineHere,
-  temporaryFolder,
-} from '../setting.ts';
+import { createSetting, genesis, settingOf } from '../../../../test/run-setting.ts';
+import { temporaryFolder } from '../../../../test/temporary-folder.ts';
+import { classifier, writeSamples } from '../../../../test/tiny-classifier.ts';
+import type { Engine } from '../../src/engine.ts';
+import { startEngine, startEngineHere } from '../setting.ts';
 
 const isReset = ({ kind }: TrainingTrouble): boolean => kind === 'training-reset';
 

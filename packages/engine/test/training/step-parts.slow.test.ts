@@ -1,16 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readRunModel } from '../../src/graph/run-model.ts';
-import { waysToStep } from '../../src/training/step-parts.ts';
-import { classifier } from '../arrays.ts';
-import {
-  createSetting,
-  genesis,
-  settingOf,
-  startEngine,
-  startEngineHere,
-  temporaryFolder,
-} from '../setting.ts';
+import { readRunModel, waysToStep } from '@murmuration/training';
+import { createSetting, genesis, settingOf } from '../../../../test/run-setting.ts';
+import { temporaryFolder } from '../../../../test/temporary-folder.ts';
+import { classifier } from '../../../../test/tiny-classifier.ts';
+import { startEngine, startEngineHere } from '../setting.ts';
 
 const setting = createSetting({ run: { batch: 4 } });
 

@@ -2,9 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createRandom, digestOfCid, nameBlob, type PeerId, publicKeyOf, runDigest } from '@murmuration/base';
 import { decodeDelta, deltaLimits, deltaNorm, encodeDelta } from '@murmuration/delta';
+import { effectOf } from '@murmuration/evaluator';
 import type { EncodedDelta } from '@murmuration/parameters';
-import { effectOf } from '../../src/use/delta-scores.ts';
-import { block, createSetting, executionOf, genesis, peer, startEngineHere } from '../setting.ts';
+import { block, createSetting, genesis, peer } from '../../../../test/run-setting.ts';
+import { executionOf, startEngineHere } from '../setting.ts';
 
 const setting = createSetting();
 const { parameters } = setting.run.initial;

@@ -2,11 +2,13 @@ import assert from 'node:assert/strict';
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import type { Evaluation } from '@murmuration/evaluator';
 import { bytesOf, npyFile } from '../../../../test/npy-files.ts';
-import type { Evaluation } from '../../src/evaluator.ts';
+import { createSetting, genesis, settingOf } from '../../../../test/run-setting.ts';
+import { temporaryFolder } from '../../../../test/temporary-folder.ts';
+import { classifier, writeSamples } from '../../../../test/tiny-classifier.ts';
 import { evaluateText, openTextModel } from '../../src/index.ts';
-import { classifier, writeSamples } from '../arrays.ts';
-import { createSetting, french, genesis, settingOf, startEngineHere, temporaryFolder } from '../setting.ts';
+import { french, startEngineHere } from '../setting.ts';
 
 /** A text that no engine here trains on. */
 function writeText(folder: string): string {

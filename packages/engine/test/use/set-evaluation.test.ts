@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type EvaluationSet, shippedSet } from '@murmuration/evaluations';
-import { classifier } from '../arrays.ts';
-import { createSetting, genesis, settingOf, startEngineHere } from '../setting.ts';
+import { createSetting, genesis, settingOf } from '../../../../test/run-setting.ts';
+import { classifier } from '../../../../test/tiny-classifier.ts';
+import { startEngineHere } from '../setting.ts';
 
 const fluency = shippedSet('fluency-fr') as EvaluationSet;
 const manners = shippedSet('manners-fr') as EvaluationSet;

@@ -3,17 +3,12 @@
  * `npm run reference` copies the comment on each variant to docs/reference/events.md.
  */
 import type { Cid, PeerId } from '@murmuration/base';
-import type {
-  DeviceChoice,
-  ReadingProgress,
-  SamplesReport,
-  TextsReport,
-  TrainingTrouble,
-} from '@murmuration/engine';
+import type { ReadingProgress, SamplesReport, TextsReport } from '@murmuration/engine';
 import type { DialReport } from '@murmuration/network';
 import type { Guarantee } from '@murmuration/privacy';
 import type { NamedResult, Report } from '@murmuration/protocol';
 import type { FasterTrainer } from '@murmuration/trainer';
+import type { DeviceChoice, TrainingTrouble } from '@murmuration/training';
 import type { StartedCopy } from '../connecting/copies.ts';
 import type { PeerLimits, Rest } from '../limits/peer-limits.ts';
 import type { PeerStatus } from './peer-status.ts';

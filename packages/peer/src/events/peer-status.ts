@@ -1,7 +1,7 @@
 import type { PeerId } from '@murmuration/base';
-import type { DeviceChoice, StepParts, TimeUse } from '@murmuration/engine';
 import type { Surroundings, Traffic } from '@murmuration/network';
 import type { Role } from '@murmuration/protocol';
+import type { DeviceChoice, StepParts, TimeUse } from '@murmuration/training';
 import type { StartedCopy } from '../connecting/copies.ts';
 import type { PeerLimits, Rest } from '../limits/peer-limits.ts';
 import type { PrivacyStatus } from '../privacy/privacy-watch.ts';

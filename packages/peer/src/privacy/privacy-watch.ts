@@ -1,8 +1,9 @@
 /** Where a peer that trains with noise stands, and what it may say of its deltas. */
 import type { RunConfig } from '@murmuration/base';
-import type { EncodedDelta, EngineState, TrainProgress } from '@murmuration/engine';
+import type { EncodedDelta, EngineState } from '@murmuration/engine';
 import type { Guarantee } from '@murmuration/privacy';
 import type { PrivacyClaim } from '@murmuration/protocol';
+import type { TrainProgress } from '@murmuration/training';
 
 /** What a peer promises to the people in its data, and how much of that is used up. */
 export interface PrivacyStatus {

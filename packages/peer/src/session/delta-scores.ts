@@ -3,7 +3,8 @@
  * contribution can say so. A peer that promises something to the people in its data never does.
  */
 import type { Cid, PeerId, RunConfig } from '@murmuration/base';
-import type { Engine, ScoredDelta } from '@murmuration/engine';
+import type { Engine } from '@murmuration/engine';
+import type { ScoredDelta } from '@murmuration/evaluator';
 import {
   type Block,
   type Scores,

@@ -1,8 +1,8 @@
 /** What a peer notes of each certified round, for whoever looks at the run later. */
 import type { PeerId } from '@murmuration/base';
-import type { TimeUse } from '@murmuration/engine';
 import { meanLoss, type Report, saidLoss } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
+import type { TimeUse } from '@murmuration/training';
 
 /** A round as this peer saw it. */
 export interface RoundMetrics {

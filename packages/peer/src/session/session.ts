@@ -9,13 +9,10 @@
 import { type Cid, type PeerId, type RunConfig, second } from '@murmuration/base';
 import {
   createEngine,
-  type DeviceChoice,
   type EncodedDelta,
   type Engine,
   type EngineInit,
   type EngineState,
-  type StepParts,
-  type TrainProgress,
 } from '@murmuration/engine';
 import type { Network, Verdict } from '@murmuration/network';
 import {
@@ -30,6 +27,7 @@ import {
   saidLoss,
 } from '@murmuration/protocol';
 import { hashBytes, type Store, verifySignature } from '@murmuration/store';
+import type { DeviceChoice, StepParts, TrainProgress } from '@murmuration/training';
 import { refuseTrainerWithoutClip } from '../check-trainer.ts';
 import { behindMin, eventsMax, trainerOrderShare } from '../defaults.ts';
 import { engineInitOf } from '../engine-init.ts';

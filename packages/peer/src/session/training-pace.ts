@@ -6,9 +6,10 @@
  * guest sends nothing before the first round shows that members train: without them no round is certified (R105).
  */
 import { type Cid, type RunConfig, tokensPerStep } from '@murmuration/base';
-import type { EncodedDelta, Engine, EngineError, TrainProgress } from '@murmuration/engine';
+import type { EncodedDelta, Engine, EngineError } from '@murmuration/engine';
 import type { Uplink } from '@murmuration/network';
 import type { ReplicaView } from '@murmuration/protocol';
+import type { TrainProgress } from '@murmuration/training';
 import { engineStepsPerOrder, newcomerWarmupRounds, stuckRestMs, trainCallsMax } from '../defaults.ts';
 import { sleep } from '../sleep.ts';
 import { Density } from './density.ts';

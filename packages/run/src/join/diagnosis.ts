@@ -1,8 +1,9 @@
 /** What `diagnose` is asked, and what it finds. */
 import type { Cid, PeerId } from '@murmuration/base';
-import type { DeviceChoice, DialReport, PeerStatus, Surroundings } from '@murmuration/peer';
+import type { DialReport, PeerStatus, Surroundings } from '@murmuration/peer';
 import type { Store } from '@murmuration/store';
 import type { PyTorch } from '@murmuration/trainer';
+import type { DeviceChoice } from '@murmuration/training';
 import type { RunLink } from './run-link.ts';
 
 export interface DiagnoseOptions {

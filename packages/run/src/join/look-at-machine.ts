@@ -1,9 +1,10 @@
 import { GiB, MiB, thisRelease } from '@murmuration/base';
-import { EngineError, resolveDevice } from '@murmuration/engine';
+import { EngineError } from '@murmuration/engine';
 import { machineMemory } from '@murmuration/machine';
 import { savedConfig } from '@murmuration/peer';
 import { diskOf } from '@murmuration/store';
 import { isTorch, lookForPyTorch } from '@murmuration/trainer';
+import { resolveDevice } from '@murmuration/training';
 import { runOf } from '../run-of.ts';
 import type { Folder, MachineDiagnosis } from './diagnosis.ts';
 

@@ -1,5 +1,5 @@
 import { contextOf, graphOf, isCheckpoint, openCheckpoint } from '@murmuration/checkpoints';
-import { createExportedModel, type ExportedModel, openTextModel } from '@murmuration/engine';
+import { createExportedModel, type ExportedModel, openTextModel } from '@murmuration/evaluator';
 import { byteTokenizer, openTokenizer } from '@murmuration/tokenizer';
 
 /** Tokens that an open model looks back while it is measured: more take memory, and hardly change the loss. */

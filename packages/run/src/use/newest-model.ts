@@ -10,8 +10,9 @@ import {
   openCheckpoint,
   type Values,
 } from '@murmuration/checkpoints';
-import { createExportedModel, type ExportedFile, loadRuntime, readExportedModel } from '@murmuration/engine';
+import { createExportedModel, type ExportedFile, readExportedModel } from '@murmuration/evaluator';
 import { byteTokenizer, openTokenizer, type Tokenizer } from '@murmuration/tokenizer';
+import { loadRuntime } from '@murmuration/training';
 import {
   createRememberingModel,
   createRereadingModel,

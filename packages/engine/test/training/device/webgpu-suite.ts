@@ -4,24 +4,20 @@ import { test } from 'node:test';
 import { createRandom, exampleRun, type ParameterLayout, type RunConfigInput } from '@murmuration/base';
 import { sizeInputs } from '@murmuration/datasets';
 import { gpt, initializeParameters, type Model } from '@murmuration/onnx';
-import { isThorough, sampleOf } from '../../../../../test/thorough.ts';
-import { openFrozenWeights } from '../../../src/graph/frozen-weights.ts';
-import { readRunModel } from '../../../src/graph/run-model.ts';
-import { createEngine } from '../../../src/index.ts';
-import { createOptimizer, type Optimizer } from '../../../src/optimizers/optimizer.ts';
-import { createLearner } from '../../../src/training/create-learner.ts';
-import type { Learner } from '../../../src/training/learner.ts';
-import { classifier } from '../../arrays.ts';
+import type { Learner } from '@murmuration/training';
 import {
-  block,
-  createSetting,
-  executionOf,
-  french,
-  genesis,
-  peer,
-  settingOf,
-  temporaryFolder,
-} from '../../setting.ts';
+  createLearner,
+  createOptimizer,
+  type Optimizer,
+  openFrozenWeights,
+  readRunModel,
+} from '@murmuration/training';
+import { block, createSetting, genesis, peer, settingOf } from '../../../../../test/run-setting.ts';
+import { temporaryFolder } from '../../../../../test/temporary-folder.ts';
+import { isThorough, sampleOf } from '../../../../../test/thorough.ts';
+import { classifier } from '../../../../../test/tiny-classifier.ts';
+import { createEngine } from '../../../src/index.ts';
+import { executionOf, french } from '../../setting.ts';
 import { convolutional, recurrent, rewritten } from './models.ts';
 
 type Inner = RunConfigInput['inner'];

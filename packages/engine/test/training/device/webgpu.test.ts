@@ -6,8 +6,8 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { childOptions } from '@murmuration/training';
 import { isThorough } from '../../../../../test/thorough.ts';
-import { childOptions } from '../../../src/process/child-options.ts';
 import { swiftshader } from './swiftshader.ts';
 
 const timeoutMs = 240_000;

@@ -3,19 +3,23 @@ import { test } from 'node:test';
 import { createRandom } from '@murmuration/base';
 import { fillerTarget, type Inputs, sizeInputs, type UnitData } from '@murmuration/datasets';
 import { createHead, errorFeedbackOf } from '@murmuration/parameters';
+import type { Learner } from '@murmuration/training';
+import {
+  createLots,
+  createOptimizer,
+  createPrivateLearner,
+  createSingleUnitProgram,
+  createUnitsProgram,
+  freshCounters,
+  type Optimizer,
+  openFrozenWeights,
+  parameterRanges,
+  readRunModel,
+  secretRandomness,
+  withCountableTargets,
+} from '@murmuration/training';
+import { createSetting, genesis } from '../../../../../test/run-setting.ts';
 import { describeEngine } from '../../../src/child/engine-checkpoint.ts';
-import { openFrozenWeights } from '../../../src/graph/frozen-weights.ts';
-import { readRunModel } from '../../../src/graph/run-model.ts';
-import { createOptimizer, type Optimizer } from '../../../src/optimizers/optimizer.ts';
-import { parameterRanges } from '../../../src/optimizers/ranges.ts';
-import type { Learner } from '../../../src/training/learner.ts';
-import { withCountableTargets } from '../../../src/training/private/countable-targets.ts';
-import { createLots } from '../../../src/training/private/lots.ts';
-import { createPrivateLearner } from '../../../src/training/private/private-learner.ts';
-import { secretRandomness } from '../../../src/training/private/secret-random.ts';
-import { createSingleUnitProgram, createUnitsProgram } from '../../../src/training/private/unit-program.ts';
-import { freshCounters } from '../../../src/training/training.ts';
-import { createSetting, genesis } from '../../setting.ts';
 
 /** Beyond 128 tokens attention goes by blocks. */
 const longContext = 160;

@@ -1,0 +1,46 @@
+import { KiB, MiB, second } from '@murmuration/base';
+
+/** Of what the child wrote to its error stream, this much goes into `engine-died`. */
+export const errorTailBytes: number = 4 * KiB;
+
+/** Windows per slice of an evaluation are those of a training batch, but at most so many. */
+export const evaluationBatchMax = 16;
+
+/**
+ * A run's evaluation sets take thousands of short passes. So many are made between two inner steps as take about one step of
+ * a small model: training goes on at half its speed meanwhile.
+ */
+export const evaluationSliceMs = 50;
+
+/** Longest continuation of one `generate`. */
+export const generateBytesMax: number = 64 * KiB;
+
+/**
+ * An inspection of a file ends after this long. To check each weight by itself takes two to four forward passes, many
+ * more at kinks: about 670 for the 272 weights of a transformer with 30 layers.
+ */
+export const inspectionTimeoutMs: number = 30 * 60 * second;
+
+/** Steps that an inspection times, after a first one; no other one begins after so long. */
+export const inspectionSteps = 3;
+export const inspectionStepsMs: number = 2 * second;
+
+/** However little time there is for gradients: two runs compare all of them at once. */
+export const inspectionRunsMin = 2;
+
+/** An inspection tells its progress at most this often. */
+export const inspectionProgressMs = 100;
+
+/** Of text, so much is read to take the first samples of a model that is inspected. */
+export const inspectedTextBytesMax: number = 4 * MiB;
+
+/** Of the micro-batches that a peer trains on, as many again show what others' deltas do to its loss: some 3 % of the time. */
+export const scoringShare: number = 1 / 32;
+/** More make an effect hardly clearer: what a delta would do by chance stays the same. */
+export const scoringBatchesMax = 32;
+/** A delta that is so much shorter than the middle one of its block is next to nothing. */
+export const weightlessShare: number = 1 / 16;
+/** Of each delta so many values are compared with those of all others, to find what was said before. */
+export const comparedValues = 128;
+/** Deltas whose first block is known: of some hundred blocks with ten peers. */
+export const blobsRemembered = 1_024;

@@ -1,0 +1,78 @@
+import { tmpdir } from 'node:os';
+import { EngineError } from '@murmuration/base';
+import { evaluationBatches, evaluationContextMax, readCorpusOnce } from '@murmuration/datasets';
+import { surprise } from '@murmuration/evaluations';
+import { checkGrows } from '@murmuration/training';
+import type { Evaluation } from './evaluator.ts';
+import { type ExportedModel, openExportedModel } from './exported-model.ts';
+
+/** No token: the target of one that is read and never predicted. */
+const ignored = -1;
+
+/**
+ * Opens a model of text that `exportOnnx` wrote: its loss is known without a run. Throws `EngineError` as
+ * `openExportedModel`, and `not-a-text-model`.
+ */
+export async function openTextModel(path: string): Promise<ExportedModel> {
+  try {
+    const model = await openExportedModel(path);
+    model.inputs.forEach(checkGrows);
+    return model;
+  } catch (error) {
+    if (!(error instanceof EngineError) || error.code !== 'bad-graph') throw error;
+    throw new EngineError(
+      `${error.message.replace(/\.$/, '')}. To evaluate another kind of model, use the data directory of a ` +
+        'peer, which defines the loss.',
+      { code: 'bad-graph', path },
+      { cause: error },
+    );
+  }
+}
+
+/** Measures a model on all of some text: the tokens and windows are those of `Engine.evaluate`. Throws as text is read. */
+export async function evaluateText(
+  model: ExportedModel,
+  data: readonly string[],
+  field?: string,
+  speaker?: string,
+): Promise<Evaluation> {
+  const { tokenizer, context, modelContext = 0 } = model;
+  const files = { paths: data, field, speaker, seed: '', tokenizer, learnsAll: false };
+  const text = await readCorpusOnce(tmpdir(), files, 0);
+  let [nats, measured, bytes] = [0, 0, 0];
+  let skipped: Evaluation['skipped'];
+  try {
+    const windows = evaluationBatches(text.training, {
+      context,
+      conversationContext: Math.max(context, Math.min(modelContext, evaluationContextMax)),
+      batch: 1,
+      ignored,
+      part: 'all',
+      onSkipped: (all) => {
+        skipped = all;
+      },
+    });
+    for (const window of windows) {
+      const { tokens, targets, columns, predicted } = window;
+      const logits = await model.logits(tokens);
+      const vocabulary = logits.length / columns;
+      for (const [at, target] of targets.entries())
+        if (target !== BigInt(ignored))
+          nats += surprise(logits.subarray(at * vocabulary, (at + 1) * vocabulary), Number(target));
+      measured += predicted;
+      bytes += window.bytes;
+    }
+  } finally {
+    text.close();
+  }
+  const loss = nats / measured;
+  return {
+    loss,
+    bitsPerByte: nats / Math.LN2 / bytes,
+    bytes,
+    part: 'all',
+    measured,
+    unit: 'tokens',
+    ...(skipped && { skipped }),
+  };
+}

@@ -1,0 +1,26 @@
+/**
+ * Uses a model without changing it: validation loss, evaluation sets, delta scores, text generation, inspection and
+ * ONNX export.
+ *
+ * @example
+ * const model = await openTextModel('model.onnx');
+ * const { bitsPerByte } = await evaluateText(model, ['texts/fr']);
+ */
+
+export { errorTailBytes } from './defaults.ts';
+export { DeltaScores, effectOf } from './delta-scores.ts';
+export { evaluateText, openTextModel } from './evaluate-file.ts';
+export type { Evaluation, Evaluator, ScoredDelta } from './evaluator.ts';
+export {
+  createExportedModel,
+  type ExportedFile,
+  type ExportedModel,
+  readExportedModel,
+} from './exported-model.ts';
+export { generateFromFile } from './generate-from-file.ts';
+export type { GenerationOptions } from './generation.ts';
+export { gradientsOfLearner, gradientsOfTrainer, type HeldOutGradients } from './held-out-gradient.ts';
+export { createInference, type Inference } from './inference.ts';
+export { type FileInspection, type InspectionLimits, inspectFile } from './inspect-file.ts';
+export type { InspectionOptions, InspectionProgress, ModelInspection, SampleSizes } from './inspect-model.ts';
+export type { ExportOptions } from './write-exported-model.ts';

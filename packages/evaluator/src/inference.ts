@@ -1,0 +1,156 @@
+/** What a run's model is used for beside training: measuring its loss, continuing text, a file to take away. */
+import { EngineError, type RunConfig, unitOf } from '@murmuration/base';
+import type {
+  EvaluationBatch,
+  EvaluationBatches,
+  EvaluationRequest,
+  Inputs,
+  RunData,
+  SkippedSamples,
+} from '@murmuration/datasets';
+import type { EvaluationSet, MeasuredModel, SetResult } from '@murmuration/evaluations';
+import type { ValueInfo } from '@murmuration/onnx';
+import type { Tokenizer } from '@murmuration/tokenizer';
+import type { FrozenWeights, PackedModel, RunModel, Schedule } from '@murmuration/training';
+import {
+  createForwardProgram,
+  createPackedLoss,
+  type ForwardProgram,
+  textContextOf,
+} from '@murmuration/training';
+import { evaluationBatchMax } from './defaults.ts';
+import { createEvaluation } from './evaluation.ts';
+import type { Evaluation } from './evaluator.ts';
+import { createGeneration, type GenerationOptions } from './generation.ts';
+import { createSetEvaluation } from './set-evaluation.ts';
+import type { ExportOptions } from './write-exported-model.ts';
+import { writeExportedModel } from './write-exported-model.ts';
+
+/** Uses of the model that change nothing. */
+export interface Inference {
+  /** `parameters` must not change until it resolves. */
+  evaluate(
+    parameters: Float32Array,
+    request: Omit<EvaluationRequest, 'batch' | 'isPadded' | 'onSkipped'>,
+  ): Promise<Evaluation>;
+  /** As `evaluate`. Throws `EngineError` `not-a-text-model`. */
+  evaluateSets(parameters: Float32Array, sets: readonly EvaluationSet[]): Promise<readonly SetResult[]>;
+  /** Throws `EngineError` `not-a-text-model`, `bad-prompt`. */
+  generate(parameters: Float32Array, prompt: string, options: GenerationOptions): Promise<string>;
+  exportOnnx(path: string, parameters: Float32Array, options?: ExportOptions): void;
+}
+
+/** The batch size of a graph that takes no other. */
+const fixedBatch = ({ inputs }: RunModel): number | undefined =>
+  inputs.map(({ shape }) => shape?.[0]).find((size) => typeof size === 'number');
+
+const shapesIn = (declared: readonly ValueInfo[], shapeOf: (value: ValueInfo) => unknown): string =>
+  declared.map((value) => `${value.name} [${shapeOf(value)}]`).join(', ');
+
+/** Passes over batches that a graph with fixed sizes does not take: the last ones. */
+async function* fitting(
+  batches: EvaluationBatches,
+  declared: readonly ValueInfo[],
+): AsyncGenerator<EvaluationBatch, void, void> {
+  let fits = 0;
+  let other: Inputs | undefined;
+  for await (const batch of batches) {
+    const misfit = declared.some(({ name, shape }) => {
+      const actual = batch.inputs[name]?.shape ?? [];
+      return shape?.some((size, axis) => typeof size === 'number' && size !== actual[axis]);
+    });
+    if (misfit) other ??= batch.inputs;
+    else fits++;
+    if (!misfit) yield batch;
+  }
+  if (fits === 0)
+    throw new EngineError(
+      `The samples do not match the model's inputs: expected ${shapesIn(declared, ({ shape }) => shape)}, ` +
+        `got ${other ? shapesIn(declared, ({ name }) => other?.[name]?.shape ?? '') : 'none'}.`,
+      { code: 'bad-samples' },
+    );
+}
+
+/** Makes the programs that a use needs when it is first asked for. */
+export function createInference(init: {
+  readonly run: RunConfig;
+  readonly runModel: RunModel;
+  /** What is exported: the same for all peers of the run. */
+  readonly exported: RunModel;
+  /** Measures the loss where the run has one. */
+  readonly packed?: PackedModel | undefined;
+  readonly frozen: FrozenWeights;
+  readonly data: RunData;
+  readonly tokenizer: Tokenizer;
+  /** Where the tokenizer comes from, if it is not built in. */
+  readonly tokenizerPath: string | undefined;
+  readonly threads: number;
+  readonly schedule: Schedule;
+}): Inference {
+  const { run, runModel, packed, frozen, data, schedule } = init;
+  const programs = new Map<string, Promise<ForwardProgram>>();
+
+  /** Made when first needed; evaluation and generation each have their part of the graph. */
+  function programFor(output: string): Promise<ForwardProgram> {
+    const made =
+      programs.get(output) ??
+      (packed && output === 'loss'
+        ? createPackedLoss({ ...init, packed })
+        : createForwardProgram({ ...init, output }));
+    programs.set(output, made);
+    return made;
+  }
+
+  async function textModelWith(parameters: Float32Array): Promise<MeasuredModel> {
+    const context = textContextOf(run, runModel);
+    const program = await programFor('logits');
+    return {
+      context,
+      tokenizer: init.tokenizer,
+      logits: (tokens) =>
+        program.run(parameters, { tokens: { type: 'int64', shape: [1, tokens.length], data: tokens } }),
+    };
+  }
+
+  return {
+    async evaluate(parameters, request) {
+      const batch = fixedBatch(runModel) ?? Math.min(run.batch, evaluationBatchMax);
+      let skipped: SkippedSamples | undefined;
+      const onSkipped = (all: SkippedSamples): void => {
+        skipped = all;
+      };
+      const program = await programFor('loss');
+      const isPadded = runModel.inputs.some(({ shape }) => shape?.some((size) => typeof size === 'number'));
+      const batches = fitting(
+        await data.batches({ ...request, batch, isPadded, onSkipped }),
+        runModel.inputs,
+      );
+      const job = createEvaluation({
+        program,
+        parameters,
+        batches,
+        part: request.part,
+        unit: unitOf(run),
+      });
+      await schedule.start(job).finally(() => batches.return());
+      return { ...job.result(), ...(skipped && { skipped }) };
+    },
+
+    async evaluateSets(parameters, sets) {
+      const job = createSetEvaluation(await textModelWith(parameters), sets);
+      await schedule.start(job);
+      return job.result();
+    },
+
+    async generate(parameters, prompt, options) {
+      const job = createGeneration(await textModelWith(parameters), prompt, options);
+      await schedule.start(job);
+      return job.result();
+    },
+
+    exportOnnx(path, parameters, options) {
+      const { tokenizerPath, exported } = init;
+      writeExportedModel(path, { run, runModel: exported, parameters, frozen, tokenizerPath }, options);
+    },
+  };
+}

@@ -1,0 +1,44 @@
+import { exportModel, type FrozenValues } from '@murmuration/autodiff';
+import { EngineError, FactError, type RunConfig } from '@murmuration/base';
+import { readerOf } from '@murmuration/datasets';
+import { saveFile } from '@murmuration/files';
+import { writeModel } from '@murmuration/onnx';
+import type { RunModel } from '@murmuration/training';
+import { contextKey } from './exported-model.ts';
+import { tokenizerMetadata } from './exported-tokenizer.ts';
+
+/** How a model is written. */
+export interface ExportOptions {
+  /** Adapters become part of the weights that they adapt. */
+  readonly merge?: boolean;
+}
+
+export interface ExportedWeights {
+  readonly run: RunConfig;
+  readonly runModel: RunModel;
+  readonly parameters: Float32Array;
+  readonly frozen: FrozenValues;
+  /** Where the tokenizer comes from, if it is not built in. */
+  readonly tokenizerPath: string | undefined;
+}
+
+/** Writes an ONNX file that stock onnxruntime runs. Throws `EngineError` `bad-graph`, `disk-full`, `disk`. */
+export function writeExportedModel(
+  path: string,
+  { run, runModel, parameters, frozen, tokenizerPath }: ExportedWeights,
+  { merge = false }: ExportOptions = {},
+): void {
+  try {
+    const context = readerOf(run.data).contextOf?.(run.data);
+    const model = exportModel(runModel.model, { parameters, frozen, merge });
+    const metadata = {
+      ...model.metadata,
+      ...(context && { [contextKey]: String(context) }),
+      ...tokenizerMetadata(run.data, tokenizerPath),
+    };
+    saveFile(path, writeModel({ ...model, metadata }));
+  } catch (error) {
+    if (error instanceof EngineError || !(error instanceof FactError)) throw error;
+    throw new EngineError(error.message, { code: 'bad-graph', facts: error.facts }, { cause: error });
+  }
+}

@@ -1,0 +1,50 @@
+import { EngineError, frozenBytes } from '@murmuration/base';
+import { nameVector, readNamed, readVector } from '@murmuration/files';
+import { initializeParameters } from '@murmuration/onnx';
+import type { TrainingInit } from '../training-init.ts';
+import { type FrozenWeights, openFrozenWeights } from './frozen-weights.ts';
+import type { RunModel } from './run-model.ts';
+
+/** What the run says of its weights, and where they are. */
+type WeightsInit = Pick<TrainingInit, 'run' | 'weights'>;
+
+const missing = (what: string, name: string): EngineError =>
+  new EngineError(`Cannot load the run's ${what}: no file was provided for blob ${name}.`, {
+    code: 'missing-weights',
+    blob: name,
+  });
+
+/**
+ * θ₀: drawn from the run's seed, or read where the run has none. Throws `EngineError` `bad-initial-state` when the seed
+ * gives another one, `missing-weights`, or as `readVector` does.
+ */
+export function firstParameters(
+  { run, weights }: WeightsInit,
+  { declarations, layout }: RunModel,
+): Float32Array {
+  const { seed, tensors } = run.initial;
+  if (seed === undefined) {
+    if (weights?.initial === undefined) throw missing('initial parameters', tensors);
+    return readVector(weights.initial, layout.length, tensors);
+  }
+  const values = initializeParameters(declarations, seed);
+  const { cid } = nameVector(values);
+  if (cid !== tensors)
+    throw new EngineError(
+      `Cannot reproduce the run's initial parameters: seed ${seed} gives ${cid}, but the run specifies ${tensors}.`,
+      {
+        code: 'bad-initial-state',
+        expected: tensors,
+        got: cid,
+      },
+    );
+  return values;
+}
+
+/** The weights that never train. Throws `EngineError` `missing-weights`, or as `readNamed` does. */
+export function frozenWeights({ run, weights }: WeightsInit, { model }: RunModel): FrozenWeights {
+  const wanted = run.model.frozen;
+  if (!wanted) return openFrozenWeights(model);
+  if (weights?.frozen === undefined) throw missing('frozen weights', wanted.tensors);
+  return openFrozenWeights(model, readNamed(weights.frozen, frozenBytes(wanted), wanted.tensors));
+}

@@ -1,0 +1,143 @@
+/** Programs that take padded rows like the others, and compute them as packed passes (passes.ts). */
+import { fixDimensions } from '@murmuration/autodiff';
+import { createInput, type Inputs, sizeInputs } from '@murmuration/datasets';
+import type { Model } from '@murmuration/onnx';
+import type { Tensor } from 'onnxruntime-node';
+import { fullRowShare, passTokensMax } from '../defaults.ts';
+import { createTensor } from '../runtime/load-runtime.ts';
+import { createInPlaceSession, createSession, runSession } from '../runtime/session.ts';
+import { createIntegerWeights, type IntegerWeights } from './integer-weights.ts';
+import type { PackedModel } from './packed-model.ts';
+import { countedIn, paddedRow, passesOf, type Sequence, sequencesIn } from './passes.ts';
+import {
+  type ForwardProgram,
+  forProcessor,
+  gradientTensors,
+  type ProgramInit,
+  type TrainingProgram,
+  viewTensors,
+} from './program.ts';
+import {
+  createTrainingGraph,
+  differentiateModel,
+  refuseHuge,
+  type TrainingGraphInit,
+  tensorsOf,
+  wantedBy,
+} from './training-graph.ts';
+
+interface PackedInit extends ProgramInit {
+  readonly packed: PackedModel;
+}
+
+interface PackedTrainingInit extends PackedInit, TrainingGraphInit {
+  readonly parameters: Float32Array;
+  readonly gradient: Float32Array;
+  /** Memory for products in 8-bit integers. Where they need more, all products are in float32. */
+  readonly integerBytesMax: number;
+}
+
+/** Writes the gradient of one pass into a vector, and resolves to its loss. */
+type RunPass = (inputs: Inputs, into: Float32Array) => Promise<number>;
+
+async function loadPass(
+  training: Model,
+  integers: IntegerWeights,
+  init: PackedTrainingInit,
+): Promise<RunPass> {
+  const { runModel, frozen, parameters, threads } = init;
+  const { model: rewritten, feeds } = await integers.readBy(training);
+  const model = frozen.readBy(rewritten);
+  const session = await createInPlaceSession(model, threads, {}, { optimize: false });
+  const names = model.graph.inputs.map(({ name }) => name);
+  const weights = { ...viewTensors(parameters, runModel.layout), ...frozen.feeds, ...feeds };
+  return async (inputs, into) => {
+    const loss = createTensor('float32', new Float32Array(1), []);
+    const fetches = { ...gradientTensors(into, runModel.layout, model), loss };
+    await session.run(wantedBy(names, { ...weights, ...tensorsOf(inputs) }), fetches);
+    return loss.data[0] as number;
+  };
+}
+
+/** The run's own graph for one row, in which attention skips the blocks that the causal mask hides. */
+async function rowModelOf(init: PackedTrainingInit, context: number): Promise<Model> {
+  const sizes = sizeInputs(init.runModel.inputs, 1, { tokens: [context], targets: [context] });
+  return createTrainingGraph(await forProcessor({ ...init, sizes }, init.frozen)).model;
+}
+
+/** Moves a mean towards one more part, which has this share of the new mean. */
+function mix(mean: Float32Array, part: Float32Array, share: number): void {
+  for (let i = 0; i < mean.length; i++)
+    mean[i] = (1 - share) * (mean[i] as number) + share * (part[i] as number);
+}
+
+/** As `createTrainingProgram`, on the CPU. */
+export async function createPackedTraining(init: PackedTrainingInit): Promise<TrainingProgram> {
+  const { packed, gradient, sizes, stepBytesMax } = init;
+  const shape = sizes.shapes.tokens ?? [];
+  const [batch = 1, context = 1] = shape;
+  const training = differentiateModel(packed.model, init);
+  const integers = createIntegerWeights(init);
+  const longest = Math.min(batch * context, Math.max(context, passTokensMax));
+  refuseHuge(fixDimensions(training, { tokens: longest, predictions: longest }), {
+    ...init,
+    ...(stepBytesMax !== undefined && { stepBytesMax: stepBytesMax - integers.bytes - gradient.byteLength }),
+  });
+  const runPacked = await loadPass(training, integers, init);
+  const inputs = { tokens: createInput('int64', shape), targets: createInput('int64', shape) };
+  // The memory of a row's graph has not been checked against a limit.
+  const isFull = ({ counted }: Sequence): boolean =>
+    stepBytesMax === undefined && context > passTokensMax && counted >= fullRowShare * context;
+  let runRow: RunPass | undefined;
+  let part: Float32Array | undefined;
+  return {
+    inputs,
+    async run() {
+      const sequences = sequencesIn(inputs, packed.ignored);
+      let lossSum = 0;
+      let counted = 0;
+      async function add(run: RunPass, pass: Inputs, targets: number): Promise<void> {
+        if (counted > 0) part ??= new Float32Array(gradient.length);
+        const into = counted > 0 && part ? part : gradient;
+        const loss = await run(pass, into);
+        lossSum += targets * loss;
+        counted += targets;
+        if (into !== gradient) mix(gradient, into, targets / counted);
+      }
+      for (const sequence of sequences.filter(isFull)) {
+        runRow ??= await loadPass(await rowModelOf(init, context), integers, init);
+        await add(runRow, paddedRow(sequence, packed.ignored, context), sequence.counted);
+      }
+      const others = sequences.filter((each) => !isFull(each));
+      for (const pass of passesOf(others, packed.ignored, passTokensMax))
+        await add(runPacked, pass.inputs, pass.counted);
+      if (counted === 0) gradient.fill(0);
+      return lossSum / Math.max(1, counted);
+    },
+  };
+}
+
+/** As `createForwardProgram` for the output `loss`. All products are in float32. */
+export async function createPackedLoss({
+  runModel,
+  packed,
+  frozen,
+  threads,
+}: PackedInit): Promise<ForwardProgram> {
+  const session = await createSession(frozen.readBy(packed.model), threads, {}, { optimize: false });
+  return {
+    async run(parameters, inputs) {
+      const weights = wantedBy(session.inputNames, {
+        ...viewTensors(parameters, runModel.layout),
+        ...frozen.feeds,
+      });
+      const sequences = sequencesIn(inputs, packed.ignored);
+      let lossSum = 0;
+      for (const pass of passesOf(sequences, packed.ignored, passTokensMax)) {
+        const { loss } = await runSession(session, { ...weights, ...tensorsOf(pass.inputs) }, ['loss']);
+        lossSum += pass.counted * ((loss as Tensor).data[0] as number);
+      }
+      return Float32Array.of(lossSum / Math.max(1, countedIn(sequences)));
+    },
+  };
+}

@@ -1,0 +1,75 @@
+/** Makes the learner of private steps: on the processor, or with the gradients of a trainer. */
+
+import { sizeInputs } from '@murmuration/datasets';
+import { unitNormShare } from '../defaults.ts';
+import { parameterRanges } from '../optimizers/ranges.ts';
+import type { LearnerInit, PlacedLearner } from '../steps/create-learner.ts';
+import { withFrozenStatistics } from './frozen-statistics.ts';
+import { createLots, type Lots, paddedSize } from './lots.ts';
+import { createPrivateLearner } from './private-learner.ts';
+import type { Protection } from './protection.ts';
+import { createSingleUnitProgram, createUnitsProgram, type RemoteUnits } from './unit-program.ts';
+
+/** A learner, and where its samples come from. */
+export interface LearnerWithLots extends PlacedLearner {
+  readonly lots: Lots;
+}
+
+/** All units of a micro-batch at once where the graph allows that, or one at a time. Throws as `createLearner`. */
+export async function createLearnerByUnits(
+  init: Omit<LearnerInit, 'sizes'> & {
+    readonly protection: Protection;
+    readonly trainer?: RemoteUnits | undefined;
+    readonly batch: number;
+    readonly sampleShapes: Readonly<Record<string, readonly number[]>>;
+  },
+): Promise<LearnerWithLots> {
+  const { protection, batch, sampleShapes, optimizer, inner, device, trainer } = init;
+  const runModel = withFrozenStatistics(init.runModel);
+  const { units, rate, lotSize, budget, randomness } = protection;
+  const { trained } = parameterRanges(runModel.declarations, runModel.layout);
+  const { clipNorm } = inner;
+  const unitNorm = unitNormShare * clipNorm;
+  const lotsOf = (size: number): Lots =>
+    createLots(units, { rate, batch: size, lotSize, leftOut: budget.leftOut, randomness });
+  const partsFor = (size: number) => {
+    const lots = lotsOf(size);
+    const sizes = sizeInputs(runModel.inputs, size, sampleShapes);
+    const { weights, maskSeeds } = lots;
+    return { lots, init: { ...init, runModel, sizes, unitNorm, weights, maskSeeds, trained } };
+  };
+  function byTrainer(trainer: RemoteUnits) {
+    const lots = lotsOf(trainer.batchFor(paddedSize(lotSize, rate)));
+    const { weights, maskSeeds } = lots;
+    return {
+      lots,
+      program: trainer.createProgram({ optimizer, unitNorm, weights, maskSeeds, trained }),
+    };
+  }
+  async function byEngine() {
+    const many = partsFor(batch);
+    const program = await createUnitsProgram(many.init);
+    if (program) return { lots: many.lots, program };
+    const single = partsFor(1);
+    return { lots: single.lots, program: await createSingleUnitProgram(single.init) };
+  }
+  const { lots, program } = trainer ? byTrainer(trainer) : await byEngine();
+  const { noise } = budget;
+  const learner = createPrivateLearner({
+    program,
+    optimizer,
+    lots,
+    trained,
+    unitNorm,
+    clipNorm,
+    noise,
+    lotSize,
+    randomness,
+  });
+  const reason = 'DP-SGD steps run on the CPU';
+  return {
+    learner,
+    lots,
+    device: trainer || device.name === 'cpu' ? device : { ...device, name: 'cpu', reason },
+  };
+}

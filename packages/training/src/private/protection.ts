@@ -1,0 +1,143 @@
+/** A promise to those in the data, as what a learner needs and what a delta costs. */
+
+import { createHash } from 'node:crypto';
+import { join } from 'node:path';
+import type { RunConfig } from '@murmuration/base';
+import { EngineError } from '@murmuration/base';
+import { type Budget, BudgetError, openBudget, type StepPlan } from '@murmuration/budget';
+import type { UnitData } from '@murmuration/datasets';
+import type { Guarantee } from '@murmuration/privacy';
+import { guaranteeInWords } from '@murmuration/privacy';
+import { plannedPassesMax } from '../defaults.ts';
+import type { TrainingInit } from '../training-init.ts';
+import type { TrainingTrouble } from '../trouble.ts';
+import type { PrivateRandomness } from './secret-random.ts';
+
+/** How far a promise to those in the data is used up. */
+export interface PrivacyState {
+  readonly guarantee: Guarantee;
+  /** Standard deviation of a step's noise, in clipping norms. */
+  readonly noise: number;
+  /** How likely a step draws a unit, and how many there are to train on. */
+  readonly rate: number;
+  readonly units: number;
+  /** The declared or noisy number of units, which others may learn. */
+  readonly plannedUnits: number;
+  /** ε of all that was given away of the data, by any peer of this machine. */
+  readonly spent: number;
+  /** Inner steps until the budget ends. */
+  readonly stepsLeft: number;
+  /** Steps that are in no delta yet: `stepsLeft` is before them. */
+  readonly unpaidSteps: number;
+  /** Inner steps of this folder that went into deltas without noise, and that nothing promised now can cover. */
+  readonly stepsWithoutNoise: number;
+}
+
+export interface Protection {
+  readonly budget: Budget;
+  readonly rate: number;
+  readonly units: UnitData;
+  /** Units that a step has on average. */
+  readonly lotSize: number;
+  /** Promise, rate, noise and data: steps are paid for when they leave, so only under the terms that they were made by. */
+  readonly terms: string;
+  readonly randomness: PrivateRandomness | undefined;
+  state(): Omit<PrivacyState, 'unpaidSteps' | 'stepsWithoutNoise'>;
+  /** How many steps may come after so many that no delta has yet, at least one. Throws `EngineError` `budget-spent`. */
+  stepsAfter(waiting: number): number;
+  /** Durable when it returns; gives ε of all so far. Throws `EngineError` `budget-spent`, `disk`. */
+  pay(steps: number): number;
+}
+
+/** The budget's errors by the engine's words. */
+function engineError(error: unknown): unknown {
+  if (!(error instanceof BudgetError)) return error;
+  const { code, message, facts } = error;
+  const known = code === 'disk' || code === 'budget-spent' ? code : 'bad-privacy';
+  return new EngineError(message, { ...facts, code: known }, { cause: error });
+}
+
+/**
+ * Throws `EngineError` `bad-privacy` for a promise that cannot be kept or says nothing, `disk` where it cannot be kept in
+ * mind.
+ */
+export function openProtection(init: {
+  readonly privacy: NonNullable<TrainingInit['privacy']>;
+  readonly run: RunConfig;
+  readonly units: UnitData;
+  /** The engine's own. */
+  readonly directory: string;
+  readonly randomness?: PrivateRandomness | undefined;
+}): Protection {
+  const { run, units, directory, randomness } = init;
+  const { guarantee, ledger, declaredUnits } = init.privacy;
+  const lotSize = run.batch * run.inner.accumulate;
+  function plan(count: number): StepPlan {
+    if (guarantee.delta * count > 1)
+      throw new EngineError(
+        `The delta in ${guaranteeInWords(guarantee)} is too large for ${count} privacy units: ` +
+          `it would allow a whole unit to be revealed. Use a delta of at most 1/${count}.`,
+        { code: 'bad-privacy', units: count, ...guarantee },
+      );
+    const rate = Math.min(1, lotSize / count);
+    return { rate, steps: Math.ceil(Math.min(run.rounds * run.round.steps, plannedPassesMax / rate)) };
+  }
+  try {
+    const budget = openBudget({
+      ledger,
+      own: join(directory, 'privacy'),
+      guarantee,
+      largestGroup: units.largestGroup,
+      marks: units.marks,
+      contents: units.contents,
+      paths: init.privacy.paths,
+      ...(declaredUnits === undefined ? { plan } : plan(declaredUnits)),
+    });
+    const { rate, noise, count: plannedUnits = declaredUnits as number } = budget;
+    const data = createHash('sha256').update(units.marks).update(units.contents).digest('hex');
+    const pay = (count: number): number => {
+      try {
+        budget.charge(count);
+        return budget.spent;
+      } catch (error) {
+        throw engineError(error);
+      }
+    };
+    return {
+      budget,
+      rate,
+      units,
+      lotSize,
+      terms: `${guaranteeInWords(guarantee)} ${rate} ${noise} ${data}`,
+      randomness,
+      pay,
+      stepsAfter(waiting) {
+        const left = budget.stepsLeft - waiting;
+        // Paying for more than is left says how much was spent of what.
+        return left > 0 ? left : pay(budget.stepsLeft + 1);
+      },
+      state: () => ({
+        guarantee,
+        noise,
+        rate,
+        units: units.count,
+        plannedUnits,
+        spent: budget.spent,
+        stepsLeft: budget.stepsLeft,
+      }),
+    };
+  } catch (error) {
+    throw engineError(error);
+  }
+}
+
+/** Lots are then that much larger or smaller than the run means them. */
+const miscountMax = 2;
+
+export function warnOfMiscount(
+  { units, plannedUnits }: Pick<PrivacyState, 'units' | 'plannedUnits'>,
+  tell: (trouble: TrainingTrouble) => void,
+): void {
+  if (units > miscountMax * plannedUnits || plannedUnits > miscountMax * units)
+    tell({ kind: 'units-miscounted', count: units, planned: plannedUnits });
+}

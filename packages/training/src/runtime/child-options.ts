@@ -1,0 +1,23 @@
+import { youngObjectsMiB } from '../defaults.ts';
+import { withoutTelemetry } from './telemetry.ts';
+
+/** How a child process that loads onnxruntime is started: to be spread into the options of `fork`. */
+export const childSettings = (): { execArgv: string[]; env: NodeJS.ProcessEnv } => ({
+  execArgv: childOptions(process.execArgv),
+  env: { ...process.env, ...withoutTelemetry },
+});
+
+/**
+ * Node's options for the child: little room for young objects, then the parent's, without a script on the command line
+ * and what goes with tests and debuggers.
+ */
+export function childOptions(execArgv: readonly string[]): string[] {
+  const isScript = (option: string | undefined): boolean => /^(-e|-p|-pe|--eval|--print)$/.test(option ?? '');
+  const own = execArgv.filter(
+    (option, index) =>
+      !isScript(option) &&
+      !isScript(execArgv[index - 1]) &&
+      !/^--(input-type|eval|print|test|inspect|watch)/.test(option),
+  );
+  return [`--max-semi-space-size=${youngObjectsMiB}`, ...own];
+}

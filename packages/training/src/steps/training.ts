@@ -1,0 +1,200 @@
+/**
+ * Inner steps: micro-batches of sample, forward and backward, then clip and update. Counts what they did. A slice is
+ * one micro-batch, so that calls are served also in the middle of a step that averages many; what the step has so far
+ * is part of the checkpoint.
+ */
+import { type RunConfig, tokensPerStep } from '@murmuration/base';
+import type { SampleSource } from '@murmuration/datasets';
+import { type DeltaCounters, learningRateAt } from '@murmuration/parameters';
+import { progressMs, rateRise, skippedStepsMax } from '../defaults.ts';
+import { sequencesIn } from '../graph/passes.ts';
+import type { TimeUse, TrainProgress } from '../local-trainer.ts';
+import type { Job } from '../schedule/schedule.ts';
+import type { TrainingTrouble } from '../trouble.ts';
+import { giveUp } from './give-up.ts';
+import type { Learner } from './learner.ts';
+import { createLossWatch } from './loss-watch.ts';
+
+/** What outlives a process. */
+export interface TrainingCounters extends DeltaCounters {
+  /** Inner steps since the engine's life began. */
+  step: number;
+  /** Sum of the losses in the step that is under way. */
+  stepLossSum: number;
+  /** Micro-batches since the engine's life began: what dropout's masks depend on. */
+  microBatches: number;
+  /** Steps that were not taken since they were not finite: of this life, and in a row. */
+  skipped: number;
+  skippedInRow: number;
+  /** How often work was given up: in this life, and without a finite step since. */
+  resets: number;
+  resetsInRow: number;
+  /** Share of the run's learning rate that this engine trains with; below 1 for a while after work was given up. */
+  rateShare: number;
+  /** `Protection.terms` of all that was trained and not sent; empty or absent where that was without noise. */
+  terms?: string;
+  /** Checkpoints of version 0.5.0 have this in the place of `terms`. */
+  isProtected?: boolean;
+}
+
+/** Counters at the beginning. */
+export const freshCounters = (): TrainingCounters => ({
+  step: 0,
+  stepsSinceEncode: 0,
+  lossSum: 0,
+  stepLossSum: 0,
+  microBatches: 0,
+  fragment: 0,
+  skipped: 0,
+  skippedInRow: 0,
+  resets: 0,
+  resetsInRow: 0,
+  rateShare: 1,
+  stepsWithoutNoise: 0,
+});
+
+/** Inner steps to come. */
+export interface Training {
+  readonly counters: TrainingCounters;
+  /** A piece of training; `stop` ends it before the next micro-batch. */
+  plan(plan: { readonly steps: number; readonly round: number }): Job & {
+    stop(): void;
+    result(): TrainProgress;
+  };
+  /** For local parameters of which no delta can be made. */
+  giveUp(): void;
+}
+
+/** What training needs, wherever its steps are made. */
+export interface TrainingContext {
+  readonly run: RunConfig;
+  /** Of text: losses are told by bytes. */
+  readonly tokensPerByte?: number | undefined;
+  readonly counters: TrainingCounters;
+  /**
+   * Gives up what was trained since the last delta, for the certified parameters and a fresh optimizer; where that did
+   * not help, also what deltas on their way say.
+   */
+  reset(again: boolean): void;
+  report(progress: TrainProgress): void;
+  tell(trouble: TrainingTrouble): void;
+  timeUse(): TimeUse;
+}
+
+/** What inner steps need. */
+interface TrainingInit extends TrainingContext {
+  readonly learner: Learner;
+  readonly source: SampleSource;
+  /** The target of padding, in a run on text that has one. */
+  readonly ignored?: number | undefined;
+  /** Asked before each micro-batch; always unless given. */
+  readonly mayStep?: (() => boolean) | undefined;
+}
+
+/** Tokens without padding in the latest micro-batch; nothing where samples have no padding. */
+const unpaddedTokens = ({ learner, ignored }: TrainingInit): number | undefined =>
+  ignored === undefined
+    ? undefined
+    : sequencesIn(learner.inputs, ignored).reduce((sum, { tokens }) => sum + tokens.length, 0);
+
+/** What became of a micro-batch: the mean loss of a step that it completed, or nothing yet, or no step. */
+type Outcome = number | 'collecting' | 'skipped' | 'stuck';
+
+/** The step under way is not taken; the next one has new samples. After several in a row it is not the samples. */
+function skip(init: TrainingInit): Outcome {
+  const { learner, counters } = init;
+  learner.discard();
+  counters.stepLossSum = 0;
+  counters.skipped++;
+  counters.skippedInRow++;
+  return counters.skippedInRow < skippedStepsMax ? 'skipped' : giveUp(init);
+}
+
+async function advance(init: TrainingInit, learningRate: number): Promise<Outcome> {
+  const { run, learner, source, tokensPerByte = 1, counters, tell } = init;
+  await source.fill(learner.inputs);
+  const loss = tokensPerByte * (await learner.collect(counters.microBatches));
+  counters.microBatches++;
+  counters.stepLossSum += loss;
+  const isWhole = source.isStepWhole ?? learner.collected >= run.inner.accumulate;
+  if (!isWhole && Number.isFinite(counters.stepLossSum)) return 'collecting';
+  const mean = counters.stepLossSum / learner.collected;
+  const norm = await learner.gradientNorm();
+  if (!Number.isFinite(mean) || !Number.isFinite(norm)) return skip(init);
+  if (counters.skippedInRow > 0)
+    tell({ kind: 'steps-skipped', count: counters.skipped, step: counters.step });
+  await learner.update(learningRate * counters.rateShare, norm);
+  counters.step++;
+  counters.stepsSinceEncode++;
+  counters.lossSum += mean;
+  counters.stepLossSum = 0;
+  counters.skippedInRow = 0;
+  counters.resetsInRow = 0;
+  counters.rateShare = Math.min(1, counters.rateShare * rateRise);
+  return mean;
+}
+
+/** Trains the local parameters. */
+export function createTraining(init: TrainingInit): Training {
+  const { run, counters, report, timeUse } = init;
+  const risenBy = createLossWatch();
+  /** Of the newest step; there is none before the first. */
+  let lastLoss: number | undefined;
+
+  return {
+    counters,
+    giveUp: () => void giveUp(init),
+    plan({ steps, round }) {
+      const learningRate = learningRateAt(run, round);
+      let startedMs = 0;
+      let reportedMs = 0;
+      let done = 0;
+      let lossSum = 0;
+      let losses = 0;
+      let stopped = false;
+      let tokens = 0;
+      const result = (): TrainProgress => {
+        const perSecond = done > 0 ? 1_000 / (performance.now() - startedMs) : 0;
+        return {
+          step: counters.step,
+          stepsSinceEncode: counters.stepsSinceEncode,
+          loss: losses > 0 ? lossSum / losses : (lastLoss ?? 0),
+          tokensPerSecond: perSecond * (tokens || done * tokensPerStep(run)),
+          stepsPerSecond: perSecond * done,
+          time: timeUse(),
+        };
+      };
+      return {
+        activity: 'training',
+        async slice() {
+          if (stopped || done >= steps || init.mayStep?.() === false) return true;
+          if (startedMs === 0) startedMs = reportedMs = performance.now();
+          const outcome = await advance(init, learningRate);
+          const unpadded = unpaddedTokens(init);
+          tokens += unpadded ?? 0;
+          if (unpadded !== undefined && outcome !== 'skipped' && outcome !== 'stuck')
+            counters.moreTokens =
+              (counters.moreTokens ?? 0) + unpadded - tokensPerStep(run) / run.inner.accumulate;
+          if (typeof outcome === 'number') done++;
+          // A step without samples, such as an empty lot, has measured nothing.
+          if (typeof outcome === 'number' && outcome !== 0) {
+            losses++;
+            lastLoss = outcome;
+            lossSum += outcome;
+            const count = risenBy(outcome);
+            if (count !== undefined) init.tell({ kind: 'loss-risen', count, step: counters.step });
+          }
+          if (lastLoss !== undefined && performance.now() - reportedMs >= progressMs) {
+            reportedMs = performance.now();
+            report({ ...result(), loss: lastLoss });
+          }
+          return stopped || done >= steps || outcome === 'stuck';
+        },
+        stop() {
+          stopped = true;
+        },
+        result,
+      };
+    },
+  };
+}

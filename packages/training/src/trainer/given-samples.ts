@@ -1,0 +1,70 @@
+import { createInput, type Inputs, type InputValues, type SampleSource } from '@murmuration/datasets';
+import type { SamplesPlace } from '@murmuration/trainer';
+import { writeArrays } from '@murmuration/trainer';
+import { givenBytesMax } from '../defaults.ts';
+
+/** Writes samples for trainers that do not read the data themselves. */
+export interface GivenSamples {
+  /** So many steps have room in one file. */
+  readonly stepsMax: number;
+  /** The next ones of a source, for so many steps. */
+  give(source: SampleSource, steps: number): Promise<SamplesPlace>;
+  /** One micro-batch. */
+  giveThese(inputs: Inputs): SamplesPlace;
+}
+
+interface GivenSamplesInit {
+  readonly file: string;
+  /** One micro-batch: its shapes count. */
+  readonly inputs: Inputs;
+  /** Micro-batches of a step. */
+  readonly accumulate: number;
+}
+
+/** The part of some inputs with this micro-batch, where it lies. */
+const partOf = (all: Inputs, one: Inputs, index: number): Inputs =>
+  Object.fromEntries(
+    Object.entries(one).map(([name, { type, shape, data }]) => {
+      const values = (all[name] as InputValues).data;
+      return [name, { type, shape, data: values.subarray(index * data.length, (index + 1) * data.length) }];
+    }),
+  );
+
+export function createGivenSamples({ file, inputs: one, accumulate }: GivenSamplesInit): GivenSamples {
+  const stepBytes = accumulate * Object.values(one).reduce((sum, { data }) => sum + data.byteLength, 0);
+
+  function write(inputs: Inputs, steps: number, parts: number): SamplesPlace {
+    let offset = 0;
+    const places = Object.entries(inputs).map(([name, { type, data }]) => {
+      const place = { name, type, shape: [steps, parts, ...(one[name] as InputValues).shape], offset };
+      offset += data.byteLength;
+      return place;
+    });
+    writeArrays(
+      file,
+      Object.values(inputs).map(({ data }) => data),
+      'w',
+    );
+    return { file, inputs: places };
+  }
+
+  return {
+    stepsMax: Math.max(1, Math.floor(givenBytesMax / stepBytes)),
+    async give(source, steps) {
+      const all = Object.fromEntries(
+        Object.entries(one).map(
+          ([
+            name,
+            {
+              type,
+              shape: [batch = 1, ...sample],
+            },
+          ]) => [name, createInput(type, [steps * accumulate * batch, ...sample])],
+        ),
+      );
+      for (let index = 0; index < steps * accumulate; index++) await source.fill(partOf(all, one, index));
+      return write(all, steps, accumulate);
+    },
+    giveThese: (inputs) => write(inputs, 1, 1),
+  };
+}

@@ -1,0 +1,108 @@
+/**
+ * A trainer that is started again whenever it has stopped, later each time. Who wants to give it orders waits for a turn:
+ * it does one thing at a time.
+ */
+import { type Trainer, TrainerError } from '@murmuration/trainer';
+import { restartSecondsMax } from '../defaults.ts';
+import type { TrainingTrouble } from '../trouble.ts';
+
+/** The trainer, for somebody alone. */
+export interface Turn {
+  readonly trainer: Trainer;
+  /** An order has come to its end. */
+  worked(): void;
+  /** It has stopped. Throws what is no error of a trainer. */
+  stopped(error: unknown): void;
+  end(): void;
+}
+
+interface KeptTrainerInit {
+  readonly first: Trainer;
+  start(signal: AbortSignal): Promise<Trainer>;
+  tell(trouble: TrainingTrouble): void;
+}
+
+/** Resolves when either happens. */
+function sleep(seconds: number, signal: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    const end = (): void => {
+      clearTimeout(timer);
+      signal.removeEventListener('abort', end);
+      resolve();
+    };
+    const timer = setTimeout(end, 1_000 * seconds);
+    signal.addEventListener('abort', end);
+    if (signal.aborted) end();
+  });
+}
+
+export const aborted = (signal: AbortSignal): Promise<undefined> =>
+  new Promise((resolve) => {
+    if (signal.aborted) resolve(undefined);
+    signal.addEventListener('abort', () => resolve(undefined), { once: true });
+  });
+
+export class KeptTrainer {
+  readonly #init: KeptTrainerInit;
+  readonly #closing = new AbortController();
+  /** The present life, or the next one; nothing once it is closed. */
+  #life: Promise<Trainer | undefined>;
+  #lastTurn: Promise<void> = Promise.resolve();
+  #stops = 0;
+  #stopsInRow = 0;
+
+  constructor(init: KeptTrainerInit) {
+    this.#init = init;
+    this.#life = Promise.resolve(init.first);
+  }
+
+  /** After all who have asked before; nothing where the signal comes first. Never rejects. */
+  async turn(signal: AbortSignal): Promise<Turn | undefined> {
+    const { promise: ended, resolve: end } = Promise.withResolvers<void>();
+    const before = this.#lastTurn;
+    this.#lastTurn = before.then(() => ended);
+    const trainer = await Promise.race([before.then(() => this.#life), aborted(signal)]);
+    if (!trainer || signal.aborted) {
+      end();
+      return undefined;
+    }
+    return {
+      trainer,
+      end,
+      worked: () => {
+        this.#stopsInRow = 0;
+      },
+      stopped: (error) => {
+        if (!(error instanceof TrainerError)) throw error;
+        this.#life = this.#nextLife(error, trainer);
+      },
+    };
+  }
+
+  /** Tells why the last life is over, and waits before the next one. */
+  async #nextLife(error: TrainerError, last?: Trainer): Promise<Trainer | undefined> {
+    const { signal } = this.#closing;
+    if (signal.aborted) return last;
+    const secondsToStart = Math.min(restartSecondsMax, 2 ** this.#stopsInRow);
+    this.#stops++;
+    this.#stopsInRow++;
+    this.#init.tell({ kind: 'trainer-stopped', count: this.#stops, reason: error.message, secondsToStart });
+    await last?.close();
+    await sleep(secondsToStart, signal);
+    if (signal.aborted) return undefined;
+    try {
+      const next = await this.#init.start(signal);
+      this.#init.tell({ kind: 'trainer-restarted', count: this.#stops });
+      return next;
+    } catch (reason) {
+      if (reason instanceof TrainerError) return this.#nextLife(reason);
+      throw reason;
+    }
+  }
+
+  /** Lets the program keep what it needs, and ends it. */
+  async close(): Promise<void> {
+    this.#closing.abort();
+    await (await this.#life)?.close();
+  }
+}

@@ -1,0 +1,268 @@
+/** Starts the program that trains a run, and writes down for it what that is. */
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { classesOf } from '@murmuration/autodiff';
+import { EngineError } from '@murmuration/base';
+import { configIn } from '@murmuration/checkpoints';
+import { createInput, type Inputs, type RunData, sizeInputs } from '@murmuration/datasets';
+import { diskError, removeTree } from '@murmuration/files';
+import { writeModel as encodeModel } from '@murmuration/onnx';
+import {
+  makeArrayFolder,
+  makeZeros,
+  type RunMessage,
+  startTrainer,
+  type TensorFile,
+  type Trainer,
+  TrainerError,
+  type Waiting,
+  writeArrays,
+} from '@murmuration/trainer';
+import { givenBytesMax } from '../defaults.ts';
+import type { FrozenWeights } from '../graph/frozen-weights.ts';
+import type { RunModel } from '../graph/run-model.ts';
+import type { OptimizerMemory } from '../optimizers/optimizer.ts';
+import { momentSlots } from '../optimizers/ranges.ts';
+import { withFrozenStatistics } from '../private/frozen-statistics.ts';
+import type { TrainingInit } from '../training-init.ts';
+import type { TrainingTrouble } from '../trouble.ts';
+import { createGivenSamples, type GivenSamples } from './given-samples.ts';
+import { KeptTrainer } from './kept-trainer.ts';
+import { trainerFolder } from './trainer-folder.ts';
+import { type TrainerMoments, TrainerVectors, type VectorFiles } from './trainer-vectors.ts';
+import { Waits } from './waiting-training.ts';
+
+interface OpenTrainerInit {
+  readonly init: TrainingInit;
+  readonly runModel: RunModel;
+  readonly frozen: FrozenWeights;
+  readonly data: RunData;
+  tell(trouble: TrainingTrouble): void;
+}
+
+/** A trainer at work, and what the engine keeps for it. */
+export interface OpenedTrainer {
+  readonly name: string;
+  readonly canGiveGradients: boolean;
+  readonly kept: KeptTrainer;
+  readonly memory: OptimizerMemory;
+  readonly moments: TrainerMoments | undefined;
+  readonly vectors: TrainerVectors;
+  readonly samples: GivenSamples;
+  readonly files: VectorFiles;
+  readonly samplesFile: string;
+  /** For private steps, which the engine makes of the trainer's gradients. */
+  readonly waits: Waits;
+  /** One micro-batch of the run: its shapes count. */
+  readonly inputs: Inputs;
+  close(): Promise<void>;
+}
+
+const bytesPerValue = Float32Array.BYTES_PER_ELEMENT;
+
+/** With differential privacy a trainer gets the samples of each lot, and no file of all text. */
+function dataOf({ init, data, runModel }: OpenTrainerInit): Pick<RunMessage, 'text' | 'private'> {
+  const ignored = classesOf(runModel.model)?.ignore;
+  const targets = ignored === undefined ? {} : { ignored };
+  if (init.privacy) return { private: targets };
+  const file = data.tokenFile?.();
+  if (!file) return {};
+  const { path, ...place } = file;
+  return { text: { file: path, ...place, ...targets } };
+}
+
+function problemOf({ name, clips, samples }: Trainer, message: RunMessage, kind: string): string | undefined {
+  if (message.private)
+    return clips
+      ? undefined
+      : `${name} cannot train with differential privacy: it does not clip per-sample gradients. ` +
+          'Use --trainer torch or --no-trainer, or implement the `clip` order of PROTOCOL.md.';
+  return samples === 'given' || message.text
+    ? undefined
+    : `${name} cannot train this run: it reads only text, and the run trains on ${kind}. ` +
+        'The trainer must request samples from the peer (see PROTOCOL.md).';
+}
+
+const frozenIn = (file: string, { frozen }: RunModel): { readonly frozen?: TensorFile } =>
+  frozen.length === 0
+    ? {}
+    : {
+        frozen: {
+          file,
+          length: frozen.length,
+          tensors: frozen.slots.map(({ name, shape, offset }) => ({ name, shape, offset })),
+        },
+      };
+
+/** One weight is in memory at a time. */
+function writeFrozen(file: string, { runModel, frozen }: OpenTrainerInit): void {
+  if (runModel.frozen.length === 0) return;
+  function* weights(): Generator<Float32Array> {
+    for (const { name } of runModel.frozen.slots) yield frozen.tensor(name);
+  }
+  writeArrays(file, weights(), 'w');
+}
+
+function makeFolder(path: string): void {
+  try {
+    mkdirSync(path, { recursive: true, mode: 0o700 });
+  } catch (error) {
+    throw new TrainerError(`Cannot create the folder ${path}: ${(error as Error).message}`, {
+      code: 'disk',
+      path,
+    });
+  }
+}
+
+/** The model for programs that read ONNX, and for those that know its architecture. */
+function writeModel(
+  directory: string,
+  { init, runModel }: OpenTrainerInit,
+): Pick<RunMessage, 'graph' | 'checkpoint'> {
+  const graph = join(directory, 'graph.onnx');
+  const checkpoint = join(directory, 'checkpoint');
+  const config = configIn(runModel.model);
+  try {
+    mkdirSync(config ? checkpoint : directory, { recursive: true, mode: 0o700 });
+    writeFileSync(graph, init.privacy ? encodeModel(withFrozenStatistics(runModel).model) : init.graph);
+    if (config) writeFileSync(join(checkpoint, 'config.json'), `${JSON.stringify(config, null, 2)}\n`);
+  } catch (error) {
+    throw diskError(error, 'write', directory);
+  }
+  return { graph, ...(config && { checkpoint }) };
+}
+
+const parametersIn = (file: string, { declarations, layout }: RunModel): RunMessage['parameters'] => ({
+  file,
+  length: layout.length,
+  tensors: layout.slots.map(({ name, shape, offset }, index) => {
+    const { decays = false, hidden, update } = declarations[index] ?? {};
+    return {
+      name,
+      shape,
+      offset,
+      decays,
+      ...(hidden === false && { hidden }),
+      ...(update && { momentum: update.momentum }),
+    };
+  }),
+});
+
+function momentsOf({ init, runModel }: OpenTrainerInit): TrainerMoments | undefined {
+  const { delta, inner } = init.run;
+  if (init.privacy || !delta.moments || inner.optimizer.kind === 'sgd') return undefined;
+  const slots = momentSlots(runModel.declarations, runModel.layout, inner.optimizer.kind);
+  const values = new Float32Array(slots.reduce((sum, { length }) => sum + length, 0));
+  return { slots, values, areKnown: false };
+}
+
+/** Throws `TrainerError`, `EngineError`. */
+async function openIn(
+  folder: string,
+  directory: string,
+  command: NonNullable<TrainingInit['trainer']>,
+  given: OpenTrainerInit,
+): Promise<OpenedTrainer> {
+  const { init, runModel, data, tell } = given;
+  const { run, runId, self } = init;
+  const { length } = runModel.layout;
+  const moments = momentsOf(given);
+  const files: VectorFiles = {
+    parameters: join(folder, 'parameters'),
+    trained: join(folder, 'trained'),
+    ...(moments && { moments: join(folder, 'moments') }),
+  };
+  const frozenFile = join(folder, 'frozen');
+  /** Systems empty their shared memory when somebody logs out, and folders for temporary files now and then. */
+  const makeFiles = (): void => {
+    if ([folder, ...Object.values(files)].every((path) => existsSync(path))) return;
+    makeFolder(folder);
+    for (const file of Object.values(files)) makeZeros(file, length * bytesPerValue);
+    writeFrozen(frozenFile, given);
+  };
+  const { shapes } = sizeInputs(runModel.inputs, run.batch, data.sampleShapes ?? {});
+  const inputs = Object.fromEntries(
+    runModel.inputs.map(({ name, type }) => [name, createInput(type as 'float32', shapes[name] ?? [])]),
+  );
+  const message: RunMessage = {
+    ...writeModel(directory, given),
+    run,
+    seed: `${runId}/${self}`,
+    parameters: parametersIn(files.parameters, runModel),
+    trained: files.trained,
+    ...(files.moments !== undefined && { moments: files.moments }),
+    ...frozenIn(frozenFile, runModel),
+    inputs: Object.entries(inputs).map(([name, { type, shape }]) => ({ name, type, shape: shape.slice(1) })),
+    ...dataOf(given),
+  };
+  let waits = 0;
+  const onWaiting = (waiting: Waiting): void => tell({ kind: 'trainer-awaited', count: ++waits, ...waiting });
+  const start = async (signal?: AbortSignal): Promise<Trainer> => {
+    makeFiles();
+    const trainer = await startTrainer({ ...command, directory, run: message, signal, onWaiting });
+    const problem = problemOf(trainer, message, run.data.kind);
+    if (problem === undefined) return trainer;
+    await trainer.close();
+    throw new TrainerError(problem, { code: 'refused', ...(message.private && { lacks: 'clip' }) });
+  };
+  const first = await start();
+  const kept = new KeptTrainer({ first, start, tell });
+  const memory: OptimizerMemory = {
+    parameters: new Float32Array(length),
+    states: {},
+    sum: undefined,
+    step: 0,
+    collected: 0,
+  };
+  const samplesFile = join(folder, 'samples');
+  return {
+    name: first.name,
+    canGiveGradients: first.gradients,
+    kept,
+    memory,
+    moments,
+    vectors: new TrainerVectors({ files, memory, moments }),
+    samples: createGivenSamples({ file: samplesFile, inputs, accumulate: run.inner.accumulate }),
+    files,
+    samplesFile,
+    waits: new Waits(),
+    inputs,
+    close: () => kept.close(),
+  };
+}
+
+/**
+ * Throws `EngineError` `trainer-failed` for a program that does not start, or cannot train this run; `bad-privacy` for
+ * one that lacks the order `clip` which the run needs.
+ */
+export async function openTrainer(
+  command: NonNullable<TrainingInit['trainer']>,
+  given: OpenTrainerInit,
+): Promise<OpenedTrainer> {
+  const { init, runModel } = given;
+  const { length } = runModel.layout;
+  const bytes = bytesPerValue * (3 * length + runModel.frozen.length) + givenBytesMax;
+  let folder: string | undefined;
+  const remove = (): void => {
+    process.off('exit', remove);
+    if (folder !== undefined) removeTree(folder);
+  };
+  // The peer may be killed, and this process ends with it.
+  process.once('exit', remove);
+  try {
+    const directory = trainerFolder(init.directory);
+    folder = makeArrayFolder(directory, bytes);
+    const opened = await openIn(folder, directory, command, given);
+    return { ...opened, close: () => opened.close().finally(remove) };
+  } catch (error) {
+    remove();
+    if (!(error instanceof TrainerError)) throw error;
+    const { message, facts } = error;
+    const withLog = `${message.replace(/\.$/, '')}. The trainer's full output is in ${facts.output}`;
+    throw new EngineError(
+      typeof facts.output === 'string' ? withLog : message,
+      { ...facts, code: facts.lacks === 'clip' ? 'bad-privacy' : 'trainer-failed', reason: facts.code },
+      { cause: error },
+    );
+  }
+}

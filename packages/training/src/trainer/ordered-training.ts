@@ -1,0 +1,175 @@
+/**
+ * Inner steps that a trainer makes: a piece of training becomes one or more orders. While one is under way the engine
+ * serves calls and evaluates. What an order has trained is in θ_local, and counts, when it has been answered.
+ */
+import { tokensPerStep } from '@murmuration/base';
+import type { SampleSource } from '@murmuration/datasets';
+import { learningRateAt } from '@murmuration/parameters';
+import { type Progress, type Trained, TrainerError } from '@murmuration/trainer';
+import { orderSeconds, orderSecondsMax, progressMs, rateRise, skippedStepsMax } from '../defaults.ts';
+import type { TrainProgress } from '../local-trainer.ts';
+import type { Elsewhere } from '../schedule/schedule.ts';
+import { giveUp } from '../steps/give-up.ts';
+import { createLossWatch } from '../steps/loss-watch.ts';
+import type { Training, TrainingContext } from '../steps/training.ts';
+import type { Turn } from './kept-trainer.ts';
+import type { OpenedTrainer } from './open-trainer.ts';
+import type { Changes } from './trainer-vectors.ts';
+
+interface OrderedTrainingInit extends TrainingContext {
+  readonly trainer: Pick<OpenedTrainer, 'kept' | 'vectors' | 'samples'>;
+  readonly source: SampleSource;
+}
+
+/** What a piece of training has come to. */
+interface Done {
+  steps: number;
+  lossSum: number;
+  tokens: number;
+  seconds: number;
+}
+
+type Answer = { readonly trained: Trained } | { readonly error: unknown };
+
+const settled = (answer: Promise<Trained>): Promise<Answer> =>
+  answer.then(
+    (trained) => ({ trained }),
+    (error: unknown) => ({ error }),
+  );
+
+/** Trains the local parameters by orders to a trainer. */
+export function createOrderedTraining(init: OrderedTrainingInit): Training {
+  const { run, counters, source, tokensPerByte = 1 } = init;
+  const { kept, vectors, samples } = init.trainer;
+  const risenBy = createLossWatch();
+  let lastLoss: number | undefined;
+  /** Grows where a step takes longer than an order may. */
+  let seconds = orderSeconds;
+
+  /** Counts what is in θ_local now. */
+  function count({ steps, loss, tokens, skipped }: Trained): void {
+    if (skipped > 0) {
+      counters.skipped += skipped;
+      if (steps > 0) init.tell({ kind: 'steps-skipped', count: counters.skipped, step: counters.step });
+    }
+    if (steps === 0) return;
+    counters.step += steps;
+    counters.stepsSinceEncode += steps;
+    counters.lossSum += steps * loss;
+    counters.moreTokens = (counters.moreTokens ?? 0) + tokens - steps * tokensPerStep(run);
+    counters.microBatches += steps * run.inner.accumulate;
+    counters.resetsInRow = 0;
+    counters.rateShare = Math.min(1, counters.rateShare * rateRise ** steps);
+    for (let step = 0; step < steps; step++) {
+      const risen = risenBy(loss);
+      if (risen !== undefined) init.tell({ kind: 'loss-risen', count: risen, step: counters.step });
+    }
+  }
+
+  return {
+    counters,
+    giveUp: () => void giveUp(init),
+    plan({ steps, round }) {
+      const learningRate = learningRateAt(run, round);
+      const done: Done = { steps: 0, lossSum: 0, tokens: 0, seconds: 0 };
+      const stop = new AbortController();
+      let reportedMs = 0;
+
+      const result = (under: Progress = { steps: 0, loss: 0, tokens: 0 }, since = 0): TrainProgress => {
+        const all = done.steps + under.steps;
+        const time = done.seconds + since;
+        return {
+          step: counters.step + under.steps,
+          stepsSinceEncode: counters.stepsSinceEncode + under.steps,
+          loss: all > 0 ? (done.lossSum + under.steps * under.loss) / all : (lastLoss ?? 0),
+          tokensPerSecond: time > 0 ? (done.tokens + under.tokens) / time : 0,
+          time: init.timeUse(),
+        };
+      };
+
+      /** Counts an answer; true where training leads nowhere. */
+      function take(trained: Trained, wanted: number, tookSeconds: number): boolean {
+        const isEarly = trained.steps < wanted && !stop.signal.aborted && tookSeconds < seconds;
+        const isDiverged = isEarly && trained.skipped >= skippedStepsMax;
+        if (isEarly && trained.steps === 0 && !isDiverged)
+          throw new TrainerError('The trainer replied without running a step.', { code: 'nonsense' });
+        if (trained.steps === 0 && !isEarly) seconds = Math.min(orderSecondsMax, 2 * seconds);
+        const outcome = vectors.takeIn(trained.steps);
+        if (outcome === 'given-up') return false;
+        if (outcome === 'not-finite') return giveUp(init) === 'stuck';
+        const loss = trained.loss * tokensPerByte;
+        count({ ...trained, loss });
+        done.steps += trained.steps;
+        done.lossSum += trained.steps * loss;
+        done.tokens += trained.tokens;
+        done.seconds += tookSeconds;
+        if (trained.steps > 0) lastLoss = loss;
+        return isDiverged && giveUp(init) === 'stuck';
+      }
+
+      /** True where training leads nowhere. */
+      async function* order({ trainer, worked, stopped }: Turn): AsyncGenerator<Elsewhere, boolean> {
+        const end = (): void => trainer.stop();
+        let told: Changes = { changed: true, fresh: false, moments: false };
+        try {
+          const isGiven = trainer.samples === 'given';
+          const left = steps - done.steps;
+          const wanted = isGiven ? Math.min(left, samples.stepsMax) : left;
+          const given = isGiven ? { samples: await samples.give(source, wanted) } : {};
+          const startedMs = performance.now();
+          const since = (): number => (performance.now() - startedMs) / 1_000;
+          const onProgress = ({ loss, ...progress }: Progress): void => {
+            if (progress.steps === 0 || performance.now() - reportedMs < progressMs) return;
+            reportedMs = performance.now();
+            init.report(result({ ...progress, loss: loss * tokensPerByte }, since()));
+          };
+          const answer = vectors.begin((changes) => {
+            told = changes;
+            const rate = learningRate * counters.rateShare;
+            return settled(
+              trainer.train({ steps: wanted, learningRate: rate, ...changes, seconds, ...given }, onProgress),
+            );
+          });
+          stop.signal.addEventListener('abort', end);
+          yield { until: answer, isWork: true };
+          const outcome = await answer;
+          if ('error' in outcome) throw outcome.error;
+          const isStuck = take(outcome.trained, wanted, since());
+          worked();
+          return isStuck;
+        } catch (error) {
+          vectors.note({ ...told, changed: true });
+          stopped(error);
+          return false;
+        } finally {
+          stop.signal.removeEventListener('abort', end);
+        }
+      }
+
+      async function* work(): AsyncGenerator<Elsewhere, void> {
+        while (!stop.signal.aborted && done.steps < steps) {
+          const waiting = kept.turn(stop.signal);
+          yield { until: waiting, isWork: false };
+          const turn = await waiting;
+          if (!turn) return;
+          try {
+            if (yield* order(turn)) return;
+          } finally {
+            turn.end();
+          }
+        }
+      }
+
+      const working = work();
+      return {
+        activity: 'training',
+        async slice() {
+          const { done: isDone, value } = await working.next();
+          return isDone ? true : value;
+        },
+        stop: () => stop.abort(),
+        result: () => result(),
+      };
+    },
+  };
+}

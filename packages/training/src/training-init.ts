@@ -1,0 +1,52 @@
+import type { Cid, PeerId, RunConfig } from '@murmuration/base';
+import type { Guarantee } from '@murmuration/privacy';
+import type { TrainerInit } from '@murmuration/trainer';
+
+/** The run, its files, and the resources that this peer trains with. */
+export interface TrainingInit {
+  readonly run: RunConfig;
+  readonly runId: Cid;
+  readonly self: PeerId;
+  /** The forward graph: ONNX bytes, without weights. */
+  readonly graph: Uint8Array;
+  /**
+   * Files that hold the run's weights, as the blobs `run.initial.tensors` (a run without seed) and `run.model.frozen`.
+   */
+  readonly weights?: { readonly initial?: string | undefined; readonly frozen?: string | undefined };
+  /** The file that holds the run's tokenizer, if it names one. */
+  readonly tokenizer?: string | undefined;
+  /**
+   * A child that holds more resident memory than this is ended; unless given, nine tenths of what the machine has, or
+   * of its container's limit. If it is given, steps that would need more are made in smaller parts, as far as the model
+   * allows: `EngineState.stepParts` says in how many.
+   */
+  readonly memoryMaxBytes?: number | undefined;
+  /** So many ways to make a step, the largest first, are passed over: they have taken too much memory before. */
+  readonly waysPassed?: number | undefined;
+  /** Folder of this engine's checkpoint, snapshots. Made if missing. */
+  readonly directory: string;
+  readonly threads: number;
+  /**
+   * A program that does the inner steps in the place of this engine, which then needs neither gradient nor optimizer: see
+   * `@murmuration/trainer`. With `privacy` it computes only clipped gradients, and the engine adds the noise and steps.
+   */
+  readonly trainer?: Pick<TrainerInit, 'command' | 'environment' | 'limits'> | undefined;
+  /**
+   * Holds fewer values of a step's forward pass and computes them again for the backward pass: less memory, more time.
+   */
+  readonly checkpointActivations?: boolean | undefined;
+  /**
+   * What is promised to those in the data: inner steps then draw units, clip their gradients and add noise. `ledger` is
+   * the folder in which all peers of this machine count what was given away. Sampling rate and noise follow from
+   * `declaredUnits`, which may be public, or else from a noisy count.
+   */
+  readonly privacy?:
+    | {
+        readonly guarantee: Guarantee;
+        readonly ledger: string;
+        /** Spending on earlier data of these paths counts, too. */
+        readonly paths?: readonly string[] | undefined;
+        readonly declaredUnits?: number | undefined;
+      }
+    | undefined;
+}

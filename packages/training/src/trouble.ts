@@ -1,0 +1,53 @@
+/** What keeps an engine from some of its steps. It trains on. */
+export type TrainingTrouble =
+  /** `count` files that were read at an earlier start are missing; `first` is one of them. */
+  | { readonly kind: 'files-missing'; readonly count: number; readonly first: string }
+  /**
+   * The data has `count` privacy units, but the sampling rate is set for a very different number, `planned`.
+   */
+  | { readonly kind: 'units-miscounted'; readonly count: number; readonly planned: number }
+  /** `count` samples have been skipped so far; `first` describes the problem with one of them. */
+  | { readonly kind: 'samples-skipped'; readonly count: number; readonly first: string }
+  /**
+   * `count` steps have been skipped so far because their loss or gradient was not finite. The next step succeeded.
+   */
+  | { readonly kind: 'steps-skipped'; readonly count: number; readonly step: number }
+  /** The loss is finite, but has risen by a factor of more than `count`. */
+  | { readonly kind: 'loss-risen'; readonly count: number; readonly step: number }
+  /**
+   * The trainer exited, hung or violated the protocol for the `count`-th time, and restarts in `secondsToStart`
+   * seconds. Progress that it had not returned is lost.
+   */
+  | {
+      readonly kind: 'trainer-stopped';
+      readonly count: number;
+      readonly reason: string;
+      readonly secondsToStart: number;
+    }
+  /** The trainer is training again after `count` stops. */
+  | { readonly kind: 'trainer-restarted'; readonly count: number }
+  /**
+   * The trainer is not ready `seconds` after its start or, with `isAtWork`, has been silent for that long. `output`
+   * is the path of its log.
+   */
+  | {
+      readonly kind: 'trainer-awaited';
+      readonly count: number;
+      readonly seconds: number;
+      readonly isConnected: boolean;
+      readonly isAtWork: boolean;
+      readonly output: string;
+    }
+  /**
+   * Several steps in a row were not finite, for the `count`-th time. Training restarts from the certified
+   * parameters, temporarily at `learningRateShare` of the learning rate. With `stuck`, that fails too and is retried
+   * periodically.
+   */
+  | {
+      readonly kind: 'training-reset';
+      readonly count: number;
+      readonly step: number;
+      readonly lostSteps: number;
+      readonly learningRateShare: number;
+      readonly stuck: boolean;
+    };

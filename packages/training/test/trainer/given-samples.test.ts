@@ -1,0 +1,37 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { createInput, type Inputs, type InputValues } from '@murmuration/datasets';
+import { temporaryFolder } from '../../../../test/temporary-folder.ts';
+import { createGivenSamples } from '../../src/trainer/given-samples.ts';
+
+test('GivenSamples writes the micro-batches of each step in their order, and no file above 256 MiB', async (t) => {
+  const file = join(temporaryFolder(t), 'samples');
+  const inputs = { x: createInput('float32', [2, 3]), label: createInput('int64', [2]) };
+  const samples = createGivenSamples({ file, inputs, accumulate: 2 });
+  let given = 0;
+  const fill = (next: Inputs): void => {
+    const { x, label } = next as Record<'x' | 'label', InputValues>;
+    (x.data as Float32Array).fill(given);
+    (label.data as BigInt64Array).fill(BigInt(given++));
+  };
+  const place = await samples.give({ position: 0, fill }, 3);
+  assert.deepEqual(place.inputs, [
+    { name: 'x', type: 'float32', shape: [3, 2, 2, 3], offset: 0 },
+    { name: 'label', type: 'int64', shape: [3, 2, 2], offset: 144 },
+  ]);
+  const bytes = new Uint8Array(readFileSync(file)).buffer;
+  const batches = [0, 1, 2, 3, 4, 5];
+  assert.deepEqual(
+    [...new Float32Array(bytes, 0, 36)],
+    batches.flatMap((batch) => Array.from({ length: 6 }, () => batch)),
+  );
+  assert.deepEqual(
+    [...new BigInt64Array(bytes, 144)],
+    batches.flatMap((batch) => [BigInt(batch), BigInt(batch)]),
+  );
+  assert.equal(samples.stepsMax, Math.floor(2 ** 28 / 80));
+  const large = { pixels: createInput('uint8', [2 ** 20, 100]) };
+  assert.equal(createGivenSamples({ file, inputs: large, accumulate: 4 }).stepsMax, 1);
+});
