@@ -34,7 +34,6 @@ export type {
   InspectionProgress,
   ModelInspection,
   SampleSizes,
-  ScoredDelta,
 } from '@murmuration/evaluator';
 export {
   createExportedModel,
@@ -49,7 +48,12 @@ export {
   readExportedModel,
 } from '@murmuration/evaluator';
 export { isOnBattery, type MachineMemory, machineCores, machineMemory, othersMs } from '@murmuration/machine';
-export type { EncodedDelta, ExecutionInput, ReplicatedParameters } from '@murmuration/parameters';
+export type {
+  EncodedDelta,
+  ExecutionInput,
+  ReplicatedParameters,
+  ScoredDelta,
+} from '@murmuration/parameters';
 export type {
   InPlaceSession,
   LocalTrainer,

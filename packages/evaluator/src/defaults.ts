@@ -38,9 +38,3 @@ export const inspectedTextBytesMax: number = 4 * MiB;
 export const scoringShare: number = 1 / 32;
 /** More make an effect hardly clearer: what a delta would do by chance stays the same. */
 export const scoringBatchesMax = 32;
-/** A delta that is so much shorter than the middle one of its block is next to nothing. */
-export const weightlessShare: number = 1 / 16;
-/** Of each delta so many values are compared with those of all others, to find what was said before. */
-export const comparedValues = 128;
-/** Deltas whose first block is known: of some hundred blocks with ten peers. */
-export const blobsRemembered = 1_024;

@@ -1,11 +1,7 @@
 import type { Cid, TextSettings } from '@murmuration/base';
 import type { MeasuredPart } from '@murmuration/datasets';
 import type { EvaluationSet, SetResult } from '@murmuration/evaluations';
-import type { ExecutionInput } from '@murmuration/parameters';
-
-/** A delta, and the height of the block that took it. */
-export type ScoredDelta = Pick<ExecutionInput['inputs'][number], 'author' | 'base' | 'blob' | 'norm'> &
-  Pick<ExecutionInput, 'height'>;
+import type { ScoredDelta } from '@murmuration/parameters';
 
 export interface Evaluation {
   /** The mean over the measured samples; of text, nats per token. */

@@ -8,9 +8,9 @@
  */
 
 export { errorTailBytes } from './defaults.ts';
-export { DeltaScores, effectOf } from './delta-scores.ts';
+export { DeltaScores } from './delta-scores.ts';
 export { evaluateText, openTextModel } from './evaluate-file.ts';
-export type { Evaluation, Evaluator, ScoredDelta } from './evaluator.ts';
+export type { Evaluation, Evaluator } from './evaluator.ts';
 export {
   createExportedModel,
   type ExportedFile,

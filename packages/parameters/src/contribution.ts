@@ -12,7 +12,7 @@ import {
 } from '@murmuration/base';
 import { chunkLength, DeltaError, deltaNorm, encodeDelta, type VectorSource } from '@murmuration/delta';
 import { sentMax } from './defaults.ts';
-import type { Executor } from './execution.ts';
+import type { DeltaReader } from './delta-reader.ts';
 import type { EncodedDelta } from './parameters.ts';
 import { type Fragment, gatherTrained, type Head, message, send } from './parameters.ts';
 import type { CoordinateRange } from './vectors/array-loops.ts';
@@ -75,7 +75,7 @@ function codeOf({ code }: DeltaError): EngineErrorCode {
 export function encodeTrained(
   head: Head,
   counters: DeltaCounters,
-  executor: Executor,
+  reader: DeltaReader,
   from: {
     readonly run: RunConfig;
     readonly runDigest: Uint8Array;
@@ -90,6 +90,7 @@ export function encodeTrained(
   const { run, runDigest, self, kept, k, moments, pay } = from;
   const { bits, k: kMax, kMin, fragments } = deltaSettings(run);
   assert(k >= kMin && k <= kMax, `k from ${kMin} to ${kMax}, got ${k}`);
+  assert(head.parameters.length === run.initial.parameters, 'all of θ: a delta covers every coordinate');
   const problem = hindrance(head, counters);
   if (problem) throw problem;
   const { block: base, height: baseHeight } = head.position;
@@ -101,8 +102,8 @@ export function encodeTrained(
     const count = Math.min(fragments, Math.ceil(head.residual.length / chunkLength));
     const fragment = fragmentOf(head.residual, counters.fragment, count);
     const bytes = encodeDelta(message(head.residual, fragment), header, { k, bits }, said);
-    const { cid: blob } = nameBlob(bytes, executor.hash);
-    const { delta: decoded } = executor.decode(blob, bytes, self, base);
+    const { cid: blob } = nameBlob(bytes, reader.hash);
+    const { delta: decoded } = reader.decode(blob, bytes, self, base);
     const norm = deltaNorm(decoded);
     const steps = counters.stepsSinceEncode;
     const tokens = Math.max(1, steps * tokensPerStep(run) + (counters.moreTokens ?? 0));

@@ -25,3 +25,10 @@ export const executionsMax = 4;
 
 /** Of all vectors together: pointers of a WebAssembly memory have 32 bits. */
 export const memoryBytesMax = 2 ** 32;
+
+/** A delta that is so much shorter than the middle one of its block is next to nothing. */
+export const weightlessShare: number = 1 / 16;
+/** Of each delta so many values are compared with those of all others, to find what was said before. */
+export const comparedValues = 128;
+/** Deltas whose first block is known: of some hundred blocks with ten peers. */
+export const blobsRemembered = 1_024;

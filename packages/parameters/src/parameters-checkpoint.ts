@@ -1,5 +1,6 @@
 /** A head as a checkpoint's facts and arrays, and back. The order of the arrays is the order of `describeHead`. */
-import type { Cid } from '@murmuration/base';
+import { assert, type Cid } from '@murmuration/base';
+import { chunkLength } from '@murmuration/delta';
 import type { AppliedBlock, BlockPosition, EncodedDelta, ErrorFeedback, Head } from './parameters.ts';
 import type { SparseVector } from './vectors/sparse-vector.ts';
 
@@ -92,16 +93,22 @@ export function restoreHead(head: Head, state: unknown, take: () => ArrayBuffer)
   );
 }
 
-/** A head at genesis. */
+/** A head at genesis. `parameters` is θ from coordinate `start` on, which must begin a chunk of deltas. */
 export function createHead(
   parameters: Float32Array,
   local: Float32Array,
   genesis: Cid,
   errors: ErrorFeedback,
+  start = 0,
 ): Head {
+  assert(
+    start >= 0 && start % chunkLength === 0,
+    `a range that starts at a multiple of ${chunkLength}, got ${start}`,
+  );
   local.set(parameters);
   return {
     errors,
+    range: { start, end: start + parameters.length },
     parameters,
     local,
     residual: new Float32Array(parameters.length),

@@ -1,5 +1,5 @@
 /**
- * The numbers that a peer's life is about, as flat vectors of one length N: θ, which blocks make and everybody has;
+ * The numbers that a peer's life is about, as flat vectors over one range of coordinates: θ, which blocks make and everybody has;
  * θ_local, which inner steps move; the residual e, what no delta has said yet. Own deltas Δ̂ are *sent* until a block
  * has them.
  *
@@ -77,6 +77,8 @@ export interface ErrorFeedback {
 /** All of a peer's parameters, as they stand after the newest block that was applied. */
 export interface Head {
   readonly errors: ErrorFeedback;
+  /** The coordinates of θ that the vectors hold; all indices in a head count from its start. */
+  readonly range: CoordinateRange;
   readonly parameters: Float32Array;
   readonly local: Float32Array;
   readonly residual: Float32Array;

@@ -9,7 +9,7 @@
  * shifts of all would add up to 0. The other is momentum: what all say goes on as gain ÷ decay of itself.
  */
 import { kappaMax } from '@murmuration/base';
-import { aggregate, type WeightedDelta } from '@murmuration/delta';
+import { aggregate, type SparseDelta, type WeightedDelta } from '@murmuration/delta';
 import { runOverArrays } from './vectors/array-loops.ts';
 import { add, type SparseVector } from './vectors/sparse-vector.ts';
 
@@ -34,7 +34,7 @@ interface SaidDelta {
 const meansTaken = 2;
 
 /** The weighted mean of clipped deltas, where those that do not say a coordinate count as 0. */
-export function meanOf(inputs: readonly WeightedDelta[], length: number): SparseVector {
+export function meanOf(inputs: readonly WeightedDelta[], length: number): SparseDelta {
   const sum = inputs.reduce((total, { weight }) => total + weight, 0);
   const norm = Math.sqrt(inputs.reduce((total, { weight }) => total + weight * weight, 0));
   return aggregate(inputs, { rule: 'mean', kappa: Math.min(kappaMax, sum / norm), length });

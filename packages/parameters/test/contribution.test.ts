@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { exampleRun, parseRunConfig, runDigest, runIdOf } from '@murmuration/base';
-import { deltaLimits } from '@murmuration/delta';
 import { sha256 } from '@murmuration/files';
 import { encodeTrained } from '../src/contribution.ts';
-import { createExecutor } from '../src/execution.ts';
+import { DeltaReader } from '../src/delta-reader.ts';
 import { expire } from '../src/parameters.ts';
 import { createHead } from '../src/parameters-checkpoint.ts';
 import { errors, genesis, peer } from './heads.ts';
@@ -21,17 +20,14 @@ function chunksSaid(deltas: number, moved: readonly number[]): readonly (readonl
     delta: { ...exampleRun.delta, fragments: 3 },
   });
   const digest = runDigest(runIdOf(run));
-  const executor = createExecutor(
-    { runDigest: digest, limits: deltaLimits(run) },
-    { hash: sha256, sampleStart: 0 },
-  );
+  const reader = new DeltaReader({ run, runId: runIdOf(run) }, { hash: sha256, random: () => 0 });
   const head = createHead(new Float32Array(parameters), new Float32Array(parameters), genesis, errors);
   for (const chunk of moved) head.local.fill(1, chunk * chunkLength, (chunk + 1) * chunkLength);
   const self = peer(1);
   const counters = { stepsSinceEncode: 0, lossSum: 0, fragment: 0, stepsWithoutNoise: 0 };
   return Array.from({ length: deltas }, () => {
     counters.stepsSinceEncode = 1;
-    const delta = encodeTrained(head, counters, executor, {
+    const delta = encodeTrained(head, counters, reader, {
       run,
       runDigest: digest,
       self,
@@ -40,7 +36,7 @@ function chunksSaid(deltas: number, moved: readonly number[]): readonly (readonl
       moments: undefined,
     });
     expire(head, delta.blob);
-    const { indices } = executor.decode(delta.blob, delta.bytes, self, delta.base).delta;
+    const { indices } = reader.decode(delta.blob, delta.bytes, self, delta.base).delta;
     return [...new Set(Array.from(indices, (index) => Math.floor(index / chunkLength)))];
   });
 }

@@ -47,7 +47,7 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
   checkTrainer(config);
   runDigest(runId);
   // Before others hear of a peer that could do nothing.
-  await loadRuntime();
+  if (trainsWith(config)) await loadRuntime();
   const opened = openStore({
     directory,
     blobBytesMax: config.archive ? Number.POSITIVE_INFINITY : config.blobBytesMax,

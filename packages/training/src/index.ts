@@ -21,7 +21,12 @@ export { checkTokenizer, readTokenizer, type TokenizerChoice } from './graph/tok
 export { vocabularyOf } from './graph/vocabulary.ts';
 export type { LocalTrainer, TimeUse, TrainProgress } from './local-trainer.ts';
 export { momentCount } from './optimizers/factored-moments.ts';
-export { createOptimizer, type Optimizer, type OptimizerMemory } from './optimizers/optimizer.ts';
+export {
+  createOptimizer,
+  type Optimizer,
+  type OptimizerMemory,
+  withoutState,
+} from './optimizers/optimizer.ts';
 export { checkParameterCount } from './optimizers/parameters-max.ts';
 export { parameterRanges } from './optimizers/ranges.ts';
 export { withCountableTargets } from './private/countable-targets.ts';

@@ -1,8 +1,10 @@
 /** How peers become one model: data-parallel, DiLoCo, ours, and each alone. */
+
 import { type Cid, createRandom, digestOfCid, type RunConfig, runIdOf } from '@murmuration/base';
 import { heardOf, type SparseDelta } from '@murmuration/delta';
-import type { ScoredDelta } from '@murmuration/evaluator';
+import type { ScoredDelta } from '@murmuration/parameters';
 import type { Execution, Testimony } from '@murmuration/protocol';
+import { executeBlock } from '../../../packages/parameters/src/execution.ts';
 import type { EncodedDelta } from '../../../packages/parameters/src/parameters.ts';
 import { applyBlock, expire, settleBlock } from '../../../packages/parameters/src/parameters.ts';
 import { meanOf } from '../../../packages/parameters/src/shift.ts';
@@ -151,10 +153,10 @@ export function decide(
 
 /** What a delta of a peer says. */
 export const readOffer = (
-  { executor }: World,
+  { reader }: World,
   index: number,
   { blob, bytes, base }: EncodedDelta,
-): SparseDelta => executor.decode(blob, bytes, peerOf(index), base).delta;
+): SparseDelta => reader.decode(blob, bytes, peerOf(index), base).delta;
 
 /** Makes the block of an execution, and brings every peer there. */
 export function makeBlock(
@@ -163,15 +165,15 @@ export function makeBlock(
   offers: readonly Offer[],
   execution: Execution,
 ): void {
-  const { executor } = world;
+  const { reader } = world;
   const { height } = execution;
   const blobs = new Map(offers.map(({ delta }) => [delta.blob, delta.bytes]));
   const [first] = trainees as [Trainee];
-  const { after } = executor.execute(first.head, execution, blobs);
+  const { after } = executeBlock(first.head, reader, execution, blobs);
   const position = { block: blockAt(height), height };
   const inputs = execution.inputs.map((input) => ({
     ...input,
-    ...executor.decode(input.blob, blobs.get(input.blob) as Uint8Array, input.author, input.base),
+    ...reader.decode(input.blob, blobs.get(input.blob) as Uint8Array, input.author, input.base),
   }));
   const heard = heardOf(inputs, { ...world.setting.run.aggregation, parent: execution.parent });
   const learns = first.head.shift && inputs.length > 0;

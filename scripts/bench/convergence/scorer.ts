@@ -1,6 +1,6 @@
 /** Members that score each other's deltas, as peers of a run with `scores` do. */
 import type { Cid } from '@murmuration/base';
-import type { ScoredDelta } from '@murmuration/evaluator';
+import type { ScoredDelta } from '@murmuration/parameters';
 import type { Execution, Scores } from '@murmuration/protocol';
 import type { RunData } from '../../../packages/datasets/src/batches/samples.ts';
 import { DeltaScores as EngineScores } from '../../../packages/evaluator/src/delta-scores.ts';
@@ -19,14 +19,14 @@ export interface Scorer {
 
 /** `lie` is what a liar says in place of the effects that it measured. */
 export function createScorer(
-  { data, executor, setting: { run } }: World,
+  { data, reader, setting: { run } }: World,
   { index, head, learner, counters }: Trainee,
   lie?: (deltas: readonly ScoredDelta[]) => number[],
 ): Scorer {
   const schedule = createSchedule();
   const { inputs, gradient } = learner;
   const gradients = gradient && gradientsOfLearner({ inputs, gradient }, head);
-  const engine = new EngineScores({ gradients, data: data[index] as RunData, executor, schedule });
+  const engine = new EngineScores({ gradients, data: data[index] as RunData, reader, schedule });
   let blobs: ReadonlyMap<Cid, Uint8Array> = new Map();
   let said: Scores | null = null;
   const peer = new DeltaScores(
@@ -52,7 +52,7 @@ export function createScorer(
     },
     async settled(execution, known) {
       blobs = known;
-      engine.noteBlock(execution);
+      reader.noteBlock(execution);
       await peer.settled({ height: execution.height, execution }, execution.height);
     },
   };

@@ -7,7 +7,6 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Cid, cidOf, runDigest, runIdOf } from '@murmuration/base';
-import { deltaRules } from '@murmuration/delta';
 import { sha256 } from '@murmuration/files';
 import { byteTokenizer } from '@murmuration/tokenizer';
 import {
@@ -19,8 +18,8 @@ import {
 import { readTextData } from '../../../packages/datasets/src/batches/text/text-samples.ts';
 import { createEvaluation } from '../../../packages/evaluator/src/evaluation.ts';
 import { encodeTrained } from '../../../packages/parameters/src/contribution.ts';
+import { DeltaReader } from '../../../packages/parameters/src/delta-reader.ts';
 import { errorFeedbackOf } from '../../../packages/parameters/src/error-feedback.ts';
-import { createExecutor, type Executor } from '../../../packages/parameters/src/execution.ts';
 import type { EncodedDelta, Head } from '../../../packages/parameters/src/parameters.ts';
 import { createHead } from '../../../packages/parameters/src/parameters-checkpoint.ts';
 import { openFrozenWeights } from '../../../packages/training/src/graph/frozen-weights.ts';
@@ -63,7 +62,7 @@ export interface Trainee {
 export interface World {
   readonly plan: TrainingPlan;
   readonly setting: Setting;
-  readonly executor: Executor;
+  readonly reader: DeltaReader;
   /** The text of each language. */
   readonly data: readonly RunData[];
   /**
@@ -100,7 +99,7 @@ function inTurn(sources: readonly SampleSource[], change?: (samples: Inputs) => 
 }
 
 function createTraineeOf(
-  { plan, setting, executor }: Pick<World, 'plan' | 'setting' | 'executor'>,
+  { plan, setting, reader }: Pick<World, 'plan' | 'setting' | 'reader'>,
   runModel: RunModel,
   data: readonly RunData[],
 ) {
@@ -159,7 +158,7 @@ function createTraineeOf(
         while (!(await job.slice()));
       },
       encode: () =>
-        encodeTrained(head, counters, executor, {
+        encodeTrained(head, counters, reader, {
           run,
           runDigest: digest,
           self: peerOf(index),
@@ -201,7 +200,7 @@ export async function createWorld(
   const setting = settingOf(plan);
   const { run, graph } = setting;
   const runModel = readRunModel(graph, run);
-  const executor = createExecutor(deltaRules(run, runIdOf(run)), { hash: sha256, sampleStart: 0 });
+  const reader = new DeltaReader({ run, runId: runIdOf(run) }, { hash: sha256, random: Math.random });
   const read = (path: string): Promise<RunData> =>
     readTextData({
       ...{ paths: [path], splitSeed, context: plan.context, batch: plan.batch },
@@ -234,10 +233,10 @@ export async function createWorld(
   return {
     plan,
     setting,
-    executor,
+    reader,
     data,
     texts: training.map(({ report }) => 2 ** Math.floor(Math.log2(report?.tokens ?? 1))),
-    createTrainee: createTraineeOf({ plan, setting, executor }, runModel, training),
+    createTrainee: createTraineeOf({ plan, setting, reader }, runModel, training),
     async lossesOf(parameters) {
       const losses: number[] = [];
       for (const batches of heldOut) {

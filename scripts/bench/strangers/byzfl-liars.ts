@@ -9,7 +9,7 @@ import {
   runIdOf,
 } from '@murmuration/base';
 import { aggregate, deltaNorm, denseOf, encodeDelta, type SparseDelta } from '@murmuration/delta';
-import type { Executor } from '../../../packages/parameters/src/execution.ts';
+import type { DeltaReader } from '../../../packages/parameters/src/delta-reader.ts';
 import type { EncodedDelta } from '../../../packages/parameters/src/parameters.ts';
 import type { LedgerState } from '../../../packages/protocol/src/state.ts';
 import { type AttackName, attacks } from '../../../packages/simulator/src/attacks/attacks.ts';
@@ -32,11 +32,11 @@ export interface Offered {
 
 interface Setting {
   readonly run: RunConfig;
-  readonly executor: Executor;
+  readonly reader: DeltaReader;
 }
 
-const read = ({ executor }: Setting, { trainee, delta }: Offered): SparseDelta =>
-  executor.decode(delta.blob, delta.bytes, peerOf(trainee.index), delta.base).delta;
+const read = ({ reader }: Setting, { trainee, delta }: Offered): SparseDelta =>
+  reader.decode(delta.blob, delta.bytes, peerOf(trainee.index), delta.base).delta;
 
 function meanOf(vectors: readonly Float32Array[]): Float32Array {
   const mean = new Float32Array(vectors[0]?.length ?? 0);
@@ -48,7 +48,7 @@ function meanOf(vectors: readonly Float32Array[]): Float32Array {
 
 /** Sends a vector in a peer's name, in the round of an honest offer. */
 function offerOf(
-  { run, executor }: Setting,
+  { run, reader }: Setting,
   { delta, sequence }: Offered,
   index: number,
   vector: Float32Array,
@@ -62,7 +62,7 @@ function offerOf(
   };
   const bytes = encodeDelta(vector, header, { k, bits });
   const { cid: blob } = nameBlob(bytes);
-  const said = executor.decode(blob, bytes, author, delta.base).delta;
+  const said = reader.decode(blob, bytes, author, delta.base).delta;
   return { trainee: { index }, sequence, said, delta: { ...delta, blob, bytes, norm: deltaNorm(said) } };
 }
 

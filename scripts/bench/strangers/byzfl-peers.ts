@@ -1,7 +1,6 @@
 /** Peers that learn to tell pictures apart, each with the production engine's steps, error feedback and deltas. */
 
 import { type Cid, deltaSettings, type RunConfig, runDigest, runIdOf } from '@murmuration/base';
-import { deltaRules } from '@murmuration/delta';
 import { sha256 } from '@murmuration/files';
 import {
   type Inputs,
@@ -9,8 +8,8 @@ import {
   sizeInputs,
 } from '../../../packages/datasets/src/batches/samples.ts';
 import { encodeTrained } from '../../../packages/parameters/src/contribution.ts';
+import { DeltaReader } from '../../../packages/parameters/src/delta-reader.ts';
 import { errorFeedbackOf } from '../../../packages/parameters/src/error-feedback.ts';
-import { createExecutor, type Executor } from '../../../packages/parameters/src/execution.ts';
 import type { EncodedDelta, Head } from '../../../packages/parameters/src/parameters.ts';
 import { createHead } from '../../../packages/parameters/src/parameters-checkpoint.ts';
 import { openFrozenWeights } from '../../../packages/training/src/graph/frozen-weights.ts';
@@ -53,7 +52,7 @@ export interface Student {
 
 export interface School {
   readonly run: RunConfig;
-  readonly executor: Executor;
+  readonly reader: DeltaReader;
   /** A peer with these rows of the pictures, which it sees in the order of `next`. */
   enrol(index: number, next: () => number): Promise<Student>;
   /** The share of pictures that θ tells right. */
@@ -72,12 +71,12 @@ export async function openSchool(init: {
   const runId = runIdOf(run);
   const runModel = readRunModel(graph, run);
   const { declarations, layout, inputs, averages } = runModel;
-  const executor = createExecutor(deltaRules(run, runId), { hash: sha256, sampleStart: 0 });
+  const reader = new DeltaReader({ run, runId }, { hash: sha256, random: Math.random });
   const frozen = openFrozenWeights(runModel.model);
   const forward = await createForwardProgram({ runModel, frozen, threads: 1, output: 'logits' });
   return {
     run,
-    executor,
+    reader,
     async enrol(index, next) {
       const optimizer = createOptimizer({ declarations, layout, inner: run.inner, threads: 1 });
       const { parameters, gradient } = optimizer;
@@ -117,7 +116,7 @@ export async function openSchool(init: {
           while (!(await job.slice()));
         },
         encode: () =>
-          encodeTrained(head, counters, executor, {
+          encodeTrained(head, counters, reader, {
             run,
             runDigest: runDigest(runId),
             self: peerOf(index),

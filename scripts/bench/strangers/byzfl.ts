@@ -1,4 +1,5 @@
 /** The grid of ByzFL on our engine: how well peers learn Fashion-MNIST together while some of them lie. */
+
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
@@ -10,6 +11,7 @@ import {
   type RunConfig,
 } from '@murmuration/base';
 import { initializeParameters, parametersOf, writeModel } from '@murmuration/onnx';
+import { executeBlock } from '../../../packages/parameters/src/execution.ts';
 import { applyBlock, settleBlock } from '../../../packages/parameters/src/parameters.ts';
 import { genesisState } from '../../../packages/protocol/src/ledger/next-state.ts';
 import { decide } from '../convergence/methods.ts';
@@ -132,12 +134,12 @@ async function trainCell(
   const { liars, similarity, lie, seed } = cell;
   const { run, graph, theta } = settingOf(cell);
   const school = await openSchool({ run, graph, theta, pictures: train });
-  const { executor } = school;
+  const { reader } = school;
   const students: Student[] = [];
   const parts = splitPictures(train.labels, { peers: honestPeers, similarity, seed: `${seed}` });
   for (const [index, rows] of parts.entries())
     students.push(await school.enrol(index, inTurns(rows, `${seed}/${index}`)));
-  const lieTo = createLiars({ run, executor }, { lie, count: liars });
+  const lieTo = createLiars({ run, reader }, { lie, count: liars });
   const common = (students[0] as Student).head;
   const curve: MeasuredCell['curve'][number][] = [];
   let state = genesisState(run);
@@ -152,7 +154,7 @@ async function trainCell(
     const decided = decide(run, state, offers, height);
     state = decided.state;
     const { execution } = decided;
-    const { after } = executor.execute(common, execution, blobsOf(offers.map(({ delta }) => delta)));
+    const { after } = executeBlock(common, reader, execution, blobsOf(offers.map(({ delta }) => delta)));
     const position = { block: blockAt(height), height };
     for (const { head, index } of students) {
       const { delta } = honest[index] as Offered;
@@ -161,7 +163,7 @@ async function trainCell(
         .map(({ blob, clip, base, author }) => ({
           blob,
           clip,
-          decoded: executor.decode(blob, delta.bytes, author, base).delta,
+          decoded: reader.decode(blob, delta.bytes, author, base).delta,
         }));
       applyBlock(head, { position, after, own });
       settleBlock(head, position.block);

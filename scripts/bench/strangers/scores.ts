@@ -14,7 +14,7 @@ import {
   runIdOf,
 } from '@murmuration/base';
 import { deltaNorm, encodeDelta } from '@murmuration/delta';
-import type { ScoredDelta } from '@murmuration/evaluator';
+import type { ScoredDelta } from '@murmuration/parameters';
 import { standingFactor } from '@murmuration/protocol';
 import { prepareCorpus } from '../../../packages/cli/src/demo/corpus.ts';
 import type { Inputs } from '../../../packages/datasets/src/batches/samples.ts';
@@ -133,13 +133,13 @@ const copiedAfter = 3;
 const nearlyNothing = 1e-3;
 
 /** Deltas of those that train nothing, from what the honest ones say. */
-function createRiders({ setting: { run, theta }, plan, executor }: World) {
+function createRiders({ setting: { run, theta }, plan, reader }: World) {
   const digest = runDigest(runIdOf(run));
   const random = createRandom(`riders ${plan.seed}`);
   const earlier: Float32Array[] = [];
   const vectorOf = (index: number, { blob, bytes, base }: EncodedDelta): Float32Array => {
     const vector = new Float32Array(theta.length);
-    const { indices, values } = executor.decode(blob, bytes, peerOf(index), base).delta;
+    const { indices, values } = reader.decode(blob, bytes, peerOf(index), base).delta;
     for (const [place, at] of indices.entries()) vector[at] = values[place] as number;
     return vector;
   };
@@ -148,7 +148,7 @@ function createRiders({ setting: { run, theta }, plan, executor }: World) {
     const header = { runDigest: digest, base: digestOfCid(like.base), author: publicKeyOf(author) };
     const bytes = encodeDelta(vector, header, { k: plan.k, bits: plan.bits });
     const { cid: blob } = nameBlob(bytes);
-    const { delta } = executor.decode(blob, bytes, author, like.base);
+    const { delta } = reader.decode(blob, bytes, author, like.base);
     return { ...like, blob, bytes, norm: deltaNorm(delta) };
   };
   return (index: number, plays: Part, honest: readonly Offer[]): EncodedDelta => {

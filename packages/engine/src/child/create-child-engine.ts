@@ -1,13 +1,17 @@
 import { classesOf } from '@murmuration/autodiff';
 import { EngineError, MiB } from '@murmuration/base';
 import { contextIn } from '@murmuration/checkpoints';
-import type { ReadingProgress } from '@murmuration/datasets';
-import { openRunTokenizer, readerOf, sizeInputs, valueRulesOf } from '@murmuration/datasets';
-import { deltaRules } from '@murmuration/delta';
+import {
+  openRunTokenizer,
+  type ReadingProgress,
+  readerOf,
+  sizeInputs,
+  valueRulesOf,
+} from '@murmuration/datasets';
 import { createInference } from '@murmuration/evaluator';
 import { sha256 } from '@murmuration/files';
 import { machineMemory } from '@murmuration/machine';
-import { createExecutor } from '@murmuration/parameters';
+import { DeltaReader } from '@murmuration/parameters';
 import type { PrivateRandomness, Schedule, TrainingTrouble, TrainProgress } from '@murmuration/training';
 import {
   createCommonMoments,
@@ -29,16 +33,17 @@ import {
   warnOfMiscount,
   waysToStep,
   withCountableTargets,
+  withoutState,
 } from '@murmuration/training';
 import { foreignCheckpoints, openCheckpoints } from '../disk/checkpoint.ts';
 import type { ChildInit } from '../process/messages.ts';
-import { ChildEngine, type ServedEngine } from './child-engine.ts';
+import { type ServedEngine, serveEngine } from './child-engine.ts';
 
 const megabytes = (bytes: number): number => Math.ceil(bytes / 1e6);
 
-/** Without data there is only the optimizer, which holds the parameters. */
+/** Without data there is none of it. */
 interface MadeLearner extends Partial<LearnerWithLots> {
-  readonly optimizer: OptimizerMemory;
+  readonly optimizer?: OptimizerMemory;
   readonly stepParts?: StepParts;
 }
 
@@ -62,10 +67,10 @@ const stepMemoryOf = ({ memoryMaxBytes, privacy }: ChildInit, parameters: number
 /** Throws `EngineError` `too-much-memory`, with what the process would need at least. */
 async function firstThatFits(
   ways: readonly StepParts[],
-  make: (way?: StepParts) => Promise<MadeLearner>,
+  make: (way: StepParts) => Promise<MadeLearner>,
   { data, memoryMaxBytes }: ChildInit,
 ): Promise<MadeLearner> {
-  if (data.length === 0) return make();
+  if (data.length === 0) return {};
   let last: EngineError | undefined;
   for (const way of ways)
     try {
@@ -152,12 +157,12 @@ export async function createChildEngine(
   }
   if (protection) warnOfMiscount(protection.state(), tell);
   const stepBytesMax = stepMemoryOf(init, layout.length);
-  const make = async (stepParts?: StepParts): Promise<MadeLearner> => {
-    const { batch, inner } = stepParts ? partedRun(run, stepParts) : run;
+  const make = async (stepParts: StepParts): Promise<MadeLearner> => {
+    const { batch, inner } = partedRun(run, stepParts);
     // A lot of units takes any number of micro-batches.
     const accumulate = protection ? Math.max(2, inner.accumulate) : inner.accumulate;
     const optimizer = createOptimizer({ declarations, layout, inner: { ...inner, accumulate }, threads });
-    if (!stepParts || !sampleShapes) return { optimizer };
+    if (!sampleShapes) return { optimizer };
     const parts = {
       inner,
       runModel,
@@ -191,20 +196,17 @@ export async function createChildEngine(
     ? { optimizer: stepsElsewhere.memory }
     : await firstThatFits(ways.slice(init.waysPassed), make, init);
   const { optimizer, ...placed }: MadeLearner = made;
-  return new ChildEngine({
+  return serveEngine({
     init,
     runModel,
     data,
-    optimizer,
+    ...placed,
     schedule,
     report,
     tell,
-    learner: placed.learner,
     trainer,
     device: placed.device ?? init.device,
-    lots: placed.lots,
     protection,
-    stepParts: placed.stepParts,
     inference: createInference({
       run,
       runModel,
@@ -217,18 +219,23 @@ export async function createChildEngine(
       threads,
       schedule,
     }),
-    executor: createExecutor(
-      {
-        ...deltaRules(run, runId),
-        averages: runModel.averages,
-      },
-      { hash: sha256, sampleStart: Math.random() },
+    reader: new DeltaReader(
+      { run, runId, averages: runModel.averages },
+      { hash: sha256, random: Math.random },
     ),
-    moments: createCommonMoments(
-      run,
-      stepsElsewhere ? momentsKept(stepsElsewhere) : optimizer,
-      runModel.moments,
-    ),
+    memoryFor(hasState) {
+      const full =
+        optimizer ??
+        (hasState ? createOptimizer({ declarations, layout, inner: run.inner, threads }) : undefined);
+      // Shared second moments are collected also before the first step, and written only after it.
+      const kept = stepsElsewhere
+        ? momentsKept(stepsElsewhere)
+        : (full ?? { step: 0, states: { second: new Float32Array() } });
+      return {
+        optimizer: full ?? withoutState(layout.length),
+        moments: createCommonMoments(run, kept, runModel.moments),
+      };
+    },
     checkpoints: init.reads ? foreignCheckpoints(init.reads, runId) : openCheckpoints(init.directory, runId),
   });
 }

@@ -9,7 +9,6 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { ErrorMessage } from '@murmuration/base';
 import { EngineError, toEngineError } from '@murmuration/base';
 import { errorTailBytes } from '@murmuration/evaluator';
 import { diskError, flushFile } from '@murmuration/files';
@@ -273,8 +272,8 @@ async function deviceOf({ device: wish = 'cpu', data, trainer }: EngineInit): Pr
  * `trainer-failed`.
  */
 export async function createEngine(given: EngineInit): Promise<Engine> {
-  // A child that cannot load it would only die with a stack trace.
-  await loadRuntime();
+  // Before any data is read. An engine that does not train loads it when an evaluation first needs it.
+  if (given.data.length > 0) await loadRuntime();
   const device = await deviceOf(given);
   const { leave, ...init } = folderOf(given);
   const child = await startProcess(init, device).catch((error: unknown) => {

@@ -2,6 +2,7 @@
  * An engine's whole state as a checkpoint's facts and arrays, and back. Arrays in order: the optimizer's states, the
  * sum of the step that is under way if there is one, those of the head, those of the common second moments.
  */
+
 import type { Cid } from '@murmuration/base';
 import { EngineError } from '@murmuration/base';
 import type { BlockPosition, Head } from '@murmuration/parameters';
@@ -11,8 +12,9 @@ import {
   describeHead,
   restoreHead,
 } from '@murmuration/parameters';
-import type { CommonMoments, OptimizerMemory, TrainingCounters } from '@murmuration/training';
+import type { TrainingCounters } from '@murmuration/training';
 import { type LoadedCheckpoint, readCheckpoint } from '../disk/checkpoint.ts';
+import type { TrainingState } from './served-trainer.ts';
 
 /** What the checkpoint holds beside the arrays. */
 interface SavedState {
@@ -29,16 +31,8 @@ interface SavedState {
   readonly moments?: unknown;
 }
 
-/** What changes while an engine lives. */
-export interface EngineParts {
-  readonly head: Head;
-  readonly optimizer: OptimizerMemory;
-  readonly counters: TrainingCounters;
-  readonly moments: CommonMoments | undefined;
-}
-
 /** What must be kept to go on as if nothing had happened. */
-export function describeEngine(parts: EngineParts, samplerPosition: number): CheckpointContents {
+export function describeEngine(parts: TrainingState, samplerPosition: number): CheckpointContents {
   const { head, optimizer, counters } = parts;
   const { step, states } = optimizer;
   // The sum of a lot that is under way has no noise yet.
@@ -63,7 +57,7 @@ export function describeEngine(parts: EngineParts, samplerPosition: number): Che
  * Fills the parts from a checkpoint; gives the sampler's position. Where a trainer made the steps before, or makes them now,
  * there are no optimizer's states on one side: it begins afresh.
  */
-export function restoreEngine({ state, arrays }: LoadedCheckpoint, parts: EngineParts): number {
+export function restoreEngine({ state, arrays }: LoadedCheckpoint, parts: TrainingState): number {
   const saved = state as SavedState;
   const { head, optimizer, counters } = parts;
   const names = Object.keys(optimizer.states);
@@ -91,6 +85,12 @@ export function restoreEngine({ state, arrays }: LoadedCheckpoint, parts: Engine
   Object.assign(counters, { stepsWithoutNoise: saved.counters.step }, saved.counters);
   if (optimizer.collected === 0) counters.stepLossSum = 0;
   return saved.samplerPosition;
+}
+
+/** Whether an optimizer has taken a gradient in; a fresh one need not be kept. */
+export function hasOptimizerState({ state }: LoadedCheckpoint): boolean {
+  const { step, collected } = (state as SavedState).optimizer;
+  return step > 0 || collected > 0;
 }
 
 /** The head alone, for whoever only reads: the vectors of the optimizer stay where they are. */

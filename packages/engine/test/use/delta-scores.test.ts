@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createRandom, digestOfCid, nameBlob, type PeerId, publicKeyOf, runDigest } from '@murmuration/base';
+import { digestOfCid, nameBlob, type PeerId, publicKeyOf, runDigest } from '@murmuration/base';
 import { decodeDelta, deltaLimits, deltaNorm, encodeDelta } from '@murmuration/delta';
-import { effectOf } from '@murmuration/evaluator';
 import type { EncodedDelta } from '@murmuration/parameters';
 import { block, createSetting, genesis, peer } from '../../../../test/run-setting.ts';
 import { executionOf, startEngineHere } from '../setting.ts';
@@ -26,21 +25,6 @@ function valuesOf({ bytes }: EncodedDelta): Float32Array {
   for (const [at, index] of indices.entries()) vector[index] = values[at] as number;
   return vector;
 }
-
-test('effectOf is 1 for signs by chance, whatever their size, and far more for those of the gradient', () => {
-  const random = createRandom('effect');
-  const length = 400;
-  const gradient = Float32Array.from({ length }, () => random.unit() - 0.5);
-  const indices = Uint32Array.from({ length }, (_, index) => index);
-  const squares = Array.from({ length: 400 }, () => {
-    const values = Float32Array.from({ length }, () => (random.unit() < 0.5 ? -7 : 7));
-    return effectOf({ length, indices, values }, gradient) ** 2;
-  });
-  const mean = squares.reduce((sum, square) => sum + square, 0) / squares.length;
-  assert.ok(Math.abs(mean - 1) < 0.2, `${mean}`);
-  assert.ok(effectOf({ length, indices, values: gradient.map(Math.sign) }, gradient) > 15);
-  assert.equal(effectOf({ length, indices, values: new Float32Array(length) }, gradient), 0);
-});
 
 test('Engine scoreDeltas tells work from its opposite, from copies and from next to nothing, and changes no step', async (t) => {
   const [one, two] = [

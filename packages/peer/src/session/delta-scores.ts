@@ -4,7 +4,7 @@
  */
 import type { Cid, PeerId, RunConfig } from '@murmuration/base';
 import type { Engine } from '@murmuration/engine';
-import type { ScoredDelta } from '@murmuration/evaluator';
+import type { ScoredDelta } from '@murmuration/parameters';
 import {
   type Block,
   type Scores,

@@ -28,6 +28,15 @@ export interface OptimizerMemory {
   collected: number;
 }
 
+/** θ_local alone, for an engine that makes no steps itself. */
+export const withoutState = (length: number): OptimizerMemory => ({
+  parameters: new Float32Array(length),
+  states: {},
+  sum: undefined,
+  step: 0,
+  collected: 0,
+});
+
 /** The vectors of a step, and what moves them. */
 export interface Optimizer extends OptimizerMemory {
   /** Of a micro-batch: N values that never move. */

@@ -8,8 +8,9 @@
  * goes on from the mean of what was said since they were due. They are no part of θ: a peer that has not heard all of
  * them trains on with what it has.
  */
+
 import type { PeerId, RunConfig } from '@murmuration/base';
-import type { CheckpointContents } from '@murmuration/parameters';
+import type { CheckpointContents, SaidMoments } from '@murmuration/parameters';
 import { momentAuthorsMax } from '../defaults.ts';
 import {
   factorMoments,
@@ -18,15 +19,6 @@ import {
   sumOfFactors,
 } from '../optimizers/factored-moments.ts';
 import type { OptimizerMemory } from '../optimizers/optimizer.ts';
-
-/** What one input of a block says. */
-export interface SaidMoments {
-  readonly author: PeerId;
-  /** In the block's mean. */
-  readonly weight: number;
-  /** Empty when the delta says none. */
-  readonly moments: Float32Array;
-}
 
 export interface CommonMoments {
   /** What a delta from this height says: nothing, unless it is the first since moments were due. */

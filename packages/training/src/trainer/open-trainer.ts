@@ -21,7 +21,7 @@ import {
 import { givenBytesMax } from '../defaults.ts';
 import type { FrozenWeights } from '../graph/frozen-weights.ts';
 import type { RunModel } from '../graph/run-model.ts';
-import type { OptimizerMemory } from '../optimizers/optimizer.ts';
+import { type OptimizerMemory, withoutState } from '../optimizers/optimizer.ts';
 import { momentSlots } from '../optimizers/ranges.ts';
 import { withFrozenStatistics } from '../private/frozen-statistics.ts';
 import type { TrainingInit } from '../training-init.ts';
@@ -207,13 +207,7 @@ async function openIn(
   };
   const first = await start();
   const kept = new KeptTrainer({ first, start, tell });
-  const memory: OptimizerMemory = {
-    parameters: new Float32Array(length),
-    states: {},
-    sum: undefined,
-    step: 0,
-    collected: 0,
-  };
+  const memory = withoutState(length);
   const samplesFile = join(folder, 'samples');
   return {
     name: first.name,

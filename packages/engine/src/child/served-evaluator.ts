@@ -1,0 +1,77 @@
+import { shareFiles } from '@murmuration/datasets';
+import type { Evaluator, Inference } from '@murmuration/evaluator';
+import {
+  DeltaScores,
+  gradientsOfLearner,
+  gradientsOfTrainer,
+  type HeldOutGradients,
+} from '@murmuration/evaluator';
+import type { Head } from '@murmuration/parameters';
+import { firstParameters } from '@murmuration/training';
+import type { Engine, EngineInit } from '../engine.ts';
+import type { TrainerParts, TrainingState } from './served-trainer.ts';
+
+export interface EvaluatorParts
+  extends Pick<
+    TrainerParts,
+    'runModel' | 'data' | 'learner' | 'trainer' | 'protection' | 'reader' | 'schedule'
+  > {
+  readonly init: Pick<EngineInit, 'run' | 'weights' | 'data' | 'trainedOn' | 'field' | 'speaker' | 'privacy'>;
+  readonly inference: Inference;
+}
+
+function gradientsAt(
+  head: Head,
+  { learner, trainer, protection }: EvaluatorParts,
+): HeldOutGradients | undefined {
+  // Scores measured on private data would leak it.
+  if (protection) return undefined;
+  if (trainer?.canGiveGradients) return gradientsOfTrainer(trainer, head);
+  return (
+    learner?.gradient && gradientsOfLearner({ inputs: learner.inputs, gradient: learner.gradient }, head)
+  );
+}
+
+/** `Evaluator` in the engine's process, with the other calls that only read the model. */
+export function serveEvaluator(
+  parts: EvaluatorParts,
+  state: () => Pick<TrainingState, 'head' | 'counters'>,
+): Evaluator & Pick<Engine, 'generate' | 'exportOnnx'> {
+  const { init, runModel, data: own, inference } = parts;
+  let scores: DeltaScores | undefined;
+
+  /**
+   * A copy of the parameters, running statistics as this engine has them: θ has none that anybody averaged. With
+   * differential privacy they are those of θ, also where an earlier version has collected others.
+   */
+  function copyOf(which: 'common' | 'local'): Float32Array {
+    const { head, counters } = state();
+    const copy = (which === 'local' ? head.local : head.parameters).slice();
+    if (counters.isProtected || init.privacy) return copy;
+    for (const { start, end } of runModel.averages) copy.set(head.local.subarray(start, end), start);
+    return copy;
+  }
+
+  return {
+    async evaluate(options = {}) {
+      const { data, parameters = 'common', bytesMax } = options;
+      const isTrainedOn =
+        !data ||
+        // A folder to train on may have got new files.
+        (shareFiles(data, init.trainedOn ?? init.data) && shareFiles(data, own.filesRead?.() ?? data));
+      const { part = isTrainedOn ? 'held-out' : 'all', field = isTrainedOn ? init.field : undefined } =
+        options;
+      const { speaker = isTrainedOn ? init.speaker : undefined } = options;
+      const values = parameters === 'initial' ? firstParameters(init, runModel) : copyOf(parameters);
+      return inference.evaluate(values, { data, field, speaker, part, bytesMax });
+    },
+    evaluateSets: async (sets) => inference.evaluateSets(copyOf('common'), sets),
+    async scoreDeltas(deltas, blobs) {
+      const { head, counters } = state();
+      scores ??= new DeltaScores({ ...parts, gradients: gradientsAt(head, parts) });
+      return scores.score(deltas, blobs, counters.microBatches);
+    },
+    generate: async (prompt, options) => inference.generate(copyOf('common'), prompt, options),
+    exportOnnx: async (path, options) => inference.exportOnnx(path, copyOf('common'), options),
+  };
+}

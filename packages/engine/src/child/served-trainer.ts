@@ -1,0 +1,197 @@
+import { classesOf } from '@murmuration/autodiff';
+import { EngineError, runDigest } from '@murmuration/base';
+import type { RunData, SampleSource } from '@murmuration/datasets';
+import {
+  type DeltaReader,
+  type EncodedDelta,
+  encodeTrained,
+  giveUpTrained,
+  type Head,
+  type SaidMoments,
+} from '@murmuration/parameters';
+import type {
+  CommonMoments,
+  Learner,
+  LocalTrainer,
+  Lots,
+  OpenedTrainer,
+  OptimizerMemory,
+  Protection,
+  RunModel,
+  Schedule,
+  SharedVectors,
+  TrainingTrouble,
+  TrainProgress,
+} from '@murmuration/training';
+import {
+  createOrderedTraining,
+  createTraining,
+  partedRun,
+  partedSource,
+  type StepParts,
+  type Training,
+  type TrainingContext,
+  type TrainingCounters,
+  TrainingQueue,
+} from '@murmuration/training';
+import type { EngineInit } from '../engine.ts';
+
+export interface TrainerParts {
+  readonly init: Pick<EngineInit, 'run' | 'runId' | 'self'>;
+  readonly runModel: RunModel;
+  readonly data: RunData;
+  /** Absent when there is nothing to train on, or a trainer does it. */
+  readonly learner?: Learner | undefined;
+  /** The program that makes the steps in its place, or computes the gradients of its private steps. */
+  readonly trainer?: OpenedTrainer | undefined;
+  /** How steps are made; absent as the learner. */
+  readonly stepParts?: StepParts | undefined;
+  /** Where the samples of private steps come from, and what steps and deltas cost; absent without privacy. */
+  readonly lots?: Lots | undefined;
+  readonly protection?: Protection | undefined;
+  readonly reader: DeltaReader;
+  readonly schedule: Schedule;
+  report(progress: TrainProgress): void;
+  tell(trouble: TrainingTrouble): void;
+}
+
+/** What changes while an engine lives, and what its checkpoint keeps. */
+export interface TrainingState {
+  readonly head: Head;
+  readonly optimizer: OptimizerMemory;
+  readonly counters: TrainingCounters;
+  /** Absent where each peer keeps its own. */
+  readonly moments: CommonMoments | undefined;
+}
+
+/** `LocalTrainer` in the engine's process. Whoever holds it makes the state durable after `encode`. */
+export class ServedTrainer {
+  /** Copies of θ_local and of the optimizer's state elsewhere: on a device, or with a trainer. */
+  readonly vectors: SharedVectors | undefined;
+  readonly #parts: TrainerParts;
+  readonly #state: TrainingState;
+  readonly #queue: TrainingQueue;
+  readonly #source: SampleSource | undefined;
+  readonly #training: Training | undefined;
+  readonly #firstPosition: number;
+
+  /** `position`: where the samples go on. */
+  constructor(parts: TrainerParts, state: TrainingState, position: number) {
+    const { init, data, learner, trainer, lots, protection, schedule } = parts;
+    this.vectors = learner ?? trainer?.vectors;
+    this.#parts = parts;
+    this.#state = state;
+    this.#queue = new TrainingQueue(schedule);
+    this.#firstPosition = position;
+    if (!learner && !trainer) return;
+    this.#source = lots ?? data.source({ seed: `${init.runId}/${init.self}`, position });
+    this.#training = this.#source && this.#trainingOn(this.#source);
+    if (this.#training) this.#startUnder(protection?.terms);
+  }
+
+  /** Where the samples stand; an engine that only follows keeps it. */
+  get position(): number {
+    return this.#source?.position ?? this.#firstPosition;
+  }
+
+  async train(plan: Parameters<LocalTrainer['train']>[0]): Promise<TrainProgress> {
+    if (!this.#training)
+      throw new EngineError('Cannot train: this peer has no training data.', { code: 'no-data' });
+    const allowed = this.#parts.protection?.stepsAfter(this.#state.counters.stepsSinceEncode) ?? plan.steps;
+    const job = this.#training.plan({ ...plan, steps: Math.min(plan.steps, allowed) });
+    await this.#queue.run(job);
+    return job.result();
+  }
+
+  pause(): Promise<void> {
+    return this.#queue.stop();
+  }
+
+  encode(from: Parameters<LocalTrainer['encode']>[0]): EncodedDelta {
+    const { head, counters, moments } = this.#state;
+    if (from.base !== head.position.block)
+      throw new EngineError(`encode: expected the head ${head.position.block} as base, got ${from.base}`, {
+        code: 'unknown-parent',
+        base: from.base,
+        head: head.position.block,
+      });
+    const { init, reader, runModel, protection } = this.#parts;
+    const { run, runId, self } = init;
+    try {
+      return encodeTrained(head, counters, reader, {
+        run,
+        runDigest: runDigest(runId),
+        self,
+        moments,
+        kept: runModel.averages,
+        k: from.k ?? run.delta.k,
+        pay: protection?.pay,
+      });
+    } catch (error) {
+      if (error instanceof EngineError && error.code === 'not-finite') this.#training?.giveUp();
+      throw error;
+    } finally {
+      this.vectors?.push('parameters');
+    }
+  }
+
+  /** The replicated parameters have moved θ_local; an applied block brings second moments. */
+  moved(block?: { readonly height: number; readonly moments: readonly SaidMoments[] }): void {
+    this.vectors?.push('parameters');
+    if (block && this.#state.moments?.hear(block.height, block.moments)) this.vectors?.push('moments');
+  }
+
+  #trainingOn(source: SampleSource): Training | undefined {
+    const { init, runModel, data, learner, trainer, stepParts, lots, protection, report, tell } = this.#parts;
+    const { run } = init;
+    const { counters } = this.#state;
+    const context: TrainingContext = {
+      run: stepParts ? partedRun(run, stepParts) : run,
+      tokensPerByte: data.tokensPerByte,
+      counters,
+      report,
+      tell,
+      reset: (again) => this.#reset(again),
+      timeUse: this.#parts.schedule.timeUse,
+    };
+    if (!learner) return trainer && createOrderedTraining({ ...context, trainer, source });
+    const parted = stepParts && !lots ? partedSource(source, learner.inputs, stepParts) : source;
+    // With differential privacy the number of tokens that leaves must not depend on the data.
+    const ignored = run.data.kind === 'text' && !protection ? classesOf(runModel.model)?.ignore : undefined;
+    // An order that waited behind another was planned without its steps.
+    const mayStep = protection && (() => counters.stepsSinceEncode < protection.budget.stepsLeft);
+    const training = createTraining({ ...context, learner, source: parted, ignored, mayStep });
+    return trainer ? trainer.waits.around(training, () => learner.discard()) : training;
+  }
+
+  /**
+   * Unsent work of other terms is given up, with all that remembers it: it would leave under a promise that it was not
+   * made for, or unpaid.
+   */
+  #startUnder(terms = ''): void {
+    const { head, counters } = this.#state;
+    if ((counters.terms ?? '') === terms && !counters.isProtected) return;
+    head.sent = [];
+    head.newest = undefined;
+    this.#reset(true);
+    const fresh = {
+      terms,
+      isProtected: false,
+      stepsSinceEncode: 0,
+      lossSum: 0,
+      stepLossSum: 0,
+      moreTokens: 0,
+    };
+    Object.assign(counters, fresh satisfies Partial<TrainingCounters>);
+  }
+
+  /** Back to the certified parameters, with a fresh optimizer. */
+  #reset(all: boolean): void {
+    const { head, optimizer } = this.#state;
+    giveUpTrained(head, all);
+    this.vectors?.discard();
+    optimizer.step = 0;
+    for (const state of Object.values(optimizer.states)) state.fill(0);
+    this.vectors?.push('all');
+  }
+}
