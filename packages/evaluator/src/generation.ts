@@ -2,43 +2,13 @@ import { createRandom, EngineError } from '@murmuration/base';
 import { encodePrompt, type Tokenizer } from '@murmuration/tokenizer';
 import type { Job } from '@murmuration/training';
 import { generateBytesMax } from './defaults.ts';
+import { drawToken, notFinite } from './draw-token.ts';
 
 export interface GenerationOptions {
   /** The text ends with the token that reaches so many. */
   readonly bytes: number;
   readonly temperature: number;
   readonly seed: string;
-}
-
-/**
- * Draws a token of text by its logits: the likeliest at temperature 0, else in proportion to exp(logit ÷ temperature).
- * Special tokens are never drawn. Throws `EngineError` `not-finite` where no logit is a number.
- */
-export function drawToken(
-  logits: ArrayLike<number>,
-  tokenizer: Pick<Tokenizer, 'isText'>,
-  temperature: number,
-  unit: number,
-): number {
-  const candidates = Array.from(logits, (logit, token) =>
-    tokenizer.isText(token) ? logit : Number.NEGATIVE_INFINITY,
-  );
-  const highest = candidates.reduce((high, logit) => Math.max(high, logit), Number.NEGATIVE_INFINITY);
-  if (!Number.isFinite(highest))
-    throw new EngineError(
-      `Cannot generate text: the logits are not finite (the maximum is ${highest}). Training may have diverged.`,
-      {
-        code: 'not-finite',
-      },
-    );
-  if (temperature === 0) return candidates.indexOf(highest);
-  const weights = candidates.map((logit) => Math.exp((logit - highest) / temperature));
-  let left = unit * weights.reduce((sum, weight) => sum + weight, 0);
-  for (let token = 0; token < weights.length; token++) {
-    left -= weights[token] as number;
-    if (left < 0) return token;
-  }
-  return candidates.indexOf(highest);
 }
 
 const badPrompt = (problem: string): EngineError =>
@@ -62,7 +32,10 @@ function tokensOf(prompt: string, tokenizer: Tokenizer): number[] {
   return tokens;
 }
 
-/** Continues a prompt, one token per slice, from the last `context` tokens. The result is the continuation alone. */
+/**
+ * Continues a prompt, one token per slice, and returns the continuation alone. It always reads the last `context` tokens,
+ * while `createWriter` drops half of a full window: beyond the context the two give different text for one seed.
+ */
 export function createGeneration(
   init: {
     /** Logits [tokens, vocabulary] of some tokens, row by row. */
@@ -75,6 +48,7 @@ export function createGeneration(
 ): Job & { result(): string } {
   checkOptions(prompt, options);
   const { context, tokenizer } = init;
+  const isText = (token: number): boolean => tokenizer.isText(token);
   const random = createRandom(options.seed);
   const tokens = tokensOf(prompt, tokenizer);
   const promptLength = tokens.length;
@@ -86,8 +60,9 @@ export function createGeneration(
       if (tokens.length - promptLength >= options.bytes || sizeOf(written()) >= options.bytes) return true;
       const window = BigInt64Array.from(tokens.slice(-context), BigInt);
       const logits = await init.logits(window);
-      const vocabulary = logits.length / window.length;
-      tokens.push(drawToken(logits.subarray(-vocabulary), tokenizer, options.temperature, random.unit()));
+      const last = logits.subarray(-logits.length / window.length);
+      if (last.some((logit, token) => Number.isNaN(logit) && isText(token))) throw notFinite(Number.NaN);
+      tokens.push(drawToken(last, isText, { temperature: options.temperature, topP: 1 }, random.unit()));
       return false;
     },
     result: written,

@@ -9,6 +9,7 @@
 
 export { errorTailBytes } from './defaults.ts';
 export { DeltaScores } from './delta-scores.ts';
+export { drawToken } from './draw-token.ts';
 export { evaluateText, openTextModel } from './evaluate-file.ts';
 export type { Evaluation, Evaluator } from './evaluator.ts';
 export {

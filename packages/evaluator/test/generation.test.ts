@@ -1,15 +1,18 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { byteTokenizer } from '@murmuration/tokenizer';
-import { createGeneration, drawToken } from '../src/generation.ts';
+import { drawToken } from '../src/draw-token.ts';
+import { createGeneration } from '../src/generation.ts';
 
 test('drawToken takes the likeliest byte at temperature 0, draws in proportion above it, and never a special token', () => {
   const logits = Float32Array.from({ length: 260 }, (_, token) => (token >= 256 ? 9 : token === 65 ? 2 : 0));
-  assert.equal(drawToken(logits, byteTokenizer, 0, 0.99), 65);
+  const draw = (temperature: number, unit: number): number =>
+    drawToken(logits, byteTokenizer.isText, { temperature, topP: 1 }, unit);
+  assert.equal(draw(0, 0.99), 65);
   const share = (255 * 1) / (255 + Math.exp(2));
-  assert.equal(drawToken(logits, byteTokenizer, 1, 0), 0);
-  assert.equal(drawToken(logits, byteTokenizer, 1, 0.9999), 255);
-  assert.equal(drawToken(logits, byteTokenizer, 1, share * (65 / 255) + (1 - share) / 2), 65);
+  assert.equal(draw(1, 0), 0);
+  assert.equal(draw(1, 0.9999), 255);
+  assert.equal(draw(1, share * (65 / 255) + (1 - share) / 2), 65);
 });
 
 test('createGeneration refuses logits among which there is no number', async () => {

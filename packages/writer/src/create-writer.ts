@@ -1,7 +1,7 @@
-import { createRandom } from '@murmuration/base';
+import { createRandom, EngineError } from '@murmuration/base';
+import { drawToken } from '@murmuration/evaluator';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import { promptsMax, stopCharactersMax, stopsMax } from './defaults.ts';
-import { drawToken } from './draw-token.ts';
 import { WriterError } from './errors.ts';
 import type { LanguageModel } from './language-model.ts';
 import { penalized } from './penalties.ts';
@@ -12,6 +12,11 @@ import type { LogprobOptions, Prompt, WriteOptions, Writer, Written } from './wr
 import { WrittenText } from './written-text.ts';
 
 const badOption = (problem: string): WriterError => new WriterError(problem, { code: 'bad-option' });
+
+function rethrow(error: unknown): never {
+  const isNotFinite = error instanceof EngineError && error.code === 'not-finite';
+  throw isNotFinite ? new WriterError(error.message, { code: 'not-finite' }) : error;
+}
 
 function checkOptions(prompts: readonly Prompt[], options: WriteOptions): void {
   const {
@@ -150,7 +155,7 @@ export function createWriter(model: LanguageModel, tokenizer: Tokenizer): Writer
       const turn = last.then(() => {
         if (isClosed) throw new WriterError('The model was closed during generation.', { code: 'closed' });
         options.signal?.throwIfAborted();
-        return write(prompts, options);
+        return write(prompts, options).catch(rethrow);
       });
       last = turn.catch(() => undefined);
       return turn;

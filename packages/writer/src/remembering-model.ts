@@ -4,13 +4,11 @@
  */
 import { adapterInputs, type Checkpoint, contextOf, keepingGraphOf } from '@murmuration/checkpoints';
 import type { Model } from '@murmuration/onnx';
-import { type InPlaceSession, loadRuntime, openInPlaceSession } from '@murmuration/training';
-import type { Tensor } from 'onnxruntime-node';
+import { createTensor, type InPlaceSession, openInPlaceSession, type Tensor } from '@murmuration/training';
 import { readAtOnceMax } from './defaults.ts';
 import { KeptMemory, type KeptShape } from './kept-memory.ts';
 import { type LanguageModel, type Reading, rowsOf } from './language-model.ts';
 
-type Runtime = typeof import('onnxruntime-node');
 type Tensors = Readonly<Record<string, Tensor>>;
 
 export interface RememberingModelInit {
@@ -20,13 +18,13 @@ export interface RememberingModelInit {
 }
 
 /** What is given to the graph with all tokens: the adapters, which change from round to round. */
-function adapterTensors({ Tensor: Made }: Runtime, { adapters = [] }: Checkpoint): Tensors {
+function adapterTensors({ adapters = [] }: Checkpoint): Tensors {
   return Object.fromEntries(
     adapters.flatMap(({ weight, a, b }) => {
       const names = adapterInputs(weight);
       return [
-        [names.a, new Made('float32', a.read(), a.shape)],
-        [names.b, new Made('float32', b.read(), b.shape)],
+        [names.a, createTensor('float32', a.read(), a.shape)],
+        [names.b, createTensor('float32', b.read(), b.shape)],
       ];
     }),
   );
@@ -51,7 +49,6 @@ const partsOf = ({ graph }: Model): KeptShape['parts'] =>
 const letOthers = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 interface Opened {
-  readonly runtime: Runtime;
   readonly session: InPlaceSession;
   readonly parts: KeptShape['parts'];
   readonly vocabulary: number;
@@ -98,7 +95,7 @@ class RememberedTexts implements Reading {
     memory: KeptMemory,
     alone?: number,
   ): Promise<Float32Array<ArrayBuffer>> {
-    const { runtime, session, vocabulary, inputs } = this.#model;
+    const { session, vocabulary, inputs } = this.#model;
     const before = alone === undefined ? this.#lengths : [this.#lengths[alone] ?? 0];
     const added = tokens[0]?.length ?? 0;
     const lengths = before.map((length) => length + added);
@@ -107,22 +104,22 @@ class RememberedTexts implements Reading {
     const logits = new Float32Array(tokens.length * vocabulary);
     const buffers = memory.buffersOf(alone).map(({ name, shape: sizes, values }) => ({
       name,
-      tensor: new runtime.Tensor('float32', values, sizes),
+      tensor: createTensor('float32', values, sizes),
     }));
     const feeds: Tensors = {
-      tokens: new runtime.Tensor('int64', BigInt64Array.from(tokens.flat(), BigInt), shape),
-      positions: new runtime.Tensor('int64', BigInt64Array.from(positions, BigInt), shape),
-      last: new runtime.Tensor(
+      tokens: createTensor('int64', BigInt64Array.from(tokens.flat(), BigInt), shape),
+      positions: createTensor('int64', BigInt64Array.from(positions, BigInt), shape),
+      last: createTensor(
         'int32',
         Int32Array.from(lengths, (length) => length - 1),
         [tokens.length],
       ),
-      total: new runtime.Tensor('int32', Int32Array.of(Math.max(...lengths)), []),
+      total: createTensor('int32', Int32Array.of(Math.max(...lengths)), []),
       ...Object.fromEntries(buffers.map(({ name, tensor }) => [`past.${name}`, tensor])),
       ...this.#adapters,
     };
     await session.run(Object.fromEntries(Object.entries(feeds).filter(([name]) => inputs.has(name))), {
-      logits: new runtime.Tensor('float32', logits, [tokens.length, 1, vocabulary]),
+      logits: createTensor('float32', logits, [tokens.length, 1, vocabulary]),
       ...Object.fromEntries(buffers.map(({ name, tensor }) => [`present.${name}`, tensor])),
     });
     if (alone === undefined) this.#lengths = lengths;
@@ -141,23 +138,21 @@ export async function createRememberingModel(
   checkpoint: Checkpoint,
   { threads, bits }: RememberingModelInit,
 ): Promise<RememberingModel> {
-  const runtime = await loadRuntime();
   const model = keepingGraphOf(checkpoint, { bits });
   const logits = model.graph.outputs.find(({ name }) => name === 'logits');
   const opened: Opened = {
-    runtime,
     session: await openInPlaceSession(model, threads),
     parts: partsOf(model),
     vocabulary: Number(logits?.shape?.at(-1)),
     context: contextOf(checkpoint),
     inputs: new Set(model.graph.inputs.map(({ name }) => name)),
   };
-  let adapters = adapterTensors(runtime, checkpoint);
+  let adapters = adapterTensors(checkpoint);
   return {
     context: opened.context,
     begin: () => new RememberedTexts(opened, adapters),
     adapt(newer) {
-      adapters = adapterTensors(runtime, newer);
+      adapters = adapterTensors(newer);
     },
     close: () => opened.session.release(),
   };

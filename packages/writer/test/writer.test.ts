@@ -132,3 +132,10 @@ test('prompts have no token in front where the tokenizer adds none', () => {
   ]);
   assert.deepEqual(promptOfText(byteTokenizer, 'a').tokens, [byteTokenizer.begin, 97]);
 });
+
+test('logits that are not finite are a WriterError', async () => {
+  const logits = async (tokens: BigInt64Array) => new Float32Array(260 * tokens.length).fill(Number.NaN);
+  const diverged = { context, tokenizer: byteTokenizer, inputs: [], logits, release: async () => undefined };
+  const writer = createWriter(createRereadingModel(diverged), byteTokenizer);
+  await assert.rejects(writer.write(prompts, greedy), { name: 'WriterError', code: 'not-finite' });
+});

@@ -150,3 +150,7 @@ export async function createInPlaceSession(
     release: () => session.release(),
   };
 }
+
+/** `createInPlaceSession` for any graph whose first output is small. An output may share the memory of an input. */
+export const openInPlaceSession: (model: Model, threads: number) => Promise<InPlaceSession> =
+  createInPlaceSession;

@@ -1,5 +1,5 @@
 /** Loops over the vocabulary count by index: with iterators and callbacks, sampling took 40 % of a 135M model's time. */
-import { WriterError } from './errors.ts';
+import { EngineError } from '@murmuration/base';
 
 export interface Drawing {
   /** 0 takes the likeliest token. */
@@ -52,9 +52,16 @@ function placeOf(weights: Float64Array, unit: number): number | undefined {
   return undefined;
 }
 
+/** The error for logits whose maximum is `highest`. */
+export const notFinite = (highest: number | undefined): EngineError =>
+  new EngineError(
+    `Cannot generate text: the logits are not finite (the maximum is ${highest ?? 'none'}). Training may have diverged.`,
+    { code: 'not-finite' },
+  );
+
 /**
  * Draws a token by its logits: the likeliest at temperature 0, else in proportion to exp(logit ÷ temperature); `unit`
- * is a random number from 0 to 1. Throws `WriterError` `not-finite` where no logit is a number.
+ * is a random number from 0 to 1. Throws `EngineError` `not-finite` where no logit is a number.
  */
 export function drawToken(
   logits: Float32Array,
@@ -64,14 +71,7 @@ export function drawToken(
 ): number {
   const best = bestOf(logits, mayDraw);
   const highest = logits[best];
-  if (highest === undefined || !Number.isFinite(highest))
-    throw new WriterError(
-      `Cannot generate text: the logits are not finite (the maximum is ${highest ?? 'none'}). ` +
-        'Training may have diverged.',
-      {
-        code: 'not-finite',
-      },
-    );
+  if (highest === undefined || !Number.isFinite(highest)) throw notFinite(highest);
   if (temperature === 0) return best;
   const weights = new Float64Array(logits.length);
   for (let token = 0; token < logits.length; token++)
