@@ -1,6 +1,6 @@
 /** How much there is to train on, before a run exists: quick for data of any size, since it is estimated from a sample. */
 import { type DataSettings, dataSettingsOf, KiB, MiB } from '@murmuration/base';
-import { type TextPiece, type TextTaker, unlearned } from '@murmuration/datasets';
+import type { TextPiece, TextTaker } from '@murmuration/datasets';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import { type TextsOptions, tokenizerAt } from './describe-texts.ts';
 import { SampledTexts } from './sampled-texts.ts';
@@ -69,7 +69,7 @@ async function sampleInto(
 
 /** Throws `TokenizerError`, and `DocumentsError` for a path where nothing is, or no text. */
 export async function measureTexts(options: MeasureTextsOptions): Promise<TextMeasure> {
-  const { encodeConversation } = await import('@murmuration/datasets');
+  const { encodeConversation, unlearned } = await import('@murmuration/datasets');
   const given = options.tokenizer;
   const tokenizer = typeof given === 'object' ? given : await tokenizerAt(given);
   const [chats, plain] = [new SampledTexts(sampledBytesMax), new SampledTexts(sampledBytesMax)];
