@@ -1,4 +1,7 @@
+/** The numbers of each folder, in the order in which data pass through them. */
 import { GiB, KiB, MiB, minute, second } from '@murmuration/base';
+
+// documents/
 
 export const filesMax = 200_000;
 export const folderDepthMax = 32;
@@ -124,6 +127,53 @@ export const pdfMemoryMaxBytes: number = GiB;
 /** A thread starts in a quarter of a second, so that it waits for the next file. */
 export const pdfIdleMs: number = 10 * second;
 
+// images/
+
+/** Files that are looked at for pictures: ImageNet has 1.3 million, and each takes about 200 bytes here. */
+export const picturesMax = 2_000_000;
+
+/** A picture that says it is larger is made to fill the memory; cameras reach 200 million. */
+export const pixelsMax: number = 2 ** 28;
+
+/**
+ * Decoded pictures that are kept, so that later passes need not decode them: 680,000 of 28 × 28 × 1 or 3,500 of
+ * 224 × 224 × 3. Several peers on one machine can afford it.
+ */
+export const keptBytesMax: number = 512 * MiB;
+
+/** Pictures that are decoded before they are asked for: a batch of 800 for ImageNet. */
+export const aheadBytesMax: number = 128 * MiB;
+
+/** Pictures whose first bytes are read before training, spread over all: about a millisecond each. */
+export const checkedPicturesMax = 5_000;
+/** Node reads files on four threads. */
+export const checkedAtOnce = 8;
+
+/** A list of a million files takes about 50 MB. */
+export const tableBytesMax: number = 256 * MiB;
+export const classNamesBytesMax: number = 256 * KiB;
+
+/** Titles, dates and the names of the columns stand above the first file of a table. */
+export const headerRowsMax = 10;
+/** Rows by which the column with the files is found. */
+export const sampledRows = 200;
+
+/** An IDX file in memory: 1.3 million pictures of 28 × 28. */
+export const idxBytesMax: number = GiB;
+
+/** What is read of a picture to tell it from others: so much of a compressed one is never the same twice. */
+export const traceBytes: number = 16 * KiB;
+
+// arrays/
+
+/** Longest header of a `.npy` file: version 1.0 holds at most 65,535 bytes, and NumPy's own are below 128. */
+export const npyHeaderBytesMax: number = 64 * KiB;
+
+/** Most dimensions of an array: as many as a tensor of `onnx` may have. */
+export const rankMax = 16;
+
+// split/
+
 /** From this many bytes on, a segment ends at the next line whose hash says so. */
 export const segmentBytesMin: number = 1 * KiB;
 
@@ -148,17 +198,74 @@ export const heldOutShare = 0.1;
 /** A held-out segment of which more than this share, in bytes, stands in training line for line measures memory. */
 export const knownShareMax = 0.5;
 
+// corpus/
+
+/** Raised when what is in the files changes: those of another version are read again. */
+export const formatVersion = 2;
+
+/** The same for text by units alone. */
+export const unitFormatVersion = 3;
+
+/** Files are written and copied in such pieces. */
+export const writtenPieceBytes: number = MiB;
+
+/** A peer that is killed while it reads has at most so much to read again, beside the file that it was at. */
+export const commitEveryMs: number = 5 * second;
+
+/** Text is made tokens of in such stretches: longer ones would only take memory. */
+export const stretchBytes: number = 64 * KiB;
+
+/**
+ * Held-out text that is measured, the segments that drew lowest. A small model takes minutes for it, and the mean of so
+ * many tokens is known to a thousandth of a bit. Text up to ten times as long is measured as a whole.
+ */
+export const measuredBytesMax: number = 16 * MiB;
+
+/** Less plain text than this is split by sentences: it has a dozen segments at most, each a tenth of it or more. */
+export const smallTextBytesMax: number = 32 * KiB;
+
+/** Of fewer conversations an exact share is held out. Of 200, chance holds out 20 ± 4. */
+export const smallConversationsMax = 200;
+
+/** A small data set is read at each start, so it must also be small in bytes. */
+export const smallBytesMax: number = 4 * MiB;
+
+/** So many different documents always have a validation split. Of fewer, one is too large a part to go without. */
+export const splitDocumentsMin = 5;
+
+/** So many times that is kept of the rest, to choose from when files come and go. */
+export const keptHeldOut = 4;
+
+/** Less than this is not worth a copy of the rest when files have gone. */
+export const staleBytesMin: number = 256 * MiB;
+
+/** Room that is left on the disk for the peer's blobs and checkpoints; as much as the tokens take, if that is less. */
+export const roomLeftBytes: number = GiB;
+
+/** Other work of the process has its turn this often while text comes in. */
+export const turnMs = 50;
+
+/** Programs write each progress down, for hours. */
+export const corpusProgressEveryMs: number = second;
+
+/** The time left is what the rest takes at the pace of so long. */
+export const paceWindowMs: number = 30 * second;
+
+/** Whether the disk has room for the rest is looked at this often. */
+export const roomCheckMs: number = 2 * second;
+
+/** A text that changes while it is read again may be split by another rule once more. */
+export const attemptsMax = 3;
+
+// sampling/
+
 /** Conversations that are evaluated however little is asked for: the loss of one answer is mostly chance. */
 export const evaluatedSpansMin = 8;
 
 /** Most bytes of one token stream: token counts and positions stay far below 2³². */
 export const textBytesMax: number = 1 * GiB;
 
-/** Longest header of a `.npy` file: version 1.0 holds at most 65,535 bytes, and NumPy's own are below 128. */
-export const npyHeaderBytesMax: number = 64 * KiB;
-
-/** Most dimensions of an array: as many as a tensor of `onnx` may have. */
-export const rankMax = 16;
+// batches/
 
 /** Values of one input of a micro-batch: 2 GiB of int64, more than any graph of 4 GiB of parameters has use for. */
 export const inputValuesMax: number = 2 ** 28;

@@ -1,3 +1,7 @@
+/**
+ * Files to batches. `documents/`, `images/` and `arrays/` read the formats, `split/` assigns the validation split,
+ * `corpus/` caches tokens, `sampling/` orders the samples, and `batches/` fills a model's inputs: see `readerOf`.
+ */
 export {
   type ArrayType,
   type NpyHeader,
@@ -51,15 +55,13 @@ export type {
 export { countTokens } from './corpus/count-tokens.ts';
 export { createCorpus, recallCorpus } from './corpus/create-corpus.ts';
 export { createUnitCorpus, recallUnitCorpus } from './corpus/create-unit-corpus.ts';
-export { smallBytesMax } from './corpus/defaults.ts';
 export { encodeConversation } from './corpus/encoded.ts';
-export { CorpusError, type CorpusErrorCode } from './corpus/errors.ts';
 export { filesRead } from './corpus/files-read.ts';
 export { createPace, type FilesRead } from './corpus/reading-pace.ts';
 export type { TokenFile } from './corpus/stored-stream.ts';
 export type { Split } from './corpus/take-split.ts';
 export { UnitCounter } from './corpus/unit-counter.ts';
-export { evaluationContextMax, heldOutShare, npyHeaderBytesMax } from './defaults.ts';
+export { evaluationContextMax, heldOutShare, npyHeaderBytesMax, smallBytesMax } from './defaults.ts';
 export { speakersInWords } from './documents/chats/speakers.ts';
 export type {
   ReadingOptions,
@@ -80,9 +82,17 @@ export type {
   TextPiece,
   TextTaker,
 } from './documents/text-taker.ts';
-export { DataError, type DataErrorCode, DocumentsError, type DocumentsErrorCode } from './errors.ts';
+export {
+  CorpusError,
+  type CorpusErrorCode,
+  DataError,
+  type DataErrorCode,
+  DocumentsError,
+  type DocumentsErrorCode,
+  ImagesError,
+  type ImagesErrorCode,
+} from './errors.ts';
 export type { Frame } from './images/decode.ts';
-export { ImagesError, type ImagesErrorCode } from './images/errors.ts';
 export { listPictures, openPictures } from './images/open-pictures.ts';
 export type { PictureClass, PictureProblem, Pictures, PicturesInit, UnitColumn } from './images/pictures.ts';
 export { readerOf } from './readers.ts';

@@ -1,17 +1,13 @@
 /** What is reported of a dataset once it is loaded. */
 
+import type { CorpusProgress } from '../corpus/corpus.ts';
 import type { DocumentsReport } from '../documents/report.ts';
 import type { PictureClass } from '../images/pictures.ts';
 import type { ConversationFit } from '../sampling/sample-plan.ts';
 import type { UnitCount } from '../split/count-units.ts';
 
 /** How far the files of text are read, by their sizes. */
-export interface ReadingProgress {
-  readonly doneBytes: number;
-  readonly totalBytes: number;
-  /** Absent until the pace is known. */
-  readonly secondsLeft: number | undefined;
-}
+export interface ReadingProgress extends CorpusProgress {}
 
 /** What text comes to as samples, at the run's context. */
 export interface TextSamplesReport {

@@ -8,8 +8,8 @@ import {
   readSync,
   writeSync,
 } from 'node:fs';
-import { writtenPieceBytes } from './defaults.ts';
-import { diskError } from './errors.ts';
+import { writtenPieceBytes } from '../defaults.ts';
+import { diskError } from '../errors.ts';
 
 /** A part of a file, in bytes. */
 export interface Extent {

@@ -1,6 +1,6 @@
+import { commitEveryMs, roomCheckMs, turnMs } from '../defaults.ts';
 import type { FileMark, ReadFile, TextPiece, TextTaker } from '../documents/text-taker.ts';
 import type { DrawnSegments } from '../split/split.ts';
-import { commitEveryMs, roomCheckMs, turnMs } from './defaults.ts';
 import type { FileWriter } from './file-writer.ts';
 import type { FilesRead } from './reading-pace.ts';
 import { checkRoom } from './room.ts';

@@ -45,7 +45,7 @@ export interface CorpusInit {
   readonly onProgress?: ((progress: CorpusProgress) => void) | undefined;
 }
 
-/** Reads all texts into `taker`, as `readTexts` of `@murmuration/documents` does. */
+/** Reads all texts into `taker`, as `readTexts` does. */
 export type ReadInto<Report> = (
   taker: TextTaker,
   options: { readonly signal: AbortSignal; onProgress(read: FilesRead): void },

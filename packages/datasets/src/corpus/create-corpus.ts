@@ -1,11 +1,10 @@
 import { join } from 'node:path';
 import type { Tokenizer } from '@murmuration/tokenizer';
-import { heldOutShare } from '../defaults.ts';
+import { attemptsMax, heldOutShare } from '../defaults.ts';
+import { diskError } from '../errors.ts';
 import { thresholdOf } from '../split/split.ts';
 import type { Corpus, CorpusInit, ReadInto } from './corpus.ts';
 import type { CorpusTaker } from './corpus-taker.ts';
-import { attemptsMax } from './defaults.ts';
-import { diskError } from './errors.ts';
 import { followProgress } from './follow-progress.ts';
 import { measuredName, noteMissing, noteReading, type Reading, sameReading } from './last-reading.ts';
 import { readKnown } from './read-known.ts';

@@ -1,13 +1,12 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { heldOutShare } from '../defaults.ts';
+import { heldOutShare, measuredBytesMax, unitFormatVersion } from '../defaults.ts';
 import { DataError } from '../errors.ts';
 import { type Span, type TokenStream, unlearned } from '../sampling/token-stream.ts';
 import { countUnits, type UnitCount } from '../split/count-units.ts';
 import { createDraw } from '../split/split.ts';
 import { type ChosenUnits, chooseUnits } from './choose-units.ts';
 import type { ReadInto, UnitCorpus, UnitCorpusInit } from './corpus.ts';
-import { measuredBytesMax, unitFormatVersion } from './defaults.ts';
 import { followProgress } from './follow-progress.ts';
 import { noteMissing } from './last-reading.ts';
 import { readKnown } from './read-known.ts';

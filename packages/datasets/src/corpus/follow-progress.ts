@@ -1,8 +1,8 @@
+import { corpusProgressEveryMs } from '../defaults.ts';
 import type { CorpusInit } from './corpus.ts';
-import { progressEveryMs } from './defaults.ts';
 import { createPace, type FilesRead } from './reading-pace.ts';
 
-/** What takes no longer than `progressEveryMs` is not told of. */
+/** What takes no longer than `corpusProgressEveryMs` is not told of. */
 export function followProgress(
   onProgress: CorpusInit['onProgress'],
   taker: { noteProgress(read: FilesRead): void },
@@ -13,7 +13,7 @@ export function followProgress(
   return (read) => {
     taker.noteProgress(read);
     const isEnd = read.doneBytes === read.totalBytes && toldMs > startedMs;
-    if (performance.now() - toldMs < progressEveryMs && !isEnd) return;
+    if (performance.now() - toldMs < corpusProgressEveryMs && !isEnd) return;
     toldMs = performance.now();
     onProgress?.({ ...read, secondsLeft: secondsLeft(read) });
   };

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { removeFile, writeWholeFile } from '@murmuration/files';
 import type { FileMark } from '../documents/text-taker.ts';
-import { diskError } from './errors.ts';
+import { diskError } from '../errors.ts';
 import type { WriterState } from './file-writer.ts';
 import type { Ends, SplitColumn } from './token-store.ts';
 

@@ -4,10 +4,10 @@
  */
 
 import type { Tokenizer } from '@murmuration/tokenizer';
+import { measuredBytesMax, writtenPieceBytes } from '../defaults.ts';
 import type { Span } from '../sampling/token-stream.ts';
 import { isKnown } from '../split/split.ts';
 import type { Extent } from './column.ts';
-import { measuredBytesMax, writtenPieceBytes } from './defaults.ts';
 import { type FoundSegment, linesOf, segmentsIn, tokensOf } from './held-out-segment.ts';
 import { createLineSet, type LineSet } from './line-set.ts';
 import type { Columns } from './token-store.ts';

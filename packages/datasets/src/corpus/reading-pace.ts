@@ -1,4 +1,4 @@
-import { paceWindowMs } from './defaults.ts';
+import { paceWindowMs } from '../defaults.ts';
 
 /** How far the files are read, by their sizes on disk. */
 export interface FilesRead {

@@ -1,7 +1,7 @@
 import { statfsSync } from 'node:fs';
 import { GiB } from '@murmuration/base';
-import { roomLeftBytes } from './defaults.ts';
-import { CorpusError } from './errors.ts';
+import { roomLeftBytes } from '../defaults.ts';
+import { CorpusError } from '../errors.ts';
 
 const inGiB = (bytes: number): string => `${(bytes / GiB).toFixed(1)} GiB`;
 

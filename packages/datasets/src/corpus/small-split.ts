@@ -3,10 +3,10 @@
  * of fine segments: sentences, records or conversations.
  */
 
+import { smallBytesMax, smallConversationsMax, smallTextBytesMax, splitDocumentsMin } from '../defaults.ts';
 import type { TextTaker } from '../documents/text-taker.ts';
 import { isKnown } from '../split/split.ts';
 import type { CorpusInit, ReadInto } from './corpus.ts';
-import { smallBytesMax, smallConversationsMax, smallTextBytesMax, splitDocumentsMin } from './defaults.ts';
 import { noColumns, type SeenSegment, type SmallSplit, TextWriter } from './text-writer.ts';
 import type { StoredFile } from './token-store.ts';
 

@@ -4,9 +4,9 @@
  */
 
 import type { Tokenizer } from '@murmuration/tokenizer';
+import { writtenPieceBytes } from '../defaults.ts';
 import type { Span } from '../sampling/token-stream.ts';
 import { Column } from './column.ts';
-import { writtenPieceBytes } from './defaults.ts';
 import { tokenBytesOf } from './stored-tokens.ts';
 import type { StoredFile } from './token-store.ts';
 

@@ -1,9 +1,9 @@
 import { closeSync, openSync } from 'node:fs';
 import type { Tokenizer } from '@murmuration/tokenizer';
+import { diskError } from '../errors.ts';
 import { lastAtMost } from '../sampling/sample-plan.ts';
 import type { TokenStream } from '../sampling/token-stream.ts';
 import { type Extent, readWhole } from './column.ts';
-import { diskError } from './errors.ts';
 import { tokenBytesOf, unpackTokens } from './stored-tokens.ts';
 
 /** Where tokens lie, for programs that read them by themselves. */

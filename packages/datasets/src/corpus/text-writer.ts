@@ -1,11 +1,11 @@
 import type { Tokenizer, Turn } from '@murmuration/tokenizer';
+import { keptHeldOut, measuredBytesMax } from '../defaults.ts';
 import type { TextPiece } from '../documents/text-taker.ts';
 import type { Span } from '../sampling/token-stream.ts';
 import { createSegmentCutter } from '../split/segments.ts';
 import { cutSentences } from '../split/sentences.ts';
 import { createDraw, type Draw } from '../split/split.ts';
 import type { Column } from './column.ts';
-import { keptHeldOut, measuredBytesMax } from './defaults.ts';
 import { type Encoded, encodeConversation, encodePassage, encodeText } from './encoded.ts';
 import type { FileWriter, Side, WriterState } from './file-writer.ts';
 import { appendSegment, type SegmentHeader } from './held-out-segment.ts';

@@ -10,10 +10,10 @@ import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { textSettingsOf } from '@murmuration/base';
 import { removeTree, whenFreeSync } from '@murmuration/files';
+import { commitEveryMs, formatVersion, writtenPieceBytes } from '../defaults.ts';
 import type { FileMark, ReadFile } from '../documents/text-taker.ts';
+import { diskError } from '../errors.ts';
 import { Column, type Extent } from './column.ts';
-import { commitEveryMs, formatVersion, writtenPieceBytes } from './defaults.ts';
-import { diskError } from './errors.ts';
 import { keepFilesRead } from './files-read.ts';
 import { type HalfRead, readHalfRead, removeHalfRead, writeHalfRead } from './half-read.ts';
 

@@ -1,6 +1,6 @@
 import type { Tokenizer } from '@murmuration/tokenizer';
+import { stretchBytes } from '../defaults.ts';
 import type { Column } from './column.ts';
-import { stretchBytes } from './defaults.ts';
 import { type Encoded, encodeText } from './encoded.ts';
 import { createPacking, type PackTokens, tokenBytesOf } from './stored-tokens.ts';
 

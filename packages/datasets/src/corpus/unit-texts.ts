@@ -3,8 +3,9 @@
  * its content as uint64, then as uint32 its tokens with those that begin and end it, the bytes that it predicts, and their
  * tokens. Its tokens stand in the other column, in the same order.
  */
+
+import { writtenPieceBytes } from '../defaults.ts';
 import type { Column } from './column.ts';
-import { writtenPieceBytes } from './defaults.ts';
 import type { TokenBytes } from './stored-tokens.ts';
 import type { Columns, StoredFile } from './token-store.ts';
 

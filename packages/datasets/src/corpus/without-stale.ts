@@ -1,5 +1,5 @@
-import { staleBytesMin } from './defaults.ts';
-import { CorpusError } from './errors.ts';
+import { staleBytesMin } from '../defaults.ts';
+import { CorpusError } from '../errors.ts';
 import type { Making, StoredFile, TokenStore } from './token-store.ts';
 
 const bytesOf = ({ extents }: StoredFile<string>): number =>

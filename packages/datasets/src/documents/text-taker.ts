@@ -1,4 +1,4 @@
-/** How texts get from people's files, which `@murmuration/documents` reads, to whoever makes tokens of them. */
+/** How texts get from people's files, which `readTexts` reads, to whoever makes tokens of them. */
 import type { TextSettings } from '@murmuration/base';
 import type { Turn } from '@murmuration/tokenizer';
 

@@ -4,12 +4,12 @@
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { classNamesBytesMax } from './defaults.ts';
-import { ImagesError } from './errors.ts';
+import { classNamesBytesMax } from '../defaults.ts';
+import { ImagesError } from '../errors.ts';
 import type { PictureClass } from './pictures.ts';
 import { readText } from './read-text.ts';
 
-export const classNamesFile = 'classes.txt';
+const classNamesFile = 'classes.txt';
 
 /** Spreadsheets and pandas write whole numbers as `3.0`, too. */
 const wholeNumber = /^\d+(\.0*)?$/;

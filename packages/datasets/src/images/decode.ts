@@ -1,8 +1,8 @@
 /** One picture, brought to the size and the channels that a model wants. */
 import type { Sharp, SharpOptions } from 'sharp';
+import { pixelsMax } from '../defaults.ts';
+import { ImagesError } from '../errors.ts';
 import type { GreyPicture } from './collection.ts';
-import { pixelsMax } from './defaults.ts';
-import { ImagesError } from './errors.ts';
 
 /** What a model wants of a picture. */
 export interface Frame {

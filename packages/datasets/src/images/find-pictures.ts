@@ -1,7 +1,7 @@
 import { type Dirent, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { folderDepthMax, picturesMax } from './defaults.ts';
-import { ImagesError } from './errors.ts';
+import { folderDepthMax, picturesMax } from '../defaults.ts';
+import { ImagesError } from '../errors.ts';
 
 /** BMP and most HEIC files cannot be decoded; who has them learns it when they are read. */
 const pictureName = /\.(jpe?g|jpe|jfif|png|webp|gif|tiff?|avif|hei[cf]|bmp)$/i;

@@ -1,10 +1,10 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { aheadBytesMax, checkedAtOnce, checkedPicturesMax, keptBytesMax } from '../defaults.ts';
+import { ImagesError } from '../errors.ts';
 import { countClasses, createNumbering, readClassNames } from './class-numbers.ts';
 import type { Collection } from './collection.ts';
 import { checkPicture, decodePicture } from './decode.ts';
-import { aheadBytesMax, checkedAtOnce, checkedPicturesMax, keptBytesMax } from './defaults.ts';
-import { ImagesError } from './errors.ts';
 import { findPictures, isFolder } from './find-pictures.ts';
 import type { PictureProblem, Pictures, PicturesInit, UnitColumn } from './pictures.ts';
 import { readFolders, trainingPartOf } from './read-folders.ts';

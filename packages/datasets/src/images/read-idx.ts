@@ -2,9 +2,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
+import { idxBytesMax } from '../defaults.ts';
+import { ImagesError } from '../errors.ts';
 import type { Collection } from './collection.ts';
-import { idxBytesMax } from './defaults.ts';
-import { ImagesError } from './errors.ts';
 
 export const idxPictures = /images?.*idx3.*?(\.gz)?$/i;
 

@@ -1,15 +1,13 @@
 /** Tables of files and labels: with any delimiter, with names above the columns or without, written on any system. */
 import { basename, join } from 'node:path';
 import Papa from 'papaparse';
+import { headerRowsMax, sampledRows, tableBytesMax } from '../defaults.ts';
+import { excelDelimiter } from '../documents/formats/table-rows.ts';
+import { ImagesError } from '../errors.ts';
 import type { Collection } from './collection.ts';
-import { headerRowsMax, sampledRows, tableBytesMax } from './defaults.ts';
-import { ImagesError } from './errors.ts';
 import { readText } from './read-text.ts';
 
 type Row = readonly string[];
-
-/** The first line of some files, which is for Excel. */
-const excelDelimiter = /^"?sep=([\t;,|])"?\n/i;
 
 function rowsOf(text: string): readonly Row[] {
   const [excel = '', delimiter = ''] = excelDelimiter.exec(text) ?? [];

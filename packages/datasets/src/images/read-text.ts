@@ -1,5 +1,5 @@
 import { readFileSync, statSync } from 'node:fs';
-import { ImagesError } from './errors.ts';
+import { ImagesError } from '../errors.ts';
 
 /** UTF-16 without a mark has a zero in each second byte of its first letters. */
 function encodingOf(bytes: Uint8Array): string {

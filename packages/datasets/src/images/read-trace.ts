@@ -1,6 +1,6 @@
 import { open } from 'node:fs/promises';
+import { traceBytes } from '../defaults.ts';
 import type { GreyPicture } from './collection.ts';
-import { traceBytes } from './defaults.ts';
 
 /** The size of a file and its end: what cameras write at the beginning is much alike. */
 export async function readTrace(picture: string | GreyPicture): Promise<Uint8Array> {

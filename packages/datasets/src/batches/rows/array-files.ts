@@ -1,5 +1,5 @@
 /** Folders of `.npy` files, one per input of a model, whose rows are read, and checked, when they are needed. */
-import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError } from '@murmuration/base';
 import { diskError } from '@murmuration/files';
@@ -13,6 +13,7 @@ import {
 } from '../../arrays/npy.ts';
 import { npyHeaderBytesMax, scannedBytesMax, scanPieceBytes } from '../../defaults.ts';
 import { DataError } from '../../errors.ts';
+import { isFolder } from '../../images/find-pictures.ts';
 import { createInput, type InputArray, isArrayType } from '../samples.ts';
 import type { ValueRule, ValueRules } from '../value-rules.ts';
 import type { BadRow, Column } from './column.ts';
@@ -232,7 +233,7 @@ export function openArrays(
   inputs: readonly ValueInfo[],
   rules: ValueRules = new Map(),
 ): readonly ArrayFile[] {
-  if (!statSync(folder, { throwIfNoEntry: false })?.isDirectory())
+  if (!isFolder(folder))
     throw badArrayFile(folder, 'it is not a folder. Pass a folder with one .npy file for each model input.');
   const names = inputs.map(({ name }) => arrayFileName(name));
   const twice = names.find((name, index) => names.indexOf(name) !== index);

@@ -1,6 +1,7 @@
 /** The privacy units of a folder of arrays or images, without a model. */
-import { readdirSync, statSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { isFolder } from '../../images/find-pictures.ts';
 import type { SamplesReport } from '../reports.ts';
 import type { SkippedSamples } from '../samples.ts';
 import { unitFieldOf } from '../unit-samples.ts';
@@ -20,8 +21,7 @@ interface Listed extends Pick<CountedRows, 'kind' | 'count'> {
 
 function list(path: string, unit: string, isSure: boolean): Listed | undefined {
   const field = unitFieldOf(unit);
-  const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory();
-  const names = isFolder ? readdirSync(path).sort() : [];
+  const names = isFolder(path) ? readdirSync(path).sort() : [];
   const array = names.find(
     (name) => name.endsWith('.npy') && name.toLowerCase() !== `${unit.toLowerCase()}.npy`,
   );
@@ -29,7 +29,7 @@ function list(path: string, unit: string, isSure: boolean): Listed | undefined {
     const [count = 0] = shapeOf(join(path, array));
     return { kind: 'arrays', count, owners: ownersIn(path, field, count) };
   }
-  const pictures = isFolder || isSure ? listPicturesIn(path, field, isSure) : undefined;
+  const pictures = isFolder(path) || isSure ? listPicturesIn(path, field, isSure) : undefined;
   return pictures && { kind: 'images', count: pictures.count, owners: pictures.units };
 }
 

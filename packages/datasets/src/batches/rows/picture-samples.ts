@@ -1,10 +1,10 @@
 /** Pictures as rows: one column for the input that takes them, one for the input that takes their classes. */
 import { hash } from 'node:crypto';
-import { EngineError, type EngineErrorCode } from '@murmuration/base';
+import { EngineError } from '@murmuration/base';
 import type { ValueInfo } from '@murmuration/onnx';
 import { pictureSide } from '../../defaults.ts';
+import { engineErrorOf } from '../../errors.ts';
 import type { Frame } from '../../images/decode.ts';
-import { ImagesError } from '../../images/errors.ts';
 import { listPictures, openPictures } from '../../images/open-pictures.ts';
 import type { Pictures } from '../../images/pictures.ts';
 import type { InputArray } from '../samples.ts';
@@ -57,17 +57,6 @@ function writePicture(
   for (let channel = 0; channel < channels; channel++)
     for (let i = 0, from = channel, to = at + channel * apart; i < plane; i++, from += channels, to += step)
       target[to] = type === 'uint8' ? (pixels[from] as number) : (shares[pixels[from] as number] as number);
-}
-
-/** A picture that cannot be read is a row that is left out; all else ends the reading. */
-function engineErrorOf(error: unknown): unknown {
-  if (!(error instanceof ImagesError)) return error;
-  const codes: Readonly<Record<string, EngineErrorCode>> = {
-    'unreadable-picture': 'bad-samples',
-    'no-units': 'bad-privacy',
-  };
-  const code = codes[error.code] ?? 'bad-data-path';
-  return new EngineError(error.message, { code }, { cause: error });
 }
 
 function columnsOf(pictures: Pictures, input: PictureInput, target: ValueInfo): readonly Column[] {

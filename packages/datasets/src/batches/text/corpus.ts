@@ -1,18 +1,17 @@
 /** Texts of a peer as streams of tokens: what it trains on stays in its folder, what it only measures does not. */
 import { existsSync, mkdirSync, mkdtempSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { type DataSettings, dataSettingsOf, EngineError, type EngineErrorCode } from '@murmuration/base';
+import { type DataSettings, dataSettingsOf, EngineError } from '@murmuration/base';
 import { diskError, removeTree } from '@murmuration/files';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import type { Units } from '../../corpus/choose-units.ts';
 import type { Corpus, CorpusInit, ReadInto } from '../../corpus/corpus.ts';
 import { createCorpus, recallCorpus } from '../../corpus/create-corpus.ts';
 import { createUnitCorpus, recallUnitCorpus } from '../../corpus/create-unit-corpus.ts';
-import { CorpusError } from '../../corpus/errors.ts';
 import { readTexts } from '../../documents/read-texts.ts';
 import { noText } from '../../documents/reasons.ts';
 import type { DocumentsReport } from '../../documents/report.ts';
-import { DataError, DocumentsError } from '../../errors.ts';
+import { DataError, engineErrorOf } from '../../errors.ts';
 import type { UnitCount } from '../../split/count-units.ts';
 import type { ReadingProgress } from '../reports.ts';
 import { unitFieldOf } from '../unit-samples.ts';
@@ -43,23 +42,12 @@ export interface TextFiles extends DataSettings {
 }
 
 function engineError(error: unknown, paths: readonly string[]): unknown {
-  if (error instanceof DocumentsError) {
-    const codes: Readonly<Record<string, EngineErrorCode>> = {
-      'too-much-text': 'too-much-text',
-      'no-unit': 'bad-privacy',
-    };
-    const code = codes[error.code] ?? 'bad-data-path';
-    return new EngineError(error.message, { ...error.facts, code }, { cause: error });
-  }
-  if (error instanceof CorpusError)
-    return new EngineError(error.message, { ...error.facts, code: error.code }, { cause: error });
-  if (error instanceof DataError)
-    return new EngineError(
-      `Cannot use ${paths.join(', ')}: ${error.message}`,
-      { code: 'too-little-text', paths },
-      { cause: error },
-    );
-  return error;
+  if (!(error instanceof DataError)) return engineErrorOf(error);
+  return new EngineError(
+    `Cannot use ${paths.join(', ')}: ${error.message}`,
+    { code: 'too-little-text', paths },
+    { cause: error },
+  );
 }
 
 const readerOf =

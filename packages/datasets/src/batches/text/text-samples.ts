@@ -7,9 +7,8 @@ import {
   type SettingsOf,
   textSettingsOf,
 } from '@murmuration/base';
-import { smallBytesMax } from '../../corpus/defaults.ts';
 import { filesRead } from '../../corpus/files-read.ts';
-import { beyondTokenBytes, evaluationContextMax } from '../../defaults.ts';
+import { beyondTokenBytes, evaluationContextMax, smallBytesMax } from '../../defaults.ts';
 import { createSampler, type TokenArray } from '../../sampling/sampler.ts';
 import type { TokenStream } from '../../sampling/token-stream.ts';
 import { withCheckedSamples } from '../checked-samples.ts';

@@ -71,7 +71,7 @@ interface Group {
 /** A control word with its number, a byte, a sign, a brace, text. Line ends mean nothing. */
 const token = /\\([a-z]+)(-?\d+)? ?|\\'([0-9a-f]{2})|\\([\s\S])|([{}])|([^\\{}\r\n]+)|[\r\n]+/iy;
 
-export function textOfRtf(source: string): string {
+function textOfRtf(source: string): string {
   const pieces: string[] = [];
   const groups: Group[] = [];
   const fonts = new Map<number, string>();

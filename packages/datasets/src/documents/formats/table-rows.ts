@@ -13,7 +13,7 @@ import { delimiterOf, type Row, type TableOptions } from './table-delimiter.ts';
 export const unclosed: Row = [];
 
 /** The first line of some files, which is for Excel. */
-const excelDelimiter = /^"?sep=([\t;,|])"?\n/i;
+export const excelDelimiter = /^"?sep=([\t;,|])"?\n/i;
 
 interface Parsed {
   readonly data: readonly Row[];
