@@ -20,6 +20,10 @@ interface Rule {
   readonly layer: number;
   /** Packages (or prefixes ending in /) that open the outside world and are allowed here. */
   readonly doors: readonly string[];
+  /** Folders that use no door, neither directly nor through another folder. */
+  readonly pureFolders?: readonly string[];
+  /** Only re-exports what has moved, for programs outside of this repository. */
+  readonly isFormer?: boolean;
 }
 
 const pure: readonly string[] = [];
@@ -37,6 +41,7 @@ const rules: Readonly<Record<string, Rule>> = {
   protocol: { layer: 2, doors: pure },
   datasets: {
     layer: 4,
+    pureFolders: ['arrays', 'split', 'sampling'],
     doors: [
       'node:fs',
       'node:zlib',
@@ -54,10 +59,10 @@ const rules: Readonly<Record<string, Rule>> = {
   parameters: { layer: 3, doors: pure },
   hub: { layer: 4, doors: ['node:fs', 'node:crypto', 'node:os'] },
   evaluations: { layer: 5, doors: [] },
-  data: { layer: 5, doors: [] },
-  documents: { layer: 5, doors: [] },
-  corpus: { layer: 5, doors: [] },
-  images: { layer: 5, doors: [] },
+  data: { layer: 5, doors: [], isFormer: true },
+  documents: { layer: 5, doors: [], isFormer: true },
+  corpus: { layer: 5, doors: [], isFormer: true },
+  images: { layer: 5, doors: [], isFormer: true },
   training: {
     layer: 6,
     doors: ['onnxruntime-node', 'node:module', 'node:child_process', 'node:fs', 'node:os', 'node:crypto'],
@@ -187,6 +192,8 @@ const own = '@murmuration/';
 function problemOfLayers(name: string, target: string, isAllowed: (target: Rule) => boolean): string[] {
   const rule = rules[target];
   if (!rule) return [`${own}${target} is not in the table of layers`];
+  if (rule.isFormer)
+    return [`${own}${target} is a former entry point; import the package that it re-exports`];
   return isAllowed(rule)
     ? []
     : [
@@ -212,7 +219,7 @@ function problemsOfName(name: string, rule: Rule, specifier: string, isValue: bo
 
 function checkSource(name: string, rule: Rule, sources: readonly Source[]): void {
   const declared = Object.keys(readManifest(`packages/${name}`).dependencies ?? {});
-  for (const { file, text, names, valueNames, paths } of sources) {
+  for (const { file, text, names, valueNames, paths, valuePaths } of sources) {
     const complain = (problem: string): unknown => problems.push(`${file}: ${problem}`);
     for (const specifier of names) {
       for (const problem of problemsOfName(name, rule, specifier, valueNames.includes(specifier)))
@@ -222,7 +229,14 @@ function checkSource(name: string, rule: Rule, sources: readonly Source[]): void
     }
     for (const path of paths)
       if (!path.startsWith(`packages/${name}/src/`)) complain(`expected files of its own src, got ${path}`);
-    if (rule.doors === pure)
+    const isInPureFolder = (path: string): boolean => rule.pureFolders?.includes(roomOf(path) ?? '') ?? false;
+    if (isInPureFolder(file))
+      for (const used of [
+        ...valueNames.filter((specifier) => matches(specifier, guarded) || specifier === `${own}files`),
+        ...valuePaths.filter((path) => roomOf(path) !== undefined && !isInPureFolder(path)),
+      ])
+        complain(`its folder is pure and imports ${used}`);
+    if (rule.doors === pure || isInPureFolder(file))
       text.split('\n').forEach((line, index) => {
         if (platformGlobals.test(line.replace(commentLines, '')))
           problems.push(`${file}:${index + 1}: ${name} is pure: ${line.trim()}`);
