@@ -1,5 +1,7 @@
 /** The round loop of a peer. It has no platform: storage, transport, clock and the engine are handed in as ports. */
 export { Cancellation } from './cancellation.ts';
+export { syncEntriesMax } from './defaults.ts';
+export { retryDelayMs } from './fetching/fetch-until-served.ts';
 export type {
   BlobRequest,
   Clock,
@@ -13,4 +15,5 @@ export type {
   TrainerPort,
   Transport,
 } from './ports.ts';
+export { RoundLoop, type RoundLoopInit } from './round-loop.ts';
 export { Deferred, type Pending } from './task.ts';

@@ -155,7 +155,7 @@ export interface Hooks {
   onRestored?(): void;
   /** The replica has started; training starts next. */
   onStarted?(): void;
-  /** Receives every effect. The loop itself does nothing for `report` and for kinds that it does not know. */
+  /** Receives every effect; the loop itself does nothing for a `report`. */
   beforeEffect?(effect: Effect): void;
   /** The effect is performed, or queued in the lane. `kill` here prevents the next one. */
   afterEffect?(effect: Effect): void;

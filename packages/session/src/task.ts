@@ -46,19 +46,19 @@ export class Deferred<Value = void> implements Pending<Value> {
 }
 
 export class Runner {
-  readonly #onFailure: (error: unknown) => void;
+  /** Receives what a spawned task throws. */
+  readonly onFailure: (error: unknown) => void;
   readonly #ready: (() => void)[] = [];
   #isRunning = false;
   #isKilled = false;
 
-  /** `onFailure` receives what a spawned task throws. */
   constructor(onFailure: (error: unknown) => void) {
-    this.#onFailure = onFailure;
+    this.onFailure = onFailure;
   }
 
   /** Runs a task up to its first `yield` at once, like the call of an `async` function whose result nobody awaits. */
   spawn(task: Task): void {
-    this.#start(task, () => undefined, this.#onFailure);
+    this.#start(task, () => undefined, this.onFailure);
   }
 
   /** Like `spawn`, but the caller receives the result or the error. */

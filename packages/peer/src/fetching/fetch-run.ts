@@ -9,7 +9,8 @@ import {
   type RunConfig,
 } from '@murmuration/base';
 import { setBytesMax } from '@murmuration/evaluations';
-import type { Network } from '@murmuration/network';
+import { type DownloadProgress, type Network, NetworkError } from '@murmuration/network';
+import { retryDelayMs } from '@murmuration/session';
 import type { Store } from '@murmuration/store';
 import {
   fetchProgressMs,
@@ -20,7 +21,7 @@ import {
 } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
 import type { RunPart } from '../events/peer-event.ts';
-import { fetchUntilServed } from './fetch-until-served.ts';
+import { sleep } from '../sleep.ts';
 
 interface FetchComponents {
   readonly store: Pick<Store, 'getBlob' | 'openBlob' | 'putBlob' | 'pinBlob'>;
@@ -83,17 +84,20 @@ async function haveBlob(
   if (stored) return stored;
   onWait(what);
   let reportedMs = performance.now();
-  const bytes = await fetchUntilServed(network, cid, {
-    bytesMax,
-    signal,
-    onProgress({ bytesHere, size }) {
-      if (performance.now() - reportedMs < fetchProgressMs) return;
-      reportedMs = performance.now();
-      onProgress?.({ what, bytes: bytesHere, size });
-    },
-  });
-  await store.putBlob(cid, bytes);
-  return bytes;
+  const report = ({ bytesHere, size }: DownloadProgress): void => {
+    if (performance.now() - reportedMs < fetchProgressMs) return;
+    reportedMs = performance.now();
+    onProgress?.({ what, bytes: bytesHere, size });
+  };
+  for (let asks = 1; ; asks++)
+    try {
+      const bytes = await network.fetchBlob(cid, { bytesMax, signal, onProgress: report });
+      await store.putBlob(cid, bytes);
+      return bytes;
+    } catch (error) {
+      if (signal.aborted || !(error instanceof NetworkError)) throw error;
+      await sleep(retryDelayMs(asks), signal);
+    }
 }
 
 function checkSize(what: RunPart, bytes: number, bytesMax: number): void {

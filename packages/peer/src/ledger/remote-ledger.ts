@@ -5,14 +5,9 @@
 import { type Cid, decodeRunConfig, matchesCid, type PeerId } from '@murmuration/base';
 import { createNetwork, type Network, NetworkError } from '@murmuration/network';
 import type { LedgerEntry } from '@murmuration/protocol';
+import { retryDelayMs, syncEntriesMax } from '@murmuration/session';
 import { hashBytes } from '@murmuration/store';
-import {
-  auditConnectMs,
-  fetchRetryMaxMs,
-  fetchRetryMs,
-  runConfigBytesMax,
-  syncEntriesMax,
-} from '../defaults.ts';
+import { auditConnectMs, runConfigBytesMax } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
 import { sleep } from '../sleep.ts';
 import type { LedgerSource } from './ledger-source.ts';
@@ -86,7 +81,7 @@ async function answered(network: Network, runId: Cid, signal: AbortSignal): Prom
     const settings =
       network.connected().length > 0 ? await fetched(network, runId, runConfigBytesMax, signal) : undefined;
     if (settings) return settings;
-    await sleep(fetchRetryMs, signal);
+    await sleep(retryDelayMs(1), signal);
   }
 }
 
@@ -129,7 +124,7 @@ async function nextPage(
   signal: AbortSignal | undefined,
 ): Promise<{ readonly from: PeerId | undefined; readonly entries: readonly LedgerEntry[] }> {
   const deadline = performance.now() + connectMs;
-  for (let delayMs = fetchRetryMs; ; delayMs = Math.min(2 * delayMs, fetchRetryMaxMs)) {
+  for (let asks = 1; ; asks++) {
     const connected = network.connected();
     const order =
       last && connected.includes(last) ? [last, ...connected.filter((one) => one !== last)] : connected;
@@ -149,6 +144,6 @@ async function nextPage(
         `Cannot download block ${height}: no peer of the run responded within ${connectMs / 1_000} s. Try again.`,
         { code: 'unreachable', height },
       );
-    await sleep(delayMs, signal ?? new AbortController().signal);
+    await sleep(retryDelayMs(asks), signal ?? new AbortController().signal);
   }
 }

@@ -1,10 +1,8 @@
 /**
- * One life of the replica and its engine. The session owns both, a lane of engine calls, their pace and a blob
- * fetcher; the network and the store outlive it. If the engine dies, the peer ends its session and opens the next
- * one from the store, by the same path as after a crash of the whole process.
- *
- * One event's way: gossip, a timer, a fetched blob or an engine's answer goes to the pump, which hands it to the replica
- * and has the session perform the effects. Those that need the engine join the lane; their answers come back as events.
+ * One life of the round loop and its engine in a real peer. The session starts the engine, builds the loop's ports, and
+ * hangs on its hooks what only a real peer does with a round: validation, scores, privacy claims, metrics and events.
+ * The network and the store outlive it. If the engine dies, the peer ends its session and opens the next one from the
+ * store, by the same path as after a crash of the whole process.
  */
 import { type Cid, type PeerId, type RunConfig, second } from '@murmuration/base';
 import {
@@ -18,45 +16,39 @@ import type { Network, Verdict } from '@murmuration/network';
 import {
   baseOf,
   createReplica,
+  type Effect,
   genesisBlockId,
-  problemOfClaim,
   type Replica,
   type ReplicaView,
   type Report,
   type Role,
   saidLoss,
 } from '@murmuration/protocol';
+import { type Hooks, RoundLoop } from '@murmuration/session';
 import { hashBytes, type Store, verifySignature } from '@murmuration/store';
 import type { DeviceChoice, StepParts, TrainProgress } from '@murmuration/training';
 import { refuseTrainerWithoutClip } from '../check-trainer.ts';
-import { behindMin, eventsMax, trainerOrderShare } from '../defaults.ts';
+import { behindMin } from '../defaults.ts';
 import { engineInitOf } from '../engine-init.ts';
 import { PeerError } from '../errors.ts';
 import { eventOfReport } from '../events/event-of-report.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
 import type { TrainerStatus } from '../events/peer-status.ts';
-import { BlobFetcher } from '../fetching/blob-fetcher.ts';
-import { CatchUp } from '../fetching/catch-up.ts';
-import { followLedger } from '../fetching/follow-ledger.ts';
 import { type PeerConfig, trainsWith } from '../peer-config.ts';
 import { PrivacyWatch } from '../privacy/privacy-watch.ts';
 import { noteDataRead } from './data-read.ts';
 import { DeltaScores } from './delta-scores.ts';
 import { earlyStoppingOf } from './early-stopping.ts';
 import { EndWatch } from './end-watch.ts';
-import { EngineDriver } from './engine-driver.ts';
-import { EngineLane } from './engine-lane.ts';
 import type { EngineMemory } from './engine-memory.ts';
 import { checkSets } from './evaluation-sets.ts';
 import { ignored, loggedCalls, loggedReplica } from './logged.ts';
-import { type PerformedEffect, ReplicaPump } from './replica-pump.ts';
+import { storageOf, systemClock, transportOf } from './node-ports.ts';
 import { createRestingEngine, type RestingEngine } from './resting-engine.ts';
 import { putRoundMetrics, RoundTiming } from './round-metrics.ts';
 import type { WantedEnd } from './run-end.ts';
 import { RunEvaluation } from './run-evaluation.ts';
 import { TestimonyNotes } from './testimony-notes.ts';
-import { Timers } from './timers.ts';
-import { TrainingPace } from './training-pace.ts';
 
 export interface SessionInit {
   readonly run: RunConfig;
@@ -115,14 +107,8 @@ export class Session {
   readonly #scores: DeltaScores;
   readonly #evaluation: RunEvaluation;
   readonly #replica: Replica;
-  readonly #lane: EngineLane;
-  readonly #pace: TrainingPace;
-  readonly #fetcher: BlobFetcher;
-  readonly #catchUp: CatchUp;
-  readonly #state: EngineDriver;
+  readonly #loop: RoundLoop;
   readonly #abort = new AbortController();
-  readonly #timers = new Timers((name) => this.#pump.post({ event: { kind: 'timer', name } }));
-  readonly #pump: ReplicaPump;
   readonly #timing = new RoundTiming();
   #failed = false;
   #progress: TrainProgress | undefined;
@@ -133,7 +119,7 @@ export class Session {
     let session: Session | undefined;
     let early: unknown;
     const fail = (error: unknown): void => {
-      if (session) session.#fail(error);
+      if (session) session.#loop.fail(error);
       else early = error;
     };
     const begin = async (): Promise<Engine> =>
@@ -165,7 +151,7 @@ export class Session {
       checkKept(config, state);
       if (init.hasNewSets) await checkSets(engine, config);
       session = new Session(init, components, resting, state);
-      await session.#start(state);
+      await session.#loop.start();
       return session;
     } catch (error) {
       if (session?.hasFailed) return session;
@@ -191,8 +177,8 @@ export class Session {
         resting,
         stopping: earlyStoppingOf(init, state, components.store),
         view: () => this.#replica.view,
-        isBusy: () => !this.#lane.isEmpty,
-        post: (event) => this.#pump.post({ event }),
+        isBusy: () => this.#loop.isBusy,
+        post: (event) => this.#loop.post(event),
         formatOf: (peer) => components.formatOf?.(peer),
         onEvent: components.onEvent,
       },
@@ -235,71 +221,57 @@ export class Session {
       },
     );
     this.#replica = loggedReplica(replica);
-    const onFailure = (error: unknown): void => this.#fail(error);
-    this.#pump = new ReplicaPump(this.#replica, {
-      perform: (effect) => this.#perform(effect),
-      onHandled: () => {
-        this.#pace.viewChanged();
-        this.#evaluation.look();
-      },
-      onFailure,
-    });
-    this.#lane = new EngineLane(onFailure);
-    this.#fetcher = new BlobFetcher({
-      store,
-      network,
-      engine,
-      onBlob: (event) => this.#pump.post({ event }),
-      onFailure,
-    });
-    this.#catchUp = new CatchUp({
-      store,
-      network,
-      engine,
-      signal: this.#abort.signal,
-      post: (event) => this.#pump.post({ event }),
-      onEvent: components.onEvent,
-    });
-    this.#state = new EngineDriver({
-      run: init.run,
-      engine,
-      store,
-      network,
-      lane: this.#lane,
-      catchUp: this.#catchUp,
-      newest: state.newest?.blob,
-      signal: this.#abort.signal,
-      post: (event) => this.#pump.post({ event }),
-      onEvent: components.onEvent,
-      onSettled: async (block) => {
-        await this.#end.settled(block);
-        await this.#evaluation.settled(block);
-      },
-    });
-    this.#pace = new TrainingPace(
+    this.#loop = new RoundLoop(
       {
         run: init.run,
-        step: state.step,
-        isFrugal: state.privacy !== undefined || init.run.trusted !== undefined,
-        unpaidSteps: state.privacy?.unpaidSteps,
-        stepsPerOrder:
-          state.trainer === undefined ? undefined : Math.ceil(trainerOrderShare * init.run.round.steps),
+        checkpoint: state,
+        trains: this.#trains,
+        baseHeight: init.base && baseOf(init, init.base, hashBytes).height,
+        opening: store.getSetting('opening'),
+        invitation: init.invitation,
       },
       {
-        engine,
-        lane: this.#lane,
-        rests: () => components.rests?.() ?? false,
-        isIdle: () => this.#end.isIdle,
-        line: () => ({ uplink: network.uplink(), peers: network.connected().length }),
-        view: () => this.#replica.view,
-        laneFollowsView: () => !this.#pump.isPerforming,
-        isApplied: (block) => this.#state.isApplied(block),
-        onDelta: (delta) => this.#announce(delta),
-        onProgress: (progress) => this.noteProgress(progress),
-        onBudgetSpent: () => this.#noteSpent(),
-        onFailure,
+        replica: this.#replica,
+        parameters: engine,
+        trainer: engine,
+        storage: storageOf(store),
+        transport: transportOf(network),
+        clock: systemClock,
       },
+      this.#hooks(state),
     );
+  }
+
+  #hooks(state: EngineState): Hooks {
+    const components = this.#components;
+    return {
+      onRestored: () => this.#tellOpened(state),
+      onStarted: () => this.#end.measureStart(),
+      beforeEffect: (effect) => this.#noteEffect(effect),
+      onHandled: () => this.#evaluation.look(),
+      onSettled: (block) => this.#end.settled(block).then(() => this.#evaluation.settled(block)),
+      onCatchUp: components.onEvent,
+      rests: () => components.rests?.() ?? false,
+      isIdle: () => this.#end.isIdle,
+      onProgress: (progress) => this.noteProgress(progress),
+      onBudgetSpent: () => {
+        this.#privacy.noteSpent();
+        components.onBudgetSpent?.();
+      },
+      claimOf: (delta) => {
+        this.#privacy.noteDelta(delta);
+        return this.#privacy.claimOf(delta);
+      },
+      onAnnounce: (delta) => this.#noteAnnounced(delta),
+      onFailure: (error) => {
+        this.#failed = true;
+        this.#abort.abort();
+        void this.#engine
+          .close()
+          .catch(() => undefined)
+          .then(() => components.onFailure(error));
+      },
+    };
   }
 
   get view(): ReplicaView {
@@ -369,14 +341,13 @@ export class Session {
 
   /** What is looked at now and then: the founder's wishes, and whether the engine has anything left to do. */
   look(wantedEnd: WantedEnd | undefined): void {
-    if (!this.#abort.signal.aborted) this.#end.look(wantedEnd).catch((error: unknown) => this.#fail(error));
+    if (!this.#abort.signal.aborted)
+      this.#end.look(wantedEnd).catch((error: unknown) => this.#loop.fail(error));
   }
 
   /** The owner has the peer rest, or train again. */
   restChanged(): void {
-    if (this.#abort.signal.aborted) return;
-    this.#tellRest();
-    if (this.#trains) this.#pace.restChanged();
+    this.#loop.restChanged();
   }
 
   noteProgress(progress: TrainProgress): void {
@@ -391,38 +362,34 @@ export class Session {
       this.#trainerStatus = { ...this.#trainerStatus, stopped: { count, reason, timeMs: Date.now() } };
   }
 
-  #noteSpent(): void {
-    this.#privacy.noteSpent();
-    this.#components.onBudgetSpent?.();
-  }
-
   /** Judges one gossip message; what follows from it happens on the way. */
   receive(from: PeerId, bytes: Uint8Array): Promise<Verdict> {
     if (this.#failed) return Promise.resolve(ignored(from, bytes, 'the session has failed'));
-    if (this.#pump.waiting >= eventsMax)
-      return Promise.resolve(ignored(from, bytes, 'too many events are queued'));
-    return new Promise((settle) => this.#pump.post({ event: { kind: 'message', from, bytes }, settle }));
+    return new Promise((settle) => {
+      if (!this.#loop.receive(from, bytes, settle))
+        settle(ignored(from, bytes, 'too many events are queued'));
+    });
   }
 
   /** Asks to be a member no more, again and again until a block says so. */
   leave(): void {
-    this.#pump.post({ event: { kind: 'leave' } });
+    this.#loop.post({ kind: 'leave' });
   }
 
   peerChanged(peer: PeerId, kind: 'connected' | 'disconnected'): void {
-    this.#pump.post({ event: { kind, peer } });
+    this.#loop.post({ kind, peer });
   }
 
   async stop(): Promise<void> {
     if (this.#abort.signal.aborted) return;
-    this.#halt();
-    await this.#pace.stop().catch(() => undefined);
+    this.#abort.abort();
+    this.#loop.stop();
+    await this.#engine.pause().catch(() => undefined);
     await this.#engine.close().catch(() => undefined);
   }
 
-  async #start(state: EngineState): Promise<void> {
-    const { store, network, onEvent } = this.#components;
-    for (const { blob, bytes } of state.sent) await store.putBlob(blob, bytes);
+  #tellOpened(state: EngineState): void {
+    const { store, onEvent } = this.#components;
     const {
       name,
       model: { frozen },
@@ -439,124 +406,29 @@ export class Session {
       device: state.device,
       ...(state.trainer !== undefined && { trainer: state.trainer }),
     });
-    const { base } = this.#init;
-    const begins = base ? baseOf(this.#init, base, hashBytes).height : 0;
-    this.#pump.post({
-      event: {
-        kind: 'start',
-        records: store.records(),
-        ledger: [...store.everyEntry(begins + 1)],
-        atHand: store.downloads().map(({ cid, bytes }) => ({ tensors: cid, bytes })),
-        applied: state.head,
-        undoable: state.undoable,
-      },
-    });
-    if (this.#trains && state.privacy?.stepsLeft === 0) this.#noteSpent();
-    this.#tellRest();
-    for (const peer of network.connected()) this.peerChanged(peer, 'connected');
-    void followLedger({
-      network,
-      signal: this.#abort.signal,
-      height: () => this.#replica.view.known,
-      post: (event) => this.#pump.post({ event }),
-    });
-    const opening = store.getSetting('opening');
-    if (opening) this.#pump.post({ event: { kind: 'opening', opening } });
-    if (this.#init.invitation)
-      this.#pump.post({ event: { kind: 'invited', invitation: this.#init.invitation } });
-    this.#lane.enqueue(async () => {
-      if (this.#trains && state.newest && !this.#state.hasIncludedNewest) await this.#announce(state.newest);
-    });
-    this.#end.measureStart();
-    if (this.#trains) this.#pace.start();
   }
 
-  /** So that nobody waits for deltas that will not come. */
-  #tellRest(): void {
-    const rests = !this.#trains || (this.#components.rests?.() ?? false);
-    this.#pump.post({ event: { kind: 'rests', rests } });
-  }
-
-  async #announce(delta: EncodedDelta): Promise<void> {
+  #noteAnnounced(delta: EncodedDelta): ReturnType<TestimonyNotes['next']> {
     const { store, onEvent } = this.#components;
-    this.#privacy.noteDelta(delta);
-    const claim = this.#privacy.claimOf(delta);
-    // Made before its author promised what the run asks for: what it says comes with a later one.
-    if (problemOfClaim(this.#init.run, claim)) return this.#engine.expire(delta.blob);
-    await store.putBlob(delta.blob, delta.bytes);
-    store.noteSpent(delta.blob, delta.spent);
-    const { base, baseHeight, blob, norm, tokens, steps, loss } = delta;
+    const { blob, bytes, baseHeight, tokens, steps, spent } = delta;
+    store.noteSpent(blob, spent);
     const speed = this.#progress?.tokensPerSecond;
     if (speed) this.#end.measureStart((tokens / speed) * second);
-    const said = { loss: saidLoss(delta) };
     const testimony = this.#testimony.next(this.#evaluation.unsaid(), this.#end.announce(delta));
-    onEvent({ kind: 'contributed', round: baseHeight + 1, bytes: delta.bytes.length, steps, ...said });
-    await new Promise<void>((done) => {
-      this.#pump.post({
-        event: {
-          kind: 'contributed',
-          draft: {
-            base,
-            baseHeight,
-            blob,
-            blobBytes: delta.bytes.length,
-            norm,
-            tokens,
-            steps,
-            loss,
-            claim,
-            testimony,
-          },
-        },
-        settle: () => done(),
-      });
+    onEvent({
+      kind: 'contributed',
+      round: baseHeight + 1,
+      bytes: bytes.length,
+      steps,
+      loss: saidLoss(delta),
     });
+    return testimony;
   }
 
-  async #perform(effect: PerformedEffect): Promise<void> {
-    const { store, network } = this.#components;
-    switch (effect.kind) {
-      case 'persist':
-        return store.putRecord(effect.record);
-      case 'forget':
-        return store.forgetRecords(effect.below, effect.prefix);
-      case 'publish':
-        network.publish(effect.bytes).catch(() => undefined);
-        return;
-      case 'timer':
-        return this.#timers.set(effect.name, effect.at);
-      case 'fetch':
-        return this.#fetcher.want(effect);
-      case 'cancel-fetch':
-        return this.#fetcher.cancel(effect.blob);
-      case 'serve':
-        return store.putBlob(effect.blob, effect.bytes);
-      case 'execute':
-        return this.#state.execute(effect);
-      case 'apply':
-        return this.#state.apply(effect);
-      case 'undo':
-        return this.#state.undo(effect);
-      case 'settle':
-        if (effect.applied) void this.#scores.settled(effect.block, this.#replica.view.known);
-        return this.#state.settle(effect);
-      case 'fork':
-        return this.#state.fork(effect);
-      case 'provision':
-        return this.#state.provision(effect);
-      case 'rewind':
-        return this.#state.rewind(effect);
-      case 'expire':
-        this.#components.onEvent({ kind: 'expired' });
-        return this.#state.expire(effect);
-      case 'sync':
-        void this.#catchUp.sync(effect);
-        return;
-      case 'install':
-        return this.#state.install(effect);
-      case 'report':
-        return this.#report(effect.report);
-    }
+  #noteEffect(effect: Effect): void {
+    if (effect.kind === 'report') this.#report(effect.report);
+    if (effect.kind === 'expire') this.#components.onEvent({ kind: 'expired' });
+    if (effect.kind === 'settle' && effect.applied) void this.#scores.settled(effect.block, this.view.known);
   }
 
   #report(report: Report): void {
@@ -568,29 +440,12 @@ export class Session {
       putRoundMetrics(store, report, { self, time: this.#progress?.time });
     }
     if (report.kind === 'forgotten')
-      this.#fail(
+      this.#loop.fail(
         new PeerError("This peer's vote key signed a message that this data directory has no record of.", {
           code: 'forgotten',
         }),
       );
     const event = eventOfReport(report, self);
     if (event) onEvent(event);
-  }
-
-  #halt(): void {
-    this.#abort.abort();
-    this.#fetcher.stop();
-    this.#timers.stop();
-    this.#pump.stop();
-  }
-
-  #fail(error: unknown): void {
-    if (this.#failed || this.#abort.signal.aborted) return;
-    this.#failed = true;
-    this.#halt();
-    void this.#engine
-      .close()
-      .catch(() => undefined)
-      .then(() => this.#components.onFailure(error));
   }
 }

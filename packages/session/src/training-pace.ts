@@ -6,14 +6,15 @@
  * guest sends nothing before the first round shows that members train: without them no round is certified (R105).
  */
 import { type Cid, type RunConfig, tokensPerStep } from '@murmuration/base';
-import type { EncodedDelta, Engine, EngineError } from '@murmuration/engine';
+import type { EncodedDelta, EngineError, TrainProgress } from '@murmuration/engine';
 import type { Uplink } from '@murmuration/network';
 import type { ReplicaView } from '@murmuration/protocol';
-import type { TrainProgress } from '@murmuration/training';
-import { engineStepsPerOrder, newcomerWarmupRounds, stuckRestMs, trainCallsMax } from '../defaults.ts';
-import { sleep } from '../sleep.ts';
+import { Cancellation, sleep } from './cancellation.ts';
+import { engineStepsPerOrder, newcomerWarmupRounds, stuckRestMs, trainCallsMax } from './defaults.ts';
 import { Density } from './density.ts';
 import type { EngineLane } from './engine-lane.ts';
+import type { Clock, TrainerPort } from './ports.ts';
+import { Deferred, type Runner, type Task, wait } from './task.ts';
 
 interface TrainingPaceInit {
   readonly run: RunConfig;
@@ -28,7 +29,9 @@ interface TrainingPaceInit {
 }
 
 interface TrainingPaceComponents {
-  readonly engine: Pick<Engine, 'train' | 'pause' | 'encode'>;
+  readonly trainer: TrainerPort;
+  readonly clock: Clock;
+  readonly runner: Runner;
   readonly lane: EngineLane;
   /** Whether nothing is to be trained now; what is due is sent all the same. Never, unless given. */
   rests?(): boolean;
@@ -41,11 +44,10 @@ interface TrainingPaceComponents {
   laneFollowsView(): boolean;
   /** False for a block that the engine did not come to, since a delta is lost. */
   isApplied(block: Cid): boolean;
-  onDelta(delta: EncodedDelta): Promise<void>;
+  onDelta(delta: EncodedDelta): Task;
   onProgress(progress: TrainProgress): void;
   /** What may be given away of the data is given away: the engine trains no more. */
   onBudgetSpent?(): void;
-  onFailure(error: unknown): void;
 }
 
 const isBudgetSpent = (error: unknown): boolean => (error as EngineError).code === 'budget-spent';
@@ -77,8 +79,11 @@ export class TrainingPace {
   /** Whether the engine may learn no more of its data. */
   #isSpent = false;
   #running = false;
-  #wake: (() => void) | undefined;
-  readonly #stopped = new AbortController();
+  /** What the loop waits for: the view changed, the engine answered, or `#lookAtMs` has come. */
+  #change: Deferred | undefined;
+  #lookAtMs = 0;
+  #clearTimer: (() => void) | undefined;
+  readonly #stopped = new Cancellation();
 
   constructor(
     { run, step, isFrugal = false, unpaidSteps, stepsPerOrder = engineStepsPerOrder }: TrainingPaceInit,
@@ -98,29 +103,31 @@ export class TrainingPace {
 
   start(): void {
     this.#running = true;
-    this.#loop().catch((error: unknown) => this.#components.onFailure(error));
+    this.#components.runner.spawn(this.#loop());
   }
 
-  async stop(): Promise<void> {
+  /** Orders no more steps; those that the engine holds go on. */
+  stop(): void {
     this.#running = false;
-    this.#wake?.();
-    this.#stopped.abort();
-    await this.#components.engine.pause();
+    this.#clearTimer?.();
+    this.#change?.resolve();
+    this.#stopped.cancel();
   }
 
   /** `rests` says something else than before. */
   restChanged(): void {
+    const { runner, trainer } = this.#components;
     if (this.#components.rests?.()) {
       this.#rests += 1;
-      this.#components.engine.pause().catch((error: unknown) => this.#components.onFailure(error));
+      runner.spawn(wait(trainer.pause()));
     }
-    this.#wake?.();
+    this.#change?.resolve();
   }
 
   /** The replica's view changed: a delta may be due now, or there may be room to train again. */
   viewChanged(): void {
     if (this.#running && this.#deltaIsDue()) this.#encode();
-    this.#wake?.();
+    this.#change?.resolve();
   }
 
   get #stepsSinceEncode(): number {
@@ -166,39 +173,46 @@ export class TrainingPace {
       return isWaiting ? Math.min(left, this.#stepsPerOrder) : left;
     }
     if (calls > 0 || this.#isFrugal) return 0;
-    this.#blockedSinceMs ??= performance.now();
-    return performance.now() - this.#blockedSinceMs >= viewTimeoutMs ? 1 : 0;
+    this.#blockedSinceMs ??= this.#components.clock.now();
+    return this.#components.clock.now() - this.#blockedSinceMs >= viewTimeoutMs ? 1 : 0;
   }
 
-  /** The view changed, or the engine did what it was told. */
-  async #change(): Promise<void> {
-    const change = Promise.withResolvers<void>();
-    this.#wake = change.resolve;
-    const timer = setTimeout(change.resolve, this.#run.round.viewTimeoutMs);
-    await change.promise;
-    clearTimeout(timer);
-    this.#wake = undefined;
+  /** `#lookAtMs` moves with every event, so the timer is set again only when it fires. */
+  #setTimer(): void {
+    const timeMs = this.#lookAtMs;
+    this.#clearTimer ??= this.#components.clock.at(timeMs, () => {
+      this.#clearTimer = undefined;
+      if (this.#lookAtMs > timeMs) this.#setTimer();
+      else this.#change?.resolve();
+    });
   }
 
-  async #loop(): Promise<void> {
+  *#loop(): Task {
+    const { clock, runner } = this.#components;
     while (this.#running) {
       if (this.#deltaIsDue()) {
         this.#encode();
-        await new Promise((resolve) => setImmediate(resolve));
+        yield clock.nextTurn();
+        if (!this.#running) return;
       }
       const steps = this.#stepsToTrain();
-      if (steps > 0) void this.#train(steps);
-      else await this.#change();
+      if (steps > 0) runner.spawn(this.#train(steps));
+      else {
+        this.#change = new Deferred();
+        this.#lookAtMs = clock.now() + this.#run.round.viewTimeoutMs;
+        this.#setTimer();
+        yield this.#change;
+      }
     }
   }
 
-  async #train(steps: number): Promise<void> {
-    const { engine, view, onProgress, onFailure } = this.#components;
+  *#train(steps: number): Task {
+    const { trainer, clock, runner, view, onProgress } = this.#components;
     this.#ordered.calls += 1;
     this.#ordered.steps += steps;
     const [before, rests] = [this.#step, this.#rests];
     try {
-      const progress = await engine.train({ steps, round: view().head.height });
+      const progress = yield* wait(trainer.train({ steps, round: view().head.height }));
       this.#warmupLeft = Math.max(0, (this.#warmupLeft ?? 0) - (progress.step - this.#step));
       this.#step = progress.step;
       this.#noteEncoded(progress.step - progress.stepsSinceEncode);
@@ -209,18 +223,17 @@ export class TrainingPace {
         this.#trainingMs = (1_000 * roundTokens) / progress.tokensPerSecond;
       onProgress(progress);
       // An engine for which nothing is finite tries again now and then: the next blocks may help.
-      if (progress.step === before && rests === this.#rests)
-        await sleep(stuckRestMs, this.#stopped.signal).catch(() => undefined);
+      if (progress.step === before && rests === this.#rests) yield* sleep(clock, stuckRestMs, this.#stopped);
     } catch (error) {
       if (isBudgetSpent(error)) this.#noteSpent();
       else {
         this.#running = false;
-        onFailure(error);
+        runner.onFailure(error);
       }
     }
     this.#ordered.calls -= 1;
     this.#ordered.steps -= steps;
-    this.#wake?.();
+    this.#change?.resolve();
   }
 
   /** Told once, though orders may have waited. */
@@ -237,32 +250,37 @@ export class TrainingPace {
     else if (code !== 'not-finite' && code !== 'nothing-to-encode') throw error;
     this.#noteEncoded(this.#step);
     this.#encoding = false;
-    this.#wake?.();
+    this.#change?.resolve();
   }
 
   #encode(): void {
-    const { head } = this.#components.view();
+    const { lane, view } = this.#components;
     this.#encoding = true;
     this.#blockedSinceMs = undefined;
-    this.#components.lane.enqueue(async () => {
-      // What was in the lane before may have announced a delta of an earlier life for this head.
-      if (!this.#components.isApplied(head.block) || !this.#components.view().mayContribute) {
-        this.#encoding = false;
-        return;
-      }
-      const { uplink, peers } = this.#components.line();
-      const k = this.#density.next(uplink, peers, this.#trainingMs);
-      const encodedSteps = this.#encodedSteps ?? 0;
-      const delta = await this.#components.engine
-        .encode({ base: head.block, baseHeight: head.height, k })
-        .catch((error: unknown) => this.#noteNoDelta(error));
-      if (!delta) return;
-      this.#density.note(delta.bytes.length);
-      this.#tokensPerStep = delta.tokens / delta.steps;
-      this.#noteEncoded(encodedSteps + delta.steps);
-      await this.#components.onDelta(delta);
+    lane.enqueue(this.#contribute(view().head));
+  }
+
+  *#contribute(head: ReplicaView['head']): Task {
+    const { trainer, isApplied, view, line, onDelta } = this.#components;
+    // What was in the lane before may have announced a delta of an earlier life for this head.
+    if (!isApplied(head.block) || !view().mayContribute) {
       this.#encoding = false;
-      this.viewChanged();
-    });
+      return;
+    }
+    const { uplink, peers } = line();
+    const k = this.#density.next(uplink, peers, this.#trainingMs);
+    const encodedSteps = this.#encodedSteps ?? 0;
+    let delta: EncodedDelta;
+    try {
+      delta = yield* wait(trainer.encode({ base: head.block, baseHeight: head.height, k }));
+    } catch (error) {
+      return this.#noteNoDelta(error);
+    }
+    this.#density.note(delta.bytes.length);
+    this.#tokensPerStep = delta.tokens / delta.steps;
+    this.#noteEncoded(encodedSteps + delta.steps);
+    yield* onDelta(delta);
+    this.#encoding = false;
+    this.viewChanged();
   }
 }

@@ -8,10 +8,8 @@
  * under way. So a flood of blobs that are served slowly, or not at all, delays other strangers and no round.
  */
 import type { Cid } from '@murmuration/base';
-import type { Engine } from '@murmuration/engine';
-import { type Network, NetworkError } from '@murmuration/network';
-import type { Effect, FetchPriority, ReplicaEvent } from '@murmuration/protocol';
-import type { Store } from '@murmuration/store';
+import type { FetchPriority, ReplicaEvent } from '@murmuration/protocol';
+import { Cancellation } from '../cancellation.ts';
 import {
   busyStrangersMax,
   fetchAsksMax,
@@ -20,26 +18,28 @@ import {
   fetchGiveUpMs,
   fetchPlaces,
 } from '../defaults.ts';
+import type { Clock, EffectOf, ParametersPort, Storage, Transport } from '../ports.ts';
+import { type Runner, type Task, wait } from '../task.ts';
 import { fetchUntilServed } from './fetch-until-served.ts';
 
-export type Fetch = Extract<Effect, { kind: 'fetch' }>;
+export type Fetch = EffectOf<'fetch'>;
 type BlobEvent = Extract<ReplicaEvent, { kind: 'blob' }>;
 
 interface BlobFetcherComponents {
-  readonly store: Pick<Store, 'getBlob' | 'putBlob'>;
-  readonly network: Pick<Network, 'fetchBlob'>;
-  readonly engine: Pick<Engine, 'validate'>;
-  onBlob(event: BlobEvent): void;
-  /** The store or the engine failed: not the peer's fault. */
-  onFailure(error: unknown): void;
+  readonly storage: Pick<Storage, 'getBlob' | 'putBlob'>;
+  readonly transport: Pick<Transport, 'fetchBlob'>;
+  readonly parameters: Pick<ParametersPort, 'validate'>;
+  readonly clock: Clock;
+  readonly runner: Runner;
+  post(event: BlobEvent): void;
 }
 
 /** One fetch under way. */
 interface Wish {
   priority: FetchPriority;
-  readonly cancelled: AbortController;
-  readonly late: AbortController;
-  timer: NodeJS.Timeout | undefined;
+  /** Ends its requests: when it is late, or no longer wanted. */
+  readonly requests: Cancellation;
+  clearTimer?: () => void;
 }
 
 const priorities: readonly FetchPriority[] = ['first', 'guest', 'stranger'];
@@ -77,20 +77,21 @@ export class BlobFetcher {
 
   /** The wish is forgotten at once, so that a new one for the same blob is not taken for the one that is ending. */
   cancel(blob: Cid): void {
-    this.#end(blob, this.#wishes.get(blob));
     for (const priority of priorities) this.#waiting[priority].delete(blob);
+    this.#end(blob);
     this.#begin();
   }
 
   stop(): void {
     for (const priority of priorities) this.#waiting[priority].clear();
-    for (const [blob, wish] of this.#wishes) this.#end(blob, wish);
+    for (const blob of this.#wishes.keys()) this.#end(blob);
   }
 
-  #end(blob: Cid, wish: Wish | undefined): void {
-    wish?.cancelled.abort();
-    clearTimeout(wish?.timer);
-    if (this.#wishes.get(blob) === wish) this.#wishes.delete(blob);
+  #end(blob: Cid): void {
+    const wish = this.#wishes.get(blob);
+    this.#wishes.delete(blob);
+    wish?.clearTimer?.();
+    wish?.requests.cancel();
   }
 
   /** Starts whatever has a place now, the most urgent first. */
@@ -99,7 +100,7 @@ export class BlobFetcher {
       for (const [blob, fetch] of this.#waiting[priority]) {
         if (!this.#hasPlace(priority)) break;
         this.#waiting[priority].delete(blob);
-        this.#start(fetch);
+        this.#components.runner.spawn(this.#start(fetch));
       }
   }
 
@@ -111,31 +112,30 @@ export class BlobFetcher {
     return running.length < fetchesMax && countOf(priority) < places;
   }
 
-  #start(fetch: Fetch): void {
-    const { blob } = fetch;
-    const wish: Wish = {
-      priority: fetch.priority,
-      cancelled: new AbortController(),
-      late: new AbortController(),
-      timer: undefined,
-    };
+  *#start(fetch: Fetch): Task {
+    const { blob, priority } = fetch;
+    const wish: Wish = { priority, requests: new Cancellation() };
     this.#wishes.set(blob, wish);
-    this.#grant(wish, fetch.priority);
-    const isWanted = (): boolean => !wish.cancelled.signal.aborted;
-    this.#fulfil(fetch, wish)
-      .then((event) => event && isWanted() && this.#components.onBlob(event))
-      .catch((error: unknown) => isWanted() && this.#components.onFailure(error))
-      .finally(() => {
-        this.#end(blob, wish);
-        this.#begin();
-      });
+    this.#grant(wish, priority);
+    let event: BlobEvent;
+    try {
+      event = yield* this.#fulfil(fetch, wish);
+    } catch (error) {
+      if (this.#wishes.get(blob) === wish) throw error;
+      return;
+    }
+    if (this.#wishes.get(blob) !== wish) return;
+    this.#end(blob);
+    this.#components.post(event);
+    this.#begin();
   }
 
   /** The time of this priority, from now. */
   #grant(wish: Wish, priority: FetchPriority): void {
     wish.priority = priority;
-    clearTimeout(wish.timer);
-    wish.timer = setTimeout(() => wish.late.abort(), fetchGiveUpMs[priority]);
+    const { clock } = this.#components;
+    wish.clearTimer?.();
+    wish.clearTimer = clock.at(clock.now() + fetchGiveUpMs[priority], () => wish.requests.cancel());
   }
 
   /** Of too many that wait, the least urgent one that has waited longest goes; the replica may ask again. */
@@ -146,22 +146,23 @@ export class BlobFetcher {
     const [blob] = this.#waiting[least].keys();
     if (blob === undefined) return;
     this.#waiting[least].delete(blob);
-    this.#components.onBlob({ kind: 'blob', blob, outcome: 'unavailable' });
+    this.#components.post({ kind: 'blob', blob, outcome: 'unavailable' });
   }
 
-  async #fulfil(fetch: Fetch, wish: Wish): Promise<BlobEvent | undefined> {
-    const { store, engine } = this.#components;
-    const stored = await store.getBlob(fetch.blob);
-    const bytes = stored ?? (await this.#pull(fetch, wish));
+  *#fulfil(fetch: Fetch, { requests }: Wish): Task<BlobEvent> {
+    const { storage, transport, parameters, clock } = this.#components;
+    const stored = yield* wait(storage.getBlob(fetch.blob));
+    const ask = () => transport.fetchBlob(fetch.blob, { bytesMax: fetch.bytes, from: fetch.from }, requests);
+    const bytes = stored ?? (yield* fetchUntilServed(ask, clock, requests, fetchAsksMax));
     if (!bytes) return { kind: 'blob', blob: fetch.blob, outcome: 'unavailable' };
     if (bytes.length !== fetch.bytes) return { kind: 'blob', blob: fetch.blob, outcome: 'invalid' };
     let like: readonly Cid[] | undefined;
     if (fetch.purpose === 'delta' && fetch.input) {
-      const judged = await engine.validate(bytes, fetch.input);
+      const judged = yield* wait(parameters.validate(bytes, fetch.input));
       if (!judged.valid) return { kind: 'blob', blob: fetch.blob, outcome: 'invalid' };
       like = judged.like;
     }
-    if (!stored) await store.putBlob(fetch.blob, bytes);
+    if (!stored) yield storage.putBlob(fetch.blob, bytes);
     return {
       kind: 'blob',
       blob: fetch.blob,
@@ -169,20 +170,5 @@ export class BlobFetcher {
       ...(fetch.purpose === 'contributions' ? { bytes } : {}),
       ...(like && { like }),
     };
-  }
-
-  async #pull(fetch: Fetch, { late, cancelled }: Wish): Promise<Uint8Array | undefined> {
-    const signal = AbortSignal.any([late.signal, cancelled.signal]);
-    try {
-      return await fetchUntilServed(this.#components.network, fetch.blob, {
-        bytesMax: fetch.bytes,
-        from: fetch.from,
-        signal,
-        asksMax: fetchAsksMax,
-      });
-    } catch (error) {
-      if (signal.aborted || error instanceof NetworkError) return undefined;
-      throw error;
-    }
   }
 }

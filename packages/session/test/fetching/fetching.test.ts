@@ -4,19 +4,23 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { blobChunkBytes, type Cid, nameBlob } from '@murmuration/base';
-import { type ChunkSink, type DownloadProgress, NetworkError } from '@murmuration/network';
 import type { ReplicaEvent } from '@murmuration/protocol';
+import type { Download } from '@murmuration/store';
 import { openStore, type Store } from '@murmuration/store';
+import { Cancellation } from '../../src/cancellation.ts';
 import { BlobFetcher, type Fetch } from '../../src/fetching/blob-fetcher.ts';
 import { CatchUp } from '../../src/fetching/catch-up.ts';
-import type { PeerEvent } from '../../src/index.ts';
+import type { BlobRequest, CatchUpEvent } from '../../src/ports.ts';
+import { createParts, unanswered } from '../parts.ts';
 
 const bytes = new Uint8Array(1_000).map((_, index) => index);
 const { cid } = nameBlob(bytes);
-const aborted = (signal: AbortSignal | undefined): Promise<never> =>
-  new Promise((_, reject) =>
-    signal?.addEventListener('abort', () => reject(new NetworkError('aborted', { code: 'aborted' }))),
-  );
+
+const storageOf = (store: Store) => ({
+  ...store,
+  hasSnapshot: async (tensors: Cid) => (await store.getBlob(tensors)) !== undefined,
+  storedSnapshot: (tensors: Cid) => ({ tensors }),
+});
 
 function temporaryStore(t: TestContext): Store {
   const directory = mkdtempSync(join(tmpdir(), 'murmuration-fetching-'));
@@ -33,13 +37,13 @@ test('BlobFetcher answers a wish that follows its cancelled predecessor at once'
   const answer = Promise.withResolvers<ReplicaEvent>();
   let asked = 0;
   const fetcher = new BlobFetcher({
-    store,
-    network: {
-      fetchBlob: (_, { signal }) => (asked++ === 0 ? aborted(signal) : Promise.resolve(bytes)),
+    storage: store,
+    transport: {
+      fetchBlob: (_, __, cancellation) => (asked++ === 0 ? unanswered(cancellation) : Promise.resolve(bytes)),
     },
-    engine: { validate: async () => ({ valid: true }) },
-    onBlob: answer.resolve,
-    onFailure: answer.reject,
+    parameters: { validate: async () => ({ valid: true as const }) },
+    post: answer.resolve,
+    ...createParts(answer.reject),
   });
   const fetch: Fetch = {
     kind: 'fetch',
@@ -63,19 +67,21 @@ test('CatchUp asks whom a later sync names while an earlier one waits for an ans
   const events: ReplicaEvent[] = [];
   const entry = { height: 1, bytes };
   let asked = 0;
+  const parts = createParts();
   const catchUp = new CatchUp({
-    store,
-    network: {
-      downloadBlob: async () => undefined,
-      fetchEntries: (_, __, options) => (asked++ === 0 ? aborted(options?.signal) : Promise.resolve([entry])),
+    ...parts,
+    storage: storageOf(store),
+    transport: {
+      downloadBlob: async () => true,
+      fetchEntries: (_, __, cancellation) =>
+        asked++ === 0 ? unanswered(cancellation).then(() => []) : Promise.resolve([entry]),
     },
-    engine: { install: async () => undefined },
-    signal: new AbortController().signal,
+    parameters: { install: async () => undefined },
     post: (event) => events.push(event),
     onEvent: () => undefined,
   });
-  const first = catchUp.sync({ kind: 'sync', fromHeight: 1, from: [peer, peer] });
-  const second = catchUp.sync({ kind: 'sync', fromHeight: 1, from: [peer] });
+  const first = parts.runner.run(catchUp.sync({ kind: 'sync', fromHeight: 1, from: [peer, peer] }));
+  const second = parts.runner.run(catchUp.sync({ kind: 'sync', fromHeight: 1, from: [peer] }));
   await Promise.all([first, second]);
   assert.deepEqual(events, [{ kind: 'synced', from: peer, entries: [entry] }]);
 });
@@ -98,21 +104,23 @@ test('CatchUp installs a downloaded state when the stored one has rotted', async
   );
   const asked: Cid[] = [];
   const installed: string[] = [];
+  const parts = createParts();
   const catchUp = new CatchUp({
-    store,
-    network: {
-      downloadBlob: async (wanted, sink) => {
+    ...parts,
+    storage: storageOf(store),
+    transport: {
+      downloadBlob: async (wanted, sink: Download) => {
         asked.push(wanted);
         sink.write(0, bytes);
+        return true;
       },
       fetchEntries: async () => [],
     },
-    engine: { install: async ({ path }) => void installed.push(path) },
-    signal: new AbortController().signal,
+    parameters: { install: async ({ tensors }) => void installed.push(tensors) },
     post: () => undefined,
     onEvent: () => undefined,
   });
-  assert.equal(await catchUp.install(wish(cid), bytes.length, new AbortController().signal), true);
+  assert.equal(await parts.runner.run(catchUp.install(wish(cid), bytes.length, parts.stopped)), true);
   assert.deepEqual(asked, [cid]);
   assert.deepEqual(await store.getBlob(cid), bytes);
   assert.equal(installed.length, 1);
@@ -124,15 +132,11 @@ test('CatchUp goes on with a state after a broken link and after a restart, and 
   const state = new Uint8Array(5 * blobChunkBytes + 9).map((_, index) => (index * 7) ^ (index >> 18));
   const named = nameBlob(state);
   const written: number[][] = [];
-  const told: PeerEvent[] = [];
+  const told: CatchUpEvent[] = [];
   /** A network whose link breaks after so many chunks of each call, and ends the process after so many calls. */
-  const networkOf = (chunksPerCall: number, callsMax: number, kill: AbortController) => ({
+  const networkOf = (chunksPerCall: number, callsMax: number, kill: Cancellation) => ({
     fetchEntries: async () => [],
-    async downloadBlob(
-      _: Cid,
-      sink: ChunkSink,
-      options: { onProgress?(progress: DownloadProgress): void },
-    ): Promise<void> {
+    async downloadBlob(_: Cid, sink: Download, options: BlobRequest): Promise<boolean> {
       const held = sink.begin(named.manifestBytes as Uint8Array);
       const missing = named.manifest.chunks.map((__, position) => position).filter((at) => !held.has(at));
       const now = missing.slice(0, chunksPerCall);
@@ -140,24 +144,25 @@ test('CatchUp goes on with a state after a broken link and after a restart, and 
       for (const position of now)
         sink.write(position, state.subarray(position * blobChunkBytes, (position + 1) * blobChunkBytes));
       options.onProgress?.({ size: state.length, bytesHere: state.length, bytesFrom: new Map() });
-      if (written.length >= callsMax) kill.abort();
-      if (missing.length > now.length)
-        throw new NetworkError('the link broke', { code: kill.signal.aborted ? 'aborted' : 'unavailable' });
+      if (written.length >= callsMax) kill.cancel();
+      return missing.length === now.length;
     },
   });
-  const lives = [2, 9].map((callsMax) => ({ callsMax, kill: new AbortController() }));
+  const lives = [2, 9].map((callsMax) => ({ callsMax, kill: new Cancellation() }));
   let done = false;
   for (const { callsMax, kill } of lives) {
     const store = openStore({ directory });
+    const parts = createParts();
     const catchUp = new CatchUp({
-      store,
-      network: networkOf(2, callsMax, kill),
-      engine: { install: async () => undefined },
-      signal: kill.signal,
+      ...parts,
+      storage: storageOf(store),
+      transport: networkOf(2, callsMax, kill),
+      parameters: { install: async () => undefined },
+      stopped: kill,
       post: () => undefined,
       onEvent: (event) => told.push(event),
     });
-    done = await catchUp.install(wish(named.cid), state.length, kill.signal);
+    done = await parts.runner.run(catchUp.install(wish(named.cid), state.length, kill));
     if (done) assert.deepEqual(await store.getBlob(named.cid), state);
     store.close();
   }

@@ -7,7 +7,7 @@
 import type { RunConfig } from '@murmuration/base';
 import { deltaBytesMax } from '@murmuration/delta';
 import type { Uplink } from '@murmuration/network';
-import { densityRise, shortRoundMs, uplinkShare } from '../defaults.ts';
+import { densityRise, shortRoundMs, uplinkShare } from './defaults.ts';
 
 /** What a peer knows of its rounds. */
 export interface RoundPace {

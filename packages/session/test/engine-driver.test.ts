@@ -4,12 +4,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { type Cid, cidOf, encodeCbor, exampleRun, parseRunConfig } from '@murmuration/base';
-import type { Engine } from '@murmuration/engine';
-import { type Network, NetworkError } from '@murmuration/network';
 import type { Block, ReplicaEvent } from '@murmuration/protocol';
 import { openStore } from '@murmuration/store';
-import { EngineDriver } from '../../src/session/engine-driver.ts';
-import { EngineLane } from '../../src/session/engine-lane.ts';
+import type { Cancellation } from '../src/cancellation.ts';
+import { EngineDriver } from '../src/engine-driver.ts';
+import { EngineLane } from '../src/engine-lane.ts';
+import type { ParametersPort, Storage, Transport } from '../src/ports.ts';
+import { wait } from '../src/task.ts';
+import { createParts, taskOf, unanswered } from './parts.ts';
 
 const name = (text: string): Cid => cidOf(encodeCbor(text));
 
@@ -48,34 +50,30 @@ test('EngineDriver leaves a block out whose delta is lost, with what follows it,
     calls.push(call);
     return undefined as never;
   };
-  const engine = {
+  const parameters = {
     apply: async (block: Cid) => void calls.push(`apply ${block === name('block 1') ? 1 : 'another'}`),
     undo: async (block: Cid) => void calls.push(`undo ${block === name('block 1') ? 1 : 'another'}`),
     settle: note('settle'),
     execute: note('execute'),
     expire: note('expire'),
     snapshot: note('snapshot'),
-  } as unknown as Engine;
-  const network = {
-    fetchBlob: (_: Cid, { signal }: { signal?: AbortSignal }) =>
-      new Promise((_resolve, reject) =>
-        signal?.addEventListener('abort', () =>
-          reject(new NetworkError('nobody has it', { code: 'aborted' })),
-        ),
-      ),
-  } as unknown as Network;
-  const lane = new EngineLane((error) => failures.push(error));
-  const idle = (): Promise<void> => new Promise((resolve) => lane.enqueue(async () => resolve()));
+  } as unknown as ParametersPort;
+  const transport = {
+    fetchBlob: (_: Cid, __: unknown, cancellation: Cancellation) => unanswered(cancellation),
+  } as unknown as Transport;
+  const parts = createParts((error) => failures.push(error));
+  const lane = new EngineLane(parts.runner);
+  const idle = (): Promise<void> => new Promise((resolve) => lane.enqueue(taskOf(resolve)));
   const driver = new EngineDriver({
     run: parseRunConfig({ ...exampleRun, snapshotEvery: 100 }),
-    engine,
-    store,
-    network,
+    ...parts,
+    parameters,
+    storage: store as unknown as Storage,
+    transport,
     lane,
-    catchUp: { install: async () => true } as unknown as ConstructorParameters<
+    catchUp: { install: () => wait(Promise.resolve(true)) } as unknown as ConstructorParameters<
       typeof EngineDriver
     >[0]['catchUp'],
-    signal: new AbortController().signal,
     applyLoadMs: 100,
     post: (event) => events.push(event),
     onEvent: () => undefined,
@@ -85,20 +83,20 @@ test('EngineDriver leaves a block out whose delta is lost, with what follows it,
     blockOf(2, peer, name('a delta that is gone')),
     blockOf(3, peer, undefined),
   ] as const;
-  for (const block of [first, second, third]) driver.apply({ kind: 'apply', block, own: [] });
-  driver.execute({ kind: 'execute', request: 7, execution: third.execution });
+  for (const block of [first, second, third]) driver.perform({ kind: 'apply', block, own: [] });
+  driver.perform({ kind: 'execute', request: 7, execution: third.execution });
   await idle();
   assert.deepEqual(calls, ['apply 1']);
   assert.deepEqual(events, [
     { kind: 'unapplied', block: second.id, height: 2 },
     { kind: 'executed', request: 7, tensors: undefined },
   ]);
-  for (const { id, height } of [third, second, first]) driver.undo({ kind: 'undo', block: id, height });
+  for (const { id, height } of [third, second, first]) driver.perform({ kind: 'undo', block: id, height });
   await idle();
   assert.deepEqual(calls, ['apply 1', 'undo 1'], 'only what was applied is undone');
   const install = { kind: 'install', block: first.id, height: 1, tensors: first.id, from: [] } as const;
-  driver.install({ ...install, own: [] });
-  driver.apply({ kind: 'apply', block: first, own: [] });
+  driver.perform({ ...install, own: [] });
+  driver.perform({ kind: 'apply', block: first, own: [] });
   await idle();
   assert.deepEqual(calls, ['apply 1', 'undo 1', 'apply 1']);
   assert.deepEqual(failures, []);

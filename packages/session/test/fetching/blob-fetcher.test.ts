@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { mock, test } from 'node:test';
 import { type Cid, cidOf, encodeCbor } from '@murmuration/base';
-import { NetworkError } from '@murmuration/network';
 import type { FetchPriority, ReplicaEvent } from '@murmuration/protocol';
 import { fetchesMax, fetchGiveUpMs, fetchPlaces } from '../../src/defaults.ts';
 import { BlobFetcher } from '../../src/fetching/blob-fetcher.ts';
+import { createParts } from '../parts.ts';
 
 const blobOf = (index: number): Cid => cidOf(encodeCbor(index));
 
@@ -13,20 +13,20 @@ function createFetcher() {
   const underWay = new Map<Cid, (bytes: Uint8Array) => void>();
   const events: ReplicaEvent[] = [];
   const fetcher = new BlobFetcher({
-    store: { getBlob: async () => undefined, putBlob: async () => undefined },
-    network: {
-      fetchBlob: (blob, { signal }) =>
-        new Promise((resolve, reject) => {
+    storage: { getBlob: async () => undefined, putBlob: async () => undefined },
+    transport: {
+      fetchBlob: (blob, _, cancellation) =>
+        new Promise<Uint8Array | undefined>((resolve) => {
           underWay.set(blob, resolve);
-          signal?.addEventListener('abort', () => {
+          cancellation.onCancel(() => {
             underWay.delete(blob);
-            reject(new NetworkError('aborted', { code: 'aborted' }));
+            resolve(undefined);
           });
         }),
     },
-    engine: { validate: async () => ({ valid: true }) },
-    onBlob: (event) => events.push(event),
-    onFailure: (error) => assert.fail(String(error)),
+    parameters: { validate: async () => ({ valid: true as const }) },
+    post: (event) => events.push(event),
+    ...createParts(),
   });
   const want = (index: number, priority: FetchPriority): void =>
     fetcher.want({ kind: 'fetch', blob: blobOf(index), bytes: 1, from: [], purpose: 'delta', priority });
@@ -111,11 +111,11 @@ test('BlobFetcher tells of a blob that nobody has after some seconds, not after 
   t.mock.timers.enable({ apis: ['setTimeout', 'Date'] });
   const events: ReplicaEvent[] = [];
   const fetcher = new BlobFetcher({
-    store: { getBlob: async () => undefined, putBlob: async () => undefined },
-    network: { fetchBlob: async () => Promise.reject(new NetworkError('nobody', { code: 'unavailable' })) },
-    engine: { validate: async () => ({ valid: true }) },
-    onBlob: (event) => events.push(event),
-    onFailure: (error) => assert.fail(String(error)),
+    storage: { getBlob: async () => undefined, putBlob: async () => undefined },
+    transport: { fetchBlob: async () => undefined },
+    parameters: { validate: async () => ({ valid: true as const }) },
+    post: (event) => events.push(event),
+    ...createParts(),
   });
   const blob = blobOf(0);
   fetcher.want({ kind: 'fetch', blob, bytes: 1, from: [], purpose: 'delta', priority: 'first' });

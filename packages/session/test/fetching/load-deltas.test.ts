@@ -6,6 +6,7 @@ import { test } from 'node:test';
 import { type Cid, nameBlob, type PeerId } from '@murmuration/base';
 import { openStore } from '@murmuration/store';
 import { loadDeltas } from '../../src/fetching/load-deltas.ts';
+import { createParts } from '../parts.ts';
 
 test('loadDeltas pulls a blob again whose file was corrupted on disk', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'murmuration-deltas-'));
@@ -16,7 +17,7 @@ test('loadDeltas pulls a blob again whose file was corrupted on disk', async () 
     await store.putBlob(cid, bytes);
     writeFileSync(store.blobPath(cid) as string, 'rubbish');
     const asked: Cid[] = [];
-    const network = {
+    const transport = {
       fetchBlob: async (wanted: Cid): Promise<Uint8Array> => {
         asked.push(wanted);
         return bytes;
@@ -32,9 +33,10 @@ test('loadDeltas pulls a blob again whose file was corrupted on disk', async () 
       clip: 1,
       weight: 1,
     };
-    const blobs = await loadDeltas([input], { store, network }, new AbortController().signal);
+    const parts = createParts();
+    const blobs = await loadDeltas([input], { ...parts, storage: store, transport }, parts.stopped);
     assert.deepEqual(asked, [cid]);
-    assert.deepEqual(blobs.get(cid), bytes);
+    assert.deepEqual(blobs?.get(cid), bytes);
     assert.deepEqual(await store.getBlob(cid), bytes, 'the intact bytes are stored again');
   } finally {
     store.close();

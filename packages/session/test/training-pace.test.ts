@@ -4,14 +4,20 @@ import { cidOf, exampleRun, parseRunConfig } from '@murmuration/base';
 import { deltaBytesMax } from '@murmuration/delta';
 import { type Engine, EngineError } from '@murmuration/engine';
 import type { ReplicaView } from '@murmuration/protocol';
-import { type Clock, stopClockAndTimers } from '../../../../test/clock.ts';
-import { newcomerWarmupRounds, stuckRestMs, trainCallsMax } from '../../src/defaults.ts';
-import { EngineLane } from '../../src/session/engine-lane.ts';
-import { TrainingPace } from '../../src/session/training-pace.ts';
+import { type Clock, stopClockAndTimers } from '../../../test/clock.ts';
+import { newcomerWarmupRounds, stuckRestMs, trainCallsMax } from '../src/defaults.ts';
+import { EngineLane } from '../src/engine-lane.ts';
+import { TrainingPace } from '../src/training-pace.ts';
+import { createParts, taskOf } from './parts.ts';
 
 const time = { wallSeconds: 1, trainingSeconds: 1, evaluationSeconds: 0, callsSeconds: 0 };
 const block = cidOf(new Uint8Array());
 const settled = (): Promise<void> => new Promise((resolve) => setImmediate(() => setImmediate(resolve)));
+
+function withLane(onFailure?: (error: unknown) => void) {
+  const parts = createParts(onFailure);
+  return { ...parts, lane: new EngineLane(parts.runner) };
+}
 
 test('TrainingPace asks for fewer values when the line is slow, and for more when it is fast again', async () => {
   const parameters = 1_000_000;
@@ -26,7 +32,7 @@ test('TrainingPace asks for fewer values when the line is slow, and for more whe
   const pace = new TrainingPace(
     { run, step: 0 },
     {
-      engine: {
+      trainer: {
         async train({ steps }) {
           step += steps;
           const stepsSinceEncode = step - encodedSteps;
@@ -51,7 +57,7 @@ test('TrainingPace asks for fewer values when the line is slow, and for more whe
           };
         },
       },
-      lane: new EngineLane(enough.reject),
+      ...withLane(enough.reject),
       line: () => ({
         uplink: { bytesPerSecond: 2 * bytesOf(chosen.length < 2 ? 30 : 64), servedBytes },
         peers: 4,
@@ -65,14 +71,13 @@ test('TrainingPace asks for fewer values when the line is slow, and for more whe
         }) as unknown as ReplicaView,
       laneFollowsView: () => true,
       isApplied: () => true,
-      onDelta: async () => {},
+      *onDelta() {},
       onProgress: () => {},
-      onFailure: enough.reject,
     },
   );
   pace.start();
   await enough.promise;
-  await pace.stop();
+  pace.stop();
   assert.deepEqual(chosen.slice(0, 3), [16, 30, 64]);
 });
 
@@ -96,10 +101,11 @@ function stage({
   const view = { phase: 'running', head: { block, height: 0 }, mayContribute: true, waiting: [] };
   const lane = { followsView: true, isApplied: true };
   let [step, encodedSteps] = [0, 0];
+  const parts = withLane();
   const pace = new TrainingPace(
     { run, step: 0, isFrugal, stepsPerOrder },
     {
-      engine: {
+      trainer: {
         async train({ steps }) {
           await new Promise<void>((resolve) => orders.push({ left: steps, resolve }));
           return { step, stepsSinceEncode: step - encodedSteps, loss: 1, tokensPerSecond: 1, time };
@@ -113,20 +119,21 @@ function stage({
           return { ...delta, norm: 1, tokens: 1, steps, loss: 1 };
         },
       },
-      lane: new EngineLane((error) => assert.ifError(error)),
+      ...parts,
       line: () => ({ uplink: { bytesPerSecond: undefined, servedBytes: 0 }, peers: 3 }),
       view: () => view as unknown as ReplicaView,
       laneFollowsView: () => lane.followsView,
       isApplied: () => lane.isApplied,
-      async onDelta() {
-        Object.assign(view, { mayContribute: false, waiting: [{ baseHeight: view.head.height }] });
-      },
+      onDelta: () =>
+        taskOf(() =>
+          Object.assign(view, { mayContribute: false, waiting: [{ baseHeight: view.head.height }] }),
+        ),
       onProgress() {},
-      onFailure: (error) => assert.ifError(error),
     },
   );
   return {
     pace,
+    runner: parts.runner,
     view,
     lane,
     orders,
@@ -169,7 +176,8 @@ test('TrainingPace has the next order in the engine before it has heard of the l
   await certify();
   assert.deepEqual(encoded, [3, 7]);
   assert.ok(orders.length > 0);
-  await Promise.all([pace.stop(), work(100)]);
+  pace.stop();
+  await work(100);
 });
 
 test('TrainingPace gives longer orders where each one costs an exchange of the parameters', async () => {
@@ -181,7 +189,8 @@ test('TrainingPace gives longer orders where each one costs an exchange of the p
     orders.map(({ left }) => left),
     [3, 3],
   );
-  await Promise.all([pace.stop(), work(100)]);
+  pace.stop();
+  await work(100);
 });
 
 test('TrainingPace encodes as soon as it may, also in the middle of an order, and knows what is left then', async () => {
@@ -198,7 +207,8 @@ test('TrainingPace encodes as soon as it may, also in the middle of an order, an
   await work(3);
   assert.equal(encoded.length, 3);
   assert.ok((encoded[2] as number) >= 3 && (encoded[2] as number) <= 5, `${encoded}`);
-  await Promise.all([pace.stop(), work(100)]);
+  pace.stop();
+  await work(100);
 });
 
 test('TrainingPace without overlap waits for the block that takes its delta', async () => {
@@ -210,7 +220,7 @@ test('TrainingPace without overlap waits for the block that takes its delta', as
   await certify();
   assert.equal(await work(100), 3);
   assert.deepEqual(encoded, [3, 3]);
-  await pace.stop();
+  pace.stop();
 });
 
 test('TrainingPace trains on while nothing is decided, unless steps use up a privacy budget: then as much as a round has', async (t) => {
@@ -224,7 +234,8 @@ test('TrainingPace trains on while nothing is decided, unless steps use up a pri
     clock.advance(exampleRun.round.viewTimeoutMs);
     await settled();
     assert.equal((await work(1)) > 0, !isFrugal);
-    await Promise.all([pace.stop(), work(100)]);
+    pace.stop();
+    await work(100);
   }
 });
 
@@ -239,23 +250,29 @@ test('TrainingPace encodes only where the engine is, or will be once the lane is
     lane[reason] = true;
     await certify();
     assert.deepEqual(encoded, [3], reason);
-    await Promise.all([pace.stop(), work(100)]);
+    pace.stop();
+    await work(100);
   }
 });
 
 test('TrainingPace makes no delta for a head that another one has been announced for in the meantime', async () => {
-  const { pace, view, lane, encoded, work, certify } = stage({ steps: 3, overlapSteps: 9 });
+  const { pace, runner, view, lane, encoded, work, certify } = stage({ steps: 3, overlapSteps: 9 });
   lane.followsView = false;
   pace.start();
   await settled();
   await work(3);
   lane.followsView = true;
-  pace.viewChanged();
-  view.mayContribute = false;
+  runner.spawn(
+    taskOf(() => {
+      pace.viewChanged();
+      view.mayContribute = false;
+    }),
+  );
   await settled();
   const before = [...encoded];
   await certify();
-  await Promise.all([pace.stop(), work(100)]);
+  pace.stop();
+  await work(100);
   assert.deepEqual([before, encoded], [[], [3]]);
 });
 
@@ -269,7 +286,7 @@ test('TrainingPace of a newcomer warms its optimizer up before the first delta',
   assert.deepEqual(encoded, []);
   await work(1);
   assert.deepEqual(encoded, [warmup]);
-  await pace.stop();
+  pace.stop();
 });
 
 /** The pace at an engine whose calls are these; `failed` resolves with what ends its session. */
@@ -279,16 +296,15 @@ function paceAt(engine: Pick<Engine, 'train' | 'encode'>, onBudgetSpent = (): vo
   const pace = new TrainingPace(
     { run: parseRunConfig(exampleRun), step: 0 },
     {
-      engine: { ...engine, pause: async () => {} },
-      lane: new EngineLane(failure.resolve),
+      trainer: { ...engine, pause: async () => {} },
+      ...withLane(failure.resolve),
       line: () => ({ uplink: { bytesPerSecond: undefined, servedBytes: 0 }, peers: 3 }),
       view: () => view as unknown as ReplicaView,
       laneFollowsView: () => true,
       isApplied: () => true,
-      async onDelta() {},
+      *onDelta() {},
       onProgress() {},
       onBudgetSpent,
-      onFailure: failure.resolve,
     },
   );
   return { pace, failed: failure.promise };
@@ -312,7 +328,7 @@ test('TrainingPace trains on where there is no delta of what was trained', async
   });
   pace.start();
   assert.equal(await Promise.race([encodes.promise, failed]), 'four times');
-  await pace.stop();
+  pace.stop();
 });
 
 /** Lets so many view time-outs pass; after each, the pace and its engine do all that they can. */
@@ -356,7 +372,7 @@ test('TrainingPace ends with the privacy budget, says so once, and sends what wa
   }
   assert.deepEqual(told, ['spent', 'encode']);
   assert.equal(calls, ordered, 'a spent engine is told to train again');
-  await pace.stop();
+  pace.stop();
 });
 
 test('TrainingPace goes on without deltas where the budget is spent before one is encoded', async (t) => {
@@ -385,7 +401,7 @@ test('TrainingPace goes on without deltas where the budget is spent before one i
   assert.equal(spent, 1);
   assert.ok(encodes >= 1 && encodes <= 2, `${encodes} times`);
   assert.equal(trainings, ordered);
-  await pace.stop();
+  pace.stop();
 });
 
 test('TrainingPace lets an engine rest that does not get on, and stops during the rest', async (t) => {
@@ -408,5 +424,5 @@ test('TrainingPace lets an engine rest that does not get on, and stops during th
   clock.advance(1);
   await settled();
   assert.equal(calls, 2 * first);
-  await pace.stop();
+  pace.stop();
 });

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { exampleRun, parseRunConfig } from '@murmuration/base';
 import { deltaBytesMax } from '@murmuration/delta';
-import { fc } from '../../../../test/properties.ts';
-import { chooseK, Density } from '../../src/session/density.ts';
+import { fc } from '../../../test/properties.ts';
+import { chooseK, Density } from '../src/density.ts';
 
 const parameters = 10_000_000;
 const { delta, initial } = parseRunConfig({

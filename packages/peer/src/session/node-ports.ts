@@ -1,0 +1,75 @@
+/** The round loop's storage, transport and clock in a real peer. */
+import { assert } from '@murmuration/base';
+import { type Network, NetworkError } from '@murmuration/network';
+import type { Cancellation, Clock, Storage, Transport } from '@murmuration/session';
+import type { Download, Store } from '@murmuration/store';
+
+/** Never steps back. */
+const now = (): number => Math.floor(performance.timeOrigin + performance.now());
+
+export const systemClock: Clock = {
+  now,
+  at(timeMs, onDue) {
+    const timer = setTimeout(onDue, Math.max(0, timeMs - now()));
+    return () => clearTimeout(timer);
+  },
+  nextTurn: () => new Promise<void>((resolve) => setImmediate(resolve)),
+};
+
+/** A snapshot's handle contains the path of its file, which the engine reads. */
+export const storageOf = (store: Store): Storage => ({
+  records: store.records,
+  putRecord: store.putRecord,
+  forgetRecords: store.forgetRecords,
+  everyEntry: store.everyEntry,
+  putEntry: store.putEntry,
+  putState: store.putState,
+  getBlob: store.getBlob,
+  putBlob: store.putBlob,
+  adoptSnapshot: store.adoptSnapshot,
+  downloads: store.downloads,
+  openDownload: store.openDownload,
+  hasSnapshot: async (tensors) => (await store.getBlob(tensors)) !== undefined,
+  storedSnapshot(tensors) {
+    const path = store.blobPath(tensors);
+    assert(path, 'a stored state has a file');
+    return { tensors, path };
+  },
+});
+
+/** `undefined` when the request fails in the network or is canceled. */
+async function attempt<Answer>(
+  cancellation: Cancellation,
+  request: (signal: AbortSignal) => Promise<Answer>,
+): Promise<Answer | undefined> {
+  const controller = new AbortController();
+  const removeListener = cancellation.onCancel(() => controller.abort());
+  try {
+    return await request(controller.signal);
+  } catch (error) {
+    if (cancellation.isCancelled || error instanceof NetworkError) return undefined;
+    throw error;
+  } finally {
+    removeListener();
+  }
+}
+
+export const transportOf = (network: Network): Transport => ({
+  connected: () => network.connected(),
+  uplink: () => network.uplink(),
+  isListening: () => network.isListening(),
+  publish: (bytes) => void network.publish(bytes).catch(() => undefined),
+  fetchBlob: (blob, request, cancellation) =>
+    attempt(cancellation, (signal) => network.fetchBlob(blob, { ...request, signal })),
+  downloadBlob: (tensors, download: Download, request, cancellation) =>
+    attempt(cancellation, (signal) =>
+      network.downloadBlob(tensors, download, { ...request, signal }).then(() => true),
+    ).then(Boolean),
+  fetchEntries: (peer, { fromHeight, ...request }, cancellation) =>
+    attempt(cancellation, (signal) =>
+      network.fetchEntries(peer, fromHeight, { ...request, signal, soon: true }),
+    ).then(
+      (entries) => entries ?? [],
+      () => [],
+    ),
+});

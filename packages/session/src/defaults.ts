@@ -1,0 +1,63 @@
+import { minute, second } from '@murmuration/base';
+import type { FetchPriority } from '@murmuration/protocol';
+
+/** One blob that nobody serves is asked for again after this long, growing to the maximum. */
+export const fetchRetryMs: number = 100;
+export const fetchRetryMaxMs: number = 3 * second;
+/**
+ * A delta or list that nobody had when it was asked for so many times, within some twelve seconds, is given up: of an old
+ * block it may be gone for good, and then the replica takes a state instead.
+ */
+export const fetchAsksMax = 8;
+/** A blob that no peer has served after this long is given up; the replica asks again if it still wants it. */
+export const fetchGiveUpMs: Readonly<Record<FetchPriority, number>> = {
+  first: 2 * minute,
+  // 1 MB at 0.3 Mbit/s.
+  guest: 30 * second,
+  // 1 MB at 0.4 Mbit/s; the contribution may come again in the next round.
+  stranger: 20 * second,
+};
+/** Fetches under way at once: bounds memory to this many blobs. Half of them only for what goes first. */
+export const fetchesMax = 32;
+export const fetchPlaces: Readonly<Record<FetchPriority, number>> = {
+  first: fetchesMax,
+  guest: 12,
+  stranger: 4,
+};
+/** Strangers' fetches beside one that goes first: they may take that much of the line from it. */
+export const busyStrangersMax = 1;
+/** Fetches that wait for a place. */
+export const fetchesWaitingMax = 1_024;
+/** An execution waits so long for deltas that have vanished from the disk; then the replica decides anew. */
+export const executeLoadMaxMs: number = 30 * second;
+/** The engine's changes wait so long for a delta that has vanished from the disk; then a snapshot takes their place. */
+export const applyLoadMaxMs: number = 2 * minute;
+/** How often a download tells how far it is. */
+export const progressEveryMs: number = 1 * second;
+/** Ledger entries asked for in one request. */
+export const syncEntriesMax = 256;
+/**
+ * How often a peer that hears no gossip asks for new blocks: the entry of one has some 2 KB, its gossip three times
+ * that.
+ */
+export const followMs: number = 0.1 * second;
+/** A newcomer's moments settle during this many rounds' worth of inner steps before its first contribution. */
+export const newcomerWarmupRounds = 2;
+/** Orders to train that the engine holds at once: the second begins without waiting for word that the first is done. */
+export const trainCallsMax = 2;
+/** An engine whose steps are not finite even at the certified parameters rests so long before it tries again. */
+export const stuckRestMs: number = 10 * second;
+/**
+ * Inner steps of one order while a delta is being certified: each answer costs time, and tells when the next is due.
+ */
+export const engineStepsPerOrder = 2;
+/** The same as a share of a round, for a trainer: with each order it takes all parameters and gives them back. */
+export const trainerOrderShare = 0.5;
+/** A delta has this share of a round's training to go up the line; the rest is for votes, and for what others say. */
+export const uplinkShare = 0.5;
+/** Shorter rounds wait for answers rather than for bytes: fewer values would not end them sooner. */
+export const shortRoundMs: number = 1 * second;
+/** k rises when it may be so many times as large: estimates of a line differ by less from round to round. */
+export const densityRise = 1.5;
+/** Events waiting for the replica; gossip beyond that is ignored. */
+export const eventsMax = 4_096;

@@ -1,0 +1,94 @@
+/** What a peer that is behind pulls from others: ledger entries, and the state of a snapshot height. */
+import type { ReplicaEvent } from '@murmuration/protocol';
+import { Cancellation } from '../cancellation.ts';
+import { progressEveryMs, syncEntriesMax } from '../defaults.ts';
+import type {
+  BlobRequest,
+  CatchUpEvent,
+  Clock,
+  EffectOf,
+  ParametersPort,
+  Storage,
+  Transport,
+} from '../ports.ts';
+import { type Task, wait } from '../task.ts';
+import { fetchUntilServed } from './fetch-until-served.ts';
+
+interface CatchUpComponents {
+  readonly transport: Pick<Transport, 'fetchEntries' | 'downloadBlob'>;
+  readonly storage: Pick<Storage, 'hasSnapshot' | 'storedSnapshot' | 'openDownload' | 'everyEntry'>;
+  readonly parameters: Pick<ParametersPort, 'install'>;
+  readonly clock: Clock;
+  readonly stopped: Cancellation;
+  post(event: ReplicaEvent): void;
+  onEvent(event: CatchUpEvent): void;
+}
+
+export class CatchUp {
+  readonly #components: CatchUpComponents;
+  /** Of the ledger, and of a recovery. */
+  readonly #syncing = new Map<'ledger' | 'recovery', Cancellation>();
+
+  constructor(components: CatchUpComponents) {
+    this.#components = components;
+  }
+
+  /** Asks the peers in turn until one has entries. A later sync, which knows more, ends the one before it. */
+  *sync({ fromHeight, from, opening }: EffectOf<'sync'>): Task {
+    const { transport, stopped, post } = this.#components;
+    const what = opening ? 'recovery' : 'ledger';
+    this.#syncing.get(what)?.cancel();
+    const syncing = new Cancellation(stopped);
+    this.#syncing.set(what, syncing);
+    const request = { fromHeight, countMax: syncEntriesMax, opening };
+    for (const peer of from) {
+      const entries = yield* wait(transport.fetchEntries(peer, request, syncing));
+      if (syncing.isCancelled) return;
+      if (entries.length === 0) continue;
+      post({ kind: 'synced', from: peer, entries, ...(opening && { opening }) });
+      return;
+    }
+  }
+
+  /**
+   * Downloads the state (unless an intact copy is stored), trying until somebody serves it, and makes it the engine's;
+   * `false` when canceled before.
+   */
+  *install(effect: EffectOf<'install'>, stateBytes: number, cancellation: Cancellation): Task<boolean> {
+    const { storage, parameters, post } = this.#components;
+    const { block, height, tensors, own } = effect;
+    const isStored = yield* wait(storage.hasSnapshot(tensors));
+    if (!isStored && !(yield* this.#download(effect, stateBytes, cancellation))) return false;
+    yield parameters.install({ ...storage.storedSnapshot(tensors), block, height, own });
+    post({ kind: 'installed', block, height, ledger: [...storage.everyEntry(height + 1)] });
+    return true;
+  }
+
+  /** Chunks go to the disk as they come, so that neither a broken link nor a restart loses them. */
+  *#download(
+    { block, height, tensors, from }: EffectOf<'install'>,
+    bytesMax: number,
+    cancellation: Cancellation,
+  ): Task<boolean> {
+    const { transport, storage, clock, post, onEvent } = this.#components;
+    const download = yield* wait(storage.openDownload(tensors));
+    let toldMs = Number.NEGATIVE_INFINITY;
+    const onProgress: BlobRequest['onProgress'] = ({ size, bytesHere, bytesFrom }) => {
+      if (clock.now() - toldMs < progressEveryMs && bytesHere < size) return;
+      toldMs = clock.now();
+      post({ kind: 'arriving', block });
+      onEvent({ kind: 'downloading', round: height, bytes: bytesHere, size, sources: bytesFrom.size });
+    };
+    const ask = () => transport.downloadBlob(tensors, download, { bytesMax, from, onProgress }, cancellation);
+    try {
+      if (!(yield* fetchUntilServed(ask, clock, cancellation))) return false;
+      yield download.finish(height);
+      return true;
+    } catch (error) {
+      if (cancellation.isCancelled) return false;
+      throw error;
+    } finally {
+      download.close();
+    }
+  }
+}
