@@ -12,6 +12,7 @@ import {
   type RunData,
 } from '../../../src/batches/samples.ts';
 import { readTextData, type TextDataInit } from '../../../src/batches/text/text-samples.ts';
+import { filesRead } from '../../../src/corpus/files-read.ts';
 import { unlearned } from '../../../src/sampling/token-stream.ts';
 import { temporaryFolder } from '../../setting.ts';
 
@@ -168,4 +169,49 @@ test('a sample of a unit is one of its conversations, never an answer without it
     'Where?|Here → Here.',
     'Who?|Ada → Ada.',
   ]);
+});
+
+/** The column `text` has only lower-case letters, and the column `loud` only capitals. */
+function tableOf(t: TestContext): string {
+  const random = createRandom('table');
+  const word = (): string =>
+    Array.from({ length: 60 }, () => 'abcdefgh'[Math.floor(8 * random.unit())]).join('');
+  const rows = Array.from({ length: 200 }, () => `${word()},${word().toUpperCase()}`);
+  const path = join(temporaryFolder(t), 'table.csv');
+  writeFileSync(path, ['text,loud', ...rows].join('\n'));
+  return path;
+}
+
+const isLoud = ([inputs]: readonly Inputs[]): boolean => /[A-H]/.test(textsOf(inputs ?? {}).join());
+
+test('readTextData keys its token files by the text settings that are set', async (t) => {
+  const [paths, directory] = [[tableOf(t)], temporaryFolder(t)];
+  const steps = [
+    [{}, false, []],
+    [{ field: 'loud', badRowsMax: 0.5 }, true, ['field']],
+    [{ field: undefined }, false, []],
+  ] as const;
+  for (const [settings, loud, keys] of steps) {
+    const data = await readTextData({
+      paths,
+      directory,
+      splitSeed: 'run',
+      tokenizer,
+      context,
+      batch: 1,
+      ignored,
+      ...settings,
+    });
+    assert.equal(isLoud(await measured(data, { part: 'held-out' })), loud);
+    data.close?.();
+    const stored = Object.keys(filesRead(join(directory, 'texts'))?.at(-1) ?? {});
+    assert.deepEqual(stored.slice(0, stored.indexOf('format')), ['path', 'size', 'modifiedMs', ...keys]);
+  }
+});
+
+test('readTextData evaluates other files with the text settings of the request alone', async (t) => {
+  const data = await read(t, [tableOf(t)], { field: 'loud' });
+  const other = [tableOf(t)];
+  assert.equal(isLoud(await measured(data, { data: other })), false);
+  assert.equal(isLoud(await measured(data, { data: other, field: 'loud' })), true);
 });
