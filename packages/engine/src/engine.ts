@@ -1,12 +1,11 @@
 /** What an engine is asked and what it answers. */
 
-import type { Cid, FactError } from '@murmuration/base';
+import type { Cid, ComputeSettings, DataSettings, FactError } from '@murmuration/base';
 import type { ReadingProgress, SamplesReport, TextsReport } from '@murmuration/datasets';
 import type { Evaluator, ExportOptions } from '@murmuration/evaluator';
 import type { EncodedDelta, ReplicatedParameters } from '@murmuration/parameters';
 import type {
   DeviceChoice,
-  DeviceWish,
   LocalTrainer,
   PrivacyState,
   StepParts,
@@ -15,7 +14,7 @@ import type {
   TrainProgress,
 } from '@murmuration/training';
 
-export interface EngineInit extends TrainingInit {
+export interface EngineInit extends TrainingInit, DataSettings, Pick<ComputeSettings, 'device'> {
   /**
    * `directory` belongs to another engine, which may be running: this one begins with its newest checkpoint and writes
    * nothing there. For whoever measures or exports a model that is being trained.
@@ -26,27 +25,13 @@ export interface EngineInit extends TrainingInit {
    * the first axis, or with pictures. Empty: an engine that only follows and evaluates.
    */
   readonly data: readonly string[];
-  /** The column or field with the text, in tables and JSON; found by its name and content unless given. */
-  readonly field?: string | undefined;
-  /** Whose replies are learned from chat exports. */
-  readonly speaker?: string | undefined;
   /**
    * What the peer of this folder trains on, where this engine does not: `evaluate` measures the held-out part of it.
    * Unless given, `data`.
    */
   readonly trainedOn?: readonly string[] | undefined;
-  /**
-   * Where inner steps run (default: `cpu`); `auto` is the best device there is. One that does not start becomes the
-   * CPU: `EngineState.device` says which it is and why.
-   */
-  readonly device?: DeviceWish | undefined;
   /** Added to the child's nice value, 0 to 19. */
   readonly niceness: number;
-  /**
-   * Share of the rows of tables, JSON lines and arrays that may be left out because nothing can be learned from them;
-   * 1 % by default.
-   */
-  readonly badRowsMax?: number | undefined;
   /**
    * What counts as one in data of a peer with `privacy`, for an engine that promises nothing: it holds out the same units.
    * Unless given, that of `privacy`.

@@ -10,7 +10,7 @@
  * const delta = await engine.encode({ base, baseHeight: 0 });
  */
 
-export { EngineError, type EngineErrorCode } from '@murmuration/base';
+export { deviceWishes, EngineError, type EngineErrorCode } from '@murmuration/base';
 export {
   type CheckedRun,
   type CountedRows,
@@ -70,7 +70,6 @@ export {
   type DeviceChoice,
   type DeviceName,
   type DeviceWish,
-  deviceWishes,
   estimateTraining,
   loadRuntime,
   type ModelWithTokenizer,

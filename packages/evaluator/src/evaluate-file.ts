@@ -1,5 +1,5 @@
 import { tmpdir } from 'node:os';
-import { EngineError } from '@murmuration/base';
+import { EngineError, type TextSettings } from '@murmuration/base';
 import { evaluationBatches, evaluationContextMax, readCorpusOnce } from '@murmuration/datasets';
 import { surprise } from '@murmuration/evaluations';
 import { checkGrows } from '@murmuration/training';
@@ -30,14 +30,13 @@ export async function openTextModel(path: string): Promise<ExportedModel> {
 }
 
 /** Measures a model on all of some text: the tokens and windows are those of `Engine.evaluate`. Throws as text is read. */
-export async function evaluateText(
+export async function evaluateFiles(
   model: ExportedModel,
   data: readonly string[],
-  field?: string,
-  speaker?: string,
+  settings: TextSettings,
 ): Promise<Evaluation> {
   const { tokenizer, context, modelContext = 0 } = model;
-  const files = { paths: data, field, speaker, seed: '', tokenizer, learnsAll: false };
+  const files = { ...settings, paths: data, seed: '', tokenizer, learnsAll: false };
   const text = await readCorpusOnce(tmpdir(), files, 0);
   let [nats, measured, bytes] = [0, 0, 0];
   let skipped: Evaluation['skipped'];
@@ -76,3 +75,11 @@ export async function evaluateText(
     ...(skipped && { skipped }),
   };
 }
+
+/** `evaluateFiles` with positional settings, as earlier releases export it. */
+export const evaluateText = (
+  model: ExportedModel,
+  data: readonly string[],
+  field?: string,
+  speaker?: string,
+): Promise<Evaluation> => evaluateFiles(model, data, { field, speaker });

@@ -4,13 +4,13 @@
  *
  * @example
  * const model = await openTextModel('model.onnx');
- * const { bitsPerByte } = await evaluateText(model, ['texts/fr']);
+ * const { bitsPerByte } = await evaluateFiles(model, ['texts/fr'], { field: 'answer' });
  */
 
 export { errorTailBytes } from './defaults.ts';
 export { DeltaScores } from './delta-scores.ts';
 export { drawToken } from './draw-token.ts';
-export { evaluateText, openTextModel } from './evaluate-file.ts';
+export { evaluateFiles, evaluateText, openTextModel } from './evaluate-file.ts';
 export type { Evaluation, Evaluator } from './evaluator.ts';
 export {
   createExportedModel,

@@ -37,7 +37,7 @@ export { openProtection, type PrivacyState, type Protection, warnOfMiscount } fr
 export { type PrivateRandomness, secretRandomness } from './private/secret-random.ts';
 export { createSingleUnitProgram, createUnitsProgram } from './private/unit-program.ts';
 export { childOptions, childSettings } from './runtime/child-options.ts';
-export { type DeviceChoice, type DeviceName, type DeviceWish, deviceWishes } from './runtime/devices.ts';
+export type { DeviceChoice, DeviceName, DeviceWish } from './runtime/devices.ts';
 export type { InferenceSession, Tensor } from './runtime/load-runtime.ts';
 export { createTensor, loadRuntime, ownErrorsOnly } from './runtime/load-runtime.ts';
 export { createSession, type InPlaceSession, openInPlaceSession, runSession } from './runtime/session.ts';

@@ -1,9 +1,9 @@
-import type { Cid, PeerId, RunConfig } from '@murmuration/base';
+import type { Cid, ComputeSettings, PeerId, RunConfig } from '@murmuration/base';
 import type { Guarantee } from '@murmuration/privacy';
 import type { TrainerInit } from '@murmuration/trainer';
 
 /** The run, its files, and the resources that this peer trains with. */
-export interface TrainingInit {
+export interface TrainingInit extends Omit<ComputeSettings, 'device' | 'niceness'> {
   readonly run: RunConfig;
   readonly runId: Cid;
   readonly self: PeerId;
@@ -31,10 +31,6 @@ export interface TrainingInit {
    * `@murmuration/trainer`. With `privacy` it computes only clipped gradients, and the engine adds the noise and steps.
    */
   readonly trainer?: Pick<TrainerInit, 'command' | 'environment' | 'limits'> | undefined;
-  /**
-   * Holds fewer values of a step's forward pass and computes them again for the backward pass: less memory, more time.
-   */
-  readonly checkpointActivations?: boolean | undefined;
   /**
    * What is promised to those in the data: inner steps then draw units, clip their gradients and add noise. `ledger` is
    * the folder in which all peers of this machine count what was given away. Sampling rate and noise follow from

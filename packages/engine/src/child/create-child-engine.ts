@@ -1,5 +1,5 @@
 import { classesOf } from '@murmuration/autodiff';
-import { EngineError, MiB } from '@murmuration/base';
+import { dataSettingsOf, EngineError, MiB } from '@murmuration/base';
 import { contextIn } from '@murmuration/checkpoints';
 import {
   openRunTokenizer,
@@ -120,8 +120,7 @@ export async function createChildEngine(
   const data = await readerOf(run.data).read(
     {
       paths: init.data,
-      field: init.field,
-      speaker: init.speaker,
+      ...dataSettingsOf(init),
       trainedOn: init.trainedOn,
       splitSeed: runId,
       batch,
@@ -133,7 +132,6 @@ export async function createChildEngine(
       modelContext: contextIn(read.model),
       onReading,
       onMissing: (files) => tell({ kind: 'files-missing', count: files.length, first: files[0] ?? '' }),
-      badRowsMax: init.badRowsMax,
       unit,
       onSkipped: (skipped) => tell({ kind: 'samples-skipped', ...skipped }),
     },

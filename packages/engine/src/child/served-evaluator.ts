@@ -1,3 +1,4 @@
+import { type TextSettings, textSettingsOf } from '@murmuration/base';
 import { shareFiles } from '@murmuration/datasets';
 import type { Evaluator, Inference } from '@murmuration/evaluator';
 import {
@@ -16,7 +17,7 @@ export interface EvaluatorParts
     TrainerParts,
     'runModel' | 'data' | 'learner' | 'trainer' | 'protection' | 'reader' | 'schedule'
   > {
-  readonly init: Pick<EngineInit, 'run' | 'weights' | 'data' | 'trainedOn' | 'field' | 'speaker' | 'privacy'>;
+  readonly init: TextSettings & Pick<EngineInit, 'run' | 'weights' | 'data' | 'trainedOn' | 'privacy'>;
   readonly inference: Inference;
 }
 
@@ -59,11 +60,10 @@ export function serveEvaluator(
         !data ||
         // A folder to train on may have got new files.
         (shareFiles(data, init.trainedOn ?? init.data) && shareFiles(data, own.filesRead?.() ?? data));
-      const { part = isTrainedOn ? 'held-out' : 'all', field = isTrainedOn ? init.field : undefined } =
-        options;
-      const { speaker = isTrainedOn ? init.speaker : undefined } = options;
+      const { part = isTrainedOn ? 'held-out' : 'all' } = options;
+      const settings = { ...(isTrainedOn && textSettingsOf(init)), ...textSettingsOf(options) };
       const values = parameters === 'initial' ? firstParameters(init, runModel) : copyOf(parameters);
-      return inference.evaluate(values, { data, field, speaker, part, bytesMax });
+      return inference.evaluate(values, { ...settings, data, part, bytesMax });
     },
     evaluateSets: async (sets) => inference.evaluateSets(copyOf('common'), sets),
     async scoreDeltas(deltas, blobs) {

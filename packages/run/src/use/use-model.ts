@@ -106,10 +106,8 @@ export async function evaluate(
   );
   if ('file' in options) {
     const { withFile } = await import('./evaluate-file.ts');
-    const { evaluateText } = await import('@murmuration/engine');
-    return withFile(options.file, (model) =>
-      measureEach((path) => evaluateText(model, [path], settings.field, settings.speaker)),
-    );
+    const { evaluateFiles } = await import('@murmuration/evaluator');
+    return withFile(options.file, (model) => measureEach((path) => evaluateFiles(model, [path], settings)));
   }
   const { directory, part, best, threads } = options;
   return withOffline({ directory, best, ...(threads && { threads }) }, ({ engine }) =>

@@ -3,14 +3,15 @@
  * right products of matrices from it; `auto` also wants them faster than the CPU's, which a driver that only imitates a
  * graphics processor is not.
  */
+
 import { fork } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { acceleratorNames } from '@murmuration/base';
 import { deviceSpeedMin, trialSizes, trialTimeoutMs } from '../defaults.ts';
 import { childSettings } from '../runtime/child-options.ts';
 import {
   type AcceleratorName,
-  acceleratorNames,
   type DeviceChoice,
   type DeviceWish,
   oneLine,

@@ -3,11 +3,13 @@
  * matrices on the device and on the CPU, and tells its parent whether the results agree and how the times compare. The
  * matrices stay on the device between the products, so that what is measured is arithmetic.
  */
+
 import { availableParallelism } from 'node:os';
+import { acceleratorNames } from '@murmuration/base';
 import { createGraphBuilder, type Model, writeModel } from '@murmuration/onnx';
 import type { Tensor } from 'onnxruntime-node';
 import { trialProducts, trialRuns, trialSizes } from '../defaults.ts';
-import { type AcceleratorName, acceleratorNames, type TrialResult } from '../runtime/devices.ts';
+import type { AcceleratorName, TrialResult } from '../runtime/devices.ts';
 import { createTensor, runtime } from '../runtime/load-runtime.ts';
 
 /** A product of many matrices, and the mean of what comes out. */

@@ -1,16 +1,11 @@
 /** Where inner steps can run, by the names that onnxruntime gives its backends. */
-
-/** In the order in which `auto` tries them. */
-export const acceleratorNames = ['cuda', 'dml', 'coreml', 'webgpu'] as const;
+import type { acceleratorNames, deviceWishes } from '@murmuration/base';
 
 /** A graphics processor or the like, by the interface through which onnxruntime uses it. */
 export type AcceleratorName = (typeof acceleratorNames)[number];
 
 /** Where inner steps run. */
 export type DeviceName = AcceleratorName | 'cpu';
-
-/** What can be asked for: a device, or the best there is. */
-export const deviceWishes = ['auto', 'cpu', ...acceleratorNames] as const;
 
 /** A device, or `auto`. */
 export type DeviceWish = (typeof deviceWishes)[number];
