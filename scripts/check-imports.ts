@@ -20,6 +20,8 @@ interface Rule {
   readonly layer: number;
   /** Packages (or prefixes ending in /) that open the outside world and are allowed here. */
   readonly doors: readonly string[];
+  /** How many of our packages it may import, types and re-exports included. */
+  readonly packagesMax?: number;
   /** Folders that use no door, neither directly nor through another folder. */
   readonly pureFolders?: readonly string[];
   /** Only re-exports what has moved, for programs outside of this repository. */
@@ -68,7 +70,7 @@ const rules: Readonly<Record<string, Rule>> = {
     doors: ['onnxruntime-node', 'node:module', 'node:child_process', 'node:fs', 'node:os', 'node:crypto'],
   },
   evaluator: { layer: 7, doors: ['node:child_process', 'node:fs', 'node:os', 'node:crypto'] },
-  engine: { layer: 8, doors: ['node:child_process', 'node:fs', 'node:os', 'node:crypto'] },
+  engine: { layer: 8, packagesMax: 8, doors: ['node:child_process', 'node:fs', 'node:os', 'node:crypto'] },
   store: { layer: 3, doors: ['node:sqlite', 'node:fs', 'node:crypto'] },
   network: {
     layer: 3,
@@ -243,6 +245,9 @@ function checkSource(name: string, rule: Rule, sources: readonly Source[]): void
       });
   }
   const used = new Set(sources.flatMap(({ names }) => names.map(packageOf)));
+  const ours = [...used].filter((dependency) => dependency.startsWith(own));
+  if (ours.length > (rule.packagesMax ?? ours.length))
+    problems.push(`${name} imports ${ours.length} of our packages; expected at most ${rule.packagesMax}`);
   for (const dependency of declared)
     if (!used.has(dependency))
       problems.push(`packages/${name}/package.json declares ${dependency}, which no source imports`);

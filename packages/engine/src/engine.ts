@@ -1,6 +1,6 @@
 /** What an engine is asked and what it answers. */
 
-import type { Cid, ComputeSettings, DataSettings, FactError } from '@murmuration/base';
+import type { Cid, ComputeSettings, FactError } from '@murmuration/base';
 import type { ReadingProgress, SamplesReport, TextsReport } from '@murmuration/datasets';
 import type { Evaluator, ExportOptions } from '@murmuration/evaluator';
 import type { EncodedDelta, ReplicatedParameters } from '@murmuration/parameters';
@@ -14,29 +14,14 @@ import type {
   TrainProgress,
 } from '@murmuration/training';
 
-export interface EngineInit extends TrainingInit, DataSettings, Pick<ComputeSettings, 'device'> {
+export interface EngineInit extends TrainingInit, Pick<ComputeSettings, 'device'> {
   /**
    * `directory` belongs to another engine, which may be running: this one begins with its newest checkpoint and writes
    * nothing there. For whoever measures or exports a model that is being trained.
    */
   readonly isReader?: boolean | undefined;
-  /**
-   * Text files or folders; for a run on arrays one folder with a `.npy` file for each input of the graph, samples along
-   * the first axis, or with pictures. Empty: an engine that only follows and evaluates.
-   */
-  readonly data: readonly string[];
-  /**
-   * What the peer of this folder trains on, where this engine does not: `evaluate` measures the held-out part of it.
-   * Unless given, `data`.
-   */
-  readonly trainedOn?: readonly string[] | undefined;
   /** Added to the child's nice value, 0 to 19. */
   readonly niceness: number;
-  /**
-   * What counts as one in data of a peer with `privacy`, for an engine that promises nothing: it holds out the same units.
-   * Unless given, that of `privacy`.
-   */
-  readonly unit?: string | undefined;
   /** Ends a start that is under way, which may read text for hours: `createEngine` then rejects with `closed`. */
   readonly signal?: AbortSignal | undefined;
   /** Called every second while text is read, before the engine is ready. */

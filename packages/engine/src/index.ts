@@ -25,27 +25,28 @@ export {
   type UnitsReport,
   unitFieldOf,
 } from '@murmuration/datasets';
-export type {
-  Evaluation,
-  Evaluator,
-  ExportOptions,
-  GenerationOptions,
-  InspectionOptions,
-  InspectionProgress,
-  ModelInspection,
-  SampleSizes,
-} from '@murmuration/evaluator';
 export {
+  type CommonState,
   createExportedModel,
+  type Evaluation,
+  type Evaluator,
   type ExportedFile,
   type ExportedModel,
+  type ExportOptions,
   evaluateText,
   type FileInspection,
+  type GenerationOptions,
   generateFromFile,
   type InspectionLimits,
+  type InspectionOptions,
+  type InspectionProgress,
   inspectFile,
+  type ModelInspection,
   openTextModel,
   readExportedModel,
+  type SampleSizes,
+  type StoredModel,
+  type StoredModelInit,
 } from '@murmuration/evaluator';
 export { isOnBattery, type MachineMemory, machineCores, machineMemory, othersMs } from '@murmuration/machine';
 export type {
@@ -54,15 +55,6 @@ export type {
   ReplicatedParameters,
   ScoredDelta,
 } from '@murmuration/parameters';
-export type {
-  InPlaceSession,
-  LocalTrainer,
-  PrivacyState,
-  StepParts,
-  TimeUse,
-  TrainingTrouble,
-  TrainProgress,
-} from '@murmuration/training';
 export {
   checkParameterCount,
   checkRun,
@@ -71,23 +63,29 @@ export {
   type DeviceName,
   type DeviceWish,
   estimateTraining,
+  type InPlaceSession,
+  type LocalTrainer,
   loadRuntime,
   type ModelWithTokenizer,
   momentCount,
   openInPlaceSession,
   ownErrorsOnly,
+  type PrivacyState,
   readModelFile,
   readModelWithTokenizer,
   readTokenizer,
   resolveDevice,
+  type StepParts,
+  type TimeUse,
   type TokenizerChoice,
   type TrainingEstimate,
   type TrainingSizes,
+  type TrainingTrouble,
+  type TrainProgress,
   vocabularyOf,
 } from '@murmuration/training';
 export { createEngine } from './child/create-engine.ts';
 export { checkpointPosition } from './child/engine-checkpoint.ts';
 export { openStoredModel } from './child/open-stored-model.ts';
-export type { CommonState, StoredModel, StoredModelInit } from './child/stored-model.ts';
 export { copyCheckpoint } from './disk/checkpoint.ts';
 export type { Engine, EngineInit, EngineState } from './engine.ts';

@@ -1,8 +1,5 @@
 import { KiB, MiB, second } from '@murmuration/base';
 
-/** Of what the child wrote to its error stream, this much goes into `engine-died`. */
-export const errorTailBytes: number = 4 * KiB;
-
 /** Windows per slice of an evaluation are those of a training batch, but at most so many. */
 export const evaluationBatchMax = 16;
 

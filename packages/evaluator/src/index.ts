@@ -7,8 +7,6 @@
  * const { bitsPerByte } = await evaluateFiles(model, ['texts/fr'], { field: 'answer' });
  */
 
-export { errorTailBytes } from './defaults.ts';
-export { DeltaScores } from './delta-scores.ts';
 export { drawToken } from './draw-token.ts';
 export { evaluateFiles, evaluateText, openTextModel } from './evaluate-file.ts';
 export type { Evaluation, Evaluator } from './evaluator.ts';
@@ -20,8 +18,13 @@ export {
 } from './exported-model.ts';
 export { generateFromFile } from './generate-from-file.ts';
 export type { GenerationOptions } from './generation.ts';
-export { gradientsOfLearner, gradientsOfTrainer, type HeldOutGradients } from './held-out-gradient.ts';
-export { createInference, type Inference } from './inference.ts';
 export { type FileInspection, type InspectionLimits, inspectFile } from './inspect-file.ts';
 export type { InspectionOptions, InspectionProgress, ModelInspection, SampleSizes } from './inspect-model.ts';
+export { type EvaluatorParts, serveEvaluator } from './served-evaluator.ts';
+export {
+  type CommonState,
+  createStoredModel,
+  type StoredModel,
+  type StoredModelInit,
+} from './stored-model.ts';
 export type { ExportOptions } from './write-exported-model.ts';

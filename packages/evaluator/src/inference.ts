@@ -5,13 +5,11 @@ import type {
   EvaluationBatches,
   EvaluationRequest,
   Inputs,
-  RunData,
   SkippedSamples,
 } from '@murmuration/datasets';
 import type { EvaluationSet, MeasuredModel, SetResult } from '@murmuration/evaluations';
 import type { ValueInfo } from '@murmuration/onnx';
-import type { Tokenizer } from '@murmuration/tokenizer';
-import type { FrozenWeights, PackedModel, RunModel, Schedule } from '@murmuration/training';
+import type { OpenedRun, RunModel, Schedule } from '@murmuration/training';
 import {
   createForwardProgram,
   createPackedLoss,
@@ -72,21 +70,15 @@ async function* fitting(
 }
 
 /** Makes the programs that a use needs when it is first asked for. */
-export function createInference(init: {
-  readonly run: RunConfig;
-  readonly runModel: RunModel;
-  /** What is exported: the same for all peers of the run. */
-  readonly exported: RunModel;
-  /** Measures the loss where the run has one. */
-  readonly packed?: PackedModel | undefined;
-  readonly frozen: FrozenWeights;
-  readonly data: RunData;
-  readonly tokenizer: Tokenizer;
-  /** Where the tokenizer comes from, if it is not built in. */
-  readonly tokenizerPath: string | undefined;
-  readonly threads: number;
-  readonly schedule: Schedule;
-}): Inference {
+export function createInference(
+  init: OpenedRun & {
+    readonly run: RunConfig;
+    /** Where the tokenizer comes from, if it is not built in. */
+    readonly tokenizerPath: string | undefined;
+    readonly threads: number;
+    readonly schedule: Schedule;
+  },
+): Inference {
   const { run, runModel, packed, frozen, data, schedule } = init;
   const programs = new Map<string, Promise<ForwardProgram>>();
 

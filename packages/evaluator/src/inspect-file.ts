@@ -9,8 +9,8 @@ import type { TrainingRequest } from '@murmuration/autodiff';
 import type { ErrorMessage } from '@murmuration/base';
 import { EngineError, second, toEngineError } from '@murmuration/base';
 import { machineMemory, memoryShareMax, watchMemory } from '@murmuration/machine';
-import { childSettings, loadRuntime } from '@murmuration/training';
-import { errorTailBytes, inspectionTimeoutMs } from './defaults.ts';
+import { childSettings, errorTailBytes, loadRuntime } from '@murmuration/training';
+import { inspectionTimeoutMs } from './defaults.ts';
 import type { InspectionOptions, InspectionProgress, ModelInspection } from './inspect-model.ts';
 
 /** A file, what to make of it, and on what it is tried. */

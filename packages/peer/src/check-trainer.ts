@@ -1,4 +1,4 @@
-import { EngineError } from '@murmuration/engine';
+import { EngineError } from '@murmuration/base';
 import { PeerError } from './errors.ts';
 import { type PeerConfig, trainsWith } from './peer-config.ts';
 

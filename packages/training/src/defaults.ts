@@ -1,4 +1,7 @@
-import { MiB, minute, second } from '@murmuration/base';
+import { KiB, MiB, minute, second } from '@murmuration/base';
+
+/** Of what the child wrote to its error stream, this much goes into `engine-died`. */
+export const errorTailBytes: number = 4 * KiB;
 
 /** Progress events reach the parent at most this often: a terminal redraws about four times a second. */
 export const progressMs = 250;

@@ -7,12 +7,12 @@
  * const runModel = readRunModel(graph, run);
  */
 
+export { errorTailBytes } from './defaults.ts';
 export { resolveDevice } from './device/resolve-device.ts';
 export { checkRun } from './graph/check-run.ts';
 export { firstParameters, frozenWeights } from './graph/first-weights.ts';
-export { type FrozenWeights, openFrozenWeights } from './graph/frozen-weights.ts';
+export { openFrozenWeights } from './graph/frozen-weights.ts';
 export { type ModelWithTokenizer, readModelFile, readModelWithTokenizer } from './graph/model-file.ts';
-export { type PackedModel, packedModelOf } from './graph/packed-model.ts';
 export { createPackedLoss } from './graph/packed-program.ts';
 export { createForwardProgram, type ForwardProgram } from './graph/program.ts';
 export { type RunModel, readRunModel } from './graph/run-model.ts';
@@ -20,45 +20,37 @@ export { checkGrows, textContextOf } from './graph/text-model.ts';
 export { checkTokenizer, readTokenizer, type TokenizerChoice } from './graph/tokenizer-choice.ts';
 export { vocabularyOf } from './graph/vocabulary.ts';
 export type { LocalTrainer, TimeUse, TrainProgress } from './local-trainer.ts';
+export { type OpenedRun, openRun } from './open-run.ts';
 export { momentCount } from './optimizers/factored-moments.ts';
-export {
-  createOptimizer,
-  type Optimizer,
-  type OptimizerMemory,
-  withoutState,
-} from './optimizers/optimizer.ts';
+export { createOptimizer, type Optimizer } from './optimizers/optimizer.ts';
 export { checkParameterCount } from './optimizers/parameters-max.ts';
 export { parameterRanges } from './optimizers/ranges.ts';
+export { type PreparedTrainer, prepareTrainer } from './prepare-trainer.ts';
 export { withCountableTargets } from './private/countable-targets.ts';
-export { createLearnerByUnits, type LearnerWithLots } from './private/create-private-learner.ts';
-export { createLots, type Lots } from './private/lots.ts';
+export { createLots } from './private/lots.ts';
 export { createPrivateLearner } from './private/private-learner.ts';
-export { openProtection, type PrivacyState, type Protection, warnOfMiscount } from './private/protection.ts';
+export type { PrivacyState } from './private/protection.ts';
 export { type PrivateRandomness, secretRandomness } from './private/secret-random.ts';
 export { createSingleUnitProgram, createUnitsProgram } from './private/unit-program.ts';
 export { childOptions, childSettings } from './runtime/child-options.ts';
 export type { DeviceChoice, DeviceName, DeviceWish } from './runtime/devices.ts';
-export type { InferenceSession, Tensor } from './runtime/load-runtime.ts';
-export { createTensor, loadRuntime, ownErrorsOnly } from './runtime/load-runtime.ts';
+export {
+  createTensor,
+  type InferenceSession,
+  loadRuntime,
+  ownErrorsOnly,
+  type Tensor,
+} from './runtime/load-runtime.ts';
 export { createSession, type InPlaceSession, openInPlaceSession, runSession } from './runtime/session.ts';
 export { createSchedule, type Elsewhere, type Job, type Schedule } from './schedule/schedule.ts';
-export { TrainingQueue } from './schedule/training-queue.ts';
-export { type CommonMoments, createCommonMoments } from './steps/common-moments.ts';
+export { ServedTrainer, type TrainerParts, type TrainingState } from './served-trainer.ts';
 export { createLearner } from './steps/create-learner.ts';
 export { estimateTraining, type TrainingEstimate, type TrainingSizes } from './steps/estimate-training.ts';
-export type { Learner, SharedVectors } from './steps/learner.ts';
-export { partedRun, partedSource, type StepParts, waysToStep } from './steps/step-parts.ts';
-export {
-  createTraining,
-  freshCounters,
-  type Training,
-  type TrainingContext,
-  type TrainingCounters,
-} from './steps/training.ts';
+export type { Learner } from './steps/learner.ts';
+export { type StepParts, waysToStep } from './steps/step-parts.ts';
+export { freshCounters, type TrainingCounters } from './steps/training.ts';
 export { whenDoubled } from './steps/when-doubled.ts';
-export { type OpenedTrainer, openTrainer } from './trainer/open-trainer.ts';
-export { createOrderedTraining } from './trainer/ordered-training.ts';
-export { trainerFolder } from './trainer/trainer-folder.ts';
-export { unitsByTrainer } from './trainer/trainer-unit-program.ts';
+export type { OpenedTrainer } from './trainer/open-trainer.ts';
+export { cleanUpTrainer } from './trainer/trainer-folder.ts';
 export type { TrainingInit } from './training-init.ts';
 export type { TrainingTrouble } from './trouble.ts';

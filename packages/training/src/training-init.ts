@@ -1,9 +1,9 @@
-import type { Cid, ComputeSettings, PeerId, RunConfig } from '@murmuration/base';
+import type { Cid, ComputeSettings, DataSettings, PeerId, RunConfig } from '@murmuration/base';
 import type { Guarantee } from '@murmuration/privacy';
 import type { TrainerInit } from '@murmuration/trainer';
 
-/** The run, its files, and the resources that this peer trains with. */
-export interface TrainingInit extends Omit<ComputeSettings, 'device' | 'niceness'> {
+/** The run, and the data and resources that this peer trains with. */
+export interface TrainingInit extends DataSettings, Omit<ComputeSettings, 'device' | 'niceness'> {
   readonly run: RunConfig;
   readonly runId: Cid;
   readonly self: PeerId;
@@ -25,6 +25,21 @@ export interface TrainingInit extends Omit<ComputeSettings, 'device' | 'niceness
   readonly waysPassed?: number | undefined;
   /** Folder of this engine's checkpoint, snapshots. Made if missing. */
   readonly directory: string;
+  /**
+   * Text files or folders; for a run on arrays one folder with a `.npy` file for each input of the graph, samples along
+   * the first axis, or with pictures. Empty: an engine that only follows and evaluates.
+   */
+  readonly data: readonly string[];
+  /**
+   * What the peer of this folder trains on, where this engine does not: `evaluate` measures the held-out part of it.
+   * Unless given, `data`.
+   */
+  readonly trainedOn?: readonly string[] | undefined;
+  /**
+   * What counts as one in data of a peer with `privacy`, for an engine that promises nothing: it holds out the same units.
+   * Unless given, that of `privacy`.
+   */
+  readonly unit?: string | undefined;
   readonly threads: number;
   /**
    * A program that does the inner steps in the place of this engine, which then needs neither gradient nor optimizer: see

@@ -4,8 +4,8 @@
  */
 import type { Cid, PeerId } from '@murmuration/base';
 import { deltaRules, execute, readDelta, type SparseDelta } from '@murmuration/delta';
-import type { EncodedDelta } from '@murmuration/engine';
 import { initializeParameters, parametersOf, readModel } from '@murmuration/onnx';
+import type { EncodedDelta } from '@murmuration/parameters';
 import type { CreatedRun } from '@murmuration/peer';
 import type { Execution } from '@murmuration/protocol';
 

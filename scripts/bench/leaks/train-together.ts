@@ -2,7 +2,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Cid } from '@murmuration/base';
-import { createEngine, type Engine, EngineError, type EngineInit } from '@murmuration/engine';
+import { EngineError } from '@murmuration/base';
+import { createEngine, type Engine, type EngineInit } from '@murmuration/engine';
 import type { CreatedRun } from '@murmuration/peer';
 import type { TrainProgress } from '@murmuration/training';
 import { runFiles } from '../../../packages/peer/src/session/run-files.ts';

@@ -1,5 +1,4 @@
-import type { DocumentsReport } from '@murmuration/datasets';
-import type { CountedRows } from '@murmuration/engine';
+import type { CountedRows, DocumentsReport } from '@murmuration/datasets';
 import type { Guarantee } from '@murmuration/privacy';
 import type { DescribedTexts } from '@murmuration/run';
 import { type Command, Option } from 'commander';

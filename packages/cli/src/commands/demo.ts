@@ -70,7 +70,7 @@ async function runDemo(options: DemoCommandOptions): Promise<void> {
     const [{ Demo }, { measure }, { loadRuntime }] = await Promise.all([
       import('../demo/demo.ts'),
       import('../demo/measure.ts'),
-      import('@murmuration/engine'),
+      import('@murmuration/training'),
     ]);
     await loadRuntime();
     const run = await new Demo({ directory, steps, signal: abort.signal }, view).run();

@@ -30,7 +30,7 @@ const checkMs = 50 * second;
 const limitShare = 0.8;
 
 async function inspect(file: string, options: CheckOptions) {
-  const { inspectFile } = await import('@murmuration/engine');
+  const { inspectFile } = await import('@murmuration/evaluator');
   const { batch, context, threads, size = {}, data, samples, tokenizer, thorough, timeLimit } = options;
   const limitMs = timeLimit === undefined ? Number.POSITIVE_INFINITY : timeLimit * second;
   const view = createCheckView(options.json);
@@ -69,7 +69,7 @@ export async function checkModel(name: string, typed: CheckOptions): Promise<voi
     { kind: 'evaluation' },
   );
   const options = await knownOf(file, given);
-  const { readModelFile } = await import('@murmuration/engine');
+  const { readModelFile } = await import('@murmuration/training');
   const found = await inspect(file, options);
   // Whoever stops the check does not wait for a large file to be read once more.
   const isStopped = 'reason' in found && found.code === 'closed';

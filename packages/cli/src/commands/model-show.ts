@@ -48,7 +48,7 @@ const constantsText = (constants: readonly Constant[]): string =>
 
 async function prepare(file: string, options: ShowOptions) {
   const { prepareTraining } = await import('@murmuration/autodiff');
-  const { checkTokenizer, readModelWithTokenizer } = await import('@murmuration/engine');
+  const { checkTokenizer, readModelWithTokenizer } = await import('@murmuration/training');
   const { checkModel: checkValidity, parametersOf } = await import('@murmuration/onnx');
   const request = trainingRequest(options);
   const { model, tokenizer } = readModelWithTokenizer(file, request.text ? options.tokenizer : undefined);

@@ -1,4 +1,4 @@
-import type { ReadingProgress } from '@murmuration/engine';
+import type { ReadingProgress } from '@murmuration/datasets';
 import { formatBytes, formatDuration } from '../words/format.ts';
 import { createLiveView } from './live-view.ts';
 

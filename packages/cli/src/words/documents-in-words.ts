@@ -1,5 +1,5 @@
+import type { TextsReport } from '@murmuration/datasets';
 import { type Amount, countReasons, type DocumentsReport, speakersInWords } from '@murmuration/datasets';
-import type { TextsReport } from '@murmuration/engine';
 import { counted, formatBytes, formatCount } from './format.ts';
 import { unitsInWords } from './units-in-words.ts';
 

@@ -1,4 +1,4 @@
-import type { SamplesReport } from '@murmuration/engine';
+import type { SamplesReport } from '@murmuration/datasets';
 import { unitsInWords } from './units-in-words.ts';
 
 const classesShown = 10;

@@ -1,4 +1,4 @@
-import type { UnitsReport } from '@murmuration/engine';
+import type { UnitsReport } from '@murmuration/datasets';
 
 const some = (count: number, noun: string): string =>
   `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { DigestError } from '@murmuration/base';
-import { EngineError } from '@murmuration/engine';
+import { DigestError, EngineError } from '@murmuration/base';
 import { StoreError } from '@murmuration/store';
 import { Command } from 'commander';
 import { withRemedy, withSentence } from '../../src/words/remedy.ts';

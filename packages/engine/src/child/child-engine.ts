@@ -3,6 +3,7 @@
  * saves. All three are served by one process, in the order of their calls.
  */
 import { type Cid, EngineError } from '@murmuration/base';
+import { type EvaluatorParts, serveEvaluator } from '@murmuration/evaluator';
 import { nameVector } from '@murmuration/files';
 import {
   type CheckpointContents,
@@ -10,16 +11,20 @@ import {
   errorFeedbackOf,
   holdParameters,
 } from '@murmuration/parameters';
-import type { DeviceChoice } from '@murmuration/training';
-import { firstParameters, freshCounters } from '@murmuration/training';
+import type { PreparedTrainer } from '@murmuration/training';
+import {
+  firstParameters,
+  freshCounters,
+  ServedTrainer,
+  type TrainerParts,
+  type TrainingState,
+} from '@murmuration/training';
 import { checkpointIntervalMs } from '../defaults.ts';
 import type { Checkpoints } from '../disk/checkpoint.ts';
 import { stateFiles } from '../disk/state-files.ts';
 import type { EngineState } from '../engine.ts';
 import type { ChildInit, EngineCall, EngineCalls } from '../process/messages.ts';
 import { describeEngine, hasOptimizerState, restoreEngine } from './engine-checkpoint.ts';
-import { type EvaluatorParts, serveEvaluator } from './served-evaluator.ts';
-import { ServedTrainer, type TrainerParts, type TrainingState } from './served-trainer.ts';
 
 /** What a call needs of the vectors of a step on the host, where a device has newer ones. */
 const pulls: Readonly<Partial<Record<EngineCall, 'parameters' | 'all'>>> = {
@@ -52,12 +57,9 @@ export interface ServedEngine extends ServedCalls {
 }
 
 /** What there is before `open`. */
-interface Parts extends TrainerParts, EvaluatorParts {
+interface Parts extends TrainerParts, EvaluatorParts, PreparedTrainer {
   readonly init: ChildInit;
-  readonly device: DeviceChoice;
   readonly checkpoints: Checkpoints;
-  /** An engine that does not train gets optimizer state only to keep that of its checkpoint. */
-  memoryFor(hasOptimizerState: boolean): Pick<TrainingState, 'optimizer' | 'moments'>;
 }
 
 /** What there is after it. */

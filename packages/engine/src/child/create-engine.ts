@@ -10,12 +10,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { EngineError, toEngineError } from '@murmuration/base';
-import { errorTailBytes } from '@murmuration/evaluator';
 import { diskError, flushFile } from '@murmuration/files';
 import { machineMemory, memoryShareMax, watchMemory } from '@murmuration/machine';
-import { removeLeft } from '@murmuration/trainer';
 import type { DeviceChoice } from '@murmuration/training';
-import { childSettings, loadRuntime, resolveDevice, trainerFolder } from '@murmuration/training';
+import {
+  childSettings,
+  cleanUpTrainer,
+  errorTailBytes,
+  loadRuntime,
+  resolveDevice,
+} from '@murmuration/training';
 import { callsMax, closeTimeoutMs, trainerCloseMs } from '../defaults.ts';
 import type { Engine, EngineInit } from '../engine.ts';
 import type { ChildInit, EngineCall, EngineCalls, Request, Response } from '../process/messages.ts';
@@ -81,7 +85,7 @@ class EngineProcess {
       const end = (reason: string, clean = false) => {
         process.off('exit', kill);
         watch.stop();
-        if (init.trainer) removeLeft(trainerFolder(init.directory));
+        if (init.trainer) cleanUpTrainer(init.directory);
         this.#end(watch.exceeded ?? reason, clean, watch.exceeded !== undefined);
         resolve();
       };

@@ -12,9 +12,8 @@ import {
   describeHead,
   restoreHead,
 } from '@murmuration/parameters';
-import type { TrainingCounters } from '@murmuration/training';
+import type { TrainingCounters, TrainingState } from '@murmuration/training';
 import { type LoadedCheckpoint, readCheckpoint } from '../disk/checkpoint.ts';
-import type { TrainingState } from './served-trainer.ts';
 
 /** What the checkpoint holds beside the arrays. */
 interface SavedState {

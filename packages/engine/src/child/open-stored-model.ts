@@ -1,12 +1,22 @@
-import { loadRuntime } from '@murmuration/training';
-import type { StoredModel, StoredModelInit } from './stored-model.ts';
+import { createStoredModel, type StoredModel, type StoredModelInit } from '@murmuration/evaluator';
+import { createHead, errorFeedbackOf, undoBlock } from '@murmuration/parameters';
+import { readCheckpoint } from '../disk/checkpoint.ts';
+import { restoreHeadAlone } from './engine-checkpoint.ts';
 
 /**
- * The common model in the folder of an engine, which may be running: it is only read. Throws `EngineError` as starting
- * the engine does.
+ * The common model in the folder of an engine, which may be running: it is only read, and no process is started. Throws
+ * `EngineError` as starting the engine does.
  */
 export async function openStoredModel(init: StoredModelInit): Promise<StoredModel> {
-  await loadRuntime();
-  const { readStoredModel } = await import('./stored-model.ts');
-  return readStoredModel(init);
+  const { run, runId, directory } = init;
+  return createStoredModel(init, (length, heightMax) => {
+    const found = readCheckpoint(directory, runId);
+    if (!found) return undefined;
+    const [parameters, local] = [new Float32Array(length), new Float32Array(length)];
+    const head = createHead(parameters, local, run.initial.tensors, errorFeedbackOf(run));
+    restoreHeadAlone(found, head);
+    for (const { position } of head.applied.toReversed())
+      if (position.height > heightMax) undoBlock(head, position.block);
+    return { height: head.position.height, parameters: head.parameters };
+  });
 }

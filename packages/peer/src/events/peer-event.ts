@@ -3,7 +3,7 @@
  * `npm run reference` copies the comment on each variant to docs/reference/events.md.
  */
 import type { Cid, PeerId } from '@murmuration/base';
-import type { ReadingProgress, SamplesReport, TextsReport } from '@murmuration/engine';
+import type { ReadingProgress, SamplesReport, TextsReport } from '@murmuration/datasets';
 import type { DialReport } from '@murmuration/network';
 import type { Guarantee } from '@murmuration/privacy';
 import type { NamedResult, Report } from '@murmuration/protocol';

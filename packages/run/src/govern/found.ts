@@ -40,7 +40,7 @@ export async function found(options: FoundOptions): Promise<FoundedRun> {
   const places = addresses.map((address) => checkMultiaddr(address).replace(/\/p2p\/[^/]+$/, ''));
   const { announceAt, checkRunIn, createRun, freshNonce, storeRun } = await import('@murmuration/peer');
   const isNew = !existsSync(directory);
-  const { checkRun } = await import('@murmuration/engine');
+  const { checkRun } = await import('@murmuration/training');
   const store = openStore({ directory });
   try {
     if (store.runId)

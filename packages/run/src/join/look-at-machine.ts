@@ -1,5 +1,4 @@
-import { GiB, MiB, thisRelease } from '@murmuration/base';
-import { EngineError } from '@murmuration/engine';
+import { EngineError, GiB, MiB, thisRelease } from '@murmuration/base';
 import { machineMemory } from '@murmuration/machine';
 import { savedConfig } from '@murmuration/peer';
 import { diskOf } from '@murmuration/store';

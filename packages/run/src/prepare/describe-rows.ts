@@ -1,4 +1,4 @@
-import type { CountedRows } from '@murmuration/engine';
+import type { CountedRows } from '@murmuration/datasets';
 import { openStore } from '@murmuration/store';
 import { runOf } from '../run-of.ts';
 import type { TextsOptions } from './describe-texts.ts';
@@ -28,6 +28,6 @@ export async function describeRows(
   const [path] = paths;
   const unit = options.unit ?? saved?.unit;
   if (path === undefined || paths.length > 1 || unit === undefined || saved?.isText) return undefined;
-  const { countRows } = await import('@murmuration/engine');
+  const { countRows } = await import('@murmuration/datasets');
   return countRows(path, unit, saved !== undefined);
 }

@@ -1,6 +1,5 @@
 import { type DataSettings, dataSettingsOf, FactError, MiB } from '@murmuration/base';
-import type { TextTaker } from '@murmuration/datasets';
-import type { CheckedRun, ReadingProgress, TextsReport } from '@murmuration/engine';
+import type { CheckedRun, ReadingProgress, TextsReport, TextTaker } from '@murmuration/datasets';
 import { openStore } from '@murmuration/store';
 import { byteTokenizer, type Tokenizer } from '@murmuration/tokenizer';
 import { RunError } from '../errors.ts';
@@ -48,7 +47,7 @@ async function readerOf(directory: string): Promise<Reader> {
         code: 'not-text',
         kind: data.kind,
       });
-    const { openRunTokenizer } = await import('@murmuration/engine');
+    const { openRunTokenizer } = await import('@murmuration/datasets');
     const { savedConfig } = await import('@murmuration/peer');
     const tokenizer = openRunTokenizer(
       data,
@@ -63,7 +62,7 @@ async function readerOf(directory: string): Promise<Reader> {
 
 /** That of a `tokenizer.json`, or of the folder that has it; bytes without a path. */
 export async function tokenizerAt(path: string | undefined): Promise<Tokenizer> {
-  const { readTokenizer } = await import('@murmuration/engine');
+  const { readTokenizer } = await import('@murmuration/training');
   const { openTokenizer } = await import('@murmuration/tokenizer');
   const source = readTokenizer(path);
   return source ? openTokenizer(source) : byteTokenizer;
@@ -74,7 +73,7 @@ async function check(
   { tokenizer, run, unit }: Reader,
   bytes: number,
 ): Promise<Pick<DescribedTexts, 'training' | 'warnings' | 'refusal'>> {
-  const { checkTexts } = await import('@murmuration/engine');
+  const { checkTexts } = await import('@murmuration/datasets');
   const isWhole = bytes <= checkedBytesMax;
   const bytesMax = isWhole ? undefined : checkedBytesMax;
   const ofPart = (text: string): string =>

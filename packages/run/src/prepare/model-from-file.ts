@@ -51,7 +51,7 @@ export async function modelFromFile({
   ...request
 }: FileModelOptions): Promise<FileModel> {
   const { frozenOf, prepareTraining, storeWeights } = await import('@murmuration/autodiff');
-  const { checkTokenizer, readModelWithTokenizer } = await import('@murmuration/engine');
+  const { checkTokenizer, readModelWithTokenizer } = await import('@murmuration/training');
   const { contextIn } = await import('@murmuration/checkpoints');
   const { nameTokenizer } = await import('@murmuration/peer');
   if (isCheckpoint(file))

@@ -39,7 +39,8 @@ export async function checkModelSize(
   memoryBytes?: number,
 ): Promise<void> {
   const { frozenBytesOf } = await import('@murmuration/autodiff');
-  const { checkParameterCount, machineMemory } = await import('@murmuration/engine');
+  const { checkParameterCount } = await import('@murmuration/training');
+  const { machineMemory } = await import('@murmuration/machine');
   const shapes = weightShapes(header);
   const count = shapes.reduce((sum, shape) => sum + countOf(shape), 0);
   const tooLarge = (cause: string): RunError =>

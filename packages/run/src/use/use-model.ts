@@ -3,7 +3,7 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TextSettings, textSettingsOf } from '@murmuration/base';
-import type { MeasuredPart } from '@murmuration/engine';
+import type { MeasuredPart } from '@murmuration/datasets';
 import type { Evaluation, ExportOptions } from '@murmuration/evaluator';
 import { writeWholeFile } from '@murmuration/files';
 import type { OfflineRun, StateChoice } from '@murmuration/peer';

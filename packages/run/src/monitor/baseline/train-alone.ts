@@ -7,7 +7,8 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { type RunConfig, second, unitOf } from '@murmuration/base';
-import { createEngine, type Engine, type ReadingProgress } from '@murmuration/engine';
+import type { ReadingProgress } from '@murmuration/datasets';
+import { createEngine, type Engine } from '@murmuration/engine';
 import {
   engineInitOf,
   lastStatus,

@@ -1,22 +1,14 @@
-/**
- * The common model as the folder of an engine has it, which may be running: no process is started, and nothing there is
- * written.
- */
 import { exportModel, type TrainedWeights, trainedWeights } from '@murmuration/autodiff';
 import type { Cid } from '@murmuration/base';
 import { openRunTokenizer } from '@murmuration/datasets';
 import { readVector } from '@murmuration/files';
 import type { Model } from '@murmuration/onnx';
-import { createHead, errorFeedbackOf, type Head, undoBlock } from '@murmuration/parameters';
 import type { Tokenizer } from '@murmuration/tokenizer';
-import { firstParameters, frozenWeights, type RunModel, readRunModel } from '@murmuration/training';
-import { readCheckpoint } from '../disk/checkpoint.ts';
-import type { EngineInit } from '../engine.ts';
-import { restoreHeadAlone } from './engine-checkpoint.ts';
+import { firstParameters, frozenWeights, readRunModel, type TrainingInit } from '@murmuration/training';
 
 /** What an engine's folder is read by; the same as for the engine itself. */
 export type StoredModelInit = Pick<
-  EngineInit,
+  TrainingInit,
   'run' | 'runId' | 'graph' | 'weights' | 'tokenizer' | 'directory'
 >;
 
@@ -45,38 +37,19 @@ export interface StoredModel {
   exportAt(state: CommonState): Model;
 }
 
-const emptyHead = (init: StoredModelInit, length: number): Head =>
-  createHead(
-    new Float32Array(length),
-    new Float32Array(length),
-    init.run.initial.tensors,
-    errorFeedbackOf(init.run),
-  );
-
-const initialState = (init: StoredModelInit, runModel: RunModel): CommonState => ({
-  height: 0,
-  parameters: firstParameters(init, runModel),
-});
-
-function readState(init: StoredModelInit, runModel: RunModel, heightMax: number): CommonState {
-  const found = readCheckpoint(init.directory, init.runId);
-  if (!found) return initialState(init, runModel);
-  const head = emptyHead(init, runModel.layout.length);
-  restoreHeadAlone(found, head);
-  for (const { position } of head.applied.toReversed())
-    if (position.height > heightMax) undoBlock(head, position.block);
-  return { height: head.position.height, parameters: head.parameters };
-}
-
-/** Needs onnxruntime: `openStoredModel` loads it first. */
-export function readStoredModel(init: StoredModelInit): StoredModel {
+/** `savedState` reads θ, of `length` values, from the engine's checkpoint if there is one. */
+export function createStoredModel(
+  init: StoredModelInit,
+  savedState: (length: number, heightMax: number) => CommonState | undefined,
+): StoredModel {
   const runModel = readRunModel(init.graph, init.run);
   const frozen = frozenWeights(init, runModel);
+  const initialState = (): CommonState => ({ height: 0, parameters: firstParameters(init, runModel) });
   return {
     model: runModel.model,
     tokenizer: openRunTokenizer(init.run.data, init.tokenizer),
-    stateAt: (heightMax) => readState(init, runModel, heightMax),
-    initialState: () => initialState(init, runModel),
+    stateAt: (heightMax) => savedState(runModel.layout.length, heightMax) ?? initialState(),
+    initialState,
     stateIn: ({ path, tensors, height }) => ({
       height,
       parameters: readVector(path, runModel.layout.length, tensors),

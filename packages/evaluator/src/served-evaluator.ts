@@ -1,24 +1,24 @@
-import { type TextSettings, textSettingsOf } from '@murmuration/base';
+import { textSettingsOf } from '@murmuration/base';
 import { shareFiles } from '@murmuration/datasets';
-import type { Evaluator, Inference } from '@murmuration/evaluator';
-import {
-  DeltaScores,
-  gradientsOfLearner,
-  gradientsOfTrainer,
-  type HeldOutGradients,
-} from '@murmuration/evaluator';
 import type { Head } from '@murmuration/parameters';
-import { firstParameters } from '@murmuration/training';
-import type { Engine, EngineInit } from '../engine.ts';
-import type { TrainerParts, TrainingState } from './served-trainer.ts';
+import type { TrainerParts, TrainingState } from '@murmuration/training';
+import { firstParameters, type OpenedRun, type TrainingInit } from '@murmuration/training';
+import { DeltaScores } from './delta-scores.ts';
+import type { Evaluator } from './evaluator.ts';
+import type { GenerationOptions } from './generation.ts';
+import { gradientsOfLearner, gradientsOfTrainer, type HeldOutGradients } from './held-out-gradient.ts';
+import { createInference } from './inference.ts';
+import type { ExportOptions } from './write-exported-model.ts';
 
 export interface EvaluatorParts
-  extends Pick<
-    TrainerParts,
-    'runModel' | 'data' | 'learner' | 'trainer' | 'protection' | 'reader' | 'schedule'
-  > {
-  readonly init: TextSettings & Pick<EngineInit, 'run' | 'weights' | 'data' | 'trainedOn' | 'privacy'>;
-  readonly inference: Inference;
+  extends OpenedRun,
+    Pick<TrainerParts, 'learner' | 'trainer' | 'protection' | 'reader' | 'schedule'> {
+  readonly init: TrainingInit;
+}
+
+interface ServedEvaluator extends Evaluator {
+  generate(prompt: string, options: GenerationOptions): Promise<string>;
+  exportOnnx(path: string, options?: ExportOptions): Promise<void>;
 }
 
 function gradientsAt(
@@ -37,8 +37,14 @@ function gradientsAt(
 export function serveEvaluator(
   parts: EvaluatorParts,
   state: () => Pick<TrainingState, 'head' | 'counters'>,
-): Evaluator & Pick<Engine, 'generate' | 'exportOnnx'> {
-  const { init, runModel, data: own, inference } = parts;
+): ServedEvaluator {
+  const { init, runModel, data: own } = parts;
+  const inference = createInference({
+    ...parts,
+    run: init.run,
+    threads: init.threads,
+    tokenizerPath: init.tokenizer,
+  });
   let scores: DeltaScores | undefined;
 
   /**

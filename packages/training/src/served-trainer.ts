@@ -9,35 +9,29 @@ import {
   type Head,
   type SaidMoments,
 } from '@murmuration/parameters';
-import type {
-  CommonMoments,
-  Learner,
-  LocalTrainer,
-  Lots,
-  OpenedTrainer,
-  OptimizerMemory,
-  Protection,
-  RunModel,
-  Schedule,
-  SharedVectors,
-  TrainingTrouble,
-  TrainProgress,
-} from '@murmuration/training';
+import type { RunModel } from './graph/run-model.ts';
+import type { LocalTrainer, TrainProgress } from './local-trainer.ts';
+import type { OptimizerMemory } from './optimizers/optimizer.ts';
+import type { Lots } from './private/lots.ts';
+import type { Protection } from './private/protection.ts';
+import type { Schedule } from './schedule/schedule.ts';
+import { TrainingQueue } from './schedule/training-queue.ts';
+import type { CommonMoments } from './steps/common-moments.ts';
+import type { Learner, SharedVectors } from './steps/learner.ts';
+import { partedRun, partedSource, type StepParts } from './steps/step-parts.ts';
 import {
-  createOrderedTraining,
   createTraining,
-  partedRun,
-  partedSource,
-  type StepParts,
   type Training,
   type TrainingContext,
   type TrainingCounters,
-  TrainingQueue,
-} from '@murmuration/training';
-import type { EngineInit } from '../engine.ts';
+} from './steps/training.ts';
+import type { OpenedTrainer } from './trainer/open-trainer.ts';
+import { createOrderedTraining } from './trainer/ordered-training.ts';
+import type { TrainingInit } from './training-init.ts';
+import type { TrainingTrouble } from './trouble.ts';
 
 export interface TrainerParts {
-  readonly init: Pick<EngineInit, 'run' | 'runId' | 'self'>;
+  readonly init: Pick<TrainingInit, 'run' | 'runId' | 'self'>;
   readonly runModel: RunModel;
   readonly data: RunData;
   /** Absent when there is nothing to train on, or a trainer does it. */

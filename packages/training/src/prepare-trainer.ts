@@ -1,0 +1,172 @@
+import { EngineError, MiB } from '@murmuration/base';
+import { sizeInputs } from '@murmuration/datasets';
+import { machineMemory } from '@murmuration/machine';
+import type { OpenedRun } from './open-run.ts';
+import { createOptimizer, type OptimizerMemory, withoutState } from './optimizers/optimizer.ts';
+import { createLearnerByUnits, type LearnerWithLots } from './private/create-private-learner.ts';
+import { openProtection, type Protection, warnOfMiscount } from './private/protection.ts';
+import type { PrivateRandomness } from './private/secret-random.ts';
+import type { DeviceChoice } from './runtime/devices.ts';
+import type { TrainerParts, TrainingState } from './served-trainer.ts';
+import { createCommonMoments } from './steps/common-moments.ts';
+import { createLearner } from './steps/create-learner.ts';
+import { partedRun, type StepParts, waysToStep } from './steps/step-parts.ts';
+import { type OpenedTrainer, openTrainer } from './trainer/open-trainer.ts';
+import { unitsByTrainer } from './trainer/trainer-unit-program.ts';
+import type { TrainingInit } from './training-init.ts';
+import type { TrainingTrouble } from './trouble.ts';
+
+/** What makes the steps, before there are parameters. */
+export interface PreparedTrainer
+  extends Pick<TrainerParts, 'learner' | 'trainer' | 'stepParts' | 'lots' | 'protection'> {
+  readonly device: DeviceChoice;
+  /** An engine that does not train gets optimizer state only to keep that of its checkpoint. */
+  memoryFor(hasOptimizerState: boolean): Pick<TrainingState, 'optimizer' | 'moments'>;
+}
+
+const megabytes = (bytes: number): number => Math.ceil(bytes / 1e6);
+
+/** Without data there is none of it. */
+interface MadeLearner extends Partial<LearnerWithLots> {
+  readonly optimizer?: OptimizerMemory;
+  readonly stepParts?: StepParts;
+}
+
+/**
+ * Parameters, gradient, two moments, θ and the residual, and what a delta and a measurement take for a while: measured
+ * with 13 million parameters. Private steps take one more, in which the parameters stay as they were at a lot's start.
+ */
+const vectorsTouched = 9;
+/** What a runtime takes for the smallest step. */
+const runtimeBytes: number = 48 * MiB;
+
+/** What is left for a step of what the process may take, once it has read its data. */
+const stepMemoryOf = ({ memoryMaxBytes, privacy }: TrainingInit, parameters: number): number | undefined =>
+  memoryMaxBytes === undefined
+    ? undefined
+    : memoryMaxBytes -
+      process.memoryUsage.rss() -
+      runtimeBytes -
+      4 * (vectorsTouched + (privacy ? 1 : 0)) * parameters;
+
+/** Throws `EngineError` `too-much-memory`, with what the process would need at least. */
+async function firstThatFits(
+  ways: readonly StepParts[],
+  make: (way: StepParts) => Promise<MadeLearner>,
+  { data, memoryMaxBytes }: TrainingInit,
+): Promise<MadeLearner> {
+  if (data.length === 0) return {};
+  let last: EngineError | undefined;
+  for (const way of ways)
+    try {
+      return await make(way);
+    } catch (error) {
+      if (!(error instanceof EngineError) || error.code !== 'too-much-memory') throw error;
+      last = error;
+    }
+  if (last && memoryMaxBytes === undefined) throw last;
+  const missing = last ? Number(last.facts.bytes) - Number(last.facts.bytesMax) : 0;
+  const allowed = memoryMaxBytes ?? machineMemory().bytes;
+  const bytes = allowed + missing;
+  throw new EngineError(
+    missing > 0
+      ? `Not enough memory to train: a training step needs ${megabytes(bytes)} MB, but the engine is limited ` +
+          `to ${megabytes(allowed)} MB.`
+      : "Not enough memory to train: even the smallest training step exceeds the engine's limit of " +
+          `${megabytes(allowed)} MB.`,
+    { code: 'too-much-memory', bytes, bytesMax: allowed },
+  );
+}
+
+/** What common moments are made of where a trainer has the optimizer. */
+const momentsKept = ({ memory, moments }: OpenedTrainer): Pick<OptimizerMemory, 'step' | 'states'> => ({
+  get step() {
+    return moments?.areKnown ? memory.step : 0;
+  },
+  states: moments ? { second: moments.values } : {},
+});
+
+/** Starts the external trainer, opens the privacy budget, and makes the largest step that fits in memory. */
+export async function prepareTrainer(
+  init: TrainingInit & { readonly device: DeviceChoice },
+  { runModel, packed, frozen, data }: OpenedRun,
+  tell: (trouble: TrainingTrouble) => void,
+  randomness?: PrivateRandomness,
+): Promise<PreparedTrainer> {
+  const { run, runId, self, threads, privacy } = init;
+  const { declarations, layout, inputs } = runModel;
+  const { sampleShapes } = data;
+  // First, so that a refused trainer costs no budget.
+  const trainer =
+    init.trainer && sampleShapes && (await openTrainer(init.trainer, { init, runModel, frozen, data, tell }));
+  const stepsElsewhere = privacy ? undefined : trainer;
+  let protection: Protection | undefined;
+  try {
+    const units = data.units?.();
+    protection =
+      privacy && units && openProtection({ privacy, run, units, directory: init.directory, randomness });
+  } catch (error) {
+    await trainer?.close();
+    throw error;
+  }
+  if (protection) warnOfMiscount(protection.state(), tell);
+  const stepBytesMax = stepMemoryOf(init, layout.length);
+  const make = async (stepParts: StepParts): Promise<MadeLearner> => {
+    const { batch, inner } = partedRun(run, stepParts);
+    // A lot of units takes any number of micro-batches.
+    const accumulate = protection ? Math.max(2, inner.accumulate) : inner.accumulate;
+    const optimizer = createOptimizer({ declarations, layout, inner: { ...inner, accumulate }, threads });
+    if (!sampleShapes) return { optimizer };
+    const parts = {
+      inner,
+      runModel,
+      frozen,
+      optimizer,
+      threads,
+      noiseSeed: `${runId}/${self}/noise`,
+      checkpointActivations: stepParts.checkpointActivations,
+      stepBytesMax,
+      device: init.device,
+    };
+    const placed = protection
+      ? await createLearnerByUnits({
+          ...parts,
+          protection,
+          trainer: trainer && unitsByTrainer(trainer),
+          batch,
+          sampleShapes,
+        })
+      : await createLearner({
+          ...parts,
+          packed,
+          sizes: sizeInputs(inputs, batch, sampleShapes),
+        });
+    return { ...placed, optimizer, stepParts };
+  };
+  const ways = sampleShapes
+    ? waysToStep(runModel, run, init.checkpointActivations ?? false, protection !== undefined)
+    : [];
+  const made = stepsElsewhere
+    ? { optimizer: stepsElsewhere.memory }
+    : await firstThatFits(ways.slice(init.waysPassed), make, init);
+  const { optimizer, ...placed }: MadeLearner = made;
+  return {
+    ...placed,
+    trainer,
+    device: placed.device ?? init.device,
+    protection,
+    memoryFor(hasState) {
+      const full =
+        optimizer ??
+        (hasState ? createOptimizer({ declarations, layout, inner: run.inner, threads }) : undefined);
+      // Shared second moments are collected also before the first step, and written only after it.
+      const kept = stepsElsewhere
+        ? momentsKept(stepsElsewhere)
+        : (full ?? { step: 0, states: { second: new Float32Array() } });
+      return {
+        optimizer: full ?? withoutState(layout.length),
+        moments: createCommonMoments(run, kept, runModel.moments),
+      };
+    },
+  };
+}
