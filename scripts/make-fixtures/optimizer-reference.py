@@ -1,6 +1,6 @@
 """PyTorch's optimizers on a few small tensors: the oracle for those of @murmuration/engine.
 
-    python scripts/make-fixtures/optimizer-reference.py > packages/engine/test/fixtures/optimizers.json
+    python scripts/make-fixtures/optimizer-reference.py > packages/training/test/fixtures/optimizers.json
 
 Where the engine departs from PyTorch, this script does as the engine: weight decay of SGD is decoupled, a fresh
 optimizer's first ten learning rates rise, Muon's iterations run in float32 (PyTorch makes them bfloat16), and vectors,
