@@ -19,3 +19,6 @@ export class AutodiffError extends FactError<
   /** A gradient differs from its finite-difference estimate. */
   | 'wrong-gradient'
 > {}
+
+export const badRequest = (message: string, facts: object): AutodiffError =>
+  new AutodiffError(message, { code: 'bad-request', ...facts });

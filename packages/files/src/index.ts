@@ -13,6 +13,7 @@ export { fileNamesIn } from './file-names.ts';
 export { type FileSystem, fileSystem } from './file-system.ts';
 export { flushFile, flushFolder, flushFolderSync } from './flush.ts';
 export { whenFree, whenFreeSync } from './held-files.ts';
+export { isRunning } from './is-running.ts';
 export { makeFolder } from './make-folder.ts';
 export { nameVector, readNamed, readVector, sha256 } from './named-vectors.ts';
 export { removeFile, removeTree } from './remove.ts';

@@ -6,21 +6,13 @@ import { createHash, randomUUID } from 'node:crypto';
 import { createReadStream, existsSync, readdirSync, renameSync, statSync } from 'node:fs';
 import { open, rename } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { removeFile } from '@murmuration/files';
+import { isRunning, removeFile } from '@murmuration/files';
 import { retryMs } from './defaults.ts';
 import { HubError } from './errors.ts';
 import type { Remote, RemoteFile } from './remote.ts';
 
 /** Partial files that this process is writing. */
 const writing = new Set<string>();
-
-function isAlive(pid: number): boolean {
-  try {
-    return process.kill(pid, 0);
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'EPERM';
-  }
-}
 
 const sizeOf = (path: string): number => statSync(path, { throwIfNoEntry: false })?.size ?? 0;
 
@@ -30,7 +22,7 @@ function abandonedParts(blob: string): readonly string[] {
   return readdirSync(dirname(blob))
     .flatMap((name) => {
       const [path, pid] = [join(dirname(blob), name), Number(pattern.exec(name)?.[1])];
-      return pid > 0 && !(pid === process.pid ? writing.has(path) : isAlive(pid)) ? [path] : [];
+      return pid > 0 && !(pid === process.pid ? writing.has(path) : isRunning(pid)) ? [path] : [];
     })
     .sort((a, b) => sizeOf(b) - sizeOf(a));
 }

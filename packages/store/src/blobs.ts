@@ -242,7 +242,13 @@ async function adoptSnapshot(
   await flushFolder(dirname(target));
 }
 
-function requireWritable({ readOnly, directory }: BlobsInit): void {
+export function requireWritable({
+  readOnly,
+  directory,
+}: {
+  readonly readOnly?: boolean | undefined;
+  readonly directory: string;
+}): void {
   if (readOnly)
     throw new StoreError(`Cannot write to ${directory}: it was opened read-only.`, {
       code: 'read-only',

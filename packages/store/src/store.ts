@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { Cid } from '@murmuration/base';
 import { makeFolder } from '@murmuration/files';
 import { type BestStates, createBestStates } from './best-state.ts';
-import { type Blobs, createBlobs } from './blobs.ts';
+import { type Blobs, createBlobs, requireWritable } from './blobs.ts';
 import { type Database, openDatabase } from './database.ts';
 import { blobBytesMax, snapshotsKept } from './defaults.ts';
 import { type Downloads, openDownload, openDownloads } from './download.ts';
@@ -104,8 +104,8 @@ function storeOf(init: StoreInit, database: Database, release: () => void): Stor
     ...ledger,
     ...blobs,
     ...createSentBook(database, { now: () => Date.now() }),
-    ...createBestStates(directory, ledger, () => refuseReadOnly(init)),
-    ...createEvaluatedStates(directory, () => refuseReadOnly(init)),
+    ...createBestStates(directory, ledger, () => requireWritable(init)),
+    ...createEvaluatedStates(directory, () => requireWritable(init)),
     downloads: () => openDownloads(directory),
     openDownload: (cid) => openDownload(directory, cid, blobs.adoptSnapshot),
     directory,
@@ -123,11 +123,11 @@ function storeOf(init: StoreInit, database: Database, release: () => void): Stor
       return readRunSecret(directory);
     },
     putRunSecret(secret) {
-      refuseReadOnly(init);
+      requireWritable(init);
       writeRunSecret(directory, secret);
     },
     renewVoteKey() {
-      refuseReadOnly(init);
+      requireWritable(init);
       createVoteKey(directory, database);
       markFolder(directory, database);
       isRestored = false;
@@ -141,14 +141,6 @@ function storeOf(init: StoreInit, database: Database, release: () => void): Stor
       release();
     },
   };
-}
-
-function refuseReadOnly({ directory, readOnly }: StoreInit): void {
-  if (readOnly)
-    throw new StoreError(`Cannot write to ${directory}: it was opened read-only.`, {
-      code: 'read-only',
-      directory,
-    });
 }
 
 /** Whether a key lies in a folder whose ledger is new: what it has signed was in another one. */

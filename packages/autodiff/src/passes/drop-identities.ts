@@ -1,13 +1,6 @@
-import {
-  type Dimension,
-  inferShapes,
-  intsOf,
-  type Model,
-  type Node,
-  pruneModel,
-  renameValues,
-} from '@murmuration/onnx';
+import { type Dimension, inferShapes, intsOf, type Model, type Node, renameValues } from '@murmuration/onnx';
 import { expressionsOf } from './pattern.ts';
+import { rewrittenModel } from './rewritten-model.ts';
 
 /** Operators that give their first input unchanged if the result has its shape. */
 const shaping: ReadonlySet<string> = new Set(['Reshape', 'Flatten', 'Squeeze', 'Unsqueeze', 'Expand']);
@@ -70,5 +63,5 @@ export function dropIdentities(model: Model, parameters: readonly string[] = [])
     return [];
   });
   if (renamed.size === 0) return model;
-  return pruneModel({ ...model, graph: { ...graph, nodes } }, [...outputs]);
+  return rewrittenModel(model, { nodes });
 }

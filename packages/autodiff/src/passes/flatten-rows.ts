@@ -1,13 +1,7 @@
-import {
-  createGraphBuilder,
-  inferShapes,
-  type Model,
-  type Node,
-  pruneModel,
-  usedValues,
-} from '@murmuration/onnx';
+import { createGraphBuilder, inferShapes, type Model, type Node, usedValues } from '@murmuration/onnx';
 import { freshNames } from './fresh-names.ts';
 import { expressionsOf } from './pattern.ts';
+import { rewrittenModel } from './rewritten-model.ts';
 
 /**
  * Moves a Reshape that joins all rows of a product with a matrix before the product, as in [batch, context, width] ·
@@ -50,5 +44,5 @@ export function flattenRows(model: Model): Model {
   });
   if (!found) return model;
   const { initializers } = builder.model().graph;
-  return pruneModel({ ...model, graph: { ...model.graph, nodes, initializers } }, outputs);
+  return rewrittenModel(model, { nodes, initializers });
 }

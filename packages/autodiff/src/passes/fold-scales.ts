@@ -1,14 +1,6 @@
-import {
-  createGraphBuilder,
-  float,
-  inferShapes,
-  type Model,
-  microsoft,
-  type Node,
-  pruneModel,
-  usedValues,
-} from '@murmuration/onnx';
+import { float, inferShapes, type Model, microsoft, type Node, usedValues } from '@murmuration/onnx';
 import { type Expressions, expressionsOf } from './pattern.ts';
+import { fusedModel } from './rewritten-model.ts';
 
 interface Scaled {
   readonly value: string;
@@ -76,9 +68,5 @@ export function foldScales(model: Model): Model {
   };
   const nodes = model.graph.nodes.map(folded);
   if (!found) return model;
-  const whole = createGraphBuilder(model.graph.name, { ...model, graph: { ...model.graph, nodes } }).model();
-  return pruneModel(
-    whole,
-    model.graph.outputs.map(({ name }) => name),
-  );
+  return fusedModel(model, { nodes });
 }

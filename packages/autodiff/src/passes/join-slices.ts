@@ -1,15 +1,8 @@
-import {
-  createGraphBuilder,
-  inferShapes,
-  int,
-  type Model,
-  type Node,
-  pruneModel,
-  type Tensor,
-} from '@murmuration/onnx';
+import { createGraphBuilder, inferShapes, int, type Model, type Node, type Tensor } from '@murmuration/onnx';
 import { fromFront } from '../rules/rule.ts';
 import { freshNames } from './fresh-names.ts';
 import { expressionsOf } from './pattern.ts';
+import { rewrittenModel } from './rewritten-model.ts';
 
 /** A part of a value along an axis, from `start` to before `end`. */
 interface Part {
@@ -74,8 +67,5 @@ export function joinSlices(model: Model): Model {
   if (replaced.size === 0) return model;
   const nodes = graph.nodes.flatMap((node) => replaced.get(node) ?? [node]);
   const { initializers } = builder.model().graph;
-  return pruneModel(
-    { ...model, graph: { ...graph, nodes, initializers } },
-    graph.outputs.map(({ name }) => name),
-  );
+  return rewrittenModel(model, { nodes, initializers });
 }

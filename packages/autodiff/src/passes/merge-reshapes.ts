@@ -1,5 +1,6 @@
-import { inferShapes, type Model, type Node, pruneModel } from '@murmuration/onnx';
+import { inferShapes, type Model, type Node } from '@murmuration/onnx';
 import { expressionsOf } from './pattern.ts';
+import { rewrittenModel } from './rewritten-model.ts';
 
 /**
  * Lets a Reshape of reshaped values read the values as they were before. Only where the target says all sizes or leaves
@@ -21,8 +22,5 @@ export function mergeReshapes(model: Model): Model {
     if (!isReshape(node) || !isReshape(producerOf(value)) || !copiesNothing(shape)) return node;
     return { ...node, inputs: [sourceOf(value), shape] };
   });
-  return pruneModel(
-    { ...model, graph: { ...model.graph, nodes } },
-    model.graph.outputs.map(({ name }) => name),
-  );
+  return rewrittenModel(model, { nodes });
 }

@@ -1,13 +1,6 @@
-import {
-  type Dimension,
-  inferShapes,
-  ints,
-  intsOf,
-  type Model,
-  type Node,
-  pruneModel,
-} from '@murmuration/onnx';
+import { type Dimension, inferShapes, ints, intsOf, type Model, type Node } from '@murmuration/onnx';
 import { expressionsOf } from './pattern.ts';
+import { rewrittenModel } from './rewritten-model.ts';
 
 interface Transposed {
   readonly value: string;
@@ -79,8 +72,5 @@ export function mergeTransposes(model: Model): Model {
   };
   const nodes = model.graph.nodes.map(merged);
   if (!found) return model;
-  return pruneModel(
-    { ...model, graph: { ...model.graph, nodes } },
-    model.graph.outputs.map(({ name }) => name),
-  );
+  return rewrittenModel(model, { nodes });
 }

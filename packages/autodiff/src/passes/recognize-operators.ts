@@ -5,7 +5,6 @@
  */
 import {
   type Attributes,
-  createGraphBuilder,
   type Dimension,
   float,
   inferShapes,
@@ -14,10 +13,10 @@ import {
   type Model,
   microsoft,
   type Node,
-  pruneModel,
   text,
 } from '@murmuration/onnx';
 import { type Expressions, expressionsOf, type Match, matchPattern, type Pattern } from './pattern.ts';
+import { fusedModel } from './rewritten-model.ts';
 
 /** An operator with its inputs and attributes. */
 interface Replacement {
@@ -164,9 +163,5 @@ export function recognizeOperators(model: Model): Model {
   };
   const nodes = model.graph.nodes.map(replaced);
   if (!found) return model;
-  const whole = createGraphBuilder(model.graph.name, { ...model, graph: { ...model.graph, nodes } }).model();
-  return pruneModel(
-    whole,
-    model.graph.outputs.map(({ name }) => name),
-  );
+  return fusedModel(model, { nodes });
 }

@@ -7,12 +7,12 @@ import {
   type Model,
   microsoft,
   type Node,
-  pruneModel,
 } from '@murmuration/onnx';
 import { plainNode } from '../plain-node.ts';
 import { fromFront } from '../rules/rule.ts';
 import { freshNames } from './fresh-names.ts';
 import { type Expressions, expressionsOf, matchPattern, type Pattern } from './pattern.ts';
+import { fusedModel } from './rewritten-model.ts';
 
 /** x·cosines + concat(−second half of x, first half of x)·sines; which factor is x, its halves tell. */
 const rotation: Pattern = {
@@ -205,12 +205,5 @@ export function recognizeRotations(model: Model): Model {
   }
   if (tables.size === 0) return model;
   const { initializers } = builder.model().graph;
-  const whole = createGraphBuilder(graph.name, {
-    ...model,
-    graph: { ...graph, nodes, initializers },
-  }).model();
-  return pruneModel(
-    whole,
-    graph.outputs.map(({ name }) => name),
-  );
+  return fusedModel(model, { nodes, initializers });
 }

@@ -11,7 +11,6 @@ import {
   intOf,
   type Model,
   type Node,
-  pruneModel,
   tensorAttribute,
   textOf,
   usedValues,
@@ -19,6 +18,7 @@ import {
 import { plainNode } from '../plain-node.ts';
 import { freshNames } from './fresh-names.ts';
 import { expressionsOf } from './pattern.ts';
+import { rewrittenModel } from './rewritten-model.ts';
 
 /** The parts of one gradient: `gradient` = `rows` · (exp(`logarithms`) − one at `indices`). */
 interface LossGradient {
@@ -111,7 +111,7 @@ export function scaleRowsLast(model: Model): Model {
   }
   if (replaced.size === 0) return model;
   const nodes = graph.nodes.flatMap((node) => replaced.get(node) ?? [node]);
-  return pruneModel({ ...model, graph: { ...graph, nodes } }, outputs);
+  return rewrittenModel(model, { nodes });
 }
 
 /** softmax − one at the targets. */

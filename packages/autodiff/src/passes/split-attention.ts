@@ -11,13 +11,13 @@ import {
   intOf,
   type Model,
   type Node,
-  pruneModel,
   usedValues,
 } from '@murmuration/onnx';
 import { queryBlock } from '../defaults.ts';
 import { plainNode } from '../plain-node.ts';
 import { freshNames } from './fresh-names.ts';
 import { type Expressions, expressionsOf } from './pattern.ts';
+import { rewrittenModel } from './rewritten-model.ts';
 
 /** softmax(scale(query·keys) + mask)·values, each step read by the next one alone. */
 interface Attention {
@@ -148,8 +148,5 @@ export function splitAttention(model: Model, causal: ReadonlySet<string>): Model
     return attention ? inBlocks(attention, builder, fresh) : [node];
   });
   const { initializers } = builder.model().graph;
-  return pruneModel(
-    { ...model, graph: { ...graph, nodes, initializers } },
-    graph.outputs.map(({ name }) => name),
-  );
+  return rewrittenModel(model, { nodes, initializers });
 }

@@ -1,15 +1,6 @@
-import {
-  createGraphBuilder,
-  inferShapes,
-  int,
-  intOf,
-  intsOf,
-  type Model,
-  microsoft,
-  type Node,
-  pruneModel,
-} from '@murmuration/onnx';
+import { inferShapes, int, intOf, intsOf, type Model, microsoft, type Node } from '@murmuration/onnx';
 import { expressionsOf } from './pattern.ts';
+import { fusedModel } from './rewritten-model.ts';
 
 /** Products of matrices that can transpose a factor. */
 const products: ReadonlySet<string> = new Set(['MatMul', 'FusedMatMul', 'Gemm']);
@@ -42,9 +33,5 @@ export function transposeInProducts(model: Model): Model {
     return node.operator === 'MatMul' ? { ...turned, operator: 'FusedMatMul', domain: microsoft } : turned;
   });
   if (!found) return model;
-  const whole = createGraphBuilder(model.graph.name, { ...model, graph: { ...model.graph, nodes } }).model();
-  return pruneModel(
-    whole,
-    model.graph.outputs.map(({ name }) => name),
-  );
+  return fusedModel(model, { nodes });
 }

@@ -10,7 +10,7 @@ import {
   type Model,
 } from '@murmuration/onnx';
 import { typeCodes } from '../element-types.ts';
-import { AutodiffError } from '../errors.ts';
+import { badRequest } from '../errors.ts';
 import { classesKey, type TargetClasses } from './classes.ts';
 
 /** What is minimised. */
@@ -49,9 +49,6 @@ interface LossContext {
 }
 
 type NamedLoss = Exclude<LossSettings, { readonly kind: 'output' }>;
-
-const badRequest = (message: string, facts: object): AutodiffError =>
-  new AutodiffError(message, { code: 'bad-request', ...facts });
 
 /** Mean of all values, or Σ weight·value / max(Σ weight, 1). */
 function weightedMean(graph: GraphBuilder, values: string, weights: string | undefined): string {

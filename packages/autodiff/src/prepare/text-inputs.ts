@@ -10,7 +10,7 @@ import {
   type ValueInfo,
 } from '@murmuration/onnx';
 import { typeCodes } from '../element-types.ts';
-import { AutodiffError } from '../errors.ts';
+import { badRequest } from '../errors.ts';
 import { plainNode } from '../plain-node.ts';
 
 /** What a text model's other input is filled with. */
@@ -32,9 +32,6 @@ const conventionalFillings: Readonly<Record<string, InputFilling>> = {
   position_ids: 'positions',
   token_type_ids: 'zeros',
 };
-
-const badRequest = (message: string, facts: object): AutodiffError =>
-  new AutodiffError(message, { code: 'bad-request', ...facts });
 
 const isTokens = ({ type, shape }: ValueInfo): boolean =>
   (type === 'int64' || type === 'int32') && shape?.length === 2;

@@ -1,5 +1,6 @@
-import { createGraphBuilder, intOf, type Model, type Node, pruneModel, tensorOf } from '@murmuration/onnx';
+import { createGraphBuilder, intOf, type Model, type Node, tensorOf } from '@murmuration/onnx';
 import { expressionsOf } from '../passes/pattern.ts';
+import { rewrittenModel } from '../passes/rewritten-model.ts';
 
 /**
  * Where element `index` of a sequence that was split along an axis begins and ends: all parts but the last have the
@@ -39,8 +40,5 @@ export function unpackSequences(model: Model): Model {
   };
   const nodes = graph.nodes.map(sliced);
   const { initializers } = builder.model().graph;
-  return pruneModel(
-    { ...model, graph: { ...graph, nodes, initializers } },
-    graph.outputs.map(({ name }) => name),
-  );
+  return rewrittenModel(model, { nodes, initializers });
 }

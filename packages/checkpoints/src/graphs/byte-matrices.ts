@@ -47,7 +47,7 @@ export function toBytes(weight: Float32Array, inputs: number): Quantized {
 }
 
 /** The same matrix the other way round. */
-function turned(values: Float32Array, rows: number, columns: number): Float32Array {
+export function transposed(values: Float32Array, rows: number, columns: number): Float32Array {
   const result = new Float32Array(values.length);
   for (let row = 0; row < rows; row++)
     for (let column = 0; column < columns; column++)
@@ -74,7 +74,7 @@ export function byteMatrices({
     const before = known.get(name);
     if (before) return before;
     const given = weights.read(name, inputsFirst ? [from, to] : [to, from]);
-    const { values, scales } = toBytes(inputsFirst ? turned(given, from, to) : given, from);
+    const { values, scales } = toBytes(inputsFirst ? transposed(given, from, to) : given, from);
     const blocks = scales.length / to;
     const stored = {
       values: graph.initializer({

@@ -1,5 +1,6 @@
 /** How files that others read store values; the counterparts of `files/storage`. */
 import { halfMax, toHalf } from '@murmuration/base';
+import { halvesOf } from '../files/storage/storage.ts';
 
 export interface Encoding {
   readonly name: string;
@@ -11,10 +12,6 @@ export interface Encoding {
   /** Writes whole blocks. */
   encode(values: Float32Array, bytes: Uint8Array): void;
 }
-
-/** Files have the lower byte first, and so does every processor that Node.js runs on but IBM's. */
-const halvesOf = (bytes: Uint8Array): Uint16Array =>
-  new Uint16Array(bytes.buffer, bytes.byteOffset, bytes.length / 2);
 
 const float32: Encoding = {
   name: 'float32',
@@ -80,5 +77,3 @@ const q8: Encoding = {
 export const encodings = { float32, bfloat16, float16, q8_0: q8 } as const satisfies Readonly<
   Record<string, Encoding>
 >;
-
-export type EncodingName = keyof typeof encodings;

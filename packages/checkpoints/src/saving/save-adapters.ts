@@ -2,9 +2,10 @@ import { join } from 'node:path';
 import type { Checkpoint, CheckpointAdapter, CheckpointTensor, Values } from '../checkpoint.ts';
 import { CheckpointError } from '../errors.ts';
 import { architectureOf } from '../graph-of.ts';
+import { transposed } from '../graphs/byte-matrices.ts';
 import { encodings } from './encodings.ts';
 import { writeJson, writeTokenizer } from './settings-files.ts';
-import { usualForm } from './usual-form.ts';
+import { lastPart, usualForm } from './usual-form.ts';
 import { writeSafetensors } from './write-safetensors.ts';
 
 export interface SaveAdaptersOptions {
@@ -16,21 +17,13 @@ export interface SaveAdaptersOptions {
 
 /** The part of a network that has a weight. */
 const moduleOf = ({ weight }: CheckpointAdapter): string => weight.replace(/\.weight$/, '');
-const lastPart = (name: string): string => name.slice(name.lastIndexOf('.') + 1);
 export const rankOf = ({ a }: CheckpointAdapter): number => a.shape[1] ?? 0;
 
 /** [rows, columns] → [columns, rows]. */
 export const turned = ({ shape: [rows = 0, columns = 0], read }: Values): CheckpointTensor => ({
   shape: [columns, rows],
   storage: 'float32',
-  read() {
-    const values = read();
-    const turned = new Float32Array(values.length);
-    for (let row = 0; row < rows; row++)
-      for (let column = 0; column < columns; column++)
-        turned[column * rows + row] = values[row * columns + column] as number;
-    return turned;
-  },
+  read: () => transposed(read(), rows, columns),
 });
 
 /** Short names, as people write them, where these mean the same modules; else each module by its whole name. */

@@ -8,7 +8,7 @@ export interface PlainDecoder {
   readonly adapters: readonly CheckpointAdapter[];
 }
 
-const lastPart = (name: string): string => name.slice(name.lastIndexOf('.') + 1);
+export const lastPart = (name: string): string => name.slice(name.lastIndexOf('.') + 1);
 
 /** Classes of models that see, too, by those of their decoders. */
 const decoderClass = (name: unknown): unknown =>

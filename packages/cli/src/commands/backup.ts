@@ -1,6 +1,6 @@
 import { type Backup, backUp } from '@murmuration/run';
 import type { Command } from 'commander';
-import { stopOnSignals } from '../terminal/signals.ts';
+import { untilInterrupted } from '../terminal/signals.ts';
 import { whileSaying } from '../terminal/timed-line.ts';
 import { advise } from '../words/advice.ts';
 import { peerInWords } from '../words/backup-in-words.ts';
@@ -40,21 +40,15 @@ backup.`,
 }
 
 async function runBackup(file: string, options: BackupCommandOptions): Promise<void> {
-  const stopping = new AbortController();
-  const signals = stopOnSignals(() => stopping.abort());
   const { store: directory, keyOnly, replace: replaces } = options;
-  try {
+  await untilInterrupted(async (signal) => {
     const made = await whileSaying(`writing ${file}`, () =>
-      backUp({ directory, file, keyOnly, replaces, signal: stopping.signal }).catch(
+      backUp({ directory, file, keyOnly, replaces, signal }).catch(
         advise('store-exists', replaces ? '' : ' Pass --replace to overwrite an earlier backup.'),
       ),
     );
     console.log(options.json ? JSON.stringify({ file, ...made }) : madeInWords(file, made));
-  } catch (error) {
-    if (!stopping.signal.aborted) throw error;
-  } finally {
-    signals.dispose();
-  }
+  });
 }
 
 const madeInWords = (file: string, made: Backup): string =>

@@ -8,7 +8,7 @@ import {
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { CliError } from '../errors.ts';
 import { sayWrapped } from '../terminal/say-wrapped.ts';
-import { stopOnSignals } from '../terminal/signals.ts';
+import { untilInterrupted } from '../terminal/signals.ts';
 import { whileSaying } from '../terminal/timed-line.ts';
 import { withBest, withJson, withStore } from './options.ts';
 
@@ -87,9 +87,7 @@ async function runExport(path: string, options: ExportCommandOptions): Promise<v
   if (options.best && options.release)
     throw new CliError('Cannot combine --best and --release. Pass only one of them.', { code: 'bad-option' });
   if (/\.onnx$/i.test(path)) return exportFile(path, options);
-  const stopping = new AbortController();
-  const signals = stopOnSignals(() => stopping.abort());
-  try {
+  await untilInterrupted(async (signal) => {
     const kind = kindOf(path, options);
     const saved = await whileSaying(`writing ${path}`, () =>
       saveModel({
@@ -99,16 +97,12 @@ async function runExport(path: string, options: ExportCommandOptions): Promise<v
         path,
         kind,
         storage: options.dtype,
-        signal: stopping.signal,
+        signal,
       }),
     );
     if (options.json) console.log(JSON.stringify(saved));
     else for (const line of savedInWords(saved)) sayWrapped(line, 0);
-  } catch (error) {
-    if (!stopping.signal.aborted) throw error;
-  } finally {
-    signals.dispose();
-  }
+  });
 }
 
 function kindOf(

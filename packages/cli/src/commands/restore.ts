@@ -1,6 +1,6 @@
 import { restore } from '@murmuration/run';
 import type { Command } from 'commander';
-import { stopOnSignals } from '../terminal/signals.ts';
+import { untilInterrupted } from '../terminal/signals.ts';
 import { whileSaying } from '../terminal/timed-line.ts';
 import { restoredInWords } from '../words/backup-in-words.ts';
 import { withJson, withStore } from './options.ts';
@@ -25,17 +25,9 @@ The restored peer is a copy: never run it alongside the original. A truncated or
 modified backup is rejected, and nothing is left behind.`,
     )
     .action(async (file: string, { store: directory, json }: RestoreCommandOptions) => {
-      const stopping = new AbortController();
-      const signals = stopOnSignals(() => stopping.abort());
-      try {
-        const facts = await whileSaying(`reading ${file}`, () =>
-          restore({ file, directory, signal: stopping.signal }),
-        );
+      await untilInterrupted(async (signal) => {
+        const facts = await whileSaying(`reading ${file}`, () => restore({ file, directory, signal }));
         console.log(json ? JSON.stringify({ directory, ...facts }) : restoredInWords(directory, facts));
-      } catch (error) {
-        if (!stopping.signal.aborted) throw error;
-      } finally {
-        signals.dispose();
-      }
+      });
     });
 }

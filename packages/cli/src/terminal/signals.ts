@@ -67,3 +67,16 @@ export function stopOnSignals(
     },
   };
 }
+
+/** Runs work that Ctrl-C aborts. What it throws after that is not reported. */
+export async function untilInterrupted(work: (signal: AbortSignal) => Promise<void>): Promise<void> {
+  const stopping = new AbortController();
+  const signals = stopOnSignals(() => stopping.abort());
+  try {
+    await work(stopping.signal);
+  } catch (error) {
+    if (!stopping.signal.aborted) throw error;
+  } finally {
+    signals.dispose();
+  }
+}

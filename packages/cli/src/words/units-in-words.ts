@@ -1,7 +1,5 @@
 import type { UnitsReport } from '@murmuration/datasets';
-
-const some = (count: number, noun: string): string =>
-  `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
+import { counted } from './format.ts';
 
 /** A word whose plural ends in a plain s, unlike `family` or `patient_id`. */
 const regularNoun = /^[a-z]{2,}[^\W\dA-Z_hsxyz]$/;
@@ -12,7 +10,7 @@ const longNumbers =
 
 /** `812 records of 200 patients; the largest has 31`, and any caveat on another line. */
 export function unitsInWords({ unit, records, units, largest, hasLongNumbers }: UnitsReport): string {
-  const all = regularNoun.test(unit) ? some(units, unit) : `${some(units, 'unit')} (${unit})`;
-  const count = `${some(records, 'record')} of ${all}; the largest has ${largest.toLocaleString('en')}`;
+  const all = regularNoun.test(unit) ? counted(units, unit) : `${counted(units, 'unit')} (${unit})`;
+  const count = `${counted(records, 'record')} of ${all}; the largest has ${largest.toLocaleString('en')}`;
   return hasLongNumbers ? `${count}\n${longNumbers}` : count;
 }

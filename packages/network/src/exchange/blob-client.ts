@@ -43,6 +43,13 @@ export interface DownloadProgress {
   readonly bytesFrom: ReadonlyMap<PeerId, number>;
 }
 
+export interface BlobOptions {
+  readonly bytesMax: number;
+  readonly from?: readonly PeerId[];
+  readonly signal?: AbortSignal;
+  onProgress?(progress: DownloadProgress): void;
+}
+
 export interface FetchComponents {
   readonly node: Node;
   readonly conduct: Conduct;

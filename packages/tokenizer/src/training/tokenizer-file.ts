@@ -1,4 +1,5 @@
 import { letterOfByte } from '../byte-letters.ts';
+import { writeByteLevelFile } from '../byte-level-file.ts';
 import type { Merge } from './choose-merges.ts';
 import { wordPattern } from './pattern.ts';
 
@@ -13,35 +14,17 @@ export const fixedTokens: number = specialTokens.length + 256;
 export const chatTemplate =
   "{{ bos_token }}{% for message in messages %}{{ '<|im_start|>' + message['role'] + '\\n' + message['content'] + '<|im_end|>\\n' }}{% endfor %}{% if add_generation_prompt %}{{ '<|im_start|>assistant\\n' }}{% endif %}";
 
-/** A `tokenizer.json` as PyPI's `tokenizers` writes it for byte-level BPE. */
+/** The `tokenizer.json` of a trained vocabulary. */
 export function writeTokenizerFile(merges: readonly Merge[]): Uint8Array {
   const texts = [...letterOfByte];
   for (const [left, right] of merges) texts.push(texts[left]! + texts[right]!);
-  const byteLevel = { type: 'ByteLevel', add_prefix_space: false, trim_offsets: false, use_regex: false };
   const begin = specialTokens[beginToken];
-  const json = {
-    version: '1.0',
-    truncation: null,
-    padding: null,
-    added_tokens: specialTokens.map((content, id) => ({
-      id,
-      content,
-      single_word: false,
-      lstrip: false,
-      rstrip: false,
-      normalized: false,
-      special: true,
-    })),
-    /** Text comes back byte by byte. */
-    normalizer: null,
-    pre_tokenizer: {
-      type: 'Sequence',
-      pretokenizers: [
-        { type: 'Split', pattern: { Regex: wordPattern }, behavior: 'Isolated', invert: false },
-        byteLevel,
-      ],
-    },
-    post_processor: {
+  return writeByteLevelFile({
+    texts: [...specialTokens, ...texts],
+    isSpecial: (id) => id < specialTokens.length,
+    merges: merges.map(([left, right]) => `${texts[left]} ${texts[right]}`),
+    wordPattern,
+    postProcessor: {
       type: 'TemplateProcessing',
       single: [{ SpecialToken: { id: begin, type_id: 0 } }, { Sequence: { id: 'A', type_id: 0 } }],
       pair: [
@@ -52,19 +35,5 @@ export function writeTokenizerFile(merges: readonly Merge[]): Uint8Array {
       ],
       special_tokens: { [begin]: { id: begin, ids: [beginToken], tokens: [begin] } },
     },
-    decoder: byteLevel,
-    model: {
-      type: 'BPE',
-      dropout: null,
-      unk_token: null,
-      continuing_subword_prefix: null,
-      end_of_word_suffix: null,
-      fuse_unk: false,
-      byte_fallback: false,
-      ignore_merges: false,
-      vocab: Object.fromEntries([...specialTokens, ...texts].map((text, token) => [text, token])),
-      merges: merges.map(([left, right]) => `${texts[left]} ${texts[right]}`),
-    },
-  };
-  return new TextEncoder().encode(JSON.stringify(json));
+  });
 }

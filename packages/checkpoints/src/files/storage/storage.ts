@@ -10,7 +10,7 @@ export interface Storage {
 }
 
 /** Files have the lower byte first, and so does every processor that Node.js runs on but IBM's. */
-const halvesOf = (bytes: Uint8Array): Uint16Array =>
+export const halvesOf = (bytes: Uint8Array): Uint16Array =>
   new Uint16Array(bytes.buffer, bytes.byteOffset, bytes.length / 2);
 
 export const float32: Storage = {

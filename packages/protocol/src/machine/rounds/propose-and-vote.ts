@@ -155,16 +155,17 @@ export function finalize(machine: Machine): boolean {
   return false;
 }
 
+/** Whether this voter may propose or skip: the round is ready, and neither the run's end nor a recovery stops it. */
+const isRoundOpen = (machine: Machine): boolean =>
+  machine.round.readyAt !== undefined &&
+  !isOver(machine) &&
+  mayVote(machine) &&
+  machine.recovery.halted === 'no';
+
 /** R203: When the view's time is over: signs skip, unless finalize was signed, even after notarizing. */
 export function skip(machine: Machine): boolean {
   const { view } = machine.votes;
-  if (
-    machine.round.readyAt === undefined ||
-    isOver(machine) ||
-    !mayVote(machine) ||
-    machine.recovery.halted !== 'no'
-  )
-    return false;
+  if (!isRoundOpen(machine)) return false;
   if (machine.votes.viewDeadline === undefined) {
     startView(machine, timeoutOf(machine));
   }
@@ -227,13 +228,7 @@ function planRound(machine: Machine, mine: boolean): Plan | undefined {
 
 /** R201: Prepares the round's block, and proposes it when it is our turn. Returns whether it did. */
 export function propose(machine: Machine): boolean {
-  if (
-    machine.round.readyAt === undefined ||
-    isOver(machine) ||
-    !mayVote(machine) ||
-    machine.recovery.halted !== 'no'
-  )
-    return false;
+  if (!isRoundOpen(machine)) return false;
   const mine = proposerOfView(machine) === machine.init.self && !ownProposal(machine, machine.votes.view);
   const slot = machine.votes.views.get(machine.votes.view);
   if (slot?.proposal || ownVote(machine, machine.votes.view, 'notarize')) return false;

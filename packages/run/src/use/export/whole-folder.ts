@@ -14,7 +14,7 @@ import {
 } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { MiB, sha256 } from '@murmuration/base';
-import { flushFolder, makeFolder, removeTree, whenFree } from '@murmuration/files';
+import { flushFolder, isRunning, makeFolder, removeTree, whenFree } from '@murmuration/files';
 import { toString as textOf } from 'uint8arrays/to-string';
 import { RunError } from '../../errors.ts';
 
@@ -97,14 +97,6 @@ async function moveInto(path: string, finished: string): Promise<void> {
   }
   await flushFolder(dirname(path));
   if (old !== undefined) removeTree(old);
-}
-
-function isRunning(pid: number): boolean {
-  try {
-    return process.kill(pid, 0);
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'EPERM';
-  }
 }
 
 /** Makes the folder in which something is written that will be at a path; those of processes that died are removed. */
