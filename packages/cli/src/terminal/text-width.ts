@@ -1,5 +1,6 @@
 /**
  * How many columns of a terminal a text takes. Terminals differ for rare scripts; these rules are those of `wcwidth`.
+ * `string-width` and the libraries on top of it count Indic conjuncts too narrow: 4 for हिन्दी, which takes 5 in tmux.
  */
 
 const graphemes = new Intl.Segmenter(undefined, { granularity: 'grapheme' });

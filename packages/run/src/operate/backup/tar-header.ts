@@ -1,4 +1,7 @@
-/** The headers of a tar archive (POSIX ustar), for plain files with short names. */
+/**
+ * The headers of a tar archive (POSIX ustar), for plain files with short names. The seal covers their exact bytes, and
+ * a reader accepts no others; `tar-stream` writes other bytes and does not expose those that it reads.
+ */
 
 export interface TarEntry {
   /** At most 99 bytes of ASCII. */
