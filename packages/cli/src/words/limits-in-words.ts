@@ -1,12 +1,8 @@
 import { totalmem } from 'node:os';
+import { clock, isLate } from '@murmuration/page/limit-display';
 import type { PeerLimits, Rest } from '@murmuration/peer';
 import type { LimitCost, LimitsReport } from '@murmuration/run';
 import { formatBytes, formatDuration, formatShare } from './format.ts';
-
-const clock = (hour: number): string => {
-  const minutes = Math.round(60 * hour);
-  return [Math.floor(minutes / 60), minutes % 60].map((part) => String(part).padStart(2, '0')).join(':');
-};
 
 /** `20:00`, by this machine's clock. */
 const clockTime = (timeMs: number): string => {
@@ -98,13 +94,15 @@ function costInWords(cost: LimitCost): string {
       return 'The run has no other member, so it makes no progress while training is paused.';
     case 'up': {
       const takes = `Uploading a delta takes ${formatDuration(1_000 * cost.seconds)} for each peer that requests it${ofRound(cost.roundSeconds)}`;
-      const isLate = cost.roundSeconds !== undefined && cost.seconds > cost.roundSeconds / 2;
-      return isLate ? `${takes}: this peer's contributions arrive late and are less useful.` : `${takes}.`;
+      return isLate(cost)
+        ? `${takes}: this peer's contributions arrive late and are less useful.`
+        : `${takes}.`;
     }
     case 'down': {
       const takes = `Downloading the deltas of a round takes ${formatDuration(1_000 * cost.seconds)}${ofRound(cost.roundSeconds)}`;
-      const isLate = cost.roundSeconds !== undefined && cost.seconds > cost.roundSeconds;
-      return isLate ? `${takes}: this peer falls behind, and other peers wait for its vote.` : `${takes}.`;
+      return isLate(cost)
+        ? `${takes}: this peer falls behind, and other peers wait for its vote.`
+        : `${takes}.`;
     }
     case 'memory':
       return memoryInWords(cost.steps);

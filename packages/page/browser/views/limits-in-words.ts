@@ -1,5 +1,6 @@
 /** What a peer may take of its machine, what that costs, and how people type it. */
 import type { LimitCost, LimitsReport } from '@murmuration/run';
+import { clock, isLate } from '../../src/limit-display.ts';
 import type { Words } from '../words.ts';
 
 export type Limits = LimitsReport['limits'];
@@ -14,11 +15,6 @@ export interface TypedLimits {
   readonly whenIdle: boolean;
   readonly onBattery: boolean;
 }
-
-const clock = (hour: number): string => {
-  const minutes = Math.round(60 * hour);
-  return [Math.floor(minutes / 60), minutes % 60].map((part) => String(part).padStart(2, '0')).join(':');
-};
 
 const sizes = ['k', 'M', 'G', 'T'] as const;
 
@@ -79,16 +75,6 @@ export function limitsInWords(
 /** What a limit costs, in one sentence. */
 export function costInWords(cost: LimitCost, { texts, say, share, duration }: Words): string {
   const { costs } = texts.limits;
-  /** A sentence for what takes its time, with the rounds beside it where they are known. */
-  const taking = (
-    { seconds, roundSeconds }: { readonly seconds: number; readonly roundSeconds: number | undefined },
-    { text, late, lateFrom }: { readonly text: string; readonly late: string; readonly lateFrom: number },
-  ): string =>
-    [
-      say(text, { time: duration(seconds) }),
-      ...(roundSeconds === undefined ? [] : [say(costs.round, { time: duration(roundSeconds) })]),
-      ...(roundSeconds !== undefined && seconds > lateFrom * roundSeconds ? [late] : []),
-    ].join(' ');
   switch (cost.limit) {
     case 'hours':
       return say(costs.hours, { share: share(cost.sharePerDay) });
@@ -99,9 +85,12 @@ export function costInWords(cost: LimitCost, { texts, say, share, duration }: Wo
     case 'alone':
       return costs.alone;
     case 'up':
-      return taking(cost, { text: costs.up, late: costs.upLate, lateFrom: 0.5 });
     case 'down':
-      return taking(cost, { text: costs.down, late: costs.downLate, lateFrom: 1 });
+      return [
+        say(costs[cost.limit], { time: duration(cost.seconds) }),
+        ...(cost.roundSeconds === undefined ? [] : [say(costs.round, { time: duration(cost.roundSeconds) })]),
+        ...(isLate(cost) ? [costs[`${cost.limit}Late`]] : []),
+      ].join(' ');
     case 'memory':
       if (!cost.steps) return costs.memory;
       if (cost.steps.parts > 1) return say(costs.memoryParts, { parts: cost.steps.parts });
