@@ -32,7 +32,7 @@ export type PublicPicture = Pick<
 };
 
 export type ShownPicture = PublicPicture &
-  Partial<RunPicture> & {
+  Partial<Omit<RunPicture, 'summary'>> & {
     /** Names of the actions that the page offers; `write` and `chat` if it can generate text. */
     readonly does: readonly string[];
     /** The folder of the peer; absent on a public page. */
@@ -191,7 +191,8 @@ export class Updates {
     if (!this.#own) return { ...publicOf(picture, this.#watch.isPrivate()), does: [] };
     const { does, store } = this.#own;
     const exports = this.#own.exports?.();
-    return { ...picture, does, store, ...(exports && { exports }) };
+    const { summary: _, ...shown } = picture;
+    return { ...shown, does, store, ...(exports && { exports }) };
   }
 
   #remember({ rounds, heldOut }: LearningCurves): void {

@@ -31,6 +31,7 @@ for (const order of [
     });
     const sent: Update[] = [];
     updates.add({ send: (update) => sent.push(update) }, t.signal);
+    assert.equal(sent[0]?.picture && 'summary' in sent[0].picture, false);
     for (const [index, round] of order.entries()) {
       store.putMetric({ height: round, name: 'held-out', value: 5 - round, timeMs: 1 });
       store.putMetric({ height: round, name: 'held-out-sample', value: 7, timeMs: 1 });

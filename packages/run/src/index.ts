@@ -94,8 +94,8 @@ export { trainAlone } from './monitor/baseline/open-alone.ts';
 export type { Comparison, SetCurves } from './monitor/baseline/set-curves.ts';
 export type { AloneNews, AloneResult, TrainAloneOptions } from './monitor/baseline/train-alone.ts';
 export type { Finding } from './monitor/findings.ts';
-export { watchRun } from './monitor/open-watch.ts';
-export { type RunRules, type RunStatus, statusOf } from './monitor/status.ts';
+export { pictureOf, statusOf, watchRun } from './monitor/open-watch.ts';
+export type { RunRules, RunStatus } from './monitor/status.ts';
 export type { Warning } from './monitor/warnings.ts';
 export type { LearningCurves, RunPicture, RunWatch, WatchedPeer } from './monitor/watch-run.ts';
 

@@ -10,6 +10,7 @@ import {
   found,
   generate,
   type LogRound,
+  pictureOf,
   readLog,
   removeFolder,
   statusOf,
@@ -54,6 +55,7 @@ test('a program founds a run, follows it, audits it and uses its model without a
   await peer.stop();
 
   const { round, stateRoot, status } = await statusOf(directory);
+  assert.deepEqual((await pictureOf(directory)).summary, await statusOf(directory));
   assert.ok(round >= 4);
   assert.deepEqual([status?.status.round, status?.status.trains, status?.roster], [round, true, [id]]);
   const rounds: LogRound[] = [];

@@ -10,7 +10,7 @@ import {
   type PeerStatus,
   savedConfig,
 } from '@murmuration/peer';
-import { currentLink, formatRunWord, type RunLink, watchRun } from '@murmuration/run';
+import { currentLink, formatRunWord, pictureOf, type RunLink } from '@murmuration/run';
 import { openStore, StoreError } from '@murmuration/store';
 import { exitCodes } from '../exit-codes.ts';
 import { printError } from '../print-error.ts';
@@ -202,9 +202,7 @@ function tellMissing(peer: Peer, store: string, view: PeerView): void {
     sinceMs ??= performance.now();
     if (isTold || performance.now() - sinceMs < missingMs) return;
     isTold = true;
-    const watch = await watchRun(store);
-    const missing = missingIn(watch.look().findings);
-    watch.close();
+    const missing = missingIn((await pictureOf(store)).findings);
     for (const line of missing ? missingInWords(missing, store) : []) view.tell(line, 'warning');
   });
 }

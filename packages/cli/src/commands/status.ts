@@ -4,10 +4,8 @@ import {
   formatRunWord,
   type PeerStatus,
   parseRunLink,
-  type RunPicture,
+  pictureOf,
   type RunStatus,
-  statusOf,
-  watchRun,
 } from '@murmuration/run';
 import type { Command } from 'commander';
 import { exitCodes } from '../exit-codes.ts';
@@ -166,8 +164,7 @@ Example:
         console.log(json ? JSON.stringify({ runId: parts.runId, link }) : formatRunWord(parts));
         return;
       }
-      const found = await statusOf(directory);
-      const { findings, warnings, run } = await lookAt(directory);
+      const { summary: found, findings, warnings, run } = await pictureOf(directory);
       const missing = missingIn(findings);
       if (json) console.log(JSON.stringify({ ...found, ...(missing && { missing }), warnings }));
       else
@@ -180,15 +177,6 @@ Example:
       const isAlive = found.pid !== null && Date.now() - (found.status?.timeMs ?? 0) < silentMaxMs;
       if (alive && !isAlive) process.exitCode = exitCodes.failure;
     });
-}
-
-async function lookAt(directory: string): Promise<RunPicture> {
-  const watch = await watchRun(directory);
-  try {
-    return watch.look();
-  } finally {
-    watch.close();
-  }
 }
 
 const missingLines = (

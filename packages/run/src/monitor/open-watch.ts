@@ -1,10 +1,51 @@
-import type { RunWatch } from './watch-run.ts';
+/** Opens a data directory for monitoring. The modules that read it are loaded on first use: most commands need none. */
+import { type Cid, decodeRunConfig } from '@murmuration/base';
+import { openStore, type Store } from '@murmuration/store';
+import { RunError } from '../errors.ts';
+import type { RunStatus } from './status.ts';
+import type { RunPicture, RunWatch } from './watch-run.ts';
 
-/**
- * Opens the folder of a peer to look into. Throws `RunError` `no-store` for a folder without a run. What it takes to look is
- * loaded then: most commands do not.
- */
+/** Opens the folder of a peer to look into. Throws `RunError` `no-store` for a folder without a run. */
 export async function watchRun(directory: string): Promise<RunWatch> {
   const { openWatch } = await import('./watch-run.ts');
-  return openWatch(directory);
+  const store = openStore({ directory, readOnly: true });
+  try {
+    return await openWatch(store);
+  } catch (error) {
+    store.close();
+    throw error;
+  }
+}
+
+function runIdIn({ runId }: Store, directory: string): Cid {
+  if (runId) return runId;
+  throw new RunError(`${directory} does not belong to a run yet.`, { code: 'no-store', directory });
+}
+
+/** One look at the run of a data directory, whose peer may be running. Throws as `watchRun`. */
+export async function pictureOf(directory: string): Promise<RunPicture> {
+  const { openWatch } = await import('./watch-run.ts');
+  const store = openStore({ directory, readOnly: true });
+  try {
+    runIdIn(store, directory);
+    return (await openWatch(store)).look();
+  } finally {
+    store.close();
+  }
+}
+
+/**
+ * `RunPicture.summary` alone, which needs neither the ledger's history nor the run's settings. Throws `RunError`
+ * `no-store` for a folder without a run.
+ */
+export async function statusOf(directory: string): Promise<RunStatus> {
+  const { readStatus } = await import('./status.ts');
+  const store = openStore({ directory, readOnly: true });
+  try {
+    const runId = runIdIn(store, directory);
+    const settings = await store.getBlob(runId);
+    return readStatus(store, runId, settings && decodeRunConfig(settings));
+  } finally {
+    store.close();
+  }
 }

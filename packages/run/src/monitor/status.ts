@@ -1,10 +1,9 @@
-import { type Cid, decodeRunConfig, type PeerId, type RunConfig } from '@murmuration/base';
-import type { SavedStatus } from '@murmuration/peer';
+import type { Cid, PeerId, RunConfig } from '@murmuration/base';
+import { excludedPeers, knownNicknames, lastStatus, type SavedStatus } from '@murmuration/peer';
 import { readLedgerEntry } from '@murmuration/protocol';
-import { openStore, processUsing } from '@murmuration/store';
+import { processUsing, type Store } from '@murmuration/store';
 import { toString as textOf } from 'uint8arrays/to-string';
-import type { RunEvaluations } from '../audit/evaluations-of.ts';
-import { RunError } from '../errors.ts';
+import { evaluationsOf, type RunEvaluations } from '../audit/evaluations-of.ts';
 
 /** How a run weighs what its peers bring, and who votes. */
 export type RunRules = Pick<RunConfig, 'aggregation' | 'scores' | 'quorum'>;
@@ -38,35 +37,22 @@ const rulesOf = ({ aggregation, scores, quorum }: RunConfig): RunRules => ({
   ...(scores && { scores }),
 });
 
-/** Where the run of a folder is, whose peer may be running. Throws `RunError` `no-store` for a folder without a run. */
-export async function statusOf(directory: string): Promise<RunStatus> {
-  const { excludedPeers, knownNicknames, lastStatus } = await import('@murmuration/peer');
-  const { evaluationsOf } = await import('../audit/evaluations-of.ts');
-  const pid = processUsing(directory);
-  const store = openStore({ directory, readOnly: true });
-  try {
-    const { runId } = store;
-    if (!runId)
-      throw new RunError(`${directory} does not belong to a run yet.`, { code: 'no-store', directory });
-    const settings = await store.getBlob(runId);
-    const run = settings && decodeRunConfig(settings);
-    const round = store.lastHeight() ?? 0;
-    const [newest] = store.entries(round, 1);
-    const nicknames = knownNicknames(store);
-    return {
-      runId,
-      peer: store.identity.peer,
-      pid: pid ?? null,
-      closed: store.runSecret !== undefined,
-      excluded: excludedPeers(store),
-      ...(nicknames.size > 0 && { nicknames: Object.fromEntries(nicknames) }),
-      round,
-      stateRoot: newest ? textOf(readLedgerEntry(newest.bytes, runId).stateRoot, 'base16') : null,
-      rules: run ? rulesOf(run) : null,
-      evaluations: (run && evaluationsOf(store, run)) ?? null,
-      status: lastStatus(store) ?? null,
-    };
-  } finally {
-    store.close();
-  }
+/** `run` is absent until the peer has fetched the run's settings. */
+export function readStatus(store: Store, runId: Cid, run: RunConfig | undefined): RunStatus {
+  const round = store.lastHeight() ?? 0;
+  const [newest] = store.entries(round, 1);
+  const nicknames = knownNicknames(store);
+  return {
+    runId,
+    peer: store.identity.peer,
+    pid: processUsing(store.directory) ?? null,
+    closed: store.runSecret !== undefined,
+    excluded: excludedPeers(store),
+    ...(nicknames.size > 0 && { nicknames: Object.fromEntries(nicknames) }),
+    round,
+    stateRoot: newest ? textOf(readLedgerEntry(newest.bytes, runId).stateRoot, 'base16') : null,
+    rules: run ? rulesOf(run) : null,
+    evaluations: (run && evaluationsOf(store, run)) ?? null,
+    status: lastStatus(store) ?? null,
+  };
 }

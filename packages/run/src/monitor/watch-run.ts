@@ -3,9 +3,7 @@ import { type Cid, type PeerId, type RunConfig, unitOf } from '@murmuration/base
 import {
   dataRead,
   hasHadPrivacy,
-  knownNicknames,
   lastPort,
-  lastStatus,
   type MeasuredRound,
   type MetPeer,
   measuredCurve,
@@ -20,8 +18,8 @@ import {
   usualPort,
 } from '@murmuration/peer';
 import { quorumOf } from '@murmuration/protocol';
-import { openStore, processUsing, type Store } from '@murmuration/store';
-import { evaluationsOf, type RunEvaluations } from '../audit/evaluations-of.ts';
+import type { Store } from '@murmuration/store';
+import type { RunEvaluations } from '../audit/evaluations-of.ts';
 import { opensWithout } from '../govern/signed-opening.ts';
 import { wayOnWithout } from '../govern/way-on.ts';
 import { runOf } from '../run-of.ts';
@@ -31,6 +29,7 @@ import { longConversations, type OwnData, ownDataOf } from './own-data.ts';
 import { latelyRounds, type Participant, Participants, roundsPerDelta } from './participants.ts';
 import { otherState, ownState, type PeerState } from './peer-states.ts';
 import { type Estimate, estimateOf, roundSecondsOf } from './round-time.ts';
+import { type RunStatus, readStatus } from './status.ts';
 import { modelOf, type TrainedModel } from './trained-model.ts';
 import { lowWeights, risingLoss, type Warning } from './warnings.ts';
 
@@ -46,8 +45,10 @@ export interface WatchedPeer extends Participant {
   readonly state: PeerState;
 }
 
-/** The run as the folder's peer sees it. */
+/** The run as the folder's peer sees it: the source of `murmur status`, its JSON, the dashboard and the metrics. */
 export interface RunPicture {
+  /** The stored state, read once. The other fields are derived from it and from the run's history. */
+  readonly summary: RunStatus;
   readonly timeMs: number;
   readonly run: {
     readonly id: Cid;
@@ -123,6 +124,7 @@ function portOf(store: Store, status: PeerStatus | undefined): number | undefine
 interface Moment {
   readonly nowMs: number;
   readonly saved: SavedStatus | undefined;
+  readonly nicknames: RunStatus['nicknames'];
   readonly isRunning: boolean;
   readonly isPaused: boolean;
   readonly isLearning: boolean;
@@ -172,9 +174,10 @@ class FolderWatch implements RunWatch {
   look(): RunPicture {
     const store = this.#store;
     const nowMs = Date.now();
-    const saved = lastStatus(store);
-    const isRunning = processUsing(store.directory) !== undefined;
-    const newest = this.newest();
+    const summary = readStatus(store, this.#runId, this.run);
+    const { round: newest, evaluations, nicknames } = summary;
+    const saved = summary.status ?? undefined;
+    const isRunning = summary.pid !== null;
     const rounds = roundMetrics(store, newest - latelyRounds + 1);
     const beganMs = performance.now();
     while (this.#participants.follow(store) && performance.now() - beganMs < followMs);
@@ -185,7 +188,6 @@ class FolderWatch implements RunWatch {
     const lastRound = saved?.status.rounds || this.run.rounds;
     const port = portOf(store, saved?.status);
     const certifiedMs = rounds.at(-1)?.timeMs;
-    const evaluations = evaluationsOf(store, this.run);
     const findings = findingsOf({
       nowMs,
       isRunning,
@@ -203,7 +205,16 @@ class FolderWatch implements RunWatch {
               missing,
             }),
     });
-    const peers = this.#peers({ nowMs, saved, isRunning, isPaused, isLearning, rounds, roundSeconds });
+    const peers = this.#peers({
+      nowMs,
+      saved,
+      nicknames,
+      isRunning,
+      isPaused,
+      isLearning,
+      rounds,
+      roundSeconds,
+    });
     const isFollowed = this.#participants.round >= newest;
     const trains = saved?.status.trains !== false;
     const read = trains ? dataRead(store) : undefined;
@@ -221,6 +232,7 @@ class FolderWatch implements RunWatch {
           })
         : undefined;
     return {
+      summary,
       timeMs: nowMs,
       run: {
         id: this.#runId,
@@ -228,7 +240,7 @@ class FolderWatch implements RunWatch {
         rounds: lastRound,
         ...(this.run.trusted?.earlyStopping && { stopsEarly: true }),
         unit: unitOf(this.run),
-        isClosed: store.runSecret !== undefined,
+        isClosed: summary.closed,
         model: this.#model,
       },
       ...(read && { data: ownDataOf(this.run, read, saved?.status) }),
@@ -241,7 +253,7 @@ class FolderWatch implements RunWatch {
       deltas: isFollowed
         ? this.#participants.newestDeltas.map(({ author, blobBytes }) => ({ author, bytes: blobBytes }))
         : [],
-      peer: store.identity.peer,
+      peer: summary.peer,
       isRunning,
       isPaused,
       ...(saved && { status: saved.status, statusMs: saved.timeMs }),
@@ -257,6 +269,7 @@ class FolderWatch implements RunWatch {
   #peers({
     nowMs,
     saved,
+    nicknames,
     isRunning,
     isPaused,
     isLearning,
@@ -266,7 +279,6 @@ class FolderWatch implements RunWatch {
     const participants = this.#participants;
     const self = this.#store.identity.peer;
     const met = new Map(saved?.met?.map((one) => [one.peer, one]));
-    const nicknames = knownNicknames(this.#store);
     const connected = [...met.values()].flatMap(({ peer, isConnected }) => (isConnected ? [peer] : []));
     const certifiedMs = new Map(rounds.map(({ round, timeMs }) => [round, timeMs]));
     const moment = {
@@ -285,7 +297,7 @@ class FolderWatch implements RunWatch {
     return participants.list(saved?.roster, isRunning ? [self, ...connected] : []).map((participant) => {
       const line = met.get(participant.peer);
       const seconds = roundSeconds && roundSeconds * participants.roundsLately(participant.peer);
-      const nickname = nicknames.get(participant.peer);
+      const nickname = nicknames?.[participant.peer];
       return {
         ...participant,
         ...(nickname && { nickname }),
@@ -333,15 +345,9 @@ class FolderWatch implements RunWatch {
   }
 }
 
-/** As `watchRun` says. */
-export async function openWatch(directory: string): Promise<RunWatch> {
-  const store = openStore({ directory, readOnly: true });
-  try {
-    const ofFolder = await runOf(store);
-    const hasGraph = store.hasBlob(ofFolder.run.model.graph);
-    return await new FolderWatch(store, ofFolder, await modelOf(ofFolder.run, store), hasGraph).catchUp();
-  } catch (error) {
-    store.close();
-    throw error;
-  }
+/** The watch closes the store when it is closed. */
+export async function openWatch(store: Store): Promise<RunWatch> {
+  const ofFolder = await runOf(store);
+  const hasGraph = store.hasBlob(ofFolder.run.model.graph);
+  return new FolderWatch(store, ofFolder, await modelOf(ofFolder.run, store), hasGraph).catchUp();
 }
