@@ -206,3 +206,35 @@ test('Engine that is killed goes on with the second moments that all have in com
   }
   assertEqualStates(saved(setting, directoryOf(true)), saved(setting, directoryOf(false)));
 });
+
+for (const stepsBefore of [0, 3])
+  test(`Engine without data keeps the optimizer state of ${stepsBefore} steps, and trains later to the bit`, async (t) => {
+    const folder = temporaryFolder(t);
+    const model = gpt({ vocabulary: 260, context: 32, width: 32, layers: 2, heads: 2 });
+    const moments = { values: momentCount(parametersOf(model), 'adamw'), every: 4 };
+    const setting = settingOf(model, { delta: { ...exampleRun.delta, blobBytesMax: 65_536, moments } });
+    const other = await openHere(t, setting, { self: peer(2) });
+    await other.train({ steps: 2, round: 0 });
+    const { execution, blobs } = executionOf(genesis, 1, [
+      { author: peer(2), delta: await other.encode(base) },
+    ]);
+    const [observed, whole] = [join(folder, 'observed'), join(folder, 'whole')];
+    for (const directory of [observed, whole]) {
+      const live = async (data: readonly string[], work: (engine: EngineCalls) => Promise<unknown>) => {
+        const engine = await openHere(t, setting, { directory, data });
+        await work(engine);
+        await engine.close();
+      };
+      if (stepsBefore > 0) await live([french], (engine) => engine.train({ steps: stepsBefore, round: 0 }));
+      await live(directory === whole ? [french] : [], (engine) =>
+        engine.apply(block('1'), execution, blobs, []),
+      );
+      const { optimizer } = saved(setting, directory).state as { optimizer: { states: string[] } };
+      assert.deepEqual(
+        optimizer.states,
+        directory === observed && stepsBefore === 0 ? [] : ['first', 'second'],
+      );
+      await live([french], (engine) => engine.train({ steps: 3, round: 1 }));
+    }
+    assertEqualStates(saved(setting, observed), saved(setting, whole));
+  });
