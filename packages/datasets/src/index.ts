@@ -12,6 +12,14 @@ export {
 } from './arrays/npy.ts';
 export { type NpyNames, parseNpyNames } from './arrays/npy-names.ts';
 export { heldOutInputs } from './batches/held-out-inputs.ts';
+export {
+  createInput,
+  type Inputs,
+  type InputValues,
+  isArrayType,
+  type SizedInputs,
+  sizeInputs,
+} from './batches/inputs.ts';
 export { madeUpSamples } from './batches/made-up-samples.ts';
 export type {
   MeasuredPart,
@@ -22,19 +30,13 @@ export type {
   UnitsReport,
 } from './batches/reports.ts';
 export { type CountedRows, countRows } from './batches/rows/count-rows.ts';
-export {
-  createInput,
-  type EvaluationBatch,
-  type EvaluationBatches,
-  type EvaluationRequest,
-  type Inputs,
-  type InputValues,
-  isArrayType,
-  type RunData,
-  type SampleSource,
-  type SizedInputs,
-  type SkippedSamples,
-  sizeInputs,
+export type {
+  EvaluationBatch,
+  EvaluationBatches,
+  EvaluationRequest,
+  RunData,
+  SampleSource,
+  SkippedSamples,
 } from './batches/samples.ts';
 export { type CheckedRun, checkTexts } from './batches/text/check-texts.ts';
 export { readCorpusOnce } from './batches/text/corpus.ts';

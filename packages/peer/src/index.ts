@@ -81,10 +81,11 @@ export { type Leaving, leavingElsewhere, leavingKinds, type Safety, safeties } f
 export { type DataRead, dataRead } from './session/data-read.ts';
 export { stepsLeftMin } from './session/early-stopping.ts';
 export { type EvaluationSet, evaluationSets, type SetStatus } from './session/evaluation-sets.ts';
-export { type HeldOutStatus, measuredBytes } from './session/held-out-loss.ts';
+export { measuredBytes } from './session/held-out-loss.ts';
 export { type MeasuredLoss, type MeasuredSamples, measureLoss } from './session/measure-loss.ts';
 export {
   bestOf,
+  type HeldOutStatus,
   type MeasuredCurve,
   type MeasuredRound,
   measuredCurve,

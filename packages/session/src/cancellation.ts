@@ -1,6 +1,3 @@
-import type { Clock } from './ports.ts';
-import { Deferred, type Task } from './task.ts';
-
 /**
  * A cancellation token. `AbortSignal` does not serve: `AbortSignal.any` holds weak references, which are never freed
  * during a synchronous simulation.
@@ -32,14 +29,4 @@ export class Cancellation {
     else this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
   }
-}
-
-/** Returns after the duration, or as soon as it is canceled. */
-export function* sleep(clock: Clock, durationMs: number, cancellation: Cancellation): Task {
-  const over = new Deferred();
-  const clearTimer = clock.at(clock.now() + durationMs, () => over.resolve());
-  const removeListener = cancellation.onCancel(() => over.resolve());
-  yield over;
-  clearTimer();
-  removeListener();
 }

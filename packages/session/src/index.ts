@@ -1,10 +1,10 @@
 /** The round loop of a peer. It has no platform: storage, transport, clock and the engine are handed in as ports. */
 export { Cancellation } from './cancellation.ts';
+export type { Clock } from './clock.ts';
 export { syncEntriesMax } from './defaults.ts';
 export { retryDelayMs } from './fetching/fetch-until-served.ts';
 export type {
   BlobRequest,
-  Clock,
   Download,
   EntriesRequest,
   Hooks,

@@ -15,6 +15,7 @@ import type {
   ReplicaEvent,
 } from '@murmuration/protocol';
 import type { Cancellation } from './cancellation.ts';
+import type { Clock } from './clock.ts';
 import type { Pending } from './task.ts';
 
 export type EffectOf<Kind extends Effect['kind']> = Extract<Effect, { kind: Kind }>;
@@ -116,15 +117,6 @@ export interface Transport {
     request: EntriesRequest,
     cancellation: Cancellation,
   ): Pending<readonly LedgerEntry[]>;
-}
-
-export interface Clock {
-  /** Milliseconds; the replica's timers are on this clock. */
-  now(): number;
-  /** Calls back when `now` reaches the time, never before it has returned. Returns a function that clears the timer. */
-  at(timeMs: number, onDue: () => void): () => void;
-  /** Resolves after the calls made so far have reached their ports. */
-  nextTurn(): Pending<void>;
 }
 
 export interface Ports {

@@ -9,11 +9,13 @@ import { type Cid, type RunConfig, tokensPerStep } from '@murmuration/base';
 import type { EncodedDelta, EngineError, TrainProgress } from '@murmuration/engine';
 import type { Uplink } from '@murmuration/network';
 import type { ReplicaView } from '@murmuration/protocol';
-import { Cancellation, sleep } from './cancellation.ts';
+import { Cancellation } from './cancellation.ts';
+import type { Clock } from './clock.ts';
+import { sleep } from './clock.ts';
 import { engineStepsPerOrder, newcomerWarmupRounds, stuckRestMs, trainCallsMax } from './defaults.ts';
 import { Density } from './density.ts';
 import type { EngineLane } from './engine-lane.ts';
-import type { Clock, TrainerPort } from './ports.ts';
+import type { TrainerPort } from './ports.ts';
 import { Deferred, type Runner, type Task, wait } from './task.ts';
 
 interface TrainingPaceInit {

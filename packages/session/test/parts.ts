@@ -1,7 +1,7 @@
 /** What the parts of the loop share, for tests that use native promises and mock the platform's timers. */
 import assert from 'node:assert/strict';
 import { Cancellation } from '../src/cancellation.ts';
-import type { Clock } from '../src/ports.ts';
+import type { Clock } from '../src/clock.ts';
 import { Runner, type Task } from '../src/task.ts';
 
 export const clock: Clock = {

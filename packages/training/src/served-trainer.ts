@@ -19,12 +19,8 @@ import { TrainingQueue } from './schedule/training-queue.ts';
 import type { CommonMoments } from './steps/common-moments.ts';
 import type { Learner, SharedVectors } from './steps/learner.ts';
 import { partedRun, partedSource, type StepParts } from './steps/step-parts.ts';
-import {
-  createTraining,
-  type Training,
-  type TrainingContext,
-  type TrainingCounters,
-} from './steps/training.ts';
+import { createTraining, type Training } from './steps/training.ts';
+import type { TrainingContext, TrainingCounters } from './steps/training-context.ts';
 import type { OpenedTrainer } from './trainer/open-trainer.ts';
 import { createOrderedTraining } from './trainer/ordered-training.ts';
 import type { TrainingInit } from './training-init.ts';

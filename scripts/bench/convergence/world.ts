@@ -9,12 +9,8 @@ import { join } from 'node:path';
 import { type Cid, cidOf, runDigest, runIdOf } from '@murmuration/base';
 import { sha256 } from '@murmuration/files';
 import { byteTokenizer } from '@murmuration/tokenizer';
-import {
-  type Inputs,
-  type RunData,
-  type SampleSource,
-  sizeInputs,
-} from '../../../packages/datasets/src/batches/samples.ts';
+import { type Inputs, sizeInputs } from '../../../packages/datasets/src/batches/inputs.ts';
+import type { RunData, SampleSource } from '../../../packages/datasets/src/batches/samples.ts';
 import { readTextData } from '../../../packages/datasets/src/batches/text/text-samples.ts';
 import { createEvaluation } from '../../../packages/evaluator/src/evaluation.ts';
 import { encodeTrained } from '../../../packages/parameters/src/contribution.ts';
@@ -32,11 +28,11 @@ import {
   createCommonMoments,
 } from '../../../packages/training/src/steps/common-moments.ts';
 import { createHostLearner, type Learner } from '../../../packages/training/src/steps/learner.ts';
+import { createTraining } from '../../../packages/training/src/steps/training.ts';
 import {
-  createTraining,
   freshCounters,
   type TrainingCounters,
-} from '../../../packages/training/src/steps/training.ts';
+} from '../../../packages/training/src/steps/training-context.ts';
 import type { TrainingTrouble } from '../../../packages/training/src/trouble.ts';
 import { peerOf, type Setting, settingOf, type TrainingPlan } from './plan.ts';
 

@@ -2,7 +2,7 @@
 import type { ParameterLayout, SampleSettings } from '@murmuration/base';
 import type { CreatedRun } from '@murmuration/peer';
 import { byteTokenizer, openTokenizer, type Tokenizer } from '@murmuration/tokenizer';
-import { type Inputs, type InputValues, sizeInputs } from '../../../packages/datasets/src/batches/samples.ts';
+import { type Inputs, type InputValues, sizeInputs } from '../../../packages/datasets/src/batches/inputs.ts';
 import { openFrozenWeights } from '../../../packages/training/src/graph/frozen-weights.ts';
 import {
   createForwardProgram,

@@ -2,11 +2,8 @@
 
 import { type Cid, deltaSettings, type RunConfig, runDigest, runIdOf } from '@murmuration/base';
 import { sha256 } from '@murmuration/files';
-import {
-  type Inputs,
-  type SampleSource,
-  sizeInputs,
-} from '../../../packages/datasets/src/batches/samples.ts';
+import { type Inputs, sizeInputs } from '../../../packages/datasets/src/batches/inputs.ts';
+import type { SampleSource } from '../../../packages/datasets/src/batches/samples.ts';
 import { encodeTrained } from '../../../packages/parameters/src/contribution.ts';
 import { DeltaReader } from '../../../packages/parameters/src/delta-reader.ts';
 import { errorFeedbackOf } from '../../../packages/parameters/src/error-feedback.ts';
@@ -18,7 +15,8 @@ import { readRunModel } from '../../../packages/training/src/graph/run-model.ts'
 import { createOptimizer } from '../../../packages/training/src/optimizers/optimizer.ts';
 import { TimeCount } from '../../../packages/training/src/schedule/time-use.ts';
 import { createHostLearner } from '../../../packages/training/src/steps/learner.ts';
-import { createTraining, freshCounters } from '../../../packages/training/src/steps/training.ts';
+import { createTraining } from '../../../packages/training/src/steps/training.ts';
+import { freshCounters } from '../../../packages/training/src/steps/training-context.ts';
 import { peerOf } from '../convergence/plan.ts';
 import { blockAt } from '../convergence/world.ts';
 import type { Pictures } from './byzfl-images.ts';

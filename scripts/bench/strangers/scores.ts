@@ -17,7 +17,7 @@ import { deltaNorm, encodeDelta } from '@murmuration/delta';
 import type { ScoredDelta } from '@murmuration/parameters';
 import { standingFactor } from '@murmuration/protocol';
 import { prepareCorpus } from '../../../packages/cli/src/demo/corpus.ts';
-import type { Inputs } from '../../../packages/datasets/src/batches/samples.ts';
+import type { Inputs } from '../../../packages/datasets/src/batches/inputs.ts';
 import type { EncodedDelta } from '../../../packages/parameters/src/parameters.ts';
 import { genesisState } from '../../../packages/protocol/src/ledger/next-state.ts';
 import type { Standing } from '../../../packages/protocol/src/ledger/standings.ts';

@@ -1,15 +1,8 @@
 import { EngineError } from '@murmuration/base';
 import { badBatchesMax } from '../defaults.ts';
 import { unlearned } from '../sampling/token-stream.ts';
-import type {
-  EvaluationBatch,
-  EvaluationBatches,
-  Inputs,
-  InputValues,
-  RunData,
-  SampleSource,
-  SkippedSamples,
-} from './samples.ts';
+import type { Inputs, InputValues } from './inputs.ts';
+import type { EvaluationBatch, EvaluationBatches, RunData, SampleSource, SkippedSamples } from './samples.ts';
 import type { UnitData } from './unit-samples.ts';
 import type { ValueRules } from './value-rules.ts';
 

@@ -1,4 +1,5 @@
-import type { Inputs, RunData } from './samples.ts';
+import type { Inputs } from './inputs.ts';
+import type { RunData } from './samples.ts';
 
 const fits = (samples: Inputs, inputs: Inputs): boolean =>
   Object.entries(inputs).every(([name, { shape }]) =>

@@ -5,7 +5,7 @@
 import { classesOf, fixDimensions } from '@murmuration/autodiff';
 import { createRandom, EngineError } from '@murmuration/base';
 import { inferShapes, intOf, type Model, type Node, type Tensor, type ValueInfo } from '@murmuration/onnx';
-import { createInput, isArrayType } from './samples.ts';
+import { createInput, isArrayType } from './inputs.ts';
 import { reshaping, sourcesOf } from './value-rules.ts';
 
 /** Integers from `from` on, below `below`. */

@@ -5,7 +5,7 @@
 
 import { singleUnits } from '@murmuration/privacy';
 import type { UnitCount } from '../split/count-units.ts';
-import type { Inputs } from './samples.ts';
+import type { Inputs } from './inputs.ts';
 
 /** A peer's data by the units that privacy counts. */
 export interface UnitData {

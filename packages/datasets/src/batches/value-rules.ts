@@ -5,7 +5,7 @@
 import { classesOf, type TargetClasses } from '@murmuration/autodiff';
 import type { ParameterLayout } from '@murmuration/base';
 import { type Graph, intOf, type Model, type ValueInfo } from '@murmuration/onnx';
-import type { InputArray } from './samples.ts';
+import type { InputArray } from './inputs.ts';
 
 /** A rule for each value of an input. */
 export interface ValueRule {

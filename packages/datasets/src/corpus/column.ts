@@ -11,6 +11,13 @@ import {
 import { writtenPieceBytes } from '../defaults.ts';
 import { diskError } from '../errors.ts';
 
+/** Of text that is split while it is read: the tokens to train on, the samples among them, the keys of their lines, and what is held out. */
+export const splitColumns = ['training', 'spans', 'lines', 'held-out'] as const;
+export type SplitColumn = (typeof splitColumns)[number];
+
+/** Where the columns end. */
+export type Ends<Name extends string = SplitColumn> = Readonly<Record<Name, number>>;
+
 /** A part of a file, in bytes. */
 export interface Extent {
   readonly start: number;

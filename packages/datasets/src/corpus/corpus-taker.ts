@@ -1,10 +1,11 @@
 import { commitEveryMs, roomCheckMs, turnMs } from '../defaults.ts';
 import type { FileMark, ReadFile, TextPiece, TextTaker } from '../documents/text-taker.ts';
 import type { DrawnSegments } from '../split/split.ts';
+import type { Ends, SplitColumn } from './column.ts';
 import type { FileWriter } from './file-writer.ts';
 import type { FilesRead } from './reading-pace.ts';
 import { checkRoom } from './room.ts';
-import type { Ends, SplitColumn, StoredFile, TokenStore } from './token-store.ts';
+import type { StoredFile, TokenStore } from './token-store.ts';
 
 /** Takes the texts of all files into a store, or recalls them. */
 export class CorpusTaker<Name extends string = SplitColumn> implements TextTaker {

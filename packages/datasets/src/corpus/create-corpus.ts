@@ -3,6 +3,7 @@ import type { Tokenizer } from '@murmuration/tokenizer';
 import { attemptsMax, heldOutShare } from '../defaults.ts';
 import { diskError } from '../errors.ts';
 import { thresholdOf } from '../split/split.ts';
+import { splitColumns } from './column.ts';
 import type { Corpus, CorpusInit, ReadInto } from './corpus.ts';
 import type { CorpusTaker } from './corpus-taker.ts';
 import { followProgress } from './follow-progress.ts';
@@ -12,7 +13,7 @@ import { canSplitExactly, chooseSmallSplit, isSmall } from './small-split.ts';
 import { spansOf } from './spans.ts';
 import { openStoredStream, partsOf } from './stored-stream.ts';
 import { type Split, type SplitMaking, takeSplit } from './take-split.ts';
-import { extentsOf, type StoredFile, splitColumns, TokenStore } from './token-store.ts';
+import { extentsOf, type StoredFile, TokenStore } from './token-store.ts';
 import { withoutStale } from './without-stale.ts';
 
 type Streams = Pick<Corpus<unknown>, 'training' | 'trainingFile' | 'heldOut' | 'close'>;

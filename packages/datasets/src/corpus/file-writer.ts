@@ -1,5 +1,37 @@
 import type { TextPiece } from '../documents/text-taker.ts';
-import type { TextCounts } from './token-store.ts';
+
+/** What the texts of a file came to. */
+export interface TextCounts {
+  readonly segments: number;
+  readonly lowest: number;
+  readonly highest: number;
+  /** Tokens of all of its texts that are kept. */
+  readonly tokens: number;
+  readonly conversations: number;
+  /** Of all other texts. */
+  readonly plainBytes: number;
+  /** Of what is trained on. */
+  readonly trainingTokens: number;
+  readonly bytes: number;
+  readonly textTokens: number;
+  /** Held out, kept or not. */
+  readonly heldOutBytes: number;
+  /** Of text by units: as in `UnitCount`. */
+  readonly hasLongNumbers?: boolean;
+}
+
+export const noText: TextCounts = {
+  segments: 0,
+  lowest: 1,
+  highest: 0,
+  tokens: 0,
+  conversations: 0,
+  plainBytes: 0,
+  trainingTokens: 0,
+  bytes: 0,
+  textTokens: 0,
+  heldOutBytes: 0,
+};
 
 /** Where the last segment went; `none` at the beginning of a text. */
 export type Side = 'none' | 'training' | 'held-out';

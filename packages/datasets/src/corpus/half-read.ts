@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { removeFile, writeWholeFile } from '@murmuration/files';
 import type { FileMark } from '../documents/text-taker.ts';
 import { diskError } from '../errors.ts';
+import type { Ends, SplitColumn } from './column.ts';
 import type { WriterState } from './file-writer.ts';
-import type { Ends, SplitColumn } from './token-store.ts';
 
 export interface HalfRead<Name extends string = SplitColumn> {
   readonly mark: FileMark;

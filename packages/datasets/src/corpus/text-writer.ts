@@ -7,11 +7,12 @@ import { cutSentences } from '../split/sentences.ts';
 import { createDraw, type Draw } from '../split/split.ts';
 import type { Column } from './column.ts';
 import { type Encoded, encodeConversation, encodePassage, encodeText } from './encoded.ts';
-import type { FileWriter, Side, WriterState } from './file-writer.ts';
+import type { FileWriter, Side, TextCounts, WriterState } from './file-writer.ts';
+import { noText } from './file-writer.ts';
 import { appendSegment, type SegmentHeader } from './held-out-segment.ts';
 import { type Line, linesOfConversation, linesOfText } from './segment-lines.ts';
 import { appendSpan } from './spans.ts';
-import { type Columns, noText, type TextCounts } from './token-store.ts';
+import type { Columns } from './token-store.ts';
 import { TokenWriter } from './token-writer.ts';
 
 /** How a small data set is split. */

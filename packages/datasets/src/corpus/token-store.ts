@@ -13,13 +13,10 @@ import { removeTree, whenFreeSync } from '@murmuration/files';
 import { commitEveryMs, formatVersion, writtenPieceBytes } from '../defaults.ts';
 import type { FileMark, ReadFile } from '../documents/text-taker.ts';
 import { diskError } from '../errors.ts';
-import { Column, type Extent } from './column.ts';
+import { Column, type Ends, type Extent, type SplitColumn } from './column.ts';
+import { noText, type TextCounts } from './file-writer.ts';
 import { keepFilesRead } from './files-read.ts';
 import { type HalfRead, readHalfRead, removeHalfRead, writeHalfRead } from './half-read.ts';
-
-/** Of text that is split while it is read: the tokens to train on, the samples among them, the keys of their lines, and what is held out. */
-export const splitColumns = ['training', 'spans', 'lines', 'held-out'] as const;
-export type SplitColumn = (typeof splitColumns)[number];
 
 /** What decides what text becomes, as JSON; files that were made otherwise are read again. */
 export interface Making {
@@ -29,48 +26,12 @@ export interface Making {
   readonly learnsAll: boolean;
 }
 
-/** What the texts of a file came to. */
-export interface TextCounts {
-  readonly segments: number;
-  readonly lowest: number;
-  readonly highest: number;
-  /** Tokens of all of its texts that are kept. */
-  readonly tokens: number;
-  readonly conversations: number;
-  /** Of all other texts. */
-  readonly plainBytes: number;
-  /** Of what is trained on. */
-  readonly trainingTokens: number;
-  readonly bytes: number;
-  readonly textTokens: number;
-  /** Held out, kept or not. */
-  readonly heldOutBytes: number;
-  /** Of text by units: as in `UnitCount`. */
-  readonly hasLongNumbers?: boolean;
-}
-
-export const noText: TextCounts = {
-  segments: 0,
-  lowest: 1,
-  highest: 0,
-  tokens: 0,
-  conversations: 0,
-  plainBytes: 0,
-  trainingTokens: 0,
-  bytes: 0,
-  textTokens: 0,
-  heldOutBytes: 0,
-};
-
 export interface StoredFile<Name extends string = SplitColumn> extends TextCounts {
   readonly file: ReadFile;
   /** It has the text of another file, and nothing of its own. */
   readonly isDouble?: boolean;
   readonly extents: Readonly<Record<Name, Extent>>;
 }
-
-/** Where the columns end. */
-export type Ends<Name extends string = SplitColumn> = Readonly<Record<Name, number>>;
 
 const ofEach = <Name extends string, Value>(
   names: readonly Name[],

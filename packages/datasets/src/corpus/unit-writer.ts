@@ -5,9 +5,9 @@ import { unlearned } from '../sampling/token-stream.ts';
 import { isLongNumber } from '../split/unit-value.ts';
 import type { Column } from './column.ts';
 import { type Encoded, encodeConversation } from './encoded.ts';
-import type { FileWriter, WriterState } from './file-writer.ts';
+import type { FileWriter, TextCounts, WriterState } from './file-writer.ts';
+import { noText } from './file-writer.ts';
 import { type TextDigests, TextMarker } from './text-marker.ts';
-import { noText, type TextCounts } from './token-store.ts';
 import { TokenWriter } from './token-writer.ts';
 import { appendUnitText, type UnitColumn, unitTokensMax } from './unit-texts.ts';
 

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { withCheckedSamples } from '../../src/batches/checked-samples.ts';
-import type { Inputs, RunData } from '../../src/batches/samples.ts';
+import type { Inputs } from '../../src/batches/inputs.ts';
+import type { RunData } from '../../src/batches/samples.ts';
 import type { ValueRules } from '../../src/batches/value-rules.ts';
 
 const valuesOf = (tokens: readonly number[]): BigInt64Array => BigInt64Array.from(tokens, BigInt);

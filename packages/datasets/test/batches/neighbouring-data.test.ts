@@ -9,9 +9,10 @@ import sharp from 'sharp';
 import { bytesOf, npyFile } from '../../../../test/npy-files.ts';
 import { fc } from '../../../../test/properties.ts';
 import { runsOf } from '../../../../test/thorough.ts';
+import { createInput } from '../../src/batches/inputs.ts';
 import type { SampleFiles } from '../../src/batches/reader.ts';
 import { arrayReader } from '../../src/batches/rows/array-samples.ts';
-import { createInput, type RunData } from '../../src/batches/samples.ts';
+import type { RunData } from '../../src/batches/samples.ts';
 import { readTextData } from '../../src/batches/text/text-samples.ts';
 import { temporaryFolder, withoutText } from '../setting.ts';
 

@@ -6,7 +6,7 @@ import type { StartedCopy } from '../connecting/copies.ts';
 import type { PeerLimits, Rest } from '../limits/peer-limits.ts';
 import type { PrivacyStatus } from '../privacy/privacy-watch.ts';
 import type { SetStatus } from '../session/evaluation-sets.ts';
-import type { HeldOutStatus } from '../session/held-out-loss.ts';
+import type { HeldOutStatus } from '../session/measured-rounds.ts';
 
 /** A program that makes a peer's steps. */
 export interface TrainerStatus {

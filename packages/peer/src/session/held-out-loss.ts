@@ -29,17 +29,12 @@ import { type EvaluationSet, evaluationSets, type SetStatus, setStatuses } from 
 import { type MeasuredLoss, measureLoss } from './measure-loss.ts';
 import {
   bestOf,
-  type MeasuredRound,
+  type HeldOutStatus,
   measuredCurve,
   measuredRounds,
   putMeasured,
   startSample,
 } from './measured-rounds.ts';
-
-/** The newest round that was measured, and the best one so far. */
-export interface HeldOutStatus extends MeasuredRound {
-  readonly best: MeasuredRound;
-}
 
 const sizeSetting = 'held-out-bytes';
 

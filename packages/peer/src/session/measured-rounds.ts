@@ -7,6 +7,11 @@ export interface MeasuredRound {
   readonly loss: number;
 }
 
+/** The newest round that was measured, and the best one so far. */
+export interface HeldOutStatus extends MeasuredRound {
+  readonly best: MeasuredRound;
+}
+
 /** Names of the metrics: the loss, and what tells the samples apart that it was measured on. */
 const namesOf = (set: string | undefined): { readonly loss: string; readonly sample: string } =>
   set === undefined

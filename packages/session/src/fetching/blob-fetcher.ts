@@ -10,6 +10,7 @@
 import type { Cid } from '@murmuration/base';
 import type { FetchPriority, ReplicaEvent } from '@murmuration/protocol';
 import { Cancellation } from '../cancellation.ts';
+import type { Clock } from '../clock.ts';
 import {
   busyStrangersMax,
   fetchAsksMax,
@@ -18,7 +19,7 @@ import {
   fetchGiveUpMs,
   fetchPlaces,
 } from '../defaults.ts';
-import type { Clock, EffectOf, ParametersPort, Storage, Transport } from '../ports.ts';
+import type { EffectOf, ParametersPort, Storage, Transport } from '../ports.ts';
 import { type Runner, type Task, wait } from '../task.ts';
 import { fetchUntilServed } from './fetch-until-served.ts';
 

@@ -1,16 +1,9 @@
 /** What a peer that is behind pulls from others: ledger entries, and the state of a snapshot height. */
 import type { ReplicaEvent } from '@murmuration/protocol';
 import { Cancellation } from '../cancellation.ts';
+import type { Clock } from '../clock.ts';
 import { progressEveryMs, syncEntriesMax } from '../defaults.ts';
-import type {
-  BlobRequest,
-  CatchUpEvent,
-  Clock,
-  EffectOf,
-  ParametersPort,
-  Storage,
-  Transport,
-} from '../ports.ts';
+import type { BlobRequest, CatchUpEvent, EffectOf, ParametersPort, Storage, Transport } from '../ports.ts';
 import { type Task, wait } from '../task.ts';
 import { fetchUntilServed } from './fetch-until-served.ts';
 

@@ -1,6 +1,7 @@
-import { type Cancellation, sleep } from '../cancellation.ts';
+import type { Cancellation } from '../cancellation.ts';
+import type { Clock } from '../clock.ts';
+import { sleep } from '../clock.ts';
 import { fetchRetryMaxMs, fetchRetryMs } from '../defaults.ts';
-import type { Clock } from '../ports.ts';
 import { type Pending, type Task, wait } from '../task.ts';
 
 /** Exponential backoff: the delay after so many requests for one blob have failed. */

@@ -1,5 +1,6 @@
 import type { ReplicaEvent } from '@murmuration/protocol';
-import { type Cancellation, sleep } from '../cancellation.ts';
+import type { Cancellation } from '../cancellation.ts';
+import { sleep } from '../clock.ts';
 import { followMs, syncEntriesMax } from '../defaults.ts';
 import type { Ports } from '../ports.ts';
 import { type Task, wait } from '../task.ts';

@@ -1,7 +1,8 @@
 import type { Cid } from '@murmuration/base';
 import type { AggregationInput } from '@murmuration/protocol';
 import type { Cancellation } from '../cancellation.ts';
-import type { Clock, Storage, Transport } from '../ports.ts';
+import type { Clock } from '../clock.ts';
+import type { Storage, Transport } from '../ports.ts';
 import { Deferred, type Pending, type Runner, type Task, wait } from '../task.ts';
 import { fetchUntilServed } from './fetch-until-served.ts';
 

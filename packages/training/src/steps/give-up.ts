@@ -1,5 +1,5 @@
 import { loweredRate, rateShareMin } from '../defaults.ts';
-import type { TrainingContext, TrainingCounters } from './training.ts';
+import type { TrainingContext, TrainingCounters } from './training-context.ts';
 
 /**
  * The local parameters lead nowhere: training goes on from the certified ones. A lower rate can only help where steps

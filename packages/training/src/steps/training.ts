@@ -3,55 +3,17 @@
  * one micro-batch, so that calls are served also in the middle of a step that averages many; what the step has so far
  * is part of the checkpoint.
  */
-import { type RunConfig, tokensPerStep } from '@murmuration/base';
+import { tokensPerStep } from '@murmuration/base';
 import type { SampleSource } from '@murmuration/datasets';
-import { type DeltaCounters, learningRateAt } from '@murmuration/parameters';
+import { learningRateAt } from '@murmuration/parameters';
 import { progressMs, rateRise, skippedStepsMax } from '../defaults.ts';
 import { sequencesIn } from '../graph/passes.ts';
-import type { TimeUse, TrainProgress } from '../local-trainer.ts';
+import type { TrainProgress } from '../local-trainer.ts';
 import type { Job } from '../schedule/schedule.ts';
-import type { TrainingTrouble } from '../trouble.ts';
 import { giveUp } from './give-up.ts';
 import type { Learner } from './learner.ts';
 import { createLossWatch } from './loss-watch.ts';
-
-/** What outlives a process. */
-export interface TrainingCounters extends DeltaCounters {
-  /** Inner steps since the engine's life began. */
-  step: number;
-  /** Sum of the losses in the step that is under way. */
-  stepLossSum: number;
-  /** Micro-batches since the engine's life began: what dropout's masks depend on. */
-  microBatches: number;
-  /** Steps that were not taken since they were not finite: of this life, and in a row. */
-  skipped: number;
-  skippedInRow: number;
-  /** How often work was given up: in this life, and without a finite step since. */
-  resets: number;
-  resetsInRow: number;
-  /** Share of the run's learning rate that this engine trains with; below 1 for a while after work was given up. */
-  rateShare: number;
-  /** `Protection.terms` of all that was trained and not sent; empty or absent where that was without noise. */
-  terms?: string;
-  /** Checkpoints of version 0.5.0 have this in the place of `terms`. */
-  isProtected?: boolean;
-}
-
-/** Counters at the beginning. */
-export const freshCounters = (): TrainingCounters => ({
-  step: 0,
-  stepsSinceEncode: 0,
-  lossSum: 0,
-  stepLossSum: 0,
-  microBatches: 0,
-  fragment: 0,
-  skipped: 0,
-  skippedInRow: 0,
-  resets: 0,
-  resetsInRow: 0,
-  rateShare: 1,
-  stepsWithoutNoise: 0,
-});
+import type { TrainingContext, TrainingCounters } from './training-context.ts';
 
 /** Inner steps to come. */
 export interface Training {
@@ -63,22 +25,6 @@ export interface Training {
   };
   /** For local parameters of which no delta can be made. */
   giveUp(): void;
-}
-
-/** What training needs, wherever its steps are made. */
-export interface TrainingContext {
-  readonly run: RunConfig;
-  /** Of text: losses are told by bytes. */
-  readonly tokensPerByte?: number | undefined;
-  readonly counters: TrainingCounters;
-  /**
-   * Gives up what was trained since the last delta, for the certified parameters and a fresh optimizer; where that did
-   * not help, also what deltas on their way say.
-   */
-  reset(again: boolean): void;
-  report(progress: TrainProgress): void;
-  tell(trouble: TrainingTrouble): void;
-  timeUse(): TimeUse;
 }
 
 /** What inner steps need. */

@@ -3,7 +3,8 @@ import { test } from 'node:test';
 import { exampleRun, parseRunConfig } from '@murmuration/base';
 import { createInput, type Inputs } from '@murmuration/datasets';
 import type { Learner } from '../../src/steps/learner.ts';
-import { createTraining, freshCounters } from '../../src/steps/training.ts';
+import { createTraining } from '../../src/steps/training.ts';
+import { freshCounters } from '../../src/steps/training-context.ts';
 import type { TrainingTrouble } from '../../src/trouble.ts';
 
 /** A learner whose micro-batches have these losses, and whose gradient is 1; `rates` gets those of its steps. */

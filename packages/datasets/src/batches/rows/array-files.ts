@@ -14,7 +14,7 @@ import {
 import { npyHeaderBytesMax, scannedBytesMax, scanPieceBytes } from '../../defaults.ts';
 import { DataError } from '../../errors.ts';
 import { isFolder } from '../../images/find-pictures.ts';
-import { createInput, type InputArray, isArrayType } from '../samples.ts';
+import { createInput, type InputArray, isArrayType } from '../inputs.ts';
 import type { ValueRule, ValueRules } from '../value-rules.ts';
 import type { BadRow, Column } from './column.ts';
 

@@ -2,8 +2,8 @@
 
 import { EngineError } from '@murmuration/base';
 import type { ArrayType } from '../../arrays/npy.ts';
+import type { InputArray, Inputs } from '../inputs.ts';
 import type { SamplesReport } from '../reports.ts';
-import type { InputArray, Inputs } from '../samples.ts';
 
 /** One input's values in all rows. */
 export interface Column {

@@ -7,7 +7,7 @@ import { engineErrorOf } from '../../errors.ts';
 import type { Frame } from '../../images/decode.ts';
 import { listPictures, openPictures } from '../../images/open-pictures.ts';
 import type { Pictures } from '../../images/pictures.ts';
-import type { InputArray } from '../samples.ts';
+import type { InputArray } from '../inputs.ts';
 import type { UnitField } from '../unit-samples.ts';
 import type { ValueRules } from '../value-rules.ts';
 import type { Column } from './column.ts';

@@ -23,14 +23,8 @@ import { type DataSettings, dataDefaults, EngineError } from '@murmuration/base'
 import { DataError } from '../../errors.ts';
 import { createRowSampler, type RowSplit, splitRows } from '../../sampling/rows.ts';
 import type { UnitCount } from '../../split/count-units.ts';
-import {
-  createInput,
-  type EvaluationBatch,
-  type EvaluationRequest,
-  type Inputs,
-  type RunData,
-  type SkippedSamples,
-} from '../samples.ts';
+import { createInput, type Inputs } from '../inputs.ts';
+import type { EvaluationBatch, EvaluationRequest, RunData, SkippedSamples } from '../samples.ts';
 import { largestGroupOf, type UnitData } from '../unit-samples.ts';
 import { type Column, closeAll, type Rows, readRow } from './column.ts';
 import { countOf, type RowMarks } from './row-marks.ts';

@@ -12,8 +12,9 @@ import { beyondTokenBytes, evaluationContextMax, smallBytesMax } from '../../def
 import { createSampler, type TokenArray } from '../../sampling/sampler.ts';
 import type { TokenStream } from '../../sampling/token-stream.ts';
 import { withCheckedSamples } from '../checked-samples.ts';
+import type { InputValues } from '../inputs.ts';
 import type { SampleReader } from '../reader.ts';
-import type { EvaluationBatch, EvaluationRequest, InputValues, RunData } from '../samples.ts';
+import type { EvaluationBatch, EvaluationRequest, RunData } from '../samples.ts';
 import { largestGroupOf } from '../unit-samples.ts';
 import { readCorpus, readCorpusOnce, recallText, removeOnceRead, type TextFiles } from './corpus.ts';
 import { shareFiles } from './shared-files.ts';

@@ -4,17 +4,11 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import type { ValueInfo } from '@murmuration/onnx';
 import { bytesOf, npyFile } from '../../../../../test/npy-files.ts';
+import { createInput, type InputArray, type Inputs, sizeInputs } from '../../../src/batches/inputs.ts';
 import type { SampleFiles } from '../../../src/batches/reader.ts';
 import { arrayFileName, openArrays } from '../../../src/batches/rows/array-files.ts';
 import { arrayReader } from '../../../src/batches/rows/array-samples.ts';
-import {
-  createInput,
-  type InputArray,
-  type Inputs,
-  type RunData,
-  type SkippedSamples,
-  sizeInputs,
-} from '../../../src/batches/samples.ts';
+import type { RunData, SkippedSamples } from '../../../src/batches/samples.ts';
 import type { ValueRules } from '../../../src/batches/value-rules.ts';
 import { temporaryFolder, withoutText } from '../../setting.ts';
 

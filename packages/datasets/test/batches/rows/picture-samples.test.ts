@@ -5,9 +5,10 @@ import { type TestContext, test } from 'node:test';
 import type { ElementType, ValueInfo } from '@murmuration/onnx';
 import sharp from 'sharp';
 import { bytesOf, npyFile } from '../../../../../test/npy-files.ts';
+import { createInput, type InputArray } from '../../../src/batches/inputs.ts';
 import type { SampleFiles } from '../../../src/batches/reader.ts';
 import { arrayReader } from '../../../src/batches/rows/array-samples.ts';
-import { createInput, type InputArray, type SkippedSamples } from '../../../src/batches/samples.ts';
+import type { SkippedSamples } from '../../../src/batches/samples.ts';
 import type { ValueRules } from '../../../src/batches/value-rules.ts';
 import { temporaryFolder, withoutText } from '../../setting.ts';
 

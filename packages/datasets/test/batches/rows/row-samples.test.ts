@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { EngineError } from '@murmuration/base';
+import { createInput } from '../../../src/batches/inputs.ts';
 import type { Column } from '../../../src/batches/rows/column.ts';
 import { readRowData } from '../../../src/batches/rows/row-samples.ts';
-import { createInput, type SkippedSamples } from '../../../src/batches/samples.ts';
+import type { SkippedSamples } from '../../../src/batches/samples.ts';
 
 /** Row r is r. */
 const column = (rows: number, closed: string[] = []): Column => ({

@@ -5,10 +5,11 @@ import { type TestContext, test } from 'node:test';
 import type { ValueInfo } from '@murmuration/onnx';
 import sharp from 'sharp';
 import { bytesOf, npyFile } from '../../../../../test/npy-files.ts';
+import { createInput } from '../../../src/batches/inputs.ts';
 import type { SampleFiles } from '../../../src/batches/reader.ts';
 import { arrayReader } from '../../../src/batches/rows/array-samples.ts';
 import { countRows } from '../../../src/batches/rows/count-rows.ts';
-import { createInput, type RunData, type SkippedSamples } from '../../../src/batches/samples.ts';
+import type { RunData, SkippedSamples } from '../../../src/batches/samples.ts';
 import type { UnitData } from '../../../src/batches/unit-samples.ts';
 import { temporaryFolder, withoutText } from '../../setting.ts';
 
