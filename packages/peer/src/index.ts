@@ -15,6 +15,7 @@ export type { DialReport, Surroundings, Traffic } from '@murmuration/network';
 export type { GptConfig, Model } from '@murmuration/onnx';
 export type { AuditedOpening, Checkpoint, LedgerEntry, LedgerFault, Role } from '@murmuration/protocol';
 export type { Store } from '@murmuration/store';
+export type { DeviceChoice, DeviceWish, TimeUse } from '@murmuration/training';
 export { type Commands, writeCommand } from './commands/commands.ts';
 export { readWish, writeSigned, writeWantedEnd, writeWish } from './commands/shorthands.ts';
 export { announceAt } from './connecting/announce-at.ts';
