@@ -18,6 +18,8 @@ export interface Sources {
 
 interface Manifest {
   readonly name: string;
+  /** An internal package: its exports may change, and are not recorded. */
+  readonly private?: boolean;
   readonly exports?: Readonly<Record<string, string | Readonly<Record<string, string>>>>;
 }
 
@@ -98,7 +100,9 @@ export function openSources(root: string): Sources {
       inferred ??= findInferred();
       return inferred;
     },
-    entryPoints: new Map([root, ...packages].flatMap(entryPointsOf)),
+    entryPoints: new Map(
+      [root, ...packages.filter((folder) => !readManifest(folder).private)].flatMap(entryPointsOf),
+    ),
     file,
     filesWith,
     close: () => api.close(),
