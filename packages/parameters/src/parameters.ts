@@ -12,8 +12,7 @@
  * Memory is what bounds a model, so nothing here copies a whole vector: a block's undo record holds the old values of θ
  * at the coordinates of its deltas.
  */
-import type { Cid } from '@murmuration/base';
-import { EngineError } from '@murmuration/base';
+import { type Cid, EngineError } from '@murmuration/base';
 import { chunkLength, type VectorSource } from '@murmuration/delta';
 import { undoMax } from './defaults.ts';
 import { type Shift, type ShiftSettings, shiftBack, shiftBy } from './shift.ts';
@@ -320,13 +319,8 @@ export function installParameters(
   position: BlockPosition,
   own: readonly OwnInclusion[],
 ): void {
-  const { parameters, local } = head;
   includeOwn(head, own, undefined);
-  for (let i = 0; i < values.length; i++) {
-    const after = values[i] as number;
-    local[i] = after + ((local[i] as number) - (parameters[i] as number));
-    parameters[i] = after;
-  }
-  head.position = position;
-  head.applied = [];
+  const { sent } = head;
+  rewindParameters(head, values, position, false);
+  head.sent = sent;
 }
