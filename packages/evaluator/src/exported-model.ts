@@ -5,8 +5,7 @@ import { contextIn } from '@murmuration/checkpoints';
 import { diskError } from '@murmuration/files';
 import { type Model, readModel, type ValueInfo, writeModel } from '@murmuration/onnx';
 import type { Tokenizer } from '@murmuration/tokenizer';
-import type { Tensor } from '@murmuration/training';
-import { loadRuntime, ownErrorsOnly } from '@murmuration/training';
+import { loadRuntime, ownErrorsOnly, type Tensor } from '@murmuration/training';
 import { tokenizerIn } from './exported-tokenizer.ts';
 
 /** Metadata of an exported model: how many tokens it can look back. */

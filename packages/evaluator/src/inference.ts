@@ -21,8 +21,7 @@ import { createEvaluation } from './evaluation.ts';
 import type { Evaluation } from './evaluator.ts';
 import { createGeneration, type GenerationOptions } from './generation.ts';
 import { createSetEvaluation } from './set-evaluation.ts';
-import type { ExportOptions } from './write-exported-model.ts';
-import { writeExportedModel } from './write-exported-model.ts';
+import { type ExportOptions, writeExportedModel } from './write-exported-model.ts';
 
 /** Uses of the model that change nothing. */
 export interface Inference {

@@ -6,8 +6,7 @@
 import { fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import type { TrainingRequest } from '@murmuration/autodiff';
-import type { ErrorMessage } from '@murmuration/base';
-import { EngineError, second, toEngineError } from '@murmuration/base';
+import { EngineError, type ErrorMessage, second, toEngineError } from '@murmuration/base';
 import { machineMemory, memoryShareMax, watchMemory } from '@murmuration/machine';
 import { childSettings, errorTailBytes, loadRuntime } from '@murmuration/training';
 import { inspectionTimeoutMs } from './defaults.ts';

@@ -3,8 +3,7 @@
  * sum of the step that is under way if there is one, those of the head, those of the common second moments.
  */
 
-import type { Cid } from '@murmuration/base';
-import { EngineError } from '@murmuration/base';
+import { type Cid, EngineError } from '@murmuration/base';
 import type { BlockPosition, Head } from '@murmuration/parameters';
 import {
   type CheckpointArray,

@@ -1,5 +1,4 @@
-import type { Cid, RunConfig } from '@murmuration/base';
-import { EngineError } from '@murmuration/base';
+import { type Cid, EngineError, type RunConfig } from '@murmuration/base';
 import type { RunModel } from './run-model.ts';
 import { textContextOf } from './text-model.ts';
 

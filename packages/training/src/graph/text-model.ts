@@ -1,6 +1,5 @@
 /** Graphs that can write text: they give logits, and take texts of any length. */
-import type { RunConfig } from '@murmuration/base';
-import { EngineError } from '@murmuration/base';
+import { EngineError, type RunConfig } from '@murmuration/base';
 import type { ValueInfo } from '@murmuration/onnx';
 import type { RunModel } from './run-model.ts';
 

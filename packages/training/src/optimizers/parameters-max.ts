@@ -1,5 +1,4 @@
-import type { RunConfig } from '@murmuration/base';
-import { EngineError } from '@murmuration/base';
+import { EngineError, type RunConfig } from '@murmuration/base';
 import { memoryBytesMax } from '@murmuration/parameters';
 
 const valueBytes = 4;

@@ -2,12 +2,10 @@
 
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
-import type { RunConfig } from '@murmuration/base';
-import { EngineError } from '@murmuration/base';
+import { EngineError, type RunConfig } from '@murmuration/base';
 import { type Budget, BudgetError, openBudget, type StepPlan } from '@murmuration/budget';
 import type { UnitData } from '@murmuration/datasets';
-import type { Guarantee } from '@murmuration/privacy';
-import { guaranteeInWords } from '@murmuration/privacy';
+import { type Guarantee, guaranteeInWords } from '@murmuration/privacy';
 import { plannedPassesMax } from '../defaults.ts';
 import type { TrainingInit } from '../training-init.ts';
 import type { TrainingTrouble } from '../trouble.ts';

@@ -1,6 +1,5 @@
 import { createInput, type Inputs, type InputValues, type SampleSource } from '@murmuration/datasets';
-import type { SamplesPlace } from '@murmuration/trainer';
-import { writeArrays } from '@murmuration/trainer';
+import { type SamplesPlace, writeArrays } from '@murmuration/trainer';
 import { givenBytesMax } from '../defaults.ts';
 
 /** Writes samples for trainers that do not read the data themselves. */
