@@ -1,9 +1,9 @@
 import {
   type Cid,
   computeDefaults,
+  dataSettingsOf,
   decodeRunConfig,
   type RunConfig,
-  textSettingsOf,
 } from '@murmuration/base';
 import { checkpointPosition, createEngine, type Engine, type EngineState } from '@murmuration/engine';
 import { type Block, genesisBlockId, readLedgerEntry } from '@murmuration/protocol';
@@ -118,7 +118,7 @@ export async function openOffline(options: OfflineOptions): Promise<OfflineRun> 
       });
     const saved = savedConfig(store);
     const { data = [], threads = 1 } = options;
-    const config = { ...textSettingsOf(saved), data: [...data], threads, niceness: computeDefaults.niceness };
+    const config = { ...dataSettingsOf(saved), data: [...data], threads, niceness: computeDefaults.niceness };
     const init = engineInitOf({ run, runId, graph }, store, config);
     const engine = await createEngine({
       ...init,

@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { type Cid, cidOf, encodeRunConfig, runIdOf } from '@murmuration/base';
 import { openStore } from '@murmuration/store';
 import { createRun, freshNonce, openOffline, storeRun, textModel } from '../src/index.ts';
+import { putJson } from '../src/json-settings.ts';
+import { configSetting } from '../src/peer-config.ts';
 import { createTinyRun } from './tiny-run.ts';
 
 const childrenOf = (pid: number): string[] =>
@@ -32,4 +34,30 @@ test('openOffline leaves no engine behind when that cannot open the run', { time
   assert.deepEqual(childrenOf(process.pid), before);
   openStore({ directory }).close();
   tiny.remove();
+});
+
+test('openOffline skips as many invalid rows as the peer was allowed to', async (t) => {
+  const tiny = await createTinyRun();
+  t.after(() => tiny.remove());
+  const directory = `${tiny.directory}/rows`;
+  const data = `${tiny.directory}/rows.jsonl`;
+  const rows = Array.from({ length: 200 }, (_, row) =>
+    row % 10 === 9 ? '{"text": broken' : JSON.stringify({ text: `Row ${row} has the square ${row * row}.` }),
+  );
+  writeFileSync(data, rows.join('\n'));
+  const store = openStore({ directory });
+  const model = textModel({ context: 32, width: 32, layers: 1, heads: 2 });
+  await storeRun(
+    store,
+    createRun({ name: 'rows', nonce: freshNonce(), founders: [store.identity.peer], model }),
+  );
+  putJson(store, configSetting, { data: [data], badRowsMax: 0.2 });
+  store.close();
+  const offline = await openOffline({ directory });
+  try {
+    const { bytes } = await offline.engine.evaluate({ data: [data], part: 'all' });
+    assert.ok(bytes > 180 * 'Row 1 has the square 1.'.length, `${bytes}`);
+  } finally {
+    await offline.close();
+  }
 });
