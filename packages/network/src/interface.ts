@@ -4,7 +4,7 @@ import type { DialReport } from './connections/redial.ts';
 import type { Neighbour } from './connections/run-peers.ts';
 import type { RunningCopy } from './copies/copy-protocol.ts';
 import type { NetworkLimits } from './defaults.ts';
-import type { BlobOptions } from './exchange/blob-client.ts';
+import type { DownloadProgress } from './exchange/blob-client.ts';
 import type { BlobSource } from './exchange/blob-server.ts';
 import type { LedgerSource } from './exchange/ledger-exchange.ts';
 import type { Notices } from './exchange/notice-exchange.ts';
@@ -105,12 +105,29 @@ export interface Network {
    * `too-long` | `aborted`. `too-long` is certain for a blob of several chunks (its manifest says so); for a single
    * chunk it is what the sources claim, and none of them delivered.
    */
-  fetchBlob(cid: Cid, options: BlobOptions): Promise<Uint8Array>;
+  fetchBlob(
+    cid: Cid,
+    options: {
+      readonly bytesMax: number;
+      readonly from?: readonly PeerId[];
+      readonly signal?: AbortSignal;
+      onProgress?(progress: DownloadProgress): void;
+    },
+  ): Promise<Uint8Array>;
   /**
    * Pulls a long blob like `fetchBlob`, from several sources at once, but hands its chunks to `sink` as they come and
    * asks for none that it has. Rejects like `fetchBlob`, or with what the sink throws.
    */
-  downloadBlob(cid: Cid, sink: ChunkSink, options: BlobOptions): Promise<void>;
+  downloadBlob(
+    cid: Cid,
+    sink: ChunkSink,
+    options: {
+      readonly bytesMax: number;
+      readonly from?: readonly PeerId[];
+      readonly signal?: AbortSignal;
+      onProgress?(progress: DownloadProgress): void;
+    },
+  ): Promise<void>;
   /**
    * Pulls ledger entries from one peer, contiguous from `fromHeight`; as many as one answer holds (256 entries, 1 MiB).
    * Bytes are not interpreted. `NetworkError` `unavailable` | `bad-message` | `timeout` | `aborted`.

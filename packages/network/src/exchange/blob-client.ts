@@ -43,13 +43,6 @@ export interface DownloadProgress {
   readonly bytesFrom: ReadonlyMap<PeerId, number>;
 }
 
-export interface BlobOptions {
-  readonly bytesMax: number;
-  readonly from?: readonly PeerId[];
-  readonly signal?: AbortSignal;
-  onProgress?(progress: DownloadProgress): void;
-}
-
 export interface FetchComponents {
   readonly node: Node;
   readonly conduct: Conduct;

@@ -4,12 +4,19 @@ import { NetworkError } from '../errors.ts';
 import type { ByteRate } from '../node/byte-rate.ts';
 import type { AskComponents } from '../streams/ask.ts';
 import { AnswerSize } from './answer-size.ts';
-import { type BlobOptions, fetchBlob } from './blob-client.ts';
+import { type DownloadProgress, fetchBlob } from './blob-client.ts';
 import { type Entry, fetchEntries, fetchState } from './ledger-exchange.ts';
 import { exchangeNotices, type Notices } from './notice-exchange.ts';
 import type { ChunkSink } from './pieces.ts';
 import { sourcesOf } from './sources.ts';
 import { Turns } from './turns.ts';
+
+interface BlobOptions {
+  readonly bytesMax: number;
+  readonly from?: readonly PeerId[];
+  readonly signal?: AbortSignal;
+  onProgress?(progress: DownloadProgress): void;
+}
 
 export interface PullsInit {
   readonly runId: Cid;

@@ -217,7 +217,7 @@ export function nextStandings(
 }
 
 /** R128: By how much a peer's deltas count for what scores say of it: in (0, 1], 1 where nothing speaks against it. */
-export function standingFactor({ standings }: StandingsPart, peer: PeerId): number {
+export function standingFactor({ standings }: Pick<StandingsPart, 'standings'>, peer: PeerId): number {
   const standing = standings?.peers.find((one) => one.peer === peer);
   if (!standings || !standing || standing.scored < standingPeriodsMin) return 1;
   const work = Math.min(workTrace, usualTrace(standings.peers) / 2);
