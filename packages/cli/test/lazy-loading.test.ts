@@ -1,15 +1,23 @@
 import assert from 'node:assert/strict';
-import { createRequire } from 'node:module';
+import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
-import { createProgram } from '../src/program.ts';
 
-/** `datasets` imports this CommonJS package, and Node lists those that are loaded. */
-const hasLoadedReaders = (): boolean =>
-  Object.keys(createRequire(import.meta.url).cache).some((path) => path.includes('papaparse'));
-
-test('createProgram prints its help without loading the data readers', async () => {
-  assert.match(createProgram().helpInformation(), /Usage: murmur/);
-  assert.equal(hasLoadedReaders(), false);
+/** `datasets` imports a CommonJS package, and Node lists those that are loaded. */
+const script = `
+  import { createRequire } from 'node:module';
+  import { createProgram } from '../src/program.ts';
+  const hasLoaded = () => Object.keys(createRequire(import.meta.url).cache).some((path) => path.includes('papaparse'));
+  const help = createProgram().helpInformation();
+  const afterHelp = hasLoaded();
   await import('@murmuration/datasets');
-  assert.equal(hasLoadedReaders(), true);
+  console.log(JSON.stringify({ help, afterHelp, afterImport: hasLoaded() }));
+`;
+
+test('createProgram prints its help without loading the data readers', () => {
+  // In a process of its own: test files share one, with all that they have loaded.
+  const flags = ['--conditions=murmuration-source', '--input-type=module', '--eval', script];
+  const output = execFileSync(process.execPath, flags, { cwd: import.meta.dirname, encoding: 'utf8' });
+  const { help, ...loaded } = JSON.parse(output);
+  assert.match(help, /Usage: murmur/);
+  assert.deepEqual(loaded, { afterHelp: false, afterImport: true });
 });
