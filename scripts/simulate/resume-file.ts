@@ -10,7 +10,7 @@ import { hashFiles } from '../hash-files.ts';
 
 /** What a simulation runs. */
 const folders = [
-  ...['base', 'delta', 'protocol', 'simulator'].map((name) => `packages/${name}/src`),
+  ...['base', 'delta', 'protocol', 'session', 'simulator'].map((name) => `packages/${name}/src`),
   'test/mutants',
 ];
 const root = fileURLToPath(new URL('../../', import.meta.url));

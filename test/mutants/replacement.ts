@@ -1,6 +1,6 @@
 /**
- * A named point of the production code where a broken build does something else: an exported function of one module.
- * Whoever imports that function gets its replacement; calls from inside of its own module stay as they are.
+ * A named point of the production code where a broken build does something else: an exported function or class of
+ * one module. Whoever imports it gets its replacement; calls from inside of its own module stay as they are.
  */
 
 /** Modules that broken builds change, by their path under `packages/`. */
@@ -29,9 +29,11 @@ interface Modules {
   'protocol/src/state.ts': typeof import('../../packages/protocol/src/state.ts');
   'protocol/src/statements/certificate.ts': typeof import('../../packages/protocol/src/statements/certificate.ts');
   'protocol/src/statements/evidence.ts': typeof import('../../packages/protocol/src/statements/evidence.ts');
+  'session/src/engine-lane.ts': typeof import('../../packages/session/src/engine-lane.ts');
+  'session/src/replica-pump.ts': typeof import('../../packages/session/src/replica-pump.ts');
 }
 
-type AnyFunction = (...inputs: never[]) => unknown;
+type AnyFunction = ((...inputs: never[]) => unknown) | (new (...inputs: never[]) => unknown);
 type Functions<Module> = {
   [Name in keyof Module as Module[Name] extends AnyFunction ? Name : never]: Module[Name];
 };

@@ -28,7 +28,8 @@ const textOf = (url: string, replaced: readonly Point[]): string =>
     ...replaced.map(
       ({ module, name }) =>
         `export function ${name}(...inputs) {
-          return replaced(${JSON.stringify(module)}, ${JSON.stringify(name)}, original.${name})(...inputs);
+          const replacement = replaced(${JSON.stringify(module)}, ${JSON.stringify(name)}, original.${name});
+          return new.target ? new replacement(...inputs) : replacement(...inputs);
         }`,
     ),
   ].join('\n');

@@ -1,5 +1,5 @@
 /**
- * Many peers, one seed: the production replica and the production deltas in virtual time, with a lossy network, dead,
+ * Many peers, one seed: the production round loop, replica and deltas in virtual time, with a lossy network, dead,
  * restarted and lying peers, and a judge that watches every statement and every final block. Equal scenarios give equal
  * outcomes.
  *

@@ -2,7 +2,7 @@
  * Runs one scenario to its end and tells what happened. Equal scenarios give equal outcomes.
  *
  * A world orders the events of everybody in virtual time. Peers own a disk and, while they run, a process with the
- * production replica and a trainer; a network carries their messages; faults are planned into the world before it
+ * production round loop and a trainer; a network carries their messages; faults are planned into the world before it
  * starts, churn as rounds are certified. A judge watches. The run ends when every honest peer that is still there says
  * so, when something is broken, or at the scenario's limit.
  */
@@ -172,7 +172,7 @@ function weighEnd({ setting: { judge }, peers }: Simulation, remaining: readonly
   if (judge.problems.length === 0) watchEnd(remaining, judge);
   const final = honest.find(({ hasEnded }) => hasEnded)?.life?.replica.view.final.block;
   if (judge.problems.length === 0 && final) judge.work.weigh(final, honest);
-  if (judge.problems.length === 0) judge.convictions.weigh(judge.convicted, judge.finalAtMs.length - 1);
+  if (judge.problems.length === 0) judge.convictions.weigh(judge.convicted, judge.finalAtMs);
 }
 
 function outcomeOf({ setting, peers, traffic }: Simulation): Outcome {
@@ -184,7 +184,7 @@ function outcomeOf({ setting, peers, traffic }: Simulation): Outcome {
   const middle = genesis.theta.map(
     (_, i) => founders.reduce((sum, { target }) => sum + (target[i] as number), 0) / founders.length,
   );
-  const theta = furthest.life?.trainer.theta ?? furthest.disk.checkpoint.theta;
+  const theta = furthest.life?.engine.trainer.theta ?? furthest.disk.checkpoint.theta;
   const convicted = (isMeant: (by: ReadonlySet<number>) => boolean): number[] => {
     const found = peers.filter(
       ({ id }) => isMeant(judge.convicted.get(id) ?? new Set()) && judge.convicted.has(id),

@@ -1,8 +1,8 @@
 /** Plans the faults of a scenario into its world. */
 import type { PeerId } from '@murmuration/base';
 import { createOpening, openingName, parseOpening, signOpening } from '@murmuration/protocol';
-import { copyDisk } from '../peers/disk.ts';
 import type { Setting, SimPeer } from '../peers/peer.ts';
+import { copyDisk } from '../ports/disk.ts';
 import type { Fault } from '../scenarios/scenario.ts';
 import { drawMs } from '../time/distribution.ts';
 import { aheadIn } from '../training/trained.ts';
@@ -78,13 +78,11 @@ const planners: Planners = {
     }
   },
   pause({ peer: index, fromMs, untilMs }, { world, trace }, peers) {
-    for (const peer of peersOf(peers, index)) {
+    for (const peer of peersOf(peers, index))
       world.after(fromMs, () => {
         peer.pausedUntilMs = untilMs;
         trace?.note(index, 'pause');
       });
-      world.after(untilMs, () => peer.handle({ kind: 'timer', name: 'awake' }));
-    }
   },
   reopening,
   ending({ atMs, founders, rounds }, { world }, peers) {
@@ -104,7 +102,7 @@ const planners: Planners = {
       world.after(atMs, () => {
         if (!peer.life) return;
         peer.engine = 'faulty';
-        peer.life.trainer.theta[0] = 1 + (peer.life.trainer.theta[0] as number);
+        peer.life.engine.trainer.theta[0] = 1 + (peer.life.engine.trainer.theta[0] as number);
       });
   },
   restore({ peer: index, copyMs, fromMs, untilMs, unnoticed }, { world, trace, judge }, peers) {

@@ -2,8 +2,8 @@
  * How honest peers behave: nothing that they sign contradicts what they signed (G8), nothing grows without end (G6).
  */
 import { equals } from 'uint8arrays/equals';
-import type { Disk } from '../peers/disk.ts';
 import type { SimPeer } from '../peers/peer.ts';
+import type { Disk } from '../ports/disk.ts';
 import type { Scenario } from '../scenarios/scenario.ts';
 import { placeOf, type RawStatement, signedOpening } from '../statements.ts';
 

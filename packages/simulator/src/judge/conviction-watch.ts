@@ -14,8 +14,8 @@ import { isSignedBy, type RawStatement, readMessage } from '../statements.ts';
 export interface ConvictionWatch {
   /** A message came to an honest peer. */
   heard(peer: SimPeer, message: Uint8Array): void;
-  /** Complains of liars that should have been convicted in a run of so many certified rounds. */
-  weigh(convicted: ReadonlyMap<string, unknown>, finalHeight: number): void;
+  /** Complains of liars that should have been convicted in a run whose heights became final at these times. */
+  weigh(convicted: ReadonlyMap<string, unknown>, finalAtMs: readonly number[]): void;
   /** Liars that contradicted themselves in time. */
   readonly due: ReadonlySet<string>;
 }
@@ -26,7 +26,10 @@ export interface ConvictionWatch {
  */
 const viewsBehind = 2;
 const viewsAhead = 16;
-/** Evidence reaches everybody within a round, and enters a block whose parent is final; its proposer may be a liar. */
+/**
+ * Evidence reaches everybody within a round, and enters a block whose parent is final (R119); its proposer may be a
+ * liar. Blocks that become final together count as one round: only the first can have had a final parent.
+ */
 const roundsToConvict = 4;
 
 const acts = ['propose', 'notarize', 'finalize', 'skip'] as const;
@@ -109,9 +112,9 @@ export function createConvictionWatch(
           note(peer, life, deed, isKept);
       }
     },
-    weigh(convicted, finalHeight) {
+    weigh(convicted, finalAtMs) {
       for (const [liar, { height, peer, place }] of firstDue)
-        if (!convicted.has(liar) && height + roundsToConvict <= finalHeight)
+        if (!convicted.has(liar) && new Set(finalAtMs.slice(height + 1)).size >= roundsToConvict)
           complain(`G5: ${liar} equivocates in view of peer ${peer} in ${place} and is not convicted`);
     },
     get due() {

@@ -14,7 +14,7 @@ export interface Balance {
 }
 
 /** What a peer had ahead of θ when it was last seen. */
-const aheadOf = ({ life, disk }: SimPeer): Pieces => life?.trainer.ahead ?? aheadIn(disk.checkpoint);
+const aheadOf = ({ life, disk }: SimPeer): Pieces => life?.engine.trainer.ahead ?? aheadIn(disk.checkpoint);
 
 /**
  * Compares what is in θ after `final` and ahead of it with what honest authors made. What those made who are not at the

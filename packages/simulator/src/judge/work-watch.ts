@@ -96,7 +96,8 @@ export function createWorkWatch(
     get tokensTrained() {
       let missed = 0;
       for (const [blob, { peer, tokens }] of open)
-        if (peer.isGone || !peer.life?.trainer.sent.some((sent) => sent.blob === blob)) missed += tokens;
+        if (peer.isGone || !peer.life?.engine.trainer.sent.some((sent) => sent.blob === blob))
+          missed += tokens;
       return certified + missed + wasted;
     },
     get tokensCertified() {

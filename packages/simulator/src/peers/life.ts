@@ -1,57 +1,28 @@
 /**
- * One life of a peer: the production replica and a trainer, driven as a real peer would. Events wait in a queue; each
- * is handled, its effects are performed in order, and after any of them the process may be killed. What was under way
- * then (timers, fetches, training) belongs to the dead process and changes nothing any more.
+ * One life of a peer: the production round loop and replica over simulated ports. Liars and mutants wrap the replica,
+ * the judge watches its effects, and after any effect the process may be killed. Timers, requests and engine calls that
+ * were under way then belong to the dead process and change nothing.
  */
-import { strangersVersion } from '@murmuration/base';
+import { type PeerId, strangersVersion } from '@murmuration/base';
 import {
-  type BlockId,
   createReplica,
   type Effect,
   type Replica,
   type ReplicaEvent,
   type Verdict,
 } from '@murmuration/protocol';
+import { Deferred, type Hooks, type Pending, RoundLoop, type Transport } from '@murmuration/session';
+import { EffectWatch } from '../judge/effect-watch.ts';
 import type { SimEffect } from '../lies/liars.ts';
-import { drawMs } from '../time/distribution.ts';
-import { createTrainer, type Trainer } from '../training/trainer.ts';
+import { createClockPort } from '../ports/clock.ts';
+import { SimulatedEngine } from '../ports/engine.ts';
+import { createStorage } from '../ports/storage.ts';
+import { createTransport } from '../ports/transport.ts';
+import { lastRoundOf } from '../scenarios/scenario.ts';
 import type { Setting, SimPeer } from './peer.ts';
-import { perform } from './perform.ts';
 
-export interface Life {
-  readonly peer: SimPeer;
-  readonly setting: Setting;
-  readonly replica: Replica;
-  readonly trainer: Trainer;
-  readonly isAlive: boolean;
-  /** Times on the peer's own clock. */
-  readonly timers: Map<string, number>;
-  /** Blobs that are being fetched. */
-  readonly fetches: Set<string>;
-  /** The block whose state is being fetched; a wish for another one replaces it. */
-  installing: BlockId | undefined;
-  /** Tokens of the training under way, as far as it has come. */
-  readonly tokensInWork: number;
-  start(): void;
-  end(): void;
-  /** `heard` is told the verdict on a message. */
-  handle(event: ReplicaEvent, heard?: (verdict: Verdict) => void): void;
-  /** Answers only this process, and not before it goes on after a pause. */
-  later(delayMs: number, act: () => void): void;
-}
-
-interface Training {
-  readonly startedMs: number;
-  readonly durationMs: number;
-  readonly tokens: number;
-}
-
-/** A round's training has so many steps, and from once to twice so many tokens. */
-const stepsPerRound = 5;
-const tokensPerRound = 1_000;
-
-function createParts(peer: SimPeer, setting: Setting) {
-  const { run, runId, runDigest, keys, reader, mutant, judge, traffic, world } = setting;
+function replicaOf(peer: SimPeer, setting: Setting): Replica {
+  const { run, runId, keys, mutant, judge, traffic, world } = setting;
   const voteKey = peer.voteKeys > 0 ? keys.voteKeyOf(peer.index, peer.voteKeys) : undefined;
   const own = keys.componentsOf(peer.id);
   const verify: typeof own.verify = (...signed) => {
@@ -72,191 +43,163 @@ function createParts(peer: SimPeer, setting: Setting) {
     },
     mutant?.components?.(components) ?? components,
   );
-  const trainer = createTrainer(
-    {
-      self: peer.id,
-      runDigest,
-      k: run.delta.k,
-      bits: run.delta.bits,
-      feedback: run.delta.feedback,
-      claim: run.privacy && { epsilon: 1, delta: 1e-9, unit: 'document', mechanism: 'gaussian' },
-      testimony:
-        run.protocol >= strangersVersion ? { text: 2 ** peer.index, scores: null, results: null } : undefined,
-      aggregation: run.aggregation,
-      aggregate: peer.index % 4 === 1 ? mutant?.aggregate : undefined,
-      target: peer.target,
-      says: peer.liar?.says,
-      random: peer.random.fork(`noise ${peer.effects}`),
-      blobOf: (blob) => peer.disk.blobs.get(blob)?.bytes,
-      reader,
-      book: judge.work.book,
-      complain: (problem) => {
-        if (peer.isHonest && peer.engine !== 'faulty') judge.complain(`G2: peer ${peer.index}: ${problem}`);
-      },
-    },
-    peer.disk.checkpoint,
-  );
-  return { replica: mutant?.replica?.(replica) ?? replica, trainer: mutant?.trainer?.(trainer) ?? trainer };
+  return mutant?.replica?.(replica) ?? replica;
 }
 
-/** An event that waits for its turn. */
-interface Queued {
-  readonly event: ReplicaEvent;
-  readonly heard: ((verdict: Verdict) => void) | undefined;
+/** An error of the code under test ends the simulation. */
+function rethrow(error: unknown): never {
+  throw error;
 }
 
-class RunningLife implements Life {
+export class Life {
   readonly peer: SimPeer;
   readonly setting: Setting;
   readonly replica: Replica;
-  readonly trainer: Trainer;
-  readonly timers: Map<string, number> = new Map();
-  readonly fetches: Set<string> = new Set();
-  installing: BlockId | undefined;
-  readonly #queue: Queued[] = [];
-  #isAlive = true;
-  #isBusy = false;
-  #training: Training | undefined;
+  readonly engine: SimulatedEngine;
+  readonly watch: EffectWatch;
+  readonly connected: Set<PeerId> = new Set();
+  readonly #transport: Transport;
+  readonly #loop: RoundLoop;
+  #state: 'starting' | 'running' | 'dead' = 'starting';
 
   constructor(peer: SimPeer, setting: Setting) {
-    const { replica, trainer } = createParts(peer, setting);
+    const replica = replicaOf(peer, setting);
     this.peer = peer;
     this.setting = setting;
     this.replica = replica;
-    this.trainer = trainer;
-  }
-
-  get isAlive(): boolean {
-    return this.#isAlive;
-  }
-
-  get tokensInWork(): number {
-    if (!this.#training) return 0;
-    const { startedMs, durationMs, tokens } = this.#training;
-    return tokens * Math.min(1, (this.setting.world.now - startedMs) / durationMs);
+    this.watch = new EffectWatch(peer, setting, replica);
+    this.engine = new SimulatedEngine(this);
+    this.#transport = createTransport(this);
+    const { disk, invitation } = peer;
+    this.#loop = new RoundLoop(
+      {
+        run: setting.run,
+        checkpoint: this.engine.state,
+        trains: true,
+        baseHeight: disk.base?.height,
+        invitation,
+      },
+      {
+        replica: {
+          handle: (event, now) => this.#effectsOf(event, now),
+          get view() {
+            return replica.view;
+          },
+        },
+        parameters: this.engine,
+        trainer: this.engine,
+        storage: createStorage(this),
+        transport: this.#transport,
+        clock: createClockPort(this),
+      },
+      this.#hooks(),
+    );
   }
 
   start(): void {
-    const { peer, trainer } = this;
-    const { disk } = peer;
-    const { stand, undoable } = trainer;
-    const applied = stand.height === 0 ? undefined : { block: stand.block, height: stand.height };
-    this.handle({
-      kind: 'start',
-      records: [...disk.records.values()],
-      ledger: disk.ledger.slice(disk.base?.height ?? 0),
-      applied,
-      undoable: undoable.map(({ block, height }) => ({ block, height })),
-    });
-    if (peer.invitation && this.#isAlive) this.handle({ kind: 'invited', invitation: peer.invitation });
-    if (peer.wantedEnd && this.#isAlive) this.handle(peer.wantedEnd);
-    const { draft } = disk.checkpoint;
-    if (draft && this.#isAlive && trainer.sent.some(({ blob }) => blob === draft.blob))
-      this.handle({ kind: 'contributed', draft });
-    for (const { everyMs, act } of peer.liar?.habits ?? []) this.#repeat(everyMs, act);
-    const { now } = this.setting.world;
-    for (const jumpMs of peer.clock.jumpsMs)
-      if (jumpMs > now) this.later(jumpMs - now, () => this.#noticeClock());
+    const { wantedEnd, liar } = this.peer;
+    this.#loop.start().then(() => {
+      if (this.#state === 'dead') return;
+      this.#state = 'running';
+      if (wantedEnd) this.handle(wantedEnd);
+      for (const { everyMs, act } of liar?.habits ?? []) this.#repeat(everyMs, act);
+    }, rethrow);
   }
 
   end(): void {
-    this.#isAlive = false;
-    this.#queue.length = 0;
+    this.#state = 'dead';
+    this.#loop.kill();
   }
 
-  handle(event: ReplicaEvent, heard?: (verdict: Verdict) => void): void {
-    this.#queue.push({ event, heard });
-    if (!this.#isBusy && this.setting.world.now >= this.peer.pausedUntilMs) this.#work();
+  /** `onVerdict` receives the verdict on a message. */
+  handle(event: ReplicaEvent, onVerdict: (verdict: Verdict) => void = () => undefined): void {
+    if (this.#state !== 'running' || this.setting.world.now < this.peer.pausedUntilMs) {
+      this.later(0, () => this.handle(event, onVerdict));
+      return;
+    }
+    if (event.kind === 'connected') this.connected.add(event.peer);
+    if (event.kind === 'disconnected') this.connected.delete(event.peer);
+    if (event.kind === 'message') this.#loop.receive(event.from, event.bytes, onVerdict);
+    else this.#loop.post(event);
   }
 
+  /** Acts only while this process lives, and not during a pause. */
   later(delayMs: number, act: () => void): void {
     const { world } = this.setting;
     world.after(delayMs, () => {
-      if (!this.#isAlive) return;
+      if (this.#state === 'dead') return;
       const { pausedUntilMs } = this.peer;
       if (world.now < pausedUntilMs) this.later(pausedUntilMs - world.now, act);
       else act();
     });
   }
 
-  #work(): void {
-    const { peer, replica } = this;
-    this.#isBusy = true;
-    for (let item = this.#queue.shift(); item && this.#isAlive; item = this.#queue.shift()) {
-      const event = peer.liar?.hears?.(item.event) ?? item.event;
-      const effects = replica.handle(event, peer.clock.now);
-      const [first] = effects;
-      if (item.heard && first?.kind === 'verdict') item.heard(first.verdict);
-      this.#perform(effects);
-    }
-    this.#isBusy = false;
-    if (this.#isAlive) this.#train();
+  /** The result of a port's call, which takes effect at the end of its duration. */
+  answer<Value>(durationMs: number, act: () => Value): Pending<Value> {
+    const result = new Deferred<Value>();
+    this.later(durationMs, () => result.resolve(act()));
+    return result;
   }
 
-  #perform(effects: readonly Effect[]): void {
+  /** The loop passes a liar's `send`, a kind that it does not know, to the hooks. */
+  #effectsOf(event: ReplicaEvent, now: number): Effect[] {
+    const { liar } = this.peer;
+    const effects = this.replica.handle(liar?.hears?.(event) ?? event, now);
+    const bent = liar?.bend?.(effects, this) ?? effects;
+    this.watch.handled(event, bent);
+    return bent as Effect[];
+  }
+
+  #hooks(): Hooks {
+    const { run } = this.setting;
+    const testimony = { text: 2 ** this.peer.index, scores: null, results: null };
+    return {
+      onFailure: rethrow,
+      beforeEffect: (effect) => this.#before(effect),
+      afterEffect: (effect) => this.#after(effect),
+      claimOf: () => run.privacy && { epsilon: 1, delta: 1e-9, unit: 'document', mechanism: 'gaussian' },
+      onAnnounce: () => (run.protocol >= strangersVersion ? testimony : undefined),
+    };
+  }
+
+  #before(effect: SimEffect): void {
+    if (effect.kind === 'send') this.setting.network.send(this.peer, effect.to, effect.bytes);
+    if (effect.kind === 'apply') this.engine.blocks.set(effect.block.execution, effect.block);
+  }
+
+  #after(effect: SimEffect): void {
     const { peer } = this;
-    const { judge } = this.setting;
-    const bent: readonly SimEffect[] = peer.liar?.bend?.(effects, this) ?? effects;
-    if (peer.isHonest) judge.bounds.effects(bent.length);
-    for (const effect of bent) {
-      perform(this, effect);
-      judge.performed(effect.kind);
-      peer.effects++;
-      const crash = peer.crashes.get(peer.effects);
-      if (crash) this.#crash(crash);
-      if (!this.#isAlive) return;
-    }
-  }
-
-  #crash({ downMs, aloneMs = 0 }: { readonly downMs: number; readonly aloneMs?: number }): void {
-    const { peer, setting } = this;
-    const { world, network } = setting;
+    const { world, network } = this.setting;
+    this.watch.performed(effect);
+    const report = effect.kind === 'report' ? effect.report : undefined;
+    if (report?.kind === 'ended') this.#noteEnd(report.height);
+    if (report?.kind === 'forgotten') this.later(0, () => this.#renewVoteKey());
+    const crash = peer.crashes.get(++peer.effects);
+    if (!crash) return;
+    const { downMs, aloneMs = 0 } = crash;
     peer.aloneUntilMs = world.now + downMs + aloneMs;
     if (aloneMs) world.after(downMs + aloneMs, () => network.join(peer));
     world.after(downMs, peer.start);
     peer.kill();
   }
 
-  /** The clock was set: timers that are due now fire. */
-  #noticeClock(): void {
-    for (const [name, at] of [...this.timers])
-      if (this.#isAlive && at <= this.peer.clock.now && this.timers.delete(name))
-        this.handle({ kind: 'timer', name });
+  /** The run has ended for this peer once its engine has caught up with its replica. */
+  #noteEnd(height: number): void {
+    if (this.#loop.isBusy) this.later(1, () => this.#noteEnd(height));
+    else this.peer.hasEnded = height === lastRoundOf(this.setting.scenario);
+  }
+
+  /** The key signs nothing any more: the peer makes a new one and starts again. */
+  #renewVoteKey(): void {
+    this.peer.voteKeys++;
+    this.peer.kill();
+    this.peer.start();
   }
 
   #repeat(everyMs: number, act: (life: Life) => readonly SimEffect[]): void {
     this.later(everyMs, () => {
-      for (const effect of act(this)) if (this.#isAlive) perform(this, effect);
-      if (this.#isAlive && !this.peer.hasEnded) this.#repeat(everyMs, act);
+      for (const effect of act(this)) if (effect.kind === 'publish') this.#transport.publish(effect.bytes);
+      if (!this.peer.hasEnded) this.#repeat(everyMs, act);
     });
-  }
-
-  #train(): void {
-    if (this.#training || !this.replica.view.mayContribute) return;
-    const { scenario, world } = this.setting;
-    const { random, traits } = this.peer;
-    const durationMs = drawMs(scenario.training, random) * (traits.trainFactor ?? 1);
-    const tokens = tokensPerRound + random.below(tokensPerRound);
-    this.#training = { startedMs: world.now, durationMs, tokens };
-    this.later(durationMs, () => {
-      this.#training = undefined;
-      this.trainer.train(stepsPerRound);
-      this.#contribute(tokens);
-    });
-  }
-
-  #contribute(tokens: number): void {
-    const { peer, replica, trainer } = this;
-    const { judge, world } = this.setting;
-    if (!replica.view.mayContribute) return;
-    const { bytes, draft } = trainer.encode(tokens, stepsPerRound);
-    peer.disk.blobs.set(draft.blob, { bytes, height: draft.baseHeight });
-    peer.disk.checkpoint = trainer.checkpoint();
-    if (peer.isHonest) judge.work.encoded(peer, draft, world.now);
-    judge.commit.held(peer, draft.blob, world.now);
-    this.handle({ kind: 'contributed', draft });
   }
 }
-
-/** A life that has not started; a peer has one at a time. */
-export const createLife = (peer: SimPeer, setting: Setting): Life => new RunningLife(peer, setting);

@@ -10,14 +10,14 @@ import type { Keys } from '../keys.ts';
 import type { Liar } from '../lies/liars.ts';
 import type { Network } from '../network/network.ts';
 import type { Traffic } from '../network/traffic.ts';
+import { createDisk, type Disk } from '../ports/disk.ts';
 import type { Fault, Scenario, Traits } from '../scenarios/scenario.ts';
 import type { Mutant } from '../suite/mutant.ts';
 import { type Clock, createClock } from '../time/clock.ts';
 import type { World } from '../time/world.ts';
 import type { DeltaReader } from '../training/delta-reader.ts';
 import type { Checkpoint } from '../training/trained.ts';
-import { createDisk, type Disk } from './disk.ts';
-import { createLife, type Life } from './life.ts';
+import { Life } from './life.ts';
 
 /** What all peers of a simulation share. */
 export interface Setting {
@@ -112,14 +112,14 @@ export function createPeer(init: PeerInit, setting: Setting): SimPeer {
       if (peer.life || peer.isGone) return;
       trace?.note(init.index, 'start');
       setting.mutant?.restart?.(peer.disk);
-      peer.life = createLife(peer, setting);
+      peer.life = new Life(peer, setting);
       peer.life.start();
       world.after(joinDelayMs, () => network.join(peer));
     },
     kill() {
       if (!peer.life) return;
       trace?.note(init.index, 'stop');
-      if (peer.isHonest) judge.work.lost(peer.life.tokensInWork);
+      if (peer.isHonest) judge.work.lost(peer.life.engine.tokensAtRisk);
       peer.life.end();
       peer.life = undefined;
       peer.hasEnded = false;

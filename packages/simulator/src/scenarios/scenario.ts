@@ -174,7 +174,7 @@ export const calm: Scenario & { readonly spares: number } = {
   loss: 0,
   duplication: 0,
   reordering: 0,
-  training: [300, 600],
+  training: [450, 750],
   execution: [20, 60],
   traits: {},
   faults: [],

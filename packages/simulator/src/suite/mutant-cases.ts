@@ -88,12 +88,12 @@ export const mutantCases: readonly MutantCase[] = [
   {
     mutant: { name: 'undo not to the bit', breaks: 'G2', trainer: sloppyUndo },
     plan: 'slow-network',
-    seed: 0,
+    seed: 1,
   },
   {
     mutant: { name: 'state installed unchecked', breaks: 'G2', trustsStates: true },
     plan: 'forked-ledger',
-    seed: 2,
+    seed: 12,
   },
   {
     mutant: {
@@ -118,7 +118,7 @@ export const mutantCases: readonly MutantCase[] = [
       }),
     },
     plan: 'pair',
-    seed: 4,
+    seed: 8,
   },
   {
     mutant: {

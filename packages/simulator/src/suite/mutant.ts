@@ -2,7 +2,7 @@
 import type { RunConfig } from '@murmuration/base';
 import type { aggregate } from '@murmuration/delta';
 import type { Replica, ReplicaComponents } from '@murmuration/protocol';
-import type { Disk } from '../peers/disk.ts';
+import type { Disk } from '../ports/disk.ts';
 import type { Trainer } from '../training/trainer.ts';
 
 /**

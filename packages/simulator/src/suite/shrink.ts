@@ -5,7 +5,7 @@
  */
 import { problemOf } from '../judge/find-problems.ts';
 import type { Outcome } from '../outcome.ts';
-import type { Fault, Scenario } from '../scenarios/scenario.ts';
+import { calm, type Fault, type Scenario } from '../scenarios/scenario.ts';
 import { simulate } from '../simulate.ts';
 
 export interface Shrunk {
@@ -91,7 +91,7 @@ const quiet: readonly Partial<Scenario>[] = [
   { traits: {} },
   { gossip: 'full' },
   { latency: [5, 30] },
-  { training: [300, 600] },
+  { training: calm.training },
 ];
 
 const quieter = (scenario: Scenario): Scenario[] => quiet.map((change) => ({ ...scenario, ...change }));

@@ -5,10 +5,8 @@ import type { World } from './world.ts';
 export interface Clock {
   /** The peer's time now, ms. */
   readonly now: number;
-  /** Virtual time until the clock shows `at`, if nobody sets it meanwhile. */
+  /** Virtual time until the clock shows `at`, or until it is set, if that comes first. */
   until(at: number): number;
-  /** Virtual times at which the clock is set. */
-  readonly jumpsMs: readonly number[];
 }
 
 /** Peers start their clocks so far apart. */
@@ -26,7 +24,10 @@ export function createClock(world: World, index: number, traits: Traits): Clock 
     get now() {
       return local();
     },
-    until: (at) => Math.max(0, (at - local()) / rate),
-    jumpsMs: jumps.map(({ atMs }) => atMs),
+    until: (at) =>
+      jumps.reduce(
+        (soonest, { atMs }) => (atMs > world.now ? Math.min(soonest, atMs - world.now) : soonest),
+        Math.max(0, (at - local()) / rate),
+      ),
   };
 }

@@ -76,16 +76,12 @@ export interface TrainerInit {
   readonly k: number;
   readonly bits: ValueBits;
   readonly feedback: number;
-  /** What it promises to the people in its data, in a run whose contributions say so. */
-  readonly claim?: ContributionDraft['claim'];
-  /** What it says beside its deltas, in a run that is open to strangers. */
-  readonly testimony?: ContributionDraft['testimony'];
   /** Where this peer's data pull θ. */
   readonly target: Float32Array;
   readonly random: Random;
   /** What a liar says in place of its own work, when the others said that in the newest block. */
   readonly says?: ((own: Float32Array, others: readonly Float32Array[]) => Float32Array) | undefined;
-  /** The bytes of a delta that is on the disk. */
+  /** The bytes of a delta that came with the call. */
   blobOf(blob: Cid): Uint8Array | undefined;
   readonly reader: DeltaReader;
   /** Which pieces of work deltas and blocks say. */
@@ -147,7 +143,7 @@ export function decode(
 ): SparseDelta | undefined {
   const bytes = blobOf(blob);
   if (!bytes) complain(`the delta ${blob} is executed and not held`);
-  const delta = bytes && reader.read(blob, bytes, { author, base });
+  const delta = bytes && reader.read(bytes, { author, base });
   if (bytes && !delta) complain(`the delta ${blob} is executed and invalid`);
   return delta;
 }

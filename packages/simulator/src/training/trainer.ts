@@ -49,10 +49,10 @@ export interface Trainer {
   thetaAfter(block: BlockId): Float32Array | undefined;
   checkpoint(): Checkpoint;
   train(steps: number): void;
-  encode(tokens: number, steps: number): Encoded;
+  encode(tokens: number, steps: number, k?: number): Encoded;
   execute(execution: Execution): Cid | undefined;
   /**
-   * `own` are our contributions in the block: what they say leaves the local parameters. With `carried` the local
+   * `own` are our blobs in the block: what they say leaves the local parameters. With `carried` the local
    * parameters stay: what the block says is in them already.
    */
   apply(block: Block, own: readonly Cid[], carried?: boolean): void;
@@ -107,7 +107,7 @@ export function createTrainer(init: TrainerInit, from: Checkpoint): Trainer {
     theta: trained.theta,
     checkpoint: () => checkpointOf(trained),
     train: (steps) => train(trained, steps),
-    encode: (tokens, steps) => encode(trained, tokens, steps),
+    encode: (tokens, steps, k = init.k) => encode(trained, tokens, steps, k),
     thetaAfter: (block) => thetaAfter(trained, block),
     execute: (execution) => execute(trained, execution),
     apply: (block, own, carried = false) => apply(trained, block, own, carried),
@@ -135,8 +135,8 @@ const ownOf = ({ says }: TrainerInit, delta: SparseDelta): SparseDelta =>
   says ? { ...delta, indices: new Uint32Array(), values: new Float32Array() } : delta;
 
 /** The delta of an honest peer, and of a liar that says nothing which has an encoding. */
-function bytesOf({ init, residual, heard }: Trained, header: DeltaHeader): Uint8Array {
-  const settings = { k: init.k, bits: init.bits };
+function bytesOf({ init, residual, heard }: Trained, header: DeltaHeader, k: number): Uint8Array {
+  const settings = { k, bits: init.bits };
   if (init.says && heard.length > 0)
     try {
       return encodeDelta(init.says(residual, heard), header, settings);
@@ -147,7 +147,7 @@ function bytesOf({ init, residual, heard }: Trained, header: DeltaHeader): Uint8
 }
 
 /** What was trained since the last time is a new piece of work. */
-function encode(trained: Trained, tokens: number, steps: number): Encoded {
+function encode(trained: Trained, tokens: number, steps: number, k: number): Encoded {
   const { init, theta, local, residual, stand, sent } = trained;
   const { self, reader, book } = init;
   for (const { delta } of sent) subtractDelta(local, delta, -1, local);
@@ -159,9 +159,9 @@ function encode(trained: Trained, tokens: number, steps: number): Encoded {
   for (const { delta } of sent) subtractDelta(local, delta, 1, local);
   const { block: base, height: baseHeight } = stand;
   const header = { runDigest: init.runDigest, base: digestOfCid(base), author: publicKeyOf(self) };
-  const bytes = bytesOf(trained, header);
+  const bytes = bytesOf(trained, header, k);
   const { cid: blob } = nameBlob(bytes);
-  const delta = reader.read(blob, bytes, { author: self, base });
+  const delta = reader.read(bytes, { author: self, base });
   if (delta) {
     const own = ownOf(init, delta);
     for (const vector of [residual, local]) subtractDelta(vector, own, 1, vector);
@@ -172,9 +172,7 @@ function encode(trained: Trained, tokens: number, steps: number): Encoded {
   const loss = distance(local, init.target);
   const unsaid = sent.reduce((sum, each) => add(sum, book.piecesOf(each.blob), -1), trained.ahead);
   trained.ahead = add(add(trained.ahead, unsaid, -1), book.announce(blob, self, unsaid));
-  const { claim, testimony } = init;
-  const work = { blob, blobBytes: bytes.length, norm, tokens, steps, loss };
-  trained.draft = { base, baseHeight, ...work, claim, testimony };
+  trained.draft = { base, baseHeight, blob, blobBytes: bytes.length, norm, tokens, steps, loss };
   return { bytes, draft: trained.draft };
 }
 
@@ -201,7 +199,7 @@ function apply(trained: Trained, block: Block, own: readonly Cid[], carried: boo
       .map(denseOf);
   const executed = advance(trained, execution, carried);
   const included = execution.inputs.flatMap((input) => {
-    const isOurs = own.includes(input.contribution) || trained.sent.some(({ blob }) => blob === input.blob);
+    const isOurs = own.includes(input.blob) || trained.sent.some(({ blob }) => blob === input.blob);
     const delta = isOurs && decode(trained, input);
     return delta ? [includeOwn(trained, input.blob, input.clip, ownOf(init, delta))] : [];
   });

@@ -12,6 +12,8 @@ const received = ({ peers }: Outcome): number => peers[0]?.messagesReceived ?? 0
 
 const served = ({ peers }: Outcome): number => peers[1]?.servedBytes ?? 0;
 
+const certifyingMs = ({ commitMs }: Outcome): number => commitMs.reduce((sum, ms) => sum + ms, 0);
+
 const effects: readonly (readonly [Lie, (outcome: Outcome) => boolean])[] = [
   [{ kind: 'equivocate', what: 'proposal' }, ({ elapsedMs }) => elapsedMs !== honest.elapsedMs],
   [{ kind: 'equivocate', what: 'notarize' }, ({ elapsedMs }) => elapsedMs !== honest.elapsedMs],
@@ -35,7 +37,7 @@ const effects: readonly (readonly [Lie, (outcome: Outcome) => boolean])[] = [
   [{ kind: 'rubbish', what: 'unsorted' }, ({ skippedViews }) => skippedViews > 0],
   [{ kind: 'bad-delta', what: 'norm' }, ({ elapsedMs }) => elapsedMs > honest.elapsedMs + 500],
   [{ kind: 'bad-delta', what: 'copied' }, ({ elapsedMs }) => elapsedMs > honest.elapsedMs + 500],
-  [{ kind: 'censor', victims: [2] }, ({ elapsedMs }) => elapsedMs > honest.elapsedMs],
+  [{ kind: 'censor', victims: [2] }, (outcome) => certifyingMs(outcome) > certifyingMs(honest)],
   [{ kind: 'spam', perSecond: 50 }, (outcome) => received(outcome) > received(honest) + 100],
   [
     { kind: 'phantoms', perSecond: 50, identities: 9 },
@@ -71,15 +73,15 @@ test('simulate bears a member that promises nothing in a run that asks for it, a
 test('simulate goes on above the notarized one of two proposals by a proposer that is gone (G3)', () => {
   const outcome = withLie(
     { kind: 'twin', side: [0, 2] },
-    { seed: 'twins 32', rounds: 2, gossip: { degree: 8 }, latency: [50, 600], loss: 0.02, limitMs: 900_000 },
+    { seed: 'twins 42', rounds: 2, gossip: { degree: 8 }, latency: [50, 600], loss: 0.02, limitMs: 900_000 },
   );
   assert.deepEqual(outcome.problems, []);
-  assert.ok(outcome.skippedViews > 0);
+  assert.ok(outcome.convictionsDue > 0, 'no honest peer received both proposals');
 });
 
 test('simulate bears twins and feels them: they sign two of something, and are convicted (G5)', () => {
   const slow: Partial<Scenario> = { gossip: { degree: 8 }, latency: [50, 600], loss: 0.02, rounds: 12 };
-  const outcomes = sampleOf([1, 0, 2, 3, 4, 5], 6).map((seed) =>
+  const outcomes = sampleOf([8, 0, 2, 3, 4, 5], 6).map((seed) =>
     withLie({ kind: 'twin', side: [0, 2] }, { ...slow, seed: `twins ${seed}` }),
   );
   for (const { problems } of outcomes) assert.deepEqual(problems, []);

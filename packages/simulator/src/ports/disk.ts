@@ -1,5 +1,6 @@
 /** What of a peer survives the end of its process. */
 import type { Cid } from '@murmuration/base';
+import type { EncodedDelta } from '@murmuration/parameters';
 import type { BlockId, DurableRecord, LedgerEntry } from '@murmuration/protocol';
 import type { Checkpoint } from '../training/trained.ts';
 
@@ -21,6 +22,12 @@ export interface Disk {
   base: { readonly height: number; readonly bytes: Uint8Array } | undefined;
   /** Of the trainer; often older than the ledger. */
   checkpoint: Checkpoint;
+  /** Written with the checkpoint: the step counters, and the newest own deltas. */
+  progress: {
+    readonly step: number;
+    readonly stepsSinceEncode: number;
+    readonly deltas: readonly EncodedDelta[];
+  };
 }
 
 /** States of the newest heights divisible by `snapshotEvery` that are kept. */
@@ -34,17 +41,17 @@ export const createDisk = (checkpoint: Checkpoint): Disk => ({
   states: new Map(),
   base: undefined,
   checkpoint,
+  progress: { step: 0, stepsSinceEncode: 0, deltas: [] },
 });
 
 /** A backup, or what is put back of one. */
-export const copyDisk = ({ records, ledger, blobs, snapshots, states, base, checkpoint }: Disk): Disk => ({
+export const copyDisk = ({ records, ledger, blobs, snapshots, states, ...rest }: Disk): Disk => ({
+  ...rest,
   records: new Map(records),
   ledger: [...ledger],
   blobs: new Map(blobs),
   snapshots: new Map(snapshots),
   states: new Map(states),
-  base,
-  checkpoint,
 });
 
 export function keepSnapshot(disk: Disk, tensors: Cid, snapshot: Snapshot): void {

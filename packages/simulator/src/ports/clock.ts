@@ -1,0 +1,23 @@
+/** The round loop's timers, on a peer's own clock. */
+import type { Clock } from '@murmuration/session';
+import type { Life } from '../peers/life.ts';
+
+export function createClockPort(life: Life): Clock {
+  const { clock } = life.peer;
+  return {
+    now: () => clock.now,
+    at(timeMs, onDue) {
+      let isSet = true;
+      const check = (): void => {
+        if (!isSet) return;
+        if (clock.now >= timeMs) onDue();
+        else life.later(clock.until(timeMs), check);
+      };
+      life.later(clock.until(timeMs), check);
+      return () => {
+        isSet = false;
+      };
+    },
+    nextTurn: () => life.answer(0, () => undefined),
+  };
+}

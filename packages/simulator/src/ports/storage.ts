@@ -1,0 +1,59 @@
+/** The round loop's storage, on a peer's simulated disk. A write that a crash interrupts has not happened. */
+import type { Cid } from '@murmuration/base';
+import type { Download, Storage } from '@murmuration/session';
+import type { Life } from '../peers/life.ts';
+import { keepSnapshot, keepState, type Snapshot, sweepBlobs } from './disk.ts';
+
+/** What is behind the round loop's snapshot handles. */
+export interface SnapshotHandle extends Snapshot {
+  readonly tensors: Cid;
+}
+
+/** What is behind its download handles; the transport sets `snapshot`. */
+export interface DownloadHandle extends Download {
+  snapshot?: Snapshot;
+}
+
+/** Blobs of so many heights are kept for those who replay; beyond them a snapshot is shorter. */
+const blobsKept = 64;
+const blobSweepEvery = 8;
+
+export function createStorage(life: Life): Storage {
+  const { peer, replica, watch } = life;
+  const { disk } = peer;
+  return {
+    records: () => [...disk.records.values()],
+    putRecord(record) {
+      disk.records.set(record.key, record);
+    },
+    forgetRecords(below, prefix) {
+      for (const [key, { height }] of disk.records) {
+        if (height >= below || key.startsWith('recovery/') !== (prefix !== undefined)) continue;
+        disk.records.delete(key);
+        watch.forgot(key);
+      }
+    },
+    everyEntry: (fromHeight) => disk.ledger.slice(fromHeight - 1),
+    putEntry(entry) {
+      watch.storing(entry);
+      disk.ledger[entry.height - 1] ??= entry;
+      if (entry.height % blobSweepEvery === 0) sweepBlobs(disk, entry.height - blobsKept);
+    },
+    putState: (height, state) => keepState(disk, height, state),
+    getBlob: (blob) => life.answer(0, () => disk.blobs.get(blob)?.bytes),
+    putBlob: (blob, bytes) =>
+      life.answer(0, () => void disk.blobs.set(blob, { bytes, height: replica.view.head.height })),
+    adoptSnapshot: (snapshot: SnapshotHandle) =>
+      life.answer(0, () => keepSnapshot(disk, snapshot.tensors, snapshot)),
+    hasSnapshot: (tensors) => life.answer(0, () => disk.snapshots.has(tensors)),
+    storedSnapshot: (tensors) => ({ ...disk.snapshots.get(tensors), tensors }),
+    downloads: () => [],
+    openDownload(tensors) {
+      const download: DownloadHandle = {
+        finish: () => life.answer(0, () => keepSnapshot(disk, tensors, download.snapshot as Snapshot)),
+        close: () => undefined,
+      };
+      return life.answer(0, () => download);
+    },
+  };
+}
