@@ -3,7 +3,6 @@ import { after, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readLedgerEntry } from '@murmuration/protocol';
 import { openStore } from '@murmuration/store';
-import { isThorough } from '../../../test/thorough.ts';
 import { createPeer, openStoredLedger, type Peer, type PeerEvent, verifyLedger } from '../src/index.ts';
 import { collectEvents, createTinyRun, loopback, type TinyRun } from './tiny-run.ts';
 
@@ -62,86 +61,53 @@ describe('recoveries on loopback', () => {
   }
 
   test(
-    'createPeer goes on provisionally without a quorum, and who comes back makes it regular (G7)',
+    'createPeer goes on provisionally in both halves of a run without a quorum, and they come to one ledger (G7)',
     bounded,
     async ({ signal }) => {
       await found();
       const until = untilIn(signal);
       const a = await start(0);
       const b = await start(1, a);
-      await until(() => [a, b].every(became('opened')));
-      // Nobody has more than four contributions that are not final, so the recovery has final blocks by then.
-      await until(() => [a, b].every(({ peer }) => peer.status().head >= 6));
-      assert.deepEqual([a.peer.status().round, b.peer.status().round], [0, 0]);
-      const provisional = a.peer.status().head;
-      const all = [a, b, await start(2, a)];
-      await until(() => all.every(({ peer }) => peer.status().round > provisional));
-      await until(() => [a, b].every(isOver));
-      await until(() => all.every(({ peer }) => peer.status().phase === 'running'));
-      await Promise.all(all.map(({ peer }) => peer.stop()));
+      const c = await start(2);
+      const d = await start(3, c);
+      const all = [a, b, c, d];
+      await until(() => all.every(became('opened')));
+      await until(() => all.every(({ peer }) => peer.status().head >= 3));
+      assert.deepEqual(
+        all.map(({ peer }) => peer.status().round),
+        [0, 0, 0, 0],
+        'what survivors certify is provisional',
+      );
 
-      const source = await openStoredLedger(run.store(2));
+      await Promise.all([c.peer.stop(), d.peer.stop()]);
+      const [third, fourth] = [await start(2, a), await start(3, a)];
+      const together = [a, b, third, fourth];
+      await until(() => together.every(({ peer }) => peer.status().round >= 6));
+      await until(() => [a, b].every(isOver));
+      await until(() => together.every(({ peer }) => peer.status().phase === 'running'));
+      await Promise.all(together.map(({ peer }) => peer.stop()));
+
+      const source = await openStoredLedger(run.store(0));
       const verdict = await verifyLedger(source);
       await source.close();
       assert.equal(verdict.fault, undefined);
-      assert.deepEqual(
-        verdict.openings.map(({ height, authority, signers }) => [height, authority, signers.toSorted()]),
-        [[0, 'survivors', [a.peer.id, b.peer.id].sort()]],
+      const [opening, ...others] = verdict.openings;
+      assert.deepEqual([opening?.height, opening?.authority, others.length], [0, 'survivors', 0]);
+      const halves = [together.slice(0, 2), together.slice(2)].map((half) =>
+        half.map(({ peer }) => peer.id).sort(),
       );
+      const kept = halves.findIndex((half) => half.join() === opening?.signers.toSorted().join());
+      assert.ok(kept >= 0, `signed by ${opening?.signers.join()}`);
+      const given = together.filter(({ peer }) => !opening?.signers.includes(peer.id));
+      assert.ok(given.every(became('abandoned')), 'the other half gave up its own recovery');
+      const stores = [0, 1, 2, 3].map((index) => openStore({ directory: run.store(index), readOnly: true }));
+      const heights = stores.map((store) => store.lastHeight() ?? 0);
+      const chains = stores.map((store) =>
+        store.entries(1, Math.min(...heights)).map(({ bytes }) => readLedgerEntry(bytes, run.runId).id),
+      );
+      for (const store of stores) store.close();
+      assert.ok(Math.min(...heights) >= 6);
+      for (const chain of chains) assert.deepEqual(chain, chains[0]);
     },
   );
-
-  if (isThorough)
-    test(
-      'createPeer goes on provisionally in both halves of a run without a quorum, and they come to one ledger (G7)',
-      bounded,
-      async ({ signal }) => {
-        await found();
-        const until = untilIn(signal);
-        const a = await start(0);
-        const b = await start(1, a);
-        const c = await start(2);
-        const d = await start(3, c);
-        const all = [a, b, c, d];
-        await until(() => all.every(became('opened')));
-        await until(() => all.every(({ peer }) => peer.status().head >= 3));
-        assert.deepEqual(
-          all.map(({ peer }) => peer.status().round),
-          [0, 0, 0, 0],
-          'what survivors certify is provisional',
-        );
-
-        await Promise.all([c.peer.stop(), d.peer.stop()]);
-        const [third, fourth] = [await start(2, a), await start(3, a)];
-        const together = [a, b, third, fourth];
-        await until(() => together.every(({ peer }) => peer.status().round >= 6));
-        await until(() => [a, b].every(isOver));
-        await until(() => together.every(({ peer }) => peer.status().phase === 'running'));
-        await Promise.all(together.map(({ peer }) => peer.stop()));
-
-        const source = await openStoredLedger(run.store(0));
-        const verdict = await verifyLedger(source);
-        await source.close();
-        assert.equal(verdict.fault, undefined);
-        const [opening, ...others] = verdict.openings;
-        assert.deepEqual([opening?.height, opening?.authority, others.length], [0, 'survivors', 0]);
-        const halves = [together.slice(0, 2), together.slice(2)].map((half) =>
-          half.map(({ peer }) => peer.id).sort(),
-        );
-        const kept = halves.findIndex((half) => half.join() === opening?.signers.toSorted().join());
-        assert.ok(kept >= 0, `signed by ${opening?.signers.join()}`);
-        const given = together.filter(({ peer }) => !opening?.signers.includes(peer.id));
-        assert.ok(given.every(became('abandoned')), 'the other half gave up its own recovery');
-        const stores = [0, 1, 2, 3].map((index) =>
-          openStore({ directory: run.store(index), readOnly: true }),
-        );
-        const heights = stores.map((store) => store.lastHeight() ?? 0);
-        const chains = stores.map((store) =>
-          store.entries(1, Math.min(...heights)).map(({ bytes }) => readLedgerEntry(bytes, run.runId).id),
-        );
-        for (const store of stores) store.close();
-        assert.ok(Math.min(...heights) >= 6);
-        for (const chain of chains) assert.deepEqual(chain, chains[0]);
-      },
-    );
 });
