@@ -1,6 +1,7 @@
 /** Who comes and goes as rounds are certified. */
 import type { Random } from '@murmuration/base';
-import type { Setting, SimPeer } from '../peers/peer.ts';
+import type { SimPeer } from '../peers/peer.ts';
+import type { Setting } from '../peers/setting.ts';
 import type { Churn } from '../scenarios/scenario.ts';
 import { drawMs } from '../time/distribution.ts';
 

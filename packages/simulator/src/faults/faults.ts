@@ -1,7 +1,8 @@
 /** Plans the faults of a scenario into its world. */
 import type { PeerId } from '@murmuration/base';
 import { createOpening, openingName, parseOpening, signOpening } from '@murmuration/protocol';
-import type { Setting, SimPeer } from '../peers/peer.ts';
+import type { SimPeer } from '../peers/peer.ts';
+import type { Setting } from '../peers/setting.ts';
 import { copyDisk } from '../ports/disk.ts';
 import type { Fault } from '../scenarios/scenario.ts';
 import { drawMs } from '../time/distribution.ts';

@@ -6,8 +6,7 @@
  */
 import type { PeerId } from '@murmuration/base';
 import type { Keys } from '../keys.ts';
-import type { Life } from '../peers/life.ts';
-import type { SimPeer } from '../peers/peer.ts';
+import type { Life, SimPeer } from '../peers/peer.ts';
 import type { Scenario } from '../scenarios/scenario.ts';
 import { isSignedBy, type RawStatement, readMessage } from '../statements.ts';
 

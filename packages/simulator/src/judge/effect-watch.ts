@@ -1,8 +1,8 @@
 /** Reports to the judge and the trace what one life of a peer does: its replica's events and effects, and its writes. */
 import { type Cid, decodeCbor } from '@murmuration/base';
 import type { Block, Effect, LedgerEntry, Replica, ReplicaEvent, Report } from '@murmuration/protocol';
-import type { SimEffect } from '../lies/liars.ts';
-import type { Setting, SimPeer } from '../peers/peer.ts';
+import type { SimEffect, SimPeer } from '../peers/peer.ts';
+import type { Setting } from '../peers/setting.ts';
 import { readMessage } from '../statements.ts';
 
 type Of<Kind extends Effect['kind']> = Extract<Effect, { kind: Kind }>;

@@ -2,47 +2,15 @@
  * Liars are wrappers around the production replica: they bend what it sends, hide what it would hear, refuse what it
  * would serve, or add statements of their own, signed with their own key. Each lie is one entry of the table below.
  */
-import type { Cid, PeerId, Random } from '@murmuration/base';
-import type { Effect, LedgerEntry, ReplicaEvent } from '@murmuration/protocol';
+import type { LedgerEntry } from '@murmuration/protocol';
 import { attacks } from '../attacks/attacks.ts';
-import type { Life } from '../peers/life.ts';
-import type { Setting, SimPeer } from '../peers/peer.ts';
+import type { Liar, SimEffect } from '../peers/peer.ts';
+import type { LiarTools } from './liar-tools.ts';
 import type { Lie } from './lies.ts';
 import { badDelta, equivocate, falseHeights, rubbish, withholdVotes } from './lies-about-own.ts';
 import { censor, replay, spam, voteUnseen } from './lies-at-large.ts';
 import { forkLedger, phantoms, withholdBlobs } from './lies-in-serving.ts';
 import { accuse } from './lies-of-others.ts';
-
-/** What a driver performs: the replica's effects, and sending to some peers only. */
-export type SimEffect =
-  | Effect
-  | { readonly kind: 'send'; readonly to: readonly PeerId[]; readonly bytes: Uint8Array };
-
-export interface Liar {
-  /** What leaves instead of the replica's effects. */
-  bend?(effects: readonly SimEffect[], life: Life): readonly SimEffect[];
-  /** What its replica hears instead of an event. */
-  hears?(event: ReplicaEvent): ReplicaEvent;
-  /** What goes into its delta, when its own work and the deltas of others in the newest block are these. */
-  says?(own: Float32Array, others: readonly Float32Array[]): Float32Array;
-  /** Milliseconds until it serves a blob to a peer; `undefined`: it never answers. */
-  serves?(blob: Cid, to: SimPeer): number | undefined;
-  /** What it serves instead of ledger entries and of a state. */
-  entries?(entries: readonly LedgerEntry[]): LedgerEntry[];
-  state?(values: Float32Array): Float32Array;
-  /** What it does now and then. */
-  readonly habits?: readonly {
-    readonly everyMs: number;
-    act(life: Life): readonly SimEffect[];
-  }[];
-}
-
-export interface LiarTools {
-  readonly setting: Setting;
-  readonly index: number;
-  readonly id: PeerId;
-  readonly random: Random;
-}
 
 type Table = {
   readonly [Kind in Lie['kind']]: (lie: Extract<Lie, { kind: Kind }>, tools: LiarTools) => Liar;

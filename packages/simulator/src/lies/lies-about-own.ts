@@ -3,8 +3,9 @@
  */
 import { type Cid, cidOf, decodeCbor, encodeCbor, type PeerId, type Random, sha256 } from '@murmuration/base';
 import { concat } from 'uint8arrays/concat';
+import type { Liar, SimEffect } from '../peers/peer.ts';
 import { type Body, type RawStatement, readMessage, signStatement, writeMessage } from '../statements.ts';
-import type { Liar, LiarTools, SimEffect } from './liars.ts';
+import type { LiarTools } from './liar-tools.ts';
 import type { Lie } from './lies.ts';
 
 type Of<Kind extends Lie['kind']> = Extract<Lie, { kind: Kind }>;

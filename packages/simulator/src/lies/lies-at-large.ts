@@ -1,8 +1,9 @@
 /** Lies about others: floods, replays, blind votes, deaf ears. What is forged copies the shape of what was seen. */
 import { cidOf } from '@murmuration/base';
 import type { ReplicaEvent } from '@murmuration/protocol';
+import type { Liar, SimEffect } from '../peers/peer.ts';
 import { type Body, type RawStatement, readMessage, signStatement, writeMessage } from '../statements.ts';
-import type { Liar, LiarTools, SimEffect } from './liars.ts';
+import type { LiarTools } from './liar-tools.ts';
 import type { Lie } from './lies.ts';
 
 type Of<Kind extends Lie['kind']> = Extract<Lie, { kind: Kind }>;

@@ -11,9 +11,10 @@ import {
   sha256,
 } from '@murmuration/base';
 import { decodeDelta, deltaNorm, encodeDelta } from '@murmuration/delta';
+import type { Liar } from '../peers/peer.ts';
 import { drawVector } from '../run.ts';
 import { type Body, signStatement } from '../statements.ts';
-import type { Liar, LiarTools } from './liars.ts';
+import type { LiarTools } from './liar-tools.ts';
 import type { Lie } from './lies.ts';
 import { randomCid } from './lies-about-own.ts';
 import { createMoulds, publish, secondMs } from './lies-at-large.ts';

@@ -1,7 +1,8 @@
 /** False accusations: what looks like evidence against honest peers and is none. */
 import { decodeCbor, encodeCbor } from '@murmuration/base';
+import type { Liar } from '../peers/peer.ts';
 import type { Body } from '../statements.ts';
-import type { Liar, LiarTools } from './liars.ts';
+import type { LiarTools } from './liar-tools.ts';
 import type { Lie } from './lies.ts';
 import { randomCid } from './lies-about-own.ts';
 import { publish, secondMs, watch } from './lies-at-large.ts';
@@ -73,13 +74,13 @@ export function accuse({ what, perSecond }: Extract<Lie, { kind: 'accuse' }>, to
     habits: [
       {
         everyMs: secondMs / perSecond,
-        act(life) {
+        act() {
           const pair = findPair[what](votes, tools);
           if (!pair) return [];
           const [a, b] = pair;
           const [first, second] = precedes(encodeCbor(a), encodeCbor(b)) ? [a, b] : [b, a];
           const { run, voter: peer } = a.body;
-          life.setting.judge.performed(`accuse ${what}`);
+          setting.judge.performed(`accuse ${what}`);
           return publish(encodeCbor({ kind: 'evidence', body: { run, peer, first, second, rekey: null } }));
         },
       },

@@ -5,8 +5,7 @@
  * second one (IDONTWANT); who hears that in time saves the copy.
  */
 import type { Random } from '@murmuration/base';
-import type { Life } from '../peers/life.ts';
-import type { SimPeer } from '../peers/peer.ts';
+import type { Life, SimPeer } from '../peers/peer.ts';
 
 /** A published message on its way. */
 export interface Envelope {

@@ -1,7 +1,8 @@
 /** A newcomer that trusts one final block, which it was told of: it begins there and not at genesis. */
 import { cidOfDigest, decodeCbor, sha256 } from '@murmuration/base';
 import { firstEntryOf, openCheckpoint } from '@murmuration/protocol';
-import type { Setting, SimPeer } from './peer.ts';
+import type { SimPeer } from './peer.ts';
+import type { Setting } from './setting.ts';
 
 /** Puts the newest checkpoint that some honest member can show onto a disk; without any the peer begins at genesis. */
 export function beginAtCheckpoint(

@@ -13,13 +13,13 @@ import {
 } from '@murmuration/protocol';
 import { Deferred, type Hooks, type Pending, RoundLoop, type Transport } from '@murmuration/session';
 import { EffectWatch } from '../judge/effect-watch.ts';
-import type { SimEffect } from '../lies/liars.ts';
 import { createClockPort } from '../ports/clock.ts';
 import { SimulatedEngine } from '../ports/engine.ts';
 import { createStorage } from '../ports/storage.ts';
 import { createTransport } from '../ports/transport.ts';
 import { lastRoundOf } from '../scenarios/scenario.ts';
-import type { Setting, SimPeer } from './peer.ts';
+import type { Life, SimEffect, SimPeer } from './peer.ts';
+import type { Setting } from './setting.ts';
 
 function replicaOf(peer: SimPeer, setting: Setting): Replica {
   const { run, runId, keys, mutant, judge, traffic, world } = setting;
@@ -51,7 +51,7 @@ function rethrow(error: unknown): never {
   throw error;
 }
 
-export class Life {
+export class RunningLife implements Life {
   readonly peer: SimPeer;
   readonly setting: Setting;
   readonly replica: Replica;
@@ -68,8 +68,8 @@ export class Life {
     this.setting = setting;
     this.replica = replica;
     this.watch = new EffectWatch(peer, setting, replica);
-    this.engine = new SimulatedEngine(this);
-    this.#transport = createTransport(this);
+    this.engine = new SimulatedEngine(this, setting);
+    this.#transport = createTransport(this, setting, this.watch);
     const { disk, invitation } = peer;
     this.#loop = new RoundLoop(
       {
@@ -88,7 +88,7 @@ export class Life {
         },
         parameters: this.engine,
         trainer: this.engine,
-        storage: createStorage(this),
+        storage: createStorage(this, this.watch),
         transport: this.#transport,
         clock: createClockPort(this),
       },
@@ -111,7 +111,6 @@ export class Life {
     this.#loop.kill();
   }
 
-  /** `onVerdict` receives the verdict on a message. */
   handle(event: ReplicaEvent, onVerdict: (verdict: Verdict) => void = () => undefined): void {
     if (this.#state !== 'running' || this.setting.world.now < this.peer.pausedUntilMs) {
       this.later(0, () => this.handle(event, onVerdict));
@@ -123,7 +122,6 @@ export class Life {
     else this.#loop.post(event);
   }
 
-  /** Acts only while this process lives, and not during a pause. */
   later(delayMs: number, act: () => void): void {
     const { world } = this.setting;
     world.after(delayMs, () => {
@@ -134,7 +132,6 @@ export class Life {
     });
   }
 
-  /** The result of a port's call, which takes effect at the end of its duration. */
   answer<Value>(durationMs: number, act: () => Value): Pending<Value> {
     const result = new Deferred<Value>();
     this.later(durationMs, () => result.resolve(act()));

@@ -2,45 +2,13 @@
  * One simulated peer: who it is, its disk, and at most one process at a time. The disk survives the process; replica,
  * trainer, timers and answers on their way end with it.
  */
-import type { Cid, PeerId, Random, RunConfig } from '@murmuration/base';
-import type { ReplicaEvent, Role } from '@murmuration/protocol';
-import type { Trace } from '../drawing/trace.ts';
-import type { Judge } from '../judge/judge.ts';
-import type { Keys } from '../keys.ts';
-import type { Liar } from '../lies/liars.ts';
-import type { Network } from '../network/network.ts';
-import type { Traffic } from '../network/traffic.ts';
-import { createDisk, type Disk } from '../ports/disk.ts';
-import type { Fault, Scenario, Traits } from '../scenarios/scenario.ts';
-import type { Mutant } from '../suite/mutant.ts';
-import { type Clock, createClock } from '../time/clock.ts';
-import type { World } from '../time/world.ts';
-import type { DeltaReader } from '../training/delta-reader.ts';
-import type { Checkpoint } from '../training/trained.ts';
-import { Life } from './life.ts';
-
-/** What all peers of a simulation share. */
-export interface Setting {
-  readonly scenario: Scenario;
-  readonly run: RunConfig;
-  readonly runId: Cid;
-  readonly runDigest: Uint8Array;
-  readonly world: World;
-  readonly judge: Judge;
-  readonly keys: Keys;
-  readonly network: Network;
-  readonly traffic: Traffic;
-  readonly trace: Trace | undefined;
-  readonly onMessage: ((bytes: Uint8Array) => void) | undefined;
-  readonly mutant: Mutant | undefined;
-  readonly reader: DeltaReader;
-  /** What everybody's checkpoint is before the first block. */
-  readonly genesis: Checkpoint;
-  /** The peers of the scenario, by index; without those that churn brings. */
-  readonly ids: readonly PeerId[];
-  /** What the run's spare keys have signed: the names of openings, one of each epoch by its `opened`. */
-  readonly signedBySpares: Map<string, string>;
-}
+import type { Cid, PeerId, Random } from '@murmuration/base';
+import type { Effect, LedgerEntry, Replica, ReplicaEvent, Role, Verdict } from '@murmuration/protocol';
+import type { Pending } from '@murmuration/session';
+import type { Disk } from '../ports/disk.ts';
+import type { Fault, Traits } from '../scenarios/scenario.ts';
+import type { Clock } from '../time/clock.ts';
+import type { Trainer } from '../training/trainer.ts';
 
 export interface PeerInit {
   readonly id: PeerId;
@@ -86,49 +54,42 @@ export interface SimPeer extends PeerInit {
   handle(event: ReplicaEvent): void;
 }
 
-export function createPeer(init: PeerInit, setting: Setting): SimPeer {
-  const { scenario, world, judge, trace, network } = setting;
-  const traits = scenario.traits[init.index] ?? {};
-  const peer: SimPeer = {
-    ...init,
-    isHonest: init.liar === undefined,
-    traits,
-    clock: createClock(world, init.index, traits),
-    disk: createDisk(setting.genesis),
-    life: undefined,
-    effects: 0,
-    published: 0,
-    hasEnded: false,
-    isGone: false,
-    aloneUntilMs: 0,
-    pausedUntilMs: 0,
-    crashes: new Map(),
-    restores: 0,
-    voteKeys: 0,
-    engine: 'sound',
-    wantedEnd: undefined,
-    isLeaving: false,
-    start() {
-      if (peer.life || peer.isGone) return;
-      trace?.note(init.index, 'start');
-      setting.mutant?.restart?.(peer.disk);
-      peer.life = new Life(peer, setting);
-      peer.life.start();
-      world.after(joinDelayMs, () => network.join(peer));
-    },
-    kill() {
-      if (!peer.life) return;
-      trace?.note(init.index, 'stop');
-      if (peer.isHonest) judge.work.lost(peer.life.engine.tokensAtRisk);
-      peer.life.end();
-      peer.life = undefined;
-      peer.hasEnded = false;
-      network.leave(peer);
-    },
-    handle: (event) => peer.life?.handle(event),
-  };
-  return peer;
+/** One process of a peer, from its start to its end, as the network, the judge, liars and ports use it. */
+export interface Life {
+  readonly peer: SimPeer;
+  readonly replica: Replica;
+  readonly engine: { readonly trainer: Trainer; readonly tokensAtRisk: number };
+  readonly connected: ReadonlySet<PeerId>;
+  start(): void;
+  end(): void;
+  /** `onVerdict` receives the verdict on a message. */
+  handle(event: ReplicaEvent, onVerdict?: (verdict: Verdict) => void): void;
+  /** Acts only while this process lives, and not during a pause. */
+  later(delayMs: number, act: () => void): void;
+  /** The result of a port's call, which takes effect at the end of its duration. */
+  answer<Value>(durationMs: number, act: () => Value): Pending<Value>;
 }
 
-/** Connections take so long after a start. */
-const joinDelayMs = 5;
+/** What a driver performs: the replica's effects, and sending to some peers only. */
+export type SimEffect =
+  | Effect
+  | { readonly kind: 'send'; readonly to: readonly PeerId[]; readonly bytes: Uint8Array };
+
+export interface Liar {
+  /** What leaves instead of the replica's effects. */
+  bend?(effects: readonly SimEffect[], life: Life): readonly SimEffect[];
+  /** What its replica hears instead of an event. */
+  hears?(event: ReplicaEvent): ReplicaEvent;
+  /** What goes into its delta, when its own work and the deltas of others in the newest block are these. */
+  says?(own: Float32Array, others: readonly Float32Array[]): Float32Array;
+  /** Milliseconds until it serves a blob to a peer; `undefined`: it never answers. */
+  serves?(blob: Cid, to: SimPeer): number | undefined;
+  /** What it serves instead of ledger entries and of a state. */
+  entries?(entries: readonly LedgerEntry[]): LedgerEntry[];
+  state?(values: Float32Array): Float32Array;
+  /** What it does now and then. */
+  readonly habits?: readonly {
+    readonly everyMs: number;
+    act(life: Life): readonly SimEffect[];
+  }[];
+}

@@ -1,6 +1,6 @@
 /** The round loop's timers, on a peer's own clock. */
 import type { Clock } from '@murmuration/session';
-import type { Life } from '../peers/life.ts';
+import type { Life } from '../peers/peer.ts';
 
 export function createClockPort(life: Life): Clock {
   const { clock } = life.peer;

@@ -13,8 +13,8 @@ import {
   type TrainerPort,
 } from '@murmuration/session';
 import type { TrainProgress } from '@murmuration/training';
-import type { Life } from '../peers/life.ts';
-import type { Setting, SimPeer } from '../peers/peer.ts';
+import type { Life, SimPeer } from '../peers/peer.ts';
+import type { Setting } from '../peers/setting.ts';
 import { nameParameters } from '../run.ts';
 import { drawMs } from '../time/distribution.ts';
 import { createTrainer, type Trainer } from '../training/trainer.ts';
@@ -42,8 +42,8 @@ export class SimulatedEngine implements ParametersPort, TrainerPort {
   #stepsSinceEncode: number;
   #pace: { readonly stepMs: number; readonly tokensPerStep: number };
 
-  constructor(life: Life) {
-    const { peer, setting } = life;
+  constructor(life: Life, setting: Setting) {
+    const { peer } = life;
     const { run, runDigest, reader, mutant, judge } = setting;
     this.#life = life;
     this.#peer = peer;

@@ -1,7 +1,8 @@
 /** The round loop's storage, on a peer's simulated disk. A write that a crash interrupts has not happened. */
 import type { Cid } from '@murmuration/base';
 import type { Download, Storage } from '@murmuration/session';
-import type { Life } from '../peers/life.ts';
+import type { EffectWatch } from '../judge/effect-watch.ts';
+import type { Life } from '../peers/peer.ts';
 import { keepSnapshot, keepState, type Snapshot, sweepBlobs } from './disk.ts';
 
 /** What is behind the round loop's snapshot handles. */
@@ -18,8 +19,8 @@ export interface DownloadHandle extends Download {
 const blobsKept = 64;
 const blobSweepEvery = 8;
 
-export function createStorage(life: Life): Storage {
-  const { peer, replica, watch } = life;
+export function createStorage(life: Life, watch: EffectWatch): Storage {
+  const { peer, replica } = life;
   const { disk } = peer;
   return {
     records: () => [...disk.records.values()],

@@ -2,8 +2,10 @@
 import type { PeerId } from '@murmuration/base';
 import { provisionalEntries } from '@murmuration/protocol';
 import { type Cancellation, Deferred, type Pending, type Transport } from '@murmuration/session';
-import type { Life } from '../peers/life.ts';
-import type { SimPeer } from '../peers/peer.ts';
+import type { EffectWatch } from '../judge/effect-watch.ts';
+import type { Network } from '../network/network.ts';
+import type { Life, SimPeer } from '../peers/peer.ts';
+import type { Setting } from '../peers/setting.ts';
 import { nameParameters } from '../run.ts';
 import type { DownloadHandle } from './storage.ts';
 
@@ -27,11 +29,11 @@ const snapshotTrips = 10;
 
 function askInTurn<Answer, Result>(
   life: Life,
+  network: Network,
   sources: Iterable<PeerId>,
   cancellation: Cancellation,
   request: Request<Answer, Result>,
 ): Pending<Result> {
-  const { network } = life.setting;
   const result = new Deferred<Result>();
   const left = [...sources];
   const removeListener = cancellation.onCancel(() => result.resolve(request.nothing));
@@ -65,8 +67,8 @@ function askInTurn<Answer, Result>(
   return result;
 }
 
-export function createTransport(life: Life): Transport {
-  const { peer, setting, connected } = life;
+export function createTransport(life: Life, setting: Setting, watch: EffectWatch): Transport {
+  const { peer, connected } = life;
   const { network, traffic, mutant } = setting;
   const sourcesOf = (from: readonly PeerId[]): Set<PeerId> =>
     new Set([...from, ...connected].filter((id) => id !== peer.id));
@@ -77,11 +79,11 @@ export function createTransport(life: Life): Transport {
       servedBytes: traffic.of(peer).servedBytes,
     }),
     publish(bytes) {
-      life.watch.published(bytes);
+      watch.published(bytes);
       network.publish(peer, bytes);
     },
     fetchBlob: (blob, { from, bytesMax }, cancellation) =>
-      askInTurn<Uint8Array, Uint8Array | undefined>(life, sourcesOf(from), cancellation, {
+      askInTurn<Uint8Array, Uint8Array | undefined>(life, network, sourcesOf(from), cancellation, {
         trips: 2,
         find: ({ disk }) => disk.blobs.get(blob)?.bytes,
         bytesOf: (bytes) => bytes.length,
@@ -90,7 +92,7 @@ export function createTransport(life: Life): Transport {
         nothing: undefined,
       }),
     downloadBlob: (tensors, download: DownloadHandle, { from }, cancellation) =>
-      askInTurn(life, sourcesOf(from), cancellation, {
+      askInTurn(life, network, sourcesOf(from), cancellation, {
         trips: snapshotTrips,
         find({ disk, liar }) {
           const snapshot = disk.snapshots.get(tensors);
@@ -105,7 +107,7 @@ export function createTransport(life: Life): Transport {
         nothing: false,
       }),
     fetchEntries: (source, { fromHeight, countMax, opening }, cancellation) =>
-      askInTurn(life, [source], cancellation, {
+      askInTurn(life, network, [source], cancellation, {
         trips: 2,
         find({ disk, liar }) {
           const entries = opening
