@@ -3,8 +3,8 @@
  *
  *   source of a package   packages of smaller layers, by name; what its package.json declares, all of it and nothing
  *                         else; foreign runtimes only where they have their door. Pure packages use nothing of the
- *                         platform, and of other packages only types. The folders of a package import each other in no
- *                         circle, types apart, and only its own folder writes what a `state.ts` keeps.
+ *                         platform, and of other packages only types. Files import each other in no cycle, types
+ *                         included; folders in none, types apart. Only its own folder writes what a `state.ts` keeps.
  *   tests of a package    any file of their own package, packages of smaller layers by name, and what `test/*.ts` has
  *                         for all tests
  *   scripts/ and test/    every package and each other
@@ -256,40 +256,48 @@ function checkSource(name: string, rule: Rule, sources: readonly Source[]): void
 /** The folder below a package's `src` that a file lies in; `undefined`: in none. */
 const roomOf = (path: string): string | undefined => /^packages\/[^/]+\/src\/(.+)\//.exec(path)?.[1];
 
-/** Follows imports from folder to folder. Returns the first way that comes back to one, with a file for each step. */
-function findCircle(
-  sources: readonly Source[],
-): { readonly way: string; readonly files: string } | undefined {
-  const ways = new Map<string, Map<string, string>>();
-  for (const { file, valuePaths } of sources)
-    for (const path of valuePaths) {
-      const [from, to] = [roomOf(file), roomOf(path)];
-      if (from === undefined || to === undefined || from === to) continue;
-      ways.set(from, (ways.get(from) ?? new Map()).set(to, file));
-    }
+/** The first cycle of a directed graph, with its first node again at the end. */
+function findCycle(edges: ReadonlyMap<string, Iterable<string>>): readonly string[] | undefined {
   const finished = new Set<string>();
-  const visit = (room: string, way: readonly string[]): readonly string[] | undefined => {
-    if (way.includes(room)) return [...way.slice(way.indexOf(room)), room];
-    if (finished.has(room)) return undefined;
-    for (const next of ways.get(room)?.keys() ?? []) {
-      const circle = visit(next, [...way, room]);
-      if (circle) return circle;
+  const visit = (node: string, path: readonly string[]): readonly string[] | undefined => {
+    if (path.includes(node)) return [...path.slice(path.indexOf(node)), node];
+    if (finished.has(node)) return undefined;
+    for (const next of edges.get(node) ?? []) {
+      const cycle = visit(next, [...path, node]);
+      if (cycle) return cycle;
     }
-    finished.add(room);
+    finished.add(node);
     return undefined;
   };
-  for (const room of ways.keys()) {
-    const circle = visit(room, []);
-    if (!circle) continue;
-    const files = circle.slice(1).map((to, index) => ways.get(circle[index] as string)?.get(to));
-    return { way: circle.join(' → '), files: files.join(', ') };
+  for (const node of edges.keys()) {
+    const cycle = visit(node, []);
+    if (cycle) return cycle;
   }
   return undefined;
 }
 
-function checkCircles(name: string, sources: readonly Source[]): void {
-  const found = findCircle(sources);
-  if (found) problems.push(`packages/${name}/src: a circle of folders, ${found.way}, by ${found.files}`);
+/** Type-only and dynamic imports count, too. */
+function checkFileCycles(sources: readonly Source[]): void {
+  const cycle = findCycle(new Map(sources.map(({ file, paths }) => [file, paths])));
+  if (cycle)
+    problems.push(
+      `an import cycle, ${cycle.join(' → ')}; move the shared declaration into the file that the others build on`,
+    );
+}
+
+function checkFolderCycles(name: string, sources: readonly Source[]): void {
+  /** From folder to folder, with one file that imports so. */
+  const importers = new Map<string, Map<string, string>>();
+  for (const { file, valuePaths } of sources)
+    for (const path of valuePaths) {
+      const [from, to] = [roomOf(file), roomOf(path)];
+      if (from === undefined || to === undefined || from === to) continue;
+      importers.set(from, (importers.get(from) ?? new Map()).set(to, file));
+    }
+  const cycle = findCycle(new Map([...importers].map(([from, targets]) => [from, [...targets.keys()]])));
+  if (!cycle) return;
+  const files = cycle.slice(1).map((to, index) => importers.get(cycle[index] as string)?.get(to));
+  problems.push(`packages/${name}/src: a cycle of folders, ${cycle.join(' → ')}, by ${files.join(', ')}`);
 }
 
 const ownersPattern = /import \{[^}]*\bowned\b[^}]*\} from '(\.\.?\/[^']+)'/g;
@@ -362,7 +370,8 @@ for (const name of readdirSync(join(root, 'packages'))) {
   }
   const sources = readSources(`packages/${name}/src`);
   checkSource(name, rule, sources);
-  checkCircles(name, sources);
+  checkFileCycles(sources);
+  checkFolderCycles(name, sources);
   checkOwners(sources);
   const tests = readSources(`packages/${name}/test`);
   checkTools(tests, toolsOf(house, readManifest(`packages/${name}`)), name);
@@ -370,7 +379,9 @@ for (const name of readdirSync(join(root, 'packages'))) {
 }
 const tools = ['scripts', 'test'].flatMap(readSources);
 checkTools(tools, toolsOf(house));
-checkInnerFiles([...tools, ...readSources('packages/page/browser')]);
+const browser = readSources('packages/page/browser');
+checkFileCycles(browser);
+checkInnerFiles([...tools, ...browser]);
 
 if (problems.length > 0) {
   console.error(problems.join('\n'));
