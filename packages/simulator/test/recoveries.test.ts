@@ -1,5 +1,6 @@
+import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { calm, type Scenario } from '@murmuration/simulator';
+import { calm, plans, type Scenario, seeded } from '@murmuration/simulator';
 import { sampleOf } from '../../../test/thorough.ts';
 import { expectSound } from './expect-sound.ts';
 
@@ -104,3 +105,9 @@ for (const seed of [33, 103])
       ],
     });
   });
+
+test('a restart just after an abandoned recovery settles no block twice: recovery-crashes 7 (G2)', () => {
+  const plan = plans.find(({ name }) => name === 'recovery-crashes');
+  assert.ok(plan);
+  expectSound(seeded(plan, 7));
+});

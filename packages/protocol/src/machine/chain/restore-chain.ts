@@ -102,14 +102,16 @@ export function placeEngine(machine: Machine, chain: readonly BlockRecord[], eve
   const undoable = new Set(event.undoable?.map(({ block }) => block));
   const path: BlockRecord[] = [];
   let at = stand;
-  while (undoable.has(at.block.id) || chain[at.block.height - lowest] !== at) {
+  while (undoable.has(at.block.id) || chain[at.block.height - lowest]?.block.id !== at.block.id) {
     path.unshift(at);
     at = at.parent as BlockRecord;
   }
-  writable(machine).settled = at;
+  // Below a recovery's first block, `at` is the opened copy of the chain's record.
+  const settled = chain[at.block.height - lowest] as BlockRecord;
+  writable(machine).settled = settled;
   writable(machine).applied = path;
   writable(machine).decided = chain.slice(at.block.height + 1 - lowest);
-  for (const record of [at, ...path]) record.root = 'equal';
+  for (const record of [settled, at, ...path]) record.root = 'equal';
   if (isBefore) {
     const { id, height, tensors } = at.block;
     writable(machine).installing = { block: id, height, tensors, askedAt: longAgo, own: [] };
