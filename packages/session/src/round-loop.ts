@@ -50,6 +50,7 @@ export class RoundLoop {
   readonly #catchUp: CatchUp;
   readonly #driver: EngineDriver;
   readonly #pace: TrainingPace;
+  #isStopping = false;
 
   constructor(init: RoundLoopInit, ports: Ports, hooks: Hooks) {
     const { run, checkpoint } = init;
@@ -138,16 +139,18 @@ export class RoundLoop {
 
   /** Drops queued events, and cancels timers and requests. The effects of the current event are still performed. */
   stop(): void {
+    // Each of these can resume a task at once, which must neither train nor report a failure.
+    this.#isStopping = true;
+    this.#pace.stop();
     this.#pump.stop();
     this.#timers.stop();
-    this.#pace.stop();
     this.#fetcher.stop();
     this.#stopped.cancel();
   }
 
   /** Stops and calls `onFailure`, unless it has stopped before. */
   fail(error: unknown): void {
-    if (this.#stopped.isCancelled) return;
+    if (this.#isStopping) return;
     this.stop();
     this.#hooks.onFailure(error);
   }
