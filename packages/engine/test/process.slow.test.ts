@@ -66,7 +66,8 @@ test('Engine child stays when the terminal closes or is interrupted, until its p
 test('Engine child ends in the middle of its training when its parent is killed', async (t) => {
   const source = (path: string): string => JSON.stringify(new URL(path, import.meta.url).href);
   const script = `
-    const { createSetting, french, genesis, peer } = await import(${source('./setting.ts')});
+    const { createSetting, genesis, peer } = await import(${source('../../../test/run-setting.ts')});
+    const { french } = await import(${source('./setting.ts')});
     const { createEngine } = await import(${source('../src/index.ts')});
     const directory = ${JSON.stringify(temporaryFolder(t))};
     const init = { ...createSetting(), self: peer(1), directory, data: [french], threads: 1, niceness: 5 };
