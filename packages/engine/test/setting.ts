@@ -1,31 +1,10 @@
 /** Runs, keys, folders and texts that the engine's tests share. */
 
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { readFileSync } from 'node:fs';
 import type { TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import {
-  type Cid,
-  cidOf,
-  exampleRun,
-  nameBlob,
-  type PeerId,
-  parseRunConfig,
-  peerIdOf,
-  type RunConfig,
-  type RunConfigInput,
-  runIdOf,
-} from '@murmuration/base';
+import type { Cid, PeerId } from '@murmuration/base';
 import { flushFile } from '@murmuration/files';
-import {
-  type GptConfig,
-  gpt,
-  initializeParameters,
-  type Model,
-  parametersOf,
-  writeModel,
-} from '@murmuration/onnx';
 import type { EncodedDelta, ExecutionInput } from '@murmuration/parameters';
 import type { PrivateRandomness, TrainingTrouble } from '@murmuration/training';
 import { createSchedule } from '@murmuration/training';
