@@ -14,7 +14,7 @@ from murmuration_trainer.run import Run, TensorSlot, parse_run
 from .peer import tensors_of
 
 FIXTURE = json.loads(
-    (Path(__file__).parents[3] / "engine" / "test" / "fixtures" / "optimizers.json").read_text()
+    (Path(__file__).parents[3] / "training" / "test" / "fixtures" / "optimizers.json").read_text()
 )
 
 
