@@ -7,11 +7,11 @@ export function sleep(durationMs: number, signal: AbortSignal): Promise<void> {
       clearTimeout(timer);
       reject(new PeerError('The peer was stopped.', { code: 'stopped' }));
     };
-    if (signal.aborted) return stop();
     const timer = setTimeout(() => {
       signal.removeEventListener('abort', stop);
       resolve();
     }, durationMs);
+    if (signal.aborted) return stop();
     signal.addEventListener('abort', stop, { once: true });
   });
 }
