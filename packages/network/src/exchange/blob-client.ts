@@ -15,7 +15,6 @@ import {
   blobProtocol,
   framingBytesMax,
   hedgeMs,
-  type NetworkLimits,
   piecesPerSource,
   slowSourceMs,
   slowSourceShare,
@@ -23,8 +22,7 @@ import {
 import { NetworkError, type NetworkErrorCode, reasonOf } from '../errors.ts';
 import { createLog, shortName } from '../log.ts';
 import type { ByteRate } from '../node/byte-rate.ts';
-import type { Node } from '../node/node.ts';
-import type { OnSend } from '../outgoing.ts';
+import type { AskComponents } from '../streams/ask.ts';
 import { duplexOf, type StreamDuplex } from '../streams/duplex.ts';
 import { openStream } from '../streams/open-stream.ts';
 import { plainBytes } from '../streams/plain-bytes.ts';
@@ -43,15 +41,11 @@ export interface DownloadProgress {
   readonly bytesFrom: ReadonlyMap<PeerId, number>;
 }
 
-export interface FetchComponents {
-  readonly node: Node;
-  readonly conduct: Conduct;
-  readonly limits: NetworkLimits;
+export interface FetchComponents extends AskComponents {
   /** Keeps the streams to one source below what it serves. */
   readonly turns: Turns;
   /** What requests wait for. */
   readonly rate: ByteRate;
-  readonly onSend?: OnSend | undefined;
 }
 
 export interface FetchInit {
