@@ -1,20 +1,11 @@
-import { type Cid, decodeKeptCbor, type PeerId, runDigest, sha256 } from '@murmuration/base';
-import type { BlockId, Contribution } from '../block.ts';
+import { type Cid, decodeKeptCbor, runDigest, sha256 } from '@murmuration/base';
+import type { Block, Contribution } from '../block.ts';
 import type { LedgerState } from '../state.ts';
 import { decodeEntry } from './entry.ts';
 import { decodeState } from './state-bytes.ts';
 
 /** One round as the ledger tells it. */
-export interface LedgerRound {
-  readonly id: BlockId;
-  readonly height: number;
-  readonly epoch: number;
-  readonly view: number;
-  readonly proposer: PeerId;
-  readonly tensors: Cid;
-  readonly stateRoot: Uint8Array;
-  readonly contributions: readonly Contribution[];
-}
+export interface LedgerRound extends Omit<Block, 'parent' | 'execution'> {}
 
 /** Reads a ledger entry for display; nothing is verified. Throws `ProtocolError` `bad-entry`. */
 export function readLedgerEntry(bytes: Uint8Array, runId: Cid): LedgerRound {

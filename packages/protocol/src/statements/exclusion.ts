@@ -3,9 +3,10 @@
  * the newest one about a peer counts. A peer is excluded while as many founders say so as an invitation needs
  * signatures: one in `crash` runs, a quorum of them where some may lie.
  */
-import { type Cid, decodeCbor, encodeCbor, type PeerId, type RunConfig, runDigest } from '@murmuration/base';
+import { decodeCbor, encodeCbor, type PeerId, runDigest } from '@murmuration/base';
 import { exclusionsMax } from '../defaults.ts';
 import { ProtocolError } from '../errors.ts';
+import type { Rules } from '../rules.ts';
 import { bytesField, integerField, peerField, readFields, reading, wordField } from './fields.ts';
 import { signedBytes } from './signing.ts';
 
@@ -44,11 +45,7 @@ export const parseExclusion = (bytes: Uint8Array): Exclusion =>
     };
   });
 
-export interface ExclusionsInit {
-  readonly run: RunConfig;
-  readonly runId: Cid;
-  verify(signer: PeerId, bytes: Uint8Array, signature: Uint8Array): boolean;
-}
+export interface ExclusionsInit extends Pick<Rules, 'run' | 'runId' | 'verify'> {}
 
 interface Known {
   readonly exclusion: Exclusion;

@@ -9,12 +9,12 @@ import {
   encodeCbor,
   evaluationSetsMax,
   type PeerId,
-  type RunConfig,
   runDigest,
 } from '@murmuration/base';
 import { releasesMax, releaseTextBytesMax } from '../defaults.ts';
 import { ProtocolError } from '../errors.ts';
 import { nameResults } from '../results.ts';
+import type { Rules } from '../rules.ts';
 import {
   bytesField,
   cidField,
@@ -90,11 +90,7 @@ export const parseRelease = (bytes: Uint8Array): SignedRelease =>
     };
   });
 
-export interface ReleasedStatesInit {
-  readonly run: RunConfig;
-  readonly runId: Cid;
-  verify(signer: PeerId, bytes: Uint8Array, signature: Uint8Array): boolean;
-}
+export interface ReleasedStatesInit extends Pick<Rules, 'run' | 'runId' | 'verify'> {}
 
 interface Known {
   readonly release: SignedRelease;
