@@ -13,10 +13,10 @@ export {
 export { type NpyNames, parseNpyNames } from './arrays/npy-names.ts';
 export { heldOutInputs } from './batches/held-out-inputs.ts';
 export {
+  arrayTypeOf,
   createInput,
   type Inputs,
   type InputValues,
-  isArrayType,
   type SizedInputs,
   sizeInputs,
 } from './batches/inputs.ts';

@@ -28,6 +28,16 @@ const arrayTypes: Readonly<Record<ArrayType, (length: number) => InputArray>> = 
 /** Whether values of a graph's type can be fed. */
 export const isArrayType = (type: string): type is ArrayType => Object.hasOwn(arrayTypes, type);
 
+/** The type of a model's input. Throws `EngineError` `bad-graph` unless values of that type can be fed. */
+export function arrayTypeOf({ name, type }: ValueInfo): ArrayType {
+  if (isArrayType(type)) return type;
+  throw new EngineError(
+    `Model input ${name} has the unsupported type ${type}. ` +
+      'Export the model with float32, int64, int32, uint8 or bool inputs.',
+    { code: 'bad-graph', input: name },
+  );
+}
+
 /** Zeros for an input of a type and shape. Throws `EngineError` `bad-samples` for more values than `inputValuesMax`. */
 export function createInput(type: ArrayType, shape: readonly number[]): InputValues {
   const length = shape.reduce((product, size) => product * size, 1);

@@ -8,10 +8,10 @@ import {
 } from '@murmuration/autodiff';
 import { EngineError, FactError } from '@murmuration/base';
 import {
+  arrayTypeOf,
   createInput,
   type Inputs,
   type InputValues,
-  isArrayType,
   type SizedInputs,
 } from '@murmuration/datasets';
 import { machineMemory } from '@murmuration/machine';
@@ -165,18 +165,10 @@ export function createTrainingGraph(init: TrainingGraphInit): TrainingGraph {
   refuseHuge(model, init);
   const noise = createMasks(model, noiseSeed);
   const inputs = Object.fromEntries(
-    runModel.inputs.map(({ name, type }) => {
-      if (!isArrayType(type))
-        throw new EngineError(
-          `Model input ${name} has the unsupported type ${type}. ` +
-            'Export the model with float32, int64, int32, uint8 or bool inputs.',
-          {
-            code: 'bad-graph',
-            input: name,
-          },
-        );
-      return [name, createInput(type, sizes.shapes[name] ?? [])];
-    }),
+    runModel.inputs.map((input) => [
+      input.name,
+      createInput(arrayTypeOf(input), sizes.shapes[input.name] ?? []),
+    ]),
   );
   const masks = Object.entries(noise.masks).map(([name, data]): [string, Tensor] => {
     const shape = model.graph.inputs.find((input) => input.name === name)?.shape ?? [];

@@ -14,7 +14,7 @@ import {
 import { npyHeaderBytesMax, scannedBytesMax, scanPieceBytes } from '../../defaults.ts';
 import { DataError } from '../../errors.ts';
 import { isFolder } from '../../images/find-pictures.ts';
-import { createInput, type InputArray, isArrayType } from '../inputs.ts';
+import { arrayTypeOf, createInput, type InputArray } from '../inputs.ts';
 import type { ValueRule, ValueRules } from '../value-rules.ts';
 import type { BadRow, Column } from './column.ts';
 
@@ -247,16 +247,9 @@ export function openArrays(
     );
   const files: ArrayFile[] = [];
   try {
-    inputs.forEach(({ name, type }, index) => {
-      if (!isArrayType(type))
-        throw new EngineError(
-          `Model input ${name} has the unsupported type ${type}. ` +
-            'Export the model with float32, int64, int32, uint8 or bool inputs.',
-          {
-            code: 'bad-graph',
-            input: name,
-          },
-        );
+    inputs.forEach((input, index) => {
+      const { name } = input;
+      const type = arrayTypeOf(input);
       files.push(
         openArray(join(folder, names[index] as string), { input: name, type, rule: rules.get(name) }),
       );

@@ -1,19 +1,3 @@
-interface RowsInit extends DataSettings {
-  readonly paths: readonly string[];
-  readonly splitSeed: string;
-  readonly batch: number;
-  /** Hears of rows to train on that are left out. */
-  readonly onSkipped?: ((skipped: SkippedSamples) => void) | undefined;
-  /** A column for each input of the graph, all of as many rows. */
-  readonly open: (paths: readonly string[]) => readonly Column[] | Promise<readonly Column[]>;
-  /** That of the guarantee, for the report. */
-  readonly unit?: string | undefined;
-  /** Whose the rows are, where they are wanted by units: then any number of them may be bad. */
-  readonly marksOf?:
-    | ((columns: readonly Column[], paths: readonly string[]) => Promise<RowMarks>)
-    | undefined;
-}
-
 /**
  * Samples that are rows, of whatever files: which are held out, which come next, and batches to evaluate on. A row that
  * no step could use is left out, as long as there are few of them.
