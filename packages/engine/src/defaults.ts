@@ -15,7 +15,7 @@ export const snapshotsKept = 2;
 /** Facts of a checkpoint beside its arrays: a dozen own deltas that are not final, of up to 37 MB (k = 1,024) each. */
 export const checkpointFactsBytesMax: number = GiB;
 
-/** Bytes per call where a checkpoint is read or hashed: Node's functions for that take less than 2 GiB at once. */
+/** Bytes per call where a checkpoint is hashed: Node's functions for that take less than 2 GiB at once. */
 export const pieceBytesMax: number = 256 * MiB;
 
 /** An engine's own checkpoint is checked in such pieces: as fast as in one, and next to no memory. */

@@ -16,6 +16,7 @@ export { whenFree, whenFreeSync } from './held-files.ts';
 export { isRunning } from './is-running.ts';
 export { makeFolder } from './make-folder.ts';
 export { nameVector, readNamed, readVector, sha256 } from './named-vectors.ts';
+export { readInto } from './read-into.ts';
 export { removeFile, removeTree } from './remove.ts';
 export { removeFilesBut, saveFile } from './save-file.ts';
 export { type WholeFileInit, writeWholeFile } from './whole-file.ts';

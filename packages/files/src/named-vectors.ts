@@ -1,31 +1,14 @@
 import { createHash } from 'node:crypto';
-import { closeSync, openSync, readSync, statSync } from 'node:fs';
+import { closeSync, openSync, statSync } from 'node:fs';
 import { type Cid, EngineError, type NamedBlob, nameBlob, nameVector as nameWith } from '@murmuration/base';
 import { diskError } from './disk-error.ts';
+import { readInto } from './read-into.ts';
 
 /** SHA-256 by the platform, several times as fast as portable code. */
 export const sha256 = (bytes: Uint8Array): Uint8Array => createHash('sha256').update(bytes).digest();
 
 /** The name of a parameter vector, by the platform's hash. */
 export const nameVector = (vector: Float32Array): NamedBlob => nameWith(vector, sha256);
-
-/** Fills bytes from the beginning of a file, without another copy of them in memory. */
-function readInto(
-  path: string,
-  bytes: Uint8Array,
-  bad: (expected: string, got: string) => EngineError,
-): void {
-  const file = openSync(path, 'r');
-  try {
-    for (let at = 0; at < bytes.length; ) {
-      const count = readSync(file, bytes, at, bytes.length - at, at);
-      if (count === 0) throw bad(`${bytes.length} bytes`, `${at}`);
-      at += count;
-    }
-  } finally {
-    closeSync(file);
-  }
-}
 
 /**
  * Reads a file that must have so many bytes, and this name as a blob. Throws `EngineError` `bad-snapshot` for other
@@ -44,7 +27,13 @@ export function readNamed(path: string, length: number, name: Cid): Uint8Array<A
     const { size } = statSync(path);
     if (size !== length) throw bad(`${length} bytes`, `${size}`);
     bytes = new Uint8Array(length);
-    readInto(path, bytes, bad);
+    const file = openSync(path, 'r');
+    try {
+      const read = readInto(file, bytes, 0);
+      if (read < length) throw bad(`${length} bytes`, `${read}`);
+    } finally {
+      closeSync(file);
+    }
   } catch (error) {
     throw error instanceof EngineError ? error : diskError(error, 'read', path);
   }

@@ -1,4 +1,5 @@
-import { closeSync, openSync, readSync, writeSync } from 'node:fs';
+import { closeSync, openSync, writeSync } from 'node:fs';
+import { readInto } from '@murmuration/files';
 import { pieceBytes } from './defaults.ts';
 import { diskError } from './errors.ts';
 
@@ -54,11 +55,8 @@ export function makeZeros(path: string, bytes: number): void {
 export function readArray(path: string, target: ArrayBufferView, start = 0): void {
   const bytes = bytesOf(target);
   withFile(path, 'r', (file) => {
-    for (let at = 0; at < bytes.length; ) {
-      const read = readSync(file, bytes, at, Math.min(pieceBytes, bytes.length - at), start + at);
-      if (read === 0)
-        throw new Error(`expected ${start + bytes.length} bytes, but the file ends after ${start + at}`);
-      at += read;
-    }
+    const read = readInto(file, bytes, start);
+    if (read < bytes.length)
+      throw new Error(`expected ${start + bytes.length} bytes, but the file ends after ${start + read}`);
   });
 }

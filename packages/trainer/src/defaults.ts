@@ -48,7 +48,7 @@ export const tailBytes: number = 8 * KiB;
 /** Longer names and explanations are cut. */
 export const wordsMax = 300;
 
-/** Arrays are written and read in pieces: Node's functions take less than 2 GiB at once. */
+/** Arrays are written in pieces: Node's functions take less than 2 GiB at once. */
 export const pieceBytes: number = GiB;
 
 /** A socket's path may be so long on all systems: 104 bytes on macOS, its end included. */

@@ -1,13 +1,5 @@
-import {
-  closeSync,
-  constants,
-  fstatSync,
-  fsyncSync,
-  ftruncateSync,
-  openSync,
-  readSync,
-  writeSync,
-} from 'node:fs';
+import { closeSync, constants, fstatSync, fsyncSync, ftruncateSync, openSync, writeSync } from 'node:fs';
+import { readInto } from '@murmuration/files';
 import { writtenPieceBytes } from '../defaults.ts';
 import { diskError } from '../errors.ts';
 
@@ -112,11 +104,8 @@ export class Column {
 /** Throws `CorpusError` `disk`, also where the file ends before. */
 export function readWhole(file: number, target: Buffer, start: number, path: string): void {
   try {
-    for (let at = 0; at < target.length; ) {
-      const read = readSync(file, target, at, target.length - at, start + at);
-      if (read === 0) throw new Error(`expected ${target.length} bytes at ${start}, the file ends before`);
-      at += read;
-    }
+    if (readInto(file, target, start) < target.length)
+      throw new Error(`expected ${target.length} bytes at ${start}, the file ends before`);
   } catch (error) {
     throw diskError(error, 'read', path);
   }

@@ -16,14 +16,13 @@ import {
   ftruncateSync,
   mkdirSync,
   openSync,
-  readSync,
   statSync,
   writeSync,
 } from 'node:fs';
 import { copyFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Cid, decodeCbor, EngineError, encodeCbor, vectorBytes } from '@murmuration/base';
-import { diskError, flushFolderSync } from '@murmuration/files';
+import { diskError, flushFolderSync, readInto } from '@murmuration/files';
 import type { CheckpointContents } from '@murmuration/parameters';
 import { checkedPieceBytes, checkpointFactsBytesMax, pieceBytesMax } from '../defaults.ts';
 
@@ -84,13 +83,7 @@ function readPart(
   try {
     const size = Math.max(0, Math.min(length, fstatSync(file).size - start));
     const buffer = Buffer.from(new ArrayBuffer(size));
-    let at = 0;
-    while (at < size) {
-      const read = readSync(file, buffer, at, Math.min(size - at, pieceBytesMax), start + at);
-      if (read === 0) return undefined;
-      at += read;
-    }
-    return buffer;
+    return readInto(file, buffer, start) === size ? buffer : undefined;
   } catch (error) {
     throw diskError(error, 'read', path);
   } finally {

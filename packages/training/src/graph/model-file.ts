@@ -1,8 +1,8 @@
-import { closeSync, fstatSync, openSync, readFileSync, readSync, realpathSync, statSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import nodePath, { dirname, type PlatformPath, resolve } from 'node:path';
 import { EngineError } from '@murmuration/base';
 import { graphOf, isCheckpoint, lazyGraphOf, openCheckpoint } from '@murmuration/checkpoints';
-import { diskError } from '@murmuration/files';
+import { diskError, readInto } from '@murmuration/files';
 import {
   checkExternalLocation,
   type Model,
@@ -53,11 +53,7 @@ function readExternal(folder: string, location: string, offset: number, length: 
         { code: 'bad-graph', location, size },
       );
     const bytes = new Uint8Array(length);
-    for (let at = 0; at < length; ) {
-      const read = readSync(file, bytes, at, length - at, offset + at);
-      if (read === 0) break;
-      at += read;
-    }
+    readInto(file, bytes, offset);
     return bytes;
   } catch (error) {
     throw error instanceof EngineError ? error : diskError(error, "read the model's weights", path);

@@ -1,8 +1,8 @@
 /** Folders of `.npy` files, one per input of a model, whose rows are read, and checked, when they are needed. */
-import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { closeSync, fstatSync, openSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError } from '@murmuration/base';
-import { diskError } from '@murmuration/files';
+import { diskError, readInto } from '@murmuration/files';
 import type { ValueInfo } from '@murmuration/onnx';
 import {
   type ArrayType,
@@ -41,17 +41,11 @@ const sourcesOf: Readonly<Record<ArrayType, readonly StoredType[]>> = {
 
 /** Fills `bytes` from a place in the file on, as far as it goes; gives how far that was. */
 export function readAt(file: number, bytes: Uint8Array, position: number, path: string): number {
-  let at = 0;
   try {
-    while (at < bytes.length) {
-      const read = readSync(file, bytes, at, bytes.length - at, position + at);
-      if (read === 0) break;
-      at += read;
-    }
+    return readInto(file, bytes, position);
   } catch (error) {
     throw diskError(error, 'read', path);
   }
-  return at;
 }
 
 /** Values as they lie in a file. */
