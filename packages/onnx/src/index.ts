@@ -31,7 +31,7 @@ export {
   parametersOf,
 } from './parameters.ts';
 export { type Polynomial, parse as parsePolynomial } from './polynomial.ts';
-export { pruneModel } from './prune.ts';
+export { type Needed, neededFor, pruneModel } from './prune.ts';
 export { type ReadModelInit, readModel } from './read-model.ts';
 export { withRunnableOpset } from './runnable-opset.ts';
 export { simplifyModel } from './simplify/simplify-model.ts';

@@ -2,6 +2,28 @@ import { OnnxError } from './errors.ts';
 import type { Model, Node } from './model.ts';
 import { usedValues } from './subgraphs.ts';
 
+/** The nodes that some values need, in order, and those values with all that the nodes use. */
+export interface Needed {
+  readonly nodes: readonly Node[];
+  readonly values: ReadonlySet<string>;
+}
+
+/** The nodes behind the wanted values; nothing behind a given value is needed. */
+export function neededFor(
+  nodes: readonly Node[],
+  wanted: readonly string[],
+  given?: ReadonlySet<string>,
+): Needed {
+  const values = new Set(wanted);
+  const kept: Node[] = [];
+  for (const node of nodes.toReversed()) {
+    if (!node.outputs.some((output) => values.has(output) && !given?.has(output))) continue;
+    kept.push(node);
+    for (const value of usedValues(node)) values.add(value);
+  }
+  return { nodes: kept.reverse(), values };
+}
+
 /**
  * The part of a model that the named outputs need: other nodes, inputs and initializers are left out. Outputs that
  * the model does not declare but computes are declared without a shape of float32. Throws `OnnxError` when nothing
@@ -9,15 +31,9 @@ import { usedValues } from './subgraphs.ts';
  */
 export function pruneModel(model: Model, outputs: readonly string[]): Model {
   const { graph } = model;
-  const needed = new Set(outputs);
-  const kept: Node[] = [];
-  for (const node of graph.nodes.toReversed()) {
-    if (!node.outputs.some((output) => needed.has(output))) continue;
-    kept.push(node);
-    for (const value of usedValues(node)) needed.add(value);
-  }
+  const { nodes, values: needed } = neededFor(graph.nodes, outputs);
   const given = new Set([
-    ...kept.flatMap((node) => node.outputs),
+    ...nodes.flatMap((node) => node.outputs),
     ...graph.inputs.map(({ name }) => name),
     ...graph.initializers.map(({ name }) => name),
   ]);
@@ -31,7 +47,7 @@ export function pruneModel(model: Model, outputs: readonly string[]): Model {
     ...model,
     graph: {
       ...graph,
-      nodes: kept.reverse(),
+      nodes,
       inputs: graph.inputs.filter(({ name }) => needed.has(name)),
       outputs: outputs.map(
         (name) => graph.outputs.find((output) => output.name === name) ?? { name, type: 'float32' as const },

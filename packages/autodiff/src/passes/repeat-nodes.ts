@@ -1,4 +1,4 @@
-import { type Model, type Node, subgraphsOf, usedValues } from '@murmuration/onnx';
+import { type Model, type Node, neededFor, subgraphsOf, usedValues } from '@murmuration/onnx';
 import { freshNames } from './fresh-names.ts';
 
 /** A training graph in its two parts. */
@@ -16,14 +16,9 @@ export interface TrainingParts {
 /** Splits a training graph whose first output is the loss. */
 export function splitTraining(model: Model): TrainingParts {
   const { nodes, outputs } = model.graph;
-  const needed = new Set(outputs.slice(0, 1).map(({ name }) => name));
-  const isForward = new Set<Node>();
-  for (const node of nodes.toReversed()) {
-    if (!node.outputs.some((output) => needed.has(output))) continue;
-    isForward.add(node);
-    for (const value of usedValues(node)) needed.add(value);
-  }
-  const forward = nodes.filter((node) => isForward.has(node));
+  const loss = outputs.slice(0, 1).map(({ name }) => name);
+  const forward = neededFor(nodes, loss).nodes;
+  const isForward = new Set(forward);
   const backward = nodes.filter((node) => !isForward.has(node));
   const producers = new Map<string, Node>();
   for (const node of forward) for (const output of node.outputs) if (output) producers.set(output, node);

@@ -17,10 +17,10 @@ import {
   graphAttribute,
   int,
   ints,
-  type Node,
+  type Needed,
+  neededFor,
   renameGraph,
   text,
-  usedValues,
 } from '@murmuration/onnx';
 import type { Backward } from '../backward.ts';
 import { declared, scanParts, stackedValues, type Track } from '../scan-node.ts';
@@ -33,24 +33,6 @@ import {
   type StackedTerm,
   stateGradient,
 } from './scan-body.ts';
-
-/** What the reverse body needs of the given values, found from what it gives. */
-interface Needed {
-  readonly nodes: readonly Node[];
-  readonly values: ReadonlySet<string>;
-}
-
-/** The nodes behind the wanted values; nothing behind a given value is needed. */
-function neededFor(nodes: readonly Node[], wanted: readonly string[], given: ReadonlySet<string>): Needed {
-  const values = new Set(wanted);
-  const kept: Node[] = [];
-  for (const node of nodes.toReversed()) {
-    if (!node.outputs.some((output) => values.has(output) && !given.has(output))) continue;
-    kept.push(node);
-    for (const value of usedValues(node)) values.add(value);
-  }
-  return { nodes: kept.reverse(), values };
-}
 
 /** As much of a value's shape as is numbers; onnxruntime wants the rank. */
 const ranked = (inner: Backward, value: string): readonly Dimension[] | undefined =>

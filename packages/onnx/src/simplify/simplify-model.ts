@@ -4,6 +4,7 @@
  * loop, or kept (`scope.ts` says what is remembered). After a round shape inference is asked which small integer
  * values it knows completely: the next round takes them for constants. Rounds end when it knows of nothing new.
  */
+
 import { expressionCharactersMax, mergedElementsMax, simplifyRoundsMax } from '../defaults.ts';
 import { inferShapes, type KnownValue } from '../infer-shapes.ts';
 import {
@@ -17,8 +18,9 @@ import {
   type Tensor,
 } from '../model.ts';
 import { createNames, type Names } from '../names.ts';
+import { neededFor } from '../prune.ts';
 import { withRunnableOpset } from '../runnable-opset.ts';
-import { allNames, givenNames, mapSubgraphs, renameGraph, renameValues, usedValues } from '../subgraphs.ts';
+import { allNames, givenNames, mapSubgraphs, renameGraph, renameValues } from '../subgraphs.ts';
 import { elementTypeOf } from '../tensor-data.ts';
 import { upgradeModel } from '../upgrade/upgrade-model.ts';
 import { build } from './constant-tensor.ts';
@@ -183,15 +185,9 @@ function inline(graph: Graph, scope: Scope): void {
 
 /** Nodes and constants that the outputs need. */
 function withoutDead(graph: Graph): Graph {
-  const needed = new Set(graph.outputs.map(({ name }) => name));
-  const kept: Node[] = [];
-  for (const node of graph.nodes.toReversed()) {
-    if (!node.outputs.some((output) => needed.has(output))) continue;
-    kept.push(node);
-    for (const value of usedValues(node)) needed.add(value);
-  }
-  const initializers = graph.initializers.filter(({ name }) => needed.has(name));
-  return { ...graph, nodes: kept.reverse(), initializers };
+  const outputs = graph.outputs.map(({ name }) => name);
+  const { nodes, values } = neededFor(graph.nodes, outputs);
+  return { ...graph, nodes, initializers: graph.initializers.filter(({ name }) => values.has(name)) };
 }
 
 const identity = (name: string, input: string, output: string): Node => ({
