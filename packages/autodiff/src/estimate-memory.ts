@@ -15,21 +15,28 @@ export interface MemoryEstimate {
 /** Operators whose output is their input's memory under another shape. */
 const views: ReadonlySet<string> = new Set(['Reshape', 'Squeeze', 'Unsqueeze', 'Flatten', 'Identity']);
 
-/** A model with sizes in place of symbols. */
-export function fixDimensions(model: Model, sizes: Readonly<Record<string, number>>): Model {
-  const fix = (dimension: Dimension): Dimension =>
-    typeof dimension === 'string' && Object.hasOwn(sizes, dimension)
-      ? (sizes[dimension] as number)
-      : dimension;
+/** A model with other dimensions in its inputs; the shapes of its outputs are left to inference. */
+export function mapDimensions(model: Model, change: (dimension: Dimension) => Dimension): Model {
   const { graph } = model;
   return {
     ...model,
     graph: {
       ...graph,
-      inputs: graph.inputs.map((input) => (input.shape ? { ...input, shape: input.shape.map(fix) } : input)),
+      inputs: graph.inputs.map((input) =>
+        input.shape ? { ...input, shape: input.shape.map(change) } : input,
+      ),
       outputs: graph.outputs.map(({ name, type }) => ({ name, type })),
     },
   };
+}
+
+/** A model with sizes in place of symbols. */
+export function fixDimensions(model: Model, sizes: Readonly<Record<string, number>>): Model {
+  return mapDimensions(model, (dimension) =>
+    typeof dimension === 'string' && Object.hasOwn(sizes, dimension)
+      ? (sizes[dimension] as number)
+      : dimension,
+  );
 }
 
 /**

@@ -1,6 +1,7 @@
 import { halfMax } from '@murmuration/base';
 import type { Tensor } from '@murmuration/onnx';
 import { sampledValues, unchangedMax } from '../defaults.ts';
+import { normOf } from '../parameter-lines.ts';
 import { largestMagnitude } from './block-values.ts';
 import {
   canStore,
@@ -13,12 +14,6 @@ import { changeBy } from './store-weights.ts';
 
 /** Bits of the frozen matrices; `auto`: 8, or 4 where a file holds no more than those say. */
 export type FrozenBits = 32 | StoredWidth | 'auto';
-
-function normOf(values: Float32Array): number {
-  let sum = 0;
-  for (let i = 0; i < values.length; i++) sum += (values[i] as number) * (values[i] as number);
-  return Math.sqrt(sum);
-}
 
 /** Whether 4 bits say all that there is: a file that has no more is like that everywhere, so that some rows tell. */
 function fitsFour(weight: FrozenWeight, values: Float32Array): boolean {

@@ -11,6 +11,7 @@ import {
 } from '@murmuration/onnx';
 import { typeCodes } from '../element-types.ts';
 import { badRequest } from '../errors.ts';
+import { mapDimensions } from '../estimate-memory.ts';
 import { plainNode } from '../plain-node.ts';
 
 /** What a text model's other input is filled with. */
@@ -49,21 +50,6 @@ export function tokensOf(model: Model, wanted: string | undefined): ValueInfo {
       `but its inputs are ${inputs.map(describe).join(', ')}.`,
     { wanted },
   );
-}
-
-/** The model with one symbol of its inputs and outputs written in another way. */
-function renameSymbols(model: Model, names: ReadonlyMap<Dimension, string>): Model {
-  const rename = (info: ValueInfo): ValueInfo =>
-    info.shape ? { ...info, shape: info.shape.map((dimension) => names.get(dimension) ?? dimension) } : info;
-  const { graph } = model;
-  return {
-    ...model,
-    graph: {
-      ...graph,
-      inputs: graph.inputs.map(rename),
-      outputs: graph.outputs.map(({ name, type }) => ({ name, type })),
-    },
-  };
 }
 
 const isFillable = (type: string): type is keyof typeof typeCodes => Object.hasOwn(typeCodes, type);
@@ -152,7 +138,7 @@ export function bindTextInputs(model: Model, inputs: TextInputs): Model {
     [[rows, 'batch'] as const, [columns, 'context'] as const].filter(([from]) => typeof from === 'string'),
   );
   const graph = renameGraph(model.graph, (name) => fed.get(name) ?? name);
-  const named = renameSymbols({ ...model, graph }, symbols);
+  const named = mapDimensions({ ...model, graph }, (dimension) => symbols.get(dimension) ?? dimension);
   const samples = [...fed.values()];
   const filled = named.graph.inputs
     .filter(({ name }) => !samples.includes(name))
