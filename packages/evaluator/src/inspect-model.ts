@@ -11,13 +11,13 @@ import {
   classesOf,
   differentiate,
   estimateMemory,
-  type FrozenValues,
   fixDimensions,
   frozenOf,
   type MemoryEstimate,
   outsideTraining,
   type RunModel,
   sampleDirections,
+  type WithoutWeights,
 } from '@murmuration/autodiff';
 import {
   createLayout,
@@ -57,14 +57,6 @@ import {
   type TokenizerChoice,
 } from '@murmuration/training';
 import { inspectedTextBytesMax, inspectionRunsMin, inspectionSteps, inspectionStepsMs } from './defaults.ts';
-
-/** A training model with its values, as preparing a file gives it. */
-export interface InspectedModel {
-  readonly model: Model;
-  /** Empty when all parameters begin by their declarations. */
-  readonly parameters: Float32Array;
-  readonly frozen: FrozenValues;
-}
 
 /** What was found. */
 export interface ModelInspection {
@@ -271,7 +263,7 @@ async function takeSteps(run: RunModel, training: Model, feeds: Readonly<Record<
  * graph without gradients.
  */
 export async function inspectModel(
-  { model: whole, parameters, frozen }: InspectedModel,
+  { model: whole, parameters, frozen }: WithoutWeights,
   options: InspectionOptions,
   onProgress: (progress: InspectionProgress) => void = () => undefined,
 ): Promise<ModelInspection> {
