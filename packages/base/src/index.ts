@@ -8,6 +8,7 @@
  * const { cid } = nameVector(θ);
  */
 export * from './blob.ts';
+export * from './class-names.ts';
 export * from './digest.ts';
 export {
   EngineError,
@@ -27,12 +28,14 @@ export * from './random.ts';
 export * from './run-config.ts';
 export * from './run-defaults.ts';
 export {
+  classNamesOf,
   type SampleKind,
   type SampleSettings,
   type SettingsOf,
   sampleKindNames,
   sampleKindOf,
   sampleKinds,
+  type TableColumn,
   type TokenizerFile,
 } from './sample-kinds.ts';
 export * from './units.ts';

@@ -24,6 +24,8 @@ export const dataSettings = {
    * among thousands may be damaged, but more mean that something is wrong with the file.
    */
   badRowsMax: z.number().min(0).max(1).default(0.01),
+  /** Local labels, each with the name of the run's class that it stands for. */
+  classMap: z.record(z.string().min(1), z.string().min(1)).nullish(),
 };
 
 /** By the names of onnxruntime's backends, in the order in which `auto` tries them. */

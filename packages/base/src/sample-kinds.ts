@@ -1,5 +1,6 @@
 /** What runs can train on. `@murmuration/engine` has a reader for each kind. */
 import { z } from 'zod';
+import { classesSchema, nameSchema, namesSchema } from './class-names.ts';
 import { cid, count } from './schemas.ts';
 
 /** Above this many tokens a peer could not mark the ones that are not learned. */
@@ -26,6 +27,24 @@ const tokenizerFileSchema = z.strictObject({
 /** A tokenizer that is not built in. */
 export type TokenizerFile = z.infer<typeof tokenizerFileSchema>;
 
+/** A number enters the model as (value − center) ÷ scale. */
+const scaling = { center: z.number(), scale: z.number().positive() };
+
+const tableColumnSchema = z.discriminatedUnion('type', [
+  z.strictObject({ name: nameSchema, type: z.literal('number'), ...scaling }),
+  z.strictObject({ name: nameSchema, type: z.literal('category'), categories: namesSchema(1, 1_024) }),
+  /** Read by an encoder, up to `context` tokens. */
+  z.strictObject({
+    name: nameSchema,
+    type: z.literal('text'),
+    tokenizer: tokenizerFileSchema,
+    context: z.int().min(2).max(65_536),
+  }),
+]);
+
+/** A column that a model of a table reads. */
+export type TableColumn = z.infer<typeof tableColumnSchema>;
+
 const kindSchemas = [
   /** Windows of `context` tokens from text: the graph's inputs are `tokens` and `targets`. */
   z.strictObject({
@@ -37,7 +56,16 @@ const kindSchemas = [
     context: z.int().min(2).max(65_536),
   }),
   /** Rows of arrays that are named after the graph's inputs. */
-  z.strictObject({ kind: z.literal('arrays') }),
+  z.strictObject({ kind: z.literal('arrays'), classes: classesSchema.exactOptional() }),
+  /** Rows of a table, whose columns are found by name. The label is a class, or a number in a regression. */
+  z.strictObject({
+    kind: z.literal('table'),
+    columns: z.array(tableColumnSchema).min(1).max(4_096),
+    label: z.union([
+      z.strictObject({ name: nameSchema, classes: classesSchema }),
+      z.strictObject({ name: nameSchema, ...scaling }),
+    ]),
+  }),
 ] as const;
 
 /** What samples are made of, as a run's settings say it. */
@@ -70,14 +98,30 @@ export const sampleKinds: { readonly [Kind in SampleKind]: SampleWords<SettingsO
     unitsPerSample: () => 1,
     choose: () => ({ kind: 'arrays' }),
   },
+  table: {
+    files: 'table',
+    unit: 'samples',
+    unitsPerSample: () => 1,
+    choose() {
+      throw new TypeError('The settings of a table come from its schema.');
+    },
+  },
 };
 
-/** The names to choose from. */
-export const sampleKindNames: readonly SampleKind[] = Object.keys(sampleKinds) as SampleKind[];
+/** The kinds that a model file can be trained on. A table gets a model that is built for its schema. */
+export const sampleKindNames: readonly SampleKind[] = ['text', 'arrays'];
 
 export const samplesSchema = z.discriminatedUnion('kind', kindSchemas, {
-  error: `expected kind ${sampleKindNames.map((name) => `'${name}'`).join(' or ')}`,
+  error: `expected kind ${Object.keys(sampleKinds)
+    .map((name) => `'${name}'`)
+    .join(' or ')}`,
 });
+
+/** The names of a classifier's classes, by index; absent if the run has none. */
+export function classNamesOf(data: SampleSettings): readonly string[] | undefined {
+  if (data.kind === 'table') return 'classes' in data.label ? data.label.classes : undefined;
+  return data.kind === 'arrays' ? data.classes : undefined;
+}
 
 /** The entry of a run's own kind. */
 export const sampleKindOf = ({ kind }: SampleSettings): SampleWords<SampleSettings> => sampleKinds[kind];

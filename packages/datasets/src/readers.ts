@@ -7,6 +7,7 @@ import { textReader } from './batches/text/text-samples.ts';
 const readers: { readonly [Kind in SampleKind]: SampleReader<SettingsOf<Kind>> } = {
   text: textReader,
   arrays: arrayReader,
+  table: arrayReader,
 };
 
 /** The reader of a run's own kind. */

@@ -1,7 +1,7 @@
 /** What `murmur init` can be told. */
-import { aggregationRules, type RunConfigInput, runDefaults, second } from '@murmuration/base';
+import { aggregationRules, classesSchema, type RunConfigInput, runDefaults, second } from '@murmuration/base';
 import { contextDefault } from '@murmuration/run';
-import { type Command, Option } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { ModelOptions } from './choose-model.ts';
 import { type EvaluationOptions, withEvaluationOptions } from './evaluation-options.ts';
 import {
@@ -30,6 +30,7 @@ export interface InitOptions
   readonly address?: string[];
   readonly closed: boolean;
   readonly askPrivacy?: NonNullable<RunConfigInput['privacy']>;
+  readonly classes?: string[];
   readonly rounds: number;
   readonly steps: number;
   readonly overlap: number;
@@ -85,6 +86,12 @@ function askedPrivacy(text: string): NonNullable<RunConfigInput['privacy']> {
   if (text === 'optional') return { asked: null };
   const { unit, ...asked } = guaranteeOf(text);
   return { asked: /(^|,)\s*unit\s*=/.test(text) ? { ...asked, unit } : asked };
+}
+
+function classNames(text: string): string[] {
+  const { data } = classesSchema.safeParse(text.split(',').map((name) => name.trim()));
+  if (!data) throw new InvalidArgumentError('Expected two or more different names, separated by commas.');
+  return data;
 }
 
 /** The options that most runs need. Help lists them first. */
@@ -179,6 +186,11 @@ const withModel = (command: Command): Command =>
         collect,
       )
       .optionsGroup('Model from a file (with --model):')
+      .option(
+        '--classes <names>',
+        'class names in the order of their indices, such as benign,malignant',
+        classNames,
+      )
       .addOption(
         new Option(
           '--frozen-bits <count>',

@@ -7,6 +7,7 @@ import {
   found,
   limitInWords,
   parseRunLink,
+  type RunModel,
   setsToFoundWith,
   spareIn,
 } from '@murmuration/run';
@@ -217,17 +218,42 @@ function warnOfTwo({ founders, spares, quorum }: FoundedRun['run'], store: strin
   );
 }
 
+type Adjust = (found: FoundOptions) => FoundOptions;
+
+/** Completes the options of a new run, and refuses those that contradict each other. */
+export function checkedOptions(
+  given: InitOptions,
+  command: Command,
+  isGiven: (option: string) => boolean,
+): InitOptions {
+  const options = withStrangersDefaults(given, isGiven);
+  refuseIdleOptions(options, command);
+  for (const founder of options.founder ?? []) publicKeyOf(founder);
+  return options;
+}
+
+/** Founds a run of this model, with options from `checkedOptions`. */
+export async function foundWith(
+  options: InitOptions,
+  model: RunModel,
+  adjust: Adjust = (found) => found,
+): Promise<FoundedRun> {
+  const spare = options.spare?.map(spareOf);
+  const sets = options.evaluation && (await setsToFoundWith(options.evaluation));
+  return found(adjust(foundOptions({ ...options, ...(spare && { spare }) }, model, sets))).catch(
+    advise('store-exists', ' Pass --store with another data directory.'),
+  );
+}
+
 /** Founds the run of these options. `isGiven`: whether an option was chosen, and is no default. `adjust` sets what has no option. */
 export async function foundRun(
   given: InitOptions,
   command: Command,
   isGiven: (option: string) => boolean,
-  adjust = (found: FoundOptions): FoundOptions => found,
+  adjust?: Adjust,
 ): Promise<{ readonly founded: FoundedRun; readonly chosen: Pick<ChosenModel, 'tied' | 'costs'> }> {
   const known = given.model === undefined ? given : await knownOf(given.model, given);
-  const options = withStrangersDefaults(withAdapterOptions(known, isGiven), isGiven);
-  refuseIdleOptions(options, command);
-  for (const founder of options.founder ?? []) publicKeyOf(founder);
+  const options = checkedOptions(withAdapterOptions(known, isGiven), command, isGiven);
   const { chooseModel } = await import('./choose-model.ts');
   const { frozenBits: bits, ...said } = options;
   const frozenBits = bits && { frozenBits: frozenBitsOf[bits] };
@@ -241,12 +267,7 @@ export async function foundRun(
     ...frozenBits,
     isGiven,
   });
-  const spare = options.spare?.map(spareOf);
-  const sets = options.evaluation && (await setsToFoundWith(options.evaluation));
-  const founded = await found(
-    adjust(foundOptions({ ...options, ...(spare && { spare }), batch, accumulate }, model, sets)),
-  ).catch(advise('store-exists', ' Pass --store with another data directory.'));
-  return { founded, chosen };
+  return { founded: await foundWith({ ...options, batch, accumulate }, model, adjust), chosen };
 }
 
 async function initRun(typed: InitOptions, command: Command): Promise<void> {

@@ -1,4 +1,5 @@
 import {
+  type ClassMap,
   type ComputeSettings,
   type DataSettings,
   dataSettingsOf,
@@ -133,12 +134,22 @@ const textOptions = (): Record<keyof TextSettings, Option> => ({
   ),
 });
 
+function collectClassMap(text: string, earlier: ClassMap | undefined): ClassMap {
+  const [, label, name] = /^(.+)=(.+)$/s.exec(text) ?? [];
+  if (!label || !name) throw new InvalidArgumentError('Expected LABEL=CLASS, such as normal=benign.');
+  return { ...earlier, [label]: name };
+}
+
 const dataOptions = (): Record<keyof DataSettings, Option> => ({
   ...textOptions(),
   badRowsMax: new Option(
     '--bad-rows <percent>',
     'maximum percentage of invalid rows to skip in tables, JSON Lines, arrays or images (default: 1)',
   ).argParser(decimalNumber(0, 100)),
+  classMap: new Option(
+    '--map-class <label=class>',
+    "treat a label in this peer's data as a class of the run, such as normal=benign; repeatable",
+  ).argParser(collectClassMap),
 });
 
 const withAll = (command: Command, options: Record<string, Option>): Command =>
@@ -147,11 +158,14 @@ const withAll = (command: Command, options: Record<string, Option>): Command =>
 export const withTextOptions = (command: Command): Command => withAll(command, textOptions());
 export const withDataOptions = (command: Command): Command => withAll(command, dataOptions());
 
-/** What `withDataOptions` parses: `--bad-rows` alone differs from its setting, in name and unit. */
-export type DataOptions = Omit<DataSettings, 'badRowsMax'> & { readonly badRows?: number };
+/** What `withDataOptions` parses: two flags are named otherwise than their settings. */
+export type DataOptions = Omit<DataSettings, 'badRowsMax' | 'classMap'> & {
+  readonly badRows?: number;
+  readonly mapClass?: ClassMap;
+};
 
-export const dataSettingsIn = ({ badRows, ...options }: DataOptions): DataSettings =>
-  dataSettingsOf({ ...options, badRowsMax: badRows && badRows / 100 });
+export const dataSettingsIn = ({ badRows, mapClass, ...options }: DataOptions): DataSettings =>
+  dataSettingsOf({ ...options, badRowsMax: badRows && badRows / 100, classMap: mapClass });
 
 /** The options that most peers need. Help lists them first. */
 export const withCommonPeerOptions = (command: Command): Command =>

@@ -1,4 +1,4 @@
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 import { withInitOptions } from '../commands/init-options.ts';
 import {
   savedOptionsNote,
@@ -7,11 +7,12 @@ import {
   withPeerOptions,
 } from '../commands/options.ts';
 import { withPatience } from '../commands/start.ts';
-import type { TrainOptions } from './found-planned.ts';
+import type { TrainOptions } from './train-options.ts';
 
 /** Options of `init` that `train` lists, with what it does without them. */
 const listed: Readonly<Record<string, string>> = {
   name: "name of the run (default: the model's name)",
+  classes: 'class names of a classifier, such as benign,malignant',
   train: 'parameters to train: lora, lora:r=16,targets=PATTERN,…, names:PATTERN,… or all',
   context: 'context length: maximum tokens per sample',
   batch: 'samples per step',
@@ -19,6 +20,8 @@ const listed: Readonly<Record<string, string>> = {
   k: 'top-k sparsification: values sent per chunk of 4,096',
   rounds: 'train for this many rounds, without early stopping',
 };
+
+const runGroup = 'Settings of a new run (default: chosen from model and data):';
 
 /** An open model decides these. */
 const ofOtherModels = 'model width layers heads vocabulary texts samples tokens targets mode'.split(' ');
@@ -55,10 +58,16 @@ also work here.
 
 ${savedOptionsNote}`,
     );
+  command.addOption(
+    new Option(
+      '--label <column>',
+      'column to predict: trains a classifier or a regression on a table',
+    ).helpGroup(runGroup),
+  );
   const runOptions = runOnlyOptions();
   for (const option of runOptions) {
     const description = listed[option.attributeName()];
-    option.helpGroup('Settings of a new run (default: chosen from model and data):').hideHelp(!description);
+    option.helpGroup(runGroup).hideHelp(!description);
     command.addOption(option);
     // Commander has taken the value, which is `init`'s, and would show it.
     Object.assign(option, { description, defaultValue: undefined });

@@ -5,27 +5,14 @@ import { type FoundOptions, measureTexts } from '@murmuration/run';
 import type { Command } from 'commander';
 import { settledDataPaths } from '../commands/data-paths.ts';
 import { foundRun } from '../commands/init.ts';
-import type { InitOptions } from '../commands/init-options.ts';
-import type { PeerOptions } from '../commands/options.ts';
 import { dataSettingsIn } from '../commands/options.ts';
 import { resolveModel, resolveModelOptions, trainingUse } from '../commands/resolve-model.ts';
 import { CliError } from '../errors.ts';
-import {
-  adamw,
-  errorFeedback,
-  overlapSteps,
-  privateData,
-  privateLot,
-  privateRounds,
-  rank,
-  roundsMax,
-  seats,
-  warmupRounds,
-} from './defaults.ts';
+import { adamw, errorFeedback, privateData, privateLot, rank, warmupRounds } from './defaults.ts';
 import { type ModelSize, planRun } from './plan.ts';
 import { printPlan } from './print-plan.ts';
-
-export type TrainOptions = InitOptions & PeerOptions;
+import { type Terms, termsOf } from './terms.ts';
+import { givenOf, type TrainOptions } from './train-options.ts';
 
 function sizeOf(path: string): ModelSize {
   if (!isCheckpoint(path))
@@ -36,29 +23,6 @@ function sizeOf(path: string): ModelSize {
   const header = readModelHeader(path);
   const shapes = weightShapes(header);
   return { shapes, width: Math.min(...(shapes[0] ?? [])), contextMax: contextOf(header) };
-}
-
-interface Terms {
-  readonly options: Partial<TrainOptions>;
-  readonly trusted: FoundOptions['trusted'];
-}
-
-/** Who takes part and for how long: friends with the link, until the run converges, unless the founder says otherwise. */
-function termsOf(
-  { strangers, quorum, privacy, askPrivacy }: TrainOptions,
-  given: Partial<TrainOptions>,
-): Terms {
-  const isTrusted = !strangers && quorum === 'crash';
-  const isPrivate = Boolean(privacy || askPrivacy);
-  const earlyStopping = isTrusted && !isPrivate && given.rounds === undefined;
-  const options: Terms['options'] = {
-    closed: !strangers,
-    overlap: overlapSteps,
-    ...(isTrusted && seats),
-    ...(isPrivate && { rounds: privateRounds }),
-    ...(earlyStopping && { rounds: roundsMax, schedule: 'constant' }),
-  };
-  return { options, trusted: isTrusted ? { earlyStopping } : undefined };
 }
 
 /** Adds what no option sets. */
@@ -83,9 +47,7 @@ export async function foundPlanned(model: string, typed: TrainOptions, command: 
     trainingUse({ train: { kind: 'lora', rank: rank.usual }, ...typed }),
   );
   const options = await resolveModelOptions(typed);
-  const given: Partial<TrainOptions> = Object.fromEntries(
-    Object.entries(options).filter(([option]) => command.getOptionValueSource(option) === 'cli'),
-  );
+  const given = givenOf(options, command);
   const size = sizeOf(path);
   const data = await measureTexts({
     ...dataSettingsIn(options),

@@ -9,8 +9,10 @@ import { CliError } from '../errors.ts';
 import { printError } from '../print-error.ts';
 import { checkTensorboardFolder } from '../tensorboard/check-folder.ts';
 import { commandLine } from '../words/command-line.ts';
-import type { TrainOptions } from './found-planned.ts';
 import { foundPlanned } from './found-planned.ts';
+import { foundSupervised } from './supervised/found-supervised.ts';
+import { taskOf } from './supervised/tasks.ts';
+import type { TrainOptions } from './train-options.ts';
 
 interface Typed {
   readonly command: Command;
@@ -52,6 +54,18 @@ function checkResumed(
     );
 }
 
+async function foundNew(model: string | undefined, typedOptions: TrainOptions, typed: Typed): Promise<void> {
+  const options = { ...typedOptions, ...(model && { name: nameOfRun(model, typedOptions, typed) }) };
+  const task = await taskOf(model, options);
+  if (task) return foundSupervised(task, options, typed.command);
+  if (model !== undefined) return foundPlanned(model, options, typed.command);
+  throw new CliError(
+    `There is no run to resume in ${options.store}. Name a model to start one: ` +
+      commandLine(['train', 'HuggingFaceTB/SmolLM2-135M-Instruct', '--data', 'my-chats.jsonl']),
+    { code: 'bad-option' },
+  );
+}
+
 export async function train(model: string | undefined, options: TrainOptions, typed: Typed): Promise<void> {
   const { store } = options;
   // Before a download, and before a run is created.
@@ -59,13 +73,7 @@ export async function train(model: string | undefined, options: TrainOptions, ty
   const hadDirectory = existsSync(store);
   const existing = await existingName(store);
   if (existing !== undefined) checkResumed(existing, model, options, typed);
-  else if (model === undefined)
-    throw new CliError(
-      `There is no run to resume in ${store}. Name a model to start one: ` +
-        commandLine(['train', 'HuggingFaceTB/SmolLM2-135M-Instruct', '--data', 'my-chats.jsonl']),
-      { code: 'bad-option' },
-    );
-  else await foundPlanned(model, { ...options, name: nameOfRun(model, options, typed) }, typed.command);
+  else await foundNew(model, options, typed);
   await runPeer(options, undefined, { isNew: existing === undefined }).catch(
     (error: { readonly code?: string }) => {
       // The remedy is a run with other settings, and this one has trained nothing.

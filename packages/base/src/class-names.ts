@@ -1,0 +1,52 @@
+/** The classes of a classifier belong to its run, by name, so that no two sites can number them differently. */
+import { z } from 'zod';
+
+/** Case, outer spaces and Unicode composition do not distinguish names of classes, columns or categories. */
+export const foldName = (name: string): string => name.normalize('NFC').trim().toLowerCase();
+
+export const nameSchema = z.string().min(1).max(256);
+
+/** A list of names, no two of which are equal after `foldName`. */
+export const namesSchema = (min: number, max: number): z.ZodArray<z.ZodString> =>
+  z
+    .array(nameSchema)
+    .min(min)
+    .max(max)
+    .refine((names) => new Set(names.map(foldName)).size === names.length, 'expected different names');
+
+/** ImageNet-21k has 21,841 classes. */
+export const classesMax = 32_768;
+
+/** The position of a name is the index of its class. */
+export const classesSchema = namesSchema(2, classesMax);
+
+/** Local labels, each with the name of the run's class that it stands for. */
+export type ClassMap = Readonly<Record<string, string>>;
+
+/** Returns a function from a local label to the index of its class, or to `undefined` if the run has no such class. */
+export function classIndexer(
+  classes: readonly string[],
+  map: ClassMap = {},
+): (label: string) => number | undefined {
+  const indices = new Map(classes.map((name, index) => [foldName(name), index]));
+  const renamed = new Map(Object.entries(map).map(([label, name]) => [foldName(label), foldName(name)]));
+  return (label) => indices.get(renamed.get(foldName(label)) ?? foldName(label));
+}
+
+const namesShownMax = 8;
+
+/** Quotes the first few names. */
+export const namesInWords = (names: readonly string[]): string =>
+  names
+    .slice(0, namesShownMax)
+    .map((name) => JSON.stringify(name))
+    .join(', ') + (names.length > namesShownMax ? ` and ${names.length - namesShownMax} more` : '');
+
+/** The message for labels that `classIndexer` does not know. `source` names the file or folder. */
+export const unknownClassesInWords = (
+  source: string,
+  labels: readonly string[],
+  classes: readonly string[],
+): string =>
+  `Cannot use ${source}: the run has no class ${namesInWords(labels)}. Its classes are ${namesInWords(classes)}. ` +
+  'Rename the labels, or map each to a class with --map-class LABEL=CLASS.';

@@ -1,0 +1,12 @@
+import type { TaskMaker } from './task.ts';
+
+const makers: readonly TaskMaker[] = [];
+
+/** The task that the command line asks for; `undefined` for a language model. */
+export const taskOf: TaskMaker = async (model, options) => {
+  for (const make of makers) {
+    const task = await make(model, options);
+    if (task) return task;
+  }
+  return undefined;
+};

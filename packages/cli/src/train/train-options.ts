@@ -1,0 +1,14 @@
+import type { Command } from 'commander';
+import type { InitOptions } from '../commands/init-options.ts';
+import type { PeerOptions } from '../commands/options.ts';
+
+export interface TrainOptions extends InitOptions, PeerOptions {
+  /** The column of a table to predict. */
+  readonly label?: string;
+}
+
+/** The options that were typed, without the defaults. */
+export const givenOf = (options: TrainOptions, command: Command): Partial<TrainOptions> =>
+  Object.fromEntries(
+    Object.entries(options).filter(([option]) => command.getOptionValueSource(option) === 'cli'),
+  );
