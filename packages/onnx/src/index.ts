@@ -35,6 +35,7 @@ export { type Needed, neededFor, pruneModel } from './prune.ts';
 export { type ReadModelInit, readModel } from './read-model.ts';
 export { withRunnableOpset } from './runnable-opset.ts';
 export { simplifyModel } from './simplify/simplify-model.ts';
+export { addMlp, cnn } from './small-networks.ts';
 export {
   allNames,
   allNodes,

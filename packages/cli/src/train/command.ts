@@ -7,7 +7,7 @@ import {
   withPeerOptions,
 } from '../commands/options.ts';
 import { withPatience } from '../commands/start.ts';
-import type { TrainOptions } from './train-options.ts';
+import type { TrainOptions } from './terms/train-options.ts';
 
 /** Options of `init` that `train` lists, with what it does without them. */
 const listed: Readonly<Record<string, string>> = {

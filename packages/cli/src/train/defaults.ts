@@ -46,11 +46,6 @@ export const delta = { bytes: MiB, bitsPerValue: 5, kMin: 64, kMax: 1_024 } as c
 /** A round waits for a slow peer so many times as long as it takes here, and at least so long. */
 export const grace = { slowdown: 10, minMs: minute } as const;
 
-/** The end of a run with early stopping, which no run of friends comes near. */
-export const roundsMax = 1_000_000;
-
-/** The length of a run with differential privacy: noise is calibrated to it, and it must not depend on the data. */
-export const privateRounds = 100;
 /** Its other settings are those for this much text, whatever the data are: a context of 256, and one step in a round. */
 export const privateData: DataSize = {
   conversations: 0,
@@ -66,9 +61,6 @@ export const usualEpochs = 3;
 /** And at least so many rounds. */
 export const usualRoundsMin = 16;
 
-/** Guests get a seat after their first round, and lose it after missing so many. */
-export const seats = { earnedAfter: 1, silentAfter: 8 } as const;
-
 /**
  * Top-k with error feedback delays an update as momentum does, and both together overshoot in a run of some dozen steps. So
  * both forget quickly. A residual that lasts also lets each peer fit its data by what the common model never gets.
@@ -76,9 +68,6 @@ export const seats = { earnedAfter: 1, silentAfter: 8 } as const;
 export const adamw = { kind: 'adamw', beta1: 0.7, beta2: 0.99, epsilon: 1e-8 } as const;
 export const errorFeedback = { feedback: 0.5, ahead: 1 } as const;
 export const warmupRounds = 1;
-
-/** A step that builds on what all have learned is worth more than the time that a round takes to certify. */
-export const overlapSteps = 0;
 
 /** Assumed for the estimate: n threads are n to this power as fast, and the process beside the engine takes so much. */
 export const threadsGain = 0.75;

@@ -11,8 +11,8 @@ import { CliError } from '../errors.ts';
 import { adamw, errorFeedback, privateData, privateLot, rank, warmupRounds } from './defaults.ts';
 import { type ModelSize, planRun } from './plan.ts';
 import { printPlan } from './print-plan.ts';
-import { type Terms, termsOf } from './terms.ts';
-import { givenOf, type TrainOptions } from './train-options.ts';
+import { type Terms, termsOf } from './terms/terms.ts';
+import { givenOf, type TrainOptions } from './terms/train-options.ts';
 
 function sizeOf(path: string): ModelSize {
   if (!isCheckpoint(path))

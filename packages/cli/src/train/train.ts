@@ -12,7 +12,7 @@ import { commandLine } from '../words/command-line.ts';
 import { foundPlanned } from './found-planned.ts';
 import { foundSupervised } from './supervised/found-supervised.ts';
 import { taskOf } from './supervised/tasks.ts';
-import type { TrainOptions } from './train-options.ts';
+import type { TrainOptions } from './terms/train-options.ts';
 
 interface Typed {
   readonly command: Command;

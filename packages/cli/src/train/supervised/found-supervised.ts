@@ -2,8 +2,8 @@
 import type { Command } from 'commander';
 import { checkedOptions, foundWith } from '../../commands/init.ts';
 import { layRows } from '../../terminal/lay-rows.ts';
-import { termsOf } from '../terms.ts';
-import { givenOf, type TrainOptions } from '../train-options.ts';
+import { termsOf } from '../terms/terms.ts';
+import { givenOf, type TrainOptions } from '../terms/train-options.ts';
 import { recipes } from './recipes.ts';
 import type { Task } from './task.ts';
 

@@ -1,5 +1,5 @@
 /** The training settings of each kind of task. None depends on data, which a founder may lack or keep secret. */
-import type { TrainOptions } from '../train-options.ts';
+import type { TrainOptions } from '../terms/train-options.ts';
 import type { Task } from './task.ts';
 
 export interface Recipe {

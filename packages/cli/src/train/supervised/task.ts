@@ -1,6 +1,6 @@
 import type { RunModel } from '@murmuration/run';
 import type { StatusRow } from '../../words/status-rows.ts';
-import type { TrainOptions } from '../train-options.ts';
+import type { TrainOptions } from '../terms/train-options.ts';
 
 /** A classifier or a regression that `murmur train` creates a run for. */
 export interface Task {

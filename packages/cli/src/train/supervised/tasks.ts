@@ -1,6 +1,7 @@
+import { imageTask } from './image-task.ts';
 import type { TaskMaker } from './task.ts';
 
-const makers: readonly TaskMaker[] = [];
+const makers: readonly TaskMaker[] = [imageTask];
 
 /** The task that the command line asks for; `undefined` for a language model. */
 export const taskOf: TaskMaker = async (model, options) => {

@@ -1,6 +1,17 @@
 import type { FoundOptions } from '@murmuration/run';
-import { overlapSteps, privateRounds, roundsMax, seats } from './defaults.ts';
 import type { TrainOptions } from './train-options.ts';
+
+/** The end of a run with early stopping, which no run of friends comes near. */
+const roundsMax = 1_000_000;
+
+/** The length of a run with differential privacy: noise is calibrated to it, and it must not depend on the data. */
+const privateRounds = 100;
+
+/** Guests get a seat after their first round, and lose it after missing so many. */
+const seats = { earnedAfter: 1, silentAfter: 8 } as const;
+
+/** A step that builds on what all have learned is worth more than the time that a round takes to certify. */
+const overlapSteps = 0;
 
 export interface Terms {
   readonly options: Partial<TrainOptions>;

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
-import type { InitOptions } from '../commands/init-options.ts';
-import type { PeerOptions } from '../commands/options.ts';
+import type { InitOptions } from '../../commands/init-options.ts';
+import type { PeerOptions } from '../../commands/options.ts';
 
 export interface TrainOptions extends InitOptions, PeerOptions {
   /** The column of a table to predict. */
