@@ -4,6 +4,18 @@ import { KiB, MiB, second } from '@murmuration/base';
 export const evaluationBatchMax = 16;
 
 /**
+ * An exact AUC needs every score: 256 MiB for ImageNet's 50,000 × 1,000, or for a million rows of 67 classes. A binary
+ * classifier has one score per row. There is no AUC beyond.
+ */
+export const aucScoresMax: number = 2 ** 26;
+
+/** A confusion matrix of so many classes is 2 MB of JSON. There is none beyond. */
+export const confusionClassesMax = 1_024;
+
+/** The most frequent errors that a result lists, for matrices that are too large to read. */
+export const topConfusionsMax = 10;
+
+/**
  * A run's evaluation sets take thousands of short passes. So many are made between two inner steps as take about one step of
  * a small model: training goes on at half its speed meanwhile.
  */

@@ -2,8 +2,9 @@ import type { Cid, TextSettings } from '@murmuration/base';
 import type { MeasuredPart } from '@murmuration/datasets';
 import type { EvaluationSet, SetResult } from '@murmuration/evaluations';
 import type { ScoredDelta } from '@murmuration/parameters';
+import type { Metrics } from './metrics/metrics.ts';
 
-export interface Evaluation {
+export interface Evaluation extends Metrics {
   /** The mean over the measured samples; of text, nats per token. */
   readonly loss: number;
   /** Bits per byte, where the run trains on text. */

@@ -20,6 +20,7 @@ import { evaluationBatchMax } from './defaults.ts';
 import { createEvaluation } from './evaluation.ts';
 import type { Evaluation } from './evaluator.ts';
 import { createGeneration, type GenerationOptions } from './generation.ts';
+import { createMeasuringPass, type MeasuringPass } from './metrics/measuring-pass.ts';
 import { createSetEvaluation } from './set-evaluation.ts';
 import { type ExportOptions, writeExportedModel } from './write-exported-model.ts';
 
@@ -80,6 +81,7 @@ export function createInference(
 ): Inference {
   const { run, runModel, packed, frozen, data, schedule } = init;
   const programs = new Map<string, Promise<ForwardProgram>>();
+  let measuring: Promise<MeasuringPass | undefined> | undefined;
 
   /** Made when first needed; evaluation and generation each have their part of the graph. */
   function programFor(output: string): Promise<ForwardProgram> {
@@ -110,7 +112,9 @@ export function createInference(
       const onSkipped = (all: SkippedSamples): void => {
         skipped = all;
       };
-      const program = await programFor('loss');
+      measuring ??= createMeasuringPass(init);
+      const measurement = (await measuring)?.begin();
+      const program = measurement ?? (await programFor('loss'));
       const isPadded = runModel.inputs.some(({ shape }) => shape?.some((size) => typeof size === 'number'));
       const batches = fitting(
         await data.batches({ ...request, batch, isPadded, onSkipped }),
@@ -124,7 +128,7 @@ export function createInference(
         unit: unitOf(run),
       });
       await schedule.start(job).finally(() => batches.return());
-      return { ...job.result(), ...(skipped && { skipped }) };
+      return { ...job.result(), ...measurement?.metrics(), ...(skipped && { skipped }) };
     },
 
     async evaluateSets(parameters, sets) {

@@ -14,7 +14,7 @@ export { firstParameters, frozenWeights } from './graph/first-weights.ts';
 export { openFrozenWeights } from './graph/frozen-weights.ts';
 export { type ModelWithTokenizer, readModelFile, readModelWithTokenizer } from './graph/model-file.ts';
 export { createPackedLoss } from './graph/packed-program.ts';
-export { createForwardProgram, type ForwardProgram } from './graph/program.ts';
+export { createForwardPass, createForwardProgram, type ForwardProgram } from './graph/program.ts';
 export { type RunModel, readRunModel } from './graph/run-model.ts';
 export { checkGrows, textContextOf } from './graph/text-model.ts';
 export { checkTokenizer, readTokenizer, type TokenizerChoice } from './graph/tokenizer-choice.ts';

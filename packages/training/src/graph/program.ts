@@ -124,23 +124,30 @@ export async function createTrainingProgram(
   };
 }
 
-/** The part of the model that computes one output, without what is for training only. */
+/** A forward pass that returns several float32 values of the graph, in the order in which they were named. */
+export type ForwardPass = (parameters: Float32Array, inputs: Inputs) => Promise<readonly Float32Array[]>;
+
+/** The part of the model that computes some values, without what is for training only. */
+export async function createForwardPass(init: ProgramInit, outputs: readonly string[]): Promise<ForwardPass> {
+  const { runModel, frozen, threads } = init;
+  const { model } = runModel;
+  const still = { ...model, graph: { ...model.graph, nodes: model.graph.nodes.map(outsideTraining) } };
+  const session = await createSession(frozen.readBy(withExactRows(pruneModel(still, outputs))), threads);
+  return async (parameters, inputs) => {
+    const feeds = wantedBy(session.inputNames, {
+      ...viewTensors(parameters, runModel.layout),
+      ...frozen.feeds,
+      ...tensorsOf(inputs),
+    });
+    const results = await runSession(session, feeds, outputs);
+    return outputs.map((output) => (results[output] as Tensor).data as Float32Array);
+  };
+}
+
+/** `createForwardPass` for one output. */
 export async function createForwardProgram(
   init: ProgramInit & { readonly output: string },
 ): Promise<ForwardProgram> {
-  const { runModel, frozen, output, threads } = init;
-  const { model } = runModel;
-  const still = { ...model, graph: { ...model.graph, nodes: model.graph.nodes.map(outsideTraining) } };
-  const session = await createSession(frozen.readBy(withExactRows(pruneModel(still, [output]))), threads);
-  return {
-    async run(parameters, inputs) {
-      const feeds = wantedBy(session.inputNames, {
-        ...viewTensors(parameters, runModel.layout),
-        ...frozen.feeds,
-        ...tensorsOf(inputs),
-      });
-      const result = (await runSession(session, feeds, [output]))[output] as Tensor;
-      return result.data as Float32Array;
-    },
-  };
+  const pass = await createForwardPass(init, [init.output]);
+  return { run: async (parameters, inputs) => (await pass(parameters, inputs))[0] as Float32Array };
 }

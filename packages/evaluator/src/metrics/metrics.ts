@@ -1,0 +1,43 @@
+/** Metrics of a classifier, as scikit-learn defines them. `null` stands for an undefined value. */
+export interface Classification {
+  readonly accuracy: number;
+  /** The mean recall of the classes that occur in the data. */
+  readonly balancedAccuracy: number;
+  /** With two classes that of the second, else the macro average over the classes that occur or are predicted. */
+  readonly f1: number;
+  /**
+   * Area under the ROC curve; with more than two classes the macro average, one-vs-rest, over the classes that occur.
+   * `null` if `aucOmitted`.
+   */
+  readonly auc: number | null;
+  /** The data have a single class, or samples × classes exceeds 2²⁶. */
+  readonly aucOmitted?: 'one-class' | 'too-many-scores';
+  /** The run's class names, or the indices if it has none. The lists below are in this order. */
+  readonly classes: readonly string[];
+  readonly precision: readonly (number | null)[];
+  readonly recall: readonly (number | null)[];
+  /** Samples per class, without those whose target is ignored or masked. */
+  readonly support: readonly number[];
+  /** `confusion[actual][predicted]`; `null` with more than 1,024 classes. */
+  readonly confusion: readonly (readonly number[])[] | null;
+  /** The ten largest counts off the diagonal, largest first. */
+  readonly topConfusions: readonly {
+    readonly actual: string;
+    readonly predicted: string;
+    readonly count: number;
+  }[];
+}
+
+/** Metrics of a regression, as scikit-learn defines them: averages over the outputs, in the label's unit. */
+export interface Regression {
+  readonly rmse: number;
+  readonly mae: number;
+  /** `null` for a single sample. */
+  readonly r2: number | null;
+}
+
+/** What is measured beside the loss. Both are absent for other models, and if a prediction is not finite. */
+export interface Metrics {
+  readonly classification?: Classification;
+  readonly regression?: Regression;
+}
