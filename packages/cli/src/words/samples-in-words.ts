@@ -1,12 +1,17 @@
-import type { SamplesReport } from '@murmuration/datasets';
+import type { PictureClass, SamplesReport } from '@murmuration/datasets';
 import { unitsInWords } from './units-in-words.ts';
 
 const classesShown = 10;
 
+const classInWords = ({ number, name, count, mappedTo }: PictureClass): string =>
+  mappedTo === undefined
+    ? `${number} ${name} (${count})`
+    : `${number} ${mappedTo} (${count} labeled ${name})`;
+
 function rowsInWords({ count, classes }: SamplesReport): string {
   const all = count.toLocaleString('en');
   if (!classes) return `read ${all} samples`;
-  const shown = classes.slice(0, classesShown).map((one) => `${one.number} ${one.name} (${one.count})`);
+  const shown = classes.slice(0, classesShown).map(classInWords);
   const more = classes.length > shown.length ? `, and ${classes.length - shown.length} more` : '';
   return `read ${all} images, by class: ${shown.join(', ')}${more}`;
 }

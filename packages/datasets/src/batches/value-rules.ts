@@ -20,7 +20,7 @@ export interface ValueRule {
 /** Rules by input name. */
 export type ValueRules = ReadonlyMap<string, ValueRule>;
 
-function ruleOf(expected: string, holds: (value: number) => boolean): ValueRule {
+export function ruleOf(expected: string, holds: (value: number) => boolean): ValueRule {
   return {
     expected,
     firstWrong(values, start, end) {

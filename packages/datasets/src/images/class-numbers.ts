@@ -1,5 +1,5 @@
 /**
- * Which number a class has. All peers of a run must say the same, though some of them have no picture of some class; so
+ * Class indices in a run without class names. All peers of a run must say the same, though some of them have no picture of some class; so
  * a number is never made up from what one peer happens to have.
  */
 import { existsSync } from 'node:fs';
@@ -12,7 +12,7 @@ import { readText } from './read-text.ts';
 const classNamesFile = 'classes.txt';
 
 /** Spreadsheets and pandas write whole numbers as `3.0`, too. */
-const wholeNumber = /^\d+(\.0*)?$/;
+export const wholeNumber = /^\d+(\.0*)?$/;
 
 /** The names in the first of some folders that has `classes.txt`, one a line. */
 export function readClassNames(folders: readonly string[]): readonly string[] | undefined {

@@ -9,6 +9,8 @@ export interface GreyPicture {
 export interface Collection {
   /** Empty where there is none. */
   readonly labels: readonly string[];
+  /** Whether the format stores only integers as labels. */
+  readonly isNumeric?: boolean;
   /** The path of a file, or what was in one with many. */
   pictureAt(index: number): string | GreyPicture;
   /** What people find it by. */

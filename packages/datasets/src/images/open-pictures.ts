@@ -1,12 +1,21 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { foldName, unknownClassesInWords } from '@murmuration/base';
 import { aheadBytesMax, checkedAtOnce, checkedPicturesMax, keptBytesMax } from '../defaults.ts';
 import { ImagesError } from '../errors.ts';
-import { countClasses, createNumbering, readClassNames } from './class-numbers.ts';
+import { type ClassNumber, countClasses, createNumbering, readClassNames } from './class-numbers.ts';
 import type { Collection } from './collection.ts';
 import { checkPicture, decodePicture } from './decode.ts';
 import { findPictures, isFolder } from './find-pictures.ts';
-import type { PictureProblem, Pictures, PicturesInit, UnitColumn } from './pictures.ts';
+import { createLabelMatcher } from './named-classes.ts';
+import type {
+  NamedClasses,
+  PictureClass,
+  PictureProblem,
+  Pictures,
+  PicturesInit,
+  UnitColumn,
+} from './pictures.ts';
 import { readFolders, trainingPartOf } from './read-folders.ts';
 import { idxPictures, readIdxPair } from './read-idx.ts';
 import { readTable } from './read-table.ts';
@@ -137,25 +146,69 @@ function hasMostlyPictures(folder: string): boolean {
   return files.some(({ name }) => idxPictures.test(name)) || 2 * findPictures(folder).length > files.length;
 }
 
+/** The folders in which `classes.txt` may be. */
+const foldersOf = (path: string): readonly string[] =>
+  isFolder(path) ? [path, trainingPartOf(path)] : [dirname(path)];
+
+/** Each image's class index or why it has none, and the images counted by label. */
+interface Classified {
+  readonly classes: readonly ClassNumber[];
+  readonly counted: readonly PictureClass[];
+}
+
+/** Throws `ImagesError` `unknown-classes` for labels that the run lacks. */
+function classifyByName(
+  { labels, withoutLabel, isNumeric = false }: Collection,
+  path: string,
+  named: NamedClasses,
+): Classified {
+  const match = createLabelMatcher(named, { listed: readClassNames(foldersOf(path)), isNumeric });
+  const matches = new Map([...new Set(labels)].filter(Boolean).map((label) => [label, match(label)]));
+  const unknown = [...matches.values()].filter(({ index }) => index === undefined).map(({ name }) => name);
+  if (unknown.length > 0)
+    throw new ImagesError(unknownClassesInWords(path, unknown, named.names), {
+      code: 'unknown-classes',
+      folder: path,
+      classes: matches.size,
+      count: named.names.length,
+    });
+  const classes = labels.map((label) => matches.get(label)?.index ?? withoutLabel);
+  const names = labels.map((label) => matches.get(label)?.name ?? label);
+  const counted = countClasses(names, classes).map((one) => {
+    const mappedTo = named.names[one.number] as string;
+    return foldName(mappedTo) === foldName(one.name) ? one : { ...one, mappedTo };
+  });
+  return { classes, counted };
+}
+
+function classifyByPosition(
+  { labels, withoutLabel }: Collection,
+  path: string,
+  count: number | undefined,
+  isPrivate: boolean,
+): Classified {
+  const folders = foldersOf(path);
+  const names = readClassNames(folders);
+  const numberOf = createNumbering(labels, { folder: folders[0] as string, count, names, isPrivate });
+  const classes = labels.map((label) => (label === '' ? withoutLabel : numberOf(label)));
+  return { classes, counted: countClasses(labels, classes) };
+}
+
 export async function openPictures({
   path,
   frame,
   classes: count,
+  named,
   unitField,
   unit = unitField === undefined ? undefined : { field: unitField, isOptional: false },
 }: PicturesInit): Promise<Pictures | undefined> {
   const collection = collectionAt(path, unit?.field);
   if (!collection || collection.labels.length === 0) return undefined;
   const units = unit && unitsIn(collection, path, unit);
-  const { labels, pictureAt, nameOf, withoutLabel } = collection;
-  const folders = isFolder(path) ? [path, trainingPartOf(path)] : [dirname(path)];
-  const numberOf = createNumbering(labels, {
-    folder: folders[0] as string,
-    count,
-    names: readClassNames(folders),
-    isPrivate: unit !== undefined,
-  });
-  const classes = labels.map((label) => (label === '' ? withoutLabel : numberOf(label)));
+  const { labels, pictureAt, nameOf } = collection;
+  const { classes, counted } = named
+    ? classifyByName(collection, path, named)
+    : classifyByPosition(collection, path, count, unit !== undefined);
 
   const unreadable = (problem: string, cause?: unknown): ImagesError =>
     new ImagesError(problem, { code: 'unreadable-picture' }, { cause });
@@ -175,7 +228,7 @@ export async function openPictures({
 
   return {
     count: labels.length,
-    classes: countClasses(labels, classes),
+    classes: counted,
     classOf(index) {
       const number = classes[index];
       if (typeof number === 'number') return number;

@@ -8,6 +8,7 @@
  * pictures?.classOf(0); // 0 for photos/cat/001.jpg, beside photos/dog
  * await pictures?.read(0); // 224 × 224 × 3 bytes, row by row
  */
+import type { ClassMap } from '@murmuration/base';
 import type { Frame } from './decode.ts';
 
 export interface PicturesInit {
@@ -16,10 +17,18 @@ export interface PicturesInit {
   readonly frame: Frame;
   /** So many classes has the model; absent where it does not say that. */
   readonly classes: number | undefined;
+  /** Present where the run names its classes: labels are then matched by name. */
+  readonly named?: NamedClasses | undefined;
   /** Present where training is private. */
   readonly unit?: UnitColumn | undefined;
   /** Short for a `unit` whose column must exist. */
   readonly unitField?: string | undefined;
+}
+
+/** The run's class names by index, and this peer's `--map-class`. */
+export interface NamedClasses {
+  readonly names: readonly string[];
+  readonly map?: ClassMap | undefined;
 }
 
 /** The column of the table that says whose a picture is. */
@@ -40,6 +49,8 @@ export interface PictureClass {
   readonly name: string;
   readonly number: number;
   readonly count: number;
+  /** The run's name for the class, if `name` is another. */
+  readonly mappedTo?: string;
 }
 
 /** Pictures in an order that stays the same as long as the files do. */

@@ -64,6 +64,7 @@ export function readIdxPair(path: string): Collection {
   const length = height * width;
   return {
     labels: Array.from(classes, String),
+    isNumeric: true,
     pictureAt: (index) => ({ data: values.subarray(index * length, (index + 1) * length), width, height }),
     nameOf: (index) => `${path}, image ${index}`,
     withoutLabel: '',

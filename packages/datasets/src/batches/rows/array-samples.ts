@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { SettingsOf } from '@murmuration/base';
-import { EngineError } from '@murmuration/base';
-import type { ValueInfo } from '@murmuration/onnx';
-import type { SampleReader } from '../reader.ts';
+import type { SampleSettings, SettingsOf } from '@murmuration/base';
+import { classNamesOf, EngineError } from '@murmuration/base';
+import type { NamedClasses } from '../../images/pictures.ts';
+import type { SampleFiles, SampleReader } from '../reader.ts';
 import { type UnitField, unitFieldOf } from '../unit-samples.ts';
-import type { ValueRules } from '../value-rules.ts';
 import { arrayFileName, openArrays } from './array-files.ts';
 import type { Column } from './column.ts';
+import { openNamedArrays } from './named-targets.ts';
 import { openPictureColumns } from './picture-samples.ts';
 import { markOwners, markRows, type RowMarks } from './row-marks.ts';
 import { ownersIn } from './row-owners.ts';
@@ -31,14 +31,14 @@ function folderOf(paths: readonly string[]): string {
 /** What a folder holds decides: pictures are read where the model takes them and no array is named after an input. */
 async function openRows(
   folder: string,
-  inputs: readonly ValueInfo[],
-  rules: ValueRules,
+  { inputs, rules, ignored }: Pick<SampleFiles, 'inputs' | 'rules' | 'ignored'>,
   unitField: UnitField | undefined,
+  named: NamedClasses | undefined,
 ): Promise<readonly Column[]> {
   const holdsArrays = inputs.some(({ name }) => existsSync(join(folder, arrayFileName(name))));
   return (
-    (holdsArrays ? undefined : await openPictureColumns(folder, inputs, rules, unitField)) ??
-    openArrays(folder, inputs, rules)
+    (holdsArrays ? undefined : await openPictureColumns(folder, inputs, rules, unitField, named)) ??
+    (named ? openNamedArrays(folder, { inputs, rules, ignored, named }) : openArrays(folder, inputs, rules))
   );
 }
 
@@ -48,7 +48,9 @@ async function openRows(
  * `bad-data-path` for more than one folder, `too-little-data`, `bad-samples`.
  */
 export const arrayReader = {
-  read({ inputs, rules, unit, directory, ...from }) {
+  read({ unit, directory, ...from }, settings: SampleSettings = { kind: 'arrays' }) {
+    const names = classNamesOf(settings);
+    const named = names && { names, map: from.classMap };
     const field = unit === undefined ? undefined : unitFieldOf(unit);
     async function marksOf(columns: readonly Column[], paths: readonly string[]): Promise<RowMarks> {
       const pictures = columns.find((column) => 'owners' in column);
@@ -64,7 +66,7 @@ export const arrayReader = {
     return readRowData({
       ...from,
       unit,
-      open: (paths) => openRows(folderOf(paths), inputs, rules, field),
+      open: (paths) => openRows(folderOf(paths), from, field, named),
       marksOf: unit === undefined ? undefined : marksOf,
     });
   },

@@ -6,7 +6,7 @@ import { pictureSide } from '../../defaults.ts';
 import { engineErrorOf } from '../../errors.ts';
 import type { Frame } from '../../images/decode.ts';
 import { listPictures, openPictures } from '../../images/open-pictures.ts';
-import type { Pictures } from '../../images/pictures.ts';
+import type { NamedClasses, Pictures } from '../../images/pictures.ts';
 import type { InputArray } from '../inputs.ts';
 import type { UnitField } from '../unit-samples.ts';
 import type { ValueRules } from '../value-rules.ts';
@@ -140,6 +140,7 @@ export async function openPictureColumns(
   inputs: readonly ValueInfo[],
   rules: ValueRules,
   unit?: UnitField,
+  named?: NamedClasses,
 ): Promise<readonly Column[] | undefined> {
   const input = inputs.map(pictureInputOf).find((found) => found !== undefined);
   if (!input) return undefined;
@@ -154,7 +155,7 @@ export async function openPictureColumns(
     );
   try {
     const classes = rules.get(target.name)?.classes;
-    const pictures = await openPictures({ path, frame: input.frame, classes, unit });
+    const pictures = await openPictures({ path, frame: input.frame, classes, named, unit });
     if (pictures) return columnsOf(pictures, input, target);
   } catch (error) {
     throw engineErrorOf(error);
