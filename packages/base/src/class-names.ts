@@ -50,3 +50,17 @@ export const unknownClassesInWords = (
 ): string =>
   `Cannot use ${source}: the run has no class ${namesInWords(labels)}. Its classes are ${namesInWords(classes)}. ` +
   'Rename the labels, or map each to a class with --map-class LABEL=CLASS.';
+
+/** What is wrong with a peer's map in a run with these classes, if anything. */
+export function problemOfClassMap(
+  classes: readonly string[] | undefined,
+  map: ClassMap = {},
+): string | undefined {
+  const indexOf = classIndexer(classes ?? []);
+  const unknown = [...new Set(Object.values(map))].filter((name) => indexOf(name) === undefined);
+  if (unknown.length === 0) return undefined;
+  return classes
+    ? `Cannot map labels to ${namesInWords(unknown)}: the run's classes are ${namesInWords(classes)}. ` +
+        'Pass --map-class LABEL=CLASS with one of them.'
+    : 'Cannot map labels: the run has no class names. Omit --map-class.';
+}

@@ -1,5 +1,6 @@
 import {
   type Cid,
+  type ClassMap,
   computeDefaults,
   dataSettingsOf,
   decodeRunConfig,
@@ -31,6 +32,8 @@ interface OfflineOptions extends StateChoice {
   readonly directory: string;
   readonly data?: readonly string[];
   readonly threads?: number;
+  /** Replaces the saved one. */
+  readonly classMap?: ClassMap | undefined;
 }
 
 /** Opens a store as its only owner, or to read it beside the peer that has it. */
@@ -117,8 +120,14 @@ export async function openOffline(options: OfflineOptions): Promise<OfflineRun> 
         directory: options.directory,
       });
     const saved = savedConfig(store);
-    const { data = [], threads = 1 } = options;
-    const config = { ...dataSettingsOf(saved), data: [...data], threads, niceness: computeDefaults.niceness };
+    const { data = [], threads = 1, classMap = saved.classMap } = options;
+    const config = {
+      ...dataSettingsOf(saved),
+      classMap,
+      data: [...data],
+      threads,
+      niceness: computeDefaults.niceness,
+    };
     const init = engineInitOf({ run, runId, graph }, store, config);
     const engine = await createEngine({
       ...init,

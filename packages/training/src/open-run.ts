@@ -1,5 +1,5 @@
 import { classesOf } from '@murmuration/autodiff';
-import { dataSettingsOf } from '@murmuration/base';
+import { classNamesOf, dataSettingsOf, EngineError, problemOfClassMap } from '@murmuration/base';
 import { contextIn } from '@murmuration/checkpoints';
 import {
   openRunTokenizer,
@@ -36,6 +36,8 @@ export async function openRun(
   onReading?: (progress: ReadingProgress) => void,
 ): Promise<OpenedRun> {
   const { run, runId, privacy, unit = privacy?.guarantee.unit } = init;
+  const problem = problemOfClassMap(classNamesOf(run.data), init.classMap);
+  if (problem) throw new EngineError(problem, { code: 'bad-data-path' });
   const read = readRunModel(init.graph, run);
   const runModel = unit !== undefined && run.data.kind === 'text' ? withCountableTargets(read) : read;
   const tokenizer = openRunTokenizer(run.data, init.tokenizer);

@@ -15,10 +15,20 @@ import { formatTable } from '../terminal/table.ts';
 import { printable } from '../terminal/text-width.ts';
 import { createTimedLine } from '../terminal/timed-line.ts';
 import { counted } from '../words/format.ts';
-import { collect, wholeNumber, withBest, withJson, withStore, withTextOptions } from './options.ts';
+import {
+  collect,
+  type DataOptions,
+  dataSettingsIn,
+  wholeNumber,
+  withBest,
+  withClassMapOptions,
+  withJson,
+  withStore,
+  withTextOptions,
+} from './options.ts';
 import { resolveModel } from './resolve-model.ts';
 
-interface EvalOptions extends TextSettings {
+interface EvalOptions extends TextSettings, Pick<DataOptions, 'mapClass'> {
   readonly store: string;
   readonly json: boolean;
   readonly model?: string;
@@ -89,7 +99,7 @@ export function addEval(program: Command): void {
         "manners; repeatable (default without --data: the run's sets)",
       collect,
     );
-  withTextOptions(command)
+  withClassMapOptions(withTextOptions(command))
     .option('--all', "evaluate on all of the data (default, except for this peer's training data)")
     .addOption(
       new Option(
@@ -114,7 +124,7 @@ To compare models, evaluate them on data that none of them was trained on.`,
         const part: EvaluateOptions['part'] = all ? 'all' : heldOut ? 'held-out' : undefined;
         const place = model
           ? { file: (await resolveModel(model, { kind: 'evaluation' })).path }
-          : { directory: store, best, threads };
+          : { directory: store, best, threads, classMap: dataSettingsIn(how).classMap };
         const line = createTimedLine('evaluating');
         const tell = (result: unknown): void => line.giveWay(() => console.log(JSON.stringify(result)));
         try {

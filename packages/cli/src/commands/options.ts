@@ -3,6 +3,7 @@ import {
   type ComputeSettings,
   type DataSettings,
   dataSettingsOf,
+  foldName,
   nicknameLengthMax,
   problemOfNickname,
   type TextSettings,
@@ -134,11 +135,25 @@ const textOptions = (): Record<keyof TextSettings, Option> => ({
   ),
 });
 
-function collectClassMap(text: string, earlier: ClassMap | undefined): ClassMap {
+function collectClassMap(text: string, earlier: ClassMap | false | undefined): ClassMap {
   const [, label, name] = /^(.+)=(.+)$/s.exec(text) ?? [];
   if (!label || !name) throw new InvalidArgumentError('Expected LABEL=CLASS, such as normal=benign.');
+  const [, other = name] =
+    Object.entries(earlier || {}).find(([one]) => foldName(one) === foldName(label)) ?? [];
+  if (foldName(other) !== foldName(name))
+    throw new InvalidArgumentError(
+      `The label is already mapped to ${JSON.stringify(other)}. Map each label once.`,
+    );
   return { ...earlier, [label]: name };
 }
+
+const classMapOption = (): Option =>
+  new Option(
+    '--map-class <label=class>',
+    "treat a label in this peer's data as a class of the run, such as normal=benign; repeatable",
+  ).argParser(collectClassMap);
+
+const noClassMapOption = (): Option => new Option('--no-map-class', 'do not use the saved --map-class');
 
 const dataOptions = (): Record<keyof DataSettings, Option> => ({
   ...textOptions(),
@@ -146,26 +161,31 @@ const dataOptions = (): Record<keyof DataSettings, Option> => ({
     '--bad-rows <percent>',
     'maximum percentage of invalid rows to skip in tables, JSON Lines, arrays or images (default: 1)',
   ).argParser(decimalNumber(0, 100)),
-  classMap: new Option(
-    '--map-class <label=class>',
-    "treat a label in this peer's data as a class of the run, such as normal=benign; repeatable",
-  ).argParser(collectClassMap),
+  classMap: classMapOption(),
 });
 
 const withAll = (command: Command, options: Record<string, Option>): Command =>
   Object.values(options).reduce((all, option) => all.addOption(option), command);
 
 export const withTextOptions = (command: Command): Command => withAll(command, textOptions());
-export const withDataOptions = (command: Command): Command => withAll(command, dataOptions());
+export const withDataOptions = (command: Command): Command =>
+  withAll(command, dataOptions()).addOption(noClassMapOption());
+export const withClassMapOptions = (command: Command): Command =>
+  command.addOption(classMapOption()).addOption(noClassMapOption());
 
 /** What `withDataOptions` parses: two flags are named otherwise than their settings. */
 export type DataOptions = Omit<DataSettings, 'badRowsMax' | 'classMap'> & {
   readonly badRows?: number;
-  readonly mapClass?: ClassMap;
+  readonly mapClass?: ClassMap | false;
 };
 
+/** An empty map replaces a saved one. */
 export const dataSettingsIn = ({ badRows, mapClass, ...options }: DataOptions): DataSettings =>
-  dataSettingsOf({ ...options, badRowsMax: badRows && badRows / 100, classMap: mapClass });
+  dataSettingsOf({
+    ...options,
+    badRowsMax: badRows && badRows / 100,
+    classMap: mapClass === false ? {} : mapClass,
+  });
 
 /** The options that most peers need. Help lists them first. */
 export const withCommonPeerOptions = (command: Command): Command =>

@@ -2,7 +2,7 @@
 
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { type TextSettings, textSettingsOf } from '@murmuration/base';
+import { type ClassMap, type TextSettings, textSettingsOf } from '@murmuration/base';
 import type { MeasuredPart } from '@murmuration/datasets';
 import type { Evaluation, ExportOptions } from '@murmuration/evaluator';
 import { writeWholeFile } from '@murmuration/files';
@@ -24,6 +24,8 @@ export interface EvaluateOptions extends TextSettings {
   /** The best round so far instead of the newest. */
   readonly best?: boolean | undefined;
   readonly threads?: number;
+  /** Replaces the peer's saved map of labels to classes. */
+  readonly classMap?: ClassMap | undefined;
 }
 
 /**
@@ -71,7 +73,7 @@ export interface ExportedFiles {
 }
 
 export async function withOffline<T>(
-  options: Pick<EvaluateOptions, 'directory' | 'threads'> & StateChoice,
+  options: Pick<EvaluateOptions, 'directory' | 'threads' | 'classMap'> & StateChoice,
   work: (offline: OfflineRun) => Promise<T>,
 ): Promise<T> {
   const { openOffline } = await import('@murmuration/peer');
@@ -109,8 +111,8 @@ export async function evaluate(
     const { evaluateFiles } = await import('@murmuration/evaluator');
     return withFile(options.file, (model) => measureEach((path) => evaluateFiles(model, [path], settings)));
   }
-  const { directory, part, best, threads } = options;
-  return withOffline({ directory, best, ...(threads && { threads }) }, ({ engine }) =>
+  const { directory, part, best, threads, classMap } = options;
+  return withOffline({ directory, best, classMap, ...(threads && { threads }) }, ({ engine }) =>
     measureEach((path) => engine.evaluate({ ...settings, data: [path], ...(part && { part }) })),
   );
 }
