@@ -36,7 +36,9 @@ export {
   sampleKindOf,
   sampleKinds,
   type TableColumn,
+  type TableLabel,
   type TokenizerFile,
+  tableClip,
 } from './sample-kinds.ts';
 export * from './units.ts';
 export * from './vector.ts';

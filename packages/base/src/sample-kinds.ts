@@ -30,6 +30,9 @@ export type TokenizerFile = z.infer<typeof tokenizerFileSchema>;
 /** A number enters the model as (value − center) ÷ scale. */
 const scaling = { center: z.number(), scale: z.number().positive() };
 
+/** A scaled number is clipped to ± this, so that an outlier or a typo cannot dominate a step. Part of the run format. */
+export const tableClip = 6;
+
 const tableColumnSchema = z.discriminatedUnion('type', [
   z.strictObject({ name: nameSchema, type: z.literal('number'), ...scaling }),
   z.strictObject({ name: nameSchema, type: z.literal('category'), categories: namesSchema(1, 1_024) }),
@@ -70,6 +73,8 @@ const kindSchemas = [
 
 /** What samples are made of, as a run's settings say it. */
 export type SampleSettings = z.infer<(typeof kindSchemas)[number]>;
+/** What a model of a table predicts. */
+export type TableLabel = SettingsOf<'table'>['label'];
 export type SampleKind = SampleSettings['kind'];
 export type SettingsOf<Kind extends SampleKind> = Extract<SampleSettings, { readonly kind: Kind }>;
 

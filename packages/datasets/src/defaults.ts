@@ -291,3 +291,16 @@ export const beyondTokenBytes = 32;
 
 /** Tokens of a conversation that is evaluated whole, beyond a run's context: their logits take 0.8 GB at 50,000 classes. */
 export const evaluationContextMax = 4_096;
+
+/** Rows among which the header of a table of samples is looked for: reports have titles, filters and dates above it. */
+export const tableHeaderRowMax = 30;
+/** Cells of a table of samples, which is kept in memory: 1 GiB of float32. */
+export const tableCellsMax: number = 2 ** 28;
+/** Cells of each column from which its type and scaling are inferred. */
+export const profiledCells = 8_192;
+/** A column with more different values is more likely a name or a code than a category. A schema may declare more. */
+export const inferredCategoriesMax = 100;
+/** A label with more different integers is a quantity. */
+export const numericClassesMax = 20;
+/** A larger file is no declared schema. */
+export const schemaBytesMax: number = MiB;

@@ -3,11 +3,12 @@ import type { SampleKind, SampleSettings, SettingsOf } from '@murmuration/base';
 import type { SampleReader } from './batches/reader.ts';
 import { arrayReader } from './batches/rows/array-samples.ts';
 import { textReader } from './batches/text/text-samples.ts';
+import { tableReader } from './tables/table-samples.ts';
 
 const readers: { readonly [Kind in SampleKind]: SampleReader<SettingsOf<Kind>> } = {
   text: textReader,
   arrays: arrayReader,
-  table: arrayReader,
+  table: tableReader,
 };
 
 /** The reader of a run's own kind. */

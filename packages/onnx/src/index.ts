@@ -47,6 +47,7 @@ export {
   subgraphsOf,
   usedValues,
 } from './subgraphs.ts';
+export { tableHiddenWidths, tableMlp } from './table-network.ts';
 export { countOf } from './tensor-data.ts';
 export { upgradeModel } from './upgrade/upgrade-model.ts';
 export { writeModel, writeModelWithShapes } from './write-model.ts';

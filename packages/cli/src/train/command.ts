@@ -64,6 +64,12 @@ ${savedOptionsNote}`,
       'column to predict: trains a classifier or a regression on a table',
     ).helpGroup(runGroup),
   );
+  command.addOption(
+    new Option(
+      '--schema <file>',
+      'columns of the table: a TOML or JSON schema, or an example table that all peers may know (default: inferred from --data)',
+    ).helpGroup(runGroup),
+  );
   const runOptions = runOnlyOptions();
   for (const option of runOptions) {
     const description = listed[option.attributeName()];

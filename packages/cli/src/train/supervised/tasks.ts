@@ -1,7 +1,8 @@
 import { imageTask } from './image-task.ts';
+import { tableTask } from './table-task.ts';
 import type { TaskMaker } from './task.ts';
 
-const makers: readonly TaskMaker[] = [imageTask];
+const makers: readonly TaskMaker[] = [tableTask, imageTask];
 
 /** The task that the command line asks for; `undefined` for a language model. */
 export const taskOf: TaskMaker = async (model, options) => {

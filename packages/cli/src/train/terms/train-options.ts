@@ -5,6 +5,8 @@ import type { PeerOptions } from '../../commands/options.ts';
 export interface TrainOptions extends InitOptions, PeerOptions {
   /** The column of a table to predict. */
   readonly label?: string;
+  /** A declared schema, or an example table that all peers may know. */
+  readonly schema?: string;
 }
 
 /** The options that were typed, without the defaults. */

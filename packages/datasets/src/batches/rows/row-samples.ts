@@ -51,8 +51,11 @@ interface RowsInit extends DataSettings {
   readonly badRowsMax?: number | undefined;
   /** Hears of rows to train on that are left out. */
   readonly onSkipped?: ((skipped: SkippedSamples) => void) | undefined;
-  /** A column for each input of the graph, all of as many rows. */
-  readonly open: (paths: readonly string[]) => readonly Column[] | Promise<readonly Column[]>;
+  /** A column for each input of the graph, all of as many rows. It reports the rows that it leaves out. */
+  readonly open: (
+    paths: readonly string[],
+    onSkipped: RowsInit['onSkipped'],
+  ) => readonly Column[] | Promise<readonly Column[]>;
   /** That of the guarantee, for the report. */
   readonly unit?: string | undefined;
   /** Whose the rows are, where they are wanted by units: then any number of them may be bad. */
@@ -81,8 +84,8 @@ export async function readRowData(init: RowsInit): Promise<RunData> {
     );
   }
 
-  async function open(from: readonly string[]): Promise<Rows> {
-    const columns = await init.open(from);
+  async function open(from: readonly string[], skip: RowsInit['onSkipped']): Promise<Rows> {
+    const columns = await init.open(from, skip);
     return { columns, count: columns[0]?.rows ?? 0, bad: new Set() };
   }
 
@@ -137,7 +140,7 @@ export async function readRowData(init: RowsInit): Promise<RunData> {
   }
 
   async function openForTraining(): Promise<TrainingRows> {
-    const opened = await open(paths);
+    const opened = await open(paths, onSkipped);
     try {
       const byRows = marksOf ? undefined : splitOf(opened.count, paths);
       await scan(opened);
@@ -212,7 +215,7 @@ export async function readRowData(init: RowsInit): Promise<RunData> {
     others: readonly string[],
     request: EvaluationRequest,
   ): AsyncGenerator<EvaluationBatch> {
-    const from = await open(others);
+    const from = await open(others, request.onSkipped);
     try {
       yield* await batchesFrom(from, others, request);
     } finally {

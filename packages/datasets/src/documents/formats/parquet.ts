@@ -39,7 +39,7 @@ async function partsOf(file: SourceFile): Promise<Parts> {
   return { size: bytes.length, read: async (start, end) => bytes.subarray(start, end) };
 }
 
-async function openParquet(file: SourceFile): Promise<ParquetFile> {
+export async function openParquet(file: SourceFile): Promise<ParquetFile> {
   const { parquetMetadataAsync, parquetSchema } = await import('hyparquet');
   const { decompressLz4, decompressLz4Raw } = await import('hyparquet-compressors');
   const parts = await partsOf(file);
@@ -65,7 +65,7 @@ const mayHaveText = ({ element, children }: SchemaTree): boolean =>
 const float32IntegerMax = 2 ** 24;
 
 /** An identifier that a float32 has rounded is written with the digits that are left, which shows that. */
-function withShownRounding(record: FileRecord, name: string): FileRecord {
+export function withShownRounding(record: FileRecord, name: string): FileRecord {
   const value = record[name];
   const isRounded = typeof value === 'number' && Math.abs(value) >= float32IntegerMax;
   return isRounded ? { ...record, [name]: value.toExponential(6) } : record;
@@ -94,7 +94,7 @@ async function firstOf(records: AsyncIterable<readonly FileRecord[]>): Promise<r
   return first;
 }
 
-const isParquet = ({ head }: SourceFile): boolean => head.toString('latin1', 0, 4) === 'PAR1';
+export const isParquet = ({ head }: SourceFile): boolean => head.toString('latin1', 0, 4) === 'PAR1';
 
 /** Whole records; `undefined` for other files. */
 export async function recordsInParquet(source: SourceFile): Promise<readonly FileRecord[] | undefined> {

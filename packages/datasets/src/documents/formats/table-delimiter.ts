@@ -16,6 +16,8 @@ export interface TableOptions {
   readonly fields?: readonly string[];
   /** Whether no row may change how the others are read. */
   readonly isPrivate?: boolean;
+  /** Where it is known. */
+  readonly delimiter?: string;
 }
 
 /** In no text, so that each line is one cell. */

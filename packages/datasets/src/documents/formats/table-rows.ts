@@ -127,7 +127,10 @@ export async function* rowsIn(
   options: TableOptions = {},
 ): AsyncGenerator<readonly Row[]> {
   const [excel = '', named] = excelDelimiter.exec(beginning) ?? [];
-  const parser = new RowParser(named ?? delimiterOf(beginning, options), options.isPrivate);
+  const parser = new RowParser(
+    named ?? options.delimiter ?? delimiterOf(beginning, options),
+    options.isPrivate,
+  );
   const decoder = new TextDecoder();
   let start = excel.length;
   let rest = '';

@@ -1,0 +1,73 @@
+/** The schema that a table's own rows suggest. */
+import { type ClassMap, EngineError, type TableColumn, type TableLabel } from '@murmuration/base';
+import { ColumnProfile, columnOf, labelOf } from './column-types.ts';
+import { classRenamer } from './label-encoding.ts';
+import { type Notation, readRows } from './read-rows.ts';
+import { columnKeyOf } from './sheet.ts';
+
+export interface SchemaOptions {
+  /** The column to predict. */
+  readonly label?: string | undefined;
+  /** They replace the label's own values. */
+  readonly classes?: readonly string[] | undefined;
+  readonly classMap?: ClassMap | undefined;
+  /** The privacy unit, whose column is left out. */
+  readonly unit?: string | undefined;
+}
+
+export interface LeftColumn {
+  readonly name: string;
+  /** Such as `identifier`, `date` or `free text`. */
+  readonly reason: string;
+}
+
+export interface TableSchema {
+  readonly columns: readonly TableColumn[];
+  /** Absent if none was named. */
+  readonly label: TableLabel | undefined;
+  readonly leftOut: readonly LeftColumn[];
+}
+
+/** Throws `EngineError` `bad-data-path`. Columns that some file lacks are left out. */
+export async function inferSchema(paths: readonly string[], options: SchemaOptions): Promise<TableSchema> {
+  const { label, classes, unit } = options;
+  const found = new Map<string, { readonly name: string; readonly profile: ColumnProfile; files: number }>();
+  const labelKey = label === undefined ? undefined : columnKeyOf(label);
+  const renamed = classRenamer(options.classMap);
+  let files = 0;
+  await readRows(paths, { names: label === undefined ? [] : [label], needsAll: true }, (header) => {
+    files++;
+    const columns = Array.from(Map.groupBy(header.names, columnKeyOf), ([key, [name = '']]) => {
+      const column = found.get(key) ?? { name, profile: new ColumnProfile(), files: 0 };
+      found.set(key, column);
+      column.files++;
+      const at = name === '' ? header.names.indexOf(name) : header.indexOf(name);
+      return { ...column, at, mark: (header.notations[at] as Notation).mark, isLabel: key === labelKey };
+    });
+    return {
+      malformed: () => undefined,
+      row(cells) {
+        for (const { profile, at, mark, isLabel } of columns)
+          profile.add(isLabel ? renamed(cells[at] ?? '') : (cells[at] ?? ''), mark);
+      },
+    };
+  });
+  const columns: TableColumn[] = [];
+  const leftOut: LeftColumn[] = [];
+  for (const [key, { name, profile, files: having }] of found) {
+    if (key === labelKey) continue;
+    const isUnit = unit !== undefined && key === columnKeyOf(unit);
+    const column = isUnit ? 'privacy unit' : having < files ? 'not in every file' : columnOf(name, profile);
+    if (typeof column === 'string') leftOut.push({ name, reason: column });
+    else columns.push(column);
+  }
+  const own = labelKey === undefined ? undefined : found.get(labelKey);
+  const inferred =
+    own && (classes ? { name: own.name, classes: [...classes] } : labelOf(own.name, own.profile));
+  if (typeof inferred !== 'string') return { columns, label: inferred, leftOut };
+  throw new EngineError(
+    `Cannot predict ${JSON.stringify(label)}: in ${paths.join(', ')} that column ${inferred}. ` +
+      'Choose another --label, or declare the classes with --classes.',
+    { code: 'bad-data-path' },
+  );
+}

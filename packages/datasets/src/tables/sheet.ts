@@ -1,0 +1,40 @@
+import { foldName } from '@murmuration/base';
+import type { SourceFile } from '../documents/source/source-file.ts';
+import type { Cell, DecimalMark } from './cells.ts';
+
+export type Cells = readonly Cell[];
+
+/** A grid of cells: a CSV or Parquet file, or a worksheet. Titles may stand above its header. */
+export interface Sheet {
+  /** Of a worksheet. */
+  readonly name?: string;
+  /** The one that is usual with its delimiter. */
+  readonly mark: DecimalMark;
+  /** The number of its first row in messages. */
+  readonly firstRow: number;
+  /** All rows, empty ones too, some at a time. */
+  rows(): AsyncIterable<readonly Cells[]> | Iterable<readonly Cells[]>;
+}
+
+/** The columns that a table is opened for. */
+export interface WantedColumns {
+  /** Each file must have these. */
+  readonly names: readonly string[];
+  /** Whether the other columns are needed, too. */
+  readonly needsAll?: boolean;
+  /** The column of the privacy unit. With it, no row changes how another one is read. */
+  readonly unit?: string | undefined;
+}
+
+/** Returns `undefined` for a file of another format. Throws `LeftOut`, or anything for a damaged file. */
+export type SheetFormat = (file: SourceFile, wanted: WantedColumns) => Promise<readonly Sheet[] | undefined>;
+
+/** Equal for names of one column: `Blood pressure` and `blood_pressure`. */
+export const columnKeyOf = (name: Cell): string =>
+  foldName(String(name).replace(/\p{Cf}/gu, '')).replace(/[\s_]+/g, ' ');
+
+/** How many of `names` a row contains. */
+export function countNames(row: Cells, names: readonly string[]): number {
+  const keys = new Set(row.map(columnKeyOf));
+  return names.filter((name) => keys.has(columnKeyOf(name))).length;
+}

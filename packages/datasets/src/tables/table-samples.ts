@@ -1,0 +1,155 @@
+/** A table as a run's samples: its columns are found by name, encoded by the run's schema, and kept in memory. */
+import { hash } from 'node:crypto';
+import { classNamesOf, type DataSettings, EngineError, type SettingsOf } from '@murmuration/base';
+import type { SampleReader } from '../batches/reader.ts';
+import type { Column } from '../batches/rows/column.ts';
+import { markOwners, type RowMarks } from '../batches/rows/row-marks.ts';
+import { readRowData } from '../batches/rows/row-samples.ts';
+import type { SkippedSamples } from '../batches/samples.ts';
+import { unitFieldOf } from '../batches/unit-samples.ts';
+import { tableCellsMax } from '../defaults.ts';
+import { noUnitInWords, readUnit } from '../split/unit-value.ts';
+import { type Cell, categoryKeyOf, isMissing } from './cells.ts';
+import { isIndexName } from './column-types.ts';
+import { type EncodingContext, encodingOf, type InputPart } from './encodings.ts';
+import { labelEncodingOf } from './label-encoding.ts';
+import { type Notation, type RowTaker, readRows, type TableHeader } from './read-rows.ts';
+import { RowProblems } from './row-problems.ts';
+import type { Cells } from './sheet.ts';
+
+export interface TableOptions extends DataSettings, EncodingContext {
+  /** The privacy unit. With it, any number of rows may be invalid. */
+  readonly unit?: string | undefined;
+}
+
+export interface EncodedTable {
+  readonly rows: number;
+  /** One for each model input. */
+  readonly columns: readonly Column[];
+  readonly skipped: SkippedSamples | undefined;
+  /** Present with a privacy unit. */
+  readonly marks: RowMarks | undefined;
+}
+
+function columnsOf(parts: readonly InputPart[], rows: number): readonly Column[] {
+  return Array.from(
+    Map.groupBy(parts, ({ input }) => input),
+    ([input, own]): Column => {
+      const { type, width } = own[0] as InputPart;
+      const size = own.reduce((sum, part) => sum + (part.width ?? 1), 0);
+      return {
+        input,
+        type,
+        rows,
+        sample: width === undefined ? [] : [size],
+        rowBytes: size * (type === 'int64' ? 8 : 4),
+        read(row, target, start) {
+          let at = start;
+          for (const part of own) {
+            part.write(row, target, at);
+            at += part.width ?? 1;
+          }
+        },
+      };
+    },
+  );
+}
+
+/** Of all cells but a row number, so that a record keeps its privacy budget in another format or under another schema. */
+function markOfRow(cells: Cells, isIndex: readonly boolean[]): bigint {
+  const keys = cells.filter((cell, index) => !isIndex[index] && !isMissing(cell)).map(categoryKeyOf);
+  return hash('sha256', keys.sort().join('\n'), 'buffer').readBigUInt64LE();
+}
+
+/** Reads all rows. Throws `EngineError` `bad-data-path`, `bad-samples`, `bad-privacy`. */
+export async function encodeTable(
+  paths: readonly string[],
+  schema: SettingsOf<'table'>,
+  options: TableOptions = {},
+): Promise<EncodedTable> {
+  const { unit } = options;
+  const field = unit === undefined ? undefined : unitFieldOf(unit);
+  const names = [schema.label, ...schema.columns].map(({ name }) => name);
+  const encodings = [
+    labelEncodingOf(schema.label, options.classMap),
+    ...schema.columns.map((column) => encodingOf(column, options)),
+  ];
+  const classes = classNamesOf(schema);
+  const problems = new RowProblems();
+  const [contents, owners]: [bigint[], Cell[]] = [[], []];
+  let [rows, hasOwners] = [0, false];
+
+  function takerOf({ source, notations, ...header }: TableHeader): RowTaker {
+    const positions = names.map(header.indexOf);
+    const ownerAt = unit === undefined ? -1 : header.indexOf(unit);
+    const isIndex = header.names.map(isIndexName);
+    hasOwners ||= ownerAt >= 0;
+    return {
+      malformed: (problem, row) => problems.malformed({ source, row }, problem),
+      row(cells, row) {
+        const invalid = [];
+        for (const [index, encoding] of encodings.entries()) {
+          const at = positions[index] as number;
+          const cell = cells[at] ?? '';
+          if (encoding.set(rows, cell, notations[at] as Notation)) continue;
+          if (index === 0 && isMissing(cell)) return problems.unlabeled({ source, row }, schema.label.name);
+          if (index === 0 && classes) return problems.unknownClass({ source, row }, cell);
+          invalid.push({ column: names[index] as string, cell, expected: encoding.expected });
+        }
+        if (invalid.length > 0) return problems.invalid({ source, row }, invalid);
+        if (field) {
+          const cell = cells[ownerAt] ?? '';
+          const owner = readUnit(cell);
+          if (typeof owner !== 'string' && !(field.isOptional && owner.problem === 'empty'))
+            return problems.malformed({ source, row }, `it has ${noUnitInWords(owner, field.field)}`);
+          owners.push(cell);
+          contents.push(markOfRow(cells, isIndex));
+        }
+        if (++rows * names.length > tableCellsMax)
+          throw new EngineError(
+            `Cannot use ${source}: the table has more than ${tableCellsMax} cells in the run's columns. Pass fewer rows.`,
+            { code: 'bad-data-path' },
+          );
+      },
+    };
+  }
+
+  const required = field?.isOptional === false ? [...names, field.field] : names;
+  await readRows(paths, { names: required, unit, needsAll: unit !== undefined }, takerOf);
+  const skipped = problems.end(rows, classes ?? [], field ? 1 : options.badRowsMax);
+  if (rows === 0)
+    throw new EngineError(`Cannot use ${paths.join(', ')}: there are no rows below the header. Add some.`, {
+      code: 'too-little-data',
+      rows,
+    });
+  const marks = BigUint64Array.from(contents);
+  const parts = encodings.flatMap((encoding) => encoding.parts);
+  return {
+    rows,
+    columns: columnsOf(parts, rows),
+    skipped,
+    marks: field && (hasOwners ? markOwners(field, owners, marks) : { marks, bad: [], areRows: true }),
+  };
+}
+
+export const tableReader = {
+  read(from, schema) {
+    const marks = new WeakMap<readonly Column[], RowMarks | undefined>();
+    return readRowData({
+      ...from,
+      async open(paths, onSkipped) {
+        // Other files are only evaluated on, and need no column for the privacy unit.
+        const unit = paths === from.paths ? from.unit : undefined;
+        const table = await encodeTable(paths, schema, { ...from, unit });
+        if (table.skipped) onSkipped?.(table.skipped);
+        marks.set(table.columns, table.marks);
+        return table.columns;
+      },
+      marksOf:
+        from.unit === undefined
+          ? undefined
+          : async (columns, paths) =>
+              marks.get(columns) ?? ((await encodeTable(paths, schema, from)).marks as RowMarks),
+    });
+  },
+} satisfies SampleReader<SettingsOf<'table'>>;
