@@ -63,41 +63,43 @@ test('the round loop goes on provisionally without a quorum, and who comes back 
   ]);
 });
 
-test('the round loop continues provisionally in both halves of a run, and they come to one ledger (G7)', () => {
-  const scenario: Scenario = {
-    ...stalling,
-    seed: 'halves 1',
-    faults: [
-      { kind: 'partition', side: [0, 1], fromMs: 0, untilMs: 40_500 },
-      { kind: 'away', peer: 2, fromMs: 40_000, untilMs: 41_000 },
-      { kind: 'away', peer: 3, fromMs: 40_000, untilMs: 42_000 },
-    ],
-  };
-  const { lives, peers } = watchLives(scenario);
-  assert.equal(lives.length, 6);
+// With the second seed, the others adopt the recovery below a block that only its carrier knows as final (R452).
+for (const seed of ['halves 1', 'halves 2'])
+  test(`both halves of a run continue provisionally, and come to one ledger (G7): ${seed}`, () => {
+    const scenario: Scenario = {
+      ...stalling,
+      seed,
+      faults: [
+        { kind: 'partition', side: [0, 1], fromMs: 0, untilMs: 40_500 },
+        { kind: 'away', peer: 2, fromMs: 40_000, untilMs: 41_000 },
+        { kind: 'away', peer: 3, fromMs: 40_000, untilMs: 42_000 },
+      ],
+    };
+    const { lives, peers } = watchLives(scenario);
+    assert.equal(lives.length, 6);
 
-  for (const life of lives.slice(0, 4)) {
-    assert.equal(statesOf(life)[0], 'opened');
-    assert.ok(provisionalHeightOf(life) >= 3, 'what survivors certify is provisional');
-  }
-  for (const stopped of lives.slice(2, 4)) assert.equal(stopped.views.at(-1)?.final.height, 0);
+    for (const life of lives.slice(0, 4)) {
+      assert.equal(statesOf(life)[0], 'opened');
+      assert.ok(provisionalHeightOf(life) >= 3, 'what survivors certify is provisional');
+    }
+    for (const stopped of lives.slice(2, 4)) assert.equal(stopped.views.at(-1)?.final.height, 0);
 
-  const together = [...lives.slice(0, 2), ...lives.slice(4)];
-  for (const life of together.slice(0, 2)) assert.match(statesOf(life).join(), /adopted|abandoned/);
-  for (const { views } of together)
-    assert.ok(views.some(({ phase, final }) => phase === 'running' && final.height >= 6));
+    const together = [...lives.slice(0, 2), ...lives.slice(4)];
+    for (const life of together.slice(0, 2)) assert.match(statesOf(life).join(), /adopted|abandoned/);
+    for (const { views } of together)
+      assert.ok(views.some(({ phase, final }) => phase === 'running' && final.height >= 6));
 
-  const ledgers = together.map(ledgerOf);
-  const [opening, ...others] = auditOpenings(scenario, ledgers[0] ?? []);
-  const [height, authority, signers = []] = opening ?? [];
-  assert.deepEqual([height, authority, others.length], [0, 'survivors', 0]);
-  const ids = peers.map(({ peer }) => peer);
-  const halves = [ids.slice(0, 2), ids.slice(2)].map((half) => half.sort().join());
-  assert.ok(halves.includes(signers.join()), `signed by ${signers.join()}`);
-  for (const life of together.filter((_, index) => !signers.includes(ids[index] as PeerId)))
-    assert.ok(statesOf(life).includes('abandoned'), 'the other half gave up its own recovery');
+    const ledgers = together.map(ledgerOf);
+    const [opening, ...others] = auditOpenings(scenario, ledgers[0] ?? []);
+    const [height, authority, signers = []] = opening ?? [];
+    assert.deepEqual([height, authority, others.length], [0, 'survivors', 0]);
+    const ids = peers.map(({ peer }) => peer);
+    const halves = [ids.slice(0, 2), ids.slice(2)].map((half) => half.sort().join());
+    assert.ok(halves.includes(signers.join()), `signed by ${signers.join()}`);
+    for (const life of together.filter((_, index) => !signers.includes(ids[index] as PeerId)))
+      assert.ok(statesOf(life).includes('abandoned'), 'the other half gave up its own recovery');
 
-  const runId = runIdOf(runOf(scenario, createKeys(scenario.seed)));
-  const chains = ledgers.map((ledger) => ledger.map((bytes) => readLedgerEntry(bytes, runId).id));
-  for (const chain of chains) assert.deepEqual(chain, chains[0]);
-});
+    const runId = runIdOf(runOf(scenario, createKeys(scenario.seed)));
+    const chains = ledgers.map((ledger) => ledger.map((bytes) => readLedgerEntry(bytes, runId).id));
+    for (const chain of chains) assert.deepEqual(chain, chains[0]);
+  });

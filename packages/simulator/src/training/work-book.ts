@@ -81,7 +81,9 @@ export function createWorkBook(): WorkBook {
   const disputedIn = (ends: readonly Parting[], regular: ReadonlySet<BlockId>): number[] => {
     const chains = ends.map(({ fork, end }) => chainOf(fork, end));
     const isCarried = ends.some(({ carries }) => carries);
-    const known = isCarried ? Math.min(...chains.map(({ length }) => length)) : 0;
+    // Those who adopt a recovery do not part from it, and know only its regular blocks as final.
+    const isAdopted = chains.some(([first]) => first !== undefined && regular.has(first));
+    const known = isCarried && !isAdopted ? Math.min(...chains.map(({ length }) => length)) : 0;
     const unknown = chains.flatMap((chain) => chain.slice(known)).filter((id) => !regular.has(id));
     return unknown.flatMap((id) => blocks.get(id)?.blobs ?? []).flatMap((blob) => [...piecesOf(blob).keys()]);
   };
