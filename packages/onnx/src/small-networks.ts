@@ -3,16 +3,20 @@ import type { Random } from '@murmuration/base';
 import { createGraphBuilder, type GraphBuilder } from './graph-builder.ts';
 import { float32Tensor, int, ints, type Model } from './model.ts';
 
-/** Adds `NAME.weight` with PyTorch's layout and He's uniform initialization, and a zero `NAME.bias`. */
+/** He et al. (2015) before a ReLU. The last layer is small, so that the first predictions are nearly uniform. */
+const gains = { hidden: 2, last: 0.1 } as const;
+
+/** Adds `NAME.weight` with PyTorch's layout and uniform values of variance `gain` ÷ inputs, and a zero `NAME.bias`. */
 function addWeights(
   graph: GraphBuilder,
   name: string,
   shape: readonly number[],
   random: Random,
+  gain: number = gains.hidden,
 ): readonly string[] {
   const [outputs = 0, ...rest] = shape;
   const inputs = rest.reduce((product, size) => product * size, 1);
-  const limit = Math.sqrt(6 / inputs);
+  const limit = Math.sqrt((3 * gain) / inputs);
   const values = Float32Array.from({ length: outputs * inputs }, () => limit * (2 * random.unit() - 1));
   return [
     graph.initializer(float32Tensor(`${name}.weight`, values, shape)),
@@ -34,8 +38,15 @@ export function addMlp(
   random: Random,
 ): string {
   return widths.slice(1).reduce((x, width, index) => {
-    const weights = addWeights(graph, `linear${index + 1}`, [width, widths[index] as number], random);
     const isLast = index === widths.length - 2;
+    const shape = [width, widths[index] as number];
+    const weights = addWeights(
+      graph,
+      `linear${index + 1}`,
+      shape,
+      random,
+      isLast ? gains.last : gains.hidden,
+    );
     const sum = graph.node('Gemm', [x, ...weights], { transB: int(1) }, isLast ? output : undefined);
     return isLast ? sum : graph.node('Relu', [sum]);
   }, input);

@@ -117,6 +117,11 @@ export const recentLossesMax = 64;
 export const validationsPerEpoch = 2;
 export const validationSteps = { min: 4, max: 32 } as const;
 export const validationBytesMax: number = 4 * KiB;
+/**
+ * A classifier or a regression gains its last points of accuracy slowly, and its steps are cheap. So a smaller fall of the
+ * loss counts, within so many epochs and these bounds of steps. It is validated on so many batches.
+ */
+export const rowPatience = { share: 0.002, epochs: 3, stepsMin: 24, stepsMax: 600, batches: 8 } as const;
 /** The common model is measured on held-out data and on evaluation sets for at most this share of the time. */
 export const heldOutTimeShare = 0.01;
 /** At first, when most is learned and somebody watches, for this share until it has taken so long in all. */

@@ -6,6 +6,7 @@ import type { StatusRow } from '../words/status-rows.ts';
 import type { DataSize } from './defaults.ts';
 import { usualEpochs, usualRoundsMin } from './defaults.ts';
 import type { Plan } from './plan.ts';
+import { termsRows } from './terms/terms-rows.ts';
 
 export interface FoundedPlan {
   readonly run: RunConfig;
@@ -21,6 +22,7 @@ export function planRows(founded: FoundedPlan): readonly StatusRow[] {
   const { run, plan, data } = founded;
   const { train, context, batch, accumulate, steps, learningRate, k } = plan.settings;
   const { parameters } = run.initial;
+  const [length, ...peers] = termsRows(run);
   const method = train.kind === 'lora' ? `LoRA of rank ${train.rank}` : 'fine-tuning without LoRA';
   return [
     {
@@ -47,14 +49,7 @@ export function planRows(founded: FoundedPlan): readonly StatusRow[] {
         `deltas up to ${formatBytes(run.delta.blobBytesMax)}`,
       ],
     },
-    {
-      name: 'length',
-      parts: [
-        run.trusted?.earlyStopping
-          ? "until no peer's validation loss improves"
-          : counted(run.rounds, 'round'),
-      ],
-    },
+    length,
     {
       name: 'estimate',
       parts: [
@@ -62,9 +57,7 @@ export function planRows(founded: FoundedPlan): readonly StatusRow[] {
         `${formatBytes(plan.memoryBytes)} of memory`,
       ],
     },
-    ...(run.trusted
-      ? [{ name: 'peers', parts: ['anyone with the link has equal weight: share it only with friends'] }]
-      : []),
+    ...peers,
   ];
 }
 

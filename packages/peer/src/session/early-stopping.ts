@@ -10,6 +10,7 @@ import {
   improvementShareMin,
   patienceStepsMin,
   recentLossesMax,
+  rowPatience,
   validationSteps,
   validationsPerEpoch,
 } from '../defaults.ts';
@@ -42,6 +43,8 @@ export interface EarlyStoppingInit {
   readonly data: string;
   /** Inner steps of one pass over them. */
   readonly epochSteps: number;
+  /** Rows per step; absent for text. */
+  readonly stepRows?: number | undefined;
 }
 
 /** How many more deltas it takes until the last `kept` losses sum to less than `sumMax`, if all of those have no loss. */
@@ -75,6 +78,12 @@ export class EarlyStopping {
     return this.#progress.announced;
   }
 
+  /** How many rows a validation takes at most; absent for text. */
+  get validationRows(): number | undefined {
+    const { stepRows } = this.#init;
+    return stepRows && stepRows * rowPatience.batches;
+  }
+
   get isValidationDue(): boolean {
     const { steps, losses } = this.#progress;
     const every = Math.min(validationSteps.max, Math.round(this.#init.epochSteps / validationsPerEpoch));
@@ -83,7 +92,8 @@ export class EarlyStopping {
 
   noteLoss(loss: number): void {
     const { steps, losses = { first: loss, best: loss, bestSteps: steps } } = this.#progress;
-    const isBetter = loss < losses.best - improvementShareMin * losses.first;
+    const share = this.#init.stepRows ? rowPatience.share : improvementShareMin;
+    const isBetter = loss < losses.best - share * losses.first;
     this.#save({
       losses: { ...losses, ...(isBetter && { best: loss, bestSteps: steps }), newestSteps: steps },
     });
@@ -92,7 +102,9 @@ export class EarlyStopping {
   /** Counts a delta, and returns `improving` for its contribution. */
   announce(delta: { readonly steps: number; readonly loss: number }, validates: boolean): boolean {
     const epoch = Math.max(validationSteps.min, Math.round(this.#init.epochSteps));
-    const patience = Math.max(patienceStepsMin, epoch);
+    const patience = this.#init.stepRows
+      ? Math.min(rowPatience.stepsMax, Math.max(rowPatience.stepsMin, rowPatience.epochs * epoch))
+      : Math.max(patienceStepsMin, epoch);
     const kept = Math.min(recentLossesMax, Math.ceil(epoch / delta.steps));
     const recent = [...(this.#progress.recent ?? []), delta.loss].slice(-kept);
     this.#progress = { ...this.#progress, steps: this.#progress.steps + delta.steps, recent };
@@ -124,5 +136,9 @@ export function earlyStoppingOf(
   if (!run.trusted?.earlyStopping || !trainsWith(config)) return undefined;
   const count = documents?.training?.samples ?? samples?.count ?? 1;
   const data = JSON.stringify([config.data, count, documents?.bytes, documents?.tokens]);
-  return new EarlyStopping({ data, epochSteps: count / (run.batch * run.inner.accumulate) }, store);
+  const stepSamples = run.batch * run.inner.accumulate;
+  return new EarlyStopping(
+    { data, epochSteps: count / stepSamples, stepRows: samples && stepSamples },
+    store,
+  );
 }

@@ -68,7 +68,7 @@ interface HeldOutLossComponents {
   >;
   readonly config: Pick<PeerConfig, 'data' | keyof TextSettings | 'evaluate' | 'role'>;
   /** In runs with early stopping it decides when to measure, in place of the clock. */
-  readonly stopping?: Pick<EarlyStopping, 'isValidationDue'> | undefined;
+  readonly stopping?: Pick<EarlyStopping, 'isValidationDue' | 'validationRows'> | undefined;
   onEvent(event: PeerEvent): void;
 }
 
@@ -239,7 +239,10 @@ export class HeldOutLoss {
   /** How much is measured each time: chosen once for a folder, by how long one batch takes. */
   async #sampleBytes({ set, roundMs }: Pick<Measured, 'set' | 'roundMs'>): Promise<number> {
     const { store, stopping } = this.#components;
-    if (stopping && measuredBytes(store) === 0) putJson(store, sizeSetting, validationBytesMax);
+    if (stopping && measuredBytes(store) === 0) {
+      const rows = stopping.validationRows;
+      putJson(store, sizeSetting, rows ? rows * (await this.#evaluate(set, 1)).bytes : validationBytesMax);
+    }
     const known = getJson<number>(store, sizeSetting) ?? 0;
     if (known > 0) return known;
     // An engine that this takes too much memory from dies. It is not tried for ever.

@@ -3,8 +3,9 @@ import type { Command } from 'commander';
 import { checkedOptions, foundWith } from '../../commands/init.ts';
 import { layRows } from '../../terminal/lay-rows.ts';
 import { termsOf } from '../terms/terms.ts';
+import { termsRows } from '../terms/terms-rows.ts';
 import { givenOf, type TrainOptions } from '../terms/train-options.ts';
-import { recipes } from './recipes.ts';
+import { adamw, allRecipes, deltaRecipe, recipes } from './recipes.ts';
 import type { Task } from './task.ts';
 
 export async function foundSupervised(task: Task, typed: TrainOptions, command: Command): Promise<void> {
@@ -14,14 +15,26 @@ export async function foundSupervised(task: Task, typed: TrainOptions, command: 
   const isPrivate = Boolean(typed.privacy || typed.askPrivacy);
   const chosen = {
     name: task.name,
-    grace: 60,
     ...terms,
+    ...allRecipes,
     ...recipe.usual,
     ...(isPrivate && recipe.private),
     ...given,
     ...task.options,
   };
   const options = checkedOptions({ ...typed, ...chosen }, command, (option) => option in chosen);
-  await foundWith(options, task.model, (found) => ({ ...found, ...(trusted && { trusted }) }));
-  if (!typed.json) console.log(`${layRows(task.rows, (process.stdout.columns ?? 80) - 1).join('\n')}\n`);
+  const { run } = await foundWith(options, task.model, (found) => ({
+    ...found,
+    ...deltaRecipe,
+    ...(trusted && { trusted }),
+    inner: { ...found.inner, ...(options.optimizer === 'adamw' && { optimizer: adamw }) },
+  }));
+  if (typed.json) return;
+  const steps = {
+    name: 'steps',
+    parts: [`batch ${run.batch * run.inner.accumulate}`, `learning rate ${run.inner.learningRate}`],
+  };
+  console.log(
+    `${layRows([...task.rows, steps, ...termsRows(run)], (process.stdout.columns ?? 80) - 1).join('\n')}\n`,
+  );
 }

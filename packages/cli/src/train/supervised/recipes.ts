@@ -8,14 +8,27 @@ export interface Recipe {
   readonly private: Partial<TrainOptions>;
 }
 
+/**
+ * Sites rarely have the same mix of classes, so their gradients differ even at the optimum. Peers therefore exchange a delta
+ * after every step, and wait for a slow site for this many seconds.
+ */
+export const allRecipes: Partial<TrainOptions> = { steps: 1, grace: 60 };
+
+/**
+ * For the same reason, peers divide by the same second moments, and each step starts from the shared model. No part of the
+ * error-feedback residual is forgotten.
+ */
+export const deltaRecipe = { momentsEvery: 4, feedback: 1, ahead: 0 } as const;
+export const adamw = { kind: 'adamw', beta1: 0.9, beta2: 0.99, epsilon: 1e-8 } as const;
+
 export const recipes: Readonly<Record<Task['recipe'], Recipe>> = {
   table: {
-    usual: { batch: 64, steps: 4, learningRate: 3e-3, k: 1_024, bits: '4' },
-    private: { batch: 64, accumulate: 4, steps: 1, learningRate: 1e-2 },
+    usual: { batch: 128, learningRate: 3e-3, k: 1_024, bits: '4' },
+    private: { accumulate: 2, learningRate: 1e-2 },
   },
   images: {
-    usual: { batch: 32, steps: 4, learningRate: 1e-3, k: 256, bits: '2' },
-    private: { batch: 64, accumulate: 4, steps: 1, learningRate: 4e-3 },
+    usual: { batch: 64, learningRate: 2e-3, k: 512, bits: '2' },
+    private: { accumulate: 4, learningRate: 6e-3, rounds: 200 },
   },
   encoder: {
     usual: { batch: 16, steps: 2, learningRate: 1e-3, k: 1_024 },
