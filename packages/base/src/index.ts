@@ -39,6 +39,7 @@ export {
   type TableLabel,
   type TokenizerFile,
   tableClip,
+  tokenizerFileOf,
 } from './sample-kinds.ts';
 export * from './units.ts';
 export * from './vector.ts';

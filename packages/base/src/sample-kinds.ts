@@ -128,5 +128,11 @@ export function classNamesOf(data: SampleSettings): readonly string[] | undefine
   return data.kind === 'arrays' ? data.classes : undefined;
 }
 
+/** The run's tokenizer file: that of its text, or of its table's text column. Absent where bytes are the tokens. */
+export function tokenizerFileOf(data: SampleSettings): TokenizerFile | undefined {
+  if (data.kind === 'table') return data.columns.find((column) => column.type === 'text')?.tokenizer;
+  return data.kind === 'text' && data.tokenizer !== 'bytes' ? data.tokenizer : undefined;
+}
+
 /** The entry of a run's own kind. */
 export const sampleKindOf = ({ kind }: SampleSettings): SampleWords<SampleSettings> => sampleKinds[kind];

@@ -1,6 +1,6 @@
 /** An exported model carries its tokenizer, as metadata: without it nobody could feed the model. */
 import { readFileSync } from 'node:fs';
-import type { SampleSettings } from '@murmuration/base';
+import { type SampleSettings, tokenizerFileOf } from '@murmuration/base';
 import { byteTokenizer, openTokenizer, type Tokenizer } from '@murmuration/tokenizer';
 
 /** Metadata of an exported model; absent where each byte is a token. */
@@ -19,8 +19,9 @@ export function tokenizerMetadata(
   data: SampleSettings,
   path: string | undefined,
 ): Readonly<Record<string, string>> {
-  if (data.kind !== 'text' || data.tokenizer === 'bytes' || path === undefined) return {};
-  const { file: _, bytes: __, vocabulary: ___, ...marks } = data.tokenizer;
+  const named = tokenizerFileOf(data);
+  if (!named || path === undefined) return {};
+  const { file: _, bytes: __, vocabulary: ___, ...marks } = named;
   const exported: ExportedTokenizer = { file: new TextDecoder().decode(readFileSync(path)), ...marks };
   return { [tokenizerKey]: JSON.stringify(exported) };
 }

@@ -1,5 +1,5 @@
 /** What a peer's owner can type next: as a guest, and when training is done. */
-import type { RunConfig } from '@murmuration/base';
+import { type RunConfig, tokenizerFileOf } from '@murmuration/base';
 import type { Peer, PeerStatus } from '@murmuration/peer';
 import { settingsOf } from '@murmuration/run';
 import { defaultStore } from '../default-store.ts';
@@ -23,7 +23,7 @@ const placeOf = (store: string): readonly string[] => (store === defaultStore ? 
 
 /** The commands that use the model. */
 export function modelCommands({ data }: RunConfig, store: string): readonly string[] {
-  const chats = data.kind === 'text' && data.tokenizer !== 'bytes' && data.tokenizer.chat !== undefined;
+  const chats = tokenizerFileOf(data)?.chat !== undefined;
   const uses =
     data.kind === 'text'
       ? [chats ? ['chat'] : ['generate', '--prompt', 'The'], ['export', 'our-model']]

@@ -7,6 +7,7 @@ import {
   matchesCid,
   parseManifest,
   type RunConfig,
+  tokenizerFileOf,
 } from '@murmuration/base';
 import { setBytesMax } from '@murmuration/evaluations';
 import { type DownloadProgress, type Network, NetworkError } from '@murmuration/network';
@@ -48,8 +49,9 @@ function filesOf({ initial, model, data, evaluation }: RunConfig): readonly File
     bytesMax: weightsBytesMax,
   });
   const parts: FilePart[] = [];
-  if (data.kind === 'text' && data.tokenizer !== 'bytes') {
-    const { file, bytes } = data.tokenizer;
+  const tokenizer = tokenizerFileOf(data);
+  if (tokenizer) {
+    const { file, bytes } = tokenizer;
     parts.push({ part: 'tokenizer', cid: file, bytes, bytesMax: tokenizerBytesMax });
   }
   if (initial.seed === undefined)

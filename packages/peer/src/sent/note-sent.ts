@@ -4,7 +4,14 @@
  * A delta is known by its announcement, which goes before it, or by its header; a state by its place among the
  * snapshots. All other blobs are the run's files, or what others made and this peer passes on.
  */
-import { type Cid, cidOfDigest, decodeCbor, publicKeyOf, type RunConfig } from '@murmuration/base';
+import {
+  type Cid,
+  cidOfDigest,
+  decodeCbor,
+  publicKeyOf,
+  type RunConfig,
+  tokenizerFileOf,
+} from '@murmuration/base';
 import { deltaAuthor } from '@murmuration/delta';
 import { blobAskedFor, type Outgoing, type Traffic } from '@murmuration/network';
 import { hashBytes, type Sending, type Store } from '@murmuration/store';
@@ -47,7 +54,7 @@ export class SentNotes {
       [model.graph, 'graph'],
       [initial.tensors, 'weights'],
       [model.frozen?.tensors, 'weights'],
-      [data.kind === 'text' && data.tokenizer !== 'bytes' ? data.tokenizer.file : undefined, 'vocabulary'],
+      [tokenizerFileOf(data)?.file, 'vocabulary'],
     ];
     this.#files = new Map(files.flatMap(([name, kind]) => (name === undefined ? [] : [[name, kind]])));
   }

@@ -1,4 +1,4 @@
-import type { RunConfig } from '@murmuration/base';
+import { type RunConfig, tokenizerFileOf } from '@murmuration/base';
 import type { EngineInit } from '@murmuration/engine';
 import type { Store } from '@murmuration/store';
 
@@ -7,7 +7,7 @@ export function runFiles(
   { initial, model, data }: RunConfig,
   store: Pick<Store, 'blobPath'>,
 ): Pick<EngineInit, 'weights' | 'tokenizer'> {
-  const tokenizer = data.kind === 'text' && data.tokenizer !== 'bytes' ? data.tokenizer : undefined;
+  const tokenizer = tokenizerFileOf(data);
   return {
     weights: {
       initial: initial.seed === undefined ? store.blobPath(initial.tensors) : undefined,

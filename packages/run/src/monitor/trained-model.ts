@@ -1,4 +1,4 @@
-import type { RunConfig } from '@murmuration/base';
+import { type RunConfig, tokenizerFileOf } from '@murmuration/base';
 import type { Store } from '@murmuration/store';
 
 /** Which model a run trains. */
@@ -27,7 +27,7 @@ function modelOfSettings({ name, model: { frozen }, initial, data }: RunConfig):
     parameters: frozen && isDrawn ? frozen.values : (frozen?.values ?? 0) + initial.parameters,
     trainedParameters: initial.parameters,
     isPretrained,
-    isChat: data.kind === 'text' && data.tokenizer !== 'bytes' && data.tokenizer.chat !== undefined,
+    isChat: tokenizerFileOf(data)?.chat !== undefined,
   };
 }
 

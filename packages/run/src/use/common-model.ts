@@ -1,7 +1,7 @@
 /** The common model of a folder, whose peer may be running: it is read, and nothing of the peer is disturbed. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Cid, nameBlob, nameVector, type RunConfig } from '@murmuration/base';
+import { type Cid, nameBlob, nameVector, type RunConfig, tokenizerFileOf } from '@murmuration/base';
 import { type Checkpoint, checkpointIn } from '@murmuration/checkpoints';
 import { deltaRules, execute, readDelta } from '@murmuration/delta';
 import { openStoredModel } from '@murmuration/engine';
@@ -46,8 +46,9 @@ export interface CommonModel {
 
 /** The files of the run's tokenizer; nothing where each byte is a token. */
 async function sourceOf({ data }: RunConfig, store: Store): Promise<TokenizerSource | undefined> {
-  if (data.kind !== 'text' || data.tokenizer === 'bytes') return undefined;
-  const { file, bytes: _, ...marks } = data.tokenizer;
+  const named = tokenizerFileOf(data);
+  if (!named) return undefined;
+  const { file, bytes: _, ...marks } = named;
   const bytes = await store.getBlob(file);
   return bytes && { file: bytes, ...marks };
 }

@@ -2,7 +2,7 @@
 
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { type ClassMap, type TextSettings, textSettingsOf } from '@murmuration/base';
+import { type ClassMap, type TextSettings, textSettingsOf, tokenizerFileOf } from '@murmuration/base';
 import type { MeasuredPart } from '@murmuration/datasets';
 import type { Evaluation, ExportOptions } from '@murmuration/evaluator';
 import { writeWholeFile } from '@murmuration/files';
@@ -138,8 +138,9 @@ async function exportTokenizer(
   { run: { data, model }, store }: Pick<OfflineRun, 'run' | 'store'>,
   folder: string,
 ): Promise<Pick<ExportedFiles, 'tokenizer'>> {
-  if (data.kind !== 'text' || data.tokenizer === 'bytes') return {};
-  const { file, bytes: _, ...marks } = data.tokenizer;
+  const named = tokenizerFileOf(data);
+  if (!named) return {};
+  const { file, bytes: _, ...marks } = named;
   const [bytes, graph] = await Promise.all([store.getBlob(file), store.getBlob(model.graph)]);
   if (!bytes || !graph) return {};
   const { tokenizerFiles, withSpecialTokens } = await import('@murmuration/checkpoints');

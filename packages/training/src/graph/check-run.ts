@@ -1,4 +1,4 @@
-import { type Cid, EngineError, type RunConfig } from '@murmuration/base';
+import { type Cid, EngineError, type RunConfig, tokenizerFileOf } from '@murmuration/base';
 import type { RunModel } from './run-model.ts';
 import { textContextOf } from './text-model.ts';
 
@@ -25,8 +25,9 @@ export async function checkRun(run: RunConfig, blobs: ReadonlyMap<Cid, Uint8Arra
   const { openTokenizer } = await import('@murmuration/tokenizer');
   const runModel = readRunModel(blobs.get(run.model.graph) ?? new Uint8Array(), run);
   if (run.evaluation) checkMeasured(run, runModel);
-  if (run.data.kind !== 'text' || run.data.tokenizer === 'bytes') return;
-  const { file, bytes: _, vocabulary: __, ...marks } = run.data.tokenizer;
+  const named = tokenizerFileOf(run.data);
+  if (!named) return;
+  const { file, bytes: _, vocabulary: __, ...marks } = named;
   try {
     openTokenizer({ file: blobs.get(file) ?? new Uint8Array(), ...marks });
   } catch (cause) {

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { EngineError, nameBlob, type SampleSettings } from '@murmuration/base';
+import { EngineError, nameBlob, type SampleSettings, tokenizerFileOf } from '@murmuration/base';
 import { diskError } from '@murmuration/files';
 import { byteTokenizer, openTokenizer, type Tokenizer } from '@murmuration/tokenizer';
 
@@ -16,8 +16,9 @@ function readFile(path: string): Uint8Array {
  * `bad-tokenizer` for a file that is missing, another one, or none that can be used.
  */
 export function openRunTokenizer(data: SampleSettings, path: string | undefined): Tokenizer {
-  if (data.kind !== 'text' || data.tokenizer === 'bytes') return byteTokenizer;
-  const { file, bytes: _, vocabulary, ...marks } = data.tokenizer;
+  const named = tokenizerFileOf(data);
+  if (!named) return byteTokenizer;
+  const { file, bytes: _, vocabulary, ...marks } = named;
   const bad = (problem: string, cause?: unknown): EngineError =>
     new EngineError(
       `Cannot load the run's tokenizer: ${problem}`,
