@@ -111,9 +111,9 @@ function hiddenProducts(all: readonly Product[]): readonly Product[] {
   return hidden.length > 0 ? hidden : all;
 }
 
-function chooseProducts(model: Model, targets: readonly string[] | undefined): readonly Product[] {
-  const all = productsOf(model);
-  if (!targets && all.length > 0) return hiddenProducts(all);
+function chooseProducts(model: Model, { targets, full }: Lora): readonly Product[] {
+  const all = productsOf(model).filter(({ weight }) => !full?.includes(weight.name));
+  if (!targets && all.length > 0) return full ? all : hiddenProducts(all);
   const matches = ({ weight, node }: Product, pattern: string): boolean =>
     matchesWeight(weight, [pattern]) || matchesPattern(node.name, [pattern]);
   const idle = targets?.find((pattern) => !all.some((product) => matches(product, pattern)));
@@ -134,7 +134,7 @@ function chooseProducts(model: Model, targets: readonly string[] | undefined): r
 export function attachAdapters(model: Model, lora: Lora): WithAdapters {
   checkSizes(lora);
   checkNames(model);
-  const chosen = chooseProducts(model, lora.targets);
+  const chosen = chooseProducts(model, lora);
   const scale = (lora.alpha ?? 2 * lora.rank) / lora.rank;
   const builder = createGraphBuilder(model.graph.name, model);
   const names = allNames(model.graph);

@@ -154,14 +154,16 @@ export function prepareTraining(given: Model, request: TrainingRequest): Prepare
   };
   const { frozenBits = 32 } = request;
   const stored = new Set(file.graph.initializers.map(({ name }) => name));
+  const outputs = model.graph.outputs.map(({ name }) => name).filter((name) => name !== 'loss');
   if (trains.kind === 'lora') {
     const list = listFrozen(frozenBits === 32 ? [] : candidatesOf(model, 'loss', stored).weights, frozenBits);
     const adapters = attachAdapters(model, trains);
-    return { ...takeWeightsOut(adapters.model, adapters.declarations, list), tied, constants: [] };
+    const full = model.graph.initializers.filter(({ name }) => trains.full?.includes(name));
+    const declarations = [...declareWeights(model, full, outputs), ...adapters.declarations];
+    return { ...takeWeightsOut(adapters.model, declarations, list), tied, constants: [] };
   }
   const candidates = candidatesOf(model, 'loss', stored);
   const chosen = trains.kind === 'all' ? candidates.weights : chooseWeights(candidates, trains.patterns);
-  const outputs = model.graph.outputs.map(({ name }) => name).filter((name) => name !== 'loss');
   const declarations = declareWeights(model, chosen, outputs.length > 0 ? outputs : ['loss']);
   if (declarations.length === 0)
     throw new AutodiffError(

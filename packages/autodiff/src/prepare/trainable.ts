@@ -23,6 +23,8 @@ export type Trainable =
       /** Twice the rank unless said otherwise. */
       readonly alpha?: number;
       readonly targets?: readonly string[];
+      /** Exact names of weights that train in full and get no adapter, such as a new classification head. */
+      readonly full?: readonly string[];
     };
 
 /** Names of the frequencies of rotary embeddings, which scaling for long contexts may have put out of order. */
