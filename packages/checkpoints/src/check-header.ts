@@ -1,14 +1,22 @@
 import type { ModelHeader } from './checkpoint.ts';
+import { buildClassifier } from './encoders/build-classifier.ts';
+import { classifierOf } from './encoders/classifier-of.ts';
+import { encoderOf } from './encoders/encoder.ts';
+import { isEncoder } from './encoders/families.ts';
 import { decoderIn } from './graph-of.ts';
 import { buildDecoder } from './graphs/build-decoder.ts';
 
-/** Throws the `CheckpointError` that `graphOf` would throw for this config. */
-export function checkArchitecture(config: ModelHeader['config']): void {
-  decoderIn({ config });
+/** Throws the `CheckpointError` that `graphOf`, or for an encoder `classifierOf`, would throw for this config. */
+export function checkArchitecture(
+  config: ModelHeader['config'],
+  kind: 'decoder' | 'encoder' = 'decoder',
+): void {
+  if (kind === 'encoder') encoderOf(config);
+  else decoderIn({ config });
 }
 
 /**
- * Shapes of the weights that `graphOf` would read: no tied copy, no vision tower. Reads none, and throws the same
+ * Shapes of the weights that `graphOf` would read: no tied copy, no vision tower, no pretraining head. Reads none, and throws the same
  * `CheckpointError` for missing, extra or misshapen weights.
  */
 export function weightShapes({ config, tensors }: ModelHeader): readonly (readonly number[])[] {
@@ -23,6 +31,8 @@ export function weightShapes({ config, tensors }: ModelHeader): readonly (readon
     }),
   );
   const options = { texts: 'whole', lastOnly: false, bits: 32 } as const;
-  buildDecoder({ config, tensors: empty, tokenizer: undefined }, decoderIn({ config }), options);
+  const checkpoint = { config, tensors: empty, tokenizer: undefined };
+  if (isEncoder(config)) buildClassifier(classifierOf(checkpoint, [''], ''));
+  else buildDecoder(checkpoint, decoderIn({ config }), options);
   return [...shapes.values()];
 }

@@ -26,3 +26,6 @@ export const onnxBytesMax: number = 2_000_000_000;
  * half the memory and 40 % more time.
  */
 export const keptWeightsBytesMax: number = 1 * GiB;
+
+/** Standard deviation of a new classification head's weights: BERT's `initializer_range`. */
+export const headDeviation = 0.02;

@@ -1,5 +1,7 @@
 import type { Model } from '@murmuration/onnx';
 import type { Checkpoint } from './checkpoint.ts';
+import { buildClassifier } from './encoders/build-classifier.ts';
+import { isEncoder } from './encoders/families.ts';
 import { CheckpointError } from './errors.ts';
 import type { Architecture } from './graphs/architecture.ts';
 import { architectures } from './graphs/architectures.ts';
@@ -8,7 +10,14 @@ import { type Decoder, decoderOf } from './graphs/decoder.ts';
 import { type Config, createSettings, ofDecoder } from './graphs/settings.ts';
 import { rememberedIn, rememberSettings } from './remembered.ts';
 
-export function architectureOf({ model_type: type }: Config): Architecture {
+export function architectureOf(config: Config): Architecture {
+  const { model_type: type } = config;
+  if (isEncoder(config))
+    throw new CheckpointError(
+      `config.json: model_type "${type}" is a text encoder, which cannot generate text. To fine-tune it as a ` +
+        'classifier, name the column to predict: murmur train MODEL --data FILE --label COLUMN',
+      { code: 'unknown-architecture', type, known: Object.keys(architectures) },
+    );
   if (typeof type === 'string' && Object.hasOwn(architectures, type))
     return architectures[type] as Architecture;
   throw new CheckpointError(
@@ -32,10 +41,10 @@ export function contextOf({ config }: Pick<Checkpoint, 'config'>): number {
   return createSettings(ofDecoder(config), settings).count('max_position_embeddings');
 }
 
-/** The same of a graph that was made of a checkpoint; absent for any other. */
+/** The same of a graph that was made of a decoder's checkpoint; absent for any other. */
 export function contextIn(model: Model): number | undefined {
   const remembered = rememberedIn(model);
-  return remembered && contextOf(remembered);
+  return remembered && !isEncoder(remembered.config) ? contextOf(remembered) : undefined;
 }
 
 /**
@@ -55,6 +64,18 @@ export function graphOf(checkpoint: Checkpoint): Model {
   });
   return { ...model, metadata: { ...model.metadata, ...rememberSettings(checkpoint) } };
 }
+
+/**
+ * The same for a checkpoint from `classifierOf`: inputs `input_ids` and `attention_mask` (int64 [batch, tokens]), output
+ * `logits` (float32 [batch, classes]).
+ */
+export function classifierGraphOf(checkpoint: Checkpoint): Model {
+  const model = buildClassifier(checkpoint);
+  return { ...model, metadata: { ...model.metadata, ...rememberSettings(checkpoint) } };
+}
+
+/** Whether `classifierGraphOf` made the graph. */
+export const isEncoderGraph = (model: Model): boolean => isEncoder(rememberedIn(model)?.config ?? {});
 
 export interface ContinuingOptions {
   /** Logits are those of each text's last token. */

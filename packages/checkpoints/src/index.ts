@@ -16,6 +16,9 @@ export type {
   Origin,
   Values,
 } from './checkpoint.ts';
+export { type Classifier, classifierOf } from './encoders/classifier-of.ts';
+export { isEncoder } from './encoders/families.ts';
+export { classifierTokenizerFiles } from './encoders/tokenizer-files.ts';
 export { CheckpointError, type CheckpointErrorCode } from './errors.ts';
 export { shardNames } from './files/folder/read-shards.ts';
 export {
@@ -30,10 +33,12 @@ export { isCheckpoint, openCheckpoint } from './files/open-checkpoint.ts';
 export type { FileBytes } from './files/storage/file-bytes.ts';
 export {
   type ContinuingOptions,
+  classifierGraphOf,
   contextIn,
   contextOf,
   continuingGraphOf,
   graphOf,
+  isEncoderGraph,
   keepingGraphOf,
 } from './graph-of.ts';
 export { adapterInputs } from './graphs/matrices.ts';
@@ -54,6 +59,6 @@ export { saveGgufAdapters } from './saving/gguf/save-gguf-adapters.ts';
 export { saveOllama } from './saving/ollama/save-ollama.ts';
 export { type SaveOnnxOptions, saveOnnx } from './saving/onnx/save-onnx.ts';
 export { type SaveAdaptersOptions, saveAdapters } from './saving/save-adapters.ts';
-export { type SaveFolderOptions, saveFolder } from './saving/save-folder.ts';
+export { type SaveFolderOptions, saveClassifier, saveFolder } from './saving/save-folder.ts';
 export { tokenizerFiles } from './saving/tokenizer-files.ts';
 export { withSpecialTokens } from './special-tokens.ts';

@@ -20,7 +20,16 @@ import { cachedTimeoutMs, parallelFiles, triesMax } from './defaults.ts';
 import { downloadBlob, presentBytes } from './download-blob.ts';
 import { HubError } from './errors.ts';
 import type { HubName } from './hub-name.ts';
-import { configName, isGguf, mainFileOf, noModelError, shardsName, smallNames } from './model-files.ts';
+import {
+  configName,
+  isGguf,
+  mainFileOf,
+  noModelError,
+  shardsName,
+  smallNames,
+  tokenizerName,
+  wordPiecesName,
+} from './model-files.ts';
 import { openRemote, type Remote, type RemoteFile } from './remote.ts';
 import { parseRemote } from './remote-header.ts';
 import { type HubSettings, hubSettings } from './settings.ts';
@@ -36,6 +45,8 @@ export interface DownloadInit {
   readonly settings?: HubSettings;
   /** Only the tokenizer's files are needed. */
   readonly isTokenizer?: boolean;
+  /** The model must be a text encoder, such as BERT, instead of a text generation model. */
+  readonly isEncoder?: boolean;
   /** May throw to refuse a model before its weights are downloaded. */
   check?(header: ModelHeader): void | Promise<void>;
   onProgress?(progress: DownloadProgress): void;
@@ -164,11 +175,11 @@ async function download(job: Job, commit: string): Promise<string> {
   ) {
     await fetchFiles(job, [find(configName)]);
     config = readConfig(cache.pathOf(find(configName)), name.repository);
-    checkArchitecture(config);
+    checkArchitecture(config, job.isEncoder ? 'encoder' : 'decoder');
   }
   if (main === undefined) throw noModelError(names, name, isTokenizer);
   const weights = isTokenizer && !isFile ? [] : await checkedWeights(job, find(main), config, find);
-  const small = isFile ? [] : smallNames;
+  const small = isFile ? [] : [...smallNames, ...(files.has(tokenizerName) ? [] : [wordPiecesName])];
   await fetchFiles(job, [...small.flatMap((each) => files.get(each) ?? []), ...weights], job.onProgress);
   for (const each of small) if (!files.has(each)) cache.setLacking(commit, each);
   cache.setCommit(name.revision ?? 'main', commit);

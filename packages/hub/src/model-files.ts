@@ -5,6 +5,8 @@ import type { HubName } from './hub-name.ts';
 
 export const configName = 'config.json';
 export const tokenizerName = 'tokenizer.json';
+/** Many BERT models have it instead. */
+export const wordPiecesName = 'vocab.txt';
 export const weightsName = 'model.safetensors';
 export const shardsName = 'model.safetensors.index.json';
 
@@ -41,7 +43,12 @@ export function mainFileOf(
   isTokenizer: boolean,
 ): string | undefined {
   if (quantization !== undefined) return ggufOf(names, quantization);
-  const needed = isTokenizer ? [tokenizerName] : [configName, tokenizerName];
+  const needed = isTokenizer
+    ? [tokenizerName]
+    : [
+        configName,
+        names.includes(wordPiecesName) && !names.includes(tokenizerName) ? wordPiecesName : tokenizerName,
+      ];
   const main = (isTokenizer ? [tokenizerName] : [weightsName, shardsName]).find((name) =>
     names.includes(name),
   );

@@ -196,11 +196,8 @@ const refusals: readonly (readonly [name: string, changes: Files, message: RegEx
   ['us/tinny', {}, /not a local file or folder, or a model at .*Check the spelling/],
   ['us/tiny@v9', {}, /no revision v9/],
   ['us/tiny:Q8_0', {}, /no GGUF files\. Omit :Q8_0/],
-  [
-    'us/tiny',
-    { 'config.json': configWith({ model_type: 'bert' }) },
-    /us\/tiny is not supported.*"bert".*llama/,
-  ],
+  ['us/tiny', { 'config.json': configWith({ model_type: 't5' }) }, /us\/tiny is not supported.*"t5".*llama/],
+  ['us/tiny', { 'config.json': configWith({ model_type: 'bert' }) }, /"bert" is a text encoder.*--label/],
   [
     'us/tiny',
     { 'config.json': configWith({ quantization_config: { quant_method: 'awq' } }) },

@@ -4,7 +4,7 @@ export { writeByteLevelFile } from './byte-level-file.ts';
 export { TokenizerError, type TokenizerErrorCode } from './errors.ts';
 export { filesOfTokenizer } from './files/files-of-tokenizer.ts';
 export type { ModelFiles } from './files/model-files.ts';
-export { readTokenizerFiles } from './files/read-tokenizer-files.ts';
+export { readEncoderTokenizer, readTokenizerFiles } from './files/read-tokenizer-files.ts';
 export { type SpecialTokens, specialTokensKey, specialTokensMetadata } from './files/special-tokens.ts';
 export { createTokenizerSource, type TokenizerSource } from './files/tokenizer-source.ts';
 export { openTokenizer, type TokenizerInit } from './open-tokenizer.ts';

@@ -1,9 +1,10 @@
 import { join } from 'node:path';
 import type { Checkpoint, CheckpointTensor } from '../checkpoint.ts';
 import { weightsBytesMax } from '../defaults.ts';
+import { classifierTokenizerFiles } from '../encoders/tokenizer-files.ts';
 import { type Encoding, encodings } from './encodings.ts';
 import { encodedBytes } from './output.ts';
-import { writeJson, writeSettings } from './settings-files.ts';
+import { writeFiles, writeJson, writeSettings } from './settings-files.ts';
 import { usualForm } from './usual-form.ts';
 import { writeSafetensors } from './write-safetensors.ts';
 
@@ -42,16 +43,40 @@ function inParts(tensors: Tensors, encoding: Encoding, bytesMax: number): readon
 export async function saveFolder(
   folder: string,
   checkpoint: Checkpoint,
-  { storage = 'float32', fileBytesMax = weightsBytesMax, signal }: SaveFolderOptions = {},
+  options: SaveFolderOptions = {},
 ): Promise<void> {
   const { config, tensors } = usualForm(checkpoint);
-  const encoding = encodings[storage];
   const { dtype: _, ...settings } = config;
   await writeSettings(
     folder,
     { config: settings, tokenizer: checkpoint.tokenizer },
-    { torch_dtype: storage },
+    { torch_dtype: options.storage ?? 'float32' },
   );
+  await writeWeights(folder, tensors, options);
+}
+
+/** The same for a checkpoint from `classifierOf`. Its tokenizer truncates at `context` tokens. */
+export async function saveClassifier(
+  folder: string,
+  { config, tensors, tokenizer }: Checkpoint,
+  options: SaveFolderOptions & { readonly context?: number | undefined } = {},
+): Promise<void> {
+  const { dtype: _, ...settings } = config;
+  // Not `writeJson`, which would take a class named "risk_factor" for a setting and give its index a decimal point.
+  const json = JSON.stringify({ ...settings, torch_dtype: options.storage ?? 'float32' }, undefined, 2);
+  await writeFiles(folder, {
+    'config.json': new TextEncoder().encode(`${json}\n`),
+    ...(tokenizer && classifierTokenizerFiles(tokenizer, options.context)),
+  });
+  await writeWeights(folder, tensors, options);
+}
+
+async function writeWeights(
+  folder: string,
+  tensors: Checkpoint['tensors'],
+  { storage = 'float32', fileBytesMax = weightsBytesMax, signal }: SaveFolderOptions,
+): Promise<void> {
+  const encoding = encodings[storage];
   const parts = inParts([...tensors], encoding, fileBytesMax);
   if (parts.length === 1) {
     await writeSafetensors(join(folder, 'model.safetensors'), { tensors, encoding, signal });

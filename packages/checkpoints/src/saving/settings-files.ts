@@ -48,7 +48,10 @@ export async function writeSettings(
   if (tokenizer) await writeTokenizer(folder, tokenizer);
 }
 
-export async function writeTokenizer(folder: string, tokenizer: TokenizerSource): Promise<void> {
-  for (const [name, content] of Object.entries(tokenizerFiles(tokenizer)))
+export const writeTokenizer = (folder: string, tokenizer: TokenizerSource): Promise<void> =>
+  writeFiles(folder, tokenizerFiles(tokenizer));
+
+export async function writeFiles(folder: string, files: Readonly<Record<string, Uint8Array>>): Promise<void> {
+  for (const [name, content] of Object.entries(files))
     await writeFile(join(folder, name), content, { flush: true });
 }

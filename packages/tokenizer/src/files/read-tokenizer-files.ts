@@ -2,9 +2,10 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { tokenizerBytesMax } from '../defaults.ts';
 import { TokenizerError } from '../errors.ts';
-import { parseJson } from '../tokenizer-json.ts';
+import { parseJson, toUtf8 } from '../tokenizer-json.ts';
 import type { ModelFiles } from './model-files.ts';
 import { createTokenizerSource, type TokenizerSource } from './tokenizer-source.ts';
+import { wordPieceFile } from './word-piece-file.ts';
 
 const tokenizerName = 'tokenizer.json';
 
@@ -17,6 +18,22 @@ export function readTokenizerFiles(path: string): TokenizerSource {
   const file = findTokenizer(path);
   const beside = basename(file) === tokenizerName ? readBeside(dirname(file)) : {};
   return createTokenizerSource(readLimited(file), beside);
+}
+
+/**
+ * Reads the tokenizer of an encoder's folder. Many BERT models have only a `vocab.txt`.
+ *
+ * @throws TokenizerError as `readTokenizerFiles`
+ */
+export function readEncoderTokenizer(folder: string): TokenizerSource {
+  const names = readdirSync(folder);
+  if (names.includes(tokenizerName) || !names.includes('vocab.txt')) return readTokenizerFiles(folder);
+  const [path, beside] = [join(folder, 'vocab.txt'), readBeside(folder)];
+  // Other classes, such as BertJapaneseTokenizer, split words in their own way.
+  if (!/^(Distil)?BertTokenizer(Fast)?$/.test(String(beside.tokenizer_class ?? 'BertTokenizer')))
+    throw oldFormatError(folder, 'vocab.txt');
+  const text = new TextDecoder().decode(toUtf8(readLimited(path)));
+  return createTokenizerSource(wordPieceFile(text, beside), beside);
 }
 
 /** The file that a path means. */

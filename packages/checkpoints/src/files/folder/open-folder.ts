@@ -1,7 +1,13 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { readTokenizerFiles, TokenizerError, type TokenizerSource } from '@murmuration/tokenizer';
+import {
+  readEncoderTokenizer,
+  readTokenizerFiles,
+  TokenizerError,
+  type TokenizerSource,
+} from '@murmuration/tokenizer';
 import type { Checkpoint } from '../../checkpoint.ts';
+import { isEncoder } from '../../encoders/families.ts';
 import { CheckpointError } from '../../errors.ts';
 import { isObject, readJsonObject } from '../storage/read-json.ts';
 import { configForHead, type FolderHeader } from './config-for-head.ts';
@@ -25,7 +31,7 @@ export function openFolder(folder: string): Checkpoint {
   return {
     ...header,
     config: configForHead(header),
-    tokenizer: readTokenizer(folder),
+    tokenizer: readTokenizer(folder, header),
     ...readOrigin(folder),
   };
 }
@@ -56,9 +62,9 @@ export function checkNotQuantized(folder: string, config: Checkpoint['config']):
   );
 }
 
-function readTokenizer(folder: string): TokenizerSource | undefined {
+function readTokenizer(folder: string, { config }: FolderHeader): TokenizerSource | undefined {
   try {
-    return readTokenizerFiles(folder);
+    return isEncoder(config) ? readEncoderTokenizer(folder) : readTokenizerFiles(folder);
   } catch (error) {
     if (error instanceof TokenizerError && error.code === 'no-tokenizer') return undefined;
     throw error;
