@@ -111,6 +111,9 @@ export const clippingMargin = 1.001;
  */
 export const passTokensMax = 256;
 
+/** Tokens of an encoder's pass, padding included: smaller groups have less padding, but each reads all weights. */
+export const encoderPassTokensMax = 512;
+
 /**
  * A long row of which this share is learned runs through the run's own graph: there attention skips masked blocks, which
  * saves about a quarter of the time at 1,024 tokens.

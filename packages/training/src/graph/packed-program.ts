@@ -40,13 +40,16 @@ interface PackedTrainingInit extends PackedInit, TrainingGraphInit {
 /** Writes the gradient of one pass into a vector, and resolves to its loss. */
 type RunPass = (inputs: Inputs, into: Float32Array) => Promise<number>;
 
-async function loadPass(
-  training: Model,
-  integers: IntegerWeights,
-  init: PackedTrainingInit,
-): Promise<RunPass> {
+export interface PassInit extends ProgramInit {
+  readonly parameters: Float32Array;
+}
+
+/** A session for passes of any size. */
+export async function loadPass(training: Model, init: PassInit, integers?: IntegerWeights): Promise<RunPass> {
   const { runModel, frozen, parameters, threads } = init;
-  const { model: rewritten, feeds } = await integers.readBy(training);
+  const { model: rewritten, feeds } = integers
+    ? await integers.readBy(training)
+    : { model: training, feeds: {} };
   const model = frozen.readBy(rewritten);
   const session = await createInPlaceSession(model, threads, {}, { optimize: false });
   const names = model.graph.inputs.map(({ name }) => name);
@@ -66,7 +69,7 @@ async function rowModelOf(init: PackedTrainingInit, context: number): Promise<Mo
 }
 
 /** Moves a mean towards one more part, which has this share of the new mean. */
-function mix(mean: Float32Array, part: Float32Array, share: number): void {
+export function mix(mean: Float32Array, part: Float32Array, share: number): void {
   for (let i = 0; i < mean.length; i++)
     mean[i] = (1 - share) * (mean[i] as number) + share * (part[i] as number);
 }
@@ -83,7 +86,7 @@ export async function createPackedTraining(init: PackedTrainingInit): Promise<Tr
     ...init,
     ...(stepBytesMax !== undefined && { stepBytesMax: stepBytesMax - integers.bytes - gradient.byteLength }),
   });
-  const runPacked = await loadPass(training, integers, init);
+  const runPacked = await loadPass(training, init, integers);
   const inputs = { tokens: createInput('int64', shape), targets: createInput('int64', shape) };
   // The memory of a row's graph has not been checked against a limit.
   const isFull = ({ counted }: Sequence): boolean =>
@@ -105,7 +108,7 @@ export async function createPackedTraining(init: PackedTrainingInit): Promise<Tr
         if (into !== gradient) mix(gradient, into, targets / counted);
       }
       for (const sequence of sequences.filter(isFull)) {
-        runRow ??= await loadPass(await rowModelOf(init, context), integers, init);
+        runRow ??= await loadPass(await rowModelOf(init, context), init, integers);
         await add(runRow, paddedRow(sequence, packed.ignored, context), sequence.counted);
       }
       const others = sequences.filter((each) => !isFull(each));

@@ -1,6 +1,8 @@
 /** Programs: sessions of onnxruntime over vectors that stay where they are. */
+
 import { gradientName, outsideTraining, withExactRows } from '@murmuration/autodiff';
 import { type ParameterLayout, tensorView } from '@murmuration/base';
+import { isEncoderGraph } from '@murmuration/checkpoints';
 import type { Inputs } from '@murmuration/datasets';
 import { machineMemory } from '@murmuration/machine';
 import { type Model, pruneModel } from '@murmuration/onnx';
@@ -22,6 +24,7 @@ import {
   wantedBy,
   withShapes,
 } from './training-graph.ts';
+import { trimmed } from './trimmed-rows.ts';
 
 /** One micro-batch's forward and backward pass. */
 export interface TrainingProgram {
@@ -133,11 +136,12 @@ export async function createForwardPass(init: ProgramInit, outputs: readonly str
   const { model } = runModel;
   const still = { ...model, graph: { ...model.graph, nodes: model.graph.nodes.map(outsideTraining) } };
   const session = await createSession(frozen.readBy(withExactRows(pruneModel(still, outputs))), threads);
+  const isEncoder = isEncoderGraph(model);
   return async (parameters, inputs) => {
     const feeds = wantedBy(session.inputNames, {
       ...viewTensors(parameters, runModel.layout),
       ...frozen.feeds,
-      ...tensorsOf(inputs),
+      ...tensorsOf(isEncoder ? trimmed(inputs) : inputs),
     });
     const results = await runSession(session, feeds, outputs);
     return outputs.map((output) => (results[output] as Tensor).data as Float32Array);

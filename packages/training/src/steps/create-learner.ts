@@ -1,5 +1,7 @@
 /** Makes the learner of a run on the chosen device, or on the CPU when the device does not take the run. */
+
 import { createRandom, EngineError, type ParameterLayout, type RunConfig } from '@murmuration/base';
+import { isEncoderGraph } from '@murmuration/checkpoints';
 import { machineMemory } from '@murmuration/machine';
 import { comparedSteps, deviceErrorMax, integerShareMax } from '../defaults.ts';
 import { createDeviceLearner } from '../device/device-learner.ts';
@@ -9,6 +11,7 @@ import { createPackedTraining } from '../graph/packed-program.ts';
 import { createTrainingProgram } from '../graph/program.ts';
 import type { RunModel } from '../graph/run-model.ts';
 import { createTrainingGraph, type TrainingGraphInit } from '../graph/training-graph.ts';
+import { createTrimmedTraining } from '../graph/trimmed-program.ts';
 import type { Optimizer } from '../optimizers/optimizer.ts';
 import { type DeviceChoice, type DeviceName, oneLine } from '../runtime/devices.ts';
 import { createHostLearner, type Learner } from './learner.ts';
@@ -108,6 +111,8 @@ export async function compareLearners(
 async function createHost(init: LearnerInit, provider: DeviceName): Promise<Learner> {
   const { parameters, gradient } = init.optimizer;
   const { packed, device, checkpointActivations } = init;
+  if (provider === 'cpu' && isEncoderGraph(init.runModel.model))
+    return createHostLearner(await createTrimmedTraining({ ...init, parameters, gradient }), init.optimizer);
   // A device's gradient is checked against the CPU's, which must be exact. Checkpointing is asked for to save memory.
   const isFloat = device.name !== 'cpu' || checkpointActivations;
   const integerBytesMax = isFloat ? 0 : integerShareMax * machineMemory().bytes;
