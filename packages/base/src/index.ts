@@ -39,6 +39,7 @@ export {
   type TableLabel,
   type TokenizerFile,
   tableClip,
+  textColumnOf,
   tokenizerFileOf,
 } from './sample-kinds.ts';
 export * from './units.ts';

@@ -128,10 +128,13 @@ export function classNamesOf(data: SampleSettings): readonly string[] | undefine
   return data.kind === 'arrays' ? data.classes : undefined;
 }
 
+/** The column that an encoder reads; absent in other runs. */
+export const textColumnOf = (data: SampleSettings): Extract<TableColumn, { type: 'text' }> | undefined =>
+  data.kind === 'table' ? data.columns.find((column) => column.type === 'text') : undefined;
+
 /** The run's tokenizer file: that of its text, or of its table's text column. Absent where bytes are the tokens. */
 export function tokenizerFileOf(data: SampleSettings): TokenizerFile | undefined {
-  if (data.kind === 'table') return data.columns.find((column) => column.type === 'text')?.tokenizer;
-  return data.kind === 'text' && data.tokenizer !== 'bytes' ? data.tokenizer : undefined;
+  return data.kind === 'text' && data.tokenizer !== 'bytes' ? data.tokenizer : textColumnOf(data)?.tokenizer;
 }
 
 /** The entry of a run's own kind. */

@@ -28,6 +28,11 @@ export { settingsOf } from './run-of.ts';
 
 // Prepare: inspect the data, train a tokenizer, load a base model.
 
+export {
+  classifierFromEncoder,
+  type EncoderModel,
+  type EncoderOptions,
+} from './prepare/classifier-from-encoder.ts';
 export { describeRows } from './prepare/describe-rows.ts';
 export { type DescribedTexts, describeTexts, type TextsOptions } from './prepare/describe-texts.ts';
 export { type MadeVocabulary, makeVocabulary, type VocabularyOptions } from './prepare/make-vocabulary.ts';

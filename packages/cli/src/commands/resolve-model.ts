@@ -34,7 +34,10 @@ async function download(text: string, use: ModelUse | 'tokenizer'): Promise<stri
     onProgress: view.show,
     ...(use === 'tokenizer'
       ? { isTokenizer: true }
-      : { check: (header) => checkModelSize(name.repository, header, use) }),
+      : {
+          isEncoder: use.kind === 'training' && use.isEncoder === true,
+          check: (header) => checkModelSize(name.repository, header, use),
+        }),
   }).finally(view.close);
 }
 

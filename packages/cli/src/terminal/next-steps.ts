@@ -1,5 +1,5 @@
 /** What a peer's owner can type next: as a guest, and when training is done. */
-import { type RunConfig, tokenizerFileOf } from '@murmuration/base';
+import { type RunConfig, textColumnOf, tokenizerFileOf } from '@murmuration/base';
 import type { Peer, PeerStatus } from '@murmuration/peer';
 import { settingsOf } from '@murmuration/run';
 import { defaultStore } from '../default-store.ts';
@@ -27,7 +27,7 @@ export function modelCommands({ data }: RunConfig, store: string): readonly stri
   const uses =
     data.kind === 'text'
       ? [chats ? ['chat'] : ['generate', '--prompt', 'The'], ['export', 'our-model']]
-      : [['export', 'our-model.onnx']];
+      : [['export', textColumnOf(data) ? 'our-model' : 'our-model.onnx']];
   return uses.map((words) => commandLine([...words, ...placeOf(store)]));
 }
 

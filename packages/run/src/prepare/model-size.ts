@@ -1,7 +1,7 @@
 /** Refuses a model that is too large, from its header. Every figure is a lower bound: what could work is never refused. */
 import type { FrozenBits, Trainable } from '@murmuration/autodiff';
 import { blobChunkBytes, blobChunksMax, type RunConfig } from '@murmuration/base';
-import { type ModelHeader, weightShapes } from '@murmuration/checkpoints';
+import { checkArchitecture, type ModelHeader, weightShapes } from '@murmuration/checkpoints';
 import { countOf } from '@murmuration/onnx';
 import { RunError } from '../errors.ts';
 
@@ -14,6 +14,8 @@ export type ModelUse =
       /** What limits the parameters that train; the most frugal choice unless given. */
       readonly optimizer?: RunConfig['inner']['optimizer']['kind'] | undefined;
       readonly accumulate?: number | undefined;
+      /** The model is to be a text encoder, such as BERT. */
+      readonly isEncoder?: boolean;
     }
   | { readonly kind: 'evaluation' | 'generation' };
 
@@ -41,6 +43,7 @@ export async function checkModelSize(
   const { frozenBytesOf } = await import('@murmuration/autodiff');
   const { checkParameterCount } = await import('@murmuration/training');
   const { machineMemory } = await import('@murmuration/machine');
+  checkArchitecture(header.config, use.kind === 'training' && use.isEncoder ? 'encoder' : 'decoder');
   const shapes = weightShapes(header);
   const count = shapes.reduce((sum, shape) => sum + countOf(shape), 0);
   const tooLarge = (cause: string): RunError =>

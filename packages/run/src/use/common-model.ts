@@ -1,7 +1,14 @@
 /** The common model of a folder, whose peer may be running: it is read, and nothing of the peer is disturbed. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Cid, nameBlob, nameVector, type RunConfig, tokenizerFileOf } from '@murmuration/base';
+import {
+  type Cid,
+  nameBlob,
+  nameVector,
+  type RunConfig,
+  textColumnOf,
+  tokenizerFileOf,
+} from '@murmuration/base';
 import { type Checkpoint, checkpointIn } from '@murmuration/checkpoints';
 import { deltaRules, execute, readDelta } from '@murmuration/delta';
 import { openStoredModel } from '@murmuration/engine';
@@ -96,7 +103,11 @@ function rootOf({ height, parameters }: CommonState, store: Store, runId: Cid): 
  * Opens the model of text of a folder. Throws `RunError` `no-store` for a folder without a run, `not-text` for a model
  * of other samples, `PeerError` `no-best`, `no-release`, and what opening its engine throws.
  */
-export async function readCommonModel(directory: string, choice: StateChoice = {}): Promise<CommonModel> {
+export async function readCommonModel(
+  directory: string,
+  choice: StateChoice = {},
+  { takesClassifier = false } = {},
+): Promise<CommonModel> {
   const store = openStore({ directory, readOnly: true });
   try {
     const { run, runId } = await runOf(store);
@@ -106,7 +117,7 @@ export async function readCommonModel(directory: string, choice: StateChoice = {
         `${directory} does not contain the run's model yet. Start the peer to download it.`,
         { code: 'no-store', path: directory },
       );
-    if (run.data.kind !== 'text')
+    if (run.data.kind !== 'text' && !(takesClassifier && textColumnOf(run.data)))
       throw new RunError(`This needs a text model, but the run trains on ${run.data.kind}.`, {
         code: 'not-text',
       });

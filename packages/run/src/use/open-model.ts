@@ -9,7 +9,7 @@ import type { ModelPlace, NewestModel, NewestModelOptions } from './newest-model
  */
 export async function openCommonModel(directory: string, choice: StateChoice = {}): Promise<CommonModel> {
   const { readCommonModel } = await import('./common-model.ts');
-  return readCommonModel(directory, choice);
+  return readCommonModel(directory, choice, { takesClassifier: true });
 }
 
 /**

@@ -2,7 +2,13 @@
 
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { type ClassMap, type TextSettings, textSettingsOf, tokenizerFileOf } from '@murmuration/base';
+import {
+  type ClassMap,
+  type TextSettings,
+  textColumnOf,
+  textSettingsOf,
+  tokenizerFileOf,
+} from '@murmuration/base';
 import type { MeasuredPart } from '@murmuration/datasets';
 import type { Evaluation, ExportOptions } from '@murmuration/evaluator';
 import { writeWholeFile } from '@murmuration/files';
@@ -143,11 +149,15 @@ async function exportTokenizer(
   const { file, bytes: _, ...marks } = named;
   const [bytes, graph] = await Promise.all([store.getBlob(file), store.getBlob(model.graph)]);
   if (!bytes || !graph) return {};
-  const { tokenizerFiles, withSpecialTokens } = await import('@murmuration/checkpoints');
+  const { classifierTokenizerFiles, tokenizerFiles, withSpecialTokens } = await import(
+    '@murmuration/checkpoints'
+  );
   const { readModel } = await import('@murmuration/onnx');
   const source = withSpecialTokens({ file: bytes, ...marks }, readModel(graph));
+  const column = textColumnOf(data);
+  const files = column ? classifierTokenizerFiles(source, column.context) : tokenizerFiles(source);
   mkdirSync(folder, { recursive: true });
-  for (const [name, content] of Object.entries(tokenizerFiles(source))) {
+  for (const [name, content] of Object.entries(files)) {
     const path = join(folder, name);
     writeWholeFile(path, content, { temporary: `${path}.new` });
   }

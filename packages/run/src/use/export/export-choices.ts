@@ -1,6 +1,8 @@
 /** What to know before an export: which kinds the run supports, and what the destination contains. */
+
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { textColumnOf } from '@murmuration/base';
 import { openStore } from '@murmuration/store';
 import { runOf } from '../../run-of.ts';
 import type { SaveModelOptions } from './save-model.ts';
@@ -16,6 +18,7 @@ export async function exportKindsOf(
   const store = openStore({ directory, readOnly: true });
   try {
     const { run } = await runOf(store);
+    if (textColumnOf(run.data)) return ['transformers'];
     if (run.data.kind !== 'text') return [];
     const graph = await store.getBlob(run.model.graph);
     if (!graph) return undefined;

@@ -14,6 +14,8 @@ export interface CardInit {
   readonly origin: Origin | undefined;
   /** How the weights are stored. */
   readonly storage: string;
+  /** A text classifier instead of a language model. */
+  readonly isClassifier?: boolean;
 }
 
 const codeOf = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
@@ -51,7 +53,7 @@ const libraries: Readonly<Record<FolderKind, string>> = {
 };
 
 /** Lines of YAML that the hub reads. */
-function headOf({ kind, origin = {} }: CardInit): readonly string[] {
+function headOf({ kind, origin = {}, isClassifier }: CardInit): readonly string[] {
   const { languages = [], license, licenseName, licenseLink, repository } = origin;
   const line = (key: string, value: string | undefined): string[] =>
     value === undefined ? [] : [`${key}: ${inYaml(value)}`];
@@ -64,7 +66,7 @@ function headOf({ kind, origin = {} }: CardInit): readonly string[] {
       ? [...line('base_model', repository), ...line('base_model_relation', relations[kind])]
       : []),
     `library_name: ${libraries[kind]}`,
-    'pipeline_tag: text-generation',
+    `pipeline_tag: ${isClassifier ? 'text-classification' : 'text-generation'}`,
     'tags:',
     '- murmuration',
     ...(kind === 'onnx' ? ['- onnx'] : []),
@@ -72,7 +74,14 @@ function headOf({ kind, origin = {} }: CardInit): readonly string[] {
 }
 
 /** How a program opens the folder. */
-function usageOf({ kind, origin }: CardInit): string {
+function usageOf({ kind, origin, isClassifier }: CardInit): string {
+  if (isClassifier)
+    return `\`\`\`python
+from transformers import pipeline
+
+classify = pipeline('text-classification', 'this folder')
+print(classify('A text', truncation=True))
+\`\`\``;
   const base = isRepository(origin?.repository) ? origin.repository : 'the model that the run began with';
   if (kind === 'ollama') return '```sh\nollama create our-model  # in this folder\nollama run our-model\n```';
   if (kind === 'onnx')
@@ -206,7 +215,7 @@ ${headOf(init).join('\n')}
 
 # ${inMarkdown(facts.name) || 'A model'}
 
-A language model ${trained}.${originText(init)}
+A ${init.isClassifier ? 'text classifier' : 'language model'} ${trained}.${originText(init)}
 
 ${usageOf(init)}
 

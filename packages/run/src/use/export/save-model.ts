@@ -1,6 +1,8 @@
 /** The common model of a folder as files that other programs open. Its peer may run meanwhile. */
+
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { textColumnOf } from '@murmuration/base';
 import type { Checkpoint, SaveGgufOptions } from '@murmuration/checkpoints';
 import type { StateChoice } from '@murmuration/peer';
 import { noteFile } from '../../audit/note-file.ts';
@@ -50,6 +52,11 @@ async function checkpointOf(
   kind: SaveModelOptions['kind'],
 ): Promise<Checkpoint> {
   const { byteTokenizerSource, withSpecialTokens } = await import('@murmuration/checkpoints');
+  if (textColumnOf(run.data) && kind !== 'transformers')
+    throw refused(
+      'Cannot export a text classifier in this format. Export a folder for transformers (without --adapter, ' +
+        '--onnx or --ollama), or an ONNX file such as model.onnx',
+    );
   const beside = state.checkpoint({ adapters: 'beside' });
   if (!beside)
     throw refused(
@@ -74,6 +81,8 @@ type FolderStorage = Exclude<SaveModelOptions['storage'], 'q8_0'>;
 type Saving = Pick<SaveModelOptions, 'path' | 'storage' | 'signal'> & {
   readonly checkpoint: Checkpoint;
   readonly facts: RunFacts;
+  /** Of a text classifier: the tokens at which texts are truncated. */
+  readonly context: number | undefined;
 };
 
 function ggufOptionsOf({ storage, signal, facts }: Saving): SaveGgufOptions {
@@ -83,8 +92,17 @@ function ggufOptionsOf({ storage, signal, facts }: Saving): SaveGgufOptions {
 }
 
 async function saveToFolder(kind: FolderKind, saving: Saving): Promise<void> {
-  const { path, storage = kind === 'ollama' ? 'float16' : 'float32', signal, checkpoint, facts } = saving;
-  const { saveAdapters, saveFolder, saveOllama, saveOnnx } = await import('@murmuration/checkpoints');
+  const {
+    path,
+    storage = kind === 'ollama' ? 'float16' : 'float32',
+    signal,
+    checkpoint,
+    facts,
+    context,
+  } = saving;
+  const { saveAdapters, saveClassifier, saveFolder, saveOllama, saveOnnx } = await import(
+    '@murmuration/checkpoints'
+  );
   const { name, runId: run, round, stateRoot } = facts;
   await writeWholeFolder(path, { name, run, round, stateRoot }, async (folder) => {
     const { origin } = checkpoint;
@@ -93,8 +111,13 @@ async function saveToFolder(kind: FolderKind, saving: Saving): Promise<void> {
     else if (kind === 'peft')
       await saveAdapters(folder, checkpoint, { ...options, base: origin?.repository });
     else if (kind === 'onnx') await saveOnnx(folder, checkpoint, { signal });
+    else if (context !== undefined) await saveClassifier(folder, checkpoint, { ...options, context });
     else await saveFolder(folder, checkpoint, options);
-    await writeFile(join(folder, 'README.md'), modelCard({ kind, facts, origin, storage }), { flush: true });
+    await writeFile(
+      join(folder, 'README.md'),
+      modelCard({ kind, facts, origin, storage, isClassifier: context !== undefined }),
+      { flush: true },
+    );
   });
 }
 
@@ -125,7 +148,7 @@ export async function saveModel(options: SaveModelOptions): Promise<SavedModel> 
     const state = common.newest();
     const checkpoint = await checkpointOf(common, state, kind);
     const facts = await runFactsOf(directory, common, state);
-    const saving = { ...options, checkpoint, facts };
+    const saving = { ...options, checkpoint, facts, context: textColumnOf(common.run.data)?.context };
     if (isFile(kind)) await saveToFile(kind, saving);
     else await saveToFolder(kind, saving);
     noteFile(directory, 'export', { path, round: facts.round });

@@ -1,0 +1,88 @@
+/** A run that fine-tunes a text encoder as a classifier. */
+import type { FrozenBits, Trainable } from '@murmuration/autodiff';
+import { createLayout } from '@murmuration/base';
+import { classifierGraphOf, classifierOf, openCheckpoint } from '@murmuration/checkpoints';
+import { initializeParameters, parametersOf } from '@murmuration/onnx';
+import type { RunModel } from '@murmuration/peer';
+import { RunError } from '../errors.ts';
+
+export interface EncoderOptions {
+  /** The model's folder. */
+  readonly path: string;
+  /** Names of the table's columns. */
+  readonly text: string;
+  readonly label: string;
+  readonly classes: readonly string[];
+  /** The head trains in full, whatever else does. */
+  readonly trains: Trainable;
+  readonly frozenBits: FrozenBits;
+  /** Texts are truncated to so many tokens, or to the model's limit if that is less. */
+  readonly context: number;
+}
+
+export interface EncoderModel {
+  readonly model: RunModel;
+  readonly context: number;
+  /** Whether the checkpoint was a classifier for these classes already. */
+  readonly keepsOutput: boolean;
+}
+
+/** Two special tokens, and one of the text. */
+const contextMin = 3;
+
+function withHead(trains: Trainable, head: readonly string[]): Trainable {
+  if (trains.kind === 'lora') return { ...trains, full: head };
+  const isChoice = trains.kind === 'pattern' && trains.patterns.some((pattern) => !pattern.startsWith('!'));
+  return isChoice ? { ...trains, patterns: [...trains.patterns, ...head] } : trains;
+}
+
+/** Throws `RunError` `bad-tokenizer`, `bad-option`, and what reading and preparing the checkpoint throws. */
+export async function classifierFromEncoder(options: EncoderOptions): Promise<EncoderModel> {
+  const { frozenOf, prepareTraining, storeWeights } = await import('@murmuration/autodiff');
+  const { freshNonce, nameTokenizer } = await import('@murmuration/peer');
+  const { specialTokensMetadata } = await import('@murmuration/tokenizer');
+  const { path, classes, frozenBits } = options;
+  const seed = freshNonce();
+  const classifier = classifierOf(openCheckpoint(path), classes, seed);
+  const { tokenizer, head, keepsOutput, config } = classifier;
+  if (!tokenizer || tokenizer.vocabulary > Number(config.vocab_size))
+    throw new RunError(
+      `Cannot fine-tune ${path}: ${tokenizer ? `its tokenizer has ${tokenizer.vocabulary} tokens, but the model only ${config.vocab_size}` : 'it has no tokenizer.json or vocab.txt'}. ` +
+        "Save the model's own tokenizer into that folder.",
+      { code: 'bad-tokenizer' },
+    );
+  const context = Math.min(options.context, classifier.contextMax);
+  if (context < contextMin)
+    throw new RunError(`The context of an encoder must be at least ${contextMin} tokens, got ${context}.`, {
+      code: 'bad-option',
+    });
+  const prepared = prepareTraining(classifierGraphOf(classifier), {
+    loss: { kind: 'cross-entropy' },
+    trains: withHead(options.trains, head),
+    tying: false,
+    frozenBits,
+  });
+  const declarations = parametersOf(prepared.model);
+  const adapters = declarations.filter(({ initial }) => initial.kind !== 'given');
+  const parameters = new Float32Array(createLayout(declarations).length);
+  parameters.set(prepared.parameters);
+  parameters.set(initializeParameters(adapters, seed), prepared.parameters.length);
+  const frozen = frozenOf(prepared.model);
+  const model: RunModel = {
+    graph: {
+      ...prepared.model,
+      metadata: { ...prepared.model.metadata, ...specialTokensMetadata(tokenizer) },
+    },
+    parameters,
+    ...(frozen.length > 0 && {
+      frozen: { values: createLayout(frozen).length, blob: storeWeights(frozen, prepared.frozen) },
+    }),
+    data: {
+      kind: 'table',
+      columns: [{ name: options.text, type: 'text', tokenizer: nameTokenizer(tokenizer), context }],
+      label: { name: options.label, classes: [...classes] },
+    },
+    tokenizer: tokenizer.file,
+  };
+  return { model, context, keepsOutput };
+}
