@@ -20,6 +20,9 @@ export const classesMax = 32_768;
 /** The position of a name is the index of its class. */
 export const classesSchema = namesSchema(2, classesMax);
 
+/** The metadata key under which an exported ONNX file lists its class names by index, as a JSON array. */
+export const classNamesKey = 'murmuration.class_names';
+
 /** Local labels, each with the name of the run's class that it stands for. */
 export type ClassMap = Readonly<Record<string, string>>;
 

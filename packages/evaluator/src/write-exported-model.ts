@@ -1,5 +1,5 @@
 import { exportModel, type FrozenValues } from '@murmuration/autodiff';
-import { EngineError, FactError, type RunConfig } from '@murmuration/base';
+import { classNamesKey, classNamesOf, EngineError, FactError, type RunConfig } from '@murmuration/base';
 import { readerOf } from '@murmuration/datasets';
 import { saveFile } from '@murmuration/files';
 import { writeModel } from '@murmuration/onnx';
@@ -31,9 +31,11 @@ export function writeExportedModel(
   try {
     const context = readerOf(run.data).contextOf?.(run.data);
     const model = exportModel(runModel.model, { parameters, frozen, merge });
+    const classes = classNamesOf(run.data);
     const metadata = {
       ...model.metadata,
       ...(context && { [contextKey]: String(context) }),
+      ...(classes && { [classNamesKey]: JSON.stringify(classes) }),
       ...tokenizerMetadata(run.data, tokenizerPath),
     };
     saveFile(path, writeModel({ ...model, metadata }));

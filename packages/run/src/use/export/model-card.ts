@@ -125,6 +125,7 @@ function trainingTable({ facts, storage }: CardInit): string {
   const ofLedger = from > 1 ? ` since round ${from}` : '';
   const rows: readonly (readonly [string, string | undefined])[] = [
     ['run', `\`${runId}\``],
+    ['classes', facts.classes?.map((name, index) => `${index}: ${inMarkdown(name)}`).join(', ')],
     ['certified rounds', `${round.toLocaleString('en')} of ${rounds.toLocaleString('en')}`],
     ['training peers', `${peers.toLocaleString('en')}${ofLedger}`],
     [`certified ${unit}`, `${tokens.toLocaleString('en')}${ofLedger}`],

@@ -1,4 +1,4 @@
-import { type Cid, type RunConfig, unitOf } from '@murmuration/base';
+import { type Cid, classNamesOf, type RunConfig, unitOf } from '@murmuration/base';
 import type { MeasuredRound } from '@murmuration/peer';
 import { type AskedPrivacy, meanLoss } from '@murmuration/protocol';
 import { openStore } from '@murmuration/store';
@@ -21,6 +21,8 @@ export interface RunFacts {
   readonly peers: number;
   readonly tokens: number;
   readonly unit: ReturnType<typeof unitOf>;
+  /** A classifier's class names, by index. */
+  readonly classes?: readonly string[] | undefined;
   /** Mean training loss of the last round, of those of its peers that say theirs: of text in nats per byte. */
   readonly loss: number | undefined;
   /** What all work of the run promises to the people in its authors' data, where the run asks for that. */
@@ -82,6 +84,7 @@ export async function runFactsOf(
     peers: peers.length,
     tokens: peers.reduce((sum, peer) => sum + peer.tokens, 0),
     unit: unitOf(run satisfies RunConfig),
+    classes: classNamesOf(run.data),
     loss,
     privacy: run.privacy?.asked ?? undefined,
     ...(await notesOf(directory, run, height)),
