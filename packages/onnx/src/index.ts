@@ -33,6 +33,7 @@ export {
 export { type Polynomial, parse as parsePolynomial } from './polynomial.ts';
 export { type Needed, neededFor, pruneModel } from './prune.ts';
 export { type ReadModelInit, readModel } from './read-model.ts';
+export { replaceHead } from './replace-head.ts';
 export { withRunnableOpset } from './runnable-opset.ts';
 export { simplifyModel } from './simplify/simplify-model.ts';
 export { addMlp, cnn } from './small-networks.ts';

@@ -28,6 +28,7 @@ export interface ModelOptions extends TrainingOptions {
   readonly texts?: readonly string[];
   /** Bits of the matrices that do not train; by the file unless given. */
   readonly frozenBits?: FrozenBits;
+  readonly classes?: readonly string[];
   /** Whether the command line says it, or it is a default. */
   isGiven(option: 'batch' | 'context' | 'accumulate'): boolean;
 }
@@ -85,6 +86,7 @@ export async function chooseModel(options: ModelOptions): Promise<ChosenModel> {
       file,
       samples: options.samples,
       tokenizer: options.tokenizer,
+      classes: options.classes,
       ...trainingRequest(options),
       frozenBits: options.frozenBits ?? (isOpen ? 'auto' : 32),
       batch: isGiven('batch') || step.batch !== batch ? step.batch : undefined,
@@ -92,7 +94,7 @@ export async function chooseModel(options: ModelOptions): Promise<ChosenModel> {
     }).catch(nameFlag);
     return { ...chosen, accumulate: step.accumulate };
   }
-  const stray = strayOption(options);
+  const stray = strayOption(options) ?? (options.classes && 'classes');
   if (stray) throw new CliError(`--${stray} requires --model.`, { code: 'bad-option' });
   if (width % heads !== 0)
     throw new CliError(`--heads must be a divisor of --width (${width}), got ${heads}.`, {
@@ -108,7 +110,7 @@ export async function chooseModel(options: ModelOptions): Promise<ChosenModel> {
 }
 
 /** What the library calls an option is a flag here. */
-function nameFlag(cause: unknown): never {
+export function nameFlag(cause: unknown): never {
   if (!(cause instanceof RunError) || cause.facts.option === undefined) throw cause;
   throw new CliError(`--${cause.message}`, { code: 'bad-option' }, { cause });
 }

@@ -30,7 +30,6 @@ export interface InitOptions
   readonly address?: string[];
   readonly closed: boolean;
   readonly askPrivacy?: NonNullable<RunConfigInput['privacy']>;
-  readonly classes?: string[];
   readonly rounds: number;
   readonly steps: number;
   readonly overlap: number;

@@ -1,4 +1,4 @@
-import { frozenBytes, publicKeyOf, sampleKindOf } from '@murmuration/base';
+import { classNamesOf, frozenBytes, publicKeyOf, sampleKindOf } from '@murmuration/base';
 import { askedInWords } from '@murmuration/protocol';
 import {
   type FoundedRun,
@@ -20,6 +20,7 @@ import { advise } from '../words/advice.ts';
 import { commandLine } from '../words/command-line.ts';
 import { formatBytes } from '../words/format.ts';
 import { rulesInWords } from '../words/rules-in-words.ts';
+import { classesInWords } from '../words/samples-in-words.ts';
 import type { ChosenModel } from './choose-model.ts';
 import { foundOptions, withAdapterOptions } from './found-options.ts';
 import { frozenBitsOf, type InitOptions, withInitOptions } from './init-options.ts';
@@ -46,7 +47,7 @@ Examples:
   murmur init --model HuggingFaceTB/SmolLM2-135M-Instruct --train lora
   murmur init --model gpt2/model.onnx --samples text --tokenizer gpt2 \\
     --loss cross-entropy --train lora:r=8,targets=c_attn
-  murmur init --model resnet18.onnx --loss cross-entropy
+  murmur init --model resnet18.onnx --loss cross-entropy --classes cat,dog
   murmur init --vocabulary 8192 --texts texts/fr --texts texts/hi
   murmur init --earned-after 0          # membership by invitation only
   murmur init --closed                  # connecting requires the link
@@ -119,6 +120,11 @@ function frozenText({ model: { frozen } }: FoundedRun['run']): string {
   return `frozen       ${frozen.values.toLocaleString('en')} weights in ${formatBytes(bytes)}, ${bits} bits each (--frozen-bits)\n`;
 }
 
+function classesText({ data }: FoundedRun['run']): string {
+  const classes = classNamesOf(data);
+  return classes ? `classes      ${printable(classesInWords(classes))}\n` : '';
+}
+
 /** What everybody's work must promise. */
 function privacyText({ privacy }: FoundedRun['run']): string {
   if (!privacy) return '';
@@ -152,6 +158,7 @@ function print(
   { name, store, json, closed, address = [] }: InitOptions,
 ): void {
   const { parameters } = run.initial;
+  const classes = classNamesOf(run.data);
   if (json) {
     console.log(
       JSON.stringify({
@@ -160,6 +167,7 @@ function print(
         peer,
         parameters,
         tied,
+        ...(classes && { classes }),
         ...(run.model.frozen && {
           frozen: { values: run.model.frozen.values, bytes: frozenBytes(run.model.frozen) },
         }),
@@ -173,6 +181,7 @@ function print(
   console.log(
     `run          ${printable(name)} (${parameters.toLocaleString('en')} parameters, ${run.rounds} rounds)\n` +
       frozenText(run) +
+      classesText(run) +
       privacyText(run) +
       rulesText({ run }) +
       evaluationText(run) +
@@ -218,6 +227,13 @@ function warnOfTwo({ founders, spares, quorum }: FoundedRun['run'], store: strin
   );
 }
 
+function warnOfUnnamedClasses({ data }: FoundedRun['run'], classCount: number | undefined): void {
+  if (classCount === undefined || classNamesOf(data)) return;
+  printError(
+    `\nWarning: the run has no names for its ${classCount} classes, so each peer numbers its own labels, and peers with different names can train opposite labels. To prevent that, create the run with --classes NAME,NAME,… in the order of the model's output.`,
+  );
+}
+
 type Adjust = (found: FoundOptions) => FoundOptions;
 
 /** Completes the options of a new run, and refuses those that contradict each other. */
@@ -251,7 +267,10 @@ export async function foundRun(
   command: Command,
   isGiven: (option: string) => boolean,
   adjust?: Adjust,
-): Promise<{ readonly founded: FoundedRun; readonly chosen: Pick<ChosenModel, 'tied' | 'costs'> }> {
+): Promise<{
+  readonly founded: FoundedRun;
+  readonly chosen: Pick<ChosenModel, 'tied' | 'costs' | 'classCount'>;
+}> {
   const known = given.model === undefined ? given : await knownOf(given.model, given);
   const options = checkedOptions(withAdapterOptions(known, isGiven), command, isGiven);
   const { chooseModel } = await import('./choose-model.ts');
@@ -276,4 +295,5 @@ async function initRun(typed: InitOptions, command: Command): Promise<void> {
   const { founded, chosen } = await foundRun(options, command, isGiven);
   print(founded, chosen, options);
   warnOfTwo(founded.run, options.store);
+  warnOfUnnamedClasses(founded.run, chosen.classCount);
 }

@@ -3,6 +3,13 @@ import { unitsInWords } from './units-in-words.ts';
 
 const classesShown = 10;
 
+/** A run's classes with their indices. */
+export const classesInWords = (names: readonly string[]): string =>
+  names
+    .slice(0, classesShown)
+    .map((name, index) => `${index} ${name}`)
+    .join(', ') + (names.length > classesShown ? `, and ${names.length - classesShown} more` : '');
+
 const classInWords = ({ number, name, count, mappedTo }: PictureClass): string =>
   mappedTo === undefined
     ? `${number} ${name} (${count})`

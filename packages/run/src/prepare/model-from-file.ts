@@ -4,6 +4,7 @@ import { createLayout, runDefaults, type SampleKind, sampleKinds } from '@murmur
 import { isCheckpoint, readModelHeader } from '@murmuration/checkpoints';
 import type { RunModel } from '@murmuration/peer';
 import { checkTextSizes } from './check-text-sizes.ts';
+import { classNamesFor } from './file-classes.ts';
 import { checkModelSize } from './model-size.ts';
 
 /** How the model trains. */
@@ -18,6 +19,10 @@ export interface FileModelOptions extends Partial<TrainingRequest> {
    */
   readonly batch?: number | undefined;
   readonly context?: number | undefined;
+  /** Class names by index; absent: those in the file, if an export has written any. */
+  readonly classes?: readonly string[] | undefined;
+  /** Replaces the last linear layer by a new one for `classes`, where the model ends in one that will train. */
+  readonly replacesHead?: boolean | undefined;
 }
 
 /** What `found` takes as `model` and `batch`, and the weights of the file that became one. */
@@ -25,6 +30,8 @@ export interface FileModel {
   readonly model: RunModel;
   readonly batch: number;
   readonly tied: readonly Tie[];
+  /** Of a classifier of images or arrays. */
+  readonly classCount?: number;
 }
 
 /** Tokens per sample of text. */
@@ -48,9 +55,11 @@ export async function modelFromFile({
   trains = { kind: 'all' },
   samples,
   tokenizer,
+  classes,
+  replacesHead,
   ...request
 }: FileModelOptions): Promise<FileModel> {
-  const { frozenOf, prepareTraining, storeWeights } = await import('@murmuration/autodiff');
+  const { classesOf, frozenOf, prepareTraining, storeWeights } = await import('@murmuration/autodiff');
   const { checkTokenizer, readModelWithTokenizer } = await import('@murmuration/training');
   const { contextIn } = await import('@murmuration/checkpoints');
   const { nameTokenizer } = await import('@murmuration/peer');
@@ -65,7 +74,9 @@ export async function modelFromFile({
     file,
     request.text ? tokenizer : undefined,
   );
-  const prepared = prepareTraining(forward, {
+  const { replaceHead } = await import('@murmuration/onnx');
+  const resized = classes && replacesHead && trains.kind !== 'lora' && replaceHead(forward, classes.length);
+  const prepared = prepareTraining(resized || forward, {
     ...request,
     // Samples of their own length need a target that pads them.
     loss: source?.chat === undefined && contextIn(forward) === undefined ? loss : withUnlearned(loss),
@@ -81,17 +92,21 @@ export async function modelFromFile({
   };
   if (request.text) await checkTextSizes(prepared.model, sizes);
   const weights = frozenOf(prepared.model);
+  const data = sampleKinds[samples ?? (request.text ? 'text' : 'arrays')].choose({
+    ...sizes,
+    ...(source && { tokenizer: nameTokenizer(source) }),
+  });
+  const classCount =
+    data.kind === 'arrays' && loss.kind === 'cross-entropy' ? classesOf(prepared.model)?.count : undefined;
+  const names = classNamesFor(forward, classCount, classes);
   const model: RunModel = {
     graph: { ...prepared.model, metadata: { ...prepared.model.metadata, ...specialTokensMetadata(source) } },
     ...(prepared.parameters.length > 0 && { parameters: prepared.parameters }),
     ...(weights.length > 0 && {
       frozen: { values: createLayout(weights).length, blob: storeWeights(weights, prepared.frozen) },
     }),
-    data: sampleKinds[samples ?? (request.text ? 'text' : 'arrays')].choose({
-      ...sizes,
-      ...(source && { tokenizer: nameTokenizer(source) }),
-    }),
+    data: names ? { kind: 'arrays', classes: names } : data,
     ...(source && { tokenizer: source.file }),
   };
-  return { model, batch: sizes.batch, tied: prepared.tied };
+  return { model, batch: sizes.batch, tied: prepared.tied, ...(classCount && { classCount }) };
 }
