@@ -94,7 +94,9 @@ export {
   ImagesError,
   type ImagesErrorCode,
 } from './errors.ts';
+export { readClassNames } from './images/class-numbers.ts';
 export type { Frame } from './images/decode.ts';
+export { type ImageClasses, type ImageClassesInit, listImageClasses } from './images/list-classes.ts';
 export { listPictures, openPictures } from './images/open-pictures.ts';
 export type { PictureClass, PictureProblem, Pictures, PicturesInit, UnitColumn } from './images/pictures.ts';
 export { readerOf } from './readers.ts';

@@ -22,7 +22,7 @@ import { readTable } from './read-table.ts';
 import { readTrace } from './read-trace.ts';
 import { ReadyPictures } from './ready-pictures.ts';
 
-const tableName = /\.(csv|tsv|tab)$/i;
+export const tableName = /\.(csv|tsv|tab)$/i;
 
 /** The one of several that is to train on. Throws `ImagesError` `no-labels` where that cannot be told. */
 function chosenOf<Found extends { readonly path: string }>(found: readonly Found[]): Found | undefined {
@@ -81,7 +81,7 @@ function collectionIn(folder: string, unitField: string | undefined): Collection
   );
 }
 
-function collectionAt(path: string, unitField: string | undefined): Collection | undefined {
+export function collectionAt(path: string, unitField: string | undefined): Collection | undefined {
   if (isFolder(path)) return collectionIn(path, unitField);
   if (!existsSync(path)) return undefined;
   return idxPictures.test(path)
@@ -139,7 +139,7 @@ export function listPictures(
   return collection && { count: collection.labels.length, units: unitsIn(collection, path, unit) };
 }
 
-function hasMostlyPictures(folder: string): boolean {
+export function hasMostlyPictures(folder: string): boolean {
   const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter(
     (entry) => !entry.isDirectory() && !entry.name.startsWith('.'),
   );
@@ -147,7 +147,7 @@ function hasMostlyPictures(folder: string): boolean {
 }
 
 /** The folders in which `classes.txt` may be. */
-const foldersOf = (path: string): readonly string[] =>
+export const foldersOf = (path: string): readonly string[] =>
   isFolder(path) ? [path, trainingPartOf(path)] : [dirname(path)];
 
 /** Each image's class index or why it has none, and the images counted by label. */
@@ -157,7 +157,7 @@ interface Classified {
 }
 
 /** Throws `ImagesError` `unknown-classes` for labels that the run lacks. */
-function classifyByName(
+export function classifyByName(
   { labels, withoutLabel, isNumeric = false }: Collection,
   path: string,
   named: NamedClasses,

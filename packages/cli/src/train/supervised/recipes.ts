@@ -30,6 +30,10 @@ export const recipes: Readonly<Record<Task['recipe'], Recipe>> = {
     usual: { batch: 64, learningRate: 2e-3, k: 512, bits: '2' },
     private: { accumulate: 4, learningRate: 6e-3, rounds: 200 },
   },
+  pretrained: {
+    usual: { batch: 32, steps: 4, learningRate: 2e-4, k: 256, bits: '2' },
+    private: { batch: 16, accumulate: 16, steps: 1, learningRate: 1e-3 },
+  },
   encoder: {
     usual: { batch: 16, steps: 2, learningRate: 1e-3, k: 1_024 },
     private: { batch: 8, accumulate: 8, steps: 1 },

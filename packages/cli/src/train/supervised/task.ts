@@ -5,7 +5,7 @@ import type { TrainOptions } from '../terms/train-options.ts';
 /** A classifier or a regression that `murmur train` creates a run for. */
 export interface Task {
   /** Selects the training settings in `recipes.ts`. */
-  readonly recipe: 'table' | 'images' | 'encoder';
+  readonly recipe: 'table' | 'images' | 'pretrained' | 'encoder';
   /** The run's name, unless the founder gives one. */
   readonly name: string;
   readonly model: RunModel;
