@@ -256,9 +256,10 @@ const runConfigSchema = z.strictObject({
     .exactOptional(),
   /**
    * All peers trust each other: a guest's delta counts as much as a member's, none is clipped, and the voters are chosen
-   * among those who train. `earlyStopping`: training pauses while no peer's validation loss improves.
+   * among those who train. `earlyStopping`: training pauses while no peer's validation loss improves. `minPeers`:
+   * training starts once so many training peers are online. Absent: 1.
    */
-  trusted: z.strictObject({ earlyStopping: z.boolean() }).exactOptional(),
+  trusted: z.strictObject({ earlyStopping: z.boolean(), minPeers: count.exactOptional() }).exactOptional(),
   /** How many founders must sign an invitation. */
   invitationSignatures: z.int().min(1).max(64),
   membership: z.strictObject({
@@ -352,6 +353,9 @@ function problemBetween(run: RunConfig): string | undefined {
   if (starts[0] !== 0 || !rises) return `outer: expected rising fromRound that start at 0, got ${starts}`;
   if (schedule.kind === 'wsd' && schedule.decayRounds > rounds)
     return `inner.schedule.decayRounds: expected at most ${rounds} (the rounds), got ${schedule.decayRounds}`;
+  const { contributionsMax } = run.aggregation;
+  if ((run.trusted?.minPeers ?? 1) > contributionsMax)
+    return `trusted.minPeers: expected at most ${contributionsMax} (the contributions of a round), got ${run.trusted?.minPeers}`;
   if (delta.kMin > delta.k) return `delta.kMin: expected at most ${delta.k} (delta.k), got ${delta.kMin}`;
   return problemOfFormat(run) ?? problemOfSpares(run) ?? problemOfMembership(run) ?? problemOfEvaluation(run);
 }

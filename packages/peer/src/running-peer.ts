@@ -258,7 +258,14 @@ export class RunningPeer implements Peer {
       role: view?.role ?? this.#config.role,
       trains: trainsWith(this.#config),
       phase: this.#session?.view.phase ?? 'starting',
-      ...(trusted && { trusted: { ...trusted, converged, contributors: this.#contributors } }),
+      ...(trusted && {
+        trusted: {
+          ...trusted,
+          converged,
+          contributors: this.#contributors,
+          ...(view?.peersMissing && { peersMissing: view.peersMissing }),
+        },
+      }),
       epoch: view?.epoch ?? 0,
       view: view?.view ?? 0,
       round: view?.final.height ?? 0,

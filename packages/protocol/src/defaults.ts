@@ -335,3 +335,6 @@ export const longAgo: number = Number.NEGATIVE_INFINITY;
 export const improvingHeights = 8;
 /** Members of a trusted run: three of them may close their lids, and one block can replace them all. */
 export const trustedMembersMax = 7;
+
+/** A peer of a trusted run counts as online for so long after its last statement: two retransmissions may be lost. */
+export const presentMs: number = 3 * rebroadcastMaxMs;

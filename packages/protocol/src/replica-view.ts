@@ -12,6 +12,7 @@ import {
   tipOf,
   votersOf,
 } from './machine/machine.ts';
+import { peersMissing } from './machine/peers/first-peers.ts';
 import { isOriented, witnessedFinal } from './machine/peers/peer-activity.ts';
 import { endNow } from './machine/work/endings.ts';
 import { hasTurn, waitingOwn } from './machine/work/own-contributions.ts';
@@ -38,6 +39,7 @@ export function viewOf(machine: Machine): ReplicaView {
   const phase = phaseOf(machine);
   const end = endNow(machine);
   const observes = machine.init.role === 'observer';
+  const missing = peersMissing(machine);
   return {
     role: observes ? 'observer' : isMember(machine) ? 'member' : 'guest',
     epoch: epochOf(machine),
@@ -52,6 +54,7 @@ export function viewOf(machine: Machine): ReplicaView {
     mayContribute:
       phase === 'running' &&
       !observes &&
+      missing === 0 &&
       hasTurn(machine, waiting) &&
       !machine.work.gone &&
       head.height < end.rounds &&
@@ -70,6 +73,7 @@ export function viewOf(machine: Machine): ReplicaView {
     tokens: machine.chain.settled.state.tokens,
     evaluations: machine.chain.settled.state.evaluations,
     ...(hasConverged(headOf(machine).state) && { converged: true }),
+    ...(missing > 0 && { peersMissing: missing }),
     recovery: undefined,
   };
 }

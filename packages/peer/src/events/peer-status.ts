@@ -29,6 +29,10 @@ export interface PeerStatus {
     readonly earlyStopping: boolean;
     readonly converged: boolean;
     readonly contributors: number;
+    /** Training starts once so many training peers are online. */
+    readonly minPeers?: number;
+    /** How many of them it still waits for; absent if none. */
+    readonly peersMissing?: number;
   };
   readonly epoch: number;
   readonly view: number;

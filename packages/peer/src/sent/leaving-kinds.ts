@@ -144,7 +144,7 @@ export const leavingKinds = {
           'evaluation',
           'every sets.name sets.kind sets.file sets.bytes sets.limit.atMost sets.limit.atLeast',
         ),
-        'scores.weigh trusted.earlyStopping',
+        'scores.weigh trusted.earlyStopping trusted.minPeers',
         within('outer', 'fromRound step'),
         within('privacy', 'asked asked.epsilon asked.delta asked.unit'),
         within('membership', 'votersMax earnedAfter silentAfter stallMs'),
@@ -160,7 +160,7 @@ export const leavingKinds = {
     what: "this peer's progress and what it stores",
     hasLines: false,
     fields: {
-      unrelated: `kind signature ${within('body', 'run peer life count epoch view')}`,
+      unrelated: `kind signature ${within('body', 'run peer life count epoch view offers')}`,
       public: within('body', 'head final block holds opening'),
     },
   },

@@ -3,7 +3,8 @@
  * it makes of the ledger state. A block with changes ends the epoch.
  *
  *   admit   founders invited a peer, as a member or as a guest that is known from the start
- *   earned  a guest was in enough certified rounds, and is there (`crash` runs); together they make the roster odd
+ *   earned  a guest was in enough certified rounds, and is there (`crash` runs); together they make the roster odd;
+ *           or a coordinator is back (trusted runs)
  *   leave   a member asked to go
  *   silent  a member was in none of the last rounds (`crash` runs), or gives up its seat (trusted runs)
  *   rekey   a member that may have forgotten what it signed votes by a new key from now on
@@ -155,7 +156,9 @@ const earned: ChangeRule<'earned'> = {
   },
   stale({ peer }, { run }, state) {
     const { earnedAfter } = run.membership;
-    const rounds = state.guests.find((guest) => guest.peer === peer)?.rounds ?? 0;
+    const { rounds = 0, tokens } = state.guests.find((guest) => guest.peer === peer) ?? {};
+    const isCoordinator = run.trusted && run.founders.includes(peer) && tokens === 0;
+    if (isCoordinator) return problemOfNewcomer(state, peer);
     if (earnedAfter === 0 || rounds < earnedAfter)
       return `block that admits a guest that has not earned membership (${rounds} certified rounds)`;
     return recentAuthors(state).has(peer)

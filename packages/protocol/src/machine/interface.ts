@@ -235,6 +235,8 @@ export interface ReplicaView {
   readonly evaluations: Evaluations | undefined;
   /** Whether no peer's validation loss improves any more at `head`; only runs with early stopping converge. */
   readonly converged?: boolean;
+  /** How many more training peers a trusted run needs before it starts; absent if none. */
+  readonly peersMissing?: number;
   /** The recovery that has the engine: where it began, who votes in it, and its newest final block. */
   readonly recovery:
     | {

@@ -162,7 +162,8 @@ function readContribution(body: unknown, bytes: Uint8Array, hash: Hash) {
 
 function readPresence(body: unknown) {
   const keys = 'run peer life count epoch view head final block holds opening'.split(' ');
-  const fields = readFields(body, 'presence', keys);
+  const hasOffer = (body as { readonly offers?: unknown } | null)?.offers !== undefined;
+  const fields = readFields(body, 'presence', hasOffer ? [...keys, 'offers'] : keys);
   const holds = bytesField(fields, 'holds', 0, holdsMax * prefixBytes);
   if (holds.length % prefixBytes !== 0)
     throw new ProtocolError(`presence.holds: expected a multiple of ${prefixBytes} bytes`, {
@@ -181,6 +182,7 @@ function readPresence(body: unknown) {
       toHex(holds.subarray(index * prefixBytes, (index + 1) * prefixBytes)),
     ),
     opening: fields.values.opening === null ? null : cidField(fields, 'opening'),
+    ...(hasOffer && { offers: wordField(fields, 'offers', ['training', 'votes']) }),
   };
   return { run: bytesField(fields, 'run', 32), presence, signer: presence.peer };
 }

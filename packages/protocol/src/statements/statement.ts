@@ -37,6 +37,8 @@ export interface Presence {
   readonly holds: readonly string[];
   /** The recovery in which these heights are counted; null: the regular chain. */
   readonly opening: Cid | null;
+  /** In a trusted run: to train before its start (R144), or to vote as a coordinator without a seat (R145). */
+  readonly offers?: 'training' | 'votes';
 }
 
 export interface Proposal extends EpochId {

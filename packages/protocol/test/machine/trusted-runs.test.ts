@@ -6,13 +6,13 @@ import { type Bus, type BusPeer, createBus } from '../harness.ts';
 const graceMs = 30_000;
 
 /** A founder and so many guests, connected to each other. */
-function friends(guests: number) {
+function friends(guests: number, more: { readonly minPeers?: number } = {}) {
   const bus = createBus({
     members: 1,
     guests,
     run: {
       protocol: trustedVersion,
-      trusted: { earlyStopping: true },
+      trusted: { earlyStopping: true, ...more },
       rounds: 100,
       round: { steps: 1, overlapSteps: 0, graceMs, durationMaxMs: graceMs, viewTimeoutMs: 1_500 },
       membership: { votersMax: 64, earnedAfter: 1, silentAfter: 8, stallMs: 0 },
@@ -183,4 +183,88 @@ test('R142 a round waits for a voter that is too slow to have voted for the last
   const height = heightOf(founder);
   for (let round = 0; round < 3; round++) rounds(bus, 1, [founder, fast]);
   assert.equal(heightOf(founder), height + 1);
+});
+
+/** A founder without data, and so many sites. */
+function consortium(sites: number, minPeers: number) {
+  const { bus, peers } = friends(0, { minPeers });
+  const [coordinator] = peers;
+  coordinator.handle({ kind: 'rests', rests: true });
+  const join = (): BusPeer => {
+    const site = bus.join(bus.peers.length + 1);
+    connect(bus, site);
+    return site;
+  };
+  return { bus, coordinator, join, sites: Array.from({ length: sites }, join) };
+}
+
+const missingOf = ({ peers }: Bus) => peers.map(({ replica }) => replica.view.peersMissing);
+const hasSeat = ({ replica }: BusPeer) => replica.view.role === 'member';
+
+test('R144 no delta is sent until minPeers train, and the first rounds have all of them', () => {
+  const { bus, coordinator, sites, join } = consortium(2, 3);
+  bus.wait(300_000);
+  assert.deepEqual(missingOf(bus), [1, 1, 1]);
+  assert.ok(sites.every(({ replica }) => !replica.view.mayContribute));
+
+  const last = join();
+  assert.deepEqual(missingOf(bus), Array(4).fill(undefined));
+  rounds(bus, 1, sites);
+  bus.wait(10 * graceMs);
+  assert.equal(heightOf(coordinator), 0);
+  rounds(bus, 1, [last]);
+  rounds(bus, 3, [...sites, last]);
+  assert.deepEqual(
+    blocksOf(coordinator).map(({ contributions }) => contributions.length),
+    [3, 3, 3, 3],
+  );
+});
+
+test('R144 a peer that paused, disconnected or fell silent before the start does not count', () => {
+  const { bus, coordinator, sites } = consortium(3, 4);
+  const [paused, disconnected, silent] = sites as [BusPeer, BusPeer, BusPeer];
+  closeLid(bus, disconnected);
+  coordinator.handle({ kind: 'disconnected', peer: disconnected.key.peer });
+  assert.equal(coordinator.replica.view.peersMissing, 2);
+  paused.handle({ kind: 'rests', rests: true });
+  closeLid(bus, disconnected, silent);
+  bus.wait(60_000);
+  assert.equal(coordinator.replica.view.peersMissing, 4);
+});
+
+test('R145 a coordinator keeps its seat, and holds the only one of a converged run for a latecomer', () => {
+  const { bus, coordinator, sites, join } = consortium(3, 3);
+  rounds(bus, 10, sites);
+  assert.equal(heightOf(coordinator), 10);
+  assert.ok(hasSeat(coordinator));
+  assert.equal(coordinator.replica.view.members.length, 3);
+  rounds(bus, 1, sites, false);
+  assert.deepEqual(coordinator.replica.view.members, [coordinator.key.peer]);
+  closeLid(bus, ...sites);
+  const late = join();
+  bus.wait(20_000);
+  rounds(bus, 1, [late]);
+  assert.equal(heightOf(coordinator), 12);
+});
+
+test('R145 the sites continue without their coordinator, which gets its seat back on return', () => {
+  const { bus, coordinator, sites } = consortium(3, 3);
+  rounds(bus, 3, sites);
+  closeLid(bus, coordinator);
+  rounds(bus, 26, sites);
+  assert.ok(sites.every(hasSeat));
+  closeLid(bus);
+  bus.wait(20_000);
+  rounds(bus, 4, sites);
+  assert.ok(hasSeat(coordinator));
+  assert.equal(coordinator.replica.view.members.length, 3);
+});
+
+test('R145 a coordinator that has left is not seated again', () => {
+  const { bus, coordinator, sites } = consortium(3, 3);
+  rounds(bus, 3, sites);
+  coordinator.handle({ kind: 'leave' });
+  rounds(bus, 6, sites);
+  assert.ok(!hasSeat(coordinator));
+  assert.ok(sites.every(hasSeat));
 });

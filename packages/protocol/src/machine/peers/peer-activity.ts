@@ -47,6 +47,7 @@ export function notePresence(machine: Machine, presence: Presence): void {
     final,
     block,
     holds: holds.length > 0 ? [...before, holdingsIn(holds)].slice(-presencesCounted) : before,
+    offers: presence.offers,
     failures: known?.failures ?? 0,
     retryAt: known && (!moved || known.failures >= failuresForgiven) ? known.retryAt : machine.now,
     heardAt: machine.now,
@@ -85,7 +86,7 @@ export function isOutrun(machine: Machine, { peer, life, count, opening }: Prese
 export function isRepeated(machine: Machine, presence: Presence): boolean {
   const { peer, life, epoch, view, head, block, holds, opening } = presence;
   const known = machine.peers.standings.get(peer);
-  if (!known || opening !== openingOf(machine)) return false;
+  if (!known || opening !== openingOf(machine) || presence.offers || known.offers) return false;
   const quietMs = votersOf(machine).includes(peer) ? voterQuietMs : otherQuietMs;
   return (
     known.life === life &&

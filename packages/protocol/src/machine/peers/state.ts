@@ -3,6 +3,7 @@ import type { Cid, PeerId } from '@murmuration/base';
 import type { BlockId } from '../../block.ts';
 import type { Seen } from '../../collections.ts';
 import { CountedMap } from '../../collections.ts';
+import type { Presence } from '../../statements/statement.ts';
 
 /** How well the ledger knows a peer. */
 export type PeerClass = 'member' | 'guest' | 'stranger';
@@ -50,6 +51,7 @@ export interface PeerStanding {
   readonly block: BlockId;
   /** What its presences at that block name, one set each. */
   readonly holds: readonly ReadonlySet<string>[];
+  readonly offers: Presence['offers'];
   /** Syncs from this peer at this claimed height that brought nothing, and when to ask it again. */
   failures: number;
   retryAt: number;

@@ -6,6 +6,8 @@ import { farewellMs, holdingsDelayMs, holdsMax, spareDelayMs, spareShare } from 
 import type { Presence } from '../../statements/statement.ts';
 import type { DurableRecord } from '../interface.ts';
 import { countsAsMember, epochOf, headOf, isMember, type Machine, openingOf, votersOf } from '../machine.ts';
+import { offersToVote } from '../peers/coordinators.ts';
+import { offersToTrain } from '../peers/first-peers.ts';
 import { isSilent } from '../rounds/readiness.ts';
 import { keepForever, signPresence } from '../votes/own-signatures.ts';
 import { quorum } from '../votes/views.ts';
@@ -71,15 +73,15 @@ export const holdingsChanged = (machine: Machine): boolean =>
 
 /** Whether the next blocks may admit us, if we are there. Who earns membership shows that by its contributions. */
 export const asksForMembership = (machine: Machine): boolean =>
-  !isMember(machine) && machine.work.invitation !== undefined;
+  (!isMember(machine) && machine.work.invitation !== undefined) || offersToVote(machine);
 
 /**
  * Says where we stand, and what we hold beside what we have said at this final block. Who neither votes nor is about to
- * become a member is asked for nothing by anybody, and says nothing.
+ * become a member is asked for nothing by anybody, and says nothing once training has started.
  */
 export function publishPresence(machine: Machine): void {
   const isAsked = isVoter(machine) || isFormerVoter(machine) || asksForMembership(machine);
-  if (isAsked || machine.provisional) sendPresence(machine, worthSaying(machine));
+  if (isAsked || machine.provisional || offersToTrain(machine)) sendPresence(machine, worthSaying(machine));
 }
 
 export function sendPresence(machine: Machine, holds: readonly string[]): void {
@@ -102,6 +104,8 @@ export function sendPresence(machine: Machine, holds: readonly string[]): void {
     block: settled.block.id,
     holds,
     opening: openingOf(machine),
+    ...(offersToTrain(machine) && { offers: 'training' }),
+    ...(offersToVote(machine) && { offers: 'votes' }),
   };
   machine.out.statements.push(signPresence(machine, presence));
 }

@@ -15,6 +15,7 @@ import {
 } from '../../defaults.ts';
 import { encodeList } from '../../ledger/block-record.ts';
 import { epochOf, headOf, isMember, type Machine, tipOf, votersOf } from '../machine.ts';
+import { offersToTrain } from '../peers/first-peers.ts';
 import { openEvidence, votesBy } from '../votes/accusations.ts';
 import { openingStatements } from '../votes/known-openings.ts';
 import { ownProposal } from '../votes/own-signatures.ts';
@@ -77,7 +78,7 @@ function hasItsTurn(machine: Machine): boolean {
 export function rebroadcast(machine: Machine): void {
   const isFormer = isFormerVoter(machine);
   const speaks = isFormer || !isCalm(machine) || hasItsTurn(machine) || machine.now >= showsItselfAt(machine);
-  if (speaks) repeatPresence(machine);
+  if (speaks || offersToTrain(machine)) repeatPresence(machine);
   const statements = machine.out.repeated;
   statements.push(...waitingOwn(machine).map(({ bytes }) => bytes));
   statements.push(...ownRequests(machine));

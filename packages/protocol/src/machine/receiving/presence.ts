@@ -1,7 +1,9 @@
 import type { Statement } from '../../statements/statement.ts';
 import { type Machine, openingOf, tipOf } from '../machine.ts';
+import { isReadyToTrain } from '../peers/first-peers.ts';
 import { isOutrun, isRepeated, notePresence, noteRepeated } from '../peers/peer-activity.ts';
 import { answer } from '../publishing/answers.ts';
+import { publishPresence } from '../publishing/presences.ts';
 import { accept, ignore, type Judgement, reject } from './judgement.ts';
 import { isVerified, problemOfSignature } from './signatures.ts';
 
@@ -15,13 +17,19 @@ export function judgePresence(
   if (tipOf(machine).state.convicted.includes(presence.peer))
     return ignore('R20', 'presence of a convicted peer');
   if (presence.final > presence.head) return reject('R21', 'presence at impossible heights');
+  if (presence.offers && !machine.rules.run.trusted)
+    return reject('R21', 'presence with an offer outside a trusted run');
   if (isVerified(machine, statement) || isOutrun(machine, presence)) return ignore('R22', 'known presence');
   const problem = problemOfSignature(machine, statement, 'R23', 'R24');
   if (problem) return problem;
   const repeated = isRepeated(machine, presence);
   const known = machine.peers.standings.get(presence.peer);
+  const isNewTrainer =
+    presence.offers === 'training' &&
+    (known?.life !== presence.life || !isReadyToTrain(machine, presence.peer));
   if (repeated) noteRepeated(machine, presence);
   else notePresence(machine, presence);
   if (presence.opening === openingOf(machine)) answer(machine, presence, known);
+  if (isNewTrainer && isReadyToTrain(machine, presence.peer)) publishPresence(machine);
   return repeated ? ignore('R25', 'known presence') : accept;
 }

@@ -27,6 +27,7 @@ import { hasConverged } from '../../ledger/convergence.ts';
 import { recentAuthors } from '../../state.ts';
 import type { Opening } from '../../statements/opening.ts';
 import { countsAsMember, epochOf, headOf, type Machine, membersOf, tipOf, votersOf } from '../machine.ts';
+import { lacksAuthors } from '../peers/first-peers.ts';
 import { saysItHolds } from '../peers/peer-activity.ts';
 import { goneFrom, isGone } from '../votes/view-patience.ts';
 import { stopView } from '../votes/views.ts';
@@ -198,6 +199,7 @@ function awaitedMembers(machine: Machine): readonly PeerId[] {
 }
 
 function hasEnough(machine: Machine): boolean {
+  if (lacksAuthors(machine, includable(machine))) return false;
   const arrived = arrivedMembers(machine);
   const missing = missingMembers(machine);
   const awaited = awaitedMembers(machine);

@@ -17,6 +17,7 @@ import { recentNames, slotOf } from '../../state.ts';
 import { holdingOf } from '../../statements/statement.ts';
 import { countsAsMember, headOf, type Machine, report, tipOf, votersOf } from '../machine.ts';
 import { chargeDelta, openBudget } from '../peers/budget.ts';
+import { lacksAuthors } from '../peers/first-peers.ts';
 import { classOf, inOrder } from '../peers/lottery.ts';
 import { saysItHolds } from '../peers/peer-activity.ts';
 import type { PeerClass } from '../peers/state.ts';
@@ -247,7 +248,7 @@ export function selectForBlock(machine: Machine): PoolEntry[] {
   const members = held.filter(isMemberEntry);
   const others = aggregation.guestShare > 0 ? held.filter((entry) => !isMemberEntry(entry)) : [];
   const guests = inOrder(machine, others, ({ contribution }) => contribution.author);
-  if (members.length === 0) return [];
+  if (members.length === 0 || lacksAuthors(machine, members)) return [];
   const blobs = new Set<Cid>();
   let bytes = 0;
   return [...members, ...guests]

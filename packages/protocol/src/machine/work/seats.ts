@@ -13,6 +13,8 @@ interface NextBlock {
   /** Members that have been silent for too long, and guests that have earned a seat. */
   readonly silent: readonly PeerId[];
   readonly earned: readonly PeerId[];
+  /** Those that are online (R145). They count as authors of the block. */
+  readonly coordinators: readonly PeerId[];
 }
 
 const firstThose = (peers: readonly PeerId[], isFirst: (peer: PeerId) => boolean): readonly PeerId[] =>
@@ -24,15 +26,17 @@ const firstThose = (peers: readonly PeerId[], isFirst: (peer: PeerId) => boolean
  * only seat, so that nobody else's laptop becomes indispensable.
  */
 export function seatChanges(run: RunConfig, state: LedgerState, block: NextBlock): readonly Change[] {
-  const { height, contributions, silent, earned } = block;
+  const { height, contributions, silent, coordinators } = block;
   const members = memberPeers(state);
-  const staying = members.filter((peer) => !silent.includes(peer));
+  const earned = [...new Set([...coordinators, ...block.earned])].filter((peer) => !members.includes(peer));
+  const staying = members.filter((peer) => !silent.includes(peer) || coordinators.includes(peer));
   const candidates = firstThose([...staying, ...earned], (peer) => run.founders.includes(peer));
   const converges =
     state.improving && hasConverged({ ...state, improving: nextImproving(state, height, contributions) });
   const odd = candidates.length - 1 + (candidates.length % 2);
   const size = converges ? 1 : Math.min(odd, trustedMembersMax);
-  const isAuthor = (peer: PeerId): boolean => contributions.some(({ author }) => author === peer);
+  const isAuthor = (peer: PeerId): boolean =>
+    coordinators.includes(peer) || contributions.some(({ author }) => author === peer);
   const seats = (size < staying.length ? firstThose(candidates, isAuthor) : candidates).slice(0, size);
   if (size === 1 && !seats.some((peer) => run.founders.includes(peer) && isAuthor(peer))) return [];
   const changesOf = (kind: 'silent' | 'earned', peers: readonly PeerId[]): readonly Change[] =>

@@ -14,6 +14,7 @@ import {
 import { parseRequest } from '../../statements/request.ts';
 import type { DurableRecord } from '../interface.ts';
 import { headOf, type Machine, tipOf } from '../machine.ts';
+import { isCoordinator, onlineCoordinators } from '../peers/coordinators.ts';
 import { inOrder } from '../peers/lottery.ts';
 import { convictions } from '../votes/accusations.ts';
 import { ownRekey } from '../votes/own-signatures.ts';
@@ -80,6 +81,7 @@ function silentIn(machine: Machine, { state, block }: BlockRecord): Change[] {
 /** Guests that have earned membership, the best in rank first. */
 function earnedIn(machine: Machine, { state, block }: BlockRecord): Change[] {
   const changes = state.guests
+    .filter(({ peer }) => !isCoordinator(machine, peer))
     .map(({ peer }): Change => ({ kind: 'earned', peer, value: peer }))
     .filter((change) => !staleChange(change, machine.rules, state, block.height + 1));
   return inOrder(machine, changes, ({ peer }) => peer);
@@ -120,7 +122,13 @@ export function chooseChanges(
   const earned = earnedIn(machine, head).slice(0, changesMax);
   const { run } = machine.rules;
   if (run.trusted) {
-    const block = { height, contributions, silent: peersOf(silent), earned: peersOf(earned) };
+    const block = {
+      height,
+      contributions,
+      silent: peersOf(silent),
+      earned: peersOf(earned),
+      coordinators: onlineCoordinators(machine),
+    };
     if (chosen.length === 0) take(seatChanges(run, head.state, block));
     return chosen;
   }
