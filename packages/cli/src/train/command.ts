@@ -2,6 +2,7 @@ import { Command, Option } from 'commander';
 import { withInitOptions } from '../commands/init-options.ts';
 import {
   savedOptionsNote,
+  wholeNumber,
   withAdvancedPeerOptions,
   withCommonPeerOptions,
   withPeerOptions,
@@ -70,6 +71,11 @@ ${savedOptionsNote}`,
       'columns of the table: a TOML or JSON schema, or an example table that all peers may know (default: inferred from --data)',
     ).helpGroup(runGroup),
   );
+  const minPeers = new Option(
+    '--min-peers <count>',
+    'start training once this many peers with data are online, this one included unless it is an --observer (default: 1)',
+  ).argParser(wholeNumber(1, 256));
+  command.addOption(minPeers.helpGroup(runGroup));
   const runOptions = runOnlyOptions();
   for (const option of runOptions) {
     const description = listed[option.attributeName()];
@@ -81,7 +87,7 @@ ${savedOptionsNote}`,
   withPatience(withAdvancedPeerOptions(command)).action(
     async (model: string | undefined, options: TrainOptions) => {
       const { train } = await import('./train.ts');
-      const settings = runOptions.filter(
+      const settings = [minPeers, ...runOptions].filter(
         (option) => command.getOptionValueSource(option.attributeName()) === 'cli',
       );
       await train(model, options, { command, settings });

@@ -46,8 +46,8 @@ export const delta = { bytes: MiB, bitsPerValue: 5, kMin: 64, kMax: 1_024 } as c
 /** A round waits for a slow peer so many times as long as it takes here, and at least so long. */
 export const grace = { slowdown: 10, minMs: minute } as const;
 
-/** Its other settings are those for this much text, whatever the data are: a context of 256, and one step in a round. */
-export const privateData: DataSize = {
+/** A run whose founder has private data or none is planned for this much text: a context of 256, and one step in a round. */
+export const unknownData: DataSize = {
   conversations: 0,
   lengths: [],
   conversationTokens: 0,

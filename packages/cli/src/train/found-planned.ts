@@ -8,7 +8,7 @@ import { foundRun } from '../commands/init.ts';
 import { dataSettingsIn } from '../commands/options.ts';
 import { resolveModel, resolveModelOptions, trainingUse } from '../commands/resolve-model.ts';
 import { CliError } from '../errors.ts';
-import { adamw, errorFeedback, privateData, privateLot, rank, warmupRounds } from './defaults.ts';
+import { adamw, errorFeedback, privateLot, rank, unknownData, warmupRounds } from './defaults.ts';
 import { type ModelSize, planRun } from './plan.ts';
 import { printPlan } from './print-plan.ts';
 import { type Terms, termsOf } from './terms/terms.ts';
@@ -37,11 +37,14 @@ function tuned(found: FoundOptions, trusted: Terms['trusted']): FoundOptions {
 }
 
 export async function foundPlanned(model: string, typed: TrainOptions, command: Command): Promise<void> {
-  if (!typed.data)
-    throw new CliError('There is no training data. Pass your conversations or texts with --data FILE.', {
-      code: 'bad-option',
-    });
-  const paths = settledDataPaths(typed.data);
+  if (!typed.data && !typed.observer)
+    throw new CliError(
+      'There is no training data. Pass your conversations or texts with --data FILE, or --observer if only other peers train.',
+      {
+        code: 'bad-option',
+      },
+    );
+  const paths = typed.data && settledDataPaths(typed.data);
   const { path } = await resolveModel(
     model,
     trainingUse({ train: { kind: 'lora', rank: rank.usual }, ...typed }),
@@ -49,17 +52,20 @@ export async function foundPlanned(model: string, typed: TrainOptions, command: 
   const options = await resolveModelOptions(typed);
   const given = givenOf(options, command);
   const size = sizeOf(path);
-  const data = await measureTexts({
-    ...dataSettingsIn(options),
-    paths,
-    tokenizer: options.tokenizer ?? path,
-  });
+  const data =
+    paths &&
+    (await measureTexts({
+      ...dataSettingsIn(options),
+      paths,
+      tokenizer: options.tokenizer ?? path,
+    }));
+  const isPrivate = options.privacy || (!data && options.askPrivacy);
   const plan = planRun({
     model: size,
     // All peers see the settings, so with differential privacy they must not follow from the data.
-    data: options.privacy ? privateData : data,
+    data: data && !isPrivate ? data : unknownData,
     threads: options.threads ?? Math.max(1, Math.floor(machineCores() / 2)),
-    given: { ...(options.privacy && privateLot), ...given },
+    given: { ...(isPrivate && privateLot), ...given },
   });
   const terms = termsOf(options, given);
   const chosen = { ...terms.options, ...plan.settings, ...given };

@@ -11,12 +11,18 @@ import { termsRows } from './terms/terms-rows.ts';
 export interface FoundedPlan {
   readonly run: RunConfig;
   readonly plan: Plan;
-  readonly data: DataSize;
+  /** Absent for a founder without data. */
+  readonly data?: DataSize | undefined;
 }
 
 const secondsOf = ({ run, plan }: FoundedPlan): number =>
   plan.roundSeconds *
   (run.trusted?.earlyStopping ? Math.max(usualRoundsMin, plan.roundsPerEpoch * usualEpochs) : run.rounds);
+
+const dataParts = ({ conversations, conversationTokens, textTokens }: DataSize): readonly string[] => [
+  ...(conversations > 0 ? [counted(conversations, 'conversation')] : []),
+  `${formatCount(conversationTokens + textTokens)} tokens`,
+];
 
 export function planRows(founded: FoundedPlan): readonly StatusRow[] {
   const { run, plan, data } = founded;
@@ -29,13 +35,7 @@ export function planRows(founded: FoundedPlan): readonly StatusRow[] {
       name: 'model',
       parts: [printable(run.name), `${formatCount(run.model.frozen?.values ?? parameters)} parameters`],
     },
-    {
-      name: 'data',
-      parts: [
-        ...(data.conversations > 0 ? [counted(data.conversations, 'conversation')] : []),
-        `${formatCount(data.conversationTokens + data.textTokens)} tokens`,
-      ],
-    },
+    { name: 'data', parts: data ? dataParts(data) : ['none: only other peers train'] },
     { name: 'method', parts: [method, `${formatCount(parameters)} trainable parameters`] },
     {
       name: 'steps',
@@ -50,13 +50,17 @@ export function planRows(founded: FoundedPlan): readonly StatusRow[] {
       ],
     },
     length,
-    {
-      name: 'estimate',
-      parts: [
-        `${formatDuration(Math.ceil(secondsOf(founded)) * second)} on this machine`,
-        `${formatBytes(plan.memoryBytes)} of memory`,
-      ],
-    },
+    ...(data
+      ? [
+          {
+            name: 'estimate',
+            parts: [
+              `${formatDuration(Math.ceil(secondsOf(founded)) * second)} on this machine`,
+              `${formatBytes(plan.memoryBytes)} of memory`,
+            ],
+          },
+        ]
+      : []),
     ...peers,
   ];
 }

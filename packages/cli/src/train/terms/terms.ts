@@ -1,4 +1,5 @@
 import type { FoundOptions } from '@murmuration/run';
+import { CliError } from '../../errors.ts';
 import type { TrainOptions } from './train-options.ts';
 
 /** The end of a run with early stopping, which no run of friends comes near. */
@@ -20,10 +21,16 @@ export interface Terms {
 
 /** Who takes part and for how long: friends with the link, until the run converges, unless the founder says otherwise. */
 export function termsOf(
-  { strangers, quorum, privacy, askPrivacy }: TrainOptions,
+  { strangers, quorum, privacy, askPrivacy, minPeers }: TrainOptions,
   given: Partial<TrainOptions>,
 ): Terms {
   const isTrusted = !strangers && quorum === 'crash';
+  if (minPeers && !isTrusted)
+    throw new CliError(
+      'Cannot use --min-peers with --strangers or --quorum byzantine: such a run counts only its members. Name the ' +
+        'peers that must be there with --founder, or omit --min-peers.',
+      { code: 'bad-option' },
+    );
   const isPrivate = Boolean(privacy || askPrivacy);
   const earlyStopping = isTrusted && !isPrivate && given.rounds === undefined;
   const options: Terms['options'] = {
@@ -33,5 +40,5 @@ export function termsOf(
     ...(isPrivate && { rounds: privateRounds }),
     ...(earlyStopping && { rounds: roundsMax, schedule: 'constant' }),
   };
-  return { options, trusted: isTrusted ? { earlyStopping } : undefined };
+  return { options, trusted: isTrusted ? { earlyStopping, ...(minPeers && { minPeers }) } : undefined };
 }

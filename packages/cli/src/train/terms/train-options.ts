@@ -7,6 +7,8 @@ export interface TrainOptions extends InitOptions, PeerOptions {
   readonly label?: string;
   /** A declared schema, or an example table that all peers may know. */
   readonly schema?: string;
+  /** Training starts once so many training peers are online. */
+  readonly minPeers?: number;
 }
 
 /** The options that were typed, without the defaults. */
