@@ -99,12 +99,12 @@ test('every field that peers gossip is listed, and every listed field is gossipe
 function takeDeltaApart(bytes: Uint8Array, run: RunConfig, fields: Fields): void {
   const decoded = decodeDelta(bytes, deltaLimits(run));
   takeApart(decoded, 'delta', '', fields);
-  const { delta, header, settings, moments } = decoded;
+  const { delta, header, settings, moments, statistics } = decoded;
   const vector = new Float32Array(delta.length);
   delta.indices.forEach((index, at) => {
     vector[index] = delta.values[at] as number;
   });
-  assert.deepEqual(encodeDelta(vector, header, settings, moments), bytes);
+  assert.deepEqual(encodeDelta(vector, header, settings, moments, statistics), bytes);
 }
 
 /** What a message says, by what it is. */

@@ -118,6 +118,14 @@ const evaluationSetSchema = z.strictObject({
   limit: z.union([z.strictObject({ atMost: count }), z.strictObject({ atLeast: count })]).exactOptional(),
 });
 
+/** Where the running means and variances of a batch normalization start in θ, and how many there are of each. */
+const statisticsLayerSchema = z.strictObject({
+  mean: z.int().min(0),
+  variance: z.int().min(0),
+  channels: count,
+});
+export type StatisticsLayer = z.infer<typeof statisticsLayerSchema>;
+
 const runConfigSchema = z.strictObject({
   /** The format of the run. A setting that is added, taken away or means something else makes a new one. */
   protocol: z.literal([protocolVersion, sparesVersion, claimsVersion, strangersVersion, trustedVersion]),
@@ -206,6 +214,8 @@ const runConfigSchema = z.strictObject({
      * height divisible by `every`. Absent: each peer keeps its own.
      */
     moments: z.strictObject({ values: count, every: count }).exactOptional(),
+    /** Running statistics that deltas carry and blocks average (R129). Absent: each peer keeps its own. */
+    statistics: z.array(statisticsLayerSchema).min(1).exactOptional(),
     blobBytesMax: count,
   }),
   aggregation: z.strictObject({
@@ -357,13 +367,20 @@ function problemBetween(run: RunConfig): string | undefined {
   if ((run.trusted?.minPeers ?? 1) > contributionsMax)
     return `trusted.minPeers: expected at most ${contributionsMax} (the contributions of a round), got ${run.trusted?.minPeers}`;
   if (delta.kMin > delta.k) return `delta.kMin: expected at most ${delta.k} (delta.k), got ${delta.kMin}`;
-  return problemOfFormat(run) ?? problemOfSpares(run) ?? problemOfMembership(run) ?? problemOfEvaluation(run);
+  return (
+    problemOfFormat(run) ??
+    problemOfStatistics(run) ??
+    problemOfSpares(run) ??
+    problemOfMembership(run) ??
+    problemOfEvaluation(run)
+  );
 }
 
 /** What decides about the format of a run. */
 type FormatSettings = {
   readonly [Key in 'spares' | 'privacy' | 'scores' | 'evaluation' | 'trusted']?: unknown;
 } & {
+  readonly delta?: Partial<RunConfigInput['delta']>;
   readonly aggregation?: {
     readonly [Key in 'rule' | 'before' | 'liars' | 'weights']?: unknown;
   };
@@ -376,9 +393,10 @@ export function formatFor({
   scores,
   evaluation,
   trusted,
+  delta,
   aggregation: { rule = 'mean', before, liars, weights } = {},
 }: FormatSettings): RunConfig['protocol'] {
-  if (trusted) return trustedVersion;
+  if (trusted || delta?.statistics) return trustedVersion;
   const isForStrangers = rule !== 'mean' || [before, liars, weights, scores, evaluation].some(Boolean);
   if (isForStrangers) return strangersVersion;
   if (privacy) return claimsVersion;
@@ -390,6 +408,17 @@ function problemOfFormat(run: RunConfig): string | undefined {
   return run.protocol === format
     ? undefined
     : `protocol: expected ${format}, as the newest of these settings needs, got ${run.protocol}`;
+}
+
+function problemOfStatistics({ delta, initial }: RunConfig): string | undefined {
+  const ranges = (delta.statistics ?? [])
+    .flatMap(({ mean, variance, channels }) =>
+      [mean, variance].map((start) => ({ start, end: start + channels })),
+    )
+    .sort((a, b) => a.start - b.start);
+  return ranges.some(({ end }, index) => end > (ranges[index + 1]?.start ?? initial.parameters))
+    ? `delta.statistics: expected disjoint ranges within ${initial.parameters} parameters`
+    : undefined;
 }
 
 /** Spares stand in for founders that are gone, and reopen nothing without a founder. */

@@ -37,5 +37,8 @@ export const claimsVersion = 4;
  */
 export const strangersVersion = 5;
 
-/** The format of trusted runs, in which guests count as much as members, and which can stop early. */
+/**
+ * The format of trusted runs, in which guests count as much as members, and which can stop early; and of
+ * runs that share running statistics.
+ */
 export const trustedVersion = 6;

@@ -4,7 +4,8 @@
  *     full:1  [count]  low:16 [high:16]  indices  (sign:1 level:(bits − 1)) × count
  *
  * `count` is there when `full` is 0, in as many bits as the chunk's largest count less one needs; a count of 0 ends the
- * chunk. Then come the author's second moments, if it says them. Every delta has exactly one encoding for a k:
+ * chunk. Then come the author's second moments, if it says them, and its running statistics.
+ * Every delta has exactly one encoding for a k:
  * `decodeDelta` refuses what `encodeDelta` would write otherwise. So the first and the last level are used in each
  * chunk, or all magnitudes are equal and have the first.
  */
@@ -29,6 +30,7 @@ import { readMoments, writeMoments } from './moments.ts';
 import { createRoomy, firstOf } from './roomy-sparse.ts';
 import { createSelector } from './select.ts';
 import type { SparseDelta } from './sparse-delta.ts';
+import { readStatistics, writeStatistics } from './statistics.ts';
 
 /** A vector that is made chunk by chunk, so that it need not be in memory as a whole. */
 export interface VectorSource {
@@ -44,6 +46,8 @@ export interface DecodedDelta {
   readonly delta: SparseDelta;
   /** The author's second moments, an eighth off at most; none when it did not say them. */
   readonly moments: Float32Array;
+  /** The author's running statistics; empty when it sent none. */
+  readonly statistics: Float32Array;
 }
 
 function writeCount(writer: BitWriter, count: number, countMax: number): void {
@@ -88,19 +92,21 @@ function createChunkWriter(
 /**
  * The bytes of the largest values of a vector (float32, any length up to 2³² − 1), chunk by chunk. Throws `DeltaError`
  * `zero` when all are zero, `not-finite` when one is not a number or infinite, `bad-settings`, `wrong-header`. The
- * author's second moments (≥ 0, in any form that readers know) may go with them, at a byte each.
+ * author's second moments (≥ 0, in any form that readers know) may go with them, at a byte each, and its
+ * running statistics.
  */
 export function encodeDelta(
   vector: Float32Array | VectorSource,
   header: DeltaHeader,
   settings: DeltaSettings,
   moments: Float32Array = new Float32Array(),
+  statistics: Float32Array = new Float32Array(),
 ): Uint8Array {
   checkSettings(settings);
   const source = vector instanceof Float32Array ? sourceOf(vector) : vector;
   const { length } = source;
-  const bytes = new Uint8Array(deltaBytesMax(length, settings, moments.length));
-  writeHeader(bytes, header, settings, length);
+  const bytes = new Uint8Array(deltaBytesMax(length, settings, moments.length, statistics.length));
+  writeHeader(bytes, header, settings, length, statistics.length > 0);
   const writer = new BitWriter(bytes, headerLength);
   const writeChunk = createChunkWriter(writer, settings);
   let sent = 0;
@@ -110,7 +116,8 @@ export function encodeDelta(
     throw new DeltaError(`delta: all ${length} values are zero`, { code: 'zero', parameters: length });
   const end = writer.finish();
   bytes.set(writeMoments(moments), end);
-  return bytes.slice(0, end + moments.length);
+  bytes.set(writeStatistics(statistics), end + moments.length);
+  return bytes.slice(0, end + moments.length + statistics.byteLength);
 }
 
 function readCount(reader: BitReader, countMax: number): number {
@@ -170,8 +177,10 @@ function readValues(
  * The sparse vector in bytes that may come from anyone. Never allocates more than 8 bytes per value that a delta of
  * `limits.parameters` values and of the header's k may send. Throws `DeltaError`, with any code but `bad-input`.
  */
-export function decodeDelta(bytes: Uint8Array, limits: DeltaLimits): DecodedDelta {
-  const { header, settings } = readHeader(bytes, limits);
+export function decodeDelta(blob: Uint8Array, limits: DeltaLimits): DecodedDelta {
+  const { header, settings, statistics: layers } = readHeader(blob, limits);
+  const statistics = readStatistics(blob.subarray(headerLength), layers);
+  const bytes = blob.subarray(0, blob.length - statistics.byteLength);
   const { parameters } = limits;
   const reader = new BitReader(bytes, headerLength);
   const last = parameters % chunkLength;
@@ -197,5 +206,5 @@ export function decodeDelta(bytes: Uint8Array, limits: DeltaLimits): DecodedDelt
       { code: 'trailing', expected: limits.moments ?? 0, length: rest.length },
     );
   if (sent === 0) throw new DeltaError('delta: expected at least one value, got none', { code: 'zero' });
-  return { header, settings, delta: firstOf(sparse, sent), moments: readMoments(rest) };
+  return { header, settings, delta: firstOf(sparse, sent), moments: readMoments(rest), statistics };
 }

@@ -33,3 +33,12 @@ export const medianIterations = 16;
 
 /** Values of a delta that are compared to tell whether another is a copy of it. */
 export const resemblanceSample = 4_096;
+
+/**
+ * Part of the protocol (R129). A peer's running mean counts up to so many standard deviations from the median of all,
+ * and its standard deviation up to so many times the median.
+ */
+export const statisticsDeviationsMax = 3;
+
+/** The least variance that these limits assume: a feature may be constant at most peers, and vary at one. */
+export const statisticsVarianceMin = 1;

@@ -11,12 +11,15 @@ import {
   publicKeyOf,
   type RunConfig,
   runDigest,
+  type StatisticsLayer,
 } from '@murmuration/base';
 import { aggregate, applyUpdate, revertUpdate, type UpdateUndo } from './aggregate.ts';
+import { averageStatistics } from './average-statistics.ts';
 import { type DecodedDelta, decodeDelta } from './codec.ts';
 import { type DeltaLimits, deltaLimits } from './header.ts';
 import type { AggregationChoice, WeightedDelta } from './rules/aggregator.ts';
 import type { SparseDelta } from './sparse-delta.ts';
+import { statisticsIndices } from './statistics.ts';
 
 /** What a run says of its deltas and of what blocks make of them. */
 export interface DeltaRules {
@@ -65,21 +68,60 @@ export interface Executed {
   readonly undo: UpdateUndo;
 }
 
+/** The running statistics of a run that shares them, and those in each input of a block. */
+interface BlockStatistics {
+  readonly layers: readonly StatisticsLayer[];
+  readonly sent: readonly Float32Array[];
+}
+
+/** `execute`'s `statistics` for the decoded inputs of a block. */
+export const statisticsIn = (
+  decoded: readonly Pick<DecodedDelta, 'statistics'>[],
+  { limits: { statistics: layers } }: DeltaRules,
+): BlockStatistics | undefined =>
+  layers && decoded.some(({ statistics }) => statistics.length > 0)
+    ? { layers, sent: decoded.map(({ statistics }) => statistics) }
+    : undefined;
+
+/** Averages the statistics into θ, and returns `undo` with their old values. */
+function applyStatistics(
+  theta: Float32Array,
+  { inputs, outerStep }: ExecutedBlock,
+  { layers, sent }: BlockStatistics,
+  aggregation: AggregationChoice | undefined,
+  undo: UpdateUndo,
+): UpdateUndo {
+  const indices = statisticsIndices(layers);
+  const current = Float32Array.from(indices, (index) => theta[index] as number);
+  const weighted = inputs.map(({ weight }, index) => ({ weight, statistics: sent[index] as Float32Array }));
+  const next = averageStatistics(current, weighted, layers, { ...aggregation, outerStep });
+  for (const [at, index] of indices.entries()) theta[index] = next[at] as number;
+  const length = indices.length + undo.indices.length;
+  const both = { indices: new Uint32Array(length), values: new Float32Array(length) };
+  both.indices.set(indices);
+  both.indices.set(undo.indices, indices.length);
+  both.values.set(current);
+  both.values.set(undo.values, indices.length);
+  return both;
+}
+
 /**
  * Makes θ that of the next block, in place; `deltas` are what the blobs of its inputs say, in their order. Throws
  * `DeltaError` `bad-input`, and leaves θ as it was.
  */
 export function execute(
   theta: Float32Array,
-  { parent, inputs, kappa, outerStep }: ExecutedBlock,
+  block: ExecutedBlock,
   deltas: readonly SparseDelta[],
   by: {
     readonly aggregation?: AggregationChoice | undefined;
+    readonly statistics?: BlockStatistics | undefined;
     readonly hash?: (bytes: Uint8Array) => Uint8Array;
     /** In place of `aggregate`. */
     readonly aggregate?: typeof aggregate | undefined;
   },
 ): Executed {
+  const { parent, inputs, kappa, outerStep } = block;
   const weighted = inputs.map(({ clip, weight }, index) => ({
     delta: deltas[index] as SparseDelta,
     clip,
@@ -91,7 +133,10 @@ export function execute(
     kappa,
     length: theta.length,
   });
-  const undo = applyUpdate(theta, update, outerStep);
+  const stepped = applyUpdate(theta, update, outerStep);
+  const undo = by.statistics
+    ? applyStatistics(theta, block, by.statistics, by.aggregation, stepped)
+    : stepped;
   try {
     return { tensors: nameVector(theta, by.hash).cid, undo };
   } catch (error) {

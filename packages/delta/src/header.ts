@@ -1,9 +1,10 @@
 /** The first 106 bytes of a delta. */
-import { digestLength, type RunConfig } from '@murmuration/base';
+import { digestLength, type RunConfig, type StatisticsLayer } from '@murmuration/base';
 import { chunkCountMax, chunkLength, type ValueBits, valueBits } from './defaults.ts';
 import { DeltaError } from './errors.ts';
 import { indexBitsMax } from './indices.ts';
 import { scaleCount } from './levels.ts';
+import { statisticsCount } from './statistics.ts';
 
 /** What a delta is bound to. Each field has 32 bytes. */
 export interface DeltaHeader {
@@ -37,12 +38,16 @@ export interface DeltaLimits {
   readonly bits?: ValueBits;
   /** Second moments that may follow: so many or none. None by default. */
   readonly moments?: number;
+  /** Running statistics that may end the delta. None by default. */
+  readonly statistics?: readonly StatisticsLayer[];
   /** Header fields that must be equal. */
   readonly expected?: Partial<DeltaHeader>;
 }
 
-/** The version that this code writes and reads. */
+/** The version of a delta without running statistics. */
 export const formatVersion = 1;
+/** The same, with running statistics at the end. */
+const statisticsVersion = 2;
 const magic = [0x6d, 0x64];
 const digestsAt = 10;
 const digestFields = ['runDigest', 'base', 'author'] as const;
@@ -78,7 +83,7 @@ export function checkSettings(
 
 /** What a delta of this run may be; `expected` is for the caller to add. */
 export const deltaLimits = ({
-  delta: { k, kMin, bits, moments },
+  delta: { k, kMin, bits, moments, statistics },
   initial,
 }: Pick<RunConfig, 'delta' | 'initial'>): DeltaLimits => ({
   parameters: initial.parameters,
@@ -86,16 +91,22 @@ export const deltaLimits = ({
   kMax: k,
   bits,
   moments: moments?.values ?? 0,
+  ...(statistics && { statistics }),
 });
 
-/** Most bytes that `encodeDelta` makes of `parameters` values and some moments: what a reader may be asked to hold. */
-export function deltaBytesMax(parameters: number, settings: DeltaSettings, moments = 0): number {
+/** Most bytes that `encodeDelta` makes of `parameters` values, moments and statistics: what a reader may have to hold. */
+export function deltaBytesMax(
+  parameters: number,
+  settings: DeltaSettings,
+  moments = 0,
+  statistics = 0,
+): number {
   checkSettings(settings);
   const rest = parameters % chunkLength;
   const bits =
     Math.floor(parameters / chunkLength) * chunkBitsMax(chunkLength, settings) +
     (rest > 0 ? chunkBitsMax(rest, settings) : 0);
-  return headerLength + Math.ceil(bits / 8) + moments;
+  return headerLength + Math.ceil(bits / 8) + moments + 4 * statistics;
 }
 
 /** Writes the header to the start of `bytes`. Throws `DeltaError` `wrong-header` unless each field has 32 bytes. */
@@ -104,8 +115,9 @@ export function writeHeader(
   header: DeltaHeader,
   settings: DeltaSettings,
   parameters: number,
+  hasStatistics = false,
 ): void {
-  bytes.set([...magic, formatVersion, settings.bits]);
+  bytes.set([...magic, hasStatistics ? statisticsVersion : formatVersion, settings.bits]);
   const view = new DataView(bytes.buffer, bytes.byteOffset);
   view.setUint32(4, parameters, true);
   view.setUint16(8, settings.k, true);
@@ -122,7 +134,9 @@ export function writeHeader(
 
 /** Who made what begins with these bytes, as its header says; `undefined` where they do not begin a delta. */
 export function deltaAuthor(bytes: Uint8Array): Uint8Array | undefined {
-  const isDelta = [...magic, formatVersion].every((byte, index) => bytes[index] === byte);
+  const isDelta =
+    magic.every((byte, index) => bytes[index] === byte) &&
+    (bytes[2] === formatVersion || bytes[2] === statisticsVersion);
   return isDelta && bytes.length > headerLength
     ? bytes.slice(headerLength - digestLength, headerLength)
     : undefined;
@@ -132,7 +146,7 @@ export function deltaAuthor(bytes: Uint8Array): Uint8Array | undefined {
 export function readHeader(
   bytes: Uint8Array,
   limits: DeltaLimits,
-): { header: DeltaHeader; settings: DeltaSettings } {
+): { header: DeltaHeader; settings: DeltaSettings; statistics: readonly StatisticsLayer[] } {
   if (bytes.length < headerLength)
     throw new DeltaError(`delta: expected at least ${headerLength} bytes of header, got ${bytes.length}`, {
       code: 'truncated',
@@ -140,7 +154,8 @@ export function readHeader(
     });
   if (magic.some((byte, index) => bytes[index] !== byte))
     throw new DeltaError('delta: the magic bytes "md" are missing', { code: 'bad-magic' });
-  if (bytes[2] !== formatVersion)
+  const statistics = (bytes[2] === statisticsVersion && limits.statistics) || [];
+  if (bytes[2] !== formatVersion && statistics.length === 0)
     throw new DeltaError(`delta: expected format version ${formatVersion}, got ${bytes[2]}`, {
       code: 'unknown-version',
       version: bytes[2],
@@ -155,7 +170,7 @@ export function readHeader(
     });
   const settings = { k: view.getUint16(8, true), bits: bytes[3] as ValueBits };
   checkSettings(settings, limits);
-  const bytesMax = deltaBytesMax(parameters, settings, limits.moments);
+  const bytesMax = deltaBytesMax(parameters, settings, limits.moments, statisticsCount(statistics));
   if (bytes.length > bytesMax)
     throw new DeltaError(`delta: expected at most ${bytesMax} bytes, got ${bytes.length}`, {
       code: 'trailing',
@@ -172,5 +187,5 @@ export function readHeader(
       });
     return digest;
   }) as [Uint8Array, Uint8Array, Uint8Array];
-  return { header: { runDigest, base, author }, settings };
+  return { header: { runDigest, base, author }, settings, statistics };
 }

@@ -21,6 +21,7 @@ export {
   type ExecutedBlock,
   execute,
   readDelta,
+  statisticsIn,
 } from './execute.ts';
 export {
   type DeltaHeader,
@@ -34,3 +35,4 @@ export { resemblance } from './resemblance.ts';
 export type { AggregationChoice, AggregationRule, WeightedDelta } from './rules/aggregator.ts';
 export { innerProducts } from './rules/inner-products.ts';
 export { deltaNorm, denseOf, placeOf, type SparseDelta, subtractDelta } from './sparse-delta.ts';
+export { areValidStatistics, statisticsCount, statisticsIndices } from './statistics.ts';

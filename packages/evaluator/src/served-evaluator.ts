@@ -2,7 +2,12 @@ import { textSettingsOf } from '@murmuration/base';
 import { shareFiles } from '@murmuration/datasets';
 import type { Head } from '@murmuration/parameters';
 import type { TrainerParts, TrainingState } from '@murmuration/training';
-import { firstParameters, type OpenedRun, type TrainingInit } from '@murmuration/training';
+import {
+  certifiesStatistics,
+  firstParameters,
+  type OpenedRun,
+  type TrainingInit,
+} from '@murmuration/training';
 import { DeltaScores } from './delta-scores.ts';
 import type { Evaluator } from './evaluator.ts';
 import type { GenerationOptions } from './generation.ts';
@@ -48,13 +53,13 @@ export function serveEvaluator(
   let scores: DeltaScores | undefined;
 
   /**
-   * A copy of the parameters, running statistics as this engine has them: θ has none that anybody averaged. With
+   * A copy of the parameters. Where the run does not certify running statistics, they are this engine's own. With
    * differential privacy they are those of θ, also where an earlier version has collected others.
    */
   function copyOf(which: 'common' | 'local'): Float32Array {
     const { head, counters } = state();
     const copy = (which === 'local' ? head.local : head.parameters).slice();
-    if (counters.isProtected || init.privacy) return copy;
+    if (certifiesStatistics(init.run) || counters.isProtected || init.privacy) return copy;
     for (const { start, end } of runModel.averages) copy.set(head.local.subarray(start, end), start);
     return copy;
   }

@@ -15,6 +15,7 @@ import { sentMax } from './defaults.ts';
 import type { DeltaReader } from './delta-reader.ts';
 import type { EncodedDelta } from './parameters.ts';
 import { type Fragment, gatherTrained, type Head, message, send } from './parameters.ts';
+import { statisticsToSend } from './running-statistics.ts';
 import type { CoordinateRange } from './vectors/array-loops.ts';
 
 /** What the trainer counts for the next delta. */
@@ -70,7 +71,8 @@ function codeOf({ code }: DeltaError): EngineErrorCode {
 
 /**
  * Makes a delta of what was trained since the last one, at the head, which is on its way from now on. The coordinates
- * `kept` stay here. Counts steps anew. Throws `EngineError` `already-sent`, `nothing-to-encode`, `not-finite`.
+ * `kept` are not among its sparse values.
+ * Counts steps anew. Throws `EngineError` `already-sent`, `nothing-to-encode`, `not-finite`.
  */
 export function encodeTrained(
   head: Head,
@@ -101,7 +103,9 @@ export function encodeTrained(
     const said = moments?.say(baseHeight);
     const count = Math.min(fragments, Math.ceil(head.residual.length / chunkLength));
     const fragment = fragmentOf(head.residual, counters.fragment, count);
-    const bytes = encodeDelta(message(head.residual, fragment), header, { k, bits }, said);
+    // With differential privacy only the noised gradients may leave.
+    const statistics = pay ? undefined : statisticsToSend(head, run);
+    const bytes = encodeDelta(message(head.residual, fragment), header, { k, bits }, said, statistics);
     const { cid: blob } = nameBlob(bytes, reader.hash);
     const { delta: decoded } = reader.decode(blob, bytes, self, base);
     const norm = deltaNorm(decoded);

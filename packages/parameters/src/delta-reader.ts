@@ -25,6 +25,7 @@ import {
   readDelta,
   resemblance,
   type SparseDelta,
+  statisticsIn,
 } from '@murmuration/delta';
 import { BoundedCache } from './bounded-cache.ts';
 import {
@@ -60,7 +61,7 @@ export interface SaidMoments {
 export interface DeltaReaderInit {
   readonly run: RunConfig;
   readonly runId: Cid;
-  /** Running statistics, which stay with their peer. */
+  /** Running statistics, which are never among a delta's sparse values. */
   readonly averages?: readonly CoordinateRange[];
 }
 
@@ -86,6 +87,7 @@ export function effectOf({ indices, values }: SparseDelta, gradient: Float32Arra
 
 export class DeltaReader {
   readonly hash: DeltaReaderComponents['hash'];
+  readonly run: RunConfig;
   readonly #init: DeltaReaderInit;
   readonly #rules: ReturnType<typeof deltaRules>;
   readonly #decoded = new BoundedCache<{ blob: Cid; author: PeerId; decoded: DecodedDelta }>(decodedBytesMax);
@@ -96,6 +98,7 @@ export class DeltaReader {
 
   constructor(init: DeltaReaderInit, { hash, random }: DeltaReaderComponents) {
     this.hash = hash;
+    this.run = init.run;
     this.#init = init;
     this.#rules = deltaRules(init.run, init.runId);
     this.#copiesAt = random();
@@ -108,8 +111,9 @@ export class DeltaReader {
     const known = this.#decoded.get(key);
     if (known) return known.decoded;
     const decoded = readDelta(bytes, this.#rules, { author, base });
-    const { delta, moments } = decoded;
-    const size = delta.indices.byteLength + delta.values.byteLength + moments.byteLength;
+    const { delta, moments, statistics } = decoded;
+    const size =
+      delta.indices.byteLength + delta.values.byteLength + moments.byteLength + statistics.byteLength;
     this.#decoded.set(key, { blob, author, decoded }, size);
     return decoded;
   }
@@ -147,9 +151,15 @@ export class DeltaReader {
       range.end <= limits.parameters,
       `a range within ${limits.parameters} parameters, got ${range.end}`,
     );
-    const deltas = this.#inputsOf(execution, blobs).map(({ delta }) => delta);
+    assert(
+      !limits.statistics || theta.length === limits.parameters,
+      'all of θ in a run that shares statistics',
+    );
+    const decoded = this.#inputsOf(execution, blobs);
+    const deltas = decoded.map(({ delta }) => delta);
     return execute(theta, execution, deltas, {
       aggregation,
+      statistics: statisticsIn(decoded, this.#rules),
       hash: this.hash,
       aggregate: (inputs, rule) => sliceOf(aggregate(inputs, { ...rule, length: limits.parameters }), range),
     });

@@ -13,6 +13,7 @@ import {
   undoBlock,
 } from './parameters.ts';
 import type { ExecutionInput, ReplicatedParameters } from './replicated-parameters.ts';
+import { keepingStatistics } from './running-statistics.ts';
 
 /** An interface whose methods return their results directly. */
 export type Synchronous<Calls> = {
@@ -81,7 +82,9 @@ export function holdParameters(components: ParametersComponents): Synchronous<Re
           code: 'missing-blob',
           own,
         });
-      applyBlock(head, { position: { block, height }, after, carried, ...read });
+      keepingStatistics(head, reader.run, () =>
+        applyBlock(head, { position: { block, height }, after, carried, ...read }),
+      );
       onMoved({ height, moments });
     },
     undo(block) {

@@ -21,6 +21,7 @@ export {
   restoreHead,
 } from './parameters-checkpoint.ts';
 export type { ExecutionInput, ReplicatedParameters } from './replicated-parameters.ts';
+export { adoptStatistics } from './running-statistics.ts';
 export type { CoordinateRange } from './vectors/array-loops.ts';
 export { createVectorMemory, type FlatVector, type VectorMemory } from './vectors/vector-memory.ts';
 export {

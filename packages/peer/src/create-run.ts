@@ -18,7 +18,7 @@ import {
   type TokenizerFile,
   vectorBytes,
 } from '@murmuration/base';
-import { deltaBytesMax } from '@murmuration/delta';
+import { deltaBytesMax, statisticsCount } from '@murmuration/delta';
 import {
   type GptConfig,
   gpt,
@@ -29,7 +29,7 @@ import {
 } from '@murmuration/onnx';
 import { hashBytes, type Store } from '@murmuration/store';
 import { byteTokenizer, specialTokensMetadata, type TokenizerSource } from '@murmuration/tokenizer';
-import { checkParameterCount, momentCount } from '@murmuration/training';
+import { checkParameterCount, momentCount, statisticsLayersOf } from '@murmuration/training';
 import { toString as toText } from 'uint8arrays/to-string';
 
 /** What a run trains. */
@@ -195,6 +195,9 @@ export function createRun(
     values: chosen.momentsEvery > 0 ? momentCount(declarations, inner.optimizer.kind) : 0,
     every: chosen.momentsEvery,
   };
+  // Where every peer must train with differential privacy, none sends any.
+  const statistics = options.privacy?.asked ? undefined : statisticsLayersOf(model.graph);
+  const shared = statistics ? { statistics } : {};
   const initial = nameVector(theta, hashBytes).cid;
   const graphId = nameBlob(graph, hashBytes).cid;
   const stored = storeFrozen(model);
@@ -208,7 +211,7 @@ export function createRun(
   };
   const byzantineQuorum = Math.floor((2 * founders.length) / 3) + 1;
   const run = parseRunConfig({
-    protocol: formatFor({ ...options, aggregation }),
+    protocol: formatFor({ ...options, aggregation, delta: shared }),
     nonce,
     name: options.name,
     model: { graph: graphId, bytes: graph.length, ...(frozen ? { frozen } : {}) },
@@ -239,7 +242,8 @@ export function createRun(
       ...(moments.values > 0 ? { moments } : {}),
       ...(options.fragments ? { fragments: options.fragments } : {}),
       ...(options.shift ? { shift: options.shift } : {}),
-      blobBytesMax: deltaBytesMax(theta.length, chosen, moments.values),
+      ...shared,
+      blobBytesMax: deltaBytesMax(theta.length, chosen, moments.values, statisticsCount(statistics)),
     },
     aggregation,
     ...(options.scores && { scores: options.scores }),

@@ -2,6 +2,7 @@ import { classesOf } from '@murmuration/autodiff';
 import { EngineError, runDigest } from '@murmuration/base';
 import type { RunData, SampleSource } from '@murmuration/datasets';
 import {
+  adoptStatistics,
   type DeltaReader,
   type EncodedDelta,
   encodeTrained,
@@ -127,6 +128,10 @@ export class ServedTrainer {
 
   /** The replicated parameters have moved θ_local; an applied block brings second moments. */
   moved(block?: { readonly height: number; readonly moments: readonly SaidMoments[] }): void {
+    const { head } = this.#state;
+    const { init, protection } = this.#parts;
+    // A private peer normalizes by the shared statistics. Others start from them, and again after a snapshot or an undo.
+    if (protection || head.newest === undefined || !block) adoptStatistics(head, init.run);
     this.vectors?.push('parameters');
     if (block && this.#state.moments?.hear(block.height, block.moments)) this.vectors?.push('moments');
   }

@@ -98,7 +98,7 @@ function announcedInWords({ announced, round, unit }: OpenedDelta): string[] {
 }
 
 function deltaInWords(delta: OpenedDelta): string[] {
-  const { author, values, parameters, bits, bytes, moments, tensors } = delta;
+  const { author, values, parameters, bits, bytes, moments, statistics, tensors } = delta;
   const share = formatShare(values / parameters);
   const rows = tensors.map(({ name, shape, length, values: said, largest }) => [
     name,
@@ -111,6 +111,7 @@ function deltaInWords(delta: OpenedDelta): string[] {
     `a delta by ${shortName(author)}, ${formatBytes(bytes)}`,
     `${values} of ${parameters} parameters (${share}), ${bits} ${bits === 1 ? 'bit' : 'bits'} for each value`,
     moments === 0 ? 'no second moments' : `${moments} second moments: gradient magnitudes by row and column`,
+    ...(statistics ? [`${statistics} running means and variances of batch normalization`] : []),
     ...announcedInWords(delta),
     '',
     formatTable(['tensor', 'shape', 'values', 'share', 'largest'], rows, [

@@ -36,7 +36,7 @@ test('Engine learns a classifier from arrays, measures its loss, and exports it'
   assert.deepEqual(scores?.dims, [1, 3]);
 });
 
-test('Engine validate refuses a delta of running statistics, which stay with their peer', async (t) => {
+test('Engine validate refuses sparse values for running statistics', async (t) => {
   const setting = settingOf(classifier({ normalized: true }), { data: { kind: 'arrays' } });
   const engine = await startEngineHere(t, setting, { data: [writeSamples(temporaryFolder(t), 40)] });
   await engine.open(genesis);

@@ -4,12 +4,13 @@
  */
 import { type Cid, FactError, nameVector, type RunConfig, vectorBytes } from '@murmuration/base';
 import {
+  type DecodedDelta,
   type DeltaRules,
   deltaNorm,
   deltaRules,
   execute,
   readDelta,
-  type SparseDelta,
+  statisticsIn,
 } from '@murmuration/delta';
 import { initializeParameters, parametersOf, readModel } from '@murmuration/onnx';
 import type { AggregationInput, Block } from '@murmuration/protocol';
@@ -104,14 +105,16 @@ class ThetaReplay implements Replay {
       this.#loading.clear();
       return undefined;
     }
-    const deltas: SparseDelta[] = [];
+    const decoded: DecodedDelta[] = [];
     for (const [index, input] of execution.inputs.entries()) {
       const read = this.#decode(input, blobs[index] as Uint8Array);
       if (typeof read === 'string') return read;
-      deltas.push(read);
+      decoded.push(read);
     }
+    const deltas = decoded.map(({ delta }) => delta);
     const { tensors: name } = execute(theta, execution, deltas, {
       aggregation: this.#rules.aggregation,
+      statistics: statisticsIn(decoded, this.#rules),
       hash: hashBytes,
     });
     return name === tensors
@@ -119,12 +122,12 @@ class ThetaReplay implements Replay {
       : `its deltas produce the parameters ${name}, but it records ${tensors}`;
   }
 
-  #decode({ author, base, norm }: AggregationInput, bytes: Uint8Array): SparseDelta | string {
+  #decode({ author, base, norm }: AggregationInput, bytes: Uint8Array): DecodedDelta | string {
     try {
-      const { delta } = readDelta(bytes, this.#rules, { author, base });
-      const found = deltaNorm(delta);
+      const decoded = readDelta(bytes, this.#rules, { author, base });
+      const found = deltaNorm(decoded.delta);
       return found === norm
-        ? delta
+        ? decoded
         : `the delta of ${author} has the norm ${found}, but ${norm} was announced`;
     } catch (error) {
       if (error instanceof FactError) return `the delta of ${author}: ${error.message}`;

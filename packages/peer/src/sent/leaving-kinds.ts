@@ -69,8 +69,12 @@ export const leavingKinds = {
     fields: {
       unrelated: 'header.runDigest header.base header.author settings.k settings.bits delta.length',
       noised: 'delta.indices delta.values moments',
+      constant: 'statistics',
     },
-    notes: { 'settings.k': "depends on the bandwidth and the machine's speed" },
+    notes: {
+      'settings.k': "depends on the bandwidth and the machine's speed",
+      statistics: 'running means and variances of batch normalization; never sent with --privacy',
+    },
   },
   state: {
     what: 'the shared model after a round',
@@ -139,6 +143,7 @@ export const leavingKinds = {
         within('round', 'steps overlapSteps graceMs durationMaxMs viewTimeoutMs'),
         within('delta', 'chunk k kMin bits feedback ahead fragments blobBytesMax'),
         within('delta', 'shift.gain shift.decay moments.values moments.every'),
+        within('delta.statistics', 'mean variance channels'),
         within('aggregation', 'rule kappa guestShare contributionsMax before liars weights'),
         within(
           'evaluation',

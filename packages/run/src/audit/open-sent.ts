@@ -39,6 +39,8 @@ export interface OpenedDelta {
   readonly parameters: number;
   /** Second moments of the author's gradients. */
   readonly moments: number;
+  /** Running means and variances of batch normalization; absent if the delta has none. */
+  readonly statistics?: number;
   /** Only tensors of which something is said. */
   readonly tensors: readonly DeltaTensor[];
   /** What its author announced, and the round that took it, if one has. */
@@ -108,7 +110,7 @@ async function openDelta(
 ): Promise<OpenedDelta> {
   const { run, runId } = await runOf(store);
   const graph = await store.getBlob(run.model.graph);
-  const { header, settings, delta, moments } = decodeDelta(bytes, deltaLimits(run));
+  const { header, settings, delta, moments, statistics } = decodeDelta(bytes, deltaLimits(run));
   const { slots } = createLayout(graph ? parametersOf(readModel(graph)) : []);
   const { indices, values } = delta;
   let at = 0;
@@ -127,6 +129,7 @@ async function openDelta(
     values: values.length,
     parameters: delta.length,
     moments: moments.length,
+    ...(statistics.length > 0 && { statistics: statistics.length }),
     tensors: tensors.filter((tensor) => tensor.values > 0),
     ...findAnnounced(store, { runId, run }, name, round),
   };

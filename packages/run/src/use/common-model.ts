@@ -10,7 +10,7 @@ import {
   tokenizerFileOf,
 } from '@murmuration/base';
 import { type Checkpoint, checkpointIn } from '@murmuration/checkpoints';
-import { deltaRules, execute, readDelta } from '@murmuration/delta';
+import { deltaRules, execute, readDelta, statisticsIn } from '@murmuration/delta';
 import { openStoredModel } from '@murmuration/engine';
 import type { CommonState, StoredModel } from '@murmuration/evaluator';
 import type { Model } from '@murmuration/onnx';
@@ -72,12 +72,15 @@ function caughtUp(state: CommonState, store: Store, run: RunConfig, runId: Cid):
   const rules = deltaRules(run, runId);
   let { height } = state;
   for (const { execution } of blocksAfter(store, { run, runId }, height)) {
-    const deltas = execution.inputs.flatMap((input) => {
+    const decoded = execution.inputs.flatMap((input) => {
       const bytes = intactBlob(store, input.blob);
-      return bytes ? [readDelta(bytes, rules, input).delta] : [];
+      return bytes ? [readDelta(bytes, rules, input)] : [];
     });
-    if (deltas.length < execution.inputs.length) break;
-    if (deltas.length > 0) execute(state.parameters, execution, deltas, { ...rules, hash: hashBytes });
+    if (decoded.length < execution.inputs.length) break;
+    const deltas = decoded.map(({ delta }) => delta);
+    const statistics = statisticsIn(decoded, rules);
+    if (deltas.length > 0)
+      execute(state.parameters, execution, deltas, { ...rules, statistics, hash: hashBytes });
     height++;
   }
   return { ...state, height };

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { checkOperators, frozenOf, storedLayout } from '@murmuration/autodiff';
 import {
   createLayout,
@@ -17,13 +18,14 @@ import {
 } from '@murmuration/onnx';
 import { factorCount, type MomentTensor, momentTensors } from '../optimizers/factored-moments.ts';
 import { type AverageRange, parameterRanges } from '../optimizers/ranges.ts';
+import { statisticsLayersOf } from './statistics-layers.ts';
 
 /** A run's forward graph, and how its parameters lie in the flat vectors. */
 export interface RunModel {
   readonly model: Model;
   readonly declarations: readonly ParameterDeclaration[];
   readonly layout: ParameterLayout;
-  /** Running statistics, which each peer keeps to itself. */
+  /** Running statistics, which the optimizer and the top-k leave out. */
   readonly averages: readonly AverageRange[];
   /** Whether the graph only reads them: then they have no gradient. */
   readonly hasFrozenStatistics?: boolean;
@@ -60,6 +62,8 @@ function readParts(graph: Uint8Array, run: RunConfig, bad: Bad): RunModel {
   const said = run.delta.moments?.values;
   if (said !== undefined && said !== factorCount(moments))
     throw bad(`expected ${said} second-moment factors, got ${factorCount(moments)}`);
+  if (run.delta.statistics && !isDeepStrictEqual(run.delta.statistics, statisticsLayersOf(model)))
+    throw bad('its running statistics are not those of the setting delta.statistics');
   return { model, declarations, layout, averages, moments, frozen, inputs };
 }
 
