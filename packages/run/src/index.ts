@@ -130,6 +130,7 @@ export type { CertifiedModel, CommonModel } from './use/common-model.ts';
 export type { EvaluatedSet, EvaluateSetsOptions, SetProgress } from './use/evaluate-sets.ts';
 export { exportedRound, exportKindsOf } from './use/export/export-choices.ts';
 export { type SavedModel, type SaveModelOptions, saveModel } from './use/export/save-model.ts';
+export { hasLocalStatistics } from './use/local-statistics.ts';
 export type { ChosenSet, SetLimit } from './use/named-sets.ts';
 export type { ModelPlace, NewestModel, NewestModelOptions, ReadyModel } from './use/newest-model.ts';
 export { openCommonModel, openNewestModel } from './use/open-model.ts';

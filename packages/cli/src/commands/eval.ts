@@ -27,6 +27,7 @@ import {
   withTextOptions,
 } from './options.ts';
 import { resolveModel } from './resolve-model.ts';
+import { warnOfStatistics } from './warn-of-statistics.ts';
 
 interface EvalOptions extends TextSettings, Pick<DataOptions, 'mapClass'> {
   readonly store: string;
@@ -125,6 +126,7 @@ To compare models, evaluate them on data that none of them was trained on.`,
         const place = model
           ? { file: (await resolveModel(model, { kind: 'evaluation' })).path }
           : { directory: store, best, threads, classMap: dataSettingsIn(how).classMap };
+        if (!model) await warnOfStatistics(store);
         const line = createTimedLine('evaluating');
         const tell = (result: unknown): void => line.giveWay(() => console.log(JSON.stringify(result)));
         try {

@@ -11,6 +11,7 @@ import { sayWrapped } from '../terminal/say-wrapped.ts';
 import { untilInterrupted } from '../terminal/signals.ts';
 import { whileSaying } from '../terminal/timed-line.ts';
 import { withBest, withJson, withStore } from './options.ts';
+import { warnOfStatistics } from './warn-of-statistics.ts';
 
 const storages = ['float32', 'bfloat16', 'float16', 'q8_0'] as const;
 
@@ -152,6 +153,7 @@ async function exportFile(
   const { round, evaluation, ...others } = await whileSaying(`writing ${file}`, () =>
     exportModel({ directory: store, file, merge, best, release }),
   );
+  await warnOfStatistics(store);
   if (json) {
     console.log(JSON.stringify({ file, ...others, round, evaluation }));
     return;
