@@ -46,6 +46,7 @@ export { checkOperators, type OperatorSupport, operatorSupport } from './operato
 export { withExactRows } from './passes/lower-training.ts';
 export { maskDropout, type NoiseDeclaration, noiseOf } from './passes/mask-dropout.ts';
 export { attentionMasks, splitAttention } from './passes/split-attention.ts';
+export { withClassWeights, withNeutralClassWeights } from './prepare/class-weights.ts';
 export { classesOf, type TargetClasses } from './prepare/classes.ts';
 export type { Constant, ConstantKind } from './prepare/constants.ts';
 export { type ExportRequest, exportModel } from './prepare/export-model.ts';

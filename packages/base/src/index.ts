@@ -35,6 +35,7 @@ export {
   sampleKindNames,
   sampleKindOf,
   sampleKinds,
+  samplesSchema,
   type TableColumn,
   type TableLabel,
   type TokenizerFile,

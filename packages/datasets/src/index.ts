@@ -154,6 +154,6 @@ export {
   thresholdOf,
 } from './split/split.ts';
 export { isLongNumber, type NoUnit, noUnitInWords, readUnit, unitValueOf } from './split/unit-value.ts';
-export { formatSchema, readSchema } from './tables/declared-schema.ts';
+export { declaresSchema, formatSchema, readSchema } from './tables/declared-schema.ts';
 export { inferSchema, type TableSchema } from './tables/infer-schema.ts';
 export { encodeTable } from './tables/table-samples.ts';

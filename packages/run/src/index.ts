@@ -125,6 +125,7 @@ export { type LedgerPlace, type Verification, type VerifyOptions, verify } from 
 
 // Use: evaluate, generate and export.
 
+export { countClasses } from './prepare/count-classes.ts';
 export { type BestRound, bestRound } from './use/best-round.ts';
 export type { CertifiedModel, CommonModel } from './use/common-model.ts';
 export type { EvaluatedSet, EvaluateSetsOptions, SetProgress } from './use/evaluate-sets.ts';

@@ -8,14 +8,26 @@ export const classesKey = 'murmuration.classes';
 export interface TargetClasses {
   readonly count: number;
   readonly ignore?: number;
+  /** Of each class in the loss; absent if all count alike. */
+  readonly weights?: readonly number[];
 }
 
+export const areClassWeights = (weights: unknown, count: unknown): boolean =>
+  Array.isArray(weights) &&
+  weights.length === count &&
+  weights.every((weight) => Number.isFinite(weight) && weight > 0);
+
 const isClasses = (value: unknown): value is TargetClasses => {
-  const { count, ignore } = (value ?? {}) as { count?: unknown; ignore?: unknown };
+  const { count, ignore, weights } = (value ?? {}) as {
+    count?: unknown;
+    ignore?: unknown;
+    weights?: unknown;
+  };
   return (
     Number.isSafeInteger(count) &&
     (count as number) > 0 &&
-    (ignore === undefined || Number.isSafeInteger(ignore))
+    (ignore === undefined || Number.isSafeInteger(ignore)) &&
+    (weights === undefined || areClassWeights(weights, count))
   );
 };
 

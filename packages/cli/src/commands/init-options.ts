@@ -3,6 +3,7 @@ import { aggregationRules, classesSchema, type RunConfigInput, runDefaults, seco
 import { contextDefault } from '@murmuration/run';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { ModelOptions } from './choose-model.ts';
+import { type NamedWeights, parseClassWeights } from './class-weights.ts';
 import { type EvaluationOptions, withEvaluationOptions } from './evaluation-options.ts';
 import {
   collect,
@@ -30,6 +31,7 @@ export interface InitOptions
   readonly address?: string[];
   readonly closed: boolean;
   readonly askPrivacy?: NonNullable<RunConfigInput['privacy']>;
+  readonly classWeights?: NamedWeights | 'balanced';
   readonly rounds: number;
   readonly steps: number;
   readonly overlap: number;
@@ -189,6 +191,11 @@ const withModel = (command: Command): Command =>
         '--classes <names>',
         'class names in the order of their indices, such as benign,malignant',
         classNames,
+      )
+      .option(
+        '--class-weights <weights>',
+        'weights of classes in the cross-entropy, by name or else by index, such as sick=9 (default: 1 each)',
+        parseClassWeights,
       )
       .addOption(
         new Option(

@@ -22,6 +22,7 @@ import { formatBytes } from '../words/format.ts';
 import { rulesInWords } from '../words/rules-in-words.ts';
 import { classesInWords } from '../words/samples-in-words.ts';
 import type { ChosenModel } from './choose-model.ts';
+import { withNamedWeights } from './class-weights.ts';
 import { foundOptions, withAdapterOptions } from './found-options.ts';
 import { frozenBitsOf, type InitOptions, withInitOptions } from './init-options.ts';
 import { resolveModelOptions, trainingUse } from './resolve-model.ts';
@@ -256,7 +257,8 @@ export async function foundWith(
 ): Promise<FoundedRun> {
   const spare = options.spare?.map(spareOf);
   const sets = options.evaluation && (await setsToFoundWith(options.evaluation));
-  return found(adjust(foundOptions({ ...options, ...(spare && { spare }) }, model, sets))).catch(
+  const weighted = options.classWeights ? await withNamedWeights(model, options.classWeights) : model;
+  return found(adjust(foundOptions({ ...options, ...(spare && { spare }) }, weighted, sets))).catch(
     advise('store-exists', ' Pass --store with another data directory.'),
   );
 }

@@ -14,6 +14,7 @@ import type { TrainOptions } from './terms/train-options.ts';
 const listed: Readonly<Record<string, string>> = {
   name: "name of the run (default: the model's name)",
   classes: 'class names of a classifier, such as benign,malignant',
+  classWeights: 'loss weights for rare classes: by name, such as sick=9, or balanced',
   train: 'parameters to train: lora, lora:r=16,targets=PATTERN,…, names:PATTERN,… or all',
   context: 'context length: maximum tokens per sample',
   batch: 'samples per step',

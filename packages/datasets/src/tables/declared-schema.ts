@@ -103,6 +103,10 @@ async function declarationIn(path: string): Promise<string | undefined> {
   }
 }
 
+/** Whether a file declares a schema, and is no example table. Throws as `readSchema`. */
+export const declaresSchema = async (path: string): Promise<boolean> =>
+  (await declarationIn(path)) !== undefined;
+
 /** Reads a declared schema, or infers one from an example table. Throws `EngineError` `bad-data-path`. */
 export async function readSchema(path: string, options: SchemaOptions): Promise<TableSchema> {
   const text = await declarationIn(path);

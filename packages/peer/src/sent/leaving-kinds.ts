@@ -160,6 +160,7 @@ export const leavingKinds = {
     what: 'the model graph, without weights',
     hasLines: false,
     fields: { unrelated: 'bytes' },
+    notes: { bytes: "includes --class-weights; with --privacy, balanced never counts the founder's data" },
   },
   presence: {
     what: "this peer's progress and what it stores",

@@ -55,6 +55,13 @@ class Fields:
             raise TrainerError(f"{self.path}.{name}: expected integers, got {_in_words(items)}")
         return tuple(items)
 
+    def numbers(self, name: str) -> tuple[float, ...]:
+        """A list of numbers."""
+        items = self._list(name)
+        if not all(isinstance(item, (int, float)) and not isinstance(item, bool) for item in items):
+            raise TrainerError(f"{self.path}.{name}: expected numbers, got {_in_words(items)}")
+        return tuple(map(float, items))
+
     def texts(self, name: str) -> tuple[str, ...]:
         """A list of strings."""
         items = self._read(name, list, "a list")

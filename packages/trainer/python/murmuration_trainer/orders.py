@@ -94,7 +94,7 @@ def _samples(fields: Fields) -> GivenSamples:
 
 def _clip(fields: Fields) -> Clip:
     samples = _samples(fields.object("samples"))
-    weights, seeds = tuple(map(float, fields.integers("weights"))), fields.texts("seeds")
+    weights, seeds = fields.numbers("weights"), fields.texts("seeds")
     if any(given.input.shape[:3] != (1, 1, len(weights)) for given in samples.inputs) or len(seeds) != len(
         weights
     ):

@@ -146,6 +146,12 @@ def test_bfloat16_keeps_the_bound(peer: Peer) -> None:
     assert np.linalg.norm(found) == pytest.approx(CLIP_NORM, rel=1e-5)
 
 
+def test_a_class_weight_scales_the_clipped_gradient(peer: Peer) -> None:
+    trainer = PrivateTrainer(parse_run(peer.run), parse_options([]), Ranks())
+    found = sum_of(peer, trainer, texts(3), weights=[0, 0.25, 0])
+    assert np.linalg.norm(found) == pytest.approx(0.25 * CLIP_NORM, rel=1e-5)
+
+
 def test_batch_normalization_of_a_module_of_ones_own_is_frozen(peer: Peer) -> None:
     """The module's loss is the graph's as long as the running statistics are the first ones."""
     (peer.folder / "normalized.py").write_text(

@@ -4,9 +4,9 @@ import { sizeInputs } from '@murmuration/datasets';
 import { unitNormShare } from '../defaults.ts';
 import { parameterRanges } from '../optimizers/ranges.ts';
 import type { LearnerInit, PlacedLearner } from '../steps/create-learner.ts';
-import { withFrozenStatistics } from './frozen-statistics.ts';
 import { createLots, type Lots, paddedSize } from './lots.ts';
 import { createPrivateLearner } from './private-learner.ts';
+import { classFactorsOf, privateModelOf } from './private-model.ts';
 import type { Protection } from './protection.ts';
 import { createSingleUnitProgram, createUnitsProgram, type RemoteUnits } from './unit-program.ts';
 
@@ -25,13 +25,14 @@ export async function createLearnerByUnits(
   },
 ): Promise<LearnerWithLots> {
   const { protection, batch, sampleShapes, optimizer, inner, device, trainer } = init;
-  const runModel = withFrozenStatistics(init.runModel);
+  const runModel = privateModelOf(init.runModel);
+  const classFactors = classFactorsOf(init.runModel);
   const { units, rate, lotSize, budget, randomness } = protection;
   const { trained } = parameterRanges(runModel.declarations, runModel.layout);
   const { clipNorm } = inner;
   const unitNorm = unitNormShare * clipNorm;
   const lotsOf = (size: number): Lots =>
-    createLots(units, { rate, batch: size, lotSize, leftOut: budget.leftOut, randomness });
+    createLots(units, { rate, batch: size, lotSize, leftOut: budget.leftOut, classFactors, randomness });
   const partsFor = (size: number) => {
     const lots = lotsOf(size);
     const sizes = sizeInputs(runModel.inputs, size, sampleShapes);

@@ -8,7 +8,7 @@ import type { Inputs, SampleSource, UnitData } from '@murmuration/datasets';
 import { type PrivateRandomness, secretRandomness } from './secret-random.ts';
 
 export interface Lots extends SampleSource {
-  /** Of each place of a micro-batch: 1 where a unit is, 0 where what is there does not count. */
+  /** Of each place of a micro-batch: 1, or its class's factor, where a unit is; 0 where what is there does not count. */
   readonly weights: Float32Array;
   /** Of each place: what its dropout masks follow from, so that they do not depend on the units before it. */
   readonly maskSeeds: readonly string[];
@@ -24,6 +24,8 @@ export interface LotsInit {
   /** Units that a lot has on average. Without it lots are not padded. */
   readonly lotSize?: number;
   readonly leftOut?: BigUint64Array;
+  /** At most 1, by the class in the input `targets`. */
+  readonly classFactors?: readonly number[] | undefined;
   readonly randomness?: PrivateRandomness | undefined;
 }
 
@@ -68,6 +70,7 @@ export function createLots(units: UnitData, init: LotsInit): Lots {
         maskSeeds[place] = `${random()} ${random()}`;
         try {
           await units.fill(unit, inputs, place, random);
+          weights[place] = init.classFactors?.[Number(inputs.targets?.data[place])] ?? 1;
         } catch (error) {
           if (!(error instanceof EngineError) || error.code !== 'bad-samples') throw error;
           weights[place] = 0;

@@ -23,7 +23,7 @@ import type { FrozenWeights } from '../graph/frozen-weights.ts';
 import type { RunModel } from '../graph/run-model.ts';
 import { type OptimizerMemory, withoutState } from '../optimizers/optimizer.ts';
 import { momentSlots } from '../optimizers/ranges.ts';
-import { withFrozenStatistics } from '../private/frozen-statistics.ts';
+import { privateModelOf } from '../private/private-model.ts';
 import type { TrainingInit } from '../training-init.ts';
 import type { TrainingTrouble } from '../trouble.ts';
 import { createGivenSamples, type GivenSamples } from './given-samples.ts';
@@ -124,7 +124,7 @@ function writeModel(
   const config = configIn(runModel.model);
   try {
     mkdirSync(config ? checkpoint : directory, { recursive: true, mode: 0o700 });
-    writeFileSync(graph, init.privacy ? encodeModel(withFrozenStatistics(runModel).model) : init.graph);
+    writeFileSync(graph, init.privacy ? encodeModel(privateModelOf(runModel).model) : init.graph);
     if (config) writeFileSync(join(checkpoint, 'config.json'), `${JSON.stringify(config, null, 2)}\n`);
   } catch (error) {
     throw diskError(error, 'write', directory);

@@ -2,9 +2,11 @@
 import type { Command } from 'commander';
 import { checkedOptions, foundWith } from '../../commands/init.ts';
 import { layRows } from '../../terminal/lay-rows.ts';
+import { printable } from '../../terminal/text-width.ts';
 import { termsOf } from '../terms/terms.ts';
 import { termsRows } from '../terms/terms-rows.ts';
 import { givenOf, type TrainOptions } from '../terms/train-options.ts';
+import { balancedWeights } from './balanced-weights.ts';
 import { adamw, allRecipes, deltaRecipe, recipes } from './recipes.ts';
 import type { Task } from './task.ts';
 
@@ -13,6 +15,8 @@ export async function foundSupervised(task: Task, typed: TrainOptions, command: 
   const { options: terms, trusted } = termsOf(typed, given);
   const recipe = recipes[task.recipe];
   const isPrivate = Boolean(typed.privacy || typed.askPrivacy);
+  const classWeights =
+    typed.classWeights === 'balanced' ? await balancedWeights(task.model, typed) : typed.classWeights;
   const chosen = {
     name: task.name,
     ...terms,
@@ -21,6 +25,7 @@ export async function foundSupervised(task: Task, typed: TrainOptions, command: 
     ...(isPrivate && recipe.private),
     ...given,
     ...task.options,
+    ...(classWeights && { classWeights }),
   };
   const options = checkedOptions({ ...typed, ...chosen }, command, (option) => option in chosen);
   const { run } = await foundWith(options, task.model, (found) => ({
@@ -34,7 +39,10 @@ export async function foundSupervised(task: Task, typed: TrainOptions, command: 
     name: 'steps',
     parts: [`batch ${run.batch * run.inner.accumulate}`, `learning rate ${run.inner.learningRate}`],
   };
+  const weights = classWeights
+    ? [{ name: 'weights', parts: classWeights.map(([name, weight]) => printable(`${name}=${weight}`)) }]
+    : [];
   console.log(
-    `${layRows([...task.rows, steps, ...termsRows(run)], (process.stdout.columns ?? 80) - 1).join('\n')}\n`,
+    `${layRows([...task.rows, ...weights, steps, ...termsRows(run)], (process.stdout.columns ?? 80) - 1).join('\n')}\n`,
   );
 }

@@ -1,0 +1,51 @@
+import { createLayout, type DataSettings, samplesSchema } from '@murmuration/base';
+import type { RunModel } from '@murmuration/peer';
+
+/** Samples that are read at once. */
+const batch = 64;
+
+/** Counts the targets of each class in data for a classifier, by class index. Throws as reading the data does. */
+export async function countClasses(
+  { graph: model, data }: RunModel,
+  paths: readonly string[],
+  settings: DataSettings,
+): Promise<readonly number[]> {
+  const { classesOf, frozenOf } = await import('@murmuration/autodiff');
+  const { readerOf, valueRulesOf } = await import('@murmuration/datasets');
+  const { parametersOf } = await import('@murmuration/onnx');
+  const { byteTokenizer } = await import('@murmuration/tokenizer');
+  const [layout, frozen] = [createLayout(parametersOf(model)), createLayout(frozenOf(model))];
+  const weights = new Set([...layout.slots, ...frozen.slots].map(({ name }) => name));
+  const parsed = samplesSchema.parse(data);
+  // Of a table only the label is read.
+  const samples = parsed.kind === 'table' ? { ...parsed, columns: [] } : parsed;
+  const inputs = model.graph.inputs.filter(({ name }) =>
+    samples.kind === 'table' ? name === 'targets' : !weights.has(name),
+  );
+  const { count = 0, ignore } = classesOf(model) ?? {};
+  const source = await readerOf(samples).read(
+    {
+      ...settings,
+      paths: [],
+      splitSeed: '',
+      batch,
+      inputs,
+      rules: valueRulesOf({ model, inputs, layout, frozen }),
+      tokenizer: byteTokenizer,
+      // Nothing is stored for data that are only evaluated.
+      directory: '',
+      ignored: ignore,
+    },
+    samples,
+  );
+  const counts = Array.from({ length: count }, () => 0);
+  for await (const { inputs } of await source.batches({
+    data: paths,
+    part: 'all',
+    batch,
+    bytesMax: undefined,
+  }))
+    for (const target of Array.from(inputs.targets?.data ?? [], Number))
+      if (target !== ignore) counts[target] = (counts[target] as number) + 1;
+  return counts;
+}
