@@ -264,9 +264,25 @@ export const rejectMemoryMs: number = 10 * minute;
 /** How long gossip remembers the score of a peer that left. */
 export const scoreMemoryMs: number = 1 * hour;
 
-/** Pings that keep the connections checked; generous, because a machine that trains may be slow to answer. */
+/**
+ * Pings that keep the connections checked, and open in proxies: nginx closes one after 60 s of silence. The timeout is
+ * generous, because a machine that trains may be slow to answer.
+ */
 export const pingIntervalMs: number = 15 * second;
 export const pingTimeoutMs: number = 20 * second;
+
+/** Noise and Yamux send far smaller messages, and ciphertext does not compress. A close waits this long for its answer. */
+export const webSocketOptions: {
+  readonly maxPayload: number;
+  readonly perMessageDeflate: false;
+  readonly closeTimeout: number;
+} = { maxPayload: 1 * MiB, perMessageDeflate: false, closeTimeout: 1 * second };
+/** Unsent bytes of a WebSocket at which its streams wait. Votes queue behind them. */
+export const webSocketBufferBytes: number = 64 * KiB;
+/** A client that is silent for this long before its upgrade is disconnected. */
+export const webSocketHandshakeMs: number = 10 * second;
+/** A certificate with its chain and key has a few kilobytes. */
+export const pemBytesMax: number = 1 * MiB;
 
 /** Characters of one line of the log: what a peer says must not fill a terminal. */
 export const logLineLengthMax = 1_000;

@@ -3,6 +3,8 @@ import { FactError } from '@murmuration/base';
 export type NetworkErrorCode =
   /** A multiaddr cannot be parsed, listened on or dialed. */
   | 'bad-address'
+  /** The TLS certificate or its key is missing or unusable. */
+  | 'bad-certificate'
   /** The secret of a closed run has the wrong length. */
   | 'bad-secret'
   /** The key seed is not 32 bytes long. */

@@ -14,6 +14,7 @@ export { everywhere, freePort } from './addresses/listening.ts';
 export { isInOurNetwork } from './addresses/near-addresses.ts';
 export { hostBehindRouter, type PortMapping } from './addresses/port-mapping.ts';
 export type { Reachability } from './addresses/reachability.ts';
+export { isWebSocket } from './addresses/websocket-endpoint.ts';
 export type { DialReport } from './connections/redial.ts';
 export type { Neighbour } from './connections/run-peers.ts';
 export type { RunningCopy } from './copies/copy-protocol.ts';

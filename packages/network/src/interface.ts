@@ -15,6 +15,7 @@ import type { Traffic } from './node/traffic.ts';
 import type { OnSend } from './outgoing.ts';
 import type { Uplink } from './streams/uplink.ts';
 import type { Surroundings } from './surroundings.ts';
+import type { CertificateFiles } from './websocket/certificate.ts';
 
 /** Who we are, where we listen, and whom we know. */
 export interface NetworkInit {
@@ -29,6 +30,8 @@ export interface NetworkInit {
    * address.
    */
   readonly announce?: readonly string[];
+  /** The certificate for `/tls/ws` addresses in `listen`. */
+  readonly tls?: CertificateFiles | undefined;
   /** Multiaddrs with or without /p2p/…; dialled again and again until they answer, and when they are lost. */
   readonly bootstrap: readonly string[];
   readonly mdns: boolean;

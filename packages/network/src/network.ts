@@ -54,6 +54,7 @@ import { createHandler, type RequestProtocol } from './streams/serve.ts';
 import { type Uplink, UplinkMeter } from './streams/uplink.ts';
 import { type Surroundings, SurroundingsWatch } from './surroundings.ts';
 import { waitAtMost } from './wait-at-most.ts';
+import { checkCertificate } from './websocket/transport.ts';
 
 /** Where both are known, the line carries what the smaller one says. */
 const slower = (measured: number | undefined, allowed: number | undefined): number | undefined =>
@@ -252,7 +253,8 @@ class RunNetwork implements Network {
   }
 
   surroundings(): Surroundings {
-    return this.#surroundings.current();
+    const dialled = this.#redial.reports();
+    return { ...this.#surroundings.current(), ...(dialled.length > 0 && { dialled }) };
   }
 
   knownAddresses(): string[] {
@@ -314,11 +316,12 @@ interface Parts {
   readonly surroundings: SurroundingsWatch;
 }
 
-/** Starts a node. `NetworkError` `bad-seed` | `bad-address` | `port-in-use`; nothing is left running then. */
+/** Starts a node. `NetworkError` `bad-seed` | `bad-address` | `bad-certificate` | `port-in-use`; nothing is left running then. */
 export async function createNetwork(init: NetworkInit, components: NetworkComponents): Promise<Network> {
   const limits: NetworkLimits = { ...defaultLimits, ...init.limits };
   digestOfCid(init.runId);
   for (const address of [...init.listen, ...(init.announce ?? []), ...init.bootstrap]) parseAddress(address);
+  checkCertificate(init.listen.map(parseAddress), (init.announce ?? []).map(parseAddress), init.tls);
   const stopping = new AbortController();
   setMaxListeners(0, stopping.signal);
   let network: RunNetwork | undefined;
@@ -351,6 +354,7 @@ export async function createNetwork(init: NetworkInit, components: NetworkCompon
     secret: init.secret,
     release: init.release ?? thisRelease,
     listen: init.listen,
+    tls: init.tls,
     own: surroundings.own,
     mdns: init.mdns,
     topic: topicOf(init.runId),

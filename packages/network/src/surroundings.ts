@@ -7,12 +7,14 @@ import { networkInterfaces } from 'node:os';
 import type { Connection, ConnectionGater } from '@libp2p/interface';
 import { getNetConfig } from '@libp2p/utils';
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr';
-import { isPublic } from './addresses/address.ts';
+import { isFromAfar, isPublic } from './addresses/address.ts';
 import { NearAddresses } from './addresses/near-addresses.ts';
 import { OwnAddresses } from './addresses/own-addresses.ts';
 import { hostBehindRouter, mapPort, type PortMapping } from './addresses/port-mapping.ts';
 import { type Reachability, ReachabilityWatch } from './addresses/reachability.ts';
+import { isWebSocket } from './addresses/websocket-endpoint.ts';
 import { closeIfDead } from './connections/close-if-dead.ts';
+import type { DialReport } from './connections/redial.ts';
 import { mapAgainMs, silentLooksMax, sleptMs, watchMs } from './defaults.ts';
 import type { MeshWatch } from './gossip/mesh-watch.ts';
 import { createLog } from './log.ts';
@@ -53,6 +55,8 @@ const interfaceAddresses = (): string =>
 export interface Surroundings extends Reachability {
   /** What the router said, if it was asked. */
   readonly mapping?: PortMapping;
+  /** The latest outcome for each address of the link. */
+  readonly dialled?: readonly DialReport[];
 }
 
 export class SurroundingsWatch {
@@ -103,7 +107,7 @@ export class SurroundingsWatch {
     return (
       this.#init.bootstrap.some(isPublic) ||
       this.own.listened().some(isPublic) ||
-      (this.#components?.node.getConnections().some(({ remoteAddr }) => isPublic(remoteAddr)) ?? false)
+      (this.#components?.node.getConnections().some(isFromAfar) ?? false)
     );
   }
 
@@ -154,7 +158,7 @@ export class SurroundingsWatch {
   /** A peer that comes anew has lost its old way to us, and would not hear what we send there. */
   readonly #onConnection = ({ detail }: CustomEvent<Connection>): void => {
     const { node, mesh } = this.#components as Components;
-    if (detail.direction === 'inbound' && isPublic(detail.remoteAddr)) this.reachability.noteDialled();
+    if (detail.direction === 'inbound' && isFromAfar(detail)) this.reachability.noteDialled();
     if (this.#isOnInternet()) mesh.makeRoom();
     for (const connection of node.getConnections(detail.remotePeer))
       if (connection.id !== detail.id) void closeIfDead(connection, this.#init.signal);
@@ -182,6 +186,7 @@ export class SurroundingsWatch {
     if (!this.#init.mapPort || now - this.#mappedMs < mapAgainMs || hostBehindRouter() === undefined) return;
     const port = this.own
       .listened()
+      .filter((address) => !isWebSocket(address))
       .map((address) => getNetConfig(address))
       .find(({ type, host }) => type === 'ip4' && !host.startsWith('127.'))?.port;
     if (port === undefined) return;

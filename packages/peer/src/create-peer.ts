@@ -74,9 +74,10 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
       enter() {
         enterRun(store, runId, init);
         // A peer that is killed before its settings have proved to work must not come back open to everybody.
-        const { allow, listen, mdns } = init.config;
+        const { allow, listen, tls, mdns } = init.config;
         if (allow) save({ allow });
         if (listen) save({ listen });
+        if (tls) save({ tls });
         if (mdns === false) save({ mdns });
       },
       promise: () => save({ privacy: config.privacy }),

@@ -30,6 +30,8 @@ const peerConfigSchema = z.strictObject({
   listen: z.array(z.string().min(1)).default([...defaults.listen]),
   /** Where others reach this peer though it does not listen there. */
   announce: z.array(z.string().min(1)).max(16).default([]),
+  /** PEM files for `/tls/ws` addresses in `listen`. Without `key`, it is in `cert` or beside it. */
+  tls: z.strictObject({ cert: z.string().min(1), key: z.string().min(1).optional() }).optional(),
   bootstrap: z.array(z.string().min(1)).max(64).default([]),
   /** File of the peers that may connect, one id a line; `null`: anybody may. */
   allow: z.string().min(1).nullable().default(null),

@@ -179,7 +179,7 @@ export class RunningPeer implements Peer {
   }
 
   async start(): Promise<void> {
-    const { listen, announce, bootstrap, mdns, mapPort, dht } = this.#config;
+    const { listen, announce, tls, bootstrap, mdns, mapPort, dht } = this.#config;
     const open = (addresses: readonly string[]): Promise<Network> =>
       createNetwork(
         {
@@ -188,6 +188,7 @@ export class RunningPeer implements Peer {
           secret: this.#init.secret,
           listen: addresses,
           announce,
+          tls,
           bootstrap,
           mdns,
           mapPort: mapPort ?? mdns,

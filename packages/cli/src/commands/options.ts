@@ -288,6 +288,14 @@ const withNetworkOptions = (command: Command): Command =>
       collectAddresses,
     )
     .option(
+      '--tls-cert <file>',
+      'PEM certificate and chain for --listen /ip4/0.0.0.0/tcp/443/tls/ws; reloaded when it changes',
+    )
+    .option(
+      '--tls-key <file>',
+      'PEM private key for --tls-cert (default: in that file, or NAME.key or privkey.pem beside it)',
+    )
+    .option(
       '--allow <file>',
       'allowlist of the peers that may connect: one peer id per line, # starts a comment; reloaded when ' +
         'it changes',
@@ -367,6 +375,8 @@ export interface PeerOptions extends LimitOptions, DataOptions, ComputeSettings 
   readonly launch?: string[];
   readonly archive?: boolean;
   readonly announce?: string[];
+  readonly tlsCert?: string;
+  readonly tlsKey?: string;
   /** Absent, as the next two: the choice of the last time. */
   readonly observer?: boolean;
   readonly mdns?: boolean;

@@ -31,6 +31,7 @@ import { withSentence } from '../words/remedy.ts';
 import { lacksMembers } from '../words/status-rows.ts';
 import { settledDataPaths } from './data-paths.ts';
 import { dataSettingsIn, type PeerOptions } from './options.ts';
+import { tlsOf } from './tls-options.ts';
 
 /** Programs and scripts wait for the end of the command; people see that it goes on. */
 const endsWithRun = ({ untilEnd, json }: PeerOptions): boolean =>
@@ -125,6 +126,7 @@ const configOf = (options: PeerOptions): PeerConfigInput => ({
     options.evaluate === false ? [] : options.evaluate && settledDataPaths(options.evaluate, '--evaluate'),
   listen: options.listen,
   announce: options.announce,
+  tls: tlsOf(options),
   privacy: options.privacy === false ? null : options.privacy,
   privacyUnits: options.privacyUnits,
   ...computeSettingsOf(options),

@@ -1,7 +1,7 @@
 /** What `murmur doctor` says: one line for each finding, and below it what helps. */
 import type { Diagnosis, MachineDiagnosis, NetworkDiagnosis, Verdict } from '@murmuration/run';
 import { commandLine } from './command-line.ts';
-import { outcomeInWords, reachableInWords, withoutPeer } from './dial-in-words.ts';
+import { type outcomeInWords, reachableInWords, reportInWords, withoutPeer } from './dial-in-words.ts';
 import { formatBytes, formatCount, formatDuration } from './format.ts';
 
 export interface Finding {
@@ -17,12 +17,15 @@ const examplePort = 4150;
 /** A difference that nobody needs to know. */
 const clockExactMs = 1_000;
 
+const firewalled: readonly string[] = ['silent', 'no-route', 'unknown-name'];
+
 export function diagnosisInWords({ directory, machine, network }: Diagnosis): Finding[] {
   return [...(network ? networkInWords(network, directory) : []), ...machineInWords(machine, directory)];
 }
 
 const networkInWords = (network: NetworkDiagnosis, directory: string): Finding[] => [
   { name: 'reach', ...reachInWords(network, directory) },
+  ...(network.proxy ? [{ name: 'proxy', ...proxyInWords(network.proxy) }] : []),
   { name: 'peers', ...othersInWords(network) },
   { name: 'clock', ...clockInWords(network.clock) },
 ];
@@ -33,6 +36,12 @@ function reachInWords(network: NetworkDiagnosis, directory: string): Words {
   const { reach, others } = network;
   const { verdict, reachable, tried } = reach;
   if (reachable === undefined) {
+    if (network.proxy?.verdict === 'good')
+      return {
+        verdict,
+        text: 'not tested: behind a proxy, this peer takes part through reachable peers',
+        details: [],
+      };
     const text =
       others.connected === 0
         ? 'unknown: no peer of the run is connected to test it'
@@ -79,11 +88,19 @@ function waysToBeReached({ peer, reach }: NetworkDiagnosis, directory: string): 
   ];
 }
 
+function proxyInWords({ verdict, url = 'in HTTPS_PROXY' }: NonNullable<NetworkDiagnosis['proxy']>): Words {
+  const texts: Readonly<Record<Verdict, string>> = {
+    good: `connected through the proxy ${url}`,
+    poor: `some addresses cannot be reached through the proxy ${url}: see below`,
+    bad: `no peer can be reached through the proxy ${url}: see below`,
+    unknown: `the proxy ${url} is in use, but no peer is connected through it`,
+  };
+  return { verdict, text: texts[verdict], details: [] };
+}
+
 function othersInWords({ others }: NetworkDiagnosis): Words {
   const { verdict, connected, dialled, isExcluded, isOnlyMember } = others;
-  const details = dialled.map(
-    ({ address, outcome }) => `${withoutPeer(address)}: ${outcomeInWords[outcome]}`,
-  );
+  const details = dialled.map((report) => `${withoutPeer(report.address)}: ${reportInWords(report)}`);
   const peers = `${connected} ${connected === 1 ? 'peer' : 'peers'}`;
   if (isExcluded)
     return { verdict, text: 'the founders have excluded this peer: ask them to readmit it', details };
@@ -92,6 +109,11 @@ function othersInWords({ others }: NetworkDiagnosis): Words {
     const text = "no peers connected; this peer is the run's only member and continues alone";
     return { verdict, text, details };
   }
+  if (dialled.some(({ obstacle }) => obstacle !== undefined))
+    return { verdict, text: 'no peer of the run can be reached:', details };
+  // A proxy that nobody has named leaves no other trace.
+  if (dialled.length > 0 && dialled.every(({ outcome, proxy }) => !proxy && firewalled.includes(outcome)))
+    details.push('if this network allows connections only through a proxy, set HTTPS_PROXY');
   const text =
     verdict === 'bad'
       ? 'no peer of the run answers: ask a participant for a newer link (`murmur link`), and join with it'

@@ -1,6 +1,8 @@
+import type { Connection } from '@libp2p/interface';
 import { getNetConfig, isLoopback, isPrivate } from '@libp2p/utils';
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr';
 import { NetworkError } from '../errors.ts';
+import { endpointOf } from './websocket-endpoint.ts';
 
 /** A parsed multiaddr, or `NetworkError` `bad-address`. */
 export function parseAddress(text: string): Multiaddr {
@@ -37,6 +39,13 @@ export function reachOf(address: string | Multiaddr): Reach {
 
 /** Whether an address means the same machine for everybody. */
 export const isPublic = (address: Multiaddr): boolean => reachOf(address) === 'public';
+
+/** Whether a connection leaves our network. A reverse proxy connects from a private address, on behalf of anybody. */
+export const isFromAfar = ({
+  remoteAddr,
+  direction,
+}: Pick<Connection, 'remoteAddr' | 'direction'>): boolean =>
+  isPublic(remoteAddr) || (direction === 'inbound' && endpointOf(remoteAddr)?.isSecure === false);
 
 /** An address without the id of its peer. */
 export const bare = (address: Multiaddr): string => address.toString().replace(/\/p2p\/[^/]+$/, '');

@@ -67,8 +67,9 @@ export class ReachabilityWatch {
   }
 
   /** What a peer says of us when we meet: its clock, and the address from which we come. */
-  noteMeeting({ timeMs, observed }: { readonly timeMs: number; readonly observed: Multiaddr }): void {
+  noteMeeting({ timeMs, observed }: { readonly timeMs: number; readonly observed?: Multiaddr }): void {
     this.#clockAheadMs = Date.now() - timeMs;
+    if (!observed) return;
     const host = hostOf(observed);
     if (host === undefined || !isPublic(observed)) return;
     const { type } = getNetConfig(observed);

@@ -6,6 +6,7 @@ import { dialPriority } from '../defaults.ts';
 import { limited } from '../limited.ts';
 import { createLog } from '../log.ts';
 import type { Node } from '../node/node.ts';
+import { type Blocked, blockedBy } from '../websocket/obstacle.ts';
 
 const log = createLog('network:dial');
 
@@ -20,6 +21,7 @@ export interface DialInit {
 export interface Dialled {
   readonly outcome: DialOutcome;
   readonly connection?: Connection;
+  readonly blocked?: Blocked;
   /** Who answered; this node itself, if the address was its own. */
   readonly peer?: string;
 }
@@ -48,11 +50,13 @@ export async function dial(
     (error: unknown): Dialled => {
       if (error instanceof Error && /dial self/i.test(error.message))
         return { outcome: 'failed', peer: node.peerId.toString() };
+      const blocked = blockedBy(error);
+      if (blocked) return { outcome: 'failed', blocked };
       const outcome = outcomeOf(error);
       return { outcome: outcome === 'silent' && hasAnswered ? 'no-handshake' : outcome };
     },
   );
   if (signal.aborted && !dialled.connection) return undefined;
-  log(() => `${kind} ${to}: ${dialled.outcome}`);
+  log(() => `${kind} ${to}: ${dialled.blocked?.obstacle ?? dialled.outcome}`);
   return dialled;
 }

@@ -2,22 +2,24 @@
  * Addresses are dialled until they answer, and again when they are lost. Those that the owner gave always; those that
  * are known from earlier lives only while few peers are connected.
  */
-import type { Libp2pEvents } from '@libp2p/interface';
+import type { Connection, Libp2pEvents } from '@libp2p/interface';
 import { peerIdFromString } from '@libp2p/peer-id';
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr';
 import type { PeerId, Random } from '@murmuration/base';
 import type { DialOutcome } from '../addresses/dial-outcome.ts';
+import { isWebSocket } from '../addresses/websocket-endpoint.ts';
 import { backOffFactor, backOffJitter, enoughPeers, type NetworkLimits } from '../defaults.ts';
 import type { Node } from '../node/node.ts';
 import { waitAtMost } from '../wait-at-most.ts';
-import { dial } from './dial.ts';
+import { type Route, routeOf } from '../websocket/route.ts';
+import { type Dialled, dial } from './dial.ts';
 
 /** A pause of `ms`, more or less. */
 export const jittered = (ms: number, random: Random): number =>
   ms * (1 + backOffJitter * (2 * random.unit() - 1));
 
 /** What came of dialling an address that the owner gave. */
-export interface DialReport {
+export interface DialReport extends Route {
   readonly address: string;
   readonly outcome: DialOutcome;
   /** Who answered. */
@@ -41,6 +43,9 @@ const peerOf = (address: Multiaddr): string | undefined =>
 
 export class Redial {
   readonly #components: RedialComponents;
+  readonly #reports = new Map<string, DialReport>();
+  /** The last dial in line, for each peer that has a WebSocket address. */
+  readonly #turns = new Map<string | undefined, Promise<unknown>>();
   #sleep = new AbortController();
 
   constructor(components: RedialComponents) {
@@ -49,7 +54,18 @@ export class Redial {
 
   /** Starts a loop for each address; it ends with the signal, or when the address turns out to be our own. */
   keep(addresses: readonly string[], isGiven: boolean): void {
-    for (const address of new Set(addresses)) void this.#keep(multiaddr(address), isGiven);
+    const all = [...new Set(addresses)].map((address) => multiaddr(address));
+    const webSockets = all.filter(isWebSocket);
+    for (const peer of webSockets.map(peerOf))
+      if (peer !== undefined && !this.#turns.has(peer)) this.#turns.set(peer, Promise.resolve());
+    const isProxied = (address: Multiaddr): boolean => routeOf(address, 'connected').proxy !== undefined;
+    for (const address of new Set([...webSockets.filter(isProxied), ...all]))
+      void this.#keep(address, isGiven);
+  }
+
+  /** The latest outcome for each address that the owner gave. */
+  reports(): DialReport[] {
+    return [...this.#reports.values()];
   }
 
   /** Dials at once whom it waits for. */
@@ -59,26 +75,28 @@ export class Redial {
   }
 
   async #keep(address: Multiaddr, isGiven: boolean): Promise<void> {
-    const { node, limits, random, signal, onDial } = this.#components;
+    const { node, limits, random, signal } = this.#components;
     const self = node.peerId.toString();
     let peer = peerOf(address);
     const kind = isGiven ? 'given' : 'known';
     let waitMs = limits.redialFirstMs;
     while (!signal.aborted && peer !== self) {
       const isWanted = isGiven || node.getPeers().length < enoughPeers;
-      const timeoutMs = limits.dialTimeoutMs;
-      const dialled = isWanted ? await dial(node, { to: address, kind, timeoutMs, signal }) : undefined;
+      const dialled = isWanted ? await this.#dial(address, kind) : undefined;
       if (signal.aborted) return;
       const outcome = dialled?.outcome;
       peer = dialled?.peer ?? peer;
       if (peer === self || (outcome === 'foreign' && !isGiven)) return;
       if (outcome === 'connected' && peer !== undefined) {
-        if (isGiven) void this.#tell(address, peer as PeerId);
+        if (isGiven) void this.#tell(address, peer as PeerId, dialled?.connection);
         waitMs = limits.redialFirstMs;
         await lost(peer, node, signal);
       } else {
         const againMs = jittered(waitMs, random);
-        if (isGiven && outcome) onDial({ address: address.toString(), outcome, againMs });
+        if (isGiven && outcome) {
+          const route = { ...routeOf(address, outcome), ...dialled.blocked };
+          this.#report({ address: address.toString(), outcome, againMs, ...route });
+        }
         const sleep = this.#sleep.signal;
         await waitAtMost(againMs, AbortSignal.any([signal, sleep]));
         waitMs = sleep.aborted
@@ -88,11 +106,30 @@ export class Redial {
     }
   }
 
+  /**
+   * libp2p merges simultaneous dials of one peer, and tries their addresses in sequence. A TCP address that a firewall
+   * drops would use up the time of the WebSocket address, so the addresses of such a peer take turns.
+   */
+  #dial(to: Multiaddr, kind: 'given' | 'known'): Promise<Dialled | undefined> {
+    const { node, limits, signal } = this.#components;
+    const start = (): Promise<Dialled | undefined> =>
+      dial(node, { to, kind, timeoutMs: limits.dialTimeoutMs, signal });
+    const turn = this.#turns.get(peerOf(to))?.then(start);
+    if (turn) this.#turns.set(peerOf(to), turn);
+    return turn ?? start();
+  }
+
+  #report(report: DialReport): void {
+    this.#reports.set(report.address, report);
+    this.#components.onDial(report);
+  }
+
   /** A peer of another run stays connected: its part of the DHT may lead to ours. */
-  async #tell(address: Multiaddr, peer: PeerId): Promise<void> {
-    const { isOfOtherRun, signal, onDial } = this.#components;
+  async #tell(address: Multiaddr, peer: PeerId, connection: Connection | undefined): Promise<void> {
+    const { isOfOtherRun, signal } = this.#components;
     const outcome = (await isOfOtherRun(peer)) ? 'other-run' : 'connected';
-    if (!signal.aborted) onDial({ address: address.toString(), outcome, peer });
+    const route = connection?.direction === 'outbound' && routeOf(connection.remoteAddr, outcome);
+    if (!signal.aborted) this.#report({ address: address.toString(), outcome, peer, ...route });
   }
 }
 

@@ -8,6 +8,7 @@ import { peerIdFromString } from '@libp2p/peer-id';
 import { isPrivate } from '@libp2p/utils';
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr';
 import type { PeerId, Release } from '@murmuration/base';
+import { isWebSocket } from '../addresses/websocket-endpoint.ts';
 import { knownAddressesPerPeer, knownPeersMax } from '../defaults.ts';
 import { createLog, shortName } from '../log.ts';
 import { parseAgent } from '../node/agent.ts';
@@ -40,9 +41,10 @@ export interface Neighbour {
   readonly roundTripMs?: number;
 }
 
-/** A peer with containers has many private addresses, and its public one is what others need. */
+/** A peer with containers has many private addresses. Others need a public one, and behind a proxy its WebSocket. */
+const rank = ({ multiaddr }: Address): number => (isPrivate(multiaddr) ? 2 : isWebSocket(multiaddr) ? 0 : 1);
 const publicFirst = (addresses: readonly Address[]): Address[] =>
-  [...addresses].sort((a, b) => Number(isPrivate(a.multiaddr)) - Number(isPrivate(b.multiaddr)));
+  addresses.toSorted((a, b) => rank(a) - rank(b));
 
 /** The peers of this run that are connected now, and the addresses of those that were. */
 export class RunPeers {

@@ -5,7 +5,7 @@
 import { peerIdFromString } from '@libp2p/peer-id';
 import type { Multiaddr } from '@multiformats/multiaddr';
 import type { Cid } from '@murmuration/base';
-import { isPublic } from '../addresses/address.ts';
+import { isFromAfar, isPublic } from '../addresses/address.ts';
 import type { RunPeers } from '../connections/run-peers.ts';
 import { meetingBytesMax, metPeersMax, nearPeersMax } from '../defaults.ts';
 import { NetworkError } from '../errors.ts';
@@ -59,7 +59,7 @@ export function createMeetingProtocol({
       const [connection] = node.getConnections(peerIdFromString(peer));
       if (!connection) throw new NetworkError(`${peer} disconnected`, { code: 'unavailable', peer });
       const observed = connection.remoteAddr;
-      const isNear = !isPublic(observed);
+      const isNear = !isFromAfar(connection);
       if (isNear) noteNear(peer, near);
       return encodeMeetingAnswer({
         timeMs: Date.now(),

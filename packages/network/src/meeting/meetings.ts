@@ -7,10 +7,11 @@ import type { PeerInfo } from '@libp2p/interface';
 import { peerIdFromString } from '@libp2p/peer-id';
 import type { Multiaddr } from '@multiformats/multiaddr';
 import type { Cid, PeerId, Random } from '@murmuration/base';
-import { isPublic } from '../addresses/address.ts';
+import { isFromAfar, isPublic } from '../addresses/address.ts';
 import type { NearAddresses } from '../addresses/near-addresses.ts';
 import type { OwnAddresses } from '../addresses/own-addresses.ts';
 import type { ReachabilityWatch } from '../addresses/reachability.ts';
+import { isWebSocket } from '../addresses/websocket-endpoint.ts';
 import type { RunPeers } from '../connections/run-peers.ts';
 import { meetingBytesMax, meetingProtocol, otherRunMs } from '../defaults.ts';
 import { reasonOf } from '../errors.ts';
@@ -54,9 +55,11 @@ export class Meetings {
   async introduce(peer: PeerId): Promise<void> {
     const answer = await this.#ask(peer, []).catch(() => undefined);
     if (!answer) return;
-    this.#components.reachability.noteMeeting(answer);
+    const { reachability } = this.#components;
+    const seesUs = this.#seesUs(peer);
+    reachability.noteMeeting(seesUs ? answer : { timeMs: answer.timeMs });
     this.#meetAll(answer, this.#isNear(peer));
-    if (this.#components.reachability.isDue) await this.#checkBy(peer, answer.observed);
+    if (seesUs && reachability.isDue) await this.#checkBy(peer, answer.observed);
   }
 
   /** Whether a peer says that it follows another run; one that does not answer soon has not said so. */
@@ -73,7 +76,7 @@ export class Meetings {
   async check(): Promise<void> {
     const { peers, reachability } = this.#components;
     if (!reachability.isDue || this.#isAsking) return;
-    const judges = peers.connected().filter((peer) => !this.#isNear(peer));
+    const judges = peers.connected().filter((peer) => !this.#isNear(peer) && this.#seesUs(peer));
     const judge = judges[this.#init.random.below(Math.max(1, judges.length))];
     if (!judge) return;
     const answer = await this.#ask(judge, []).catch(() => undefined);
@@ -97,7 +100,13 @@ export class Meetings {
 
   #isNear(peer: PeerId): boolean {
     const [connection] = this.#components.node.getConnections(peerIdFromString(peer));
-    return connection !== undefined && !isPublic(connection.remoteAddr);
+    return connection !== undefined && !isFromAfar(connection);
+  }
+
+  /** On a WebSocket the other peer may see a proxy's address instead of ours, and must not dial that back. */
+  #seesUs(peer: PeerId): boolean {
+    const connections = this.#components.node.getConnections(peerIdFromString(peer));
+    return !connections.some(({ remoteAddr }) => isWebSocket(remoteAddr));
   }
 
   async #ask(

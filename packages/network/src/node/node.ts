@@ -30,6 +30,7 @@ import {
   walkPaths,
 } from '../defaults.ts';
 import { NetworkError, reasonOf } from '../errors.ts';
+import type { CertificateFiles } from '../websocket/certificate.ts';
 import { formatAgent } from './agent.ts';
 import { BoundedDatastore } from './bounded-datastore.ts';
 import { gossipOptions } from './gossip-options.ts';
@@ -58,6 +59,7 @@ export interface NodeInit {
   readonly release: Release;
   readonly start: NodeStart;
   readonly listen: readonly string[];
+  readonly tls?: CertificateFiles | undefined;
   /** Tells others where the node can be reached. */
   readonly own: OwnAddresses;
   readonly mdns: boolean;
@@ -111,7 +113,7 @@ async function createNode(init: NodeInit): Promise<Node> {
       listen: init.listen.map((address) => parseAddress(address).toString()),
       announceFilter: () => init.own.announced(),
     },
-    transports: transports(limits.connectionsMax),
+    transports: transports(limits.connectionsMax, init.tls),
     connectionEncrypters: [noise()],
     streamMuxers: [
       () =>
@@ -166,6 +168,13 @@ function listenError(listen: readonly string[], cause: unknown): NetworkError {
     return new NetworkError(
       `Cannot listen on ${address}: another program is using this port.`,
       { code: 'port-in-use', address },
+      { cause },
+    );
+  if (reason.includes('EACCES'))
+    return new NetworkError(
+      `Cannot listen on ${address}: permission denied. Ports below 1024 need privileges: on Linux, run ` +
+        '`sudo sysctl net.ipv4.ip_unprivileged_port_start=443`, or use a higher port behind a reverse proxy.',
+      { code: 'bad-address', address },
       { cause },
     );
   const why = reason.includes('EADDRNOTAVAIL')

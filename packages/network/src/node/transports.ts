@@ -1,11 +1,17 @@
 import { tcp } from '@libp2p/tcp';
 import type { Libp2pOptions } from 'libp2p';
+import type { CertificateFiles } from '../websocket/certificate.ts';
+import { webSockets } from '../websocket/transport.ts';
 
 /** The ways to carry a connection. libp2p takes for each address the one that understands it. */
-export const transports = (connectionsMax: number): NonNullable<Libp2pOptions['transports']> => [
+export const transports = (
+  connectionsMax: number,
+  tls: CertificateFiles | undefined,
+): NonNullable<Libp2pOptions['transports']> => [
   tcp({
     dialOpts: { noDelay: true },
     listenOpts: { noDelay: true },
     maxConnections: connectionsMax * 2,
   }),
+  webSockets({ tls, socketsMax: connectionsMax * 2 }),
 ];

@@ -8,7 +8,7 @@ import type { PeerEvent } from '../events/peer-event.ts';
 export class DialNews {
   readonly #onEvent: (event: PeerEvent) => void;
   /** By address: `connected`, or the failures since then. */
-  readonly #told = new Map<string, ReadonlySet<DialReport['outcome']>>();
+  readonly #told = new Map<string, ReadonlySet<string>>();
   #reachable: boolean | undefined;
 
   constructor(onEvent: (event: PeerEvent) => void) {
@@ -16,7 +16,8 @@ export class DialNews {
   }
 
   note(report: DialReport): void {
-    const { address, outcome } = report;
+    const { address } = report;
+    const outcome = report.obstacle ?? report.outcome;
     const told = this.#told.get(address) ?? new Set();
     if (told.has(outcome)) return;
     const failures = [...told, outcome].filter((one) => one !== 'connected');

@@ -1,5 +1,5 @@
 /** Which addresses belong into a link: those by which a newcomer most likely finds the run, and few of them. */
-import { type Reach, reachOf } from '@murmuration/network';
+import { isWebSocket, parseAddress, type Reach, reachOf } from '@murmuration/network';
 import type { Store } from '@murmuration/store';
 import { linkAddressesOfOthersMax, linkAddressesOwnMax, linkPeersMax, seenLatelyMs } from '../defaults.ts';
 import type { PeerStatus } from '../events/peer-status.ts';
@@ -33,6 +33,14 @@ const peerIn = (address: string): string => /\/p2p\/([^/]+)$/.exec(address)?.[1]
 const directFirst = (places: readonly Place[]): Place[] =>
   [...places].sort((a, b) => Number(isRelayed(a)) - Number(isRelayed(b)));
 const isRelayed = ({ address }: Place): boolean => address.includes('/p2p-circuit');
+
+/** Sites behind a proxy need a WebSocket address. Older releases cannot dial one, so it comes last. */
+function ofEachTransport(addresses: readonly string[], countMax: number): string[] {
+  const { tcp = [], webSocket = [] } = Object.groupBy(addresses, (address) =>
+    isWebSocket(parseAddress(address)) ? 'webSocket' : 'tcp',
+  );
+  return [...tcp.slice(0, countMax), ...webSocket.slice(0, countMax)];
+}
 
 const withoutPeer = (address: string): string => address.replace(/\/p2p\/[^/]+$/, '');
 
@@ -103,10 +111,12 @@ export function linkAddresses(
     [own, ...others].flat().some((place) => place.reach === candidate && leads(place)),
   );
   const choose = (places: readonly Place[], countMax: number): string[] =>
-    directFirst(places)
-      .filter((place) => place.reach === reach || (lan && place.reach === 'local'))
-      .slice(0, countMax)
-      .map(({ address }) => address);
+    ofEachTransport(
+      directFirst(places)
+        .filter((place) => place.reach === reach || (lan && place.reach === 'local'))
+        .map(({ address }) => address),
+      countMax,
+    );
   const chosen = [
     choose(own, linkAddressesOwnMax),
     ...others.map((places) => choose(places, linkAddressesOfOthersMax)),

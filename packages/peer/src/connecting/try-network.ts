@@ -8,6 +8,7 @@ import {
   createNetwork,
   type DialReport,
   isInOurNetwork,
+  isWebSocket,
   type Network,
   parseAddress,
   reachOf,
@@ -103,6 +104,7 @@ async function tryWith(
         secret,
         listen,
         announce: config.announce,
+        tls: config.tls,
         bootstrap,
         mdns,
         isVisitor: true,
@@ -161,7 +163,9 @@ function isComplete(network: Network, { dialled, mapPort }: Told, elapsedMs: num
   const isFromBeyond = [...dialled.values()].some(
     ({ address, outcome }) => outcome === 'connected' && reachOf(address) === 'public',
   );
-  if (!isFromBeyond) return clockAheadMs !== undefined;
+  // Nobody dials back over a WebSocket.
+  const hasTcp = network.neighbours().some(({ address }) => !isWebSocket(parseAddress(address)));
+  if (!isFromBeyond || !hasTcp) return clockAheadMs !== undefined;
   if (reachable === undefined || tried.length === 0) return false;
   if (reachable) return true;
   if (mapPort && mapping === undefined) return elapsedMs > trialRouterMs;

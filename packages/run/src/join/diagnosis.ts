@@ -69,12 +69,18 @@ export interface NetworkDiagnosis {
     readonly verdict: Verdict;
     /** Peers of the run that are connected. */
     readonly connected: number;
-    /** Addresses that were dialled, and what came of it; a running peer does not keep that. */
+    /** Addresses that were dialled, and what came of it. */
     readonly dialled: readonly DialReport[];
     /** Whether the founders have excluded this peer. */
     readonly isExcluded: boolean;
     /** Whether this peer was the run's only member when it ran last. */
     readonly isOnlyMember: boolean;
+  };
+  /** Absent unless `HTTPS_PROXY` applies to a dialled address. */
+  readonly proxy?: {
+    readonly verdict: Verdict;
+    /** Without credentials; absent if the variable is invalid. */
+    readonly url?: string;
   };
   readonly reach: Surroundings & {
     readonly verdict: Verdict;

@@ -38,17 +38,18 @@ function seenByPeer(runId: Cid, folder: Folder): NetworkDiagnosis {
   const { peer } = folder.store.identity;
   const areKnown = lastAddresses(folder.store).some((address) => !address.endsWith(`/p2p/${peer}`));
   const { status, ageMs } = folder.last ?? {};
+  const { dialled = [] } = surroundingsIn(status);
   const others = {
     connected: status?.connected ?? 0,
-    dialled: [],
-    areKnown: areKnown && status !== undefined,
+    dialled,
+    areKnown: dialled.length > 0 || (areKnown && status !== undefined),
   };
   return {
     runId,
     peer,
     by: 'peer',
     ...(ageMs !== undefined && { ageMs }),
-    others: othersOf(folder, others),
+    ...withProxy(othersOf(folder, others)),
     ...placeOf(folder, surroundingsIn(status)),
   };
 }
@@ -69,7 +70,7 @@ function seenByTrial(
     ...(peer && { peer }),
     by: 'trial',
     ageMs: 0,
-    others: othersOf(folder, others),
+    ...withProxy(othersOf(folder, others)),
     ...placeOf(folder, surroundings),
   };
 }
@@ -94,9 +95,23 @@ function othersOf(
   return { verdict, connected, dialled, isExcluded, isOnlyMember };
 }
 
+/** The proxy is the way if a peer answered through it, and the obstacle if a dial ended at it. */
+function withProxy(others: NetworkDiagnosis['others']): Pick<NetworkDiagnosis, 'others' | 'proxy'> {
+  const proxied = others.dialled.filter(({ proxy, obstacle }) => proxy || obstacle === 'proxy-invalid');
+  if (proxied.length === 0) return { others };
+  const url = proxied[0]?.proxy;
+  const isWay = proxied.some(({ peer }) => peer !== undefined);
+  const isObstacle = proxied.some(
+    ({ obstacle }) => obstacle?.startsWith('proxy-') || obstacle === 'needs-websocket',
+  );
+  const blocked: Verdict = others.verdict === 'bad' ? 'bad' : 'poor';
+  const verdict = isWay ? 'good' : isObstacle ? blocked : 'unknown';
+  return { others, proxy: { verdict, ...(url && { url }) } };
+}
+
 function placeOf(
   folder: Folder | undefined,
-  surroundings: Surroundings,
+  { dialled: _, ...surroundings }: Surroundings,
 ): Pick<NetworkDiagnosis, 'reach' | 'clock'> {
   const { reachable, clockAheadMs } = surroundings;
   const port = folder && usualPort(folder.store);
