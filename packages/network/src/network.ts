@@ -321,7 +321,7 @@ export async function createNetwork(init: NetworkInit, components: NetworkCompon
   const limits: NetworkLimits = { ...defaultLimits, ...init.limits };
   digestOfCid(init.runId);
   for (const address of [...init.listen, ...(init.announce ?? []), ...init.bootstrap]) parseAddress(address);
-  checkCertificate(init.listen.map(parseAddress), (init.announce ?? []).map(parseAddress), init.tls);
+  checkCertificate(init);
   const stopping = new AbortController();
   setMaxListeners(0, stopping.signal);
   let network: RunNetwork | undefined;

@@ -12,6 +12,7 @@
 export type { Cid, PeerId, RunConfig, RunConfigInput } from '@murmuration/base';
 export type { Engine } from '@murmuration/engine';
 export type { DialReport, Surroundings, Traffic } from '@murmuration/network';
+export { checkCertificate } from '@murmuration/network';
 export type { GptConfig, Model } from '@murmuration/onnx';
 export type { AuditedOpening, Checkpoint, LedgerEntry, LedgerFault, Role } from '@murmuration/protocol';
 export type { Store } from '@murmuration/store';

@@ -2,9 +2,11 @@
 import { existsSync } from 'node:fs';
 import { modelNameOf } from '@murmuration/checkpoints';
 import { removeTree } from '@murmuration/files';
+import { checkCertificate } from '@murmuration/peer';
 import { settingsOf } from '@murmuration/run';
 import type { Command, Option } from 'commander';
 import { runPeer } from '../commands/run-peer.ts';
+import { tlsOf } from '../commands/tls-options.ts';
 import { CliError } from '../errors.ts';
 import { printError } from '../print-error.ts';
 import { checkTensorboardFolder } from '../tensorboard/check-folder.ts';
@@ -72,6 +74,7 @@ export async function train(model: string | undefined, options: TrainOptions, ty
   if (options.tensorboard) checkTensorboardFolder(options.tensorboard);
   const hadDirectory = existsSync(store);
   const existing = await existingName(store);
+  if (existing === undefined) checkCertificate({ ...options, tls: tlsOf(options) });
   if (existing !== undefined) checkResumed(existing, model, options, typed);
   else await foundNew(model, options, typed);
   await runPeer(options, undefined, { isNew: existing === undefined }).catch(

@@ -1,4 +1,4 @@
-/** The TLS certificate of a listener, read from PEM files and read again when they change. */
+/** Reads the TLS certificate of a listener, and those of a company's authority. */
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -105,6 +105,19 @@ export function readCertificate(files: CertificateFiles, nowMs: number = Date.no
     throw unusable(files.cert, `${reasonOf(error)}. Get a new certificate.`);
   }
   return { ...pair, host: hostOf(own) };
+}
+
+/**
+ * The certificates in a PEM or DER file; none if it is unreadable. Node reads `NODE_EXTRA_CA_CERTS` only as PEM, and not
+ * if a service sets it with `--env-file`.
+ */
+export function authoritiesIn(path: string | undefined): string[] {
+  if (!path) return [];
+  const read = (): string[] => {
+    const blocks = blocksIn(path, 'CERTIFICATE');
+    return blocks.length > 0 ? blocks : [new X509Certificate(readFileSync(path)).toString()];
+  };
+  return parsed(read) ?? [];
 }
 
 /** Differs once a file is replaced or written to. */

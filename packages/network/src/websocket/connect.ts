@@ -6,6 +6,7 @@ import tls from 'node:tls';
 import { WebSocket } from 'ws';
 import { authorityOf, type Endpoint } from '../addresses/websocket-endpoint.ts';
 import { webSocketOptions } from '../defaults.ts';
+import { authoritiesIn } from './certificate.ts';
 import { blockedBy, ObstacleError } from './obstacle.ts';
 import { type HttpProxy, proxyFor } from './proxy-settings.ts';
 
@@ -13,11 +14,11 @@ let trusted: tls.SecureContext | undefined;
 
 /** Node's authorities, those of `NODE_EXTRA_CA_CERTS`, and from Node 22.15 on those of the system. */
 function trustedAuthorities(): tls.SecureContext {
-  trusted ??= tls.createSecureContext(
-    'getCACertificates' in tls
-      ? { ca: [...new Set([...tls.getCACertificates('default'), ...tls.getCACertificates('system')])] }
-      : {},
-  );
+  if (trusted) return trusted;
+  const known =
+    tls.getCACertificates?.('default').concat(tls.getCACertificates('system')) ?? tls.rootCertificates;
+  const extra = authoritiesIn(process.env.NODE_EXTRA_CA_CERTS);
+  trusted = tls.createSecureContext({ ca: [...new Set([...known, ...extra])] });
   return trusted;
 }
 

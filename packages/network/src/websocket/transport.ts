@@ -4,7 +4,7 @@
  * inside it, the secret of a closed run and Noise apply as on TCP, so a proxy that decrypts TLS sees ciphertext.
  */
 import { type ComponentLogger, type Transport, transportSymbol } from '@libp2p/interface';
-import type { Multiaddr } from '@multiformats/multiaddr';
+import { isAddress, parseAddress } from '../addresses/address.ts';
 import { type Endpoint, endpointOf, isWebSocket } from '../addresses/websocket-endpoint.ts';
 import { NetworkError } from '../errors.ts';
 import { type CertificateFiles, readCertificate } from './certificate.ts';
@@ -39,12 +39,13 @@ export const webSockets =
   };
 
 /** Throws `NetworkError` `bad-certificate` if others could not connect to a `/tls/ws` address in `listen`. */
-export function checkCertificate(
-  listen: readonly Multiaddr[],
-  announce: readonly Multiaddr[],
-  tls: CertificateFiles | undefined,
-): void {
-  const address = listen.find((candidate) => endpointOf(candidate)?.isSecure)?.toString();
+export function checkCertificate(init: {
+  readonly listen?: readonly string[] | undefined;
+  readonly announce?: readonly string[] | undefined;
+  readonly tls?: CertificateFiles | undefined;
+}): void {
+  const { listen = [], announce = [], tls } = init;
+  const address = listen.find((text) => isAddress(text) && endpointOf(parseAddress(text))?.isSecure);
   if (address === undefined) return;
   if (!tls)
     throw new NetworkError(
@@ -52,7 +53,7 @@ export function checkCertificate(
         '/ip4/127.0.0.1/tcp/PORT/ws behind a reverse proxy.',
       { code: 'bad-certificate', address },
     );
-  if (readCertificate(tls).host === undefined && !announce.some(isWebSocket))
+  if (readCertificate(tls).host === undefined && !announce.map(parseAddress).some(isWebSocket))
     throw new NetworkError(
       `Cannot tell others where to connect: ${tls.cert} has no subject alternative name without a wildcard. ` +
         'Pass --announce /dns/NAME/tcp/443/tls/ws.',

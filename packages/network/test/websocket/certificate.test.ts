@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { connect } from 'node:tls';
 import { hour } from '@murmuration/base';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';
-import { readCertificate } from '../../src/websocket/certificate.ts';
+import { authoritiesIn, readCertificate } from '../../src/websocket/certificate.ts';
 import { createAuthority, issue } from '../certificates.ts';
 import { bounded, startPeer } from '../peers.ts';
 
@@ -30,6 +30,15 @@ test('readCertificate finds the key and the name, however the files were saved',
   writeFileSync(fullchain, `${leaf}${root}`);
   renameSync(key, join(folder, 'privkey.pem'));
   assert.deepEqual(readCertificate({ cert: fullchain }), expected);
+});
+
+test('authoritiesIn reads PEM and DER', (t) => {
+  const { cert } = createAuthority(temporaryFolder(t), 'company');
+  const pem = textOf(cert);
+  assert.deepEqual(authoritiesIn(cert), [pem]);
+  writeFileSync(cert, new X509Certificate(pem).raw);
+  assert.deepEqual(authoritiesIn(cert), [pem]);
+  assert.deepEqual(authoritiesIn(`${cert}.absent`), []);
 });
 
 test('an unusable certificate is refused with its cause', async (t) => {
