@@ -134,6 +134,12 @@ export const heldOutFirstMs: number = 5 * second;
 export const heldOutRoundShare = 0.1;
 export const heldOutMinMs: number = 0.25 * second;
 export const heldOutBatchesMax = 64;
+/** The same in rows of tables, images and arrays. An accuracy is then known within ±9 points at worst, or ±0.8 (95 %). */
+export const heldOutRows = { min: 128, max: 16_384 } as const;
+/** A status has the confusion matrix of so many classes: more do not fit a screen. */
+export const keptClassesMax = 16;
+/** Whole reports are kept of so many measured rounds, since an export may lag behind a running peer. */
+export const keptReportsMax = 8;
 /**
  * So that a short run has a curve, the 1st, 2nd, 4th, 8th… round that a peer follows is measured too, until the curve has
  * so many points with round 0. A long run pays for them once.

@@ -86,6 +86,15 @@ export { type EvaluationSet, evaluationSets, type SetStatus } from './session/ev
 export { measuredBytes } from './session/held-out-loss.ts';
 export { type MeasuredLoss, type MeasuredSamples, measureLoss } from './session/measure-loss.ts';
 export {
+  keptReports,
+  type MetricName,
+  type MetricsReport,
+  metricCurve,
+  metricNames,
+  metricValues,
+  type RoundReport,
+} from './session/measured-metrics.ts';
+export {
   bestOf,
   type HeldOutStatus,
   type MeasuredCurve,

@@ -11,6 +11,8 @@ import type { FasterTrainer } from '@murmuration/trainer';
 import type { DeviceChoice, TrainingTrouble } from '@murmuration/training';
 import type { StartedCopy } from '../connecting/copies.ts';
 import type { PeerLimits, Rest } from '../limits/peer-limits.ts';
+import type { MetricsReport } from '../session/measured-metrics.ts';
+import type { MeasuredRound } from '../session/measured-rounds.ts';
 import type { PeerStatus } from './peer-status.ts';
 
 /** What the replica reports, with rounds for heights, and digests as hex. */
@@ -214,6 +216,11 @@ export type PeerEvent =
       readonly sources: number;
     }
   | TrainingTrouble
+  /**
+   * The metrics of a classifier or a regression after the run's last round: on the validation split, or on the
+   * evaluation set `set`.
+   */
+  | ({ readonly kind: 'final-metrics'; readonly set?: string } & MeasuredRound & MetricsReport)
   /** An evaluation set cannot be read. Sent once until it is readable again; training continues. */
   | { readonly kind: 'set-unreadable'; readonly set: string; readonly path: string; readonly reason: string }
   /**

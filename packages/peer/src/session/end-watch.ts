@@ -24,6 +24,8 @@ interface EndWatchInit {
   readonly config: Pick<PeerConfig, 'data' | keyof TextSettings | 'evaluate' | 'role' | 'patience'>;
   /** Whether the common model is measured now and then. */
   readonly measures: boolean;
+  /** Whether the samples are rows, and no text. */
+  readonly hasRows?: boolean;
   readonly run: Pick<RunConfig, 'quorum'>;
 }
 
@@ -60,6 +62,7 @@ export class EndWatch {
       engine: resting.engine,
       store,
       config: init.config,
+      hasRows: init.hasRows,
       stopping,
       onEvent,
     });
@@ -127,10 +130,18 @@ export class EndWatch {
     const { known, end } = this.#components.view();
     if (!this.#init.measures || known > height + 1) return;
     const occasion = await this.#heldOut.settled(id, height, height === end.rounds);
+    if (height === end.rounds) this.#reportFinal(height);
     if (!occasion) return;
     const { status } = this.#heldOut;
     if (status && occasion === 'due') this.#components.stopping?.noteLoss(status.loss);
     this.#judge(height);
+  }
+
+  #reportFinal(last: number): void {
+    const { status, setStatuses } = this.#heldOut;
+    for (const measured of [...(status ? [status] : []), ...setStatuses])
+      if (measured.round === last && measured.samples !== undefined)
+        this.#components.onEvent({ kind: 'final-metrics', ...measured });
   }
 
   /**

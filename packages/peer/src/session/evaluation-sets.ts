@@ -4,6 +4,7 @@ import type { Engine } from '@murmuration/engine';
 import type { Store } from '@murmuration/store';
 import { PeerError } from '../errors.ts';
 import type { PeerConfig } from '../peer-config.ts';
+import { keptReports, type MetricsReport } from './measured-metrics.ts';
 import { type MeasuredRound, measuredCurve } from './measured-rounds.ts';
 
 export interface EvaluationSet {
@@ -13,7 +14,7 @@ export interface EvaluationSet {
 }
 
 /** The newest measured round of a set. */
-export interface SetStatus extends MeasuredRound {
+export interface SetStatus extends MeasuredRound, MetricsReport {
   readonly set: string;
 }
 
@@ -30,12 +31,13 @@ export function evaluationSets(paths: readonly string[]): readonly EvaluationSet
 }
 
 export const setStatuses = (
-  store: Pick<Store, 'metrics'>,
+  store: Pick<Store, 'metrics' | 'getSetting'>,
   sets: readonly EvaluationSet[],
 ): readonly SetStatus[] =>
   sets.flatMap(({ name, path }) => {
     const newest = measuredCurve(store, path, 1).rounds.at(-1);
-    return newest ? [{ set: name, ...newest }] : [];
+    const report = keptReports(store, path).find(({ round }) => round === newest?.round);
+    return newest ? [{ set: name, ...newest, ...report }] : [];
   });
 
 /**

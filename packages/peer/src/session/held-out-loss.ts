@@ -12,7 +12,6 @@ import type { BlockId } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 import {
   earlyPointsMax,
-  heldOutBatchesMax,
   heldOutFirstMs,
   heldOutFirstShare,
   heldOutMinMs,
@@ -27,6 +26,7 @@ import { type PeerConfig, trainsWith } from '../peer-config.ts';
 import type { EarlyStopping } from './early-stopping.ts';
 import { type EvaluationSet, evaluationSets, type SetStatus, setStatuses } from './evaluation-sets.ts';
 import { type MeasuredLoss, measureLoss } from './measure-loss.ts';
+import { keptReports, putReport } from './measured-metrics.ts';
 import {
   bestOf,
   type HeldOutStatus,
@@ -35,6 +35,7 @@ import {
   putMeasured,
   startSample,
 } from './measured-rounds.ts';
+import { rowBytesWithin, textBytesWithin } from './validation-size.ts';
 
 const sizeSetting = 'held-out-bytes';
 
@@ -42,10 +43,11 @@ const sizeSetting = 'held-out-bytes';
 export const measuredBytes = (store: Pick<Store, 'getSetting'>): number =>
   Math.max(0, getJson<number>(store, sizeSetting) ?? 0);
 
-function heldOutStatus(store: Pick<Store, 'metrics'>): HeldOutStatus | undefined {
+function heldOutStatus(store: Pick<Store, 'metrics' | 'getSetting'>): HeldOutStatus | undefined {
   const rounds = measuredRounds(store);
   const [newest, best] = [rounds.at(-1), bestOf(rounds)];
-  return newest && best && { ...newest, best };
+  const report = keptReports(store).find(({ round }) => round === newest?.round);
+  return newest && best && { ...newest, best, ...report };
 }
 
 /** One measurement; without a set that of the peer's own data. */
@@ -69,6 +71,8 @@ interface HeldOutLossComponents {
   readonly config: Pick<PeerConfig, 'data' | keyof TextSettings | 'evaluate' | 'role'>;
   /** In runs with early stopping it decides when to measure, in place of the clock. */
   readonly stopping?: Pick<EarlyStopping, 'isValidationDue' | 'validationRows'> | undefined;
+  /** Whether the samples are rows, and no text. */
+  readonly hasRows?: boolean | undefined;
   onEvent(event: PeerEvent): void;
 }
 
@@ -236,9 +240,9 @@ export class HeldOutLoss {
     return measureLoss(engine, { config, set: set?.path, bytesMax }, parameters);
   }
 
-  /** How much is measured each time: chosen once for a folder, by how long one batch takes. */
+  /** How much is measured each time: chosen once for a folder, by how long it takes. */
   async #sampleBytes({ set, roundMs }: Pick<Measured, 'set' | 'roundMs'>): Promise<number> {
-    const { store, stopping } = this.#components;
+    const { store, stopping, hasRows } = this.#components;
     if (stopping && measuredBytes(store) === 0) {
       const rows = stopping.validationRows;
       putJson(store, sizeSetting, rows ? rows * (await this.#evaluate(set, 1)).bytes : validationBytesMax);
@@ -249,15 +253,14 @@ export class HeldOutLoss {
     if (known <= -heldOutTrialsMax) throw new Error('the engine died during every attempt to evaluate');
     putJson(store, sizeSetting, known - 1);
     try {
-      // The first one prepares the model.
-      await this.#evaluate(set, 1);
-      const beforeMs = performance.now();
-      const { bytes } = await this.#evaluate(set, 1);
-      const tookMs = performance.now() - beforeMs;
       const timeMs = Math.max(heldOutMinMs, heldOutRoundShare * roundMs);
-      const batches = Math.max(1, Math.min(heldOutBatchesMax, Math.floor(timeMs / tookMs)));
-      putJson(store, sizeSetting, bytes * batches);
-      return bytes * batches;
+      const size = await (hasRows ? rowBytesWithin : textBytesWithin)(timeMs, async (bytesMax) => {
+        const beforeMs = performance.now();
+        const { bytes } = await this.#evaluate(set, bytesMax);
+        return { bytes, tookMs: performance.now() - beforeMs };
+      });
+      putJson(store, sizeSetting, size);
+      return size;
     } catch (error) {
       if (!hasDied(error)) putJson(store, sizeSetting, known);
       throw error;
@@ -265,14 +268,20 @@ export class HeldOutLoss {
   }
 
   async #measureInitial(set: EvaluationSet | undefined, bytesMax: number): Promise<void> {
-    const { loss, sample } = await this.#evaluate(set, bytesMax, 'initial');
-    if (Number.isFinite(loss))
-      putMeasured(this.#components.store, { round: 0, loss, sample, set: set?.path });
+    const measured = await this.#evaluate(set, bytesMax, 'initial');
+    if (Number.isFinite(measured.loss)) this.#put(0, set, measured);
+  }
+
+  #put(round: number, set: EvaluationSet | undefined, { loss, sample, report }: MeasuredLoss): void {
+    const { store } = this.#components;
+    if (report) putReport(store, set?.path, { round, ...report });
+    putMeasured(store, { round, loss, sample, set: set?.path });
   }
 
   async #measure({ block, round, set }: Measured, bytesMax: number): Promise<void> {
     const { engine, store } = this.#components;
-    const { loss, sample } = await this.#evaluate(set, bytesMax);
+    const measured = await this.#evaluate(set, bytesMax);
+    const { loss, sample } = measured;
     if (!Number.isFinite(loss)) return;
     // Other data begin another curve, which needs its own round 0.
     if ((startSample(store, set?.path) ?? sample) !== sample)
@@ -282,7 +291,7 @@ export class HeldOutLoss {
       const { path, tensors } = await engine.snapshot();
       await store.keepBestState({ round, block, tensors, loss, sample, path });
     }
-    putMeasured(store, { round, loss, sample, set: set?.path });
+    this.#put(round, set, measured);
     if (set) this.#setStatuses = setStatuses(store, this.#sets);
     else this.#status = heldOutStatus(store);
   }

@@ -3,6 +3,7 @@ import type { Engine } from '@murmuration/engine';
 import { hashBytes } from '@murmuration/store';
 import { fromString as bytesOf } from 'uint8arrays/from-string';
 import type { PeerConfig } from '../peer-config.ts';
+import { type MetricsReport, reportOf } from './measured-metrics.ts';
 
 /** What a model is measured on, and how much of it. */
 export interface MeasuredSamples {
@@ -19,6 +20,8 @@ export interface MeasuredLoss {
   readonly sample: number;
   /** Of text that was predicted, or of rows. */
   readonly bytes: number;
+  /** Of a classifier or a regression. */
+  readonly report?: MetricsReport;
 }
 
 /** A number, since it is kept as one: 48 bits of a hash. */
@@ -36,9 +39,11 @@ export async function measureLoss(
     parameters,
     bytesMax,
   });
+  const report = reportOf(found);
   return {
     loss: found.bitsPerByte === undefined ? found.loss : found.bitsPerByte * Math.LN2,
     sample: nameOfSample(set === undefined ? [...config.data, found.bytes, found.measured] : [found.digest]),
     bytes: found.bytes,
+    ...(report && { report }),
   };
 }

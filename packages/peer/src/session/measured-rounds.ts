@@ -1,5 +1,6 @@
 /** How the common model did, round by round, as a peer's folder remembers it. */
 import type { Store } from '@murmuration/store';
+import type { MetricsReport } from './measured-metrics.ts';
 
 /** The loss of a round on samples that nobody trains on: of text nats per byte, as in training. */
 export interface MeasuredRound {
@@ -8,7 +9,7 @@ export interface MeasuredRound {
 }
 
 /** The newest round that was measured, and the best one so far. */
-export interface HeldOutStatus extends MeasuredRound {
+export interface HeldOutStatus extends MeasuredRound, MetricsReport {
   readonly best: MeasuredRound;
 }
 

@@ -171,7 +171,7 @@ export class Session {
     this.#components = components;
     this.#engine = engine;
     this.#end = new EndWatch(
-      { config: init.config, run: init.run, measures: init.measures },
+      { config: init.config, run: init.run, measures: init.measures, hasRows: init.run.data.kind !== 'text' },
       {
         store: components.store,
         resting,
