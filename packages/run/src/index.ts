@@ -125,13 +125,16 @@ export { type LedgerPlace, type Verification, type VerifyOptions, verify } from 
 
 // Use: evaluate, generate and export.
 
+export { metricValues } from '@murmuration/peer';
 export { countClasses } from './prepare/count-classes.ts';
 export { type BestRound, bestRound } from './use/best-round.ts';
 export type { CertifiedModel, CommonModel } from './use/common-model.ts';
 export type { EvaluatedSet, EvaluateSetsOptions, SetProgress } from './use/evaluate-sets.ts';
 export { exportedRound, exportKindsOf } from './use/export/export-choices.ts';
+export { type ExportedFiles, type ExportModelOptions, exportModel } from './use/export/export-onnx.ts';
 export { type SavedModel, type SaveModelOptions, saveModel } from './use/export/save-model.ts';
 export { hasLocalStatistics } from './use/local-statistics.ts';
+export { metricsInWords } from './use/metrics-in-words.ts';
 export type { ChosenSet, SetLimit } from './use/named-sets.ts';
 export type { ModelPlace, NewestModel, NewestModelOptions, ReadyModel } from './use/newest-model.ts';
 export { openCommonModel, openNewestModel } from './use/open-model.ts';
@@ -139,10 +142,7 @@ export {
   type EvaluatedData,
   type EvaluateFileOptions,
   type EvaluateOptions,
-  type ExportedFiles,
-  type ExportModelOptions,
   evaluate,
-  exportModel,
   type GenerateOptions,
   generate,
 } from './use/use-model.ts';

@@ -1,20 +1,9 @@
 /** The common model of a folder, whose peer may be running: its newest certified round. */
 
-import { mkdirSync } from 'node:fs';
-import { join } from 'node:path';
-import {
-  type ClassMap,
-  type TextSettings,
-  textColumnOf,
-  textSettingsOf,
-  tokenizerFileOf,
-} from '@murmuration/base';
+import { type ClassMap, type TextSettings, textSettingsOf } from '@murmuration/base';
 import type { MeasuredPart } from '@murmuration/datasets';
-import type { Evaluation, ExportOptions } from '@murmuration/evaluator';
-import { writeWholeFile } from '@murmuration/files';
+import type { Evaluation } from '@murmuration/evaluator';
 import type { OfflineRun, StateChoice } from '@murmuration/peer';
-import type { StateEvaluation } from '../audit/evaluations-of.ts';
-import { noteFile } from '../audit/note-file.ts';
 import type { ModelPlace } from './newest-model.ts';
 import { openNewestModel } from './open-model.ts';
 
@@ -59,24 +48,6 @@ export type GenerateOptions = ModelPlace & {
   /** Computes with the weights as they are, not with large ones rounded to 8 bits. */
   readonly exact?: boolean | undefined;
 };
-
-export interface ExportModelOptions extends ExportOptions, StateChoice {
-  readonly directory: string;
-  /** The ONNX file to write. */
-  readonly file: string;
-}
-
-export interface ExportedFiles {
-  /** The certified round that the model is of. */
-  readonly round: number;
-  /**
-   * A folder with the tokenizer of a run that has one, as `transformers` reads it: beside `model.onnx`
-   * `model.tokenizer`.
-   */
-  readonly tokenizer?: string;
-  /** What members found on the run's evaluation sets, and whether founders released the state. */
-  readonly evaluation?: StateEvaluation;
-}
 
 export async function withOffline<T>(
   options: Pick<EvaluateOptions, 'directory' | 'threads' | 'classMap'> & StateChoice,
@@ -137,54 +108,4 @@ export async function generate(options: GenerateOptions): Promise<string> {
   } finally {
     await model.close();
   }
-}
-
-/** Writes the run's tokenizer into a folder, if it has one. */
-async function exportTokenizer(
-  { run: { data, model }, store }: Pick<OfflineRun, 'run' | 'store'>,
-  folder: string,
-): Promise<Pick<ExportedFiles, 'tokenizer'>> {
-  const named = tokenizerFileOf(data);
-  if (!named) return {};
-  const { file, bytes: _, ...marks } = named;
-  const [bytes, graph] = await Promise.all([store.getBlob(file), store.getBlob(model.graph)]);
-  if (!bytes || !graph) return {};
-  const { classifierTokenizerFiles, tokenizerFiles, withSpecialTokens } = await import(
-    '@murmuration/checkpoints'
-  );
-  const { readModel } = await import('@murmuration/onnx');
-  const source = withSpecialTokens({ file: bytes, ...marks }, readModel(graph));
-  const column = textColumnOf(data);
-  const files = column ? classifierTokenizerFiles(source, column.context) : tokenizerFiles(source);
-  mkdirSync(folder, { recursive: true });
-  for (const [name, content] of Object.entries(files)) {
-    const path = join(folder, name);
-    writeWholeFile(path, content, { temporary: `${path}.new` });
-  }
-  return { tokenizer: folder };
-}
-
-/**
- * Writes the model as an ONNX file that stock onnxruntime runs, with the tokenizer in its metadata and beside it. Throws
- * `PeerError` `forbidden` by the folder's policy.
- */
-export async function exportModel({
-  directory,
-  file,
-  best,
-  release,
-  ...options
-}: ExportModelOptions): Promise<ExportedFiles> {
-  const { checkBestMayLeave, checkWay } = await import('@murmuration/peer');
-  const { stateEvaluation } = await import('../audit/evaluations-of.ts');
-  checkWay(directory, 'export');
-  if (best) checkBestMayLeave(directory);
-  const exported = await withOffline({ directory, best, release }, async (offline) => {
-    await offline.engine.exportOnnx(file, options);
-    const tokenizer = await exportTokenizer(offline, `${file.replace(/\.onnx$/, '')}.tokenizer`);
-    const evaluation = stateEvaluation(offline.store, offline.run, offline.round);
-    return { round: offline.round, ...tokenizer, ...(evaluation && { evaluation }) };
-  });
-  noteFile(directory, 'export', { path: file, round: exported.round });
-  return exported;
 }

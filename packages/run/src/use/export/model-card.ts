@@ -3,6 +3,8 @@ import type { Origin } from '@murmuration/checkpoints';
 import type { NamedResult } from '@murmuration/protocol';
 import type { ReleasedRound, StateEvaluation } from '../../audit/evaluations-of.ts';
 import { limitInWords, valueInWords } from '../../audit/result-in-words.ts';
+import { inMarkdown } from './markdown.ts';
+import { metricsSection } from './metrics-section.ts';
 import type { RunFacts } from './run-facts.ts';
 
 /** For which programs a folder is. */
@@ -25,15 +27,6 @@ const inYaml = (text: string): string =>
   JSON.stringify(text.toWellFormed()).replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\ufffe\uffff]/gu, (found) =>
     [...Array(found.length).keys()].map((at) => codeOf(found.charAt(at))).join(''),
   );
-
-/** A text as Markdown shows it: in one line, and no part of it is markup, a link or a mention. */
-export const inMarkdown = (text: string): string =>
-  text
-    .toWellFormed()
-    .replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\s]+/gu, ' ')
-    .trim()
-    .replace(/[\\`*_[\]<>#|~&!$@]|:(?=\/)/g, '\\$&')
-    .replace(/\bwww\./gi, (found) => `${found.slice(0, -1)}\\.`);
 
 const isRepository = (name: string | undefined): name is string =>
   name !== undefined && /^[\w-][\w.-]*\/[\w.-]+$/.test(name);
@@ -120,7 +113,10 @@ function originText({ kind, origin }: CardInit): string {
   return ` ${what} ${inMarkdown(name)}${license === undefined ? '' : ` (license: ${inMarkdown(license)})`}.`;
 }
 
-function trainingTable({ facts, storage }: CardInit): string {
+const lossText = (loss: number, unit: RunFacts['unit']): string =>
+  unit === 'tokens' ? `${(loss / Math.LN2).toFixed(3)} bits per byte` : loss.toFixed(3);
+
+function trainingTable({ facts, storage }: Pick<CardInit, 'facts' | 'storage'>): string {
   const { runId, round, rounds, from, stateRoot, tokens, unit, loss, privacy, heldOut, peers } = facts;
   const ofLedger = from > 1 ? ` since round ${from}` : '';
   const rows: readonly (readonly [string, string | undefined])[] = [
@@ -131,14 +127,12 @@ function trainingTable({ facts, storage }: CardInit): string {
     [`certified ${unit}`, `${tokens.toLocaleString('en')}${ofLedger}`],
     [
       'training loss (last round)',
-      loss === undefined
-        ? undefined
-        : `${(loss / Math.LN2).toFixed(3)} bits per byte, as reported by the peers`,
+      loss === undefined ? undefined : `${lossText(loss, unit)}, as reported by the peers`,
     ],
     [
       'validation loss',
       heldOut &&
-        `${(heldOut.loss / Math.LN2).toFixed(3)} bits per byte after round ` +
+        `${lossText(heldOut.loss, unit)} after round ` +
           `${heldOut.round.toLocaleString('en')}, on the exporting peer's validation split`,
     ],
     [
@@ -188,7 +182,7 @@ function evaluationText({ facts: { evaluation, round } }: CardInit): string {
   return parts.map((part) => `${part}\n\n`).join('');
 }
 
-function proofText({ facts: { round, stateRoot, runId } }: CardInit): string {
+function proofText({ facts: { round, stateRoot, runId } }: Pick<CardInit, 'facts'>): string {
   if (stateRoot === null) return "No round is certified yet: these are the run's initial weights.";
   const shown = `murmur log --from ${round} --to ${round}`;
   return `The run's members signed the state root. Anyone with the run link can verify the ledger from the first round
@@ -202,14 +196,16 @@ ${shown}    # on a peer, prints root ${stateRoot.slice(0, 16)}
 Every peer that exports this round gets byte-identical weights.`;
 }
 
+const trainedText = ({ peers }: RunFacts): string =>
+  peers > 0
+    ? `trained by ${counted(peers, 'peer', 'peers')} with Murmuration (peer-to-peer federated ` +
+      'training). Each peer kept its data local'
+    : 'to be trained with Murmuration (peer-to-peer federated training)';
+
 /** A README.md with the head that Hugging Face reads. Texts of people, such as the run's name, stay texts. */
 export function modelCard(init: CardInit): string {
   const { facts } = init;
-  const trained =
-    facts.peers > 0
-      ? `trained by ${counted(facts.peers, 'peer', 'peers')} with Murmuration (peer-to-peer federated ` +
-        'training). Each peer kept its data local'
-      : 'to be trained with Murmuration (peer-to-peer federated training)';
+  const trained = trainedText(facts);
   return `---
 ${headOf(init).join('\n')}
 ---
@@ -220,10 +216,23 @@ A ${init.isClassifier ? 'text classifier' : 'language model'} ${trained}.${origi
 
 ${usageOf(init)}
 
-${evaluationText(init)}## Training
+${metricsSection(facts.metrics)}${evaluationText(init)}## Training
 
 ${trainingTable(init)}
 
 ${proofText(init)}
 `;
 }
+
+/** The card of an ONNX file that is no language model. */
+export const onnxCard = (facts: RunFacts): string =>
+  `# ${inMarkdown(facts.name) || 'A model'}
+
+An ONNX model ${trainedText(facts)}.
+
+${metricsSection(facts.metrics)}## Training
+
+${trainingTable({ facts, storage: 'float32' })}
+
+${proofText({ facts })}
+`;

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Cid, PeerId } from '@murmuration/base';
-import { type CardInit, inMarkdown, modelCard } from '../../../src/use/export/model-card.ts';
+import { inMarkdown } from '../../../src/use/export/markdown.ts';
+import { type CardInit, modelCard } from '../../../src/use/export/model-card.ts';
 import type { RunFacts } from '../../../src/use/export/run-facts.ts';
 
 const init: CardInit = {

@@ -1,0 +1,101 @@
+/** The shared model as one ONNX file, with its tokenizer or its card beside it. */
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { textColumnOf, tokenizerFileOf } from '@murmuration/base';
+import type { ExportOptions } from '@murmuration/evaluator';
+import { writeWholeFile } from '@murmuration/files';
+import type { OfflineRun, StateChoice } from '@murmuration/peer';
+import { readLedgerEntry } from '@murmuration/protocol';
+import { toString as textOf } from 'uint8arrays/to-string';
+import type { StateEvaluation } from '../../audit/evaluations-of.ts';
+import { noteFile } from '../../audit/note-file.ts';
+import { withOffline } from '../use-model.ts';
+import { writeCardFile } from './card-file.ts';
+import { onnxCard } from './model-card.ts';
+import { runFactsOf } from './run-facts.ts';
+
+export interface ExportModelOptions extends ExportOptions, StateChoice {
+  readonly directory: string;
+  /** The ONNX file to write. */
+  readonly file: string;
+}
+
+export interface ExportedFiles {
+  /** The certified round that the model is of. */
+  readonly round: number;
+  /**
+   * A folder with the tokenizer of a run that has one, as `transformers` reads it: beside `model.onnx`
+   * `model.tokenizer`.
+   */
+  readonly tokenizer?: string;
+  /** The model card of a run that is not on text: beside `model.onnx` `model.card.md`. */
+  readonly card?: string;
+  /** The same path, if a file that is no unedited card was there, and has stayed. */
+  readonly keptCard?: string;
+  /** What members found on the run's evaluation sets, and whether founders released the state. */
+  readonly evaluation?: StateEvaluation;
+}
+
+/** Writes the run's tokenizer into a folder, if it has one. */
+async function exportTokenizer(
+  { run: { data, model }, store }: Pick<OfflineRun, 'run' | 'store'>,
+  folder: string,
+): Promise<Pick<ExportedFiles, 'tokenizer'>> {
+  const named = tokenizerFileOf(data);
+  if (!named) return {};
+  const { file, bytes: _, ...marks } = named;
+  const [bytes, graph] = await Promise.all([store.getBlob(file), store.getBlob(model.graph)]);
+  if (!bytes || !graph) return {};
+  const { classifierTokenizerFiles, tokenizerFiles, withSpecialTokens } = await import(
+    '@murmuration/checkpoints'
+  );
+  const { readModel } = await import('@murmuration/onnx');
+  const source = withSpecialTokens({ file: bytes, ...marks }, readModel(graph));
+  const column = textColumnOf(data);
+  const files = column ? classifierTokenizerFiles(source, column.context) : tokenizerFiles(source);
+  mkdirSync(folder, { recursive: true });
+  for (const [name, content] of Object.entries(files)) {
+    const path = join(folder, name);
+    writeWholeFile(path, content, { temporary: `${path}.new` });
+  }
+  return { tokenizer: folder };
+}
+
+/** The card is beside the model, which so has no figures of this peer's data, and is the same on all peers. */
+async function exportCard(
+  { run, store, round }: OfflineRun,
+  path: string,
+): Promise<Pick<ExportedFiles, 'card' | 'keptCard'>> {
+  const { runId } = store;
+  if (run.data.kind === 'text' || !runId) return {};
+  const [entry] = round === 0 ? [] : store.entries(round, 1);
+  const stateRoot = entry ? textOf(readLedgerEntry(entry.bytes, runId).stateRoot, 'base16') : null;
+  const facts = await runFactsOf(store.directory, { run, runId }, { height: round, stateRoot });
+  return writeCardFile(path, onnxCard(facts)) ? { card: path } : { keptCard: path };
+}
+
+/**
+ * Writes the model as an ONNX file that stock onnxruntime runs, with the tokenizer in its metadata and beside it. Throws
+ * `PeerError` `forbidden` by the folder's policy.
+ */
+export async function exportModel({
+  directory,
+  file,
+  best,
+  release,
+  ...options
+}: ExportModelOptions): Promise<ExportedFiles> {
+  const { checkBestMayLeave, checkWay } = await import('@murmuration/peer');
+  const { stateEvaluation } = await import('../../audit/evaluations-of.ts');
+  checkWay(directory, 'export');
+  if (best) checkBestMayLeave(directory);
+  const exported = await withOffline({ directory, best, release }, async (offline) => {
+    await offline.engine.exportOnnx(file, options);
+    const tokenizer = await exportTokenizer(offline, `${file.replace(/\.onnx$/, '')}.tokenizer`);
+    const card = await exportCard(offline, `${file.replace(/\.onnx$/i, '')}.card.md`);
+    const evaluation = stateEvaluation(offline.store, offline.run, offline.round);
+    return { round: offline.round, ...tokenizer, ...card, ...(evaluation && { evaluation }) };
+  });
+  noteFile(directory, 'export', { path: file, round: exported.round });
+  return exported;
+}

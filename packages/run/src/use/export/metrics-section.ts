@@ -1,0 +1,55 @@
+/** The part of a model card with the metrics of a classifier or a regression. */
+import type { MetricsReport } from '@murmuration/peer';
+import { metricsInWords } from '../metrics-in-words.ts';
+import { inMarkdown, markdownTable } from './markdown.ts';
+import type { MeasuredMetrics } from './run-facts.ts';
+
+type Classification = NonNullable<MetricsReport['classification']>;
+
+const whole = (count: number): string => count.toLocaleString('en');
+const decimal = (value: number | null | undefined): string => value?.toFixed(3) ?? '–';
+
+function errorsText({ classes, confusion, precision, recall, topConfusions }: Classification): string {
+  const names = classes.map(inMarkdown);
+  if (confusion)
+    return markdownTable(
+      ['actual class', ...names.map((name) => `predicted ${name}`), 'precision', 'recall'],
+      confusion.map((counts, index) => [
+        names[index] as string,
+        ...counts.map(whole),
+        decimal(precision[index]),
+        decimal(recall[index]),
+      ]),
+    );
+  const rows = topConfusions.map(({ actual, predicted, count }) => [
+    inMarkdown(actual),
+    inMarkdown(predicted),
+    whole(count),
+  ]);
+  return rows.length === 0
+    ? 'No sample was misclassified.'
+    : `Most frequent errors:\n\n${markdownTable(['actual', 'predicted', 'samples'], rows)}`;
+}
+
+const averagingText = ({ classes: [, second, third] }: Classification): string =>
+  second !== undefined && third === undefined
+    ? `The positive class is ${inMarkdown(second)}.`
+    : 'F1 and AUC (one-vs-rest) are macro averages.';
+
+function paragraphsOf(report: MeasuredMetrics): readonly string[] {
+  const { set, round, samples = 0, classification } = report;
+  const metrics = metricsInWords(report);
+  const data = set === undefined ? 'validation split' : `evaluation set ${inMarkdown(set)}`;
+  return [
+    `After round ${whole(round)}, on ${whole(samples)} samples of the exporting peer's ${data}:`,
+    markdownTable(
+      metrics.map(({ label }) => label),
+      [metrics.map(({ value }) => value)],
+    ),
+    ...(classification ? [averagingText(classification), errorsText(classification)] : []),
+  ];
+}
+
+/** Empty without metrics; else it ends with a blank line. */
+export const metricsSection = (reports: readonly MeasuredMetrics[] = []): string =>
+  reports.length === 0 ? '' : `${['## Metrics', ...reports.flatMap(paragraphsOf)].join('\n\n')}\n\n`;
