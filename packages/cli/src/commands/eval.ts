@@ -11,6 +11,7 @@ import {
 } from '@murmuration/run';
 import { type Command, Option } from 'commander';
 import { CliError } from '../errors.ts';
+import { metricsParagraphs } from '../terminal/metrics-view.ts';
 import { formatTable } from '../terminal/table.ts';
 import { printable } from '../terminal/text-width.ts';
 import { createTimedLine } from '../terminal/timed-line.ts';
@@ -82,7 +83,8 @@ export function addEval(program: Command): void {
     .summary('evaluate the model on data, benchmarks or prompt tests')
     .description(
       'Evaluate the shared model: bits per byte on text, loss on other data (lower is better for both), ' +
-        'and scores on multiple-choice benchmarks and prompt tests.',
+        'and scores on multiple-choice benchmarks and prompt tests. A classifier also gets accuracy, F1, AUC ' +
+        'and a confusion matrix, and a regression RMSE, MAE and R².',
     )
     .option(
       '--model <file>',
@@ -133,7 +135,8 @@ To compare models, evaluate them on data that none of them was trained on.`,
           if (data)
             await evaluate({ ...place, data, ...textSettingsOf(how), ...(part && { part }) }, (result) => {
               if (json) tell(result);
-              else line.giveWay(() => console.log(inWords(result)));
+              else
+                line.giveWay(() => console.log([inWords(result), ...metricsParagraphs(result)].join('\n\n')));
             });
           if (data && !evaluation) return;
           const sets = await evaluateSets(

@@ -150,14 +150,19 @@ async function exportFile(
     throw new CliError(`Cannot use --${stray} with the ONNX file ${file}. Name an output folder instead.`, {
       code: 'bad-option',
     });
-  const { round, evaluation, ...others } = await whileSaying(`writing ${file}`, () =>
+  const { round, evaluation, keptCard, ...others } = await whileSaying(`writing ${file}`, () =>
     exportModel({ directory: store, file, merge, best, release }),
   );
   await warnOfStatistics(store);
   if (json) {
-    console.log(JSON.stringify({ file, ...others, round, evaluation }));
+    console.log(JSON.stringify({ file, ...others, keptCard, round, evaluation }));
     return;
   }
   console.log(`wrote ${[file, ...Object.values(others)].join(' and ')}: the model after round ${round}`);
+  if (keptCard)
+    sayWrapped(
+      `No model card was written: ${keptCard} exists and is not an unedited card. Move it and export again.`,
+      0,
+    );
   if (evaluation) sayWrapped(releaseInWords(evaluation), 0);
 }

@@ -1,4 +1,5 @@
 import { minute } from '@murmuration/base';
+import type { MetricsReport } from '@murmuration/peer';
 import {
   checkpointLink,
   formatRunWord,
@@ -17,6 +18,7 @@ import { evaluationRows } from '../words/evaluations-in-words.ts';
 import { formatBytes, formatCount, formatDuration, formatShare } from '../words/format.ts';
 import { restReason } from '../words/limits-in-words.ts';
 import { lossInWords } from '../words/loss-in-words.ts';
+import { metricsLine } from '../words/metrics-in-words.ts';
 import { type MissingMembers, missingIn, missingInWords } from '../words/missing-in-words.ts';
 import { shortName, withNickname } from '../words/peer-names.ts';
 import { privacyInWords } from '../words/privacy-in-words.ts';
@@ -81,6 +83,9 @@ const heldOutInWords = (
 ): string =>
   `${lossInWords(loss, unit)} after round ${round}${best.round === round ? ', the best so far' : `; the best was ${lossInWords(best.loss, unit)} after round ${best.round}`}`;
 
+const metricsLines = (report: MetricsReport): string[][] =>
+  report.samples === undefined ? [] : [['', metricsLine(report)]];
+
 function trainerLines({ name, stopped }: NonNullable<PeerStatus['trainer']>): string[][] {
   if (!stopped) return [['trainer', name]];
   const { count, timeMs, reason } = stopped;
@@ -106,10 +111,10 @@ function workLines(status: PeerStatus, timeMs: number, isRunning: boolean): stri
       ? []
       : [['privacy', 'none: deltas can reveal the training data (see murmur start --privacy)']]),
     ...(isRunning && status.rests ? [['paused', restReason(status.rests)]] : []),
-    ...(heldOut ? [['validation', heldOutInWords(heldOut, unit)]] : []),
-    ...sets.map((set) => [
-      'evaluated',
-      `${lossInWords(set.loss, unit)} on ${set.set} after round ${set.round}`,
+    ...(heldOut ? [['validation', heldOutInWords(heldOut, unit)], ...metricsLines(heldOut)] : []),
+    ...sets.flatMap((set) => [
+      ['evaluated', `${lossInWords(set.loss, unit)} on ${set.set} after round ${set.round}`],
+      ...metricsLines(set),
     ]),
     ...(time ? [['engine', timeInWords(time)]] : []),
     ...(device && !status.trainer ? [['device', `${device.name}: ${device.reason}`]] : []),

@@ -8,6 +8,8 @@ import {
   evaluationSets,
   knownResults,
   measuredCurve,
+  metricCurve,
+  metricNames,
   type Peer,
   roundMetrics,
   savedConfig,
@@ -72,6 +74,8 @@ class Curves {
       ),
       ...this.#measured('loss/validation', undefined),
       ...sets.flatMap(({ name, path }) => this.#measured(`loss/evaluate/${name}`, path)),
+      ...this.#metrics('validation', undefined),
+      ...sets.flatMap(({ name, path }) => this.#metrics(`evaluate/${name}`, path)),
     ]);
   }
 
@@ -87,6 +91,14 @@ class Curves {
         })),
       ),
     );
+  }
+
+  #metrics(where: string, set: string | undefined): readonly Scalar[] {
+    return metricNames.flatMap((name) => {
+      const tag = `${name}/${where}`;
+      const points = metricCurve(this.#store, { name, set }, this.#log.nextStep(tag));
+      return points.map(({ round: step, value }) => ({ tag, step, value, timeMs: Date.now() }));
+    });
   }
 
   #measured(tag: string, set: string | undefined): readonly Scalar[] {

@@ -4,6 +4,7 @@ import { documentsInWords } from './documents-in-words.ts';
 import { resultsInWords } from './evaluations-in-words.ts';
 import { counted, formatBytes, formatCount } from './format.ts';
 import { restInWords } from './limits-in-words.ts';
+import { metricsLine } from './metrics-in-words.ts';
 import { peersInWords } from './peer-names.ts';
 import { newPromiseInWords, openStepsInWords } from './privacy-in-words.ts';
 import { runPartInWords } from './run-part-in-words.ts';
@@ -143,6 +144,8 @@ export function eventInWords(event: PeerEvent): string | undefined {
       return `the trainer ${event.isConnected ? 'is still initializing' : 'has not connected yet'}, ${event.seconds} s after its start. Its output is in ${event.output}`;
     case 'faster-trainer':
       return `PyTorch multiplies matrices ${Math.round(event.speed)} times as fast on ${event.device}: to train there, run \`murmur start --trainer torch\``;
+    case 'final-metrics':
+      return `final model on ${event.set ?? 'the validation split'}: loss ${event.loss.toFixed(3)}, ${metricsLine(event)}`;
     case 'set-unreadable':
       return `cannot evaluate on the evaluation set ${event.set} until this is fixed: ${event.reason}`;
     case 'evaluated':

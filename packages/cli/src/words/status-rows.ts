@@ -3,6 +3,7 @@ import type { PeerStatus } from '@murmuration/peer';
 import { formatBytes, formatCount, formatDuration } from './format.ts';
 import { restInBrief } from './limits-in-words.ts';
 import { lossInWords } from './loss-in-words.ts';
+import { metricParts } from './metrics-in-words.ts';
 import { peersInWords } from './peer-names.ts';
 import { spentInBrief } from './privacy-in-words.ts';
 
@@ -99,6 +100,13 @@ const validationParts = ({ trusted, heldOut, unit }: PeerStatus): readonly strin
     ? [lossInWords(heldOut.loss, unit), `best in round ${heldOut.best.round}`]
     : [];
 
+/** On the validation split; an observer has only evaluation sets. */
+function newestMetrics({ heldOut, sets = [] }: PeerStatus): readonly string[] {
+  const [set] = heldOut ? [] : sets;
+  const parts = metricParts(heldOut ?? set ?? {});
+  return parts.length === 0 ? [] : [`${parts.join(', ')} on ${set?.set ?? 'the validation split'}`];
+}
+
 const trainerParts = ({ trains, phase, trainer }: PeerStatus): readonly string[] =>
   trainer && trains !== false && phase !== 'ended' ? [`by ${trainer.name}`] : [];
 
@@ -123,6 +131,7 @@ export function statusRows(status: PeerStatus, certifiedMs?: number): readonly S
       : { name: 'members', parts: [`${members}, ${ownRole(status)}`, connectedInWords(status)] },
     ...row('training', [...trainingParts(status), ...trainerParts(status)]),
     ...row('val loss', validationParts(status)),
+    ...row('metrics', newestMetrics(status)),
     traffic,
   ];
 }
@@ -135,6 +144,7 @@ export function statusLine(status: PeerStatus): string {
     ...(phase ? [phase] : []),
     connectedInWords(status),
     ...(isKnown ? trainingParts(status) : []),
+    ...newestMetrics(status),
     trafficParts(status).join(', '),
     ...reachParts(status),
   ].join(' · ');
