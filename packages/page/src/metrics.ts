@@ -1,5 +1,5 @@
 /** A run and its peer as numbers, in the text format that Prometheus reads. */
-import type { RunPicture } from '@murmuration/run';
+import { metricValues, type RunPicture } from '@murmuration/run';
 
 type Labels = Readonly<Record<string, string>>;
 
@@ -57,6 +57,17 @@ const metrics: readonly Metric[] = [
     values: ({ status }) => [
       [{}, status?.heldOut?.loss],
       ...(status?.sets ?? []).map(({ set, loss }) => [{ set }, loss] as const),
+    ],
+  },
+  {
+    name: 'murmur_held_out_metric',
+    help: 'Metrics of the shared model on the validation split, or on the evaluation set in the set label. The label metric is accuracy, balancedAccuracy, f1, auc, rmse, mae or r2',
+    type: 'gauge',
+    values: ({ status }) => [
+      ...metricValues(status?.heldOut ?? {}).map(([metric, value]) => [{ metric }, value] as const),
+      ...(status?.sets ?? []).flatMap((measured) =>
+        metricValues(measured).map(([metric, value]) => [{ metric, set: measured.set }, value] as const),
+      ),
     ],
   },
   gauge(

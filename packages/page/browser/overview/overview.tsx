@@ -4,11 +4,12 @@ import { Chat } from './chat.tsx';
 import { Headline } from './headline.tsx';
 import { LossCard } from './loss-card.tsx';
 import { lossSummary } from './loss-summary.ts';
+import { MetricsCard, reportsIn } from './metrics-card.tsx';
 import { Notices } from './notices.tsx';
 import { PeersCard } from './peers-card.tsx';
 import './overview.css';
 
-/** The first screen: what is trained, how well it learns, who takes part, and a chat with the result. */
+/** The first screen: what is trained, how well it learns, who takes part, and a chat with the result or its metrics. */
 export function Overview(props: ViewProps): preact.JSX.Element {
   const { picture, curves, sets } = props.heard;
   const { unit } = picture.run;
@@ -18,6 +19,9 @@ export function Overview(props: ViewProps): preact.JSX.Element {
       <Headline {...props} loss={loss} />
       <Notices {...props} />
       <div class="cards">
+        {reportsIn(picture.status).map((report) => (
+          <MetricsCard key={report.set ?? ''} report={report} words={props.words} />
+        ))}
         <LossCard {...props} loss={loss} />
         <PeersCard {...props} />
         {picture.does.includes('chat') && unit === 'tokens' && <Chat {...props} />}
