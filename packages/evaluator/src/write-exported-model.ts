@@ -2,7 +2,7 @@ import { exportModel, type FrozenValues } from '@murmuration/autodiff';
 import { classNamesKey, classNamesOf, EngineError, FactError, type RunConfig } from '@murmuration/base';
 import { readerOf } from '@murmuration/datasets';
 import { saveFile } from '@murmuration/files';
-import { writeModel } from '@murmuration/onnx';
+import { withRawColumns, writeModel } from '@murmuration/onnx';
 import type { RunModel } from '@murmuration/training';
 import { contextKey } from './exported-model.ts';
 import { tokenizerMetadata } from './exported-tokenizer.ts';
@@ -30,8 +30,11 @@ export function writeExportedModel(
 ): void {
   try {
     const context = readerOf(run.data).contextOf?.(run.data);
-    const model = exportModel(runModel.model, { parameters, frozen, merge });
     const classes = classNamesOf(run.data);
+    const trained = exportModel(runModel.model, { parameters, frozen, merge });
+    const { data } = run;
+    const takesColumns = data.kind === 'table' && data.columns.every(({ type }) => type !== 'text');
+    const model = takesColumns ? withRawColumns(trained, data) : trained;
     const metadata = {
       ...model.metadata,
       ...(context && { [contextKey]: String(context) }),

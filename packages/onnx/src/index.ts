@@ -48,6 +48,7 @@ export {
   subgraphsOf,
   usedValues,
 } from './subgraphs.ts';
+export { withRawColumns } from './table-export.ts';
 export { tableHiddenWidths, tableMlp } from './table-network.ts';
 export { countOf } from './tensor-data.ts';
 export { upgradeModel } from './upgrade/upgrade-model.ts';

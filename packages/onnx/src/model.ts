@@ -50,6 +50,8 @@ export interface ValueInfo {
   readonly shape?: readonly Dimension[];
   /** The file leaves the type of this value of a nested graph to inference; `type` is a guess. */
   readonly untyped?: true;
+  /** An input or output of strings, whatever `type` is. Such a model can be written, but not read. */
+  readonly isString?: true;
 }
 
 /** A setting of a node: a value together with its kind. */

@@ -21,10 +21,16 @@ const writeDimension = (dimension: Dimension): Message =>
       ? {}
       : { dimParam: dimension };
 
-const writeValueInfo = ({ name, type, shape, untyped }: ValueInfo): Message => {
+/** `TensorProto.DataType.STRING`. */
+const stringCode = 8;
+
+const writeValueInfo = ({ name, type, shape, untyped, isString }: ValueInfo): Message => {
   if (untyped) return { name };
   const dimensions = shape ? { shape: { dim: shape.map(writeDimension) } } : {};
-  return { name, type: { tensorType: { elemType: elementFormats[type].code, ...dimensions } } };
+  return {
+    name,
+    type: { tensorType: { elemType: isString ? stringCode : elementFormats[type].code, ...dimensions } },
+  };
 };
 
 const encodeText = (value: string): Uint8Array => new TextEncoder().encode(value);

@@ -1,0 +1,116 @@
+/** A trained table model with its preprocessing, which `tables/encodings.ts` in `datasets` does for training. */
+import { type SettingsOf, type TableColumn, type TableLabel, tableClip } from '@murmuration/base';
+import { createGraphBuilder, type GraphBuilder } from './graph-builder.ts';
+import { type Attribute, int, ints, type Model, type ValueInfo } from './model.ts';
+import { renameGraph } from './subgraphs.ts';
+import { elementFormats } from './tensor-data.ts';
+
+/** Its LabelEncoder converts between strings and integers, as in models from scikit-learn. */
+const ml = { domain: 'ai.onnx.ml', version: 2 } as const;
+
+/** The metadata key of the schema, as JSON. */
+const schemaKey = 'murmuration.table';
+
+const texts = (value: readonly string[]): Attribute => ({ kind: 'texts', value });
+const asFloat = (graph: GraphBuilder, value: string): string =>
+  graph.node('Cast', [value], { to: int(elementFormats.float32.code) });
+const asColumn = (graph: GraphBuilder, value: string): string =>
+  graph.node('Unsqueeze', [value, graph.int64s([1])]);
+
+/** LabelEncoder compares bytes, so the usual spellings of each category are listed. Its own spelling wins. */
+function spellingsOf(categories: readonly string[]): ReadonlyMap<string, number> {
+  const others = categories.flatMap((name, index) => {
+    const lower = name.toLowerCase();
+    const title = lower.replace(/^./u, (first) => first.toUpperCase());
+    return [lower, name.toUpperCase(), title, ...(/^-?\d+$/.test(name) ? [`${name}.0`] : [])].map(
+      (spelling) => [spelling, index] as const,
+    );
+  });
+  return new Map([...others, ...categories.map((name, index) => [name, index] as const)]);
+}
+
+function featuresOf(graph: GraphBuilder, column: TableColumn): readonly string[] {
+  if (column.type === 'number') {
+    const value = asColumn(graph, column.name);
+    const isMissing = graph.node('IsNaN', [value]);
+    const centered = graph.node('Sub', [value, graph.float32(column.center)]);
+    const scaled = graph.node('Div', [centered, graph.float32(column.scale)]);
+    const known = graph.node('Where', [isMissing, graph.float32(0), scaled]);
+    return [
+      graph.node('Clip', [known, graph.float32(-tableClip), graph.float32(tableClip)]),
+      asFloat(graph, isMissing),
+    ];
+  }
+  if (column.type !== 'category') throw new TypeError(`A column of type ${column.type} has no graph.`);
+  const spellings = spellingsOf(column.categories);
+  const codes = { keys_strings: texts([...spellings.keys()]), values_int64s: ints([...spellings.values()]) };
+  const index = graph.node(
+    'LabelEncoder',
+    [column.name],
+    { ...codes, default_int64: int(-1) },
+    undefined,
+    ml.domain,
+  );
+  return [
+    asFloat(
+      graph,
+      graph.node('Equal', [asColumn(graph, index), graph.int64s([...column.categories.keys()])]),
+    ),
+  ];
+}
+
+/** The prediction comes first, and is named after the label. */
+function outputsOf(graph: GraphBuilder, label: TableLabel, result: string): readonly ValueInfo[] {
+  if ('scale' in label) {
+    const scaled = graph.node('Mul', [
+      graph.node('Squeeze', [result, graph.int64s([1])]),
+      graph.float32(label.scale),
+    ]);
+    const name = graph.node('Add', [scaled, graph.float32(label.center)], {}, label.name);
+    return [{ name, type: 'float32', shape: ['batch'] }];
+  }
+  const index = graph.node('ArgMax', [result], { axis: int(1), keepdims: int(0) });
+  const names = { keys_int64s: ints([...label.classes.keys()]), values_strings: texts(label.classes) };
+  const name = graph.node('LabelEncoder', [index], names, label.name, ml.domain);
+  const probabilities = graph.node('Softmax', [result], { axis: int(1) }, 'probabilities');
+  return [
+    { name, type: 'uint8', isString: true, shape: ['batch'] },
+    { name: probabilities, type: 'float32', shape: ['batch', label.classes.length] },
+  ];
+}
+
+/**
+ * Gives a trained `tableMlp` one input of shape [batch] for each column: float32 with NaN where it is missing, or
+ * strings, of which unknown ones count as missing. It returns the class name and `probabilities`, or the value in the
+ * label's unit.
+ */
+export function withRawColumns(trained: Model, schema: SettingsOf<'table'>): Model {
+  const inputs = schema.columns.map(
+    ({ name, type }): ValueInfo =>
+      type === 'number'
+        ? { name, type: 'float32', shape: ['batch'] }
+        : { name, type: 'uint8', isString: true, shape: ['batch'] },
+  );
+  const before = createGraphBuilder('table');
+  for (const { name, type } of inputs) before.input(name, type, ['batch']);
+  const parts = schema.columns.flatMap((column) => featuresOf(before, column));
+  const features = before.node('Concat', parts, { axis: int(1) });
+  const [input] = trained.graph.inputs;
+  // Columns may have any name, such as `value`, but none begins with a space.
+  const inner = renameGraph(trained.graph, (name) => (name === input?.name ? features : ` ${name}`));
+  const { nodes, initializers } = before.graph();
+  const graph = createGraphBuilder('table', {
+    ...trained,
+    opsets: { ...trained.opsets, [ml.domain]: ml.version },
+    graph: {
+      name: 'table',
+      inputs,
+      outputs: [],
+      nodes: [...nodes, ...inner.nodes.map((node) => ({ ...node, name: ` ${node.name}` }))],
+      initializers: [...initializers, ...inner.initializers],
+    },
+  });
+  const outputs = outputsOf(graph, schema.label, (inner.outputs[0] as ValueInfo).name);
+  const model = graph.model({ [schemaKey]: JSON.stringify(schema) });
+  return { ...model, graph: { ...model.graph, outputs } };
+}
