@@ -156,4 +156,6 @@ export {
 export { isLongNumber, type NoUnit, noUnitInWords, readUnit, unitValueOf } from './split/unit-value.ts';
 export { declaresSchema, formatSchema, readSchema } from './tables/declared-schema.ts';
 export { inferSchema, type TableSchema } from './tables/infer-schema.ts';
+export { tableFilesIn } from './tables/read-rows.ts';
+export { reportTable, type TableReport } from './tables/report-table.ts';
 export { encodeTable } from './tables/table-samples.ts';

@@ -76,6 +76,7 @@ export {
 export { checkBestMayLeave } from './privacy/best-round.ts';
 export type { PrivacyStatus } from './privacy/privacy-watch.ts';
 export { checkLedgerIsRemembered, hasHadPrivacy, noteRestored } from './privacy/protected-data.ts';
+export { whyBudgetProtects, whyPolicyProtects } from './privacy/why-protected.ts';
 export { keptState, type StateChoice } from './releases/kept-state.ts';
 export { type KnownResults, knownResults, ownResults } from './releases/known-results.ts';
 export { loadReleases, releasesIn } from './releases/stored-releases.ts';

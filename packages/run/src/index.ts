@@ -34,6 +34,7 @@ export {
   type EncoderOptions,
 } from './prepare/classifier-from-encoder.ts';
 export { describeRows } from './prepare/describe-rows.ts';
+export { type DescribedTable, describeTable } from './prepare/describe-table.ts';
 export { type DescribedTexts, describeTexts, type TextsOptions } from './prepare/describe-texts.ts';
 export { type MadeVocabulary, makeVocabulary, type VocabularyOptions } from './prepare/make-vocabulary.ts';
 export { type MeasureTextsOptions, measureTexts, type TextMeasure } from './prepare/measure-texts.ts';

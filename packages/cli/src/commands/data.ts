@@ -16,6 +16,8 @@ interface ShowOptions extends DataOptions {
   readonly json: boolean;
   readonly store?: string;
   readonly tokenizer?: string;
+  readonly label?: string;
+  readonly schema?: string;
   readonly privacy?: Guarantee;
 }
 
@@ -46,6 +48,15 @@ Example:
         '--tokenizer <path>',
         'count with this tokenizer: a tokenizer.json, a model folder or a Hugging Face name',
       ).conflicts('store'),
+    )
+    .addOption(
+      new Option(
+        '--label <column>',
+        'read a table with this column to predict, and print its schema',
+      ).conflicts('store'),
+    )
+    .addOption(
+      new Option('--schema <file>', 'check a table against this schema or example table').conflicts('store'),
     );
   withDataOptions(show)
     .option(
@@ -62,15 +73,26 @@ Examples:
   murmur data show answers.csv --field answer
   murmur data show result.json --speaker 'Ada Miller'
   murmur data show notes.csv --privacy epsilon=8,unit=patient
+  murmur data show cohort.xlsx --label outcome > schema.toml
 
 The exit code is 1 if there is no text, or if a peer would reject the data.`,
     )
     .action(showData);
 }
 
-async function showData(paths: string[], { json, store, privacy, ...how }: ShowOptions): Promise<void> {
-  const { describeRows, describeTexts } = await import('@murmuration/run');
+async function showData(
+  paths: string[],
+  { json, store, privacy, label, schema, ...how }: ShowOptions,
+): Promise<void> {
+  const { describeRows, describeTable, describeTexts } = await import('@murmuration/run');
   const source = { paths, directory: store, unit: privacy?.unit };
+  const table = await describeTable({ ...source, ...dataSettingsIn(how), label, schema });
+  if (table) {
+    if (json) console.log(JSON.stringify(table));
+    else (await import('./print-table.ts')).printTable(table);
+    if (table.refusal !== undefined) process.exitCode = exitCodes.failure;
+    return;
+  }
   const rows = await describeRows(source);
   if (rows) {
     if (json) console.log(JSON.stringify(rows));
@@ -156,4 +178,6 @@ async function print({ formats, left, guesses, beginning, ...total }: DescribedT
     })),
   );
   await printFiles('Skipped', left);
+  if (left.some(({ path }) => /\.(csv|tsv|parquet|xlsx)$/i.test(path)))
+    sayWrapped('\nFor a table of numbers and categories, name the column to predict with --label COLUMN.');
 }

@@ -55,6 +55,16 @@ function columnsOf(parts: readonly InputPart[], rows: number): readonly Column[]
   );
 }
 
+function withCounts(targets: Column, names: readonly string[]): Column {
+  const classes = names.map((name, number) => ({ name, number, count: 0 }));
+  const target = new BigInt64Array(1);
+  for (let row = 0; row < targets.rows; row++) {
+    void targets.read(row, target, 0);
+    (classes[Number(target[0])] as { count: number }).count++;
+  }
+  return { ...targets, classes };
+}
+
 /** Of all cells but a row number, so that a record keeps its privacy budget in another format or under another schema. */
 function markOfRow(cells: Cells, isIndex: readonly boolean[]): bigint {
   const keys = cells.filter((cell, index) => !isIndex[index] && !isMissing(cell)).map(categoryKeyOf);
@@ -126,7 +136,9 @@ export async function encodeTable(
   const parts = encodings.flatMap((encoding) => encoding.parts);
   return {
     rows,
-    columns: columnsOf(parts, rows),
+    columns: columnsOf(parts, rows).map((column) =>
+      classes && column.input === 'targets' ? withCounts(column, classes) : column,
+    ),
     skipped,
     marks: field && (hasOwners ? markOwners(field, owners, marks) : { marks, bad: [], areRows: true }),
   };

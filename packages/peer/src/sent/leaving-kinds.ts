@@ -136,6 +136,9 @@ export const leavingKinds = {
         within('model', 'graph bytes frozen.tensors frozen.values frozen.bytes'),
         within('data', 'kind context tokenizer'),
         within('data.tokenizer', 'file bytes vocabulary begin end chat'),
+        within('data.columns', 'name type center scale categories context'),
+        within('data.columns.tokenizer', 'file bytes vocabulary begin end chat'),
+        within('data.label', 'name classes center scale'),
         within('initial', 'tensors parameters seed'),
         within('inner', 'learningRate weightDecay clipNorm warmupRounds accumulate'),
         within('inner.optimizer', 'kind beta1 beta2 epsilon momentum nesterov iterations rateOfVectors'),
@@ -155,6 +158,20 @@ export const leavingKinds = {
         within('membership', 'votersMax earnedAfter silentAfter stallMs'),
       ].join(' '),
     },
+    notes: Object.fromEntries(
+      [
+        'columns.name',
+        'columns.categories',
+        'columns.center',
+        'columns.scale',
+        'label.classes',
+        'label.center',
+        'label.scale',
+      ].map((field) => [
+        `data.${field}`,
+        "inferred from the founder's table unless it passes --schema, which --privacy requires",
+      ]),
+    ),
   },
   graph: {
     what: 'the model graph, without weights',

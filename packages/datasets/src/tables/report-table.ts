@@ -1,0 +1,25 @@
+import type { SettingsOf } from '@murmuration/base';
+import type { SamplesReport } from '../batches/reports.ts';
+import { countOf } from '../batches/rows/row-marks.ts';
+import type { SkippedSamples } from '../batches/samples.ts';
+import { encodeTable, type TableOptions } from './table-samples.ts';
+
+export interface TableReport extends SamplesReport {
+  readonly skipped?: SkippedSamples;
+}
+
+/** What a peer would train on. Text is not tokenized. Throws as `encodeTable`. */
+export async function reportTable(
+  paths: readonly string[],
+  schema: SettingsOf<'table'>,
+  options: TableOptions,
+): Promise<TableReport> {
+  const { unit } = options;
+  const { rows, columns, skipped, marks } = await encodeTable(paths, schema, options);
+  return {
+    count: rows,
+    classes: columns.find(({ classes }) => classes)?.classes,
+    ...(skipped && { skipped }),
+    ...(unit !== undefined && marks && { unitCount: { unit, ...countOf(marks) } }),
+  };
+}

@@ -1,0 +1,68 @@
+import { type DataSettings, dataSettingsOf, EngineError, type SettingsOf } from '@murmuration/base';
+import type { TableReport, TableSchema } from '@murmuration/datasets';
+import { openStore } from '@murmuration/store';
+import { runOf } from '../run-of.ts';
+
+export interface DescribeTableOptions extends DataSettings {
+  readonly paths: readonly string[];
+  /** Of a peer, whose run's schema and saved settings are used. */
+  readonly directory?: string | undefined;
+  /** The column to predict. */
+  readonly label?: string | undefined;
+  /** The path of a declared schema or an example table. */
+  readonly schema?: string | undefined;
+  /** The privacy unit. */
+  readonly unit?: string | undefined;
+}
+
+/** The report is absent without a label. */
+export interface DescribedTable extends Partial<TableReport> {
+  readonly kind: 'table';
+  readonly schema: TableSchema;
+  /** Why a peer would not start. */
+  readonly refusal?: string;
+}
+
+type Saved = DataSettings & { readonly data: SettingsOf<'table'>; readonly unit: string | undefined };
+
+async function savedIn(directory: string): Promise<Saved | undefined> {
+  const { savedConfig } = await import('@murmuration/peer');
+  const store = openStore({ directory, readOnly: true });
+  try {
+    const { data } = (await runOf(store)).run;
+    const config = savedConfig(store);
+    return data.kind === 'table'
+      ? { data, ...dataSettingsOf(config), unit: config.privacy?.unit }
+      : undefined;
+  } finally {
+    store.close();
+  }
+}
+
+/**
+ * A table's schema, and what a peer would make of its rows. Absent unless a label, a schema or the run asks for a table.
+ * Throws `EngineError` `bad-data-path` if there is no schema to be had.
+ */
+export async function describeTable(options: DescribeTableOptions): Promise<DescribedTable | undefined> {
+  const { paths, directory, label, schema: file } = options;
+  const saved = directory === undefined ? undefined : await savedIn(directory);
+  if (!saved && label === undefined && file === undefined) return undefined;
+  const { inferSchema, readSchema, reportTable } = await import('@murmuration/datasets');
+  const settings = {
+    ...(saved && dataSettingsOf(saved)),
+    ...dataSettingsOf(options),
+    unit: options.unit ?? saved?.unit,
+  };
+  const wanted = { ...settings, label };
+  const schema = saved
+    ? { columns: saved.data.columns, label: saved.data.label, leftOut: [] }
+    : await (file === undefined ? inferSchema(paths, wanted) : readSchema(file, wanted));
+  if (!schema.label) return { kind: 'table', schema };
+  try {
+    const data: SettingsOf<'table'> = { kind: 'table', columns: [...schema.columns], label: schema.label };
+    return { kind: 'table', schema, ...(await reportTable(paths, data, settings)) };
+  } catch (error) {
+    if (!(error instanceof EngineError)) throw error;
+    return { kind: 'table', schema, refusal: error.message };
+  }
+}
