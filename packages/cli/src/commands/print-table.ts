@@ -7,7 +7,7 @@ import { unitsInWords } from '../words/units-in-words.ts';
 
 /** Prints a schema file: all else is a comment, so that the output can be saved, edited and passed as `--schema`. */
 export function printTable({ schema, count, classes, unitCount, skipped, refusal }: DescribedTable): void {
-  const perClass = classes?.map((each) => `${each.name} ${each.count.toLocaleString('en')}`).join(', ');
+  const perClass = classes?.map((each) => `${each.name} (${each.count.toLocaleString('en')})`).join(', ');
   const comments = [
     count !== undefined && `${counted(count, 'row')}${perClass ? `: ${perClass}` : ''}`,
     unitCount && unitsInWords(unitCount),

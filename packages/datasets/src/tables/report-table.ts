@@ -1,4 +1,5 @@
 import type { SettingsOf } from '@murmuration/base';
+import { byteTokenizer } from '@murmuration/tokenizer';
 import type { SamplesReport } from '../batches/reports.ts';
 import { countOf } from '../batches/rows/row-marks.ts';
 import type { SkippedSamples } from '../batches/samples.ts';
@@ -8,14 +9,17 @@ export interface TableReport extends SamplesReport {
   readonly skipped?: SkippedSamples;
 }
 
-/** What a peer would train on. Text is not tokenized. Throws as `encodeTable`. */
+/** What a peer would train on. Text is read as bytes. Throws as `encodeTable`. */
 export async function reportTable(
   paths: readonly string[],
   schema: SettingsOf<'table'>,
   options: TableOptions,
 ): Promise<TableReport> {
   const { unit } = options;
-  const { rows, columns, skipped, marks } = await encodeTable(paths, schema, options);
+  const { rows, columns, skipped, marks } = await encodeTable(paths, schema, {
+    ...options,
+    tokenizer: byteTokenizer,
+  });
   return {
     count: rows,
     classes: columns.find(({ classes }) => classes)?.classes,

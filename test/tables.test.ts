@@ -1,0 +1,133 @@
+/** `murmur train` on a table, from the schema to the export. */
+import assert from 'node:assert/strict';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { createRandom, type SettingsOf } from '@murmuration/base';
+import { noteProtected } from '@murmuration/budget';
+import { createInput, encodeTable } from '@murmuration/datasets';
+import { type Model, tableMlp, withRawColumns, writeModel } from '@murmuration/onnx';
+import { InferenceSession, Tensor } from 'onnxruntime-node';
+import { schemaOf } from '../packages/cli/src/train/supervised/table-schema.ts';
+import type { TrainOptions } from '../packages/cli/src/train/terms/train-options.ts';
+import { runMurmur } from '../packages/cli/test/murmur-process.ts';
+import { privacyLedger } from '../packages/peer/src/privacy/ledger-folder.ts';
+import { temporaryFolder } from './temporary-folder.ts';
+
+/** Named like values inside the graph. */
+const columns: SettingsOf<'table'>['columns'] = [
+  { name: 'features', type: 'number', center: 60, scale: 20 },
+  { name: 'logits', type: 'category', categories: ['Nord', 'Süd', '3'] },
+];
+const ages = [70.5, Number.NaN, 900, -900, 60];
+const wards = ['Süd', 'nord', '', 'SÜD', '3.0'];
+
+function saved(t: TestContext, content: string, name = 'site.csv'): string {
+  const path = join(temporaryFolder(t), name);
+  writeFileSync(path, content);
+  return path;
+}
+
+async function run(model: Model, feeds: Record<string, Tensor>): Promise<InferenceSession.ReturnType> {
+  const session = await InferenceSession.create(writeModel(model), { intraOpNumThreads: 1 });
+  return session.run(feeds).finally(() => session.release());
+}
+
+/** The model's own output on the features of training, and the outputs of its export on raw columns. */
+async function bothWays(
+  t: TestContext,
+  label: SettingsOf<'table'>['label'],
+): Promise<{ readonly own: number[]; readonly exported: InferenceSession.ReturnType }> {
+  const schema = { kind: 'table', columns, label } as const;
+  const path = saved(
+    t,
+    `features,logits,value\n${ages.map((age, row) => `${age},${wards[row]},1\n`).join('')}`,
+  );
+  const column = (await encodeTable([path], schema)).columns.find(({ input }) => input === 'features');
+  const { data } = createInput('float32', [ages.length, 5]);
+  for (const row of ages.keys()) await column?.read(row, data, 5 * row);
+  const model = tableMlp(schema, createRandom('table'));
+  const [own] = Object.values(
+    await run(model, { features: new Tensor(data as Float32Array, [ages.length, 5]) }),
+  );
+  const raw = { features: new Tensor('float32', ages), logits: new Tensor('string', wards) };
+  return {
+    own: Array.from(own?.data as Float32Array),
+    exported: await run(withRawColumns(model, schema), raw),
+  };
+}
+
+function assertClose(actual: Tensor | undefined, expected: readonly number[]): void {
+  const values = actual?.data as Float32Array;
+  assert.equal(values.length, expected.length);
+  for (const [index, value] of expected.entries())
+    assert.ok(Math.abs((values[index] as number) - value) < 1e-4, `${values} is not ${expected}`);
+}
+
+test("the export of a table's classifier gives the probabilities of training, and the class name", async (t) => {
+  const classes = ['gutartig', '1'];
+  const { own, exported } = await bothWays(t, { name: 'value', classes });
+  const second = ages.map(
+    (_, row) => 1 / (1 + Math.exp((own[2 * row] as number) - (own[2 * row + 1] as number))),
+  );
+  assertClose(
+    exported.probabilities,
+    second.flatMap((share) => [1 - share, share]),
+  );
+  assert.deepEqual(
+    exported.value?.data,
+    second.map((share) => classes[Math.round(share)]),
+  );
+});
+
+test("the export of a table's regression gives the value in the label's unit", async (t) => {
+  const { own, exported } = await bothWays(t, { name: 'value', center: 30, scale: 4 });
+  assertClose(
+    exported.value,
+    own.map((value) => 30 + 4 * value),
+  );
+});
+
+const cohortOf = (ward: string): string =>
+  `age,ward,outcome\n${Array.from({ length: 30 }, (_, row) => `${40 + (row % 9)},${ward}${row % 3},${row % 2}\n`).join('')}`;
+const privacy = { epsilon: 8, delta: 1e-6, unit: 'row' };
+
+test('a schema is never inferred from data that --privacy, a policy or a budget protects', async (t) => {
+  const [own, example] = [saved(t, cohortOf('secret')), saved(t, cohortOf('public'))];
+  const store = temporaryFolder(t);
+  const schemaWith = (options: Partial<TrainOptions>): Promise<unknown> =>
+    schemaOf({ store, data: [own], label: 'outcome', ...options } as TrainOptions);
+  assert.match(JSON.stringify(await schemaWith({})), /secret1/);
+  await assert.rejects(schemaWith({ privacy }), { message: /differential privacy.*--schema FILE/ });
+  await assert.rejects(schemaWith({ privacy, schema: own }), { message: /differential privacy/ });
+  assert.doesNotMatch(JSON.stringify(await schemaWith({ privacy, schema: example })), /secret/);
+
+  const governed = join(store, 'governed');
+  mkdirSync(governed);
+  writeFileSync(join(governed, 'policy.toml'), 'privacy = "epsilon=8,unit=row"\n');
+  await assert.rejects(schemaWith({ store: governed }), { message: /policy\.toml requires/ });
+
+  noteProtected(privacyLedger(), [own], privacy);
+  await assert.rejects(schemaWith({}), { message: /site\.csv is protected/ });
+  await assert.rejects(schemaWith({ data: [example], schema: own }), { message: /site\.csv is protected/ });
+  assert.match(JSON.stringify(await schemaWith({ schema: example })), /public1/);
+});
+
+test('murmur data show prints a schema, by which murmur train refuses other data before it creates a run', async (t) => {
+  const shown = await runMurmur('data', 'show', saved(t, cohortOf('a')), '--label', 'outcome');
+  assert.match(shown.stdout, /^# 30 rows: 0 \(15\), 1 \(15\)$/m);
+  const store = join(temporaryFolder(t), 'run');
+  const schema = saved(t, shown.stdout, 'schema.toml');
+  const { code, stderr } = await runMurmur(
+    'train',
+    '--store',
+    store,
+    '--schema',
+    schema,
+    '--data',
+    saved(t, cohortOf('b')),
+  );
+  assert.notEqual(code, 0);
+  assert.match(stderr.replace(/\s+/g, ' '), /column "ward" has "b0", "b1", "b2"/);
+  assert.ok(!existsSync(store));
+});
