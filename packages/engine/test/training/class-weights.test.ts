@@ -51,7 +51,8 @@ test('a class weight decides for the rare class, also when each gradient is clip
       const engine = await startEngineHere(t, setting, init, undefined, noiseless);
       await engine.open(genesis);
       await engine.train({ steps: 5, round: 20 });
-      const { loss } = await engine.evaluate({ parameters: 'local', data: [samples(t, 1)] });
+      const { loss, classification } = await engine.evaluate({ parameters: 'local', data: [samples(t, 1)] });
+      assert.equal(classification?.accuracy, weight === 100 ? 1 : 0);
       const probability = Math.exp(-loss / weight);
       assert.ok(
         weight === 100 ? probability > 0.501 : probability < 0.499,

@@ -43,6 +43,7 @@ export function predictionHeadOf(model: Model, inputs: readonly ValueInfo[]): Pr
 
   function logitsBehind(value: string): string | undefined {
     const node = producers.get(value);
+    if (node?.operator === 'Mul' && classesOf(model)?.weights) return logitsBehind(node.inputs[0] ?? '');
     return node?.operator === 'LogSoftmax' ? node.inputs[0] : undefined;
   }
 
