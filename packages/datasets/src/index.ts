@@ -155,6 +155,7 @@ export {
 } from './split/split.ts';
 export { isLongNumber, type NoUnit, noUnitInWords, readUnit, unitValueOf } from './split/unit-value.ts';
 export { declaresSchema, formatSchema, readSchema } from './tables/declared-schema.ts';
+export { findTextColumn } from './tables/find-text-column.ts';
 export { inferSchema, type TableSchema } from './tables/infer-schema.ts';
 export { tableFilesIn } from './tables/read-rows.ts';
 export { reportTable, type TableReport } from './tables/report-table.ts';

@@ -14,7 +14,7 @@ import { commandLine } from '../words/command-line.ts';
 import { foundPlanned } from './found-planned.ts';
 import { foundSupervised } from './supervised/found-supervised.ts';
 import { taskOf } from './supervised/tasks.ts';
-import type { TrainOptions } from './terms/train-options.ts';
+import { givenOf, type TrainOptions } from './terms/train-options.ts';
 
 interface Typed {
   readonly command: Command;
@@ -58,7 +58,7 @@ function checkResumed(
 
 async function foundNew(model: string | undefined, typedOptions: TrainOptions, typed: Typed): Promise<void> {
   const options = { ...typedOptions, ...(model && { name: nameOfRun(model, typedOptions, typed) }) };
-  const task = await taskOf(model, options);
+  const task = await taskOf(model, options, givenOf(options, typed.command));
   if (task) return foundSupervised(task, options, typed.command);
   if (model !== undefined) return foundPlanned(model, options, typed.command);
   throw new CliError(

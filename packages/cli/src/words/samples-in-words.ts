@@ -15,8 +15,10 @@ const classInWords = ({ number, name, count, mappedTo }: PictureClass): string =
     ? `${number} ${name} (${count})`
     : `${number} ${mappedTo} (${count} labeled ${name})`;
 
-function rowsInWords({ count, classes }: SamplesReport): string {
+function rowsInWords({ count, classes, truncated }: SamplesReport): string {
   const all = count.toLocaleString('en');
+  if (truncated?.count)
+    return `read ${all} samples, ${truncated.count.toLocaleString('en')} of them truncated at ${truncated.context} tokens`;
   if (!classes) return `read ${all} samples`;
   const shown = classes.slice(0, classesShown).map(classInWords);
   const more = classes.length > shown.length ? `, and ${classes.length - shown.length} more` : '';

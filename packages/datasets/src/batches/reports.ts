@@ -38,6 +38,8 @@ export interface TextsReport extends DocumentsReport {
 export interface SamplesReport {
   readonly count: number;
   readonly classes?: readonly PictureClass[] | undefined;
+  /** Of texts for an encoder: how many are longer than `context` tokens. */
+  readonly truncated?: { readonly count: number; readonly context: number } | undefined;
   readonly unitCount?: UnitsReport;
 }
 

@@ -1,8 +1,10 @@
 /** How the cells of each type of column become model inputs. `table-export.ts` in `onnx` has the same as a graph. */
-import { namesInWords, type TableColumn, tableClip } from '@murmuration/base';
-import type { Tokenizer } from '@murmuration/tokenizer';
+import { EngineError, namesInWords, type TableColumn, tableClip } from '@murmuration/base';
+import type { TokenIds, Tokenizer } from '@murmuration/tokenizer';
 import type { ArrayType } from '../arrays/npy.ts';
 import type { InputArray } from '../batches/inputs.ts';
+import type { SamplesReport } from '../batches/reports.ts';
+import { tableCellsMax } from '../defaults.ts';
 import { type Cell, categoryIndexer, isMissing, numberOf } from './cells.ts';
 import type { Notation } from './read-rows.ts';
 
@@ -13,6 +15,8 @@ export interface InputPart {
   /** Values per row; absent for an input of shape [batch]. */
   readonly width?: number;
   write(row: number, target: InputArray, at: number): void;
+  /** Of text: how many of the first rows are too long. */
+  truncated?(rows: number): SamplesReport['truncated'];
 }
 
 /** Holds one column's values. */
@@ -112,12 +116,58 @@ export interface EncodingContext {
   readonly tokenizer?: Tokenizer | undefined;
 }
 
+/**
+ * The inputs `input_ids` and `attention_mask` of an encoder: a text's first tokens between the tokenizer's special
+ * tokens, as with `truncation=True` in `transformers`, padded with zeros. Every cell is valid, also an empty one.
+ */
+function textEncoding({ name, context }: Of<'text'>, { tokenizer }: EncodingContext): Encoding {
+  if (!tokenizer) throw new TypeError(`The text column ${name} needs the run's tokenizer.`);
+  const [before = [], after = []] = [tokenizer.begin, tokenizer.end].map((id) =>
+    id === undefined ? [] : [id],
+  );
+  const room = context - before.length - after.length;
+  /** With one token more than there is room for, where a text is truncated. */
+  const texts: TokenIds[] = [];
+  let held = 0;
+  const part = (input: string, entryOf: (token: number) => bigint): InputPart => ({
+    input,
+    type: 'int64',
+    width: context,
+    write(row, target, at) {
+      const tokens = [...before, ...(texts[row] as TokenIds).subarray(0, room), ...after];
+      (target as BigInt64Array).fill(0n, at, at + context).set(tokens.map(entryOf), at);
+    },
+  });
+  return {
+    expected: 'text',
+    set(row, cell) {
+      // File formats differ in line ends and in the spaces that they keep around a cell.
+      const tokens = tokenizer.encode(String(cell).trim().replace(/\r\n?/g, '\n')).slice(0, room + 1);
+      held += tokens.length - (texts[row]?.length ?? 0);
+      texts[row] = tokens;
+      if (held <= tableCellsMax) return true;
+      throw new EngineError(
+        `Cannot use the column ${JSON.stringify(name)}: it has more than ${tableCellsMax} tokens. Pass fewer rows.`,
+        { code: 'bad-data-path' },
+      );
+    },
+    parts: [
+      {
+        ...part('input_ids', BigInt),
+        truncated: (rows) => ({
+          count: texts.slice(0, rows).filter(({ length }) => length > room).length,
+          context,
+        }),
+      },
+      part('attention_mask', () => 1n),
+    ],
+  };
+}
+
 const encodings: {
-  readonly [Type in TableColumn['type']]?: (column: Of<Type>, context: EncodingContext) => Encoding;
-} = { number: numberEncoding, category: categoryEncoding };
+  readonly [Type in TableColumn['type']]: (column: Of<Type>, context: EncodingContext) => Encoding;
+} = { number: numberEncoding, category: categoryEncoding, text: textEncoding };
 
 export function encodingOf(column: TableColumn, context: EncodingContext): Encoding {
-  const make = encodings[column.type];
-  if (!make) throw new TypeError(`A column of type ${column.type} has no encoding.`);
-  return make(column as never, context);
+  return encodings[column.type](column as never, context);
 }

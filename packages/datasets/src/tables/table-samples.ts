@@ -35,13 +35,14 @@ function columnsOf(parts: readonly InputPart[], rows: number): readonly Column[]
   return Array.from(
     Map.groupBy(parts, ({ input }) => input),
     ([input, own]): Column => {
-      const { type, width } = own[0] as InputPart;
+      const { type, width, truncated } = own[0] as InputPart;
       const size = own.reduce((sum, part) => sum + (part.width ?? 1), 0);
       return {
         input,
         type,
         rows,
         sample: width === undefined ? [] : [size],
+        truncated: truncated?.(rows),
         rowBytes: size * (type === 'int64' ? 8 : 4),
         read(row, target, start) {
           let at = start;
@@ -79,7 +80,10 @@ export async function encodeTable(
 ): Promise<EncodedTable> {
   const { unit } = options;
   const field = unit === undefined ? undefined : unitFieldOf(unit);
-  const names = [schema.label, ...schema.columns].map(({ name }) => name);
+  const names = [
+    schema.label.name,
+    ...schema.columns.map(({ name, type }) => (type === 'text' && options.field) || name),
+  ];
   const encodings = [
     labelEncodingOf(schema.label, options.classMap),
     ...schema.columns.map((column) => encodingOf(column, options)),
@@ -149,10 +153,10 @@ export const tableReader = {
     const marks = new WeakMap<readonly Column[], RowMarks | undefined>();
     return readRowData({
       ...from,
-      async open(paths, onSkipped) {
+      async open(paths, onSkipped, field) {
         // Other files are only evaluated on, and need no column for the privacy unit.
         const unit = paths === from.paths ? from.unit : undefined;
-        const table = await encodeTable(paths, schema, { ...from, unit });
+        const table = await encodeTable(paths, schema, { ...from, field: field ?? from.field, unit });
         if (table.skipped) onSkipped?.(table.skipped);
         marks.set(table.columns, table.marks);
         return table.columns;

@@ -35,7 +35,18 @@ export const recipes: Readonly<Record<Task['recipe'], Recipe>> = {
     private: { batch: 16, accumulate: 16, steps: 1, learningRate: 1e-3 },
   },
   encoder: {
-    usual: { batch: 16, steps: 2, learningRate: 1e-3, k: 1_024 },
-    private: { batch: 8, accumulate: 8, steps: 1 },
+    usual: { batch: 32, learningRate: 1e-3, k: 1_024, bits: '4' },
+    private: { batch: 8, accumulate: 8, learningRate: 2e-3 },
   },
 };
+
+export const encoderDefaults = {
+  train: { kind: 'lora', rank: 8 },
+  /** The name of the text column in a run that is created without data. */
+  column: 'text',
+  context: 256,
+  /** With differential privacy every row is computed at full length. */
+  privateContext: 128,
+  /** For pretrained weights themselves: the largest rate that Devlin et al. (2019) recommend for BERT. */
+  fullLearningRate: 5e-5,
+} as const;

@@ -15,5 +15,12 @@ export interface Task {
   readonly rows: readonly StatusRow[];
 }
 
-/** Returns `undefined` if model and options ask for another kind of task. `model` is a path or a Hugging Face name. */
-export type TaskMaker = (model: string | undefined, options: TrainOptions) => Promise<Task | undefined>;
+/**
+ * Returns `undefined` if model and options ask for another kind of task. `model` is a path or a Hugging Face name.
+ * `given` has the options that were typed, without defaults.
+ */
+export type TaskMaker = (
+  model: string | undefined,
+  options: TrainOptions,
+  given: Partial<TrainOptions>,
+) => Promise<Task | undefined>;

@@ -16,6 +16,8 @@ export interface Column {
   readonly sample: readonly number[];
   /** Of a column with the classes of pictures. */
   readonly classes?: SamplesReport['classes'];
+  /** Of a column of texts. */
+  readonly truncated?: SamplesReport['truncated'];
   /** What one row takes in its file. */
   readonly rowBytes: number;
   /**

@@ -55,6 +55,8 @@ interface RowsInit extends DataSettings {
   readonly open: (
     paths: readonly string[],
     onSkipped: RowsInit['onSkipped'],
+    /** The text column that an evaluation names. */
+    field?: EvaluationRequest['field'],
   ) => readonly Column[] | Promise<readonly Column[]>;
   /** That of the guarantee, for the report. */
   readonly unit?: string | undefined;
@@ -84,8 +86,12 @@ export async function readRowData(init: RowsInit): Promise<RunData> {
     );
   }
 
-  async function open(from: readonly string[], skip: RowsInit['onSkipped']): Promise<Rows> {
-    const columns = await init.open(from, skip);
+  async function open(
+    from: readonly string[],
+    skip: RowsInit['onSkipped'],
+    field?: EvaluationRequest['field'],
+  ): Promise<Rows> {
+    const columns = await init.open(from, skip, field);
     return { columns, count: columns[0]?.rows ?? 0, bad: new Set() };
   }
 
@@ -215,7 +221,7 @@ export async function readRowData(init: RowsInit): Promise<RunData> {
     others: readonly string[],
     request: EvaluationRequest,
   ): AsyncGenerator<EvaluationBatch> {
-    const from = await open(others, request.onSkipped);
+    const from = await open(others, request.onSkipped, request.field);
     try {
       yield* await batchesFrom(from, others, request);
     } finally {
@@ -223,6 +229,7 @@ export async function readRowData(init: RowsInit): Promise<RunData> {
     }
   }
 
+  const truncated = rows?.columns.find((column) => column.truncated)?.truncated;
   const units = rows?.units && { ...rows.units, largestGroup: largestGroupOf(unit, rows.unitCount) };
 
   return {
@@ -230,6 +237,7 @@ export async function readRowData(init: RowsInit): Promise<RunData> {
     samples: rows && {
       count: rows.count,
       classes: rows.columns.find(({ classes }) => classes)?.classes,
+      ...(truncated && { truncated }),
       ...(unit !== undefined && rows.unitCount && { unitCount: { unit, ...rows.unitCount } }),
     },
     sampleShapes: rows && Object.fromEntries(rows.columns.map(({ input, sample }) => [input, sample])),
