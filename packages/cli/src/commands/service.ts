@@ -4,19 +4,20 @@ import {
   constants,
   existsSync,
   mkdirSync,
+  mkdtempSync,
   readFileSync,
   rmSync,
-  statSync,
   writeFileSync,
 } from 'node:fs';
-import { homedir, userInfo } from 'node:os';
-import { dirname } from 'node:path';
+import { homedir, tmpdir, userInfo } from 'node:os';
+import { dirname, join } from 'node:path';
 import { statusOf } from '@murmuration/run';
 import type { Command } from 'commander';
 import { entryFile } from '../entry-file.ts';
 import { CliError } from '../errors.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { launchdPlan } from '../service/launchd.ts';
+import { currentUser, ownerOf } from '../service/owner.ts';
 import type { Plan, ServiceInit, Step } from '../service/service.ts';
 import { systemdPlan } from '../service/systemd.ts';
 import { taskPlan } from '../service/task-scheduler.ts';
@@ -35,16 +36,6 @@ const planners: Readonly<Partial<Record<NodeJS.Platform, (init: ServiceInit) => 
   win32: taskPlan,
 };
 
-/** The name of a folder's owner; its number where this machine has no name for it. */
-function ownerOf(store: string): string {
-  const { uid: self, username } = userInfo();
-  // The folder of a service that is removed may be gone.
-  const uid = statSync(store, { throwIfNoEntry: false })?.uid ?? self;
-  if (uid === self) return username;
-  const { stdout } = spawnSync('id', ['-nu', `${uid}`], { encoding: 'utf8' });
-  return stdout?.trim() || `${uid}`;
-}
-
 function planFor({ store, system: isOfSystem }: ServiceOptions): Plan {
   const planner = planners[process.platform];
   if (!planner)
@@ -57,7 +48,7 @@ function planFor({ store, system: isOfSystem }: ServiceOptions): Plan {
   return planner({
     store,
     isOfSystem,
-    user: isOfSystem ? ownerOf(store) : userInfo().username,
+    user: isOfSystem ? ownerOf(store) : currentUser(),
     home: homedir(),
     userId: userInfo().uid,
     program: [process.execPath, entryFile],
@@ -65,7 +56,19 @@ function planFor({ store, system: isOfSystem }: ServiceOptions): Plan {
 }
 
 /** Runs a step, and returns what it prints. */
-function take({ command: [program, ...words], mayFail = false }: Step, { remedyFor }: Plan): string {
+function take({ file, ...step }: Step, plan: Plan): string {
+  if (!file) return run(step, plan);
+  const folder = mkdtempSync(join(tmpdir(), 'murmuration-'));
+  try {
+    const path = join(folder, plan.name);
+    writeFileSync(path, file);
+    return run({ ...step, command: [...step.command, path] }, plan);
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+function run({ command: [program, ...words], mayFail = false }: Step, { remedyFor }: Plan): string {
   const { status, error, stdout, stderr } = spawnSync(program, words, { encoding: 'utf8' });
   if (mayFail || status === 0) return stdout ?? '';
   const said = stderr?.trim().replaceAll('\n', '; ') || error?.message || `exit code ${status}`;

@@ -1,8 +1,6 @@
 import { join, resolve } from 'node:path';
-import { type Plan, type ServiceInit, serviceName, startCommand } from './service.ts';
-
-const escaped = (text: string): string =>
-  text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
+import { type Plan, type ServiceInit, serviceName, startCommand, stopSeconds } from './service.ts';
+import { escaped } from './xml.ts';
 
 export function launchdPlan(init: ServiceInit): Plan {
   const { isOfSystem, home, user, userId } = init;
@@ -29,6 +27,7 @@ ${strings.join('\n')}
 ${isOfSystem ? `  <key>UserName</key><string>${escaped(user)}</string>\n` : ''}  <key>RunAtLoad</key><true/>
   <key>KeepAlive</key><dict><key>SuccessfulExit</key><false/></dict>
   <key>ThrottleInterval</key><integer>30</integer>
+  <key>ExitTimeOut</key><integer>${stopSeconds}</integer>
   <key>StandardOutPath</key><string>${escaped(log)}</string>
   <key>StandardErrorPath</key><string>${escaped(log)}</string>
 </dict>

@@ -23,6 +23,8 @@ export interface ServiceInit {
 export interface Step {
   readonly command: readonly [string, ...string[]];
   readonly mayFail?: boolean;
+  /** The contents of a temporary file, whose path is the command's last word. */
+  readonly file?: Uint8Array;
 }
 
 export interface Plan {
@@ -38,6 +40,9 @@ export interface Plan {
   /** What people should know, beside that it is installed. */
   readonly note?: string;
 }
+
+/** How long a manager waits for a stop: a peer with an external trainer allows itself a minute for its checkpoint. */
+export const stopSeconds = 70;
 
 /** By the last part of its path: two folders of one name cannot both be services. */
 export const serviceName = (store: string): string =>

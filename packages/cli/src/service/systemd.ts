@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { type Plan, type ServiceInit, serviceName, startCommand } from './service.ts';
+import { type Plan, type ServiceInit, serviceName, startCommand, stopSeconds } from './service.ts';
 
 /** A word of a command: `%`, `$` and `\` mean something there, and a line ends it. */
 const quoted = (word: string): string =>
@@ -35,6 +35,7 @@ function remedyFor(said: string): string | undefined {
   return undefined;
 }
 
+/** The peer alone gets SIGTERM and stops its engine and trainer in order; it also restarts one that runs out of memory. */
 export function systemdPlan(init: ServiceInit): Plan {
   const { isOfSystem, home, user } = init;
   const name = serviceName(init.store);
@@ -57,7 +58,9 @@ ${isOfSystem ? 'Wants=network-online.target\nAfter=network-online.target\n' : ''
 ExecStart=${startCommand(init).map(quoted).join(' ')}
 ${isOfSystem ? `User=${user}\n` : ''}Restart=on-failure
 RestartSec=30
-TimeoutStopSec=70
+TimeoutStopSec=${stopSeconds}
+KillMode=mixed
+OOMPolicy=continue
 
 [Install]
 WantedBy=${isOfSystem ? 'multi-user' : 'default'}.target

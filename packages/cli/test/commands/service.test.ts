@@ -39,6 +39,36 @@ test('systemdPlan writes a unit that systemd takes, whatever the folder is calle
   }
 });
 
+test('each manager lets the peer save its checkpoint before it kills anything', () => {
+  const unit = systemdPlan(init).file?.text ?? '';
+  for (const line of ['KillMode=mixed', 'OOMPolicy=continue', 'TimeoutStopSec=70'])
+    assert.ok(unit.split('\n').includes(line), line);
+  assert.match(launchdPlan(init).file?.text ?? '', /<key>ExitTimeOut<\/key><integer>70</);
+});
+
+test('taskPlan runs as the owner, without a time limit, also on battery', () => {
+  for (const isOfSystem of [true, false]) {
+    const [create] = taskPlan({ ...init, store: '/R&D/Süd', user: 'CLINIC\\ada', isOfSystem }).install;
+    assert.equal(create?.command.at(-1), '/XML');
+    assert.deepEqual([...(create?.file?.subarray(0, 2) ?? [])], [0xff, 0xfe]);
+    const xml = new TextDecoder('utf-16le').decode(create?.file);
+    const value = (name: string): string | undefined => new RegExp(`<${name}>(.*?)</${name}>`).exec(xml)?.[1];
+    assert.deepEqual(
+      [
+        'ExecutionTimeLimit',
+        'DisallowStartIfOnBatteries',
+        'StopIfGoingOnBatteries',
+        'UserId',
+        'RunLevel',
+      ].map(value),
+      ['PT0S', 'false', 'false', 'CLINIC\\ada', 'LeastPrivilege'],
+    );
+    assert.equal(value('LogonType'), isOfSystem ? 'S4U' : 'InteractiveToken');
+    assert.match(value('Triggers') ?? '', isOfSystem ? /^<BootTrigger/ : /^<LogonTrigger><UserId>/);
+    assert.match(value('Arguments') ?? '', /"start" "--store" ".*R&amp;D.Süd"$/);
+  }
+});
+
 test('each system gets its commands, and folders with odd names stay whole', () => {
   const systemd = systemdPlan(init);
   assert.equal(systemd.name, 'murmur-peer-1');

@@ -53,8 +53,8 @@ async function answer({ id, call, parameters }: Extract<Request, { kind: 'call' 
 }
 
 process.on('disconnect', () => process.exit(0));
-// Ctrl-C, or a terminal that closes, reaches the whole group; the parent decides when its engine ends.
-for (const signal of ['SIGINT', 'SIGHUP'] as const) process.on(signal, () => undefined);
+// Ctrl-C, a terminal that closes, or a job scheduler reaches the whole group; the parent decides when its engine ends.
+for (const signal of ['SIGINT', 'SIGHUP', 'SIGTERM'] as const) process.on(signal, () => undefined);
 process.on('message', (request: Request) => {
   if (request.kind === 'init') void start(request.init);
   else if (request.kind === 'flushed') engine?.flushed(request.path);
