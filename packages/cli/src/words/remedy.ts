@@ -1,5 +1,5 @@
 /** Which option would mend an error. */
-import { resolve } from 'node:path';
+import { resolve, sep } from 'node:path';
 import type { FactError } from '@murmuration/base';
 import type { Command, Option } from 'commander';
 
@@ -166,10 +166,19 @@ const optionIn = (message: string, command: Command): string | undefined =>
       (option.long !== '--store' && typedFor(command, option).some((value) => isNamedIn(message, value))),
   )?.long;
 
+/** Whether the disk that is full may be another one than that of the data directory, as for a backup or an export. */
+function isFullElsewhere({ code, facts }: FactError<string>, command: Command): boolean {
+  const store: unknown = command.getOptionValue('store');
+  if (code !== 'disk-full' || typeof facts.path !== 'string' || typeof store !== 'string') return false;
+  return !(resolve(facts.path) + sep).startsWith(resolve(store) + sep);
+}
+
 /** The message of an error that ended this command, with the option that would mend it unless it names one. */
-export function withRemedy({ name, code, message }: FactError<string>, command: Command | undefined): string {
+export function withRemedy(error: FactError<string>, command: Command | undefined): string {
+  const { name, code, message } = error;
   const flags = command?.options.map(({ long }) => long ?? '') ?? [];
   if (!command || flags.some((flag) => isNamedIn(message, flag))) return message;
+  if (isFullElsewhere(error, command)) return message;
   const [, installation] =
     installations.find(([said]) => code === 'trainer-failed' && said.test(message)) ?? [];
   if (installation) return withSentence(message, installation);

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { dirname, join, relative, resolve } from 'node:path';
 import { decodeRunConfig, MiB } from '@murmuration/base';
-import { removeFile } from '@murmuration/files';
+import { diskError, removeFile } from '@murmuration/files';
 import { copyLedger, openStore, type Store } from '@murmuration/store';
 import { noteFile } from '../../audit/note-file.ts';
 import { RunError } from '../../errors.ts';
@@ -195,6 +195,11 @@ export async function backUp(options: BackupOptions): Promise<Backup> {
         await handle.close();
       }
       await checkTarget(file, facts, replaces);
+    }).catch((error: NodeJS.ErrnoException) => {
+      // Temporary copies are made beside the backup, so it is that disk, whichever file was being copied.
+      throw error.code === 'disk-full'
+        ? diskError({ ...error, code: 'ENOSPC' }, 'write the backup', file)
+        : error;
     });
     const { link: _, ...told } = facts;
     const bytes = statSync(file).size;

@@ -1,0 +1,88 @@
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import type { PeerStatus } from '@murmuration/peer';
+import { temporaryFolder } from '../../../test/temporary-folder.ts';
+import { torchPython } from '../../../test/torch-python.ts';
+import { exitOf, lineOf, murmur, runMurmur, startMurmur } from './murmur-process.ts';
+
+const bounded = { timeout: 400_000 };
+const isLinux = process.platform === 'linux';
+
+const treeOf = (pid: number): number[] => [
+  pid,
+  ...readdirSync(`/proc/${pid}/task`)
+    .flatMap((task) => readFileSync(`/proc/${pid}/task/${task}/children`, 'utf8').split(' '))
+    .filter(Boolean)
+    .flatMap((child) => treeOf(Number(child))),
+];
+
+/** Stops a peer within its first round, which is too long to end: only the stop can write a checkpoint. */
+async function stoppedPeer(t: TestContext, words: readonly string[] = []): Promise<string> {
+  const folder = temporaryFolder(t);
+  const [store, text] = [join(folder, 'peer'), join(folder, 'text.txt')];
+  writeFileSync(text, Array.from({ length: 200 }, (_, line) => `line ${line} of a text`).join('\n'));
+  const sizes = ['--context', '32', '--width', '64', '--layers', '2', '--heads', '2', '--steps', '10000'];
+  const init = await runMurmur('init', '--store', store, '--batch', '2', ...sizes);
+  assert.equal(init.code, 0, init.stderr);
+  const alone = ['--listen', '/ip4/127.0.0.1/tcp/0', '--no-mdns', '--threads', '1', '--json'];
+  const peer = startMurmur(['start', '--store', store, '--data', text, ...alone, ...words]);
+  t.after(() => peer.kill('SIGKILL'));
+  const exit = exitOf(peer);
+  await lineOf(peer, ({ status }) => ((status as PeerStatus | undefined)?.step ?? 0) > 0);
+  assert.ok(!existsSync(join(store, 'engine', 'checkpoint-0')));
+  for (const pid of treeOf(peer.pid as number)) process.kill(pid, 'SIGTERM');
+  const { code, stderr } = await exit;
+  assert.equal(code, 0, stderr);
+  assert.ok(existsSync(join(store, 'engine', 'checkpoint-0')));
+  return store;
+}
+
+test('SIGTERM to the peer and its engine leaves a checkpoint', { ...bounded, skip: !isLinux }, async (t) => {
+  await stoppedPeer(t);
+});
+
+test('SIGTERM to the peer, its engine and PyTorch leaves a checkpoint', {
+  ...bounded,
+  skip: torchPython.skip || !isLinux,
+}, async (t) => {
+  await stoppedPeer(t, ['--trainer', 'torch', '--launch', `env OMP_NUM_THREADS=1 '${torchPython.path}'`]);
+});
+
+/** Runs a command with a file system of 64 KiB at `folder`, in a mount namespace of its own. */
+const withSmallDisk = (folder: string, ...command: string[]) =>
+  spawnSync(
+    'unshare',
+    ['-rm', 'sh', '-c', 'mount -t tmpfs -o size=64k tmpfs "$0" && exec "$@"', folder, ...command],
+    {
+      encoding: 'utf8',
+      timeout: 120_000,
+    },
+  );
+
+test('a backup or an export to a full disk does not blame the data directory', bounded, async (t) => {
+  const disk = join(temporaryFolder(t), 'disk');
+  mkdirSync(disk);
+  if (withSmallDisk(disk, 'true').status !== 0) return t.skip('no mount namespaces here');
+  const store = await stoppedPeer(t);
+  for (const [command, name] of [
+    ['backup', 'peer.murmur'],
+    ['export', 'model.onnx'],
+    ['export', 'model'],
+  ] as const) {
+    const { status, stderr } = withSmallDisk(
+      disk,
+      process.execPath,
+      murmur,
+      command,
+      join(disk, name),
+      '--store',
+      store,
+    );
+    assert.equal(status, 1, stderr);
+    assert.match(stderr, /no\s+space\s+left/);
+    assert.ok(stderr.includes(disk) && !stderr.includes(store) && !stderr.includes('--store'), stderr);
+  }
+});
