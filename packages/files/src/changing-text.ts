@@ -9,10 +9,16 @@ export interface ChangingText {
   read(): string | undefined;
 }
 
-/** Text as editors and shells of all systems save it: UTF-8, or UTF-16 with a mark, as older PowerShells write it. */
+/** Text as editors and shells of all systems save it: UTF-8, UTF-16 with a byte order mark, or else Windows-1252. */
 function decode(bytes: Uint8Array): string {
-  const isUtf16 = bytes[0] === 0xff && bytes[1] === 0xfe;
-  return new TextDecoder(isUtf16 ? 'utf-16le' : 'utf-8').decode(bytes);
+  if (bytes[0] === 0xff && bytes[1] === 0xfe) return new TextDecoder('utf-16le').decode(bytes);
+  if (bytes[0] === 0xfe && bytes[1] === 0xff) return new TextDecoder('utf-16be').decode(bytes);
+  const hasUtf8Mark = bytes[0] === 0xef && bytes[1] === 0xbb;
+  try {
+    return new TextDecoder('utf-8', { fatal: !hasUtf8Mark }).decode(bytes);
+  } catch {
+    return new TextDecoder('windows-1252').decode(bytes);
+  }
 }
 
 export function changingText(path: string, bytesMax: number): ChangingText {

@@ -149,3 +149,21 @@ test('a running peer keeps to a changed policy, notes the change, and stops wher
   assert.deepEqual(changes[1]?.to, []);
   assert.ok(changes[0]?.name?.startsWith(cidOf(new TextEncoder().encode('megabytes_a_day = 8_640\n'))));
 });
+
+test('readPolicy reads the same names from every encoding that editors save', (t) => {
+  const directory = mkdtempSync(join(tmpdir(), 'murmuration-policy-'));
+  t.after(() => rmSync(directory, { recursive: true, force: true }));
+  const text = 'approver = "Klinikum Süd"\r\n';
+  const utf16 = (): Buffer => Buffer.from(`\ufeff${text}`, 'utf16le');
+  const saved = [
+    Buffer.from(text),
+    Buffer.from(`\ufeff${text}`),
+    Buffer.from(text, 'latin1'),
+    utf16(),
+    utf16().swap16(),
+  ];
+  for (const bytes of saved) {
+    writeFileSync(join(directory, 'policy.toml'), bytes);
+    assert.equal(readPolicy(directory)?.values.approver, 'Klinikum Süd');
+  }
+});
