@@ -125,8 +125,13 @@ const metrics: readonly Metric[] = [
   },
 ];
 
+/** The format has no escape for other control characters, and they would reach the terminal of whoever uses curl. */
 const escaped = (text: string): string =>
-  text.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('\n', '\\n');
+  text
+    .replaceAll('\\', '\\\\')
+    .replaceAll('"', '\\"')
+    .replaceAll('\n', '\\n')
+    .replace(/\p{Cc}/gu, '\ufffd');
 
 const labelsInText = (labels: Labels): string =>
   `{${Object.entries(labels)

@@ -4,9 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { noteRestored, textModel } from '@murmuration/peer';
-import { found } from '@murmuration/run';
+import { found, watchRun } from '@murmuration/run';
 import { openStore } from '@murmuration/store';
 import { createPage, type PageInit, type Update } from '../src/index.ts';
+import { metricsText } from '../src/metrics.ts';
 
 const name = 'our "own" <img src=x onerror=alert(1)>';
 
@@ -62,6 +63,16 @@ test('createPage tells its numbers to Prometheus, whatever the run is called', a
   for (const line of lines) assert.match(line, line.startsWith('#') ? /^# (HELP|TYPE) murmur_/ : sample);
   assert.ok(lines.some((line) => line.startsWith('murmur_running{') && line.endsWith(' 0')));
   assert.ok(lines.some((line) => /^murmur_finding\{.*kind="stopped"/.test(line)));
+});
+
+test('metricsText has no control character but the ends of its lines', async (t) => {
+  const { directory } = await open(t);
+  const watch = await watchRun(directory);
+  t.after(() => watch.close());
+  const picture = watch.look();
+  const text = metricsText({ ...picture, run: { ...picture.run, name: 'a\u001b[2J\r\u009bb' } });
+  assert.match(text, /a\ufffd\[2J\ufffd\ufffdb/);
+  assert.doesNotMatch(text.replaceAll('\n', ''), /\p{Cc}/u);
 });
 
 test('createPage gives its files to anybody, and lets them run nothing else', async (t) => {
