@@ -4,7 +4,11 @@ import { GiB, KiB, MiB, minute, second } from '@murmuration/base';
 // documents/
 
 export const filesMax = 200_000;
+/** Python's `json` stops at about the same depth. */
+export const jsonDepthMax = 1_000;
 export const folderDepthMax = 32;
+/** Files that a scan for changes examines before it yields to the event loop: about a millisecond on a local disk. */
+export const listedAtOnce = 128;
 
 /** A longer text is handed on in pieces. */
 export const textPieceBytes: number = 4 * MiB;

@@ -1,7 +1,9 @@
 /** Small files of records as they are, for whoever needs more of them than a text. */
+
 import { basename } from 'node:path';
 import { jsonBytesMax } from '../defaults.ts';
 import { DocumentsError, inOneLine, LeftOut, reasonOf, TooLong } from '../errors.ts';
+import { parseJson } from '../parse-json.ts';
 import { reasonUnread } from './encodings/unread.ts';
 import { namedBy } from './find-files.ts';
 import { recordsInParquet } from './formats/parquet.ts';
@@ -19,7 +21,7 @@ export type PlacedRecord =
 
 function parsed(place: string, json: string): PlacedRecord {
   try {
-    return { place, value: JSON.parse(json) };
+    return { place, value: parseJson(json) };
   } catch (error) {
     return { place, problem: `invalid JSON: ${inOneLine((error as Error).message)}` };
   }

@@ -1,6 +1,8 @@
 /** Slack's export: `users.json`, and for each channel a folder with a file for each day. */
+
 import { posix } from 'node:path';
 import { inOneLine, LeftOut } from '../../errors.ts';
+import { parseJson } from '../../parse-json.ts';
 import { type Fields, isFields } from '../conversations/fields.ts';
 import { type Author, type ChatExport, type ChatMessage, namesAmong } from './chat.ts';
 
@@ -30,7 +32,7 @@ const plain = (text: string, users: ReadonlyMap<unknown, Author>): string =>
 
 function listIn(name: string, json: string): readonly Fields[] {
   try {
-    return [JSON.parse(json)].flat().filter(isFields);
+    return [parseJson(json)].flat().filter(isFields);
   } catch (error) {
     throw new LeftOut(`invalid JSON: in ${name}, ${inOneLine((error as Error).message)}`);
   }

@@ -1,5 +1,7 @@
 /** Fields of records and messages, by names that do not depend on how a data set spells them. */
+
 import { knownNamesMax } from '../../defaults.ts';
+import { parseJson } from '../../parse-json.ts';
 
 export type Fields = Readonly<Record<string, unknown>>;
 
@@ -40,7 +42,7 @@ export function givenIn(fields: Fields): ReadonlyMap<string, unknown> {
 export function unquoted(value: unknown): unknown {
   if (typeof value !== 'string' || !/^\s*[[{]/.test(value)) return value;
   try {
-    return JSON.parse(value);
+    return parseJson(value);
   } catch {
     return value;
   }

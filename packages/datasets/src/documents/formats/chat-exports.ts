@@ -1,7 +1,9 @@
 /** Exports of messengers, from which the replies of one speaker are learned. */
+
 import { posix } from 'node:path';
 import { jsonBytesMax, probeBytes } from '../../defaults.ts';
 import { LeftOut, TooLong } from '../../errors.ts';
+import { parseJson } from '../../parse-json.ts';
 import type { ChatExport } from '../chats/chat.ts';
 import { discordIn } from '../chats/discord.ts';
 import { conversationsIn } from '../chats/exchanges.ts';
@@ -94,7 +96,7 @@ async function objectIn(file: SourceFile, sign: RegExp): Promise<Fields> {
   if (!isOneObject || !sign.test(beginning)) return {};
   const json = await wholeText(file);
   try {
-    const value: unknown = JSON.parse(json);
+    const value: unknown = parseJson(json);
     return isFields(value) ? value : {};
   } catch {
     return {};

@@ -1,5 +1,6 @@
 import { rowCharactersMax } from '../../defaults.ts';
 import { inOneLine, LeftOut } from '../../errors.ts';
+import { parseJson } from '../../parse-json.ts';
 import { isMessages } from '../conversations/messages.ts';
 import type { TextContent } from '../source/source-file.ts';
 import type { Format } from './format.ts';
@@ -11,7 +12,7 @@ const lineFeed = 10;
 
 /** The object in a line, or a text as one. Throws where it is no JSON. */
 function recordIn(line: string): FileRecord {
-  const value: unknown = JSON.parse(line.endsWith(',') ? line.slice(0, -1) : line);
+  const value: unknown = parseJson(line.endsWith(',') ? line.slice(0, -1) : line);
   return Array.isArray(value) && !isMessages(value)
     ? Object.fromEntries(value.entries())
     : asRecord(value, 'text');

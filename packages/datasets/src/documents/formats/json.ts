@@ -1,5 +1,6 @@
 import { jsonBytesMax } from '../../defaults.ts';
 import { inOneLine, LeftOut } from '../../errors.ts';
+import { parseJson } from '../../parse-json.ts';
 import { conversationIn, isTaskField } from '../conversations/conversation.ts';
 import { isFields, UnknownShape } from '../conversations/fields.ts';
 import type { TextContent } from '../source/source-file.ts';
@@ -57,8 +58,9 @@ async function wholeText(text: TextContent): Promise<Buffer> {
 async function parsed(text: TextContent): Promise<unknown> {
   const bytes = await wholeText(text);
   try {
-    return JSON.parse(bytes.toString());
+    return parseJson(bytes.toString());
   } catch (error) {
+    if (error instanceof LeftOut) throw error;
     throw new LeftOut(`invalid JSON: ${inOneLine((error as Error).message)}`);
   }
 }
@@ -76,7 +78,7 @@ async function* recordsOfLongList(text: TextContent, rows: RowCheck): AsyncGener
     if (json.trim() === '') return [];
     number++;
     try {
-      const value: unknown = JSON.parse(json);
+      const value: unknown = parseJson(json);
       rows.good();
       return [value];
     } catch (error) {

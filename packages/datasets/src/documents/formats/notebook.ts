@@ -1,5 +1,6 @@
 import { jsonBytesMax } from '../../defaults.ts';
 import { LeftOut } from '../../errors.ts';
+import { parseJson } from '../../parse-json.ts';
 import type { Format } from './format.ts';
 
 interface Cell {
@@ -13,7 +14,7 @@ export const notebook: Format = {
   matches: ({ text, extension }) => text !== undefined && extension === '.ipynb',
   async read({ text }) {
     if (!text) throw new LeftOut('no text');
-    const { cells = [] } = JSON.parse((await text.whole(jsonBytesMax)).toString()) as {
+    const { cells = [] } = parseJson((await text.whole(jsonBytesMax)).toString()) as {
       cells?: readonly Cell[];
     };
     const written = cells
