@@ -58,6 +58,7 @@ export { countTokens } from './corpus/count-tokens.ts';
 export { createCorpus, recallCorpus } from './corpus/create-corpus.ts';
 export { createUnitCorpus, recallUnitCorpus } from './corpus/create-unit-corpus.ts';
 export { encodeConversation } from './corpus/encoded.ts';
+export { eraseRemoved } from './corpus/erase-removed.ts';
 export { filesRead } from './corpus/files-read.ts';
 export { createPace, type FilesRead } from './corpus/reading-pace.ts';
 export type { TokenFile } from './corpus/stored-stream.ts';
@@ -65,11 +66,13 @@ export type { Split } from './corpus/take-split.ts';
 export { UnitCounter } from './corpus/unit-counter.ts';
 export { evaluationContextMax, heldOutShare, npyHeaderBytesMax, smallBytesMax } from './defaults.ts';
 export { speakersInWords } from './documents/chats/speakers.ts';
+export { dataRevision } from './documents/data-revision.ts';
 export type {
   ReadingOptions,
   ReadingProgress as DocumentsProgress,
   UnitOptions,
 } from './documents/formats/reading.ts';
+export { passedOverReason } from './documents/passed-over.ts';
 export type { FileRecords, PlacedRecord } from './documents/read-records.ts';
 export { readRecords } from './documents/read-records.ts';
 export { readTexts } from './documents/read-texts.ts';

@@ -6,6 +6,25 @@ import type { ReadFile } from '../documents/text-taker.ts';
 /** Has the form of an index, and names the files of stores that were made anew. */
 const earlierName = 'read-earlier.jsonl';
 
+export const storeNames = ['tokens', 'few-tokens', 'unit-tokens'] as const;
+
+/** No file has this size, so an erased one is never recalled. */
+const erasedSize = -1;
+
+export const isErased = ({ size }: ReadFile): boolean => size === erasedSize;
+
+/** What stays of a file whose tokens are gone: that the model was trained on it. */
+export const withoutText = ({ path, format }: ReadFile): ReadFile => ({
+  path,
+  format,
+  size: erasedSize,
+  modifiedMs: 0,
+  documents: 0,
+  bytes: 0,
+  beginning: '',
+  digest: '',
+});
+
 function fileIn(line: string): ReadFile[] {
   try {
     return [(JSON.parse(line) as { readonly file: ReadFile }).file];
@@ -22,19 +41,21 @@ function filesIn(indexes: readonly string[]): ReadFile[] {
       .slice(1, -1)
       .flatMap(fileIn),
   );
-  return [...new Map(files.map((file) => [file.path, file])).values()];
+  // One store may have erased an earlier version of a file that another one has read since.
+  const erasedFirst = [...files.filter(isErased), ...files.filter((file) => !isErased(file))];
+  return [...new Map(erasedFirst.map((file) => [file.path, file])).values()];
 }
 
 /** Before a store is removed: the model has been trained on its files, whatever becomes of their tokens. */
 export function keepFilesRead(store: string): void {
   const [earlier, index] = [join(dirname(store), earlierName), join(store, 'index.jsonl')];
   if (!existsSync(index)) return;
-  const lines = filesIn([earlier, index]).map((file) => `${JSON.stringify({ file })}\n`);
+  const lines = filesIn([earlier, index]).map((file) => `${JSON.stringify({ file: withoutText(file) })}\n`);
   writeWholeFile(earlier, `{}\n${lines.join('')}`, { temporary: `${earlier}.partial` });
 }
 
 /** All files that were read into a folder, as they were read last; absent where it has no tokens. */
 export function filesRead(directory: string): readonly ReadFile[] | undefined {
-  const indexes = ['tokens', 'few-tokens', 'unit-tokens'].map((name) => join(directory, name, 'index.jsonl'));
+  const indexes = storeNames.map((name) => join(directory, name, 'index.jsonl'));
   return indexes.some(existsSync) ? filesIn([join(directory, earlierName), ...indexes]) : undefined;
 }

@@ -88,6 +88,11 @@ export function noteReading(store: TokenStore, files: readonly StoredFile[], tok
   return reading;
 }
 
+/** The validation tokens in use are copies. */
+export function removeReading(directory: string): void {
+  for (const name of [noteName, measuredName]) removeFile(join(directory, name));
+}
+
 const missingName = 'missing';
 
 /** Files that are gone, where that is news since the last reading. */

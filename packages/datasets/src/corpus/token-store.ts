@@ -270,7 +270,8 @@ export class TokenStore<Name extends string = SplitColumn> {
   }
 }
 
-const besides = (directory: string): { readonly copy: string; readonly old: string } => ({
+/** Where a store is copied to, and moved away to, while it is compacted. */
+export const besides = (directory: string): { readonly copy: string; readonly old: string } => ({
   copy: `${directory}.copy`,
   old: `${directory}.old`,
 });

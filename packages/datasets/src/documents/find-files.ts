@@ -6,6 +6,7 @@ import { type BigIntStats, type Dirent, globSync, readdirSync, statSync } from '
 import { sep } from 'node:path';
 import { filesMax, folderDepthMax } from '../defaults.ts';
 import { DocumentsError } from '../errors.ts';
+import { outputFolderReason, passedOverReason } from './passed-over.ts';
 import type { LeftFile } from './report.ts';
 import { isOfExport, type SlackFolder, slackFolderAt } from './source/slack-folder.ts';
 
@@ -18,14 +19,6 @@ export interface FoundFiles {
   readonly bytes: number;
   readonly left: readonly LeftFile[];
 }
-
-/** Names that are no one's text, and why. */
-const passedOver: readonly (readonly [name: RegExp, reason: string])[] = [
-  [/^~\$|^\.~lock\./, 'editor lock file'],
-  [/^\./, 'hidden'],
-  [/~$|\.(bak|backup|old|orig|swp|tmp)$/i, 'backup or temporary file'],
-  [/^(thumbs\.db|desktop\.ini|__MACOSX)$/i, 'system file'],
-];
 
 const join = (folder: Buffer, name: Buffer): Buffer =>
   Buffer.concat([folder, Buffer.from(folder.at(-1) === sep.charCodeAt(0) ? '' : sep), name]);
@@ -80,8 +73,12 @@ class Search {
   }
 
   #takeFolder(folder: Buffer, depth: number, isInExport: boolean): void {
-    if (depth > folderDepthMax) {
-      this.leave(folder, `folders nested more than ${folderDepthMax} deep`);
+    const skipped =
+      depth > folderDepthMax
+        ? `folders nested more than ${folderDepthMax} deep`
+        : outputFolderReason(folder.toString(), depth);
+    if (skipped !== undefined) {
+      this.leave(folder, skipped);
       return;
     }
     const slack = slackFolderAt(folder.toString(), depth === 0);
@@ -90,7 +87,7 @@ class Search {
       const path = join(folder, entry.name);
       const name = entry.name.toString();
       if ((slack || isInExport) && isOfExport(name)) continue;
-      const reason = passedOver.find(([pattern]) => pattern.test(name))?.[1];
+      const reason = passedOverReason(name);
       if (reason !== undefined) this.leave(path, reason);
       else if (entry.isSymbolicLink()) this.#links.push({ path, depth: depth + 1 });
       else this.take(path, depth + 1, slack !== undefined);

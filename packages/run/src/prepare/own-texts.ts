@@ -25,8 +25,8 @@ export async function ownTexts(directory: string): Promise<OwnTexts> {
   try {
     const { data: paths = [] } = savedConfig(store);
     // Files of earlier paths stay for a while.
-    const files = filesRead(join(directory, 'engine', 'texts'))?.filter(({ path }) =>
-      paths.some((one) => isIn(path, one)),
+    const files = filesRead(join(directory, 'engine', 'texts'))?.filter(
+      ({ path, documents }) => documents > 0 && paths.some((one) => isIn(path, one)),
     );
     if (!files || paths.length === 0) return { paths };
     return { paths, read: { files: files.length, bytes: files.reduce((sum, { bytes }) => sum + bytes, 0) } };
