@@ -104,6 +104,7 @@ test('unsent steps never leave under another promise, other data, or none', asyn
     [initOf('epsilon=1,unit=patient'), 1],
     [initOf('epsilon=100,unit=patient', there), 1],
     [initOf(undefined, there), 1],
+    [{ ...first, dataRevision: 'written again' }, 1],
     [first, 3],
   ] as const) {
     const directory = temporaryFolder(test);

@@ -80,6 +80,7 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
         if (tls) save({ tls });
         if (mdns === false) save({ mdns });
       },
+      checkData: () => protectedData.checkAgain(),
       promise: () => save({ privacy: config.privacy }),
       withdraw: () => save({ privacy: saved.privacy, privacyUnits: saved.privacyUnits }),
       remember() {

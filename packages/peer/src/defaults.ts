@@ -181,5 +181,14 @@ export const trialAddressesMax = 8;
 
 /** A peer that reads text for longer takes part meanwhile, which takes a few seconds to begin and to end. */
 export const interimReadingMinSeconds = 20;
+/** Data files are scanned for changes so often, or less often where a scan would take more than this share of the time. */
+export const dataScanEveryMs: number = 2 * second;
+export const dataScanShare = 0.02;
+/** Changed files are reloaded once they have been stable for so long: a copy in progress rarely stalls longer. */
+export const dataSettleMs: number = 3 * second;
+/** A file that never stops growing delays the removal of other records by no more than this. */
+export const dataSettleMaxMs: number = 5 * minute;
+/** Share of the time that reloads may take, within that delay. */
+export const reloadShare = 0.2;
 /** Deltas that the engine gets at once to score: those of some ten peers with 10 M parameters in eight rounds. */
 export const scoredBytesMax: number = 32 * MiB;

@@ -60,6 +60,8 @@ interface RunningPeerInit {
   readonly onSend: OnSend | undefined;
   /** Called once the peer listens: a folder whose peer could not even do that is nobody's. */
   enter(): void;
+  /** Called before the data are read again; throws if they must not be trained on. */
+  checkData(): void;
   /** Called before anything is learned by a new promise: a peer that is killed then has not forgotten it. */
   promise(): void;
   /** Called once the settings have proved to work. */
@@ -503,6 +505,7 @@ export class RunningPeer implements Peer {
   /** Stays for those who are behind, and in a converged run for a newcomer that is still on its way to its first round. */
   async #linger(round: number, waitedMs = lingerMs): Promise<void> {
     await sleep(lingerMs, this.#abort.signal).catch(() => undefined);
+    if (this.#sessions.isReloading && !this.#abort.signal.aborted) return this.#linger(round, waitedMs);
     const session = this.#abort.signal.aborted ? undefined : this.#session;
     if (!session || session.view.phase === 'ended') return this.#finish.resolve();
     const { head, members, guests = [] } = session.view;
@@ -518,7 +521,7 @@ export class RunningPeer implements Peer {
     for (const interval of this.#intervals) clearInterval(interval);
     this.#loopDelay.stop();
     this.#admission.stop();
-    await this.#session?.stop();
+    await this.#sessions.stop();
     if (this.#session) this.#tellStatus(true);
     this.#saveAddresses();
     await this.#network?.stop();

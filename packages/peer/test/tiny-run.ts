@@ -22,7 +22,10 @@ export async function createTinyRun(
     quorum?: 'crash' | 'byzantine';
     stallMs?: number;
     batch?: number;
-  } & Pick<Partial<RunOptions>, 'privacy' | 'aggregation' | 'defence' | 'scores' | 'evaluation'> = {},
+  } & Pick<
+    Partial<RunOptions>,
+    'privacy' | 'aggregation' | 'defence' | 'scores' | 'evaluation' | 'trusted' | 'model'
+  > = {},
 ): Promise<TinyRun> {
   const { founders = 1, rounds = 4, steps = 2, batch = 2, stallMs = 0, ...rules } = options;
   const directory = mkdtempSync(join(tmpdir(), 'murmuration-peer-'));
@@ -41,8 +44,8 @@ export async function createTinyRun(
     steps,
     overlapSteps: 2,
     batch,
-    ...rules,
     model: textModel({ context: 32, width: 32, layers: 1, heads: 2 }),
+    ...rules,
     snapshotEvery: 2,
     graceMs: 1_000,
     viewTimeoutMs: 2_000,

@@ -104,7 +104,16 @@ export async function prepareTrainer(
   try {
     const units = data.units?.();
     protection =
-      privacy && units && openProtection({ privacy, run, units, directory: init.directory, randomness });
+      privacy &&
+      units &&
+      openProtection({
+        privacy,
+        run,
+        units,
+        directory: init.directory,
+        dataRevision: init.dataRevision,
+        randomness,
+      });
   } catch (error) {
     await trainer?.close();
     throw error;

@@ -60,4 +60,9 @@ export interface TrainingInit extends DataSettings, Omit<ComputeSettings, 'devic
         readonly declaredUnits?: number | undefined;
       }
     | undefined;
+  /**
+   * Changes whenever a data file is written. With `privacy`, unsent work is then dropped even if the records are the same:
+   * others can notice that, and must not learn from it whether a record changed.
+   */
+  readonly dataRevision?: string | undefined;
 }

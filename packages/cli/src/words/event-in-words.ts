@@ -124,8 +124,14 @@ export function eventInWords(event: PeerEvent): string | undefined {
         : `skipped ${event.count} training samples, including: ${event.first}`;
     case 'files-missing':
       return event.count === 1
-        ? `a data file from an earlier start is missing and is not trained on: ${event.first}`
-        : `${event.count} data files from an earlier start are missing and are not trained on, including: ${event.first}`;
+        ? `a data file that was read earlier is missing and is not trained on: ${event.first}`
+        : `${event.count} data files that were read earlier are missing and are not trained on, including: ${event.first}`;
+    case 'data-changed':
+      return 'the data files have changed: reloading them';
+    case 'data-unusable':
+      return `cannot train on the changed data; this peer still votes: ${event.reason}`;
+    case 'files-skipped':
+      return `skipped ${event.count === 1 ? '' : `${event.count} changed files, including `}${event.path}: ${event.reason}`;
     case 'units-miscounted':
       return `the DP-SGD sampling rate is set for ${event.planned} privacy units, but the training data has ${event.count}. The privacy guarantee holds, but training suffers: pass a round number that may be public as --privacy-units`;
     case 'steps-skipped':

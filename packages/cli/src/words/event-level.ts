@@ -44,6 +44,8 @@ export function levelOf(event: PeerEvent): Level {
     case 'end-stays':
     case 'samples-skipped':
     case 'files-missing':
+    case 'files-skipped':
+    case 'data-unusable':
     case 'units-miscounted':
     case 'steps-skipped':
     case 'trainer-stopped':

@@ -30,6 +30,7 @@ export class EventWords {
   #rounds = new RoundSpan();
   #status: PeerStatus | undefined;
   #self: PeerId | undefined;
+  #hasReloaded = false;
 
   constructor({ now = () => performance.now(), nameOf = (peer) => peer }: EventWordsInit = {}) {
     this.#now = now;
@@ -56,6 +57,12 @@ export class EventWords {
       case 'retired':
         // Seats change all the time in a trusted run, and nobody's weight depends on them.
         return this.#status?.trusted ? [] : this.#inWords(event);
+      case 'data-changed':
+        this.#hasReloaded = true;
+        return this.#inWords(event);
+      case 'opened':
+        // The model and the device are the same as before.
+        return this.#hasReloaded && levelOf(event) === 'info' && !event.isReading ? [] : this.#inWords(event);
       case 'status':
         this.#status = event.status;
         break;

@@ -17,6 +17,7 @@ const reasons: Readonly<Record<Rest['reason'], string>> = {
   'in-use': 'other programs are using the machine',
   disk: 'the disk is nearly full',
   memory: 'not enough memory for a training step',
+  data: 'the data files have changed and cannot be used (the log has the cause); fix them, and training resumes',
   'budget-spent':
     'the privacy budget is spent (see `murmur status`; data about other people gets its own budget with --privacy-new-cohort)',
 };
@@ -28,6 +29,7 @@ const shortReasons: Readonly<Record<Rest['reason'], string>> = {
   'in-use': 'machine in use',
   disk: 'disk nearly full',
   memory: 'not enough memory',
+  data: 'data unusable',
   'budget-spent': 'privacy budget spent',
 };
 

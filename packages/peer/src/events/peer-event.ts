@@ -79,6 +79,12 @@ export type PeerEvent =
    * The peer has read its text data; `left` lists the skipped files. Sent before the `opened` that starts training.
    */
   | ({ readonly kind: 'documents' } & TextsReport)
+  /** Data files were added, replaced or removed. The peer reloads them: `documents` or `samples`, and `opened` follow. */
+  | { readonly kind: 'data-changed' }
+  /** The changed data cannot be trained on. The peer follows the run and votes until they change again. */
+  | { readonly kind: 'data-unusable'; readonly reason: string }
+  /** A reload skipped `count` more text files than before; the first is `path`. Training continues on the others. */
+  | { readonly kind: 'files-skipped'; readonly count: number; readonly path: string; readonly reason: string }
   /** The peer has read its arrays or images. */
   | ({ readonly kind: 'samples' } & SamplesReport)
   /**

@@ -104,6 +104,19 @@ export class ProtectedData {
       this.#change({ ledger: privacyLedger() });
   }
 
+  /** For files that have changed since the start. Throws `PeerError` `data-protected`, `BudgetError` `disk`. */
+  checkAgain(): void {
+    const { config, waives } = this.#init;
+    if (!trainsWith(config)) return;
+    if (config.privacy) this.#noteProtected(config.privacy);
+    else if (!waives) this.#expectUnprotected();
+  }
+
+  #noteProtected(guarantee: Guarantee): void {
+    for (const folder of [this.#own, ledgerOf(this.#store)])
+      noteProtected(folder, this.#init.config.data, guarantee);
+  }
+
   /** Called when the settings of this start are stored. */
   remember(): void {
     const { config, waives } = this.#init;
@@ -144,7 +157,7 @@ export class ProtectedData {
         );
     }
     const ledger = ledgerOf(this.#store);
-    for (const folder of [own, ledger]) noteProtected(folder, config.data, guarantee);
+    this.#noteProtected(guarantee);
     const { peer } = this.#store.identity;
     if (isMarkedRestored(own) && isLedgerOf(ledger, { peer, own, registration })) clearRestored(own);
     const isUnknown = isMarkedRestored(own) && spent === undefined;

@@ -129,13 +129,18 @@ export class EarlyStopping {
 
 /** Of a peer that trains in a run with early stopping. */
 export function earlyStoppingOf(
-  { run, config }: { readonly run: RunConfig; readonly config: PeerConfig },
+  {
+    run,
+    config,
+    dataRevision,
+  }: { readonly run: RunConfig; readonly config: PeerConfig; readonly dataRevision?: string | undefined },
   { documents, samples }: Pick<EngineState, 'documents' | 'samples'>,
   store: Pick<Store, 'getSetting' | 'putSetting'>,
 ): EarlyStopping | undefined {
   if (!run.trusted?.earlyStopping || !trainsWith(config)) return undefined;
   const count = documents?.training?.samples ?? samples?.count ?? 1;
-  const data = JSON.stringify([config.data, count, documents?.bytes, documents?.tokens]);
+  // Rows can be replaced without changing their number.
+  const data = JSON.stringify([config.data, count, documents?.bytes, documents?.tokens ?? dataRevision]);
   const stepSamples = run.batch * run.inner.accumulate;
   return new EarlyStopping(
     { data, epochSteps: count / stepSamples, stepRows: samples && stepSamples },

@@ -63,6 +63,8 @@ export interface SessionInit {
   readonly measures: boolean;
   /** Whether the owner has just named the evaluation sets: those that cannot be measured are an error. */
   readonly hasNewSets?: boolean;
+  /** Changes whenever a data file does. */
+  readonly dataRevision?: string | undefined;
   /** What the engine may hold of the memory, and how many ways to make a step have taken more. */
   readonly memory?: EngineMemory | undefined;
 }
@@ -126,6 +128,7 @@ export class Session {
       loggedCalls(await createEngine(engineInit).catch(refuseTrainerWithoutClip), 'peer:engine');
     const engineInit: EngineInit = {
       ...engineInitOf(init, components.store, config),
+      dataRevision: init.dataRevision,
       memoryMaxBytes: init.memory?.bytesMax,
       waysPassed: init.memory?.waysPassed,
       signal: components.signal,
@@ -305,6 +308,11 @@ export class Session {
 
   get hasConverged(): boolean {
     return this.#end.hasConverged;
+  }
+
+  /** Whether this peer has data on which it has not stopped improving. */
+  get isImproving(): boolean {
+    return this.#trains && !this.#end.isIdle;
   }
 
   get progress(): TrainProgress | undefined {

@@ -1,6 +1,6 @@
 /**
  * The sessions of a peer, one after another. The next one opens when an engine has died, when the replica lacks some of
- * its votes, and when the owner changes what the engine may hold of the memory.
+ * its votes, when the data files change, and when the owner changes what the engine may hold of the memory.
  */
 import type { Cid, FactError, PeerId, RunConfig } from '@murmuration/base';
 import type { Network } from '@murmuration/network';
@@ -23,6 +23,7 @@ import { type EngineMemory, engineMemory, lessMemory } from './engine-memory.ts'
 import { InterimSession } from './interim-session.ts';
 import type { WantedEnd } from './run-end.ts';
 import { Session, type SessionComponents, type SessionInit } from './session.ts';
+import { TrainingData } from './training-data.ts';
 
 /** The key of the invitation that the folder's peer goes by. */
 export const invitationSetting = 'invitation';
@@ -33,6 +34,8 @@ export interface SessionsInit {
   readonly config: PeerConfig;
   /** Whether the owner names evaluation sets at this start. */
   readonly hasNewSets: boolean;
+  /** Called before the data are read again; throws if they must not be trained on. */
+  checkData(): void;
 }
 
 export interface SessionsComponents {
@@ -59,6 +62,10 @@ export class Sessions {
   readonly #components: SessionsComponents;
   #run: SessionsRun | undefined;
   #current: Session | undefined;
+  #data: TrainingData | undefined;
+  /** A session that is saving its checkpoint, to make way for the next. */
+  #closing: Promise<void> | undefined;
+  #reloads = 0;
   #memory: EngineMemory | undefined;
   #engineMemory = 0;
   #engineMemoryMs = Number.NEGATIVE_INFINITY;
@@ -66,6 +73,7 @@ export class Sessions {
   #renewals = 0;
   #hasNewSets: boolean;
   #isOpening = false;
+  #isStale = false;
   #leaving = false;
 
   constructor(init: SessionsInit, components: SessionsComponents) {
@@ -84,10 +92,22 @@ export class Sessions {
     return this.#engineMemory;
   }
 
+  /** Whether one session is making way for the next. */
+  get isReloading(): boolean {
+    return this.#reloads > 0;
+  }
+
   /** Opens the first one. */
   async open(run: SessionsRun): Promise<void> {
+    const { config, checkData } = this.#init;
     this.#run = run;
+    this.#data = new TrainingData({ paths: config.data, run: run.run, check: checkData }, this.#components);
     await this.#openNext(run);
+  }
+
+  async stop(): Promise<void> {
+    await this.#closing;
+    await this.#current?.stop();
   }
 
   leave(): void {
@@ -99,6 +119,7 @@ export class Sessions {
   async look(wantedEnd: WantedEnd | undefined): Promise<void> {
     this.#current?.look(wantedEnd);
     await this.#keepToMemory();
+    await this.#followData();
     if (performance.now() - this.#engineMemoryMs < engineMemoryEveryMs) return;
     this.#engineMemoryMs = performance.now();
     this.#engineMemory = (await this.#current?.engineMemory().catch(() => 0)) ?? 0;
@@ -110,10 +131,34 @@ export class Sessions {
     const { limits } = this.#components;
     if (this.#isOpening || !session || !this.#run || !this.#memory) return;
     if (this.#memory.owners === limits.limits.memoryBytesMax) return;
-    this.#current = undefined;
     limits.note({ reason: 'memory' }, false);
-    await session.stop();
-    await this.#openNext(this.#run);
+    await this.#replace(session, this.#run);
+  }
+
+  /** Another engine, once the data files have changed. */
+  async #followData(): Promise<void> {
+    if (this.#isOpening || !this.#current) return;
+    if (await this.#data?.look()) this.#isStale = true;
+    // A session that opened during the scan may have read the files before they changed.
+    if (!this.#isStale || this.#isOpening || !this.#current || !this.#run) return;
+    this.#isStale = false;
+    const hadConverged = this.#current.hasConverged;
+    await this.#replace(this.#current, this.#run);
+    const session = this.#current as Session | undefined;
+    if (hadConverged && session?.isImproving)
+      this.#components.onEvent({ kind: 'resumed', round: session.view.head.height });
+  }
+
+  async #replace(session: Session, run: SessionsRun): Promise<void> {
+    this.#current = undefined;
+    this.#reloads += 1;
+    try {
+      this.#closing = session.stop();
+      await this.#closing;
+      await this.#openNext(run);
+    } finally {
+      this.#reloads -= 1;
+    }
   }
 
   async #openNext(run: SessionsRun): Promise<void> {
@@ -124,12 +169,15 @@ export class Sessions {
     const { run, graph, base, network } = sessionsRun;
     const { runId, config } = this.#init;
     const { store, limits, releases, signal, onEvent, onOpen, onFailure } = this.#components;
+    signal.throwIfAborted();
     if (store.isRestored) this.#renewVoteKey('restored');
     const openedMs = performance.now();
+    const data = this.#data as TrainingData;
+    await data.prepare();
     this.#isOpening = true;
     this.#memory = engineMemory(limits.limits, this.#memory);
-    const hasMemory = this.#memory.needs === undefined;
-    const own = hasMemory ? config : { ...config, data: [] };
+    const readsData = this.#memory.needs === undefined && data.isUsable;
+    const own = readsData ? config : { ...config, data: [] };
     const init: SessionInit = {
       run,
       runId,
@@ -140,10 +188,11 @@ export class Sessions {
       invitation: store.getSetting(invitationSetting),
       base,
       // What it costs must not be what ends the engine again.
-      measures: this.#restarts === 0 && hasMemory,
-      hasNewSets: this.#hasNewSets && this.#restarts === 0 && hasMemory,
+      measures: this.#restarts === 0 && readsData,
+      hasNewSets: this.#hasNewSets && this.#restarts === 0 && readsData,
       // What it takes to follow the run is less, and nobody has a choice.
-      memory: hasMemory ? this.#memory : undefined,
+      memory: readsData ? this.#memory : undefined,
+      dataRevision: data.revision,
     };
     const components = {
       store,
@@ -160,6 +209,7 @@ export class Sessions {
       onEvent: (event) => {
         if (event.kind === 'reading') interim.note(event);
         onEvent(event);
+        if (event.kind === 'documents') data.noteLeft(event.left);
       },
       onFailure: (error) => {
         if (performance.now() - openedMs > engineSteadyMs) this.#restarts = 0;
@@ -171,6 +221,7 @@ export class Sessions {
     });
     if (signal.aborted) await session.stop();
     else this.#current = session;
+    if (!session.hasFailed) data.noteOpened(performance.now() - openedMs);
     this.#hasNewSets = false;
     if (this.#leaving) session.leave();
     onOpen();
@@ -206,7 +257,7 @@ export class Sessions {
 
   /**
    * An engine that died is started again from the store, and so is a replica that lacks some of its votes, with a new
-   * vote key; any other failure, or too many, ends the peer.
+   * vote key. Any other failure, or too many, ends the peer, unless changed data explain it.
    */
   async #recover(error: unknown, run: SessionsRun): Promise<void> {
     this.#current = undefined;
@@ -222,7 +273,11 @@ export class Sessions {
       if (less?.needs === undefined) {
         // There are only so many ways to take less.
         if (!less || less.waysPassed > waysToStepMax) this.#restarts += 1;
-        if (code !== 'engine-died' || this.#restarts > engineRestartsMax) throw error;
+        if (code !== 'engine-died' || this.#restarts > engineRestartsMax) {
+          if (!(await this.#data?.excuses(error))) throw error;
+          this.#restarts = 0;
+          return this.#openNext(run);
+        }
         onEvent({ kind: 'engine-restarted', reason: message });
         await sleep(1_000 * Math.max(1, this.#restarts), signal);
       } else limits.note({ reason: 'memory', needs: less.needs }, true);

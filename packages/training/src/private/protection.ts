@@ -63,6 +63,8 @@ export function openProtection(init: {
   readonly privacy: NonNullable<TrainingInit['privacy']>;
   readonly run: RunConfig;
   readonly units: UnitData;
+  /** As in `TrainingInit`. */
+  readonly dataRevision?: string | undefined;
   /** The engine's own. */
   readonly directory: string;
   readonly randomness?: PrivateRandomness | undefined;
@@ -106,7 +108,7 @@ export function openProtection(init: {
       rate,
       units,
       lotSize,
-      terms: `${guaranteeInWords(guarantee)} ${rate} ${noise} ${data}`,
+      terms: `${guaranteeInWords(guarantee)} ${rate} ${noise} ${data} ${init.dataRevision ?? ''}`,
       randomness,
       pay,
       stepsAfter(waiting) {
