@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { type LossSettings, prepareTraining } from '@murmuration/autodiff';
+import { type LossSettings, prepareTraining, withClassWeights } from '@murmuration/autodiff';
 import type { SampleSettings } from '@murmuration/base';
 import type { Inputs } from '@murmuration/datasets';
 import { createGraphBuilder, type Model, parametersKey, parametersOf } from '@murmuration/onnx';
@@ -90,6 +90,13 @@ for (const each of cases)
   test(`createMeasuringPass equals scikit-learn on ${each.name}`, async () => {
     assertMatches(await measure(each), each.expected);
   });
+
+test('createMeasuringPass counts all samples equally where the loss weights classes', async () => {
+  const given = caseNamed('a rare second class');
+  const { measurement, parameters } = await passOf(withClassWeights(identity(given.loss, [2]), [1, 9]));
+  await measurement?.run(parameters, batchOf(given, 0, given.outputs.length));
+  assertMatches(measurement?.metrics(), given.expected);
+});
 
 test('createMeasuringPass names the classes as the run does, or by their indices', async () => {
   const named = await measure(caseNamed('one logit'), { kind: 'arrays', classes: ['benign', 'malignant'] });
