@@ -8,6 +8,8 @@ export class PeerError extends FactError<
   | 'bad-evaluation-set'
   /** The invitation is for a different run or peer. */
   | 'bad-invitation'
+  /** In a run without class names, the peer's sorted labels differ from a founder's. */
+  | 'other-classes'
   /** No best round is available. */
   | 'no-best'
   /** The requested release is not available. */

@@ -7,6 +7,7 @@ import { findFasterTrainer } from '@murmuration/trainer';
 import { toString as textOf } from 'uint8arrays/to-string';
 import { CommandReader } from './commands/commands.ts';
 import { Admission } from './connecting/admission.ts';
+import { ClassOrderCheck } from './connecting/class-order.ts';
 import { Copies } from './connecting/copies.ts';
 import { DialNews } from './connecting/dial-news.ts';
 import { openAtUsualPort } from './connecting/listen-addresses.ts';
@@ -34,6 +35,7 @@ import type { Peer } from './peer.ts';
 import { type PeerConfig, trainsWith } from './peer-config.ts';
 import { PolicyWatch } from './policy/policy-watch.ts';
 import { checkAskedPrivacy } from './privacy/asked-privacy.ts';
+import { hasHadPrivacy } from './privacy/protected-data.ts';
 import { ReleaseNotices } from './releases/release-notices.ts';
 import { SentNotes } from './sent/note-sent.ts';
 import { ignored } from './session/logged.ts';
@@ -92,6 +94,7 @@ export class RunningPeer implements Peer {
   readonly #admission: Admission;
   readonly #released: ReleaseNotices;
   readonly #nicknames: NicknameNotices;
+  readonly #classOrder: ClassOrderCheck;
   readonly #dials: DialNews;
   readonly #met = new MetPeers();
   readonly #copies: Copies;
@@ -161,6 +164,17 @@ export class RunningPeer implements Peer {
     });
     this.#admission = new Admission({ allow: config.allow, store, onEvent: this.#onEvent });
     this.#released = new ReleaseNotices({ store, network: () => this.#network, onEvent: this.#onEvent });
+    this.#classOrder = new ClassOrderCheck(
+      { self: this.id, sends: trainsWith(config) && !config.privacy && !hasHadPrivacy(store) },
+      {
+        network: () => this.#network,
+        // An observer's labels train nothing.
+        founders: () => (trainsWith(config) ? (this.#run?.founders ?? []) : []),
+        onEvent: this.#onEvent,
+        onFailure: (error) => this.#fail(error),
+      },
+    );
+    this.on((event) => this.#classOrder.handle(event));
     this.#nicknames = new NicknameNotices(
       { runId, nickname: config.nickname ?? null },
       {
@@ -207,7 +221,12 @@ export class RunningPeer implements Peer {
             state: (height) => this.#store.state(height),
           },
           onMessage: (from, bytes) => this.#hear(from, bytes),
-          notices: joinNotices(this.#admission.notices, this.#released.notices, this.#nicknames.notices),
+          notices: joinNotices(
+            this.#admission.notices,
+            this.#released.notices,
+            this.#classOrder.notices,
+            this.#nicknames.notices,
+          ),
           admits: (peer) => this.#admission.admits(peer),
           isMember: (peer) => this.#session?.view.members.includes(peer) ?? false,
           canFollowLedger: () => this.#session?.canFollowLedger ?? false,

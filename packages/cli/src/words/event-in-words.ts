@@ -71,6 +71,10 @@ export function eventInWords(event: PeerEvent): string | undefined {
       return documentsInWords(event);
     case 'samples':
       return samplesInWords(event);
+    case 'unnamed-classes':
+      return 'the run has no class names, so this peer numbered its labels in sorted order. Check that each index means the same on every peer; a classes.txt beside the images sets another order';
+    case 'other-classes':
+      return `${event.peer} has other class names than this peer, or another order, and the run has none. Check that each index means the same on both; a classes.txt beside the images sets the order`;
     case 'opened':
       if (event.isReading)
         return 'this peer follows the run and votes while it reads its data; training starts afterward';

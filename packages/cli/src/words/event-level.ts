@@ -42,6 +42,8 @@ export function levelOf(event: PeerEvent): Level {
     case 'trained-without-noise':
     case 'spending-unknown':
     case 'end-stays':
+    case 'unnamed-classes':
+    case 'other-classes':
     case 'samples-skipped':
     case 'files-missing':
     case 'files-skipped':

@@ -2,7 +2,7 @@
 
 import type { CorpusProgress } from '../corpus/corpus.ts';
 import type { DocumentsReport } from '../documents/report.ts';
-import type { PictureClass } from '../images/pictures.ts';
+import type { ClassOrder, PictureClass } from '../images/pictures.ts';
 import type { ConversationFit } from '../sampling/sample-plan.ts';
 import type { UnitCount } from '../split/count-units.ts';
 
@@ -40,6 +40,7 @@ export interface SamplesReport {
   readonly classes?: readonly PictureClass[] | undefined;
   /** Of texts for an encoder: how many are longer than `context` tokens. */
   readonly truncated?: { readonly count: number; readonly context: number } | undefined;
+  readonly classOrder?: ClassOrder | undefined;
   readonly unitCount?: UnitsReport;
 }
 

@@ -2,11 +2,13 @@
  * Class indices in a run without class names. All peers of a run must say the same, though some of them have no picture of some class; so
  * a number is never made up from what one peer happens to have.
  */
+import { hash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { foldName } from '@murmuration/base';
 import { classNamesBytesMax } from '../defaults.ts';
 import { ImagesError } from '../errors.ts';
-import type { PictureClass } from './pictures.ts';
+import type { ClassOrder, PictureClass } from './pictures.ts';
 import { readText } from './read-text.ts';
 
 const classNamesFile = 'classes.txt';
@@ -102,4 +104,14 @@ export function countClasses(
       counts.set(name, { name, number, count: (counts.get(name)?.count ?? 0) + 1 });
   }
   return [...counts.values()].sort((left, right) => left.number - right.number);
+}
+
+/** Absent where the labels are the indices. `listed`: the lines of `classes.txt`. */
+export function classOrderOf(
+  classes: readonly PictureClass[],
+  listed: readonly string[] | undefined,
+): ClassOrder | undefined {
+  const names = listed ?? classes.map(({ name }) => name);
+  if (!listed && names.every((name) => wholeNumber.test(name))) return undefined;
+  return { hash: hash('sha256', JSON.stringify(names.map(foldName))), isSorted: !listed };
 }

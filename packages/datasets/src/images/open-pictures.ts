@@ -3,12 +3,19 @@ import { dirname, join } from 'node:path';
 import { foldName, unknownClassesInWords } from '@murmuration/base';
 import { aheadBytesMax, checkedAtOnce, checkedPicturesMax, keptBytesMax } from '../defaults.ts';
 import { ImagesError } from '../errors.ts';
-import { type ClassNumber, countClasses, createNumbering, readClassNames } from './class-numbers.ts';
+import {
+  type ClassNumber,
+  classOrderOf,
+  countClasses,
+  createNumbering,
+  readClassNames,
+} from './class-numbers.ts';
 import type { Collection } from './collection.ts';
 import { checkPicture, decodePicture } from './decode.ts';
 import { findPictures, isFolder } from './find-pictures.ts';
 import { createLabelMatcher } from './named-classes.ts';
 import type {
+  ClassOrder,
   NamedClasses,
   PictureClass,
   PictureProblem,
@@ -154,6 +161,7 @@ export const foldersOf = (path: string): readonly string[] =>
 interface Classified {
   readonly classes: readonly ClassNumber[];
   readonly counted: readonly PictureClass[];
+  readonly classOrder?: ClassOrder | undefined;
 }
 
 /** Throws `ImagesError` `unknown-classes` for labels that the run lacks. */
@@ -191,7 +199,8 @@ function classifyByPosition(
   const names = readClassNames(folders);
   const numberOf = createNumbering(labels, { folder: folders[0] as string, count, names, isPrivate });
   const classes = labels.map((label) => (label === '' ? withoutLabel : numberOf(label)));
-  return { classes, counted: countClasses(labels, classes) };
+  const counted = countClasses(labels, classes);
+  return { classes, counted, classOrder: classOrderOf(counted, names) };
 }
 
 export async function openPictures({
@@ -206,7 +215,7 @@ export async function openPictures({
   if (!collection || collection.labels.length === 0) return undefined;
   const units = unit && unitsIn(collection, path, unit);
   const { labels, pictureAt, nameOf } = collection;
-  const { classes, counted } = named
+  const { classes, counted, classOrder } = named
     ? classifyByName(collection, path, named)
     : classifyByPosition(collection, path, count, unit !== undefined);
 
@@ -229,6 +238,7 @@ export async function openPictures({
   return {
     count: labels.length,
     classes: counted,
+    classOrder,
     classOf(index) {
       const number = classes[index];
       if (typeof number === 'number') return number;

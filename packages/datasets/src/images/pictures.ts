@@ -53,11 +53,20 @@ export interface PictureClass {
   readonly mappedTo?: string;
 }
 
+/** How a peer has numbered its labels by their names, in a run without class names. */
+export interface ClassOrder {
+  /** SHA-256 of the names in the order of their indices, in hex. */
+  readonly hash: string;
+  /** Whether the names were sorted, and not listed in `classes.txt`. */
+  readonly isSorted: boolean;
+}
+
 /** Pictures in an order that stays the same as long as the files do. */
 export interface Pictures {
   readonly count: number;
   /** In the order of their numbers. */
   readonly classes: readonly PictureClass[];
+  readonly classOrder?: ClassOrder | undefined;
   /** Throws `ImagesError` `unreadable-picture` for one without a class. */
   classOf(index: number): number;
   /** Whose each picture is, as the table says it; present with `unit`, if there is such a column. */

@@ -87,6 +87,10 @@ export type PeerEvent =
   | { readonly kind: 'files-skipped'; readonly count: number; readonly path: string; readonly reason: string }
   /** The peer has read its arrays or images. */
   | ({ readonly kind: 'samples' } & SamplesReport)
+  /** The run has no class names, so the peer has numbered its labels in sorted order. */
+  | { readonly kind: 'unnamed-classes' }
+  /** In a run without class names, a connected peer has other labels than this peer, or another order. */
+  | { readonly kind: 'other-classes'; readonly peer: PeerId }
   /**
    * The state of the peer, sent once per second. `round` is the latest certified round, `head` the latest applied
    * round, `rounds` the last round of the run, and `epoch` the membership epoch. `loss` is the training loss and

@@ -270,13 +270,18 @@ export const leavingKinds = {
     fields: { unrelated: 'bytes run from count opening state' },
   },
   notice: {
-    what: "founders' exclusions and releases, and peers' nicknames",
+    what: "founders' exclusions and releases, peers' nicknames, and a hash of class names",
     hasLines: false,
     fields: {
       unrelated: `run refused ${within('notices', 'run founder peer state number signature reviewed note nickname')}`,
       public: within('notices', 'height block tensors values'),
+      unprotected: 'notices.classOrder',
     },
-    notes: { 'notices.nickname': "the text of --nickname, and other peers' nicknames; there is no default" },
+    notes: {
+      'notices.nickname': "the text of --nickname, and other peers' nicknames; there is no default",
+      'notices.classOrder':
+        'a hash of the image labels, from which common names can be guessed; only in runs without class names, and never with --privacy',
+    },
   },
   meeting: {
     what: 'peer addresses and the time',

@@ -18,6 +18,7 @@ export interface Column {
   readonly classes?: SamplesReport['classes'];
   /** Of a column of texts. */
   readonly truncated?: SamplesReport['truncated'];
+  readonly classOrder?: SamplesReport['classOrder'];
   /** What one row takes in its file. */
   readonly rowBytes: number;
   /**

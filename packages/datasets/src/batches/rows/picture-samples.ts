@@ -103,6 +103,7 @@ function columnsOf(pictures: Pictures, input: PictureInput, target: ValueInfo): 
       type: isWide ? 'int64' : 'int32',
       rows,
       classes: pictures.classes,
+      classOrder: pictures.classOrder,
       sample: (target.shape ?? []).slice(1) as readonly 1[],
       rowBytes: isWide ? 8 : 4,
       read(row, values, at) {

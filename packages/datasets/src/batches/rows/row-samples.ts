@@ -230,6 +230,7 @@ export async function readRowData(init: RowsInit): Promise<RunData> {
   }
 
   const truncated = rows?.columns.find((column) => column.truncated)?.truncated;
+  const classOrder = rows?.columns.find((column) => column.classOrder)?.classOrder;
   const units = rows?.units && { ...rows.units, largestGroup: largestGroupOf(unit, rows.unitCount) };
 
   return {
@@ -238,6 +239,7 @@ export async function readRowData(init: RowsInit): Promise<RunData> {
       count: rows.count,
       classes: rows.columns.find(({ classes }) => classes)?.classes,
       ...(truncated && { truncated }),
+      ...(classOrder && { classOrder }),
       ...(unit !== undefined && rows.unitCount && { unitCount: { unit, ...rows.unitCount } }),
     },
     sampleShapes: rows && Object.fromEntries(rows.columns.map(({ input, sample }) => [input, sample])),
