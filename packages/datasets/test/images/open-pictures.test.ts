@@ -3,10 +3,10 @@ import { rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
+import { writeFiles } from '../../../../test/image-files.ts';
 import { openPictures } from '../../src/images/open-pictures.ts';
 import type { Pictures, PicturesInit } from '../../src/images/pictures.ts';
 import { temporaryFolder } from '../setting.ts';
-import { writeFiles } from './setting.ts';
 
 const frame = { height: 4, width: 4, channels: 1 } as const;
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import type { ClassMap } from '@murmuration/base';
+import { writeFiles } from '../../../../../test/image-files.ts';
 import { bytesOf, npyFile } from '../../../../../test/npy-files.ts';
 import { arrayReader } from '../../../src/batches/rows/array-samples.ts';
 import type { RunData } from '../../../src/batches/samples.ts';
-import { writeFiles } from '../../images/setting.ts';
 import { temporaryFolder, withoutText } from '../../setting.ts';
 
 type Files = Parameters<typeof writeFiles>[1];

@@ -115,3 +115,8 @@ test('modelCard says how good a state is, and whether founders answer for it', (
   );
   assert.doesNotMatch(cardOf(undefined), /Evaluations|release/);
 });
+
+test('modelCard lists the classes by index, as text', () => {
+  const card = modelCard({ ...init, facts: { ...init.facts, classes: ['benign', 'a|<b>'] } });
+  assert.ok(card.includes('| classes | 0: benign, 1: a\\|\\<b\\> |'));
+});
