@@ -381,6 +381,7 @@ type FormatSettings = {
   readonly [Key in 'spares' | 'privacy' | 'scores' | 'evaluation' | 'trusted']?: unknown;
 } & {
   readonly delta?: Partial<RunConfigInput['delta']>;
+  readonly data?: RunConfigInput['data'];
   readonly aggregation?: {
     readonly [Key in 'rule' | 'before' | 'liars' | 'weights']?: unknown;
   };
@@ -394,9 +395,11 @@ export function formatFor({
   evaluation,
   trusted,
   delta,
+  data,
   aggregation: { rule = 'mean', before, liars, weights } = {},
 }: FormatSettings): RunConfig['protocol'] {
-  if (trusted || delta?.statistics) return trustedVersion;
+  const hasNames = data?.kind === 'table' || (data?.kind === 'arrays' && data.classes !== undefined);
+  if (trusted || delta?.statistics || hasNames) return trustedVersion;
   const isForStrangers = rule !== 'mean' || [before, liars, weights, scores, evaluation].some(Boolean);
   if (isForStrangers) return strangersVersion;
   if (privacy) return claimsVersion;

@@ -211,7 +211,7 @@ export function createRun(
   };
   const byzantineQuorum = Math.floor((2 * founders.length) / 3) + 1;
   const run = parseRunConfig({
-    protocol: formatFor({ ...options, aggregation, delta: shared }),
+    protocol: formatFor({ ...options, aggregation, delta: shared, data: model.data }),
     nonce,
     name: options.name,
     model: { graph: graphId, bytes: graph.length, ...(frozen ? { frozen } : {}) },
