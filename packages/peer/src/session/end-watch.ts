@@ -2,7 +2,7 @@
  * What a session does about the run's end: measures whether the common model still gets better, says where a founder
  * wants the end, and lets the engine rest once the run is over or has converged.
  */
-import type { PeerId, RunConfig, TextSettings } from '@murmuration/base';
+import type { PeerId, RunConfig, SampleSettings, TextSettings } from '@murmuration/base';
 import type { EncodedDelta } from '@murmuration/engine';
 import {
   type Block,
@@ -24,8 +24,8 @@ interface EndWatchInit {
   readonly config: Pick<PeerConfig, 'data' | keyof TextSettings | 'evaluate' | 'role' | 'patience'>;
   /** Whether the common model is measured now and then. */
   readonly measures: boolean;
-  /** Whether the samples are rows, and no text. */
-  readonly hasRows?: boolean;
+  /** What the run's samples are; text unless given. */
+  readonly samples?: SampleSettings | undefined;
   readonly run: Pick<RunConfig, 'quorum'>;
 }
 
@@ -62,7 +62,7 @@ export class EndWatch {
       engine: resting.engine,
       store,
       config: init.config,
-      hasRows: init.hasRows,
+      samples: init.samples,
       stopping,
       onEvent,
     });

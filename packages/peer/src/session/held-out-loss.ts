@@ -6,7 +6,7 @@
  * Round 0 and a few early rounds are measured besides, for the curves. They leave the schedule as it is, and early
  * stopping does not count them.
  */
-import type { TextSettings } from '@murmuration/base';
+import type { SampleSettings, TextSettings } from '@murmuration/base';
 import type { Engine } from '@murmuration/engine';
 import type { BlockId } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
@@ -35,7 +35,7 @@ import {
   putMeasured,
   startSample,
 } from './measured-rounds.ts';
-import { rowBytesWithin, textBytesWithin } from './validation-size.ts';
+import { validationBytes } from './validation-size.ts';
 
 const sizeSetting = 'held-out-bytes';
 
@@ -71,8 +71,8 @@ interface HeldOutLossComponents {
   readonly config: Pick<PeerConfig, 'data' | keyof TextSettings | 'evaluate' | 'role'>;
   /** In runs with early stopping it decides when to measure, in place of the clock. */
   readonly stopping?: Pick<EarlyStopping, 'isValidationDue' | 'validationRows'> | undefined;
-  /** Whether the samples are rows, and no text. */
-  readonly hasRows?: boolean | undefined;
+  /** What the run's samples are; text unless given. */
+  readonly samples?: SampleSettings | undefined;
   onEvent(event: PeerEvent): void;
 }
 
@@ -242,7 +242,7 @@ export class HeldOutLoss {
 
   /** How much is measured each time: chosen once for a folder, by how long it takes. */
   async #sampleBytes({ set, roundMs }: Pick<Measured, 'set' | 'roundMs'>): Promise<number> {
-    const { store, stopping, hasRows } = this.#components;
+    const { store, stopping, samples } = this.#components;
     if (stopping && measuredBytes(store) === 0) {
       const rows = stopping.validationRows;
       putJson(store, sizeSetting, rows ? rows * (await this.#evaluate(set, 1)).bytes : validationBytesMax);
@@ -254,7 +254,7 @@ export class HeldOutLoss {
     putJson(store, sizeSetting, known - 1);
     try {
       const timeMs = Math.max(heldOutMinMs, heldOutRoundShare * roundMs);
-      const size = await (hasRows ? rowBytesWithin : textBytesWithin)(timeMs, async (bytesMax) => {
+      const size = await validationBytes(samples, timeMs, async (bytesMax) => {
         const beforeMs = performance.now();
         const { bytes } = await this.#evaluate(set, bytesMax);
         return { bytes, tookMs: performance.now() - beforeMs };

@@ -174,7 +174,7 @@ export class Session {
     this.#components = components;
     this.#engine = engine;
     this.#end = new EndWatch(
-      { config: init.config, run: init.run, measures: init.measures, hasRows: init.run.data.kind !== 'text' },
+      { config: init.config, run: init.run, measures: init.measures, samples: init.run.data },
       {
         store: components.store,
         resting,
