@@ -96,4 +96,7 @@ test('an encoder trains with differential privacy, and only with declared classe
   await lineOf(peer, isKind('ended'));
   peer.kill();
   await exit;
+  const exported = await runMurmur('export', join(folder, 'out'), '--store', store, '--json');
+  const { peers, tokens } = JSON.parse(exported.stdout);
+  assert.ok(peers === 1 && tokens > 0, exported.stdout);
 });
