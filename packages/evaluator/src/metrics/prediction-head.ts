@@ -43,7 +43,6 @@ export function predictionHeadOf(model: Model, inputs: readonly ValueInfo[]): Pr
 
   function logitsBehind(value: string): string | undefined {
     const node = producers.get(value);
-    if (node?.operator === 'Mul' && classesOf(model)?.weights) return logitsBehind(node.inputs[0] ?? '');
     // Class weights multiply the log-probabilities.
     if (node?.operator === 'Mul') return logitsBehind(node.inputs[0] as string);
     return node?.operator === 'LogSoftmax' ? node.inputs[0] : undefined;
