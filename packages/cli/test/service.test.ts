@@ -1,6 +1,15 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
@@ -15,12 +24,17 @@ describe('murmur service', {
   const said = join(directory, 'said');
 
   /** By a manager that notes what it is told, or by that of this machine, which cannot be reached from here. */
-  function service(words: readonly string[], manager: 'stand-in' | 'unreachable' = 'stand-in') {
+  function service(
+    words: readonly string[],
+    manager: 'stand-in' | 'unreachable' = 'stand-in',
+    env: NodeJS.ProcessEnv = {},
+  ) {
     const path = manager === 'stand-in' ? `${join(directory, 'bin')}${delimiter}` : '';
     const { status, stdout, stderr } = spawnSync(process.execPath, [murmur, 'service', ...words], {
       encoding: 'utf8',
       env: {
         PATH: `${path}${process.env.PATH}`,
+        ...env,
         HOME: directory,
         XDG_RUNTIME_DIR: join(directory, 'nowhere'),
         DBUS_SESSION_BUS_ADDRESS: `unix:path=${join(directory, 'nowhere')}`,
@@ -82,5 +96,22 @@ describe('murmur service', {
     const removed = service(['remove', '--store', store]);
     assert.match(removed.stdout, /^removed murmur-peer/);
     assert.ok(!existsSync(unit));
+  });
+
+  test("install keeps the proxy's password in a private file, and remove deletes it", () => {
+    const env = { https_proxy: `http://ann:s3cret#'"$@proxy:3128`, NO_PROXY: 'a, b' };
+    const { stdout, stderr } = service(['install', '--store', store], 'stand-in', env);
+    const text = readFileSync(unit, 'utf8');
+    assert.doesNotMatch(text + stdout + stderr, /s3cret/);
+    const [, option = '', path = ''] = /"(--env-file=([^"]+))"/.exec(text) ?? [];
+    assert.equal(statSync(path).mode & 0o777, 0o600);
+    const read = spawnSync(
+      process.execPath,
+      [option, '-p', 'process.env.HTTPS_PROXY + process.env.NO_PROXY'],
+      { env: {} },
+    );
+    assert.equal(String(read.stdout), 'http://ann:s3cret#%27"$@proxy:3128a, b\n');
+    service(['remove', '--store', store]);
+    assert.ok(!existsSync(path));
   });
 });

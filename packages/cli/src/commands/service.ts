@@ -16,6 +16,8 @@ import type { Command } from 'commander';
 import { entryFile } from '../entry-file.ts';
 import { CliError } from '../errors.ts';
 import { exitCodes } from '../exit-codes.ts';
+import { printError } from '../print-error.ts';
+import { environmentFileOf, proxyVariables, replaceEnvironmentFile } from '../service/environment-file.ts';
 import { launchdPlan } from '../service/launchd.ts';
 import { currentUser, ownerOf } from '../service/owner.ts';
 import type { Plan, ServiceInit, Step } from '../service/service.ts';
@@ -36,7 +38,7 @@ const planners: Readonly<Partial<Record<NodeJS.Platform, (init: ServiceInit) => 
   win32: taskPlan,
 };
 
-function planFor({ store, system: isOfSystem }: ServiceOptions): Plan {
+function planFor({ store, system: isOfSystem }: ServiceOptions, nodeOptions: readonly string[] = []): Plan {
   const planner = planners[process.platform];
   if (!planner)
     throw new CliError(
@@ -51,7 +53,7 @@ function planFor({ store, system: isOfSystem }: ServiceOptions): Plan {
     user: isOfSystem ? ownerOf(store) : currentUser(),
     home: homedir(),
     userId: userInfo().uid,
-    program: [process.execPath, entryFile],
+    program: [process.execPath, ...nodeOptions, entryFile],
   });
 }
 
@@ -89,9 +91,9 @@ const isInstalled = (plan: Plan): boolean =>
   !plan.file || installedText(plan)?.includes(plan.file.folder) === true;
 
 /** Changes the files of the manager; those of a machine belong to its administrator. */
-function changeFile(work: () => void): void {
+function changeFile<T>(work: () => T): T {
   try {
-    work();
+    return work();
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code !== 'EACCES' && code !== 'EPERM') throw error;
@@ -109,7 +111,8 @@ async function install(options: ServiceOptions): Promise<void> {
       { code: 'no-store' },
     );
   (await import('@murmuration/peer')).checkLedgerIsRemembered(options.store);
-  const plan = planFor(options);
+  const variables = proxyVariables(process.env);
+  const plan = planFor(options, variables ? [`--env-file=${environmentFileOf(options)}`] : []);
   const { name, file, note } = plan;
   const before = installedText(plan);
   if (before !== undefined && !isInstalled(plan))
@@ -125,6 +128,7 @@ async function install(options: ServiceOptions): Promise<void> {
         code: 'no-store',
       },
     );
+  const variablesBefore = changeFile(() => replaceEnvironmentFile(options, variables));
   if (file)
     changeFile(() => {
       mkdirSync(dirname(file.path), { recursive: true });
@@ -133,6 +137,7 @@ async function install(options: ServiceOptions): Promise<void> {
   try {
     for (const step of plan.install) take(step, plan);
   } catch (error) {
+    replaceEnvironmentFile(options, variablesBefore);
     if (before === undefined) undo(plan);
     else if (file) writeFileSync(file.path, before);
     throw error;
@@ -141,6 +146,13 @@ async function install(options: ServiceOptions): Promise<void> {
     `installed ${name}${file ? ` (${file.path})` : ''}: it is running and will start automatically`,
   );
   if (note) console.log(note);
+  if (variables) console.log(`Its proxy and CA settings are in ${environmentFileOf(options)}`);
+  const usedProxy = status.status.surroundings?.dialled?.some(({ proxy, peer }) => proxy && peer);
+  if (usedProxy && !variables?.startsWith('HTTPS_PROXY'))
+    printError(
+      'Warning: this peer last connected through a proxy, but HTTPS_PROXY is not set here, so the service ' +
+        'has none. Set it (sudo keeps it with -E), remove the service, and install it again.',
+    );
 }
 
 /** Takes back what an installation did before it failed. */
@@ -170,6 +182,7 @@ function remove(options: ServiceOptions): void {
   if (file) changeFile(() => accessSync(dirname(file.path), constants.W_OK));
   for (const step of plan.remove) take(step, plan);
   if (file) rmSync(file.path, { force: true });
+  replaceEnvironmentFile(options, undefined);
   console.log(`removed ${name}; the data directory ${options.store} is kept`);
 }
 

@@ -125,3 +125,13 @@ test('linkAddresses names few peers, those that were connected last, and the dir
     at('45.33.1.1', 1),
   ]);
 });
+
+test("linkAddresses keeps another peer's WebSocket address, after its TCP address", () => {
+  const webSocket = `/dns/hub.example.org/tcp/443/tls/ws/p2p/${peers[1]}`;
+  const tcp = at('45.33.1.2', 1);
+  for (const known of [
+    [webSocket, tcp],
+    [tcp, at('45.33.1.3', 1), webSocket],
+  ])
+    assert.deepEqual(linkAddresses(folder({ known })).addresses, [tcp, webSocket]);
+});
