@@ -94,7 +94,8 @@ export class Redial {
       } else {
         const againMs = jittered(waitMs, random);
         if (isGiven && outcome) {
-          const route = { ...routeOf(address, outcome), ...dialled.blocked };
+          const hasBetterWay = !isWebSocket(address) && this.#turns.has(peer);
+          const route = hasBetterWay ? {} : { ...routeOf(address, outcome), ...dialled.blocked };
           this.#report({ address: address.toString(), outcome, againMs, ...route });
         }
         const sleep = this.#sleep.signal;
