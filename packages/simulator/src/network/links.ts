@@ -33,9 +33,11 @@ export function createLinks(scenario: Scenario, world: World, peers: readonly Si
   const partitions = scenario.faults.filter((fault) => fault.kind === 'partition');
   const byId = new Map<PeerId, SimPeer[]>();
   const substitutes = new Map<PeerId, readonly SimPeer[]>();
+  const hasHub = Object.values(scenario.traits).some(({ isHub }) => isHub);
   let indexed = 0;
   const canSend = (from: SimPeer, to: SimPeer): boolean =>
     world.now >= Math.max(from.aloneUntilMs, to.aloneUntilMs) &&
+    (!hasHub || Boolean(from.traits.isHub || to.traits.isHub)) &&
     (from.reaches?.(to.index) ?? true) &&
     (to.reaches?.(from.index) ?? true) &&
     (isTwin(from) ||

@@ -75,7 +75,7 @@ export class RunningLife implements Life {
       {
         run: setting.run,
         checkpoint: this.engine.state,
-        trains: true,
+        trains: !peer.traits.observes,
         baseHeight: disk.base?.height,
         invitation,
       },

@@ -1,6 +1,7 @@
 /** All named scenarios, in the order in which they are listed. */
 
 import { attackPlans } from './attacks.ts';
+import { coordinators } from './coordinators.ts';
 import { deceptions } from './deceptions.ts';
 import { endings } from './endings.ts';
 import { failures } from './failures.ts';
@@ -17,6 +18,7 @@ export const plans: readonly Plan[] = [
   ...partitions,
   ...recoveries,
   ...memberships,
+  ...coordinators,
   ...endings,
   ...deceptions,
   ...attackPlans,

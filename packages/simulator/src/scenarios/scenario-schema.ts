@@ -42,6 +42,8 @@ const distribution: z.ZodType<Distribution> = z.union(
 );
 
 const traits: z.ZodType<Traits> = z.strictObject({
+  observes: z.boolean().exactOptional(),
+  isHub: z.boolean().exactOptional(),
   slowMs: spanMs.exactOptional(),
   loss: chance.exactOptional(),
   trainFactor: factor.exactOptional(),

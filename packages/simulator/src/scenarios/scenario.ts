@@ -11,6 +11,10 @@ export type Distribution =
 
 /** What sets one peer apart from the others. */
 export interface Traits {
+  /** It has no data: it votes and relays, and does not train. */
+  readonly observes?: boolean;
+  /** All other peers can connect only to hubs, if there is one. Needs a mesh. */
+  readonly isHub?: boolean;
   /** Added on the way to and from this peer, ms. */
   readonly slowMs?: number;
   /** Probability that a message to or from this peer is lost, beside the network's. */

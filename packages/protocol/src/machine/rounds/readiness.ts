@@ -32,6 +32,7 @@ import { saysItHolds } from '../peers/peer-activity.ts';
 import { goneFrom, isGone } from '../votes/view-patience.ts';
 import { stopView } from '../votes/views.ts';
 import { agreedEnd, endNow, isAtEnd } from '../work/endings.ts';
+import { admitsTrainer } from '../work/first-trainer.ts';
 import { keepPlan } from '../work/plan.ts';
 import { includable } from '../work/pool.ts';
 import { writable } from './state.ts';
@@ -63,12 +64,16 @@ function expectedInRecovery(machine: Machine, { height, listed }: Opening): read
 
 /**
  * Whether finality is so far behind, or an epoch so near its end, that there is nothing to wait for: nor is there where
- * the run has ended and founders let it go on.
+ * the run has ended and founders let it go on, or where no member trains and one is invited.
  */
 export const isUrgent = (machine: Machine): boolean => {
   const head = headOf(machine);
   const depth = head.block.height - tipOf(machine).block.height;
-  return depth >= depthMax || (depth > 0 && head.terminal) || (depth === 0 && isAtEnd(machine));
+  return (
+    depth >= depthMax ||
+    (depth > 0 && head.terminal) ||
+    (depth === 0 && (isAtEnd(machine) || admitsTrainer(machine)))
+  );
 };
 
 /** Whether the run, or the recovery, has no block left to propose after the head. */

@@ -92,7 +92,7 @@ const ownChanges = (machine: Machine): Change[] =>
   ownRequests(machine).map((bytes) => changeOf(parseRequest(bytes).kind, bytes));
 
 /** Who is invited and still catching up would only slow the epoch down. Who has earned it shows that it is there. */
-const isReadyFor = (machine: Machine, { kind, peer }: Change): boolean =>
+export const isReadyFor = (machine: Machine, { kind, peer }: Change): boolean =>
   kind !== 'admit' ||
   (machine.peers.standings.get(peer)?.final ?? -1) >= machine.chain.settled.block.height - keepUpBlocks;
 
