@@ -1,4 +1,4 @@
-import { decodeRunConfig, type PeerId, publicKeyOf } from '@murmuration/base';
+import { DigestError, decodeRunConfig, type PeerId, publicKeyOf } from '@murmuration/base';
 import { createInvitation, type InvitedRole, parseInvitation, signInvitation } from '@murmuration/protocol';
 import { openStore } from '@murmuration/store';
 import { RunError } from '../errors.ts';
@@ -30,11 +30,21 @@ export interface InvitedLink {
   readonly needed: number;
 }
 
+function checkPeerId(guest: string): void {
+  try {
+    publicKeyOf(guest);
+  } catch (cause) {
+    if (!(cause instanceof DigestError)) throw cause;
+    const remedy = 'Ask the peer for its id, which `murmur id` prints; a nickname does not identify a peer.';
+    throw new DigestError(`${cause.message}. ${remedy}`, cause.facts, { cause });
+  }
+}
+
 /** Signs (or countersigns) an invitation bound to one peer id, and puts it into the run link. */
 export async function invite(options: InviteOptions): Promise<InvitedLink> {
   const { directory, guest, link, expires, role = 'member', uses = 1 } = options;
   const { knownEnd } = await import('@murmuration/peer');
-  publicKeyOf(guest);
+  checkPeerId(guest);
   const given = link === undefined ? undefined : parseRunLink(link);
   const store = openStore({ directory, readOnly: true });
   try {
