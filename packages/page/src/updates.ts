@@ -2,7 +2,7 @@
  * What viewers hear: all of it at first, then what has changed. The folder is looked into once for all of them, and only
  * while somebody watches.
  */
-import type { LearningCurves, RunPicture, RunWatch, SetCurves } from '@murmuration/run';
+import type { Finding, LearningCurves, RunPicture, RunWatch, SetCurves } from '@murmuration/run';
 import { Refusal } from '@murmuration/web';
 import type { Actions, ExportChoice } from './actions.ts';
 import {
@@ -56,6 +56,13 @@ export interface Viewer {
 /** What concerns nobody but the owner of the peer. */
 const ownFindings: ReadonlySet<string> = new Set(['unreachable', 'resting', 'alone', 'stopped', 'copied']);
 
+/** Whether this peer is paused, and who is connected to it, is known to its owner alone. */
+function publicFinding(finding: Finding): Finding {
+  if (finding.kind !== 'no-trainer') return finding;
+  const { own: _, ...others } = finding;
+  return { ...others, cause: 'no-deltas', invite: [] };
+}
+
 /** `isPrivate`: whether the peer trains with differential privacy. */
 function publicOf(
   {
@@ -73,7 +80,7 @@ function publicOf(
   }: RunPicture,
   isPrivate: boolean,
 ): PublicPicture {
-  const shown = findings.filter(({ kind }) => !ownFindings.has(kind));
+  const shown = findings.filter(({ kind }) => !ownFindings.has(kind)).map(publicFinding);
   return {
     timeMs,
     run,

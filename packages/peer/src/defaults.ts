@@ -192,3 +192,9 @@ export const dataSettleMaxMs: number = 5 * minute;
 export const reloadShare = 0.2;
 /** Deltas that the engine gets at once to score: those of some ten peers with 10 M parameters in eight rounds. */
 export const scoredBytesMax: number = 32 * MiB;
+
+/** A member whose messages arrive through other peers counts as online for so long; a voter sends one every 18 s. */
+export const relayedMs: number = 45 * second;
+/** The status remembers the newest delta of so many authors, and names so many guests: one is enough to invite. */
+export const roundAuthorsMax = 1_024;
+export const listedGuestsMax = 4;

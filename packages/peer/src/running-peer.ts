@@ -25,6 +25,7 @@ import { Listeners, type PeerListener } from './events/listeners.ts';
 import { MetPeers } from './events/met-peers.ts';
 import type { PeerEvent } from './events/peer-event.ts';
 import type { PeerStatus } from './events/peer-status.ts';
+import { RoundWaitWatch } from './events/round-wait.ts';
 import { lastStatus, saveStatus } from './events/saved-status.ts';
 import { fetchBase } from './fetching/fetch-checkpoint.ts';
 import { fetchRun } from './fetching/fetch-run.ts';
@@ -97,6 +98,7 @@ export class RunningPeer implements Peer {
   readonly #classOrder: ClassOrderCheck;
   readonly #dials: DialNews;
   readonly #met = new MetPeers();
+  readonly #wait = new RoundWaitWatch();
   readonly #copies: Copies;
   readonly #limits: LimitsWatch;
   readonly #sessions: Sessions;
@@ -159,6 +161,7 @@ export class RunningPeer implements Peer {
       releases: this.#releases,
       signal: this.#abort.signal,
       onEvent: this.#onEvent,
+      onContribution: (contribution) => this.#wait.noteContribution(contribution),
       onOpen: () => this.#loopDelay.reset(),
       onFailure: (error) => this.#fail(error),
     });
@@ -299,6 +302,7 @@ export class RunningPeer implements Peer {
       votes: view?.voters.includes(this.id) ?? false,
       membersConnected: members.filter((member) => member === this.id || connected.includes(member)).length,
       connected: connected.length,
+      wait: view && this.#wait.look(view, connected, trusted !== undefined),
       step: progress?.step ?? 0,
       loss: progress?.loss,
       tokensPerSecond: view?.phase === 'ended' || converged ? 0 : (progress?.tokensPerSecond ?? 0),
@@ -450,6 +454,7 @@ export class RunningPeer implements Peer {
 
   #hear(from: PeerId, bytes: Uint8Array): Verdict | Promise<Verdict> {
     if (!this.#admission.hears(from)) return ignored(from, bytes, 'its author is not admitted');
+    if (this.#view?.members.includes(from)) this.#wait.noteMessageOfMember(from);
     return this.#session?.receive(from, bytes) ?? ignored(from, bytes, 'the engine is not open yet');
   }
 
@@ -457,6 +462,7 @@ export class RunningPeer implements Peer {
     this.#met.note(peer, kind);
     this.#onEvent({ kind, peer });
     if (kind === 'connected') this.#admission.met(peer);
+    if (kind === 'disconnected') this.#wait.noteDisconnected(peer);
     if (kind === 'disconnected') this.#releases.lost(peer);
     this.#session?.peerChanged(peer, kind);
   }
@@ -484,9 +490,10 @@ export class RunningPeer implements Peer {
   }
 
   #tellStatus(isSaved: boolean): PeerStatus {
+    const peersMissing = this.#view?.peersMissing;
     const status = this.status();
     this.#onEvent({ kind: 'status', status });
-    if (isSaved) this.#saveStatus(status);
+    if (isSaved || peersMissing !== status.trusted?.peersMissing) this.#saveStatus(status);
     return status;
   }
 

@@ -1,6 +1,6 @@
 /** Runs one peer until its run ends or somebody stops it; tells what happens as JSON lines or as text. */
 import { resolve } from 'node:path';
-import { computeSettingsOf, minute, noTextSettings } from '@murmuration/base';
+import { computeSettingsOf, noTextSettings } from '@murmuration/base';
 import type { Page } from '@murmuration/page';
 import {
   createPeer,
@@ -10,13 +10,14 @@ import {
   type PeerStatus,
   savedConfig,
 } from '@murmuration/peer';
-import { currentLink, formatRunWord, pictureOf, type RunLink } from '@murmuration/run';
+import { currentLink, formatRunWord, type RunLink } from '@murmuration/run';
 import { openStore, StoreError } from '@murmuration/store';
 import { exitCodes } from '../exit-codes.ts';
 import { printError } from '../print-error.ts';
 import { checkTensorboardFolder } from '../tensorboard/check-folder.ts';
 import { logToTensorboard } from '../tensorboard/log-peer.ts';
 import { canRedraw } from '../terminal/live-view.ts';
+import { logStalls } from '../terminal/log-stalls.ts';
 import { tellNextSteps, tellStopped } from '../terminal/next-steps.ts';
 import { createPeerLog } from '../terminal/peer-log.ts';
 import { createPeerScreen } from '../terminal/peer-screen.ts';
@@ -25,10 +26,8 @@ import { stopOnSignals } from '../terminal/signals.ts';
 import { commandLine } from '../words/command-line.ts';
 import { limitsChangeOf } from '../words/limits-from-words.ts';
 import { excessInWords } from '../words/limits-in-words.ts';
-import { missingIn, missingInWords } from '../words/missing-in-words.ts';
 import { reachInWords } from '../words/reach-in-words.ts';
 import { withSentence } from '../words/remedy.ts';
-import { lacksMembers } from '../words/status-rows.ts';
 import { settledDataPaths } from './data-paths.ts';
 import { dataSettingsIn, type PeerOptions } from './options.ts';
 import { tlsOf } from './tls-options.ts';
@@ -83,7 +82,7 @@ export async function runPeer(options: PeerOptions, link?: RunLink, start?: Peer
   const excess = excessInWords(limitsChangeOf(options));
   if (excess) view?.tell(excess, 'warning');
   if (view || start) void tellLink(peer, options, view, start?.isNew ?? false);
-  if (view) tellMissing(peer, options.store, view);
+  if (view) logStalls(peer, options.store, view);
   if (view) tellNextSteps(peer, view, { store: options.store, serves: !endsWithRun(options) });
   const page = view && options.page !== false ? showPage(peer, options, view) : undefined;
   if (options.whileStdinOpen) process.stdin.resume().once('end', () => void peer.stop());
@@ -185,28 +184,6 @@ function showPage(peer: Peer, { store, page: place }: PeerOptions, view: PeerVie
       await (await opened)?.close();
     },
   };
-}
-
-/** Most who are gone for less are back soon. */
-const missingMs = minute;
-
-/** Tells whom the run waits for, and how it goes on if they never come back: once, until enough are there again. */
-function tellMissing(peer: Peer, store: string, view: PeerView): void {
-  let sinceMs: number | undefined;
-  let isTold = false;
-  peer.on(async (event) => {
-    if (event.kind !== 'status') return;
-    if (!lacksMembers(event.status)) {
-      sinceMs = undefined;
-      isTold = false;
-      return;
-    }
-    sinceMs ??= performance.now();
-    if (isTold || performance.now() - sinceMs < missingMs) return;
-    isTold = true;
-    const missing = missingIn((await pictureOf(store)).findings);
-    for (const line of missing ? missingInWords(missing, store) : []) view.tell(line, 'warning');
-  });
 }
 
 /** A run that was founded a moment ago has a link at once. Any other may lead nowhere before the peer has entered the run. */

@@ -7,6 +7,8 @@ import {
   parseRunLink,
   pictureOf,
   type RunStatus,
+  type Stall,
+  stallOf,
 } from '@murmuration/run';
 import type { Command } from 'commander';
 import { exitCodes } from '../exit-codes.ts';
@@ -19,10 +21,11 @@ import { formatBytes, formatCount, formatDuration, formatShare } from '../words/
 import { restReason } from '../words/limits-in-words.ts';
 import { lossInWords } from '../words/loss-in-words.ts';
 import { metricsLine } from '../words/metrics-in-words.ts';
-import { type MissingMembers, missingIn, missingInWords } from '../words/missing-in-words.ts';
+import { missingIn } from '../words/missing-in-words.ts';
 import { shortName, withNickname } from '../words/peer-names.ts';
 import { privacyInWords } from '../words/privacy-in-words.ts';
 import { rulesInWords } from '../words/rules-in-words.ts';
+import { stallInWords } from '../words/stall-in-words.ts';
 import { roleInWords } from '../words/status-rows.ts';
 import { warningsInWords } from '../words/warnings-in-words.ts';
 import { withJson, withStore } from './options.ts';
@@ -171,11 +174,15 @@ Example:
       }
       const { summary: found, findings, warnings, run } = await pictureOf(directory);
       const missing = missingIn(findings);
-      if (json) console.log(JSON.stringify({ ...found, ...(missing && { missing }), warnings }));
+      const stall = stallOf(findings);
+      if (json)
+        console.log(
+          JSON.stringify({ ...found, ...(missing && { missing }), ...(stall && { stall }), warnings }),
+        );
       else
         for (const [name = '', value = ''] of [
           ...linesOf(found),
-          ...missingLines(missing, directory, found.pid !== null),
+          ...stallLines(stall, directory, found.pid !== null),
           ...warningsInWords(warnings, run.unit).map((text) => ['warning', text]),
         ])
           sayWrapped(printable(`${name.padEnd(12)}${value}`));
@@ -184,13 +191,9 @@ Example:
     });
 }
 
-const missingLines = (
-  missing: MissingMembers | undefined,
-  directory: string,
-  isRunning: boolean,
-): string[][] =>
-  (missing ? missingInWords(missing, directory, isRunning) : []).map((line, index) => [
-    index === 0 ? 'missing' : '',
+const stallLines = (stall: Stall | undefined, directory: string, isRunning: boolean): string[][] =>
+  (stall ? stallInWords(stall, directory, isRunning) : []).map((line, index) => [
+    index > 0 ? '' : stall?.kind === 'members-missing' ? 'missing' : 'waiting',
     line,
   ]);
 

@@ -6,6 +6,7 @@ import { lossInWords } from './loss-in-words.ts';
 import { metricParts } from './metrics-in-words.ts';
 import { peersInWords } from './peer-names.ts';
 import { spentInBrief } from './privacy-in-words.ts';
+import { waitingForPeers } from './stall-in-words.ts';
 
 export interface StatusRow {
   readonly name: string;
@@ -24,6 +25,7 @@ const phases: Readonly<Record<PeerStatus['phase'], string | undefined>> = {
 /** A founder that nobody has joined yet has only itself to catch up with. */
 const phaseInWords = ({ phase, members, connected, trusted }: PeerStatus): string | undefined => {
   if (trusted?.converged) return 'converged';
+  if (trusted?.peersMissing && phase === 'running') return waitingForPeers(trusted.peersMissing);
   return phase === 'syncing' && members === 1 && connected === 0 ? 'preparing the model' : phases[phase];
 };
 
@@ -34,8 +36,10 @@ export function roleInWords({ role, trains, trusted }: PeerStatus): string {
 }
 
 /** Without more than half of the members no round is certified, whoever has a vote. */
-export const lacksMembers = ({ phase, members, membersConnected, trusted }: PeerStatus): boolean =>
-  phase === 'running' && !trusted?.converged && 2 * membersConnected <= members;
+export const lacksMembers = ({ phase, members, membersConnected, trusted, wait }: PeerStatus): boolean =>
+  phase === 'running' &&
+  !trusted?.converged &&
+  2 * (membersConnected + (wait?.relayed.length ?? 0)) <= members;
 
 const ownRole = ({ role, trains }: PeerStatus): string =>
   role === 'member'

@@ -13,7 +13,9 @@ interface Surroundings {
 }
 
 function inWords(finding: Finding, { isPublic, goesOn }: Surroundings, { texts, say, time }: Words): string {
-  const { findings, reasons } = texts;
+  const { findings, reasons, noTrainer } = texts;
+  const privacyOf = ({ privacy }: { readonly privacy?: string }): readonly string[] =>
+    privacy === undefined ? [] : [say(findings.privacy, { privacy: isolated(`--privacy ${privacy}`) })];
   const facts = finding as Partial<Record<'sinceMs' | 'round' | 'port', number>>;
   const begun = facts.sinceMs === undefined ? '' : time(facts.sinceMs);
   const since = begun && say(texts.since, { time: begun });
@@ -29,6 +31,16 @@ function inWords(finding: Finding, { isPublic, goesOn }: Surroundings, { texts, 
       if (!stops)
         return goesOn ? [missing, say(findings.goesOn, { count: peers.length })].join(' ') : missing;
       return [missing, findings.stops, ...(wayOn && !isPublic ? [findings[wayOn.kind]] : [])].join(' ');
+    }
+    case 'too-few-peers':
+      return [
+        say(findings[finding.kind], { count: finding.missing, peers: finding.minPeers }),
+        ...privacyOf(finding),
+      ].join(' ');
+    case 'no-trainer': {
+      const { cause, own, invite } = finding;
+      const remedy = own === 'guest' ? 'ask' : invite.length > 0 || cause === 'observer' ? 'invite' : 'look';
+      return [say(noTrainer[cause], { since }), ...privacyOf(finding), noTrainer[remedy]].join(' ');
     }
     case 'copied':
       return say(findings.copied, { time: begun, address: hostOf(finding.address) });
@@ -48,6 +60,14 @@ const waysOn = (finding: Finding, store: string): readonly string[] =>
         ['murmur', ...words, ...(words.includes('--store') ? [] : ['--store', store])].map(asWord).join(' '),
       )
     : [];
+
+/** A guest sends its command to a founder, whose data directory is another. */
+function invitations(finding: Finding, store: string): readonly string[] {
+  if (finding.kind !== 'no-trainer') return [];
+  const { own, cause, invite } = finding;
+  const peers = invite.length === 0 && cause === 'observer' ? ['PEER-ID'] : invite;
+  return peers.map((peer) => `murmur invite ${peer}${own === 'guest' ? '' : ` --store ${asWord(store)}`}`);
+}
 
 /** The command that helps, or says more. */
 function remedyOf(finding: Finding, store: string): string | undefined {
@@ -116,7 +136,7 @@ export function Notices(props: ViewProps): preact.JSX.Element {
   );
   const goesOn = !findings.some(({ kind }) => kind === 'stalled' || kind === 'alone');
   const commandsOf = (finding: Finding): readonly string[] =>
-    store ? [remedyOf(finding, store) ?? [], waysOn(finding, store)].flat() : [];
+    store ? [remedyOf(finding, store) ?? [], waysOn(finding, store), invitations(finding, store)].flat() : [];
   return (
     <div aria-live="polite">
       {findings.map((finding) => (

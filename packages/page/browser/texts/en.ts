@@ -43,11 +43,26 @@ export const en = {
     stops: 'The run has no quorum and cannot certify rounds until enough members reconnect.',
     reopen: 'If the missing members are gone for good, stop this peer and recover the run without them:',
     anew: 'If the missing members are gone for good, create a new run from the shared model:',
+    'too-few-peers': {
+      one: 'Waiting for one more peer with data (needed at the start: {peers}). Share the link of the run. Observers and paused peers do not count.',
+      other:
+        'Waiting for {count} more peers with data (needed at the start: {peers}). Share the link of the run. Observers and paused peers do not count.',
+    },
+    privacy: 'Only peers with {privacy} can train in this run.',
     stalled: 'No round has been certified{since}.',
     resting: 'Training is paused: {reason}. This peer still votes.',
     held: 'An evaluation result after round {round} is outside a limit that the founders set. Training continues, but releases are on hold until the founders review the model.',
     unreachable:
       'This peer is not reachable from the internet, probably because of NAT or a firewall. To accept inbound connections, forward port {port} on your router to this machine.',
+  },
+  noTrainer: {
+    observer: 'No round can be certified: this peer is the only member, and it is an observer.',
+    resting: 'No round can be certified: training is paused on this peer, and no other member trains.',
+    'no-deltas':
+      'No member has sent a delta{since}. The members are slow, observers, paused or out of privacy budget.',
+    invite: 'Make a peer with data a member, and send it the link that this command prints:',
+    ask: 'This peer is a guest, and its deltas count only beside a member’s. If the founder has no data, ask it to run this command, and join again with the link that it prints:',
+    look: 'The dashboard of each peer shows whether it trains.',
   },
   reasons: {
     paused: 'you paused it',

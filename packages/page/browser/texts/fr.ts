@@ -42,11 +42,27 @@ export const fr: Texts = {
     reopen:
       "Si les membres absents sont partis définitivement, arrêtez ce pair et rétablissez l'entraînement sans eux :",
     anew: 'Si les membres absents sont partis définitivement, créez un nouvel entraînement à partir du modèle partagé :',
+    'too-few-peers': {
+      one: 'En attente d’un autre pair avec des données (requis au départ : {peers}). Partagez le lien. Les observateurs et les pairs en pause ne comptent pas.',
+      other:
+        'En attente de {count} autres pairs avec des données (requis au départ : {peers}). Partagez le lien. Les observateurs et les pairs en pause ne comptent pas.',
+    },
+    privacy: 'Seuls les pairs avec {privacy} peuvent entraîner ce modèle.',
     stalled: "Aucun tour n'a été certifié{since}.",
     resting: "L'entraînement est en pause : {reason}. Ce pair continue de voter.",
     held: "Un résultat d'évaluation après le tour {round} est hors d'une limite fixée par les fondateurs. L'entraînement continue, mais les publications sont suspendues jusqu'à l'examen du modèle par les fondateurs.",
     unreachable:
       "Ce pair n'est pas joignable depuis Internet, sans doute à cause d'un NAT ou d'un pare-feu. Pour accepter les connexions entrantes, redirigez le port {port} de votre routeur vers cette machine.",
+  },
+  noTrainer: {
+    observer: 'Aucun tour ne peut être certifié : ce pair est le seul membre, et c’est un observateur.',
+    resting:
+      'Aucun tour ne peut être certifié : l’entraînement est en pause sur ce pair, et aucun autre membre n’entraîne.',
+    'no-deltas':
+      'Aucun membre n’a envoyé de delta{since}. Les membres sont lents, observateurs, en pause ou sans budget de confidentialité.',
+    invite: 'Faites d’un pair avec des données un membre, et envoyez-lui le lien qu’affiche cette commande :',
+    ask: 'Ce pair est un invité, et ses deltas ne comptent qu’avec celui d’un membre. Si le fondateur n’a pas de données, demandez-lui d’exécuter cette commande, puis rejoignez avec le lien affiché :',
+    look: 'Le tableau de bord de chaque pair indique s’il entraîne.',
   },
   reasons: {
     paused: "vous l'avez mis en pause",

@@ -7,6 +7,7 @@ import type { PeerLimits, Rest } from '../limits/peer-limits.ts';
 import type { PrivacyStatus } from '../privacy/privacy-watch.ts';
 import type { SetStatus } from '../session/evaluation-sets.ts';
 import type { HeldOutStatus } from '../session/measured-rounds.ts';
+import type { RoundWait } from './round-wait.ts';
 
 /** A program that makes a peer's steps. */
 export interface TrainerStatus {
@@ -49,6 +50,8 @@ export interface PeerStatus {
   /** Members that are connected now, this peer among them if it is one. */
   readonly membersConnected: number;
   readonly connected: number;
+  /** What the current round has received; absent before the run is known, and from older releases. */
+  readonly wait?: RoundWait | undefined;
   /** Inner steps that this peer's engine has done in all its lives. */
   readonly step: number;
   /** Mean of the latest steps; of text in nats per byte, whatever its tokens are. */

@@ -15,6 +15,7 @@ import {
 import type { Network, Verdict } from '@murmuration/network';
 import {
   baseOf,
+  type Contribution,
   createReplica,
   type Effect,
   genesisBlockId,
@@ -79,6 +80,8 @@ export interface SessionComponents {
   rests?(): boolean;
   /** What the peer promises to the people in its data is used up: it trains no more. */
   onBudgetSpent?(): void;
+  /** A delta was announced, by this peer or another. */
+  onContribution?(contribution: Contribution): void;
   /** Ends the engine's start, which may take hours. */
   readonly signal: AbortSignal;
   /** Resolves when nobody else uses the engine's checkpoint. */
@@ -447,6 +450,7 @@ export class Session {
       this.#timing.note(store, report.height, known + behind);
       putRoundMetrics(store, report, { self, time: this.#progress?.time });
     }
+    if (report.kind === 'contribution') this.#components.onContribution?.(report.contribution);
     if (report.kind === 'forgotten')
       this.#loop.fail(
         new PeerError("This peer's vote key signed a message that this data directory has no record of.", {

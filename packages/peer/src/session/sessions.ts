@@ -4,6 +4,7 @@
  */
 import type { Cid, FactError, PeerId, RunConfig } from '@murmuration/base';
 import type { Network } from '@murmuration/network';
+import type { Contribution } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 import type { OtherReleases } from '../connecting/other-releases.ts';
 import {
@@ -45,6 +46,7 @@ export interface SessionsComponents {
   readonly signal: AbortSignal;
   readonly onEvent: (event: PeerEvent) => void;
   readonly onOpen: () => void;
+  readonly onContribution?: SessionComponents['onContribution'];
   /** What no other session would mend. */
   readonly onFailure: (error: unknown) => void;
 }
@@ -199,6 +201,7 @@ export class Sessions {
       network,
       signal,
       formatOf: (peer: PeerId) => releases.formatOf(peer),
+      onContribution: (contribution: Contribution) => this.#components.onContribution?.(contribution),
       rests: () => limits.rest !== undefined,
       onBudgetSpent: () => limits.note({ reason: 'budget-spent' }, true),
     };

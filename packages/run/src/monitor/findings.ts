@@ -4,6 +4,11 @@ import { hour, second } from '@murmuration/base';
 import type { SavedStatus } from '@murmuration/peer';
 import type { WayOn } from '../govern/way-on.ts';
 
+interface RequiredPrivacy {
+  /** The value of `--privacy` that a peer needs to train in this run. */
+  readonly privacy?: string;
+}
+
 interface Kinds {
   /** The peer's process does not run; `sinceMs`: when it was last heard of. */
   readonly stopped: { readonly sinceMs?: number };
@@ -24,6 +29,18 @@ interface Kinds {
     /** What this peer's owner can do if they never come back, where the run stops without them. */
     readonly wayOn?: WayOn;
   };
+  /** A trusted run has not started: so many of its `minPeers` training peers are missing. */
+  readonly 'too-few-peers': { readonly missing: number; readonly minPeers: number } & RequiredPrivacy;
+  /** No member sends deltas, so no round is certified. */
+  readonly 'no-trainer': {
+    /** This peer, the only one that could train, is an `observer` or `resting`; or the others have sent none for long. */
+    readonly cause: 'observer' | 'resting' | 'no-deltas';
+    readonly sinceMs: number;
+    /** This peer is `paused` by its owner, or trains as a `guest`, whose deltas do not count alone. */
+    readonly own?: 'paused' | 'guest';
+    /** Peers that a founder could make members. */
+    readonly invite: readonly PeerId[];
+  } & RequiredPrivacy;
   /** No round has been certified for long. */
   readonly stalled: { readonly sinceMs: number };
   /** Somebody started a copy of the folder; `address`: where others saw it, as a multiaddr. */
@@ -60,6 +77,9 @@ export interface Facts {
   readonly port: number | undefined;
   /** The round whose evaluation holds the run. */
   readonly heldSince?: number | undefined;
+  readonly isFounder?: boolean;
+  /** The value of `--privacy` that the run requires. */
+  readonly privacy?: string | undefined;
   /** How the run goes on if these members never come back. */
   wayOnWithout(missing: readonly PeerId[]): WayOn;
 }
@@ -88,7 +108,8 @@ function missingOf(saved: SavedStatus, facts: Facts): MissingMembers | undefined
   // Of many members who are all away at once, this machine is.
   if (status.members > 2 && aloneOf(saved)) return undefined;
   const connected = new Set(met.flatMap(({ peer, isConnected }) => (isConnected ? [peer] : [])));
-  const peers = roster.filter((peer) => peer !== status.peer && !connected.has(peer));
+  const online = new Set([status.peer, ...connected, ...(status.wait?.relayed ?? [])]);
+  const peers = roster.filter((peer) => !online.has(peer));
   if (peers.length === 0) return undefined;
   const gone = met.filter(({ peer }) => peers.includes(peer)).map(({ sinceMs }) => sinceMs);
   const stops = roster.length - peers.length < facts.quorum;
@@ -111,6 +132,38 @@ function aloneOf({ status, met = [] }: SavedStatus): Finding | undefined {
   if (status.connected > 0 || (status.role === 'member' && status.members === 1)) return undefined;
   const lastMs = Math.max(...met.map(({ sinceMs }) => sinceMs));
   return { kind: 'alone', weight: 'bad', ...(met.length > 0 && { sinceMs: lastMs }) };
+}
+
+/** Before a round's usual length is known, a wait of this length is reported, as a notice. */
+const firstWaitMs = 60 * second;
+
+/** Why no delta comes that would count, though the members are online. */
+function lackOfWork(facts: Facts, { status }: SavedStatus): Finding | undefined {
+  const { wait, trusted, rests, trains, role, members, connected, round } = status;
+  const privacy = facts.privacy === undefined ? {} : { privacy: facts.privacy };
+  const { peersMissing: missing, minPeers = 1 } = trusted ?? {};
+  if (missing && (minPeers > 1 || !rests))
+    return { kind: 'too-few-peers', weight: 'notice', missing, minPeers, ...privacy };
+  const works = trains && !rests;
+  const counts = trusted !== undefined || role === 'member';
+  // Before the first round of a trusted run, peers announce that they train.
+  const isStarting = trusted && round === 0 && !missing;
+  if (!wait || wait.deltas > 0 || (works && counts) || isStarting) return undefined;
+  const isOnlyOne = role === 'member' && members === 1 && (!trusted || connected === 0 || missing === 1);
+  const isTimed = facts.certifiedMs.length > 1;
+  const isOverdue = isTimed ? stalledSince(facts) !== undefined : facts.nowMs - wait.sinceMs > firstWaitMs;
+  const cause = isOnlyOne && trains ? 'resting' : isOnlyOne && !trusted ? 'observer' : 'no-deltas';
+  if (!isOnlyOne && !isOverdue) return undefined;
+  const own = works ? 'guest' : trains && rests?.reason === 'paused' && counts ? 'paused' : undefined;
+  return {
+    kind: 'no-trainer',
+    weight: cause === 'observer' || (cause === 'no-deltas' && isTimed) ? 'bad' : 'notice',
+    cause,
+    sinceMs: wait.sinceMs,
+    ...(own && { own }),
+    invite: works ? [status.peer] : facts.isFounder && !trusted ? wait.guests : [],
+    ...privacy,
+  };
 }
 
 const heldBy = ({ heldSince }: Facts): readonly Finding[] =>
@@ -137,6 +190,7 @@ function findingsOfRunning(facts: Facts, saved: SavedStatus): readonly Finding[]
   }
   if (status.trusted?.converged) return [...heldBy(facts), { kind: 'converged', weight: 'good' }];
   const missing = missingOf(saved, facts);
+  const lack = alone || missing?.stops ? undefined : lackOfWork(facts, saved);
   const sinceMs = stalledSince(facts);
   const isHidden = status.surroundings?.reachable === false;
   const { reason, until } = status.rests ?? {};
@@ -157,6 +211,7 @@ function findingsOfRunning(facts: Facts, saved: SavedStatus): readonly Finding[]
         ]),
     ...(alone ? [alone] : []),
     ...(missing ? [missing] : []),
+    ...(lack ? [lack] : []),
     ...(sinceMs === undefined ? [] : [{ kind: 'stalled', weight: 'bad', sinceMs } as const]),
     ...heldBy(facts),
     ...(isHidden

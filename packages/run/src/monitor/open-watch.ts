@@ -2,6 +2,7 @@
 import { type Cid, decodeRunConfig } from '@murmuration/base';
 import { openStore, type Store } from '@murmuration/store';
 import { RunError } from '../errors.ts';
+import { type Stall, stallOf } from './stall.ts';
 import type { RunStatus } from './status.ts';
 import type { RunPicture, RunWatch } from './watch-run.ts';
 
@@ -45,6 +46,24 @@ export async function statusOf(directory: string): Promise<RunStatus> {
     const runId = runIdIn(store, directory);
     const settings = await store.getBlob(runId);
     return readStatus(store, runId, settings && decodeRunConfig(settings));
+  } finally {
+    store.close();
+  }
+}
+
+/** Why the run of a data directory cannot progress; `undefined` if it can, or its settings have not arrived. */
+export async function stallIn(directory: string): Promise<Stall | undefined> {
+  const [{ readStatus }, { readFindings }] = await Promise.all([
+    import('./status.ts'),
+    import('./read-findings.ts'),
+  ]);
+  const store = openStore({ directory, readOnly: true });
+  try {
+    const { runId } = store;
+    const settings = runId && (await store.getBlob(runId));
+    if (!settings) return undefined;
+    const run = decodeRunConfig(settings);
+    return stallOf(readFindings(store, run, readStatus(store, runId, run)));
   } finally {
     store.close();
   }

@@ -3,7 +3,6 @@ import { type Cid, type PeerId, type RunConfig, unitOf } from '@murmuration/base
 import {
   dataRead,
   hasHadPrivacy,
-  lastPort,
   type MeasuredRound,
   type MetPeer,
   measuredCurve,
@@ -15,19 +14,16 @@ import {
   type SavedStatus,
   stepsLeftMin,
   untimedRounds,
-  usualPort,
 } from '@murmuration/peer';
-import { quorumOf } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 import type { RunEvaluations } from '../audit/evaluations-of.ts';
-import { opensWithout } from '../govern/signed-opening.ts';
-import { wayOnWithout } from '../govern/way-on.ts';
 import { runOf } from '../run-of.ts';
 import { type SetCurves, SetCurvesReader } from './baseline/set-curves.ts';
-import { type Finding, findingsOf } from './findings.ts';
+import type { Finding } from './findings.ts';
 import { longConversations, type OwnData, ownDataOf } from './own-data.ts';
 import { latelyRounds, type Participant, Participants, roundsPerDelta } from './participants.ts';
 import { otherState, ownState, type PeerState } from './peer-states.ts';
+import { readFindings } from './read-findings.ts';
 import { type Estimate, estimateOf, roundSecondsOf } from './round-time.ts';
 import { type RunStatus, readStatus } from './status.ts';
 import { modelOf, type TrainedModel } from './trained-model.ts';
@@ -114,12 +110,6 @@ const followMs = 50;
 /** Before the first look, which may be the only one. */
 const firstFollowMs = 2_000;
 
-/** The port to forward: where the peer listened last, is to listen, or was dialled in vain. */
-function portOf(store: Store, status: PeerStatus | undefined): number | undefined {
-  const tried = status?.surroundings?.tried.map(({ address }) => Number(/\/tcp\/(\d+)/.exec(address)?.[1]));
-  return lastPort(store) || usualPort(store) || tried?.find((port) => port > 0);
-}
-
 /** What one look has read. */
 interface Moment {
   readonly nowMs: number;
@@ -186,25 +176,8 @@ class FolderWatch implements RunWatch {
     const isLearning = isRunning && saved?.status.phase !== 'ended' && !saved?.status.trusted?.converged;
     const isPaused = readWish(store.directory)?.paused ?? false;
     const lastRound = saved?.status.rounds || this.run.rounds;
-    const port = portOf(store, saved?.status);
     const certifiedMs = rounds.at(-1)?.timeMs;
-    const findings = findingsOf({
-      nowMs,
-      isRunning,
-      saved,
-      quorum: quorumOf(this.run.quorum, saved?.status.voters ?? this.run.founders.length),
-      certifiedMs: rounds.map(({ timeMs }) => timeMs),
-      port,
-      heldSince: evaluations?.held?.round,
-      wayOnWithout: (missing) =>
-        !isRunning && opensWithout(store, missing)
-          ? { kind: 'reopen', commands: [['start']] }
-          : wayOnWithout(this.run, {
-              self: store.identity.peer,
-              members: saved?.roster ?? this.run.founders,
-              missing,
-            }),
-    });
+    const findings = readFindings(store, this.run, summary, rounds);
     const peers = this.#peers({
       nowMs,
       saved,

@@ -4,6 +4,7 @@ import type { PeerId } from '@murmuration/base';
 import type { SavedStatus } from '@murmuration/peer';
 import type { WayOn } from '../../src/govern/way-on.ts';
 import { type Facts, findingsOf } from '../../src/monitor/findings.ts';
+import { stallOf } from '../../src/monitor/stall.ts';
 
 const [self, ada, bo] = ['self', 'ada', 'bo'] as PeerId[] as [PeerId, PeerId, PeerId];
 const nowMs = 10_000_000;
@@ -157,4 +158,77 @@ test('findingsOf says that results hold the run, whether its peer runs or not', 
   assert.deepEqual(findingsOf(facts({}, { heldSince: 40 })), [held]);
   assert.deepEqual(findingsOf(facts({ phase: 'ended' }, { heldSince: 40 }))[0], held);
   assert.deepEqual(findingsOf(facts({}, { heldSince: 40, isRunning: false })).at(-1), held);
+});
+
+const wait = { sinceMs: nowMs - 1_000, deltas: 0, guests: [], relayed: [] };
+
+/** The stall of a run without rounds whose only member is `member`; both peers are connected. */
+function stallAtStart(member: PeerId, status: object, more: Partial<Facts> = {}) {
+  const role = member === self ? 'member' : 'guest';
+  const { saved, ...others } = facts(
+    { role, members: 1, round: 0, wait, ...status },
+    { quorum: 1, certifiedMs: [], ...more },
+  );
+  return stallOf(findingsOf({ ...others, saved: { ...(saved as SavedStatus), roster: [member] } }));
+}
+
+test('stallOf counts members whose messages are relayed toward the quorum', () => {
+  const met = [{ peer: ada, isConnected: true, sinceMs: 1 }];
+  const stall = (relayed: readonly PeerId[]) =>
+    stallOf(findingsOf(facts({ connected: 1, wait: { ...wait, relayed } }, { met })));
+  assert.equal(stall([])?.kind, 'members-missing');
+  assert.equal(stall([bo]), undefined);
+});
+
+test('stallOf tells an observing founder whom to invite at once, and its guest after a minute', () => {
+  const founder = { trains: false, wait: { ...wait, guests: [ada] } };
+  assert.deepEqual(stallAtStart(self, founder, { isFounder: true }), {
+    kind: 'no-trainer',
+    weight: 'bad',
+    cause: 'observer',
+    sinceMs: wait.sinceMs,
+    invite: [ada],
+  });
+  assert.equal(stallAtStart(ada, { trains: true }), undefined);
+  const later = { nowMs: nowMs + 60_000 };
+  assert.deepEqual(stallAtStart(ada, { trains: true }, later), {
+    kind: 'no-trainer',
+    weight: 'notice',
+    cause: 'no-deltas',
+    sinceMs: wait.sinceMs,
+    own: 'guest',
+    invite: [self],
+  });
+  assert.equal(stallAtStart(ada, { trains: true, wait: { ...wait, deltas: 1 } }, later), undefined);
+  assert.equal(stallAtStart(self, { trains: true }, later), undefined, 'a slow first round');
+});
+
+test('stallOf names the missing peers of a trusted run, with the privacy that they need', () => {
+  const privacy = 'epsilon=8';
+  const coordinator = (trusted: object) =>
+    stallAtStart(self, { trains: false, trusted }, { privacy, nowMs: nowMs + 600_000 });
+  assert.deepEqual(coordinator({ minPeers: 3, peersMissing: 2 }), {
+    kind: 'too-few-peers',
+    weight: 'notice',
+    missing: 2,
+    minPeers: 3,
+    privacy,
+  });
+  assert.equal(coordinator({ minPeers: 3 }), undefined, 'all train their first round');
+});
+
+test('stallOf knows a run whose members are all paused from one that is stuck with their deltas', () => {
+  const certifiedMs = [13, 12, 11].map((minutes) => nowMs - minutes * 60_000);
+  const paused = { role: 'member', round: 3, trains: true, rests: { reason: 'paused' } };
+  const stall = (deltas: number) =>
+    stallOf(findingsOf(facts({ ...paused, wait: { ...wait, deltas } }, { certifiedMs })));
+  assert.deepEqual(stall(0), {
+    kind: 'no-trainer',
+    weight: 'bad',
+    cause: 'no-deltas',
+    sinceMs: wait.sinceMs,
+    own: 'paused',
+    invite: [],
+  });
+  assert.equal(stall(2)?.kind, 'stalled');
 });

@@ -8,6 +8,9 @@ export const termsRows = ({ trusted, rounds }: RunConfig): readonly [StatusRow, 
     name: 'length',
     parts: [trusted?.earlyStopping ? "until no peer's validation loss improves" : counted(rounds, 'round')],
   },
+  ...(trusted?.minPeers
+    ? [{ name: 'start', parts: [`once ${counted(trusted.minPeers, 'peer')} with data joined`] }]
+    : []),
   ...(trusted
     ? [
         {

@@ -1,0 +1,38 @@
+/** Logs why the run cannot progress, and what helps: once, and again when the cause changes. */
+import { minute, second } from '@murmuration/base';
+import type { Peer } from '@murmuration/peer';
+import { type Stall, stallIn } from '@murmuration/run';
+import { stallInWords } from '../words/stall-in-words.ts';
+import type { PeerView } from './peer-view.ts';
+
+/** As often as a peer saves its status. */
+const lookEveryMs = 5 * second;
+/** Most peers that are gone for less are back soon. */
+const absenceMs = minute;
+
+const delayOf = ({ kind }: Stall): number => (kind === 'members-missing' || kind === 'alone' ? absenceMs : 0);
+
+export function logStalls(peer: Peer, store: string, view: PeerView): void {
+  let lookedMs = Number.NEGATIVE_INFINITY;
+  let peersMissing: number | undefined;
+  let current: { readonly text: string; readonly sinceMs: number; isLogged: boolean } | undefined;
+
+  async function look(): Promise<void> {
+    lookedMs = performance.now();
+    const stall = await stallIn(store);
+    const lines = stall ? stallInWords(stall, store) : [];
+    const text = lines.join('\n');
+    if (current?.text !== text) current = { text, sinceMs: lookedMs, isLogged: false };
+    if (!stall || current.isLogged || lookedMs - current.sinceMs < delayOf(stall)) return;
+    current.isLogged = true;
+    for (const line of lines) view.tell(line, stall.kind === 'too-few-peers' ? 'info' : 'warning');
+  }
+
+  peer.on(async (event) => {
+    if (event.kind === 'certified') [lookedMs, current] = [performance.now(), undefined];
+    if (event.kind !== 'status' || event.status.phase === 'starting') return;
+    const hasChanged = peersMissing !== event.status.trusted?.peersMissing;
+    peersMissing = event.status.trusted?.peersMissing;
+    if (hasChanged || performance.now() - lookedMs >= lookEveryMs) await look();
+  });
+}

@@ -1,0 +1,78 @@
+/** Why a run cannot progress, and what helps. */
+import type { Stall } from '@murmuration/run';
+import { commandLine } from './command-line.ts';
+import { formatMoment } from './format.ts';
+import { missingInWords } from './missing-in-words.ts';
+
+export const waitingForPeers = (missing: number): string =>
+  `waiting for ${missing} more ${missing === 1 ? 'peer' : 'peers'}`;
+
+const sinceInWords = (sinceMs: number | undefined): string =>
+  sinceMs === undefined ? '' : ` since ${formatMoment(sinceMs)}`;
+
+const privacyLines = (privacy: string | undefined): readonly string[] =>
+  privacy === undefined ? [] : [`this run requires --privacy ${privacy}: peers without it cannot train`];
+
+type NoTrainer = Extract<Stall, { kind: 'no-trainer' }>;
+
+function noTrainerLines(stall: NoTrainer, command: (...words: string[]) => string): readonly string[] {
+  const { cause, own, invite, sinceMs } = stall;
+  const causes = {
+    observer: 'no round can be certified: this peer is the only member, and it is an observer',
+    resting: 'no round can be certified: training is paused on this peer, and no other member trains',
+    'no-deltas': `no member has sent a delta${sinceInWords(sinceMs)}: the members are slow, observers, paused or out of privacy budget`,
+  };
+  const invitations = invite.map((peer) =>
+    own === 'guest' ? `  murmur invite ${peer}` : command('invite', peer),
+  );
+  if (own === 'guest')
+    return [
+      causes[cause],
+      "a guest's deltas count only beside a member's. If the founder has no data, ask it to run:",
+      ...invitations,
+      'then stop this peer, and join with the link that it prints:',
+      command('join', 'LINK'),
+    ];
+  const invites = invite.length > 0 || cause === 'observer';
+  return [
+    causes[cause],
+    ...(own === 'paused' ? ['resume training on this peer:', command('resume')] : []),
+    ...(invites ? ['make a peer with data a member, and send it the link that this prints:'] : []),
+    ...(invites && invite.length === 0 ? [command('invite', 'PEER-ID')] : invitations),
+    ...(invites ? [] : ['`murmur status` on each peer shows whether it trains, and why not']),
+  ];
+}
+
+/** Lines that begin with two spaces are commands. `isRunning`: whether the peer of `store` runs. */
+export function stallInWords(stall: Stall, store: string, isRunning = true): readonly string[] {
+  const command = (...words: string[]): string => `  ${commandLine([...words, '--store', store])}`;
+  switch (stall.kind) {
+    case 'members-missing':
+      return [
+        ...missingInWords(stall, store, isRunning),
+        ...(stall.sinceMs === undefined
+          ? [
+              'a founder that has never connected joins with `murmur join LINK`, in the data directory that has its id',
+            ]
+          : []),
+      ];
+    case 'alone':
+      return [
+        `no other peer has been connected${sinceInWords(stall.sinceMs)}: no round is certified here`,
+        'check that this machine is online and that the other peers run, or join with a newer link',
+      ];
+    case 'too-few-peers':
+      return [
+        `${waitingForPeers(stall.missing)}: training starts once ${stall.minPeers} with data ${stall.minPeers === 1 ? 'is' : 'are'} online`,
+        'each one joins with `murmur join LINK --data PATH`; observers and paused peers do not count',
+        ...privacyLines(stall.privacy),
+      ];
+    case 'no-trainer':
+      return [...noTrainerLines(stall, command), ...privacyLines(stall.privacy)];
+    case 'stalled':
+      return [
+        `no round has been certified${sinceInWords(stall.sinceMs)}, though enough members are online`,
+        'a member may be overloaded or lack bandwidth: run `murmur doctor` on each',
+      ];
+  }
+}

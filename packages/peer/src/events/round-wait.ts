@@ -1,0 +1,57 @@
+/** What the current round has received so far. Stalls are diagnosed from this. */
+import type { PeerId } from '@murmuration/base';
+import type { Contribution, ReplicaView } from '@murmuration/protocol';
+import { listedGuestsMax, relayedMs, roundAuthorsMax } from '../defaults.ts';
+
+export interface RoundWait {
+  /** When the round began here: with the newest block, or when this peer had caught up. */
+  readonly sinceMs: number;
+  /** How many members have announced a delta for it; in a trusted run, guests too. */
+  readonly deltas: number;
+  /** Some other peers that have announced one, or are connected, and are not members. */
+  readonly guests: readonly PeerId[];
+  /** Members that are not connected, but whose messages arrive through other peers. */
+  readonly relayed: readonly PeerId[];
+}
+
+export class RoundWaitWatch {
+  readonly #heardMs = new Map<PeerId, number>();
+  /** The base height of each author's newest delta. */
+  readonly #bases = new Map<PeerId, number>();
+  #round: { readonly head: number; readonly sinceMs: number } | undefined;
+
+  noteMessageOfMember(member: PeerId): void {
+    this.#heardMs.set(member, Date.now());
+  }
+
+  noteDisconnected(peer: PeerId): void {
+    this.#heardMs.delete(peer);
+  }
+
+  noteContribution({ author, baseHeight }: Pick<Contribution, 'author' | 'baseHeight'>): void {
+    const newest = Math.max(baseHeight, this.#bases.get(author) ?? 0);
+    this.#bases.delete(author);
+    this.#bases.set(author, newest);
+    const [oldest] = this.#bases.keys();
+    if (oldest && this.#bases.size > roundAuthorsMax) this.#bases.delete(oldest);
+  }
+
+  look(
+    { head, members, phase }: Pick<ReplicaView, 'head' | 'members' | 'phase'>,
+    connected: readonly PeerId[],
+    isTrusted: boolean,
+  ): RoundWait {
+    const nowMs = Date.now();
+    if (phase !== 'running' || this.#round?.head !== head.height)
+      this.#round = { head: head.height, sinceMs: nowMs };
+    for (const [peer, heardMs] of this.#heardMs) if (nowMs - heardMs > relayedMs) this.#heardMs.delete(peer);
+    const authors = [...this.#bases].flatMap(([author, base]) => (base >= head.height ? [author] : []));
+    const guests = [...new Set([...authors, ...connected])].filter((peer) => !members.includes(peer));
+    return {
+      sinceMs: this.#round.sinceMs,
+      deltas: authors.filter((author) => isTrusted || members.includes(author)).length,
+      guests: guests.slice(0, listedGuestsMax),
+      relayed: members.filter((member) => this.#heardMs.has(member) && !connected.includes(member)),
+    };
+  }
+}

@@ -1,0 +1,13 @@
+/** Why a run cannot progress: the one finding that `status`, `doctor` and the log report. */
+import type { Finding } from './findings.ts';
+
+/** The most specific cause first. */
+const stallKinds = ['members-missing', 'alone', 'too-few-peers', 'no-trainer', 'stalled'] as const;
+
+export type Stall = Extract<Finding, { kind: (typeof stallKinds)[number] }>;
+
+/** `undefined` while the run progresses, and after it has ended or converged. */
+export const stallOf = (findings: readonly Finding[]): Stall | undefined =>
+  stallKinds
+    .flatMap((kind) => findings.filter((finding): finding is Stall => finding.kind === kind))
+    .find((stall) => stall.kind !== 'members-missing' || stall.stops);
