@@ -133,6 +133,7 @@ export class RunningPeer implements Peer {
       if (event.kind === 'reading') init.remember();
       // Before the delta leaves: `murmur status` shows its cost also after a crash.
       if (event.kind === 'contributed' && config.privacy) this.#tellStatus(true);
+      if (event.kind === 'final-metrics') this.#tellStatus(true);
       if (event.kind === 'certified') this.#contributors = event.authors.length;
       if (event.kind === 'converged') this.#statusSavedMs = Number.NEGATIVE_INFINITY;
       if ((event.kind === 'ended' || event.kind === 'converged') && !init.serves)
