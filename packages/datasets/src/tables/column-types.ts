@@ -45,7 +45,7 @@ export class ColumnProfile {
   /** Numbers in their order, then names in theirs, so that the order of the rows does not show. */
   get names(): string[] {
     const names = Array.from(this.distinct, ([key, cell]) =>
-      typeof cell === 'number' || /^[-+\d.,]+$/.test(cell) ? key : cell.replace(/\s+/g, ' '),
+      typeof cell === 'number' || /^[-+\d.,]+$/.test(cell) ? key : cell.normalize('NFC').replace(/\s+/g, ' '),
     );
     return names.sort(
       (one, other) => Number(one) - Number(other) || (foldName(one) < foldName(other) ? -1 : 1),
@@ -81,6 +81,9 @@ const wordsOf = (name: string): string =>
 const identifierName =
   /(^| )(id|uu?id|guid|identifier|mrn|ssn|e ?mail|phone|surname)$|^id |^((patient|pat|subject|person|participant|customer|user|case|record|encounter|account|nhs) ?(id|no|nr|nbr|num|number|code|key|name)?|(first|last|full|given|family)? ?name|address)$/;
 
+/** Exports may write a date as a number of days or seconds. */
+const dateName = /(^| )(date|datetime|timestamp|dob|birthdate|birthday)$|^date /;
+
 const date =
   /^(\d{4}[-/.]\d\d?[-/.]\d\d?|\d\d?[-/.]\d\d?[-/.]\d{2,4}|\d\d?[- ]?\p{L}{3,9}\.?[- ]?\d{2,4}|\p{L}{3,9}\.? \d\d?, \d{4})($|[T ,])|^\d{4}-\d\d$|^\d\d?:\d\d|^(19|20)\d\d(0[1-9]|1[0-2])[0-3]\d$/u;
 
@@ -102,7 +105,8 @@ export function columnOf(name: string, profile: ColumnProfile): TableColumn | st
   if (isIndexName(name)) return 'row number';
   if (identifierName.test(wordsOf(name))) return 'identifier';
   if (count === 0) return 'empty';
-  if (profile.shareOf(date) > 0.8) return 'date';
+  if (profile.shareOf(date) > 0.8 || (profile.isNumeric && distinct.size > 2 && dateName.test(wordsOf(name))))
+    return 'date';
   if (distinct.size === 1) return 'constant';
   if (profile.isNumeric)
     return areSerialNumbers(profile.numbers)

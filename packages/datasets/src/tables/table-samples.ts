@@ -31,6 +31,8 @@ export interface EncodedTable {
   readonly marks: RowMarks | undefined;
 }
 
+const totals = /^((grand |sub)?totals?|sum|summe|gesamt|average):?$/i;
+
 function columnsOf(parts: readonly InputPart[], rows: number): readonly Column[] {
   return Array.from(
     Map.groupBy(parts, ({ input }) => input),
@@ -101,6 +103,9 @@ export async function encodeTable(
     return {
       malformed: (problem, row) => problems.malformed({ source, row }, problem),
       row(cells, row) {
+        // In a regression, the sum of the labels would pass as a label.
+        if (!classes && !positions.includes(0) && totals.test(String(cells[0])))
+          return problems.malformed({ source, row }, 'it is a row of totals');
         const invalid = [];
         for (const [index, encoding] of encodings.entries()) {
           const at = positions[index] as number;

@@ -166,11 +166,14 @@ test("encodeTable keeps a row's privacy mark when other rows, the index, the not
   assert.deepEqual(other.marks?.marks, all?.slice(1));
 });
 
-test("encodeTable scales a regression's label", async (t) => {
+test("encodeTable scales a regression's label, and skips a row of totals", async (t) => {
   const regression = {
     ...schema,
     columns: schema.columns.slice(1),
     label: { name: 'age', center: 60, scale: 20 },
   };
-  assert.deepEqual(tensorsOf(await encodeTable([saved(t, clean)], regression)).targets, [0.5, -1, -0.25]);
+  assert.deepEqual(
+    tensorsOf(await encodeTable([saved(t, `${clean}Total,165,,,,,\n`)], regression)).targets,
+    [0.5, -1, -0.25],
+  );
 });
