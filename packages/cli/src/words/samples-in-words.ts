@@ -15,14 +15,14 @@ const classInWords = ({ number, name, count, mappedTo }: PictureClass): string =
     ? `${number} ${name} (${count})`
     : `${number} ${mappedTo} (${count} labeled ${name})`;
 
-function rowsInWords({ count, classes, truncated }: SamplesReport): string {
+function rowsInWords({ count, classes, truncated, isTable }: SamplesReport): string {
   const all = count.toLocaleString('en');
   if (truncated?.count)
     return `read ${all} samples, ${truncated.count.toLocaleString('en')} of them truncated at ${truncated.context} tokens`;
   if (!classes) return `read ${all} samples`;
   const shown = classes.slice(0, classesShown).map(classInWords);
   const more = classes.length > shown.length ? `, and ${classes.length - shown.length} more` : '';
-  return `read ${all} images, by class: ${shown.join(', ')}${more}`;
+  return `read ${all} ${isTable ? 'rows' : 'images'}, by class: ${shown.join(', ')}${more}`;
 }
 
 /** What a peer that starts tells of its arrays or pictures: for these also which class has which number. */

@@ -37,6 +37,7 @@ export interface TextsReport extends DocumentsReport {
 /** Rows of arrays, or pictures with their classes in the order of their numbers. */
 export interface SamplesReport {
   readonly count: number;
+  readonly isTable?: true;
   readonly classes?: readonly PictureClass[] | undefined;
   /** Of texts for an encoder: how many are longer than `context` tokens. */
   readonly truncated?: { readonly count: number; readonly context: number } | undefined;

@@ -154,23 +154,24 @@ export async function encodeTable(
 }
 
 export const tableReader = {
-  read(from, schema) {
+  async read(from, schema) {
     const marks = new WeakMap<readonly Column[], RowMarks | undefined>();
-    return readRowData({
+    const data = await readRowData({
       ...from,
-      async open(paths, onSkipped, field) {
-        // Other files are only evaluated on, and need no column for the privacy unit.
-        const unit = paths === from.paths ? from.unit : undefined;
-        const table = await encodeTable(paths, schema, { ...from, field: field ?? from.field, unit });
+      async open(paths, onSkipped, request) {
+        // Only a split needs the privacy unit, so a test set may lack its column.
+        const unit = request?.part === 'all' ? undefined : from.unit;
+        const table = await encodeTable(paths, schema, {
+          ...from,
+          field: request?.field ?? from.field,
+          unit,
+        });
         if (table.skipped) onSkipped?.(table.skipped);
         marks.set(table.columns, table.marks);
         return table.columns;
       },
-      marksOf:
-        from.unit === undefined
-          ? undefined
-          : async (columns, paths) =>
-              marks.get(columns) ?? ((await encodeTable(paths, schema, from)).marks as RowMarks),
+      marksOf: from.unit === undefined ? undefined : async (columns) => marks.get(columns) as RowMarks,
     });
+    return { ...data, samples: data.samples && { ...data.samples, isTable: true } };
   },
 } satisfies SampleReader<SettingsOf<'table'>>;

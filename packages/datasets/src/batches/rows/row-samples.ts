@@ -55,8 +55,8 @@ interface RowsInit extends DataSettings {
   readonly open: (
     paths: readonly string[],
     onSkipped: RowsInit['onSkipped'],
-    /** The text column that an evaluation names. */
-    field?: EvaluationRequest['field'],
+    /** Present for files that are only evaluated on. */
+    request?: EvaluationRequest,
   ) => readonly Column[] | Promise<readonly Column[]>;
   /** That of the guarantee, for the report. */
   readonly unit?: string | undefined;
@@ -89,9 +89,9 @@ export async function readRowData(init: RowsInit): Promise<RunData> {
   async function open(
     from: readonly string[],
     skip: RowsInit['onSkipped'],
-    field?: EvaluationRequest['field'],
+    request?: EvaluationRequest,
   ): Promise<Rows> {
-    const columns = await init.open(from, skip, field);
+    const columns = await init.open(from, skip, request);
     return { columns, count: columns[0]?.rows ?? 0, bad: new Set() };
   }
 
@@ -221,7 +221,7 @@ export async function readRowData(init: RowsInit): Promise<RunData> {
     others: readonly string[],
     request: EvaluationRequest,
   ): AsyncGenerator<EvaluationBatch> {
-    const from = await open(others, request.onSkipped, request.field);
+    const from = await open(others, request.onSkipped, request);
     try {
       yield* await batchesFrom(from, others, request);
     } finally {
