@@ -19,6 +19,9 @@ const treeOf = (pid: number): number[] => [
     .flatMap((child) => treeOf(Number(child))),
 ];
 
+const hasCheckpoint = (store: string): boolean =>
+  [0, 1].some((slot) => existsSync(join(store, 'engine', `checkpoint-${slot}`)));
+
 /** Stops a peer within its first round, which is too long to end: only the stop can write a checkpoint. */
 async function stoppedPeer(t: TestContext, words: readonly string[] = []): Promise<string> {
   const folder = temporaryFolder(t);
@@ -32,11 +35,11 @@ async function stoppedPeer(t: TestContext, words: readonly string[] = []): Promi
   t.after(() => peer.kill('SIGKILL'));
   const exit = exitOf(peer);
   await lineOf(peer, ({ status }) => ((status as PeerStatus | undefined)?.step ?? 0) > 0);
-  assert.ok(!existsSync(join(store, 'engine', 'checkpoint-0')));
+  assert.ok(!hasCheckpoint(store));
   for (const pid of treeOf(peer.pid as number)) process.kill(pid, 'SIGTERM');
   const { code, stderr } = await exit;
   assert.equal(code, 0, stderr);
-  assert.ok(existsSync(join(store, 'engine', 'checkpoint-0')));
+  assert.ok(hasCheckpoint(store));
   return store;
 }
 
