@@ -532,7 +532,8 @@ export class RunningPeer implements Peer {
   /** Stays for those who are behind, and in a converged run for a newcomer that is still on its way to its first round. */
   async #linger(round: number, waitedMs = lingerMs): Promise<void> {
     await sleep(lingerMs, this.#abort.signal).catch(() => undefined);
-    if (this.#sessions.isReloading && !this.#abort.signal.aborted) return this.#linger(round, waitedMs);
+    const mayResume = this.#sessions.isReloading && this.#view?.phase !== 'ended';
+    if (mayResume && !this.#abort.signal.aborted) return this.#linger(round, waitedMs);
     const session = this.#abort.signal.aborted ? undefined : this.#session;
     if (!session || session.view.phase === 'ended') return this.#finish.resolve();
     const { head, members, guests = [] } = session.view;

@@ -27,6 +27,11 @@ export class DataWatch {
     return this.#revision;
   }
 
+  /** Whether a change has been seen, and is not due yet. */
+  get isPending(): boolean {
+    return this.#pending !== undefined;
+  }
+
   /** Takes the files as they are now for the loaded ones. Returns whether they have changed. */
   async accept(): Promise<boolean> {
     const before = this.#revision;

@@ -65,8 +65,7 @@ export function putReport(
   const timeMs = Date.now();
   const best = store.bestState()?.round;
   const all = [...keptReports(store, set).filter(({ round }) => round !== report.round), report];
-  const kept = all
-    .filter(({ round }, index) => round === best || index >= all.length - keptReportsMax);
+  const kept = all.filter(({ round }, index) => round === best || index >= all.length - keptReportsMax);
   store.atomically(() => {
     for (const [name, value] of metricValues(report))
       store.putMetric({ height: report.round, name: keyOf(name, set), value, timeMs });

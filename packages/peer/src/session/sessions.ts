@@ -94,9 +94,9 @@ export class Sessions {
     return this.#engineMemory;
   }
 
-  /** Whether one session is making way for the next. */
+  /** Whether one session is making way for the next, or soon will. */
   get isReloading(): boolean {
-    return this.#reloads > 0;
+    return this.#reloads > 0 || (this.#data?.isChanging ?? false);
   }
 
   /** Opens the first one. */

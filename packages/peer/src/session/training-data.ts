@@ -58,6 +58,10 @@ export class TrainingData {
     return this.#watch.revision;
   }
 
+  get isChanging(): boolean {
+    return this.#watch.isPending;
+  }
+
   /** If not, the peer only follows the run and votes, until the files change again. */
   get isUsable(): boolean {
     return this.#state !== 'unusable';
@@ -89,10 +93,10 @@ export class TrainingData {
   }
 
   noteOpened(tookMs: number): void {
-    this.#watch.noteLoad(tookMs);
     if (this.#state === 'first') this.#state = 'loaded';
     if (this.#state !== 'changed') return;
     this.#state = 'reloaded';
+    this.#watch.noteLoad(tookMs);
     this.#components.limits.note({ reason: 'data' }, false);
   }
 

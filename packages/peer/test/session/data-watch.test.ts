@@ -42,6 +42,17 @@ test('DataWatch leaves time to train between slow reloads', async () => {
   assert.equal(reloads.length, 3);
 });
 
+test('DataWatch has a change pending from the scan that finds it to the one that confirms it', async () => {
+  let [ms, revision] = [0, 'old'];
+  const data = new DataWatch({ scan: async () => revision, now: () => ms });
+  await data.accept();
+  revision = 'new';
+  for (const isDue of [false, true]) {
+    ms += dataSettleMs;
+    assert.deepEqual([await data.look(), data.isPending], [isDue, !isDue]);
+  }
+});
+
 test('DataWatch scans many files less often', async () => {
   const { scannedMs } = await watch(36_000, () => 'same', { scanMs: 10_000 });
   assert.ok(scannedMs > 10_000 && scannedMs <= dataScanShare * 36_000_000, `${scannedMs}`);
