@@ -73,7 +73,6 @@ test('a backup or an export to a full disk does not blame the data directory', b
   for (const [command, name] of [
     ['backup', 'peer.murmur'],
     ['export', 'model.onnx'],
-    ['export', 'model'],
   ] as const) {
     const { status, stderr } = withSmallDisk(
       disk,

@@ -197,9 +197,8 @@ export async function backUp(options: BackupOptions): Promise<Backup> {
       await checkTarget(file, facts, replaces);
     }).catch((error: NodeJS.ErrnoException) => {
       // Temporary copies are made beside the backup, so it is that disk, whichever file was being copied.
-      throw error.code === 'disk-full'
-        ? diskError({ ...error, code: 'ENOSPC' }, 'write the backup', file)
-        : error;
+      const isFull = ['disk-full', 'ENOSPC', 'EDQUOT'].includes(error.code ?? '');
+      throw isFull ? diskError({ ...error, code: 'ENOSPC' }, 'write the backup', file) : error;
     });
     const { link: _, ...told } = facts;
     const bytes = statSync(file).size;
