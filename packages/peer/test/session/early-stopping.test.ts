@@ -85,3 +85,12 @@ test('stepsLeftMin is never later than the stop, and is an epoch at first', () =
       assert.ok(Math.max(...earliest) <= step, `${Math.max(...earliest)} after ${step}`);
     }
 });
+
+test('EarlyStopping follows the slow gains of a classifier, at which it stops a language model', () => {
+  const slowly = (step: number) => 1 - 0.01 * (Math.min(step, 800) / 40);
+  const stepsWith = (stepRows?: number) =>
+    stepsUntilStop(new EarlyStopping({ data: 'a', epochSteps: 40, stepRows }, memoryStore()), slowly);
+  assert.ok(stepsWith() < 100);
+  const steps = stepsWith(64);
+  assert.ok(steps >= 920 && steps <= 960, `${steps}`);
+});

@@ -46,3 +46,28 @@ test('HeldOutLoss adds a few early points, which are not due, and never takes ro
   );
   assert.deepEqual([heldOut.status?.best.round, kept[0]], [1, 1]);
 });
+
+test('HeldOutLoss validates a classifier on a number of rows, however large they are', async (t) => {
+  const directory = mkdtempSync(join(tmpdir(), 'murmuration-held-out-'));
+  const store = openStore({ directory });
+  t.after(() => {
+    store.close();
+    rmSync(directory, { recursive: true, force: true });
+  });
+  t.mock.method(store, 'keepBestState', async () => undefined);
+  const rowBytes = 150_000;
+  const rows: number[] = [];
+  const evaluate: Engine['evaluate'] = async (options) => {
+    rows.push(Math.max(1, Math.floor((options?.bytesMax ?? 0) / rowBytes)));
+    return { loss: 1, bytes: (rows.at(-1) ?? 0) * rowBytes } as Evaluation;
+  };
+  const heldOut = new HeldOutLoss({
+    engine: { evaluate, snapshot: async () => ({}) as Awaited<ReturnType<Engine['snapshot']>> },
+    store,
+    config: parsePeerConfig({ directory, data: ['images'] }),
+    stopping: { isValidationDue: true, validationRows: 512 },
+    onEvent: () => undefined,
+  });
+  await heldOut.settled('block' as BlockId, 1, false);
+  assert.equal(rows.at(-1), 512);
+});
