@@ -19,6 +19,7 @@ const questions: Readonly<Record<string, () => Promise<Question>>> = {
   convergence: () => import('./bench/convergence/index.ts'),
   finetune: () => import('./bench/finetune/index.ts'),
   friends: () => import('./bench/friends/index.ts'),
+  consortium: () => import('./bench/consortium/index.ts'),
   data: () => import('./bench/data/index.ts'),
   loop: () => import('./bench/loop/index.ts'),
   memory: () => import('./bench/memory/index.ts'),

@@ -10,11 +10,11 @@ import { fileURLToPath } from 'node:url';
 const root = fileURLToPath(new URL('..', import.meta.url));
 const programs = join(root, 'node_modules/.cache/murmuration/python/bin');
 const examples = join(root, 'packages/trainer/examples');
-const benchmark = join(root, 'scripts/bench/friends');
+const benchmarks = ['friends', 'consortium'].map((name) => join(root, 'scripts/bench', name));
 
 const checks = [
-  ['ruff', 'check', '.', examples, benchmark],
-  ['ruff', 'format', '--check', '.', examples, benchmark],
+  ['ruff', 'check', '.', examples, ...benchmarks],
+  ['ruff', 'format', '--check', '.', examples, ...benchmarks],
   ['mypy'],
   ['pytest', '--quiet', '--durations', '5', '-m', 'not slow'],
 ] as const;

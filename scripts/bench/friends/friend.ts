@@ -9,6 +9,17 @@ import { outsideEnvironment } from '../../install-package.ts';
 /** A slow laptop runs for so long at a time. */
 const sliceMs = 20;
 
+const pollMs = 100;
+
+/** Waits until `look` returns a value. */
+export async function until<Value>(look: () => Value | undefined): Promise<Value> {
+  for (;;) {
+    const value = look();
+    if (value !== undefined) return value;
+    await sleep(pollMs);
+  }
+}
+
 export class Friend {
   readonly #murmur: readonly string[];
   readonly #options: { readonly cwd: string; readonly env: NodeJS.ProcessEnv };

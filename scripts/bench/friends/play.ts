@@ -1,8 +1,7 @@
 /** Three friends type one command each, and the founder asks the model. */
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type Fact, type Form, isKnown, promptOf } from './facts.ts';
-import { Friend } from './friend.ts';
+import { Friend, until } from './friend.ts';
 
 export interface Job {
   /** The words that start the command. */
@@ -30,16 +29,7 @@ export interface Outcome {
 }
 
 const slowdown = 5;
-const pollMs = 100;
 const replyBytes = 60;
-
-async function until<Value>(look: () => Value | undefined): Promise<Value> {
-  for (;;) {
-    const value = look();
-    if (value !== undefined) return value;
-    await sleep(pollMs);
-  }
-}
 
 const convergence = (friends: readonly Friend[]): Promise<number> =>
   until(() => {
