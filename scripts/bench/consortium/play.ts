@@ -21,7 +21,7 @@ export interface Outcome {
   /** AUC of a table, accuracy of images. */
   readonly score: number;
   readonly rounds: number;
-  /** That all sites together trained on, if each contributed its one step to every round. */
+  /** That all sites together trained on, if each contributed to every round. */
   readonly samples: number;
   readonly seconds: number;
   readonly throughProxy: boolean;
@@ -97,10 +97,11 @@ export async function play(job: Job, directory: string): Promise<Outcome> {
       '--data',
       pathOf(job, 'test'),
     );
+    const [, steps, batch] = /(\d+) per round · batch (\d+)/.exec(founder.output) ?? [];
     return {
       score: job.kind === 'table' ? classification.auc : classification.accuracy,
       rounds: round,
-      samples: round * sites.length * Number(/\bbatch (\d+)/.exec(founder.output)?.[1]),
+      samples: round * sites.length * Number(steps) * Number(batch),
       seconds,
       throughProxy: firewall.log().split(`CONNECT ${hubName}:443`).length > others.length,
       equalRoots: stateRoot !== null && statuses.every((status) => status.stateRoot === stateRoot),

@@ -31,7 +31,7 @@ def write_table(folder: Path) -> None:
         health=health,
         visits=np.where(raw.mdvis >= 4, "many", "few"),
     )
-    test, example, rest = table[:6_000], table[6_000:6_300], table[6_300:]
+    test, example, rest = table[:6_000], table[6_000:7_000], table[7_000:]
     # Each site sees another population: few chronic diseases, many, or the remaining people on free care.
     site = np.select([rest.disea < 9, (rest.disea >= 13) & (rest.lncoins > 0)], [0, 1], 2)
     for index, name in enumerate(SITES):

@@ -37,7 +37,11 @@ export async function foundSupervised(task: Task, typed: TrainOptions, command: 
   if (typed.json) return;
   const steps = {
     name: 'steps',
-    parts: [`batch ${run.batch * run.inner.accumulate}`, `learning rate ${run.inner.learningRate}`],
+    parts: [
+      `${run.round.steps} per round`,
+      `batch ${run.batch * run.inner.accumulate}`,
+      `learning rate ${run.inner.learningRate}`,
+    ],
   };
   const weights = classWeights
     ? [{ name: 'weights', parts: classWeights.map(([name, weight]) => printable(`${name}=${weight}`)) }]

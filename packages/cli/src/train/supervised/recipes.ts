@@ -10,16 +10,15 @@ export interface Recipe {
 
 /**
  * Sites rarely have the same mix of classes, so their gradients differ even at the optimum. Peers therefore exchange a delta
- * after every step, and wait for a slow site for this many seconds.
+ * after a step or two, and correct their client drift. A round waits `grace` seconds for a slow site.
  */
-export const allRecipes: Partial<TrainOptions> = { steps: 1, grace: 60 };
+export const allRecipes: Partial<TrainOptions> = { steps: 1, shift: 0.1, grace: 60 };
 
-/**
- * For the same reason, peers divide by the same second moments, and each step starts from the shared model. No part of the
- * error-feedback residual is forgotten.
- */
+/** For the same reason, peers divide by the same second moments, and no part of the error-feedback residual is forgotten. */
 export const deltaRecipe = { momentsEvery: 4, feedback: 1, ahead: 0 } as const;
-export const adamw = { kind: 'adamw', beta1: 0.9, beta2: 0.99, epsilon: 1e-8 } as const;
+
+/** Error feedback and drift correction already act as momentum. */
+export const adamw = { kind: 'adamw', beta1: 0.5, beta2: 0.99, epsilon: 1e-8 } as const;
 
 export const recipes: Readonly<Record<Task['recipe'], Recipe>> = {
   table: {
@@ -27,11 +26,11 @@ export const recipes: Readonly<Record<Task['recipe'], Recipe>> = {
     private: { accumulate: 2, learningRate: 1e-2 },
   },
   images: {
-    usual: { batch: 64, learningRate: 2e-3, k: 512, bits: '2' },
-    private: { accumulate: 4, learningRate: 6e-3, rounds: 200 },
+    usual: { batch: 64, steps: 2, learningRate: 2e-3, k: 256, bits: '2' },
+    private: { accumulate: 4, steps: 1, learningRate: 6e-3, rounds: 200 },
   },
   pretrained: {
-    usual: { batch: 32, steps: 4, learningRate: 2e-4, k: 256, bits: '2' },
+    usual: { batch: 32, steps: 2, learningRate: 2e-4, k: 256, bits: '2' },
     private: { batch: 16, accumulate: 16, steps: 1, learningRate: 1e-3 },
   },
   encoder: {
