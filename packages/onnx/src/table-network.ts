@@ -1,14 +1,20 @@
 /** The model that `murmur train` builds for a table of numbers and categories. */
 import type { Random, SettingsOf } from '@murmuration/base';
 import { createGraphBuilder } from './graph-builder.ts';
-import type { Model } from './model.ts';
+import { float32Tensor, int, type Model } from './model.ts';
 import { addMlp } from './small-networks.ts';
 
 /** The widths of the hidden layers. */
-export const tableHiddenWidths: readonly number[] = [64, 64];
+export const tableHiddenWidths: readonly number[] = [64];
 
 /**
- * An MLP from `features`, float32 [batch, width], to `logits` [batch, classes], or to the scaled `value` [batch, 1] of a
+ * The MLP's output counts this much, so the linear model is learned first. A plain MLP overfits a table of some hundred rows,
+ * and under differential privacy its many weights collect more noise than signal.
+ */
+const mlpShare = 0.1;
+
+/**
+ * A linear model plus an MLP (wide and deep: Cheng et al. 2016), from `features`, float32 [batch, width], to `logits` [batch, classes], or to the scaled `value` [batch, 1] of a
  * regression. A number has two features, and a category one for each of its values.
  */
 export function tableMlp({ columns, label }: SettingsOf<'table'>, random: Random): Model {
@@ -19,7 +25,13 @@ export function tableMlp({ columns, label }: SettingsOf<'table'>, random: Random
   );
   const [output, size] = 'classes' in label ? ['logits', label.classes.length] : ['value', 1];
   const input = graph.input('features', 'float32', ['batch', width]);
-  addMlp(graph, { input, widths: [width, ...tableHiddenWidths, size], output }, random);
+  const weights = graph.initializer(
+    float32Tensor('wide.weight', new Float32Array(size * width), [size, width]),
+  );
+  const bias = graph.initializer(float32Tensor('wide.bias', new Float32Array(size)));
+  const wide = graph.node('Gemm', [input, weights, bias], { transB: int(1) });
+  const deep = addMlp(graph, { input, widths: [width, ...tableHiddenWidths, size], output: 'deep' }, random);
+  graph.node('Add', [wide, graph.node('Mul', [deep, graph.float32(mlpShare)])], {}, output);
   graph.output(output, 'float32', ['batch', size]);
   return graph.model();
 }

@@ -25,9 +25,12 @@ from write_sites import GARMENTS, SITES
 
 Data = tuple[torch.Tensor, torch.Tensor]
 BATCH = 64
-POOLED_RATES = (1e-3, 3e-3)
+POOLED_RATES = {"table": (3e-3, 1e-2, 3e-2), "images": (2e-3, 5e-3)}
 # Local steps per round, and the learning rate of SGD with momentum. 80 steps are about an epoch.
-FLOWER_SETTINGS = ((10, 0.03), (80, 0.01), (80, 0.03))
+FLOWER_SETTINGS = {
+    "table": ((10, 0.03), (10, 0.1), (80, 0.03), (80, 0.1)),
+    "images": ((10, 0.03), (80, 0.01)),
+}
 
 
 def read_table(folder: Path, name: str) -> Data:
@@ -47,20 +50,32 @@ def read_images(folder: Path, name: str) -> Data:
     return torch.tensor(pixels).permute(0, 3, 1, 2) / 255 - 0.5, torch.tensor(labels)
 
 
+class WideAndDeep(nn.Module):
+    """The table model of `murmur train`."""
+
+    def __init__(self, features: int) -> None:
+        super().__init__()
+        self.wide = nn.Linear(features, 2)
+        self.deep = nn.Sequential(nn.Linear(features, 64), nn.ReLU(), nn.Linear(64, 2))
+
+    def forward(self, rows: torch.Tensor) -> torch.Tensor:
+        """Returns logits."""
+        return self.wide(rows) + 0.1 * self.deep(rows)
+
+
 def create_network(test: Data) -> nn.Module:
-    """Builds the MLP or the CNN of `murmur train`, with He's initialization."""
+    """Builds the table model or the CNN of `murmur train`."""
     torch.manual_seed(0)
-    layers: list[nn.Module] = []
     if test[0].dim() == 2:
-        layers += [nn.Linear(test[0].shape[1], 64), nn.ReLU(), nn.Linear(64, 64), nn.ReLU(), nn.Linear(64, 2)]
-    else:
-        for before, after in ((3, 16), (16, 32), (32, 32)):
-            layers += [nn.Conv2d(before, after, 3, padding=1), nn.MaxPool2d(2), nn.ReLU()]
-        layers += [nn.Flatten(), nn.Linear(512, 64), nn.ReLU(), nn.Linear(64, len(GARMENTS))]
-    for layer in layers[:-1]:
+        return WideAndDeep(test[0].shape[1])
+    layers: list[nn.Module] = []
+    for before, after in ((3, 16), (16, 32), (32, 32)):
+        layers += [nn.Conv2d(before, after, 3, padding=1), nn.MaxPool2d(2), nn.ReLU()]
+    layers += [nn.Flatten(), nn.Linear(512, 64), nn.ReLU()]
+    for layer in layers:
         if isinstance(layer, nn.Linear | nn.Conv2d):
             nn.init.kaiming_uniform_(layer.weight)
-    return nn.Sequential(*layers)
+    return nn.Sequential(*layers, nn.Linear(64, len(GARMENTS)))
 
 
 @torch.no_grad()
@@ -147,12 +162,13 @@ def train_flower(sites: list[Data], test: Data, samples: int, steps: int, rate: 
 def main(kind: str, folder: Path, samples: int) -> None:
     """Prints the rivals' scores on the test set."""
     logging.getLogger("flwr").setLevel(logging.ERROR)
+    torch.set_num_threads(1)
     read = {"table": read_table, "images": read_images}[kind]
     test, pooled, *sites = (read(folder, name) for name in ("test", "pooled", *SITES))
-    scores = {rate: train_central(pooled, test, samples, rate) for rate in POOLED_RATES}
+    scores = {rate: train_central(pooled, test, samples, rate) for rate in POOLED_RATES[kind]}
     rate = max(scores, key=scores.__getitem__)
     alone = [train_central(site, test, samples // len(sites), rate) for site in sites]
-    flower = [train_flower(sites, test, samples, *settings) for settings in FLOWER_SETTINGS]
+    flower = [train_flower(sites, test, samples, *settings) for settings in FLOWER_SETTINGS[kind]]
     best = max(flower, key=lambda outcome: outcome["flower"])
     print(json.dumps({"bestAlone": max(alone), "pooled": scores[rate], **best}))
 

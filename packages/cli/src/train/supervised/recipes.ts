@@ -22,8 +22,9 @@ export const adamw = { kind: 'adamw', beta1: 0.5, beta2: 0.99, epsilon: 1e-8 } a
 
 export const recipes: Readonly<Record<Task['recipe'], Recipe>> = {
   table: {
-    usual: { batch: 128, learningRate: 3e-3, k: 1_024, bits: '4' },
-    private: { accumulate: 2, learningRate: 1e-2 },
+    usual: { batch: 128, learningRate: 2e-2, k: 1_024, bits: '4' },
+    // A unit is clipped to 1 % of `clip`. At the usual 0.01 all gradients have one length, which miscalibrates probabilities.
+    private: { accumulate: 2, clip: 400 },
   },
   images: {
     usual: { batch: 64, steps: 2, learningRate: 2e-3, k: 256, bits: '2' },

@@ -52,7 +52,7 @@ export const tableTask: TaskMaker = async (model, options) => {
       {
         name: 'model',
         parts: [
-          `MLP with hidden layers of ${tableHiddenWidths.join(' and ')}`,
+          `linear model plus an MLP of ${tableHiddenWidths.join(' and ')} units`,
           counted(parameters.length, 'parameter'),
         ],
       },
