@@ -1,5 +1,6 @@
 /** A run and its peer as numbers, in the text format that Prometheus reads. */
-import { metricValues, type RunPicture } from '@murmuration/run';
+import { metricValues } from '@murmuration/base';
+import type { RunPicture } from '@murmuration/run';
 
 type Labels = Readonly<Record<string, string>>;
 

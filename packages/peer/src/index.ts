@@ -88,11 +88,8 @@ export { measuredBytes } from './session/held-out-loss.ts';
 export { type MeasuredLoss, type MeasuredSamples, measureLoss } from './session/measure-loss.ts';
 export {
   keptReports,
-  type MetricName,
   type MetricsReport,
   metricCurve,
-  metricNames,
-  metricValues,
   type RoundReport,
 } from './session/measured-metrics.ts';
 export {

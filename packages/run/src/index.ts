@@ -127,7 +127,6 @@ export { type LedgerPlace, type Verification, type VerifyOptions, verify } from 
 
 // Use: evaluate, generate and export.
 
-export { metricValues } from '@murmuration/peer';
 export { countClasses } from './prepare/count-classes.ts';
 export { type BestRound, bestRound } from './use/best-round.ts';
 export type { CertifiedModel, CommonModel } from './use/common-model.ts';

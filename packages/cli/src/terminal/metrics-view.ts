@@ -1,5 +1,6 @@
 /** The metrics of a classifier or a regression, as `murmur eval` prints them. */
-import type { MetricName, MetricsReport } from '@murmuration/peer';
+import type { MetricName } from '@murmuration/base';
+import type { MetricsReport } from '@murmuration/peer';
 import { metricsInWords } from '@murmuration/run';
 import { formatTable } from './table.ts';
 import { fitWidth, printable, textWidth } from './text-width.ts';

@@ -1,4 +1,5 @@
-import type { MetricName, MetricsReport } from '@murmuration/peer';
+import type { MetricName } from '@murmuration/base';
+import type { MetricsReport } from '@murmuration/peer';
 import { metricsInWords } from '@murmuration/run';
 import { counted } from './format.ts';
 

@@ -1,4 +1,5 @@
 /** Accuracy, AUC and the other metrics of measured rounds, as the data directory keeps them. They never leave the peer. */
+import { type MetricName, metricValues } from '@murmuration/base';
 import type { Evaluation } from '@murmuration/engine';
 import type { Store } from '@murmuration/store';
 import { keptClassesMax, keptReportsMax } from '../defaults.ts';
@@ -8,22 +9,6 @@ import { getJson, putJson } from '../json-settings.ts';
 export interface MetricsReport extends Pick<Evaluation, 'classification' | 'regression'> {
   /** How many samples were measured. */
   readonly samples?: number;
-}
-
-/** In the order in which they are shown. */
-export const metricNames = ['accuracy', 'balancedAccuracy', 'f1', 'auc', 'rmse', 'mae', 'r2'] as const;
-export type MetricName = (typeof metricNames)[number];
-
-/** The metrics that are single numbers, where they are defined. */
-export function metricValues({
-  classification,
-  regression,
-}: MetricsReport): readonly (readonly [MetricName, number])[] {
-  const values: Partial<Record<MetricName, number | null>> = { ...classification, ...regression };
-  return metricNames.flatMap((name) => {
-    const value = values[name];
-    return typeof value === 'number' ? [[name, value] as const] : [];
-  });
 }
 
 /** `undefined` for other models. It is small enough to be part of each status. */

@@ -1,4 +1,5 @@
-import { type MetricName, type MetricsReport, metricValues } from '@murmuration/peer';
+import { type MetricName, metricValues } from '@murmuration/base';
+import type { MetricsReport } from '@murmuration/peer';
 
 const labels: Readonly<Record<MetricName, string>> = {
   accuracy: 'accuracy',
