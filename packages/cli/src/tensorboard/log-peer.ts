@@ -2,14 +2,15 @@
  * A peer's curves for TensorBoard, by round. Its events say when to look. Losses and results come from its data directory,
  * which also has those of a start that crashed or had no `--tensorboard`. Speed and traffic are known only as they happen.
  */
+
 import { join } from 'node:path';
 import type { RunConfig } from '@murmuration/base';
+import { metricNames } from '@murmuration/base';
 import {
   evaluationSets,
   knownResults,
   measuredCurve,
   metricCurve,
-  metricNames,
   type Peer,
   roundMetrics,
   savedConfig,
