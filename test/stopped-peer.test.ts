@@ -9,7 +9,15 @@ import { checkpointPosition } from '@murmuration/engine';
 import { parametersOf, readModel } from '@murmuration/onnx';
 import { blocksAfter, createPeer, openOffline, type Peer, textModel } from '@murmuration/peer';
 import { readLedgerEntry } from '@murmuration/protocol';
-import { backUp, exportModel, openNewestModel, restore, saveModel, statusOf } from '@murmuration/run';
+import {
+  backUp,
+  exportModel,
+  openCommonModel,
+  openNewestModel,
+  restore,
+  saveModel,
+  statusOf,
+} from '@murmuration/run';
 import { openStore } from '@murmuration/store';
 import { createTinyRun, loopback } from '../packages/peer/test/tiny-run.ts';
 
@@ -64,6 +72,22 @@ test('saveModel has the last certified round while another owner has the data di
   assert.equal((await statusOf(directory)).pid, process.pid);
   const saved = await saveModel({ directory, path: join(tiny.directory, 'model'), kind: 'transformers' });
   assert.equal(saved.round, round);
+});
+
+test('readers that have a data directory open at the same time all have the last certified round', async (t) => {
+  const first = await openOffline({ directory });
+  t.after(() => first.close());
+  assert.equal(first.round, round);
+  await assertExportsNewest(directory);
+});
+
+test('a reader that follows the model does not fall back to the checkpoint when another reader comes', async (t) => {
+  const common = await openCommonModel(directory);
+  t.after(() => common.close());
+  assert.equal(common.newest().height, round);
+  const other = openStore({ directory });
+  t.after(() => other.close());
+  assert.equal(common.newest({ mayLag: true }).height, round);
 });
 
 test('a restored backup exports the last certified round', async () => {

@@ -36,14 +36,14 @@ interface OfflineOptions extends StateChoice {
   readonly classMap?: ClassMap | undefined;
 }
 
-/** Opens a store as its only owner, or to read it beside the peer that has it. */
-function openFolder(directory: string): { readonly store: Store; readonly isRunning: boolean } {
+/** Opens a store as its only owner, or to read it beside the peer or the other reader that has it. */
+function openFolder(directory: string): { readonly store: Store; readonly isLocked: boolean } {
   openStore({ directory, readOnly: true }).close();
   try {
-    return { store: openStore({ directory }), isRunning: false };
+    return { store: openStore({ directory }), isLocked: false };
   } catch (error) {
     if (!(error instanceof StoreError) || error.code !== 'locked') throw error;
-    return { store: openStore({ directory, readOnly: true }), isRunning: true };
+    return { store: openStore({ directory, readOnly: true }), isLocked: true };
   }
 }
 
@@ -103,12 +103,12 @@ async function toKept(engine: Engine, { path, block, round, tensors }: KeptState
 }
 
 /**
- * Opens the folder of a peer, with an engine at the newest certified round. Of a peer that runs this is the newest one
- * in its checkpoint; nothing of it is touched.
+ * Opens the folder of a peer, with an engine at the newest certified round, whoever else has it open. Nothing of a
+ * running peer is touched.
  * Throws `PeerError` `no-run`, `no-best`, `no-release`, or the store's and the engine's errors.
  */
 export async function openOffline(options: OfflineOptions): Promise<OfflineRun> {
-  const { store, isRunning } = openFolder(options.directory);
+  const { store, isLocked } = openFolder(options.directory);
   try {
     const runId = store.runId;
     const settings = runId && (await store.getBlob(runId));
@@ -131,7 +131,7 @@ export async function openOffline(options: OfflineOptions): Promise<OfflineRun> 
     const init = engineInitOf({ run, runId, graph }, store, config);
     const engine = await createEngine({
       ...init,
-      isReader: isRunning || options.best || options.release || !isUpToDate(store, runId, init.directory),
+      isReader: isLocked || options.best || options.release || !isUpToDate(store, runId, init.directory),
       trainedOn: [...data, ...(saved.data ?? [])],
       unit: saved.privacy?.unit,
     });
@@ -144,7 +144,7 @@ export async function openOffline(options: OfflineOptions): Promise<OfflineRun> 
       // Chosen last: while its peer runs a better one may take its place.
       const kept = keptState(store, run, options);
       const stored = kept ? await toKept(engine, kept) : await toCertified(engine, state, store, runId);
-      const later = kept || isRunning ? [] : blocksAfter(store, { run, runId }, stored);
+      const later = kept ? [] : blocksAfter(store, { run, runId }, stored);
       const round = await applyBlocks(engine, store, stored, later);
       return { run, store, engine, genesis, round, close };
     } catch (error) {

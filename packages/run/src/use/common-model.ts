@@ -43,7 +43,8 @@ export interface CommonModel {
   readonly tokenizer: Tokenizer;
   /**
    * The newest certified round whose deltas are on the disk, or the one that it was opened for. The checkpoint of a running
-   * peer can be a round behind, and catching up reads the whole ledger: `mayLag` skips that while the peer runs.
+   * peer can be a round behind, and catching up reads the whole ledger: `mayLag` skips that while the peer runs,
+   * unless the checkpoint is behind a round that this method has returned.
    */
   newest(how?: { readonly mayLag?: boolean }): CertifiedModel;
   /** The model before the first round: the pretrained weights, or the random initialization. */
@@ -145,6 +146,7 @@ export async function readCommonModel(
       },
       onnx: () => stored.exportAt(state),
     });
+    let reached = 0;
     return {
       run,
       runId,
@@ -154,8 +156,10 @@ export async function readCommonModel(
         const kept = keptState(store, run, choice);
         if (kept) return modelAt(stored.stateIn({ ...kept, height: kept.round }));
         const state = stored.stateAt(store.lastHeight() ?? 0);
-        const lags = mayLag && processUsing(directory) !== undefined;
-        return modelAt(lags ? state : caughtUp(state, store, run, runId));
+        const lags = mayLag && state.height >= reached && processUsing(directory) !== undefined;
+        const newest = lags ? state : caughtUp(state, store, run, runId);
+        reached = newest.height;
+        return modelAt(newest);
       },
       base: () => modelAt(stored.initialState()),
       close: () => store.close(),
