@@ -7,6 +7,8 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { createRandom } from '@murmuration/base';
 import { cnn, readModel, writeModel } from '@murmuration/onnx';
+import { readLedgerWork } from '@murmuration/protocol';
+import { openStore } from '@murmuration/store';
 import { writeFiles } from '../../../test/image-files.ts';
 import { exitCodes } from '../src/exit-codes.ts';
 import { exitOf, isKind, lineOf, runMurmur, startMurmur } from './murmur-process.ts';
@@ -21,6 +23,14 @@ const site = (name: string, dark: string, bright: string): Record<string, number
       i < 20 ? i : 200 + i,
     ]),
   );
+
+function hasCertifiedWork(directory: string): boolean {
+  const store = openStore({ directory, readOnly: true });
+  const work = [...store.everyEntry()].flatMap(({ bytes }) => readLedgerWork(bytes));
+  const { peer } = store.identity;
+  store.close();
+  return work.some(({ author }) => author === peer);
+}
 
 async function setUp(t: TestContext) {
   const folder = mkdtempSync(join(tmpdir(), 'murmuration-classes-'));
@@ -107,7 +117,7 @@ test('a site with other names is refused until it maps them, and the export has 
   assert.deepEqual(JSON.parse((await runMurmur(...init)).stdout).classes, ['benign', 'malignant']);
 });
 
-test("in a run without class names, a site with other names stops until it lists them in the founder's order", async (t) => {
+test("in a run without class names, a site with other names stops until it lists them in the founder's order, and only warns once it has contributed", async (t) => {
   const { at, start, refused } = await setUp(t);
   const store = ['--store', at('founder')];
   const { stderr } = await runMurmur('init', ...store, '--model', at('2.onnx'), '--loss', 'cross-entropy');
@@ -117,5 +127,16 @@ test("in a run without class names, a site with other names stops until it lists
   const joining = ['join', String(link), '--store', at('site'), '--data', at('b')];
   await refused(/Cannot train on the classes .*classes\.txt/, ...joining, ...quiet);
   writeFileSync(at('b/classes.txt'), 'normal\ncancer\n');
-  await lineOf(start(...joining).child, isKind('contributed'));
+  const listed = start(...joining);
+  await lineOf(listed.child, ({ kind }) => kind === 'certified' && hasCertifiedWork(at('site')));
+  await listed.stop();
+
+  // Now the site is like one that trained with other names before peers compared them.
+  rmSync(at('b/classes.txt'));
+  const { child } = start('start', '--store', at('site'));
+  let hasWarned = false;
+  await lineOf(child, ({ kind }) => {
+    hasWarned ||= kind === 'other-classes';
+    return hasWarned && kind === 'contributed';
+  });
 });

@@ -29,6 +29,7 @@ import { RoundWaitWatch } from './events/round-wait.ts';
 import { lastStatus, saveStatus } from './events/saved-status.ts';
 import { fetchBase } from './fetching/fetch-checkpoint.ts';
 import { fetchRun } from './fetching/fetch-run.ts';
+import { hasContributed } from './ledger/has-contributed.ts';
 import { LimitsWatch } from './limits/limits-watch.ts';
 import type { LimitsChange, PeerLimits } from './limits/peer-limits.ts';
 import { NicknameNotices } from './nicknames/nickname-notices.ts';
@@ -168,12 +169,14 @@ export class RunningPeer implements Peer {
     });
     this.#admission = new Admission({ allow: config.allow, store, onEvent: this.#onEvent });
     this.#released = new ReleaseNotices({ store, network: () => this.#network, onEvent: this.#onEvent });
+    const heightAtStart = store.lastHeight() ?? 0;
     this.#classOrder = new ClassOrderCheck(
       { self: this.id, sends: trainsWith(config) && !config.privacy && !hasHadPrivacy(store) },
       {
         network: () => this.#network,
         // An observer's labels train nothing.
         founders: () => (trainsWith(config) ? (this.#run?.founders ?? []) : []),
+        hasContributed: () => hasContributed(store, this.id, heightAtStart),
         onEvent: this.#onEvent,
         onFailure: (error) => this.#fail(error),
       },

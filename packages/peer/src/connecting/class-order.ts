@@ -17,6 +17,8 @@ interface ClassOrderInit {
 interface ClassOrderComponents {
   network(): Pick<Network, 'connected' | 'exchangeNotices'> | undefined;
   founders(): readonly PeerId[];
+  /** Whether the run had certified work of this peer before this start. */
+  hasContributed(): boolean;
   onEvent(event: PeerEvent): void;
   onFailure(error: PeerError): void;
 }
@@ -94,13 +96,16 @@ export class ClassOrderCheck {
     for (const peer of network?.connected() ?? []) void network?.exchangeNotices(peer).catch(() => undefined);
   }
 
-  /** Of two founders only the later one stops. A `classes.txt` is its owner's decision, and may translate the names. */
+  /**
+   * Only a newcomer stops, and of two founders only the later one: a run that already trains with `cat` and `cats`
+   * must continue. A `classes.txt` is its owner's decision, and may translate the names.
+   */
   #compare(peer: PeerId, hash: string): void {
     const own = this.#own;
     if (!own?.classOrder || own.classOrder.hash === hash) return;
-    const { founders, onEvent, onFailure } = this.#components;
+    const { founders, hasContributed, onEvent, onFailure } = this.#components;
     const [theirs, ours] = [founders().indexOf(peer), founders().indexOf(this.#init.self)];
-    if (own.classOrder.isSorted && theirs >= 0 && (ours < 0 || theirs < ours))
+    if (own.classOrder.isSorted && theirs >= 0 && (ours < 0 || theirs < ours) && !hasContributed())
       onFailure(otherClasses(peer, own));
     else if (!this.#reported.has(peer)) onEvent({ kind: 'other-classes', peer });
     this.#reported.add(peer);

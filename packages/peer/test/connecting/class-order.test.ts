@@ -11,13 +11,14 @@ const [first, second, guest, other] = [1, 2, 3, 4].map((byte) => peerIdOf(new Ui
   PeerId,
 ];
 
-function site(self: PeerId, digit: string, { isSorted = true, sends = true } = {}) {
+function site(self: PeerId, digit: string, { isSorted = true, sends = true, hasContributed = false } = {}) {
   const outcomes: string[] = [];
   const check = new ClassOrderCheck(
     { self, sends },
     {
       network: () => undefined,
       founders: () => [first, second],
+      hasContributed: () => hasContributed,
       onEvent: ({ kind }) => outcomes.push(kind),
       onFailure: ({ code }) => outcomes.push(`stops: ${code}`),
     },
@@ -54,6 +55,14 @@ test('neither a guest nor a difference to classes.txt stops a peer', () => {
   const warnings = [['other-classes'], ['other-classes']];
   assert.deepEqual(meet(site(guest, 'a'), site(other, 'b')), warnings);
   assert.deepEqual(meet(site(first, 'a'), site(guest, 'b', { isSorted: false })), warnings);
+});
+
+test('a peer that has contributed to the run only warns', () => {
+  for (const later of [second, guest])
+    assert.deepEqual(meet(site(first, 'a'), site(later, 'b', { hasContributed: true })), [
+      ['other-classes'],
+      ['other-classes'],
+    ]);
 });
 
 test('a peer with differential privacy compares, and sends nothing', () => {
