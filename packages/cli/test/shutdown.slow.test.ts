@@ -73,6 +73,8 @@ test('a backup or an export to a full disk does not blame the data directory', b
   for (const [command, name] of [
     ['backup', 'peer.murmur'],
     ['export', 'model.onnx'],
+    ['export', 'model'],
+    ['export', 'model.gguf'],
   ] as const) {
     const { status, stderr } = withSmallDisk(
       disk,

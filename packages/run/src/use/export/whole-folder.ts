@@ -14,7 +14,7 @@ import {
 } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { MiB, sha256 } from '@murmuration/base';
-import { flushFolder, isRunning, makeFolder, removeTree, whenFree } from '@murmuration/files';
+import { diskError, flushFolder, isRunning, makeFolder, removeTree, whenFree } from '@murmuration/files';
 import { toString as textOf } from 'uint8arrays/to-string';
 import { RunError } from '../../errors.ts';
 
@@ -112,6 +112,20 @@ function openWorkplace(path: string): string {
   return workplace;
 }
 
+/** Runs `work` in a temporary folder beside `path`. The system's error for a full disk names no file, so this adds it. */
+async function inWorkplace(path: string, work: (folder: string) => Promise<void>): Promise<void> {
+  let folder: string | undefined;
+  try {
+    folder = openWorkplace(path);
+    await work(folder);
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    throw code === 'ENOSPC' || code === 'EDQUOT' ? diskError(error, 'export to', path) : error;
+  } finally {
+    if (folder !== undefined) removeTree(folder);
+  }
+}
+
 /**
  * Makes a folder of what `fill` writes, and of `facts` about it in `murmuration.json`. Throws `RunError` `store-exists`
  * for a place where something else is. When it fails, nothing has changed.
@@ -123,29 +137,22 @@ export async function writeWholeFolder(
 ): Promise<void> {
   const path = resolve(place);
   checkPlace(path);
-  const folder = openWorkplace(path);
-  try {
+  await inWorkplace(path, async (folder) => {
     await fill(folder);
     const list = { ...facts, files: listFiles(folder) };
     writeFileSync(join(folder, listName), `${JSON.stringify(list, undefined, 2)}\n`, { flush: true });
     await flushFolder(folder);
     await moveInto(path, folder);
-  } catch (error) {
-    removeTree(folder);
-    throw error;
-  }
+  });
 }
 
 /** The same for a single file, which takes the place of any earlier one. */
 export async function writeWhole(place: string, fill: (file: string) => Promise<void>): Promise<void> {
   const path = resolve(place);
-  const folder = openWorkplace(path);
-  try {
+  await inWorkplace(path, async (folder) => {
     const file = join(folder, 'file');
     await fill(file);
     await whenFree(() => renameSync(file, path));
     await flushFolder(dirname(path));
-  } finally {
-    removeTree(folder);
-  }
+  });
 }
