@@ -80,3 +80,21 @@ test('commands with many options list the common ones first, and the others unde
     assert.ok(others.length >= 5, name);
   }
 });
+
+test('murmur train --help has an example of each kind of job, with options that exist', () => {
+  const train = program.commands.find((command) => command.name() === 'train') as Command;
+  const examples =
+    helpOf(train)
+      .match(/^ {2}murmur train .*/gm)
+      ?.join('\n') ?? '';
+  for (const job of [
+    /\.jsonl/,
+    /train --data \S+ --label/,
+    /--observer --schema .* --min-peers/,
+    /bert.* --label/,
+    /--data \w+\/$/m,
+  ])
+    assert.match(examples, job);
+  const flags = train.options.map(({ long }) => long);
+  for (const flag of examples.match(/--[\w-]+/g) ?? []) assert.ok(flags.includes(flag), flag);
+});

@@ -37,11 +37,14 @@ function runOnlyOptions(): Command['options'] {
 
 export function addTrain(program: Command): void {
   const command = withCommonPeerOptions(program.command('train'))
-    .argument('[model]', 'a Hugging Face name, a model folder or a GGUF file; omit it to resume')
-    .summary('fine-tune a pretrained model and print a link for others')
+    .argument(
+      '[model]',
+      'a Hugging Face name, a model folder, or a GGUF or ONNX file; omit it to train a small model from scratch, or to resume',
+    )
+    .summary('train on text, tables or images, and print a link for others')
     .description(
-      'Fine-tune a pretrained model on your data, with LoRA by default. Prints a link with which ' +
-        'friends join and train on their own data.',
+      'Fine-tune a language model, or train a classifier or a regression on a table, text or images. ' +
+        'Prints a link with which others join and train on their own data.',
     )
     .showHelpAfterError('(as in `murmur train MODEL --data FILE`; see --help)')
     .addHelpText(
@@ -51,6 +54,16 @@ Examples:
   murmur train HuggingFaceTB/SmolLM2-135M-Instruct --data my-chats.jsonl
   murmur join LINK --data their-chats.jsonl  # each friend
   murmur chat
+
+  # a table: classifier or regression
+  murmur train --data cohort.csv --label outcome
+  # a coordinator without data, which waits for three sites
+  murmur train --observer --schema example.csv --label outcome --min-peers 3
+  # a text classifier
+  murmur train distilbert/distilbert-base-uncased --data notes.csv --label topic
+  # images, one folder per class: a small CNN, or your own model
+  murmur train --data scans/
+  murmur train resnet18.onnx --data scans/
 
 Anyone with the link has equal weight and can read the model: share it only with
 people you trust. Early stopping ends training when no peer's validation loss
