@@ -23,6 +23,8 @@ export interface MockRequest {
 
 export interface MockHub {
   readonly endpoint: string;
+  /** Where large files are redirected to. */
+  cdn: string;
   readonly repositories: Map<string, MockRepository>;
   readonly requests: MockRequest[];
   /** Requests for whole files of weights, or for their rest. */
@@ -94,7 +96,7 @@ export async function startMockHub(
         return refuse(authorization ? 403 : 401, 'GatedRepo');
       const file = repository.files.get(path);
       if (!file) return refuse(404, 'EntryNotFound');
-      if (!isCdn && isLarge(path)) return response.writeHead(302, { location: cdn + url }).end();
+      if (!isCdn && isLarge(path)) return response.writeHead(302, { location: hub.cdn + url }).end();
       return sendFile(request, response, file);
     };
 
@@ -102,6 +104,7 @@ export async function startMockHub(
   const [endpoint = '', cdn = ''] = await Promise.all(servers.map(listen));
   const hub: MockHub = {
     endpoint,
+    cdn,
     repositories: new Map(Object.entries(repositories)),
     requests: [],
     downloads: () => downloads,

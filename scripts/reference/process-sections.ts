@@ -35,8 +35,7 @@ export const environmentVariables: string = `## Environment variables
 - \`HF_ENDPOINT\`: the URL of a Hugging Face mirror.
 - \`HF_HUB_OFFLINE=1\` or \`TRANSFORMERS_OFFLINE=1\`: use only cached models.
 - \`HF_HUB_DOWNLOAD_TIMEOUT\`: the seconds without data after which a request fails.
-- \`HTTPS_PROXY\`, \`NO_PROXY\`, \`NODE_EXTRA_CA_CERTS\`: connect to peers [through a proxy](../guides/firewalls-and-proxies.md).
-- \`HTTPS_PROXY\` with \`NODE_USE_ENV_PROXY=1\`: download models through a proxy.
+- \`HTTPS_PROXY\`, \`NO_PROXY\`, \`NODE_EXTRA_CA_CERTS\`: connect to peers and download models [through a proxy](../guides/firewalls-and-proxies.md).
 - \`XDG_CACHE_HOME\`: on Linux, also the location of the texts that \`murmur demo\` downloads.
 - \`NO_COLOR\`, \`CI\` or \`TERM=dumb\`: print plain log lines instead of a live display.
 - \`DEBUG\`: write debug logs to standard error, for example \`DEBUG=murmuration:peer:*,murmuration:network:*,libp2p:tcp\`.`;

@@ -58,7 +58,7 @@ export function unreachable(cause: unknown, { repository }: HubName, { endpoint 
     inner instanceof Error ? inner.message || (inner as NodeJS.ErrnoException).code : String(inner);
   return new HubError(
     `Cannot download ${repository}: the connection to ${endpoint} failed (${detail}). Check the network and run the ` +
-      'command again; the download resumes. Behind a proxy, set HTTPS_PROXY and NODE_USE_ENV_PROXY=1',
+      'command again; the download resumes. Behind a proxy, set HTTPS_PROXY to http://[USER:PASSWORD@]HOST:PORT',
     { code: 'unreachable', repository },
     { cause },
   );

@@ -39,6 +39,16 @@ interface Call {
   end(): void;
 }
 
+/** The library sends only GET requests here. The network package is loaded only for a proxy. */
+async function get(
+  url: string,
+  init: { readonly headers: Headers; readonly signal: AbortSignal },
+): Promise<Response> {
+  if (!process.env.https_proxy && !process.env.HTTPS_PROXY) return fetch(url, init);
+  const { proxiedGet } = await import('@murmuration/network');
+  return proxiedGet(url, init);
+}
+
 function beginCall(name: HubName, settings: HubSettings, signal: AbortSignal): Call {
   const { endpoint, token, timeoutMs } = settings;
   const controller = new AbortController();
@@ -54,8 +64,7 @@ function beginCall(name: HubName, settings: HubSettings, signal: AbortSignal): C
       const headers = new Headers(init?.headers);
       if (token && String(url).startsWith(`${endpoint}/`)) headers.set('authorization', `Bearer ${token}`);
       try {
-        const response = await fetch(url, {
-          ...init,
+        const response = await get(String(url), {
           headers,
           signal: AbortSignal.any([controller.signal, signal]),
         });

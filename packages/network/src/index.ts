@@ -33,4 +33,5 @@ export type { Traffic } from './node/traffic.ts';
 export type { OnSend, Outgoing } from './outgoing.ts';
 export type { Uplink } from './streams/uplink.ts';
 export type { Surroundings } from './surroundings.ts';
+export { proxiedGet } from './websocket/proxied-get.ts';
 export { checkCertificate } from './websocket/transport.ts';

@@ -67,8 +67,12 @@ function upgraded(socket: Socket, endpoint: Endpoint, signal: AbortSignal): Prom
   });
 }
 
-/** Resolves with a paused WebSocket. `blockedBy` explains the errors. */
-export async function openWebSocket(endpoint: Endpoint, signal: AbortSignal): Promise<WebSocket> {
+/** Connects, through `HTTPS_PROXY` if it applies, and hands the socket to `use`. If that fails, the socket is closed. */
+export async function withSocket<Result>(
+  endpoint: Endpoint,
+  signal: AbortSignal,
+  use: (socket: Socket) => Promise<Result>,
+): Promise<Result> {
   const proxy = proxyFor(endpoint, process.env);
   if (proxy === 'invalid') throw new ObstacleError('proxy-invalid');
   const { host, port } = proxy ?? endpoint;
@@ -81,10 +85,14 @@ export async function openWebSocket(endpoint: Endpoint, signal: AbortSignal): Pr
     isProxyReached = true;
     if (proxy) await tunnel(socket, proxy, endpoint, signal);
     if (endpoint.isSecure) socket = await secured(socket, endpoint.host, signal);
-    return await upgraded(socket, endpoint, signal);
+    return await use(socket);
   } catch (error) {
     tcp.destroy();
     const isProxyDown = proxy && !isProxyReached && !signal.aborted && !blockedBy(error);
     throw isProxyDown ? new ObstacleError('proxy-unreachable') : error;
   }
 }
+
+/** Resolves with a paused WebSocket. `blockedBy` explains the errors. */
+export const openWebSocket = (endpoint: Endpoint, signal: AbortSignal): Promise<WebSocket> =>
+  withSocket(endpoint, signal, (socket) => upgraded(socket, endpoint, signal));
