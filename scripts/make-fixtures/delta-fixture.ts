@@ -7,7 +7,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { sha256 } from '@murmuration/base';
 import { decodeDelta, deltaNorm, encodeDelta } from '@murmuration/delta';
-import { fixtureVector, header } from '../../packages/delta/test/vectors.ts';
+import { fixtureStatistics, fixtureVector, header } from '../../packages/delta/test/vectors.ts';
 
 const folder = new URL('../../packages/delta/test/fixtures/', import.meta.url);
 mkdirSync(folder, { recursive: true });
@@ -31,3 +31,7 @@ const fixtures = [
   return { file, ...settings, count: delta.indices.length, norm: deltaNorm(delta), digest };
 });
 writeFileSync(new URL('v1.json', folder), `${JSON.stringify(fixtures, undefined, 2)}\n`);
+writeFileSync(
+  new URL('v2-k64-2bit.bin', folder),
+  encodeDelta(vector, header, { k: 64, bits: 2 }, undefined, fixtureStatistics.values),
+);

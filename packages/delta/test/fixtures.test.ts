@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { sha256 } from '@murmuration/base';
 import { decodeDelta, deltaNorm, encodeDelta, type ValueBits } from '../src/index.ts';
-import { fixtureVector, header } from './vectors.ts';
+import { fixtureStatistics, fixtureVector, header } from './vectors.ts';
 
 interface Expected {
   readonly file: string;
@@ -32,3 +32,14 @@ for (const expected of fixtures)
     assert.equal(Buffer.from(sha256(words)).toString('hex'), expected.digest);
     assert.deepEqual(encodeDelta(vector, header, settings), bytes);
   });
+
+test('format version 2 is version 1 with running statistics at the end', () => {
+  const read = (file: string): Uint8Array => new Uint8Array(readFileSync(new URL(file, folder)));
+  const [bytes, vector, { layers, values }] = [read('v2-k64-2bit.bin'), fixtureVector(), fixtureStatistics];
+  const limits = { parameters: vector.length, expected: header };
+  const { delta, settings, statistics } = decodeDelta(bytes, { ...limits, statistics: layers });
+  assert.equal(bytes[2], 2);
+  assert.deepEqual(statistics, values);
+  assert.deepEqual(delta, decodeDelta(read('v1-k64-2bit.bin'), limits).delta);
+  assert.deepEqual(encodeDelta(vector, header, settings, undefined, values), bytes);
+});

@@ -29,6 +29,15 @@ export function fixtureVector(): Float32Array {
   return vector;
 }
 
+/** Running statistics of two layers, for format version 2. */
+export const fixtureStatistics = {
+  layers: [
+    { mean: 9_000, variance: 9_002, channels: 2 },
+    { mean: 9_500, variance: 9_501, channels: 1 },
+  ],
+  values: Float32Array.of(-1.5, 0.1, 0, 2.25, 1e-3, 7e4),
+} as const;
+
 /** Float32 vectors of up to a chunk and a half: few different values (ties, zeros) or any finite ones. */
 export const anyVector: fc.Arbitrary<Float32Array> = fc
   .tuple(

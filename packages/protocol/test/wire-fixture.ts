@@ -320,9 +320,31 @@ export function trustedFixture(): Record<string, string> {
   const draft = { base, baseHeight: 0, blob, blobBytes: 3, norm: 1.5, tokens: 640, steps: 5, loss: 2.25 };
   const testimony = { text: 1, scores: null, results: null, improving: true };
   const body = contributionBody(runDigest(runIdOf(run)), key.peer, 1, { ...draft, testimony });
+  const presence = {
+    peer: key.peer,
+    life: 1_790_000_000_000,
+    count: 7,
+    epoch: 0,
+    view: 0,
+    head: 0,
+    final: 0,
+    block: base,
+    holds: [],
+    opening: null,
+  };
+  const offering = (offers: 'training' | 'votes'): string =>
+    hex(
+      encodeSigned(
+        'presence',
+        presenceBody(runDigest(runIdOf(run)), { ...presence, offers }),
+        key.components.sign,
+      ),
+    );
   return {
     settings: hex(encodeRunConfig(run)),
     contribution: hex(encodeSigned('contribution', body, key.components.sign)),
+    offersTraining: offering('training'),
+    offersVotes: offering('votes'),
   };
 }
 

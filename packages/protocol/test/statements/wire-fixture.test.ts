@@ -64,6 +64,11 @@ test('trustedFixture equals the bytes that came with format 6', () => {
   const statement = decodeStatement(new Uint8Array(Buffer.from(later.contribution ?? '', 'hex')), sha256);
   assert.ok(statement.kind === 'contribution');
   assert.equal(statement.contribution.testimony?.improving, true);
+  const offers = [later.offersTraining, later.offersVotes].map((bytes = '') => {
+    const offer = decodeStatement(new Uint8Array(Buffer.from(bytes, 'hex')), sha256);
+    return offer.kind === 'presence' && offer.presence.offers;
+  });
+  assert.deepEqual(offers, ['training', 'votes']);
 });
 
 test('decodeStatement reads every statement of protocol version 1', () => {
