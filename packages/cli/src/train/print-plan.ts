@@ -6,6 +6,7 @@ import type { StatusRow } from '../words/status-rows.ts';
 import type { DataSize } from './defaults.ts';
 import { usualEpochs, usualRoundsMin } from './defaults.ts';
 import type { Plan } from './plan.ts';
+import { printPlanEvent } from './terms/plan-event.ts';
 import { termsRows } from './terms/terms-rows.ts';
 
 export interface FoundedPlan {
@@ -67,16 +68,12 @@ export function planRows(founded: FoundedPlan): readonly StatusRow[] {
 
 export function printPlan({ json, ...founded }: FoundedPlan & { readonly json: boolean }): void {
   const { run, plan } = founded;
-  /** Only from `murmur train`: the settings chosen for a new run, with its estimated duration and memory use. */
   if (json)
-    console.log(
-      JSON.stringify({
-        kind: 'plan',
-        name: run.name,
-        ...plan.settings,
-        seconds: secondsOf(founded),
-        memoryBytes: plan.memoryBytes,
-      }),
-    );
+    printPlanEvent({
+      name: run.name,
+      ...plan.settings,
+      seconds: secondsOf(founded),
+      memoryBytes: plan.memoryBytes,
+    });
   else console.log(`${layRows(planRows(founded), (process.stdout.columns ?? 80) - 1).join('\n')}\n`);
 }
