@@ -150,6 +150,8 @@ const runConfigSchema = z.strictObject({
     tensors: cid,
     parameters: count,
     seed: z.string().min(1).max(64).exactOptional(),
+    /** The founder drew θ₀ at random, so the blob has no pretrained weights. No rule reads it. */
+    random: z.literal(true).exactOptional(),
   }),
   inner: z.strictObject({
     optimizer: optimizerSchema,
@@ -382,6 +384,7 @@ type FormatSettings = {
 } & {
   readonly delta?: Partial<RunConfigInput['delta']>;
   readonly data?: RunConfigInput['data'];
+  readonly initial?: Partial<RunConfigInput['initial']>;
   readonly aggregation?: {
     readonly [Key in 'rule' | 'before' | 'liars' | 'weights']?: unknown;
   };
@@ -396,15 +399,20 @@ export function formatFor({
   trusted,
   delta,
   data,
+  initial,
   aggregation: { rule = 'mean', before, liars, weights } = {},
 }: FormatSettings): RunConfig['protocol'] {
   const hasNames = data?.kind === 'table' || (data?.kind === 'arrays' && data.classes !== undefined);
-  if (trusted || delta?.statistics || hasNames) return trustedVersion;
+  if (trusted || delta?.statistics || hasNames || initial?.random) return trustedVersion;
   const isForStrangers = rule !== 'mean' || [before, liars, weights, scores, evaluation].some(Boolean);
   if (isForStrangers) return strangersVersion;
   if (privacy) return claimsVersion;
   return spares ? sparesVersion : protocolVersion;
 }
+
+/** Whether a run begins with the weights of a model that its founder supplied, instead of random ones. */
+export const hasGivenWeights = ({ model, initial }: Pick<RunConfig, 'model' | 'initial'>): boolean =>
+  model.frozen !== undefined || (initial.seed === undefined && !initial.random);
 
 function problemOfFormat(run: RunConfig): string | undefined {
   const format = formatFor(run);

@@ -38,6 +38,8 @@ export interface RunModel {
   readonly graph: Model;
   /** θ₀; drawn from the run's nonce by the graph's declarations if absent. */
   readonly parameters?: Float32Array;
+  /** Whether `parameters` are a random initialization. Such a run has format 6. */
+  readonly isRandom?: boolean;
   /** The weights that never train: how many values, and their blob. */
   readonly frozen?: { readonly values: number; readonly blob: Uint8Array };
   readonly data: RunConfigInput['data'];
@@ -210,8 +212,9 @@ export function createRun(
     ...options.defence,
   };
   const byzantineQuorum = Math.floor((2 * founders.length) / 3) + 1;
+  const origin = model.isRandom ? ({ random: true } as const) : {};
   const run = parseRunConfig({
-    protocol: formatFor({ ...options, aggregation, delta: shared, data: model.data }),
+    protocol: formatFor({ ...options, aggregation, delta: shared, data: model.data, initial: origin }),
     nonce,
     name: options.name,
     model: { graph: graphId, bytes: graph.length, ...(frozen ? { frozen } : {}) },
@@ -220,7 +223,7 @@ export function createRun(
     initial: {
       tensors: initial,
       parameters: theta.length,
-      ...(model.parameters ? {} : { seed: nonce }),
+      ...(model.parameters ? origin : { seed: nonce }),
     },
     inner,
     round: {

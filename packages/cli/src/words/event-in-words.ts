@@ -45,8 +45,16 @@ function resetInWords({ lostSteps, learningRateShare, stuck }: EventOf<'training
   return `local training diverged: resuming from the certified parameters${lost}, temporarily at ${share} of the learning rate`;
 }
 
-function modelInWords({ parameters, pretrained, restored, head }: EventOf<'opened'>): string {
-  const state = restored ? `restored at round ${head}` : pretrained ? 'pretrained' : 'newly initialized';
+function modelInWords({
+  parameters,
+  pretrained,
+  hasGivenWeights,
+  restored,
+  head,
+}: EventOf<'opened'>): string {
+  // An ONNX file does not record whether its weights were ever trained.
+  const origin = hasGivenWeights ? "with the weights of the founder's model" : 'newly initialized';
+  const state = restored ? `restored at round ${head}` : pretrained ? 'pretrained' : origin;
   return pretrained
     ? `${pretrained.name}: ${formatCount(pretrained.frozen)} frozen and ${formatCount(parameters)} trainable parameters, ${state}`
     : `the model has ${formatCount(parameters)} parameters, ${state}`;

@@ -84,6 +84,16 @@ test('eventInWords says once that results hold the run, and that they do so no m
   assert.match(words(false, true), /good replies\. All results are within their limits again$/);
 });
 
+test('eventInWords calls only random weights newly initialized', () => {
+  const device = { wish: 'cpu', name: 'cpu', reason: '' } as const;
+  const opened = { kind: 'opened', head: 0, parameters: 1_000, restored: false, device } as const;
+  assert.match(eventInWords(opened) ?? '', /parameters, newly initialized/);
+  assert.match(
+    eventInWords({ ...opened, hasGivenWeights: true }) ?? '',
+    /parameters, with the weights of the founder's model/,
+  );
+});
+
 test('eventInWords says who trains, when it has ended, and what would be faster', () => {
   const device = { wish: 'auto', name: 'cpu', reason: 'a trainer does the inner steps' } as const;
   const opened = { kind: 'opened', head: 0, parameters: 1_000, restored: false, device } as const;

@@ -62,6 +62,8 @@ export type PeerEvent =
       readonly restored: boolean;
       /** Of a run that fine-tunes beside frozen weights: its name, and how many those are. */
       readonly pretrained?: { readonly name: string; readonly frozen: number };
+      /** Whether the run began with the weights of a model that its founder supplied, frozen or not. */
+      readonly hasGivenWeights?: true;
       /** Where inner steps run, and why there. */
       readonly device: DeviceChoice;
       /** What the program calls itself that makes the steps; absent where the peer does. */

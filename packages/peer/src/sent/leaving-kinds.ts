@@ -139,7 +139,7 @@ export const leavingKinds = {
         within('data.columns', 'name type center scale categories context'),
         within('data.columns.tokenizer', 'file bytes vocabulary begin end chat'),
         within('data.label', 'name classes center scale'),
-        within('initial', 'tensors parameters seed'),
+        within('initial', 'tensors parameters seed random'),
         within('inner', 'learningRate weightDecay clipNorm warmupRounds accumulate'),
         within('inner.optimizer', 'kind beta1 beta2 epsilon momentum nesterov iterations rateOfVectors'),
         within('inner.schedule', 'kind floor decayRounds'),

@@ -4,7 +4,7 @@
  * The network and the store outlive it. If the engine dies, the peer ends its session and opens the next one from the
  * store, by the same path as after a crash of the whole process.
  */
-import { type Cid, type PeerId, type RunConfig, second } from '@murmuration/base';
+import { type Cid, hasGivenWeights, type PeerId, type RunConfig, second } from '@murmuration/base';
 import {
   createEngine,
   type EncodedDelta,
@@ -413,6 +413,7 @@ export class Session {
       head: state.head.height,
       parameters: state.parameters,
       ...(frozen && { pretrained: { name, frozen: frozen.values } }),
+      ...(hasGivenWeights(this.#init.run) && { hasGivenWeights: true }),
       restored: state.step > 0 || state.head.height > 0,
       device: state.device,
       ...(state.trainer !== undefined && { trainer: state.trainer }),

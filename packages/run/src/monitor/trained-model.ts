@@ -1,4 +1,4 @@
-import { type RunConfig, tokenizerFileOf } from '@murmuration/base';
+import { hasGivenWeights, type RunConfig, tokenizerFileOf } from '@murmuration/base';
 import type { Store } from '@murmuration/store';
 
 /** Which model a run trains. */
@@ -18,9 +18,11 @@ export interface TrainedModel {
 const unnamedRun = 'common model';
 
 /** By the run's settings alone: `murmur train` names a run after its model. */
-function modelOfSettings({ name, model: { frozen }, initial, data }: RunConfig): TrainedModel {
+function modelOfSettings(run: RunConfig): TrainedModel {
+  const { name, initial, data } = run;
+  const { frozen } = run.model;
   const isDrawn = initial.seed !== undefined;
-  const isPretrained = frozen !== undefined || !isDrawn;
+  const isPretrained = hasGivenWeights(run);
   return {
     ...(isPretrained && name !== unnamedRun && { name }),
     // What is drawn from a seed beside frozen weights is adapters.

@@ -74,7 +74,7 @@ async function cnnTask(images: ImageClasses | undefined, options: TrainOptions):
   return {
     recipe: 'images',
     name: 'image classifier',
-    model: { graph, parameters, data: { kind: 'arrays', classes: [...classes.names] } },
+    model: { graph, parameters, isRandom: true, data: { kind: 'arrays', classes: [...classes.names] } },
     rows: [
       { name: 'model', parts: ['CNN on 32 × 32 pixels', counted(parameters.length, 'parameter')] },
       classesRow(classes, options),

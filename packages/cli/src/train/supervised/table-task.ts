@@ -47,7 +47,7 @@ export const tableTask: TaskMaker = async (model, options) => {
   return {
     recipe: 'table',
     name: `${label.name.slice(0, 48)} ${'classes' in label ? 'classifier' : 'regression'}`,
-    model: { graph, parameters, data },
+    model: { graph, parameters, isRandom: true, data },
     rows: [
       {
         name: 'model',
