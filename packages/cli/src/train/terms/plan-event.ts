@@ -10,6 +10,7 @@ interface PlanEvent {
   readonly classes?: readonly string[];
   readonly train?: TrainOptions['train'];
   readonly context?: number;
+  readonly grace?: number;
   readonly seconds?: number;
   readonly memoryBytes?: number;
 }
