@@ -101,7 +101,8 @@ const scheduleSchema = z.discriminatedUnion(
   'kind',
   [
     z.strictObject({ kind: z.literal('constant') }),
-    z.strictObject({ kind: z.literal('cosine'), floor: fraction }),
+    /** It reaches the floor in round `floorRound`, or else in the run's last round. */
+    z.strictObject({ kind: z.literal('cosine'), floor: fraction, floorRound: count.exactOptional() }),
     /** Warm-up, stable, decay: a line down to the floor over the last `decayRounds`. */
     z.strictObject({ kind: z.literal('wsd'), floor: fraction, decayRounds: count }),
   ],

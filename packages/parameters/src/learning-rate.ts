@@ -4,13 +4,16 @@ type Schedule = RunConfig['inner']['schedule'];
 
 /** The share of the peak at a round after the warm-up. */
 function shareAt(schedule: Schedule, round: number, warmupRounds: number, rounds: number): number {
-  const progress = (start: number): number =>
-    Math.max(0, Math.min(1, (round - start) / Math.max(1, rounds - start)));
+  const progress = (start: number, end = rounds): number =>
+    Math.max(0, Math.min(1, (round - start) / Math.max(1, end - start)));
   switch (schedule.kind) {
     case 'constant':
       return 1;
     case 'cosine':
-      return schedule.floor + (1 - schedule.floor) * 0.5 * (1 + Math.cos(Math.PI * progress(warmupRounds)));
+      return (
+        schedule.floor +
+        (1 - schedule.floor) * 0.5 * (1 + Math.cos(Math.PI * progress(warmupRounds, schedule.floorRound)))
+      );
     case 'wsd':
       return 1 - (1 - schedule.floor) * progress(rounds - schedule.decayRounds);
     default:
@@ -20,7 +23,7 @@ function shareAt(schedule: Schedule, round: number, warmupRounds: number, rounds
 
 /**
  * The rate of a round's inner steps: a line up to the peak over `warmupRounds`, then what the run's schedule says:
- * the peak, half a cosine down to the floor at the run's last round, or the peak and a line down over the last
+ * the peak, half a cosine down to the floor at `floorRound` or the run's last round, or the peak and a line down over the last
  * `decayRounds`. It feeds local work only, so its last bit may differ between machines.
  */
 export function learningRateAt(run: Pick<RunConfig, 'inner' | 'rounds'>, round: number): number {

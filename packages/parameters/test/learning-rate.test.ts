@@ -34,3 +34,9 @@ test('learningRateAt stays at the peak, for ever or until the last rounds', () =
   assert.ok(Math.abs(learningRateAt(wsd, 94) - 0.6) < 1e-12);
   for (const round of [104, 1_000]) assert.ok(Math.abs(learningRateAt(wsd, round) - 0.2) < 1e-12);
 });
+
+test('learningRateAt reaches the floor in floorRound, however long the run is', () => {
+  const run = { ...runOf({ kind: 'cosine', floor: 0.1, floorRound: 104 }), rounds: 1_000_000 };
+  for (const round of [4, 54, 104, 5_000])
+    assert.equal(learningRateAt(run, round), learningRateAt(cosine, round));
+});

@@ -27,7 +27,7 @@ export function installFlower(folder: string): string {
   execFileSync('python3', ['-m', 'venv', folder]);
   // PyTorch alone and first: without this very version pip takes the newest, with some GB of CUDA.
   for (const names of [['torch==2.13.0'], ['flwr==1.42.0', 'scikit-learn', 'statsmodels', 'pillow']])
-    execFileSync(python, ['-m', 'pip', 'install', '--quiet', '--no-compile', ...names]);
+    execFileSync(python, ['-m', 'pip', 'install', '--quiet', ...names]);
   return python;
 }
 

@@ -142,7 +142,7 @@ export const leavingKinds = {
         within('initial', 'tensors parameters seed random'),
         within('inner', 'learningRate weightDecay clipNorm warmupRounds accumulate'),
         within('inner.optimizer', 'kind beta1 beta2 epsilon momentum nesterov iterations rateOfVectors'),
-        within('inner.schedule', 'kind floor decayRounds'),
+        within('inner.schedule', 'kind floor floorRound decayRounds'),
         within('round', 'steps overlapSteps graceMs durationMaxMs viewTimeoutMs'),
         within('delta', 'chunk k kMin bits feedback ahead fragments blobBytesMax'),
         within('delta', 'shift.gain shift.decay moments.values moments.every'),

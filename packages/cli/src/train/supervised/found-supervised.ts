@@ -9,7 +9,7 @@ import { termsOf } from '../terms/terms.ts';
 import { termsRows } from '../terms/terms-rows.ts';
 import { givenOf, type TrainOptions } from '../terms/train-options.ts';
 import { balancedWeights } from './balanced-weights.ts';
-import { adamw, allRecipes, deltaRecipe, recipes } from './recipes.ts';
+import { adamw, allRecipes, deltaRecipe, openEndedSchedule, recipes, unclipped } from './recipes.ts';
 import type { Task } from './task.ts';
 
 function printJsonPlan({ name, data, batch, inner, round, delta }: RunConfig): void {
@@ -37,7 +37,7 @@ export async function foundSupervised(task: Task, typed: TrainOptions, command: 
     ...terms,
     ...allRecipes,
     ...recipe.usual,
-    ...(isPrivate && recipe.private),
+    ...(isPrivate ? recipe.private : unclipped),
     ...given,
     ...task.options,
     ...(classWeights && { classWeights }),
@@ -47,7 +47,11 @@ export async function foundSupervised(task: Task, typed: TrainOptions, command: 
     ...found,
     ...deltaRecipe,
     ...(trusted && { trusted }),
-    inner: { ...found.inner, ...(options.optimizer === 'adamw' && { optimizer: adamw }) },
+    inner: {
+      ...found.inner,
+      ...(options.optimizer === 'adamw' && { optimizer: adamw }),
+      ...(trusted?.earlyStopping && !given.schedule && { schedule: openEndedSchedule }),
+    },
   }));
   if (typed.json) return printJsonPlan(run);
   const steps = {

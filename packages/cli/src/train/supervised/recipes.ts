@@ -10,7 +10,7 @@ export interface Recipe {
 
 /**
  * Sites rarely have the same mix of classes, so their gradients differ even at the optimum. Peers therefore exchange a delta
- * after a step or two, and correct their client drift. A round waits `grace` seconds for a slow site.
+ * after every step or two, and correct their client drift. A round waits `grace` seconds for a slow site.
  */
 export const allRecipes: Partial<TrainOptions> = { steps: 1, shift: 0.1, grace: 60 };
 
@@ -20,6 +20,12 @@ export const deltaRecipe = { momentsEvery: 4, feedback: 1, ahead: 0 } as const;
 /** Error feedback and drift correction already act as momentum. */
 export const adamw = { kind: 'adamw', beta1: 0.5, beta2: 0.99, epsilon: 1e-8 } as const;
 
+/** Without differential privacy, gradients are hardly clipped: a site whose classes the model gets wrong must pull harder. */
+export const unclipped: Partial<TrainOptions> = { clip: 100 };
+
+/** With early stopping the last round is unknown. At a constant rate the model keeps swinging between the sites. */
+export const openEndedSchedule = { kind: 'cosine', floor: 0.1, floorRound: 600 } as const;
+
 export const recipes: Readonly<Record<Task['recipe'], Recipe>> = {
   table: {
     usual: { batch: 128, learningRate: 2e-2, k: 1_024, bits: '4' },
@@ -27,8 +33,8 @@ export const recipes: Readonly<Record<Task['recipe'], Recipe>> = {
     private: { accumulate: 2, clip: 400 },
   },
   images: {
-    usual: { batch: 64, steps: 2, learningRate: 2e-3, k: 256, bits: '2' },
-    private: { accumulate: 4, steps: 1, learningRate: 6e-3, rounds: 200 },
+    usual: { batch: 64, learningRate: 3e-3, k: 256, bits: '2' },
+    private: { accumulate: 4, learningRate: 6e-3, rounds: 200 },
   },
   pretrained: {
     usual: { batch: 32, steps: 2, learningRate: 2e-4, k: 256, bits: '2' },
