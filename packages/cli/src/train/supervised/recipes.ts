@@ -28,9 +28,9 @@ export const openEndedSchedule = { kind: 'cosine', floor: 0.1, floorRound: 600 }
 
 export const recipes: Readonly<Record<Task['recipe'], Recipe>> = {
   table: {
-    usual: { batch: 128, learningRate: 2e-2, k: 1_024, bits: '4' },
+    usual: { batch: 128, learningRate: 1e-2, weightDecay: 0.3, k: 1_024, bits: '4' },
     // A unit is clipped to 1 % of `clip`. At the usual 0.01 all gradients have one length, which miscalibrates probabilities.
-    private: { accumulate: 2, clip: 400 },
+    private: { accumulate: 2, learningRate: 2e-2, clip: 400 },
   },
   images: {
     usual: { batch: 64, learningRate: 3e-3, k: 256, bits: '2' },
