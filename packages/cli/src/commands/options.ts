@@ -193,7 +193,7 @@ export const withCommonPeerOptions = (command: Command): Command =>
     withStore(
       command.option(
         '-d, --data <path>',
-        'training data: a text file or folder, or a folder of images or NumPy arrays; repeatable; the ' +
+        'training data: text or tables (files or folders), or a folder of images or NumPy arrays; repeatable; the ' +
           'files stay on this machine',
         collect,
       ),

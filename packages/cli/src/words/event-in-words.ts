@@ -189,7 +189,7 @@ export function eventInWords(event: PeerEvent): string | undefined {
     case 'converged':
       return `converged after round ${event.round}: no peer's validation loss is improving (early stopping)`;
     case 'resumed':
-      return "training resumes: a peer's validation loss is improving again";
+      return 'training resumes: a peer has joined, has new data, or is improving again';
     case 'fetching':
     case 'certified':
     case 'skipped':

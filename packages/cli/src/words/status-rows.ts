@@ -101,7 +101,7 @@ const contributorParts = ({ trusted }: PeerStatus): readonly string[] =>
 /** Where it decides how long the run trains. */
 const validationParts = ({ trusted, heldOut, unit }: PeerStatus): readonly string[] =>
   trusted?.earlyStopping && heldOut
-    ? [lossInWords(heldOut.loss, unit), `best in round ${heldOut.best.round}`]
+    ? [lossInWords(heldOut.loss, unit).replace(/^loss /, ''), `best in round ${heldOut.best.round}`]
     : [];
 
 /** On the validation split; an observer has only evaluation sets. */

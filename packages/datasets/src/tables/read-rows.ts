@@ -129,7 +129,7 @@ function missingColumns(
   const isUnit = missing.length === 1 && missing[0] === unit;
   return new EngineError(
     `Cannot use ${best.source}: it has no column ${namesInWords(missing)}${isUnit ? ' for the privacy unit' : ''}. ` +
-      (others.length > 0 ? `Its other columns are ${namesInWords(others)}. ` : '') +
+      (others.length > 0 ? `Its unused columns are ${namesInWords(others)}. ` : '') +
       (isUnit
         ? 'Name the column that identifies a person in --privacy, or use unit=row.'
         : 'Check the name, rename the column in the header row, or add it.'),

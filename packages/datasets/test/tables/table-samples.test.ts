@@ -115,7 +115,7 @@ test('encodeTable does not take a formula without a value for a missing value', 
 test('encodeTable names a missing column, a doubled one, and a missing privacy unit', async (t) => {
   await assert.rejects(encoded(t, clean.replace('cost', 'price')), {
     code: 'bad-data-path',
-    message: /no column "cost"\. Its other columns are "patient", "price"/,
+    message: /no column "cost"\. Its unused columns are "patient", "price"/,
   });
   await assert.rejects(encoded(t, clean.replace('patient', 'age')), {
     message: /two columns are named "age"/,

@@ -41,8 +41,8 @@ export function keptState(
   const state = store.bestState();
   if (state) return state;
   throw new PeerError(
-    `${store.directory} has no best round yet. ` +
-      'A training peer evaluates the shared model periodically, starting after a few rounds.',
+    `${store.directory} has no best round. ` +
+      'Only a peer that trains has one, from its validation split, after a few rounds. Omit --best to use the newest round.',
     { code: 'no-best', directory: store.directory },
   );
 }
