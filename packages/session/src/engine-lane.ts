@@ -1,4 +1,4 @@
-import type { Runner, Task } from './task.ts';
+import { Deferred, type Runner, type Task } from './task.ts';
 
 /**
  * The engine changes θ in the order in which the replica decided, whatever each change has to wait for: tasks run
@@ -20,6 +20,19 @@ export class EngineLane {
   /** Runs `task` after all earlier ones; a failure ends the lane's owner, since later tasks build on this one. */
   enqueue(task: Task): void {
     if (this.#tasks.push(task) === 1) this.#runner.spawn(this.#drain());
+  }
+
+  /** Waits until the tasks that are in the lane have run. */
+  *catchUp(): Task {
+    if (this.isEmpty) return;
+    const reached = new Deferred();
+    this.enqueue(
+      (function* (): Task {
+        yield;
+        reached.resolve();
+      })(),
+    );
+    yield reached;
   }
 
   *#drain(): Task {

@@ -167,7 +167,9 @@ export class TrainingPace {
     const { steps, overlapSteps, viewTimeoutMs } = this.#run.round;
     this.#warmupLeft ??= this.#needsWarmup && head.height > 0 ? newcomerWarmupRounds * steps : 0;
     if (this.#warmupLeft > 0) return Math.max(0, this.#warmupLeft - ordered);
-    const isWaiting = this.#encoding || waiting.some(({ baseHeight }) => baseHeight >= head.height);
+    const isBehind = overlapSteps === 0 && !this.#components.laneFollowsView();
+    const isWaiting =
+      isBehind || this.#encoding || waiting.some(({ baseHeight }) => baseHeight >= head.height);
     const overlap = this.#isFrugal ? Math.min(steps, overlapSteps) : overlapSteps;
     const left = (isWaiting ? overlap : steps) - this.#stepsSinceEncode - ordered;
     if (left > 0) {
@@ -209,23 +211,14 @@ export class TrainingPace {
   }
 
   *#train(steps: number): Task {
-    const { trainer, clock, runner, view, onProgress } = this.#components;
+    const { lane, runner } = this.#components;
     this.#ordered.calls += 1;
     this.#ordered.steps += steps;
-    const [before, rests] = [this.#step, this.#rests];
+    const rests = this.#rests;
     try {
-      const progress = yield* wait(trainer.train({ steps, round: view().head.height }));
-      this.#warmupLeft = Math.max(0, (this.#warmupLeft ?? 0) - (progress.step - this.#step));
-      this.#step = progress.step;
-      this.#noteEncoded(progress.step - progress.stepsSinceEncode);
-      const roundTokens = this.#run.round.steps * this.#tokensPerStep;
-      if (progress.stepsPerSecond)
-        this.#trainingMs = (1_000 * this.#run.round.steps) / progress.stepsPerSecond;
-      else if (progress.tokensPerSecond > 0)
-        this.#trainingMs = (1_000 * roundTokens) / progress.tokensPerSecond;
-      onProgress(progress);
-      // An engine for which nothing is finite tries again now and then: the next blocks may help.
-      if (progress.step === before && rests === this.#rests) yield* sleep(clock, stuckRestMs, this.#stopped);
+      // The replica knows a block before the engine has applied it. A step in between would miss the other peers' deltas.
+      if (this.#run.round.overlapSteps === 0) yield* lane.catchUp();
+      if (this.#running && rests === this.#rests) yield* this.#order(steps);
     } catch (error) {
       if (isBudgetSpent(error)) this.#noteSpent();
       else {
@@ -236,6 +229,22 @@ export class TrainingPace {
     this.#ordered.calls -= 1;
     this.#ordered.steps -= steps;
     this.#change?.resolve();
+  }
+
+  *#order(steps: number): Task {
+    const { trainer, clock, view, onProgress } = this.#components;
+    const [before, rests] = [this.#step, this.#rests];
+    const progress = yield* wait(trainer.train({ steps, round: view().head.height }));
+    this.#warmupLeft = Math.max(0, (this.#warmupLeft ?? 0) - (progress.step - this.#step));
+    this.#step = progress.step;
+    this.#noteEncoded(progress.step - progress.stepsSinceEncode);
+    const roundTokens = this.#run.round.steps * this.#tokensPerStep;
+    if (progress.stepsPerSecond) this.#trainingMs = (1_000 * this.#run.round.steps) / progress.stepsPerSecond;
+    else if (progress.tokensPerSecond > 0)
+      this.#trainingMs = (1_000 * roundTokens) / progress.tokensPerSecond;
+    onProgress(progress);
+    // An engine for which nothing is finite tries again now and then: the next blocks may help.
+    if (progress.step === before && rests === this.#rests) yield* sleep(clock, stuckRestMs, this.#stopped);
   }
 
   /** Told once, though orders may have waited. */

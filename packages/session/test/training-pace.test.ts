@@ -7,6 +7,7 @@ import type { ReplicaView } from '@murmuration/protocol';
 import { type Clock, stopClockAndTimers } from '../../../test/clock.ts';
 import { newcomerWarmupRounds, stuckRestMs, trainCallsMax } from '../src/defaults.ts';
 import { EngineLane } from '../src/engine-lane.ts';
+import { wait } from '../src/task.ts';
 import { TrainingPace } from '../src/training-pace.ts';
 import { createParts, taskOf } from './parts.ts';
 
@@ -134,6 +135,7 @@ function stage({
   return {
     pace,
     runner: parts.runner,
+    engineLane: parts.lane,
     view,
     lane,
     orders,
@@ -425,4 +427,21 @@ test('TrainingPace lets an engine rest that does not get on, and stops during th
   await settled();
   assert.equal(calls, 2 * first);
   pace.stop();
+});
+
+test('TrainingPace without overlap orders no step until the engine has applied the newest block', async () => {
+  const { pace, engineLane, orders, encoded, work, certify } = stage({ steps: 1, overlapSteps: 0 });
+  pace.start();
+  await settled();
+  await work(1);
+  assert.deepEqual([encoded, orders.length], [[1], 0]);
+  const applied = Promise.withResolvers<void>();
+  engineLane.enqueue(wait(applied.promise));
+  await certify();
+  assert.equal(orders.length, 0);
+  applied.resolve();
+  await settled();
+  assert.equal(orders.length, 1);
+  pace.stop();
+  await work(1);
 });

@@ -33,7 +33,7 @@ export const recipes: Readonly<Record<Task['recipe'], Recipe>> = {
     private: { accumulate: 2, learningRate: 2e-2, clip: 400 },
   },
   images: {
-    usual: { batch: 64, learningRate: 3e-3, k: 256, bits: '2' },
+    usual: { batch: 64, learningRate: 3e-3, k: 512, bits: '2' },
     private: { accumulate: 4, learningRate: 6e-3, rounds: 200 },
   },
   pretrained: {
