@@ -101,7 +101,10 @@ for (const [name, init] of [
     const rounds = trial.sites.map((site, index) => {
       // One site has the authority in the system's store instead.
       const system = { NODE_EXTRA_CA_CERTS: '', SSL_CERT_FILE: site.env.NODE_EXTRA_CA_CERTS ?? '' };
-      const machine = withEnv(site, { DEBUG: 'murmuration:network:*,libp2p:websockets*,libp2p:connection-manager*', ...(index === 1 && system) });
+      const machine = withEnv(site, {
+        DEBUG: 'murmuration:network:*,libp2p:websockets*,libp2p:connection-manager*',
+        ...(index === 1 && system),
+      });
       const peer = trial.start(
         machine,
         'join',
