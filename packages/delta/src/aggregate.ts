@@ -5,6 +5,7 @@ import { DeltaError } from './errors.ts';
 import type { AggregationRule, WeightedDelta } from './rules/aggregator.ts';
 import { hear } from './rules/hear.ts';
 import { rules } from './rules/index.ts';
+import { innerProducts } from './rules/inner-products.ts';
 import { checkLengths, type SparseDelta } from './sparse-delta.ts';
 
 function checkInputs(inputs: readonly WeightedDelta[], { kappa, length, liars = 0 }: AggregationRule): void {
@@ -47,13 +48,28 @@ export function aggregate(inputs: readonly WeightedDelta[], rule: AggregationRul
 }
 
 /**
- * What a run's rule leaves of the deltas of a block: clips and weights as they count, and nothing of those that do not. For
- * whoever learns from a block something else than θ.
+ * The inputs of a block with the clips and weights that a run's rule gives them, without those that it drops.
+ *
+ * Every rule is the mean of these. So a block can be computed shard by shard, with the same bits: pass each shard of
+ * all of them, in order and empty ones too, to `aggregate` with only `rule: 'mean'`, `kappa` and `length`.
  */
-export const heardOf = <Input extends WeightedDelta>(
+export function heardOf<Input extends WeightedDelta>(
   inputs: readonly Input[],
   rule: Omit<AggregationRule, 'kappa' | 'length'>,
-): readonly Input[] => hear(inputs, settingsOf(rule));
+): readonly Input[];
+/** The same from the `innerProducts` of the unclipped deltas; `products` is called at most once, if the rule needs them. */
+export function heardOf<Input extends Omit<WeightedDelta, 'delta'>>(
+  inputs: readonly Input[],
+  rule: Omit<AggregationRule, 'kappa' | 'length'>,
+  products: () => readonly Float64Array[],
+): readonly Input[];
+export function heardOf(
+  inputs: readonly WeightedDelta[],
+  rule: Omit<AggregationRule, 'kappa' | 'length'>,
+  products = (): readonly Float64Array[] => innerProducts(inputs.map(({ delta }) => delta)),
+): readonly WeightedDelta[] {
+  return hear(inputs, settingsOf(rule), products);
+}
 
 /** The old values of θ where an update changed it. */
 export interface UpdateUndo {

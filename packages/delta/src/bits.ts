@@ -23,6 +23,18 @@ export class BitWriter {
     this.#pending &= (1 << this.#pendingBits) - 1;
   }
 
+  /** The number of bits before the next one. */
+  get position(): number {
+    return 8 * this.#at + this.#pendingBits;
+  }
+
+  /** Writes the first `bits` bits of `bytes`. */
+  append(bytes: Uint8Array, bits: number): void {
+    const whole = Math.floor(bits / 8);
+    for (let i = 0; i < whole; i++) this.write(bytes[i] as number, 8);
+    if (bits % 8 > 0) this.write((bytes[whole] as number) >>> (8 - (bits % 8)), bits % 8);
+  }
+
   /** Writes `count` ones, then a zero unless `count` is `countMax`. */
   writeUnary(count: number, countMax: number): void {
     let left = count;
@@ -45,9 +57,16 @@ export class BitReader {
   #pending = 0;
   #pendingBits = 0;
 
-  constructor(bytes: Uint8Array, at: number) {
+  /** Starts at bit `position`. */
+  constructor(bytes: Uint8Array, position: number) {
     this.#bytes = bytes;
-    this.#at = at;
+    this.#at = Math.floor(position / 8);
+    this.read(position % 8);
+  }
+
+  /** The number of bits before the next one. */
+  get position(): number {
+    return 8 * this.#at - this.#pendingBits;
   }
 
   /** The next `width` bits, in [0, 16]. */

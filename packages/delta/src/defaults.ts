@@ -3,6 +3,9 @@ import { KiB } from '@murmuration/base';
 /** Values per chunk; part of the wire format (version 1). SparseLoCo's and templar's chunk is 64 × 64 as well. */
 export const chunkLength = 4_096;
 
+/** Values per shard: 256 chunks, 4 MiB as float32. The unit of work and of memory; not part of the wire format. */
+export const shardLength: number = 2 ** 20;
+
 /** Most values that a chunk may send; above a quarter of the chunk a bitmap would be the better code. */
 export const chunkCountMax = 1_024;
 

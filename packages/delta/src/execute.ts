@@ -15,7 +15,7 @@ import {
 } from '@murmuration/base';
 import { aggregate, applyUpdate, revertUpdate, type UpdateUndo } from './aggregate.ts';
 import { averageStatistics } from './average-statistics.ts';
-import { type DecodedDelta, decodeDelta } from './codec.ts';
+import { type DecodedDelta, decodeDelta } from './decode.ts';
 import { type DeltaLimits, deltaLimits } from './header.ts';
 import type { AggregationChoice, WeightedDelta } from './rules/aggregator.ts';
 import type { SparseDelta } from './sparse-delta.ts';

@@ -1,4 +1,4 @@
-/** The first 106 bytes of a delta. */
+/** The first 106 bytes of a delta; 110 above 2³² − 1 parameters. */
 import { digestLength, type RunConfig, type StatisticsLayer } from '@murmuration/base';
 import { chunkCountMax, chunkLength, type ValueBits, valueBits } from './defaults.ts';
 import { DeltaError } from './errors.ts';
@@ -44,15 +44,19 @@ export interface DeltaLimits {
   readonly expected?: Partial<DeltaHeader>;
 }
 
-/** The version of a delta without running statistics. */
-export const formatVersion = 1;
-/** The same, with running statistics at the end. */
-const statisticsVersion = 2;
+const isLong = (parameters: number): boolean => parameters >= 2 ** 32;
+/** 1, or 2 with running statistics at the end; 3 and 4 are the same with a 64-bit number of parameters. */
+const versionOf = (parameters: number, hasStatistics: boolean): number =>
+  (isLong(parameters) ? 3 : 1) + (hasStatistics ? 1 : 0);
+const versions = [1, 2, 3, 4];
 const magic = [0x6d, 0x64];
 const digestsAt = 10;
 const digestFields = ['runDigest', 'base', 'author'] as const;
+/** The upper 32 bits of the number of parameters lie here, so that all other fields have one place in all versions. */
+const digestsEnd = digestsAt + digestFields.length * digestLength;
+
 /** Bytes before the first chunk. */
-export const headerLength: number = digestsAt + digestFields.length * digestLength;
+export const headerLengthOf = (parameters: number): number => digestsEnd + (isLong(parameters) ? 4 : 0);
 
 /** Values that a chunk of `length` sends: ⌈k · length / 4096⌉, so that a short last chunk is as dense as the others. */
 export const chunkCount = (k: number, length: number): number => Math.ceil((k * length) / chunkLength);
@@ -106,7 +110,7 @@ export function deltaBytesMax(
   const bits =
     Math.floor(parameters / chunkLength) * chunkBitsMax(chunkLength, settings) +
     (rest > 0 ? chunkBitsMax(rest, settings) : 0);
-  return headerLength + Math.ceil(bits / 8) + moments + 4 * statistics;
+  return headerLengthOf(parameters) + Math.ceil(bits / 8) + moments + 4 * statistics;
 }
 
 /** Writes the header to the start of `bytes`. Throws `DeltaError` `wrong-header` unless each field has 32 bytes. */
@@ -117,9 +121,10 @@ export function writeHeader(
   parameters: number,
   hasStatistics = false,
 ): void {
-  bytes.set([...magic, hasStatistics ? statisticsVersion : formatVersion, settings.bits]);
+  bytes.set([...magic, versionOf(parameters, hasStatistics), settings.bits]);
   const view = new DataView(bytes.buffer, bytes.byteOffset);
-  view.setUint32(4, parameters, true);
+  view.setUint32(4, parameters % 2 ** 32, true);
+  if (isLong(parameters)) view.setUint32(digestsEnd, Math.floor(parameters / 2 ** 32), true);
   view.setUint16(8, settings.k, true);
   digestFields.forEach((field, index) => {
     if (header[field].length !== digestLength)
@@ -135,10 +140,9 @@ export function writeHeader(
 /** Who made what begins with these bytes, as its header says; `undefined` where they do not begin a delta. */
 export function deltaAuthor(bytes: Uint8Array): Uint8Array | undefined {
   const isDelta =
-    magic.every((byte, index) => bytes[index] === byte) &&
-    (bytes[2] === formatVersion || bytes[2] === statisticsVersion);
-  return isDelta && bytes.length > headerLength
-    ? bytes.slice(headerLength - digestLength, headerLength)
+    magic.every((byte, index) => bytes[index] === byte) && versions.includes(bytes[2] as number);
+  return isDelta && bytes.length > digestsEnd
+    ? bytes.slice(digestsEnd - digestLength, digestsEnd)
     : undefined;
 }
 
@@ -147,6 +151,7 @@ export function readHeader(
   bytes: Uint8Array,
   limits: DeltaLimits,
 ): { header: DeltaHeader; settings: DeltaSettings; statistics: readonly StatisticsLayer[] } {
+  const headerLength = headerLengthOf(limits.parameters);
   if (bytes.length < headerLength)
     throw new DeltaError(`delta: expected at least ${headerLength} bytes of header, got ${bytes.length}`, {
       code: 'truncated',
@@ -154,14 +159,16 @@ export function readHeader(
     });
   if (magic.some((byte, index) => bytes[index] !== byte))
     throw new DeltaError('delta: the magic bytes "md" are missing', { code: 'bad-magic' });
-  const statistics = (bytes[2] === statisticsVersion && limits.statistics) || [];
+  const formatVersion = versionOf(limits.parameters, false);
+  const statistics = (bytes[2] === versionOf(limits.parameters, true) && limits.statistics) || [];
   if (bytes[2] !== formatVersion && statistics.length === 0)
     throw new DeltaError(`delta: expected format version ${formatVersion}, got ${bytes[2]}`, {
       code: 'unknown-version',
       version: bytes[2],
     });
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-  const parameters = view.getUint32(4, true);
+  const upper = isLong(limits.parameters) ? view.getUint32(digestsEnd, true) : 0;
+  const parameters = upper * 2 ** 32 + view.getUint32(4, true);
   if (parameters !== limits.parameters)
     throw new DeltaError(`delta: expected ${limits.parameters} parameters, got ${parameters}`, {
       code: 'wrong-parameters',

@@ -10,8 +10,10 @@
  * const undo = applyUpdate(θ, update, 1);
  */
 export { aggregate, applyUpdate, heardOf, revertUpdate, type UpdateUndo } from './aggregate.ts';
-export { type DecodedDelta, decodeDelta, encodeDelta, type VectorSource } from './codec.ts';
-export { chunkCountMax, chunkLength, type ValueBits, valueBits } from './defaults.ts';
+export { averageStatistics, type WeightedStatistics } from './average-statistics.ts';
+export { type DecodedDelta, decodeDelta, decodeShard, type IndexedDelta, indexDelta } from './decode.ts';
+export { chunkCountMax, chunkLength, shardLength, type ValueBits, valueBits } from './defaults.ts';
+export { type EncodedShard, encodeDelta, encodeShard, joinShards, type VectorSource } from './encode.ts';
 export { DeltaError, type DeltaErrorCode } from './errors.ts';
 export {
   type DeltaOrigin,
@@ -34,5 +36,6 @@ export {
 export { resemblance } from './resemblance.ts';
 export type { AggregationChoice, AggregationRule, WeightedDelta } from './rules/aggregator.ts';
 export { innerProducts } from './rules/inner-products.ts';
+export { shardCount } from './shards.ts';
 export { deltaNorm, denseOf, placeOf, type SparseDelta, subtractDelta } from './sparse-delta.ts';
 export { areValidStatistics, statisticsCount, statisticsIndices } from './statistics.ts';

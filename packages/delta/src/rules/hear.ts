@@ -1,6 +1,5 @@
 import { honestLengths } from '../defaults.ts';
 import type { AggregatorSettings, WeightedDelta } from './aggregator.ts';
-import { innerProducts } from './inner-products.ts';
 import { prepare } from './prepare.ts';
 import { voiceRules } from './robust.ts';
 import { quantileOf, sumOf, type Voices } from './voices.ts';
@@ -26,9 +25,10 @@ const clipLies = ({ weights, liars }: Voices, norms: readonly number[]): number 
  * What a rule against liars leaves of the deltas: clipped, prepared as the run says, and with the weights that the rule
  * gives them. Those that count nothing are not there. `mean` leaves all as they are where nothing goes before it.
  */
-export function hear<Input extends WeightedDelta>(
+export function hear<Input extends Omit<WeightedDelta, 'delta'>>(
   inputs: readonly Input[],
   { rule, before, liars, parent }: Omit<AggregatorSettings, 'kappa' | 'length'>,
+  products: () => readonly Float64Array[],
 ): readonly Input[] {
   const weighed = voiceRules[rule];
   if (!weighed || (rule === 'mean' && before.length === 0)) return inputs;
@@ -36,7 +36,7 @@ export function hear<Input extends WeightedDelta>(
     weights: inputs.map(({ weight }) => weight),
     shares: inputs.map((_, index) => Float64Array.from(inputs, (_, other) => (other === index ? 1 : 0))),
     products: scale(
-      innerProducts(inputs.map(({ delta }) => delta)),
+      products(),
       inputs.map(({ clip }) => clip),
     ),
     liars,

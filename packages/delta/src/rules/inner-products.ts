@@ -4,9 +4,14 @@ import type { SparseDelta } from '../sparse-delta.ts';
 /**
  * The inner products of all deltas, a row each: float64 sums in the order of the coordinates. Costs only what deltas
  * have in common: values at a coordinate are linked, and each new one meets those that are there.
+ *
+ * The sums continue in `products`, which is changed and returned: shard after shard, in order, gives the same bits as
+ * the whole deltas.
  */
-export function innerProducts(deltas: readonly SparseDelta[]): Float64Array[] {
-  const products = deltas.map(() => new Float64Array(deltas.length));
+export function innerProducts(
+  deltas: readonly SparseDelta[],
+  products: Float64Array[] = deltas.map(() => new Float64Array(deltas.length)),
+): Float64Array[] {
   const length = deltas[0]?.length ?? 0;
   const cursors = new Uint32Array(deltas.length);
   const room = Math.min(chunkLength, length) * deltas.length;

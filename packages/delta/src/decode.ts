@@ -1,0 +1,119 @@
+/** Reads a delta in two steps: one pass validates it and locates its shards, then any shard is decoded alone. */
+import { assert } from '@murmuration/base';
+import { BitReader } from './bits.ts';
+import { readChunks } from './chunks.ts';
+import { shardLength } from './defaults.ts';
+import { DeltaError } from './errors.ts';
+import {
+  chunkCount,
+  type DeltaHeader,
+  type DeltaLimits,
+  type DeltaSettings,
+  headerLengthOf,
+  readHeader,
+} from './header.ts';
+import { readMoments } from './moments.ts';
+import { createRoomy, firstOf } from './roomy-sparse.ts';
+import { lengthOfShard, shardCount } from './shards.ts';
+import type { SparseDelta } from './sparse-delta.ts';
+import { readStatistics } from './statistics.ts';
+
+/** What a delta contains beside its values. */
+interface DeltaFields {
+  readonly header: DeltaHeader;
+  readonly settings: DeltaSettings;
+  /** The author's second moments, an eighth off at most; empty when it sent none. */
+  readonly moments: Float32Array;
+  /** The author's running statistics; empty when it sent none. */
+  readonly statistics: Float32Array;
+}
+
+/** A delta with all its values decoded. */
+export interface DecodedDelta extends DeltaFields {
+  readonly delta: SparseDelta;
+}
+
+/** A valid delta whose values are still encoded, as plain data. */
+export interface IndexedDelta extends DeltaFields {
+  /** The number of parameters. */
+  readonly length: number;
+  /** The whole delta, not a copy. */
+  readonly bytes: Uint8Array;
+  /** The first bit of each shard in `bytes`. */
+  readonly offsets: Float64Array;
+  /** The number of values sent. */
+  readonly count: number;
+  /** `deltaNorm` of the decoded delta, bit for bit. */
+  readonly norm: number;
+}
+
+/**
+ * Validates bytes that may come from anyone, in the memory of one shard. Throws `DeltaError`, with any code but
+ * `bad-input`.
+ */
+export function indexDelta(bytes: Uint8Array, limits: DeltaLimits): IndexedDelta {
+  const { header, settings, statistics: layers } = readHeader(bytes, limits);
+  const length = limits.parameters;
+  const statistics = readStatistics(bytes.subarray(headerLengthOf(length)), layers);
+  const body = bytes.subarray(0, bytes.length - statistics.byteLength);
+  const reader = new BitReader(body, 8 * headerLengthOf(length));
+  const offsets = new Float64Array(shardCount(length));
+  const sparse = createRoomy(length, chunkCount(settings.k, lengthOfShard(length, 0)));
+  let count = 0;
+  let squares = 0;
+  for (let shard = 0; shard < offsets.length; shard++) {
+    offsets[shard] = reader.position;
+    const sent = readChunks(reader, settings, lengthOfShard(length, shard), sparse);
+    for (let i = 0; i < sent; i++) squares += (sparse.values[i] as number) * (sparse.values[i] as number);
+    count += sent;
+  }
+  const rest = body.subarray(reader.finish());
+  if (rest.length > 0 && rest.length !== limits.moments)
+    throw new DeltaError(
+      `delta: expected ${limits.moments ? `0 or ${limits.moments}` : 'no'} bytes after the last chunk, got ${rest.length}`,
+      { code: 'trailing', expected: limits.moments ?? 0, length: rest.length },
+    );
+  if (count === 0) throw new DeltaError('delta: expected at least one value, got none', { code: 'zero' });
+  return {
+    header,
+    settings,
+    length,
+    bytes,
+    offsets,
+    count,
+    norm: Math.sqrt(squares),
+    moments: readMoments(rest),
+    statistics,
+  };
+}
+
+/** The values of one shard, with that shard's length and indices from its start. */
+export function decodeShard(
+  delta: Pick<IndexedDelta, 'settings' | 'length' | 'bytes' | 'offsets'>,
+  shard: number,
+): SparseDelta {
+  const offset = delta.offsets[shard];
+  assert(offset !== undefined, 'a shard of the delta');
+  const length = lengthOfShard(delta.length, shard);
+  const sparse = createRoomy(length, chunkCount(delta.settings.k, length));
+  return firstOf(sparse, readChunks(new BitReader(delta.bytes, offset), delta.settings, length, sparse));
+}
+
+/**
+ * `indexDelta`, then all shards as one sparse vector, at 8 bytes per sent value. Its indices have 32 bits, so longer
+ * vectors are decoded by shard only.
+ */
+export function decodeDelta(bytes: Uint8Array, limits: DeltaLimits): DecodedDelta {
+  assert(limits.parameters <= 2 ** 32, 'at most 2³² parameters in one sparse vector');
+  const indexed = indexDelta(bytes, limits);
+  const { header, settings, length, count, moments, statistics } = indexed;
+  const delta = createRoomy(length, count);
+  let at = 0;
+  for (let shard = 0; shard < shardCount(length); shard++) {
+    const { indices, values } = decodeShard(indexed, shard);
+    delta.values.set(values, at);
+    for (let i = 0; i < indices.length; i++)
+      delta.indices[at++] = shard * shardLength + (indices[i] as number);
+  }
+  return { header, settings, delta, moments, statistics };
+}
