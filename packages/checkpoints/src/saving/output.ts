@@ -55,8 +55,15 @@ function createOutput(file: FileHandle, signal: AbortSignal | undefined): Output
   };
 }
 
+/** A plain loop: `find` takes longer than encoding does. */
+function firstBeyond(values: Float32Array, largest: number): number | undefined {
+  for (let index = 0; index < values.length; index++)
+    if (!(Math.abs(values[index] as number) <= largest)) return values[index];
+  return undefined;
+}
+
 function checkRange(name: string, values: Float32Array, { name: encoding, largest }: Encoding): void {
-  const beyond = values.find((value) => !Number.isFinite(value) || Math.abs(value) > largest);
+  const beyond = firstBeyond(values, Math.min(largest, Number.MAX_VALUE));
   if (beyond === undefined) return;
   throw new CheckpointError(
     `Cannot save ${name} as ${encoding}: it contains ${beyond}, but values must be finite and at most ` +
