@@ -29,14 +29,14 @@ const openHere = async (...init: Parameters<typeof startEngineHere>): Promise<En
   return engine;
 };
 
-interface SavedCheckpoint extends LoadedCheckpoint {
+interface SavedCheckpoint extends Pick<LoadedCheckpoint, 'state'> {
   readonly arrays: readonly ArrayBuffer[];
 }
 
 const saved = (setting: Setting, directory: string): SavedCheckpoint => {
   const loaded = openCheckpoints(directory, setting.runId).load();
   assert.ok(loaded);
-  return { state: loaded.state, arrays: [...loaded.arrays] };
+  return { state: loaded.state, arrays: loaded.lengths.map(() => loaded.arrays.take()) };
 };
 
 function assertEqualStates(left: SavedCheckpoint, right: SavedCheckpoint): void {

@@ -16,6 +16,7 @@ export {
 export {
   type CheckpointArray,
   type CheckpointContents,
+  type CheckpointReader,
   createHead,
   describeHead,
   restoreHead,

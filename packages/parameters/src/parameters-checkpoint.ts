@@ -12,6 +12,14 @@ export interface CheckpointContents {
   readonly arrays: readonly CheckpointArray[];
 }
 
+/** Reads the arrays of a checkpoint in order. Each call consumes one. */
+export interface CheckpointReader {
+  /** The bytes of a small array. */
+  take(): ArrayBuffer;
+  /** Reads a vector in place; without a target, skips it. False if it was saved empty: the target is unchanged. */
+  fill(target: Float32Array | undefined): boolean;
+}
+
 interface AppliedFacts {
   readonly position: BlockPosition;
   readonly parent: BlockPosition;
@@ -68,15 +76,17 @@ export function describeHead(head: Head): CheckpointContents {
   };
 }
 
-/** Fills a head from what `describeHead` gave; `take` yields the arrays' bytes in order. */
-export function restoreHead(head: Head, state: unknown, take: () => ArrayBuffer): void {
+/** Fills a head from what `describeHead` gave. */
+export function restoreHead(head: Head, state: unknown, arrays: CheckpointReader): void {
   const facts = state as HeadFacts;
-  const floats = (): Float32Array => new Float32Array(take());
-  const sparse = (): SparseVector => ({ indices: new Uint32Array(take()), values: floats() });
-  head.parameters.set(floats());
-  head.local.set(floats());
-  head.residual.set(floats());
-  head.shift?.values.set(floats());
+  const sparse = (): SparseVector => ({
+    indices: new Uint32Array(arrays.take()),
+    values: new Float32Array(arrays.take()),
+  });
+  arrays.fill(head.parameters);
+  if (!arrays.fill(head.local)) head.local.set(head.parameters);
+  arrays.fill(head.residual);
+  if (head.shift) arrays.fill(head.shift.values);
   head.position = facts.position;
   head.ahead = facts.ahead;
   head.newest = facts.newest ?? undefined;

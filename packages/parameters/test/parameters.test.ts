@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Cid } from '@murmuration/base';
+import { readerOf } from '../../../test/checkpoint-reader.ts';
 import { fc } from '../../../test/properties.ts';
 import { undoMax } from '../src/defaults.ts';
 import {
@@ -223,9 +224,8 @@ test('restoreHead gives back what describeHead kept, and it can be undone the sa
   sendRandom(head, '4');
   sendRandom(head, '5');
   const { state, arrays } = describeHead(head);
-  const copies = arrays.map((array) => array.slice().buffer as ArrayBuffer).values();
   const again = createHead(new Float32Array(length), new Float32Array(length), genesis, shifting);
-  restoreHead(again, structuredClone(state), () => copies.next().value as ArrayBuffer);
+  restoreHead(again, structuredClone(state), readerOf(arrays));
   assert.deepEqual(again, head);
   for (const name of ['2', '1']) {
     undoBlock(head, block(name));

@@ -81,11 +81,11 @@ function newestMessage(directory: string, run: RunConfig): Float32Array {
     readonly head: unknown;
     readonly optimizer: { readonly states: readonly string[] };
   };
-  const arrays = [...loaded.arrays].slice(optimizer.states.length).values();
+  for (const _ of optimizer.states) loaded.arrays.fill(undefined);
   const { parameters } = run.initial;
   const [theta, local] = [new Float32Array(parameters), new Float32Array(parameters)];
   const head = createHead(theta, local, block(0), errorFeedbackOf(run));
-  restoreHead(head, facts, () => arrays.next().value as ArrayBuffer);
+  restoreHead(head, facts, loaded.arrays);
   const sent = head.sent.at(-1);
   if (!sent) throw new Error(`${directory}: expected a delta on its way, found none`);
   add(head.residual, sent.decoded, 1);

@@ -66,19 +66,13 @@ export function restoreEngine({ state, arrays }: LoadedCheckpoint, parts: Traini
         `${saved.optimizer.states.join(', ')}, but this run uses ${names.join(', ')}.`,
       { code: 'foreign-checkpoint', expected: names, got: saved.optimizer.states },
     );
-  const remaining = arrays[Symbol.iterator]();
-  const take = (): ArrayBuffer => remaining.next().value ?? new ArrayBuffer(0);
-  for (const name of saved.optimizer.states) {
-    const values = take();
-    optimizer.states[name]?.set(new Float32Array(values));
-  }
+  for (const name of saved.optimizer.states) arrays.fill(optimizer.states[name]);
   optimizer.step = isSame ? saved.optimizer.step : 0;
-  const underWay = saved.optimizer.collected > 0 ? new Float32Array(take()) : undefined;
+  if (saved.optimizer.collected > 0) arrays.fill(optimizer.sum);
   // A step that was begun in parts and is made in one now begins anew.
   optimizer.collected = optimizer.sum && isSame ? saved.optimizer.collected : 0;
-  if (underWay) optimizer.sum?.set(underWay);
-  restoreHead(head, saved.head, take);
-  parts.moments?.restore(saved.moments, take);
+  restoreHead(head, saved.head, arrays);
+  parts.moments?.restore(saved.moments, arrays);
   // Earlier versions did not count them: there all steps were.
   Object.assign(counters, { stepsWithoutNoise: saved.counters.step }, saved.counters);
   if (optimizer.collected === 0) counters.stepLossSum = 0;
@@ -94,10 +88,9 @@ export function hasOptimizerState({ state }: LoadedCheckpoint): boolean {
 /** The head alone, for whoever only reads: the vectors of the optimizer stay where they are. */
 export function restoreHeadAlone({ state, arrays }: LoadedCheckpoint, head: Head): void {
   const { optimizer, head: facts } = state as SavedState;
-  const remaining = arrays[Symbol.iterator]();
   const before = optimizer.states.length + (optimizer.collected > 0 ? 1 : 0);
-  for (let skipped = 0; skipped < before; skipped++) remaining.next();
-  restoreHead(head, facts, () => remaining.next().value ?? new ArrayBuffer(0));
+  for (let skipped = 0; skipped < before; skipped++) arrays.fill(undefined);
+  restoreHead(head, facts, arrays);
 }
 
 /** The block that the newest checkpoint in an engine's folder stands at; `undefined` where there is none. */

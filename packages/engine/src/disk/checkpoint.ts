@@ -23,7 +23,7 @@ import { copyFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Cid, decodeCbor, EngineError, encodeCbor, vectorBytes } from '@murmuration/base';
 import { diskError, flushFolderSync, readInto } from '@murmuration/files';
-import type { CheckpointContents } from '@murmuration/parameters';
+import type { CheckpointContents, CheckpointReader } from '@murmuration/parameters';
 import { checkedPieceBytes, checkpointFactsBytesMax, pieceBytesMax } from '../defaults.ts';
 
 /**
@@ -32,7 +32,9 @@ import { checkedPieceBytes, checkpointFactsBytesMax, pieceBytesMax } from '../de
  */
 export interface LoadedCheckpoint {
   readonly state: unknown;
-  readonly arrays: Iterable<ArrayBuffer>;
+  /** Of each array, in values. */
+  readonly lengths: readonly number[];
+  readonly arrays: CheckpointReader;
 }
 
 export interface Checkpoints {
@@ -182,12 +184,26 @@ function newestOfOwn(paths: readonly string[]): Found | undefined {
 }
 
 /** The arrays of a file, each read or copied as it is asked for. */
-function* arraysOf({ facts, arraysAt, read }: Found): Generator<ArrayBuffer> {
+function arraysOf({ facts, arraysAt, read }: Found): CheckpointReader {
+  const lengths = facts.lengths.values();
   let at = arraysAt;
-  for (const length of facts.lengths) {
-    yield read(at, length * 4);
-    at += length * 4;
+  function next(): { readonly start: number; readonly size: number } {
+    const size = (lengths.next().value ?? 0) * 4;
+    at += size;
+    return { start: at - size, size };
   }
+  return {
+    take() {
+      const { start, size } = next();
+      return read(start, size);
+    },
+    fill(target) {
+      const { start, size } = next();
+      for (let done = 0; target && done < size; done += checkedPieceBytes)
+        target.set(new Float32Array(read(start + done, Math.min(checkedPieceBytes, size - done))), done / 4);
+      return size > 0;
+    },
+  };
 }
 
 /** The bytes before the arrays. */
@@ -220,6 +236,7 @@ function newestIn(directory: string, runId: Cid, choose: typeof newestOf = newes
 
 const contentsOf = (found: Found): LoadedCheckpoint => ({
   state: found.facts.state,
+  lengths: found.facts.lengths,
   arrays: arraysOf(found),
 });
 

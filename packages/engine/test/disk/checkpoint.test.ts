@@ -22,9 +22,10 @@ test('load gives back the newest state that save wrote', async (t) => {
   const loaded = openCheckpoints(directory, run).load();
   assert.ok(loaded);
   assert.deepEqual(loaded.state, { value: 3 });
-  const [floats, words] = loaded.arrays as [ArrayBuffer, ArrayBuffer];
-  assert.deepEqual(new Float32Array(floats), contents(3).arrays[0]);
-  assert.deepEqual(new Uint32Array(words), contents(3).arrays[1]);
+  const floats = new Float32Array(1_000);
+  assert.equal(loaded.arrays.fill(floats), true);
+  assert.deepEqual(floats, contents(3).arrays[0]);
+  assert.deepEqual(new Uint32Array(loaded.arrays.take()), contents(3).arrays[1]);
 });
 
 test('save leaves it to the system how the name of a new file becomes durable', async (t) => {

@@ -20,7 +20,8 @@ const fileOf = (folder: string, name: string, values: Float32Array): string => {
 const cidOf = (values: Float32Array): string => nameBlob(bytesOf(values)).cid;
 /** θ and θ_local, which come after AdamW's two moments. */
 const parametersIn = (setting: Setting, directory: string): [Float32Array, Float32Array] => {
-  const stored = [...(openCheckpoints(directory, setting.runId).load()?.arrays ?? [])];
+  const loaded = openCheckpoints(directory, setting.runId).load();
+  const stored = loaded?.lengths.map(() => loaded.arrays.take()) ?? [];
   return [new Float32Array(stored[2] ?? new ArrayBuffer()), new Float32Array(stored[3] ?? new ArrayBuffer())];
 };
 

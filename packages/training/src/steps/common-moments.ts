@@ -10,7 +10,7 @@
  */
 
 import type { PeerId, RunConfig } from '@murmuration/base';
-import type { CheckpointContents, SaidMoments } from '@murmuration/parameters';
+import type { CheckpointContents, CheckpointReader, SaidMoments } from '@murmuration/parameters';
 import { momentAuthorsMax } from '../defaults.ts';
 import {
   factorMoments,
@@ -27,8 +27,8 @@ export interface CommonMoments {
   hear(height: number, inputs: readonly SaidMoments[]): boolean;
   /** What a checkpoint keeps. */
   describe(): CheckpointContents;
-  /** Goes on from what `describe` gave; `take` yields the arrays' bytes in order. */
-  restore(state: unknown, take: () => ArrayBuffer): void;
+  /** Goes on from what `describe` gave. */
+  restore(state: unknown, arrays: CheckpointReader): void;
 }
 
 /** What was said since second moments were due. */
@@ -117,9 +117,9 @@ export function createCommonMoments(
       return true;
     },
     describe: () => ({ state: { saidAt, heard } satisfies SavedMoments, arrays: [sum] }),
-    restore(state, take) {
+    restore(state, arrays) {
       ({ saidAt, heard } = state as SavedMoments);
-      sum.set(new Float32Array(take()));
+      arrays.fill(sum);
     },
   };
 }

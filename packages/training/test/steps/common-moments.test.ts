@@ -9,6 +9,7 @@ import {
   type RunConfig,
 } from '@murmuration/base';
 import type { ParameterDeclaration } from '@murmuration/onnx';
+import { readerOf } from '../../../../test/checkpoint-reader.ts';
 import { peer } from '../../../../test/run-setting.ts';
 import { factorMoments, momentCount, momentTensors } from '../../src/optimizers/factored-moments.ts';
 import { createOptimizer, type Optimizer } from '../../src/optimizers/optimizer.ts';
@@ -150,8 +151,7 @@ test('a peer that starts again between two authors goes on from the mean of both
   const { state, arrays } = stopped.moments.describe();
   const again = create();
   await step(again, gradient);
-  const kept = arrays.map((array) => new Float32Array(array).buffer).values();
-  again.moments.restore(decodeCbor(encodeCbor(state)), () => kept.next().value as ArrayBuffer);
+  again.moments.restore(decodeCbor(encodeCbor(state)), readerOf(arrays));
   for (const { moments } of [one, again]) assert.equal(moments.hear(1, [said, other]), true);
   assert.deepEqual(again.optimizer.states.second, one.optimizer.states.second);
   assert.deepEqual([again.moments.say(0), again.moments.hear(1, [other])], [undefined, false]);
