@@ -8,8 +8,10 @@ from __future__ import annotations
 import json
 import os
 import sys
-from collections.abc import Iterator, Mapping
-from concurrent.futures import ThreadPoolExecutor
+from collections.abc import Mapping
+from concurrent.futures import Future, ThreadPoolExecutor
+from contextlib import suppress
+from dataclasses import replace
 from hashlib import sha256
 from pathlib import Path
 from time import monotonic
@@ -17,10 +19,10 @@ from time import monotonic
 from torch import Tensor
 
 from .errors import TrainerError
-from .exchange import VALUE_BYTES, map_values, overwrite, whole_of
+from .exchange import VALUE_BYTES, open_values
 from .optimizer import Optimizer
 from .ranks import Ranks
-from .run import Run
+from .run import Run, TensorSlot
 
 VERSION = 1
 
@@ -39,15 +41,26 @@ def _identity(run: Run) -> str:
     return sha256(json.dumps([run.settings, tensors], sort_keys=True).encode()).hexdigest()
 
 
+def _layout(optimizer: Optimizer) -> tuple[list[tuple[TensorSlot, Tensor]], int]:
+    """The optimizer's states with their places in the file, and the file's length in values."""
+    placed, at = [], LINE_BYTES // VALUE_BYTES
+    for _, slot, tensor in optimizer.states():
+        placed.append((replace(slot, offset=at), tensor))
+        at += slot.length
+    return placed, at
+
+
 class KeptState:
     """The file of one run. All processes call the same methods in the same order."""
 
     def __init__(self, run: Run, ranks: Ranks) -> None:
         self._file = run.directory / "optimizer"
+        self._unfinished = self._file.with_suffix(".unfinished")
         self._identity = _identity(run)
         self._ranks = ranks
         self._next = monotonic() + EVERY_SECONDS
         self._thread = ThreadPoolExecutor(1)
+        self._finishing: Future[None] | None = None
 
     @property
     def is_due(self) -> bool:
@@ -57,58 +70,69 @@ class KeptState:
     def keep(self, optimizer: Optimizer, position: int) -> None:
         """Writes the optimizer's states and where the text stands; a full disk costs a word, nothing else."""
         begun = monotonic()
-        values = (whole_of(tensor) for _, _, tensor in optimizer.states())
-        if self._ranks.is_first:
-            facts = {
-                "version": VERSION,
-                "run": self._identity,
-                "steps": optimizer.steps,
-                "position": position,
-            }
-            try:
-                self._write(facts, values)
-            except OSError as error:
-                print(f"Cannot save the optimizer state: {error}", file=sys.stderr, flush=True)
-        for _ in values:
-            pass
+        facts = {"version": VERSION, "run": self._identity, "steps": optimizer.steps, "position": position}
+        placed, length = _layout(optimizer)
+        problem = self._ranks.share(self._create(facts, length) if self._ranks.is_first else None)
+        try:
+            if not problem:
+                with open_values(self._unfinished, length, self._ranks, writes=True) as file:
+                    for slot, tensor in placed:
+                        file.write(slot, tensor)
+        except TrainerError as error:
+            problem = str(error)
+        if self._ranks.is_first and problem:
+            print(f"Cannot save the optimizer state: {problem}", file=sys.stderr, flush=True)
+            with suppress(OSError):
+                self._unfinished.unlink()
+        elif self._ranks.is_first:
+            self._finishing = self._thread.submit(_finish, self._unfinished, self._file)
         self._next = monotonic() + max(EVERY_SECONDS, (monotonic() - begun) / TIME_SHARE_MAX)
 
     def restore(self, optimizer: Optimizer) -> int:
         """Gives the optimizer what was kept, if there is something, and the text's position."""
-        facts, values = self._read(optimizer) if self._ranks.is_first else ({}, None)
-        facts = self._ranks.share(facts)
+        facts = self._ranks.share(self._read_facts() if self._ranks.is_first else None)
         if not facts:
             return 0
         optimizer.steps = facts["steps"]
-        at = LINE_BYTES // VALUE_BYTES
-        for _, slot, tensor in optimizer.states():
-            kept = None if values is None else values[at : at + slot.length].view(slot.shape)
-            overwrite(tensor, kept, self._ranks)
-            at += slot.length
+        placed, length = _layout(optimizer)
+        try:
+            with open_values(self._file, length, self._ranks) as file:
+                for slot, tensor in placed:
+                    file.read(slot, tensor)
+        except TrainerError as error:
+            self._report_damage(error)
+            optimizer.forget()
+            return 0
         return facts["position"]
 
-    def _write(self, facts: Mapping[str, object], tensors: Iterator[Tensor]) -> None:
-        unfinished = self._file.with_suffix(".unfinished")
-        with unfinished.open("wb") as file:
-            file.write(json.dumps(facts).ljust(LINE_BYTES - 1).encode() + b"\n")
-            for tensor in tensors:
-                file.write(tensor.cpu().contiguous().numpy().data)
-        self._thread.submit(_finish, unfinished, self._file)
+    def _create(self, facts: Mapping[str, object], length: int) -> str | None:
+        """Creates the file that the ranks fill; returns why that failed."""
+        if self._finishing:
+            self._finishing.exception()
+        try:
+            with self._unfinished.open("wb") as file:
+                file.write(json.dumps(facts).ljust(LINE_BYTES - 1).encode() + b"\n")
+                file.truncate(VALUE_BYTES * length)
+        except OSError as error:
+            return str(error)
+        return None
 
-    def _read(self, optimizer: Optimizer) -> tuple[dict[str, int], Tensor | None]:
+    def _read_facts(self) -> dict[str, int]:
         if not self._file.exists():
-            return {}, None
+            return {}
         try:
             with self._file.open("rb") as file:
                 facts = json.loads(file.read(LINE_BYTES))
             if facts["version"] != VERSION or facts["run"] != self._identity:
-                return {}, None
-            length = sum(slot.length for _, slot, _ in optimizer.states())
-            values = map_values(self._file, LINE_BYTES // VALUE_BYTES + length)
-            return {"steps": int(facts["steps"]), "position": int(facts["position"])}, values
-        except (OSError, ValueError, KeyError, TypeError, TrainerError) as error:
+                return {}
+            return {"steps": int(facts["steps"]), "position": int(facts["position"])}
+        except (OSError, ValueError, KeyError, TypeError) as error:
+            self._report_damage(error)
+            return {}
+
+    def _report_damage(self, error: Exception) -> None:
+        if self._ranks.is_first:
             print(f"{self._file} is damaged, so the optimizer is reset: {error}", file=sys.stderr, flush=True)
-            return {}, None
 
 
 def _finish(unfinished: Path, file: Path) -> None:

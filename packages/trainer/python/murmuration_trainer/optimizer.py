@@ -108,7 +108,7 @@ class Optimizer:
             if isinstance(rule, torch.optim.AdamW):
                 first, second = (rule.state[parameter][kind] for kind in MOMENTS)
                 read(slot, second)
-                second.copy_(torch.maximum(second, (first / self._seen(0)).square()) * self._seen(1))
+                second.clamp_min_((first / self._seen(0)).square_()).mul_(self._seen(1))
 
     def _seen(self, moment: int) -> float:
         """What a moment is of the mean that it stands for, since it began at 0."""

@@ -15,7 +15,7 @@ from torch.nn.modules.batchnorm import _NormBase
 
 from .copies import files_everywhere
 from .errors import TrainerError
-from .exchange import VALUE_BYTES, map_values, overwrite, part_of
+from .exchange import VALUE_BYTES, open_values
 from .loss_module import LossModule
 from .model import choose_model, load_model, placed_parameters
 from .options import Options
@@ -105,10 +105,10 @@ class PrivateTrainer:
                 del gradients
         for tensor in (*sums, losses):
             ranks.add(tensor)
-        if ranks.is_first:
-            values = map_values(self._run.trained, self._run.parameters.length, writes=True).zero_()
-            for (slot, _), total in zip(self._trained, sums, strict=True):
-                part_of(values, slot).copy_(total.view(slot.shape))
+        totals = {slot.name: total for (slot, _), total in zip(self._trained, sums, strict=True)}
+        with open_values(self._run.trained, self._run.parameters.length, ranks, writes=True) as file:
+            for slot, _ in self._placed:
+                file.write(slot, totals[slot.name] if slot.name in totals else torch.zeros(slot.length))
         counted = losses[(weights > 0) & losses.isfinite()].cpu().double()
         return float(counted.mean()) if len(counted) else 0
 
@@ -117,6 +117,6 @@ class PrivateTrainer:
 
     def _read_parameters(self) -> None:
         parameters = self._run.parameters
-        values = map_values(parameters.file, parameters.length) if self._ranks.is_first else None
-        for slot, tensor in self._placed:
-            overwrite(tensor, None if values is None else part_of(values, slot), self._ranks)
+        with open_values(parameters.file, parameters.length, self._ranks) as file:
+            for slot, tensor in self._placed:
+                file.read(slot, tensor)

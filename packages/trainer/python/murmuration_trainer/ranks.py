@@ -47,6 +47,26 @@ class Ranks:
         """Whether this one talks to the peer."""
         return self.rank == 0
 
+    @property
+    def is_on_first_machine(self) -> bool:
+        """Whether this one runs beside the peer."""
+        return self.rank == self.local_rank
+
+    def gather(self, value: Value) -> list[Value]:
+        """The value of each rank, in all ranks."""
+        values = [value] * self.count
+        if self.count > 1:
+            dist.all_gather_object(values, value)
+        return values
+
+    def send(self, tensor: torch.Tensor, rank: int) -> None:
+        """Sends a CPU tensor to a rank that calls `receive`."""
+        dist.send(tensor, rank)
+
+    def receive(self, tensor: torch.Tensor, rank: int) -> None:
+        """Overwrites a CPU tensor with the one that a rank sends."""
+        dist.recv(tensor, rank)
+
     def share(self, value: Value | None) -> Value:
         """Gives everybody what the first one has; `value` of the others does not count."""
         values: list[Value | None] = [value]

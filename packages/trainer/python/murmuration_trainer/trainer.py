@@ -18,7 +18,7 @@ from torch import Tensor
 
 from .copies import files_everywhere
 from .errors import TrainerError
-from .exchange import map_values, overwrite, part_of, whole_of
+from .exchange import open_values
 from .kept_state import KeptState
 from .learner import Learner
 from .model import choose_model, load_model
@@ -174,11 +174,11 @@ class Trainer:
         loss_value, norm_value = torch.stack([loss, norm]).tolist()
         if isfinite(loss_value) and isfinite(norm_value):
             self._optimizer.step(learning_rate, norm_value)
-            self._read_moments()
             progress.add(loss_value)
         else:
             progress.skip()
         self._learner.forget_gradients()
+        self._read_moments()
         self._position = step.position
 
     def _placed(self) -> Iterable[tuple[TensorSlot, Tensor]]:
@@ -186,30 +186,19 @@ class Trainer:
 
     def _read_parameters(self) -> None:
         """The peer's instead of ours."""
-        read = self._reader_of(self._run.parameters.file)
-        for slot, tensor in self._placed():
-            read(slot, tensor)
+        with open_values(self._run.parameters.file, self._run.parameters.length, self._ranks) as file:
+            for slot, tensor in self._placed():
+                file.read(slot, tensor)
 
     def _read_moments(self) -> None:
         """Second moments that the peer has written; before its first step an optimizer has none."""
         if self._has_new_moments and self._run.moments and self._optimizer.steps > 0:
             self._has_new_moments = False
-            self._optimizer.replace_second_moments(self._reader_of(self._run.moments))
-
-    def _reader_of(self, path: Path) -> Callable[[TensorSlot, Tensor], None]:
-        """Overwrites tensors with what a file has of them."""
-        values = map_values(path, self._run.parameters.length) if self._ranks.is_first else None
-
-        def read(slot: TensorSlot, tensor: Tensor) -> None:
-            overwrite(tensor, None if values is None else part_of(values, slot), self._ranks)
-
-        return read
+            with open_values(self._run.moments, self._run.parameters.length, self._ranks) as file:
+                self._optimizer.replace_second_moments(file.read)
 
     def _write(self, path: Path, tensors: Iterable[tuple[TensorSlot, Tensor]]) -> None:
         """Tensors to their places in a file."""
-        length = self._run.parameters.length
-        values = map_values(path, length, writes=True) if self._ranks.is_first else None
-        for slot, tensor in tensors:
-            whole = whole_of(tensor)
-            if values is not None:
-                part_of(values, slot).copy_(whole)
+        with open_values(path, self._run.parameters.length, self._ranks, writes=True) as file:
+            for slot, tensor in tensors:
+                file.write(slot, tensor)

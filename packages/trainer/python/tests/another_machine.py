@@ -8,7 +8,6 @@ from pathlib import Path
 import numpy as np
 
 from murmuration_trainer.copies import files_everywhere
-from murmuration_trainer.exchange import map_values
 from murmuration_trainer.ranks import Ranks
 from murmuration_trainer.run import Run, TensorSlot, Vector, parse_run
 
@@ -37,7 +36,7 @@ def main() -> None:
         assert (local.graph == run.graph) == ranks.is_first
         assert local.graph.read_bytes() == graph
         assert local.checkpoint and (local.checkpoint / "config.json").read_text() == "{}"
-        assert local.frozen and map_values(local.frozen.file, len(WEIGHTS)).tolist() == WEIGHTS.tolist()
+        assert local.frozen and np.fromfile(local.frozen.file, np.float32).tolist() == WEIGHTS.tolist()
     assert local.graph.exists() == ranks.is_first
     ranks.close()
 

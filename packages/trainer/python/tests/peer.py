@@ -8,6 +8,7 @@ import socket
 import subprocess
 import sys
 from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
@@ -36,6 +37,15 @@ def tensors_of(shapes: Mapping[str, Sequence[int]], **named: Mapping[str, object
         tensors.append({**entry, **named.get(name, {})})
         offset += int(np.prod(shape))
     return tensors
+
+
+@dataclass(frozen=True)
+class Machine:
+    """Ranks that count as one node."""
+
+    ranks: int = 1
+    environment: Mapping[str, str] = field(default_factory=dict)
+    prefix: Sequence[str] = ()
 
 
 class Peer:
@@ -87,23 +97,52 @@ class Peer:
         self._server.listen()
         self._server.settimeout(PATIENCE_SECONDS)
         self._orders = 0
+        self.others: list[subprocess.Popen[str]] = []
 
     def start(self, *options: str, processes: int = 1, model: Path | str = MODEL) -> Message:
         """Starts the program, and gives its first words."""
         torchrun = ["torch.distributed.run", "--standalone", f"--nproc-per-node={processes}", "-m"]
         command = [sys.executable, "-m", *(torchrun if processes > 1 else []), "murmuration_trainer"]
+        self.program = self._run([*command, f"--model={model}", *options], {})
+        return self._greet()
+
+    def start_machines(
+        self, *options: str, machines: Sequence[Machine], model: Path | str = MODEL
+    ) -> Message:
+        """The same with a process for each rank; only rank 0 gets the options."""
+        with socket.create_server(("127.0.0.1", 0)) as free:
+            address = {"MASTER_ADDR": "127.0.0.1", "MASTER_PORT": str(free.getsockname()[1])}
+        ranks = [(machine, local) for machine in machines for local in range(machine.ranks)]
+        self.program, *self.others = (
+            self._run(
+                [
+                    *machine.prefix,
+                    *(sys.executable, "-m", "murmuration_trainer"),
+                    *((f"--model={model}", *options) if rank == 0 else ()),
+                ],
+                {
+                    **address,
+                    "RANK": str(rank),
+                    "LOCAL_RANK": str(local),
+                    "WORLD_SIZE": str(len(ranks)),
+                    **machine.environment,
+                },
+            )
+            for rank, (machine, local) in enumerate(ranks)
+        )
+        return self._greet()
+
+    def _run(self, command: Sequence[str], variables: Mapping[str, str]) -> subprocess.Popen[str]:
         environment = {
             **os.environ,
             "MURMURATION_TRAINER": str(self.folder / "socket"),
             "PYTHONPATH": str(PACKAGE),
             "OMP_NUM_THREADS": "1",
+            **variables,
         }
-        self.program = subprocess.Popen(
-            [*command, f"--model={model}", *options],
-            env=environment,
-            stderr=subprocess.PIPE,
-            text=True,
-        )
+        return subprocess.Popen(command, env=environment, stderr=subprocess.PIPE, text=True)
+
+    def _greet(self) -> Message:
         self._socket, _ = self._server.accept()
         self._socket.settimeout(PATIENCE_SECONDS)
         self._lines = self._socket.makefile(encoding="utf-8")
@@ -163,6 +202,9 @@ class Peer:
         if self.program.poll() is None:
             self.hang_up()
         self.program.communicate(timeout=PATIENCE_SECONDS)
+        for other in self.others:
+            other.kill()
+            other.wait()
 
     def close(self) -> str:
         """Ends the program in peace; gives what it wrote to its error stream."""

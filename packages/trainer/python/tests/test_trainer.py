@@ -4,7 +4,6 @@ import os
 import signal
 import subprocess
 import sys
-from collections.abc import Iterator
 from pathlib import Path
 
 import numpy as np
@@ -14,24 +13,6 @@ from torch import Tensor, from_numpy
 from . import tiny_text
 from .engine_runs import engine_run
 from .peer import CONTEXT, PACKAGE, PATIENCE_SECONDS, Floats, Peer
-
-
-@pytest.fixture
-def peer(tmp_path: Path) -> Iterator[Peer]:
-    """A peer whose trainer ends with the test."""
-    peer = Peer(tmp_path)
-    yield peer
-    peer.end()
-
-
-@pytest.fixture(scope="module")
-def twelve_steps(tmp_path_factory: pytest.TempPathFactory) -> Floats:
-    """What they lead to in one process."""
-    peer = Peer(tmp_path_factory.mktemp("one"))
-    peer.start()
-    peer.train(steps=12)
-    peer.close()
-    return peer.trained
 
 
 def test_it_learns_and_does_what_orders_say(peer: Peer) -> None:
