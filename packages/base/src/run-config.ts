@@ -4,10 +4,11 @@
  * where it feeds the state root.
  */
 import { z } from 'zod';
+import { blobSizeMax, hasDigestLists } from './blob.ts';
 import { type Cid, cidOfDigest, decodeCbor, digestOfCid, encodeCbor, sha256 } from './digest.ts';
 import { FactError } from './errors.ts';
 import { sampleKindOf, samplesSchema } from './sample-kinds.ts';
-import { cid, count, peerId } from './schemas.ts';
+import { cid, count, largeCount, peerId } from './schemas.ts';
 import {
   claimsVersion,
   otherFormat,
@@ -141,7 +142,9 @@ const runConfigSchema = z.strictObject({
      * Weights that never train, as a blob: so many values, and so many bytes. Absent bytes: one flat vector of float32.
      * Otherwise the graph says on how many bits each weight is.
      */
-    frozen: z.strictObject({ tensors: cid, values: count, bytes: count.exactOptional() }).exactOptional(),
+    frozen: z
+      .strictObject({ tensors: cid, values: largeCount, bytes: largeCount.exactOptional() })
+      .exactOptional(),
   }),
   data: samplesSchema,
   /** Samples per micro-batch. */
@@ -149,7 +152,7 @@ const runConfigSchema = z.strictObject({
   /** The CID of θ₀'s bytes as a blob, and the seed that they are drawn from. Without one the blob is fetched. */
   initial: z.strictObject({
     tensors: cid,
-    parameters: count,
+    parameters: largeCount.max(blobSizeMax / Float32Array.BYTES_PER_ELEMENT),
     seed: z.string().min(1).max(64).exactOptional(),
     /** The founder drew θ₀ at random, so the blob has no pretrained weights. No rule reads it. */
     random: z.literal(true).exactOptional(),
@@ -216,10 +219,10 @@ const runConfigSchema = z.strictObject({
      * Second moments that all peers have in common: deltas say so many numbers about their authors' at about every
      * height divisible by `every`. Absent: each peer keeps its own.
      */
-    moments: z.strictObject({ values: count, every: count }).exactOptional(),
+    moments: z.strictObject({ values: largeCount, every: count }).exactOptional(),
     /** Running statistics that deltas carry and blocks average (R129). Absent: each peer keeps its own. */
     statistics: z.array(statisticsLayerSchema).min(1).exactOptional(),
-    blobBytesMax: count,
+    blobBytesMax: largeCount,
   }),
   aggregation: z.strictObject({
     rule: z.literal(aggregationRules),
@@ -385,26 +388,30 @@ type FormatSettings = {
 } & {
   readonly delta?: Partial<RunConfigInput['delta']>;
   readonly data?: RunConfigInput['data'];
+  readonly model?: Partial<RunConfigInput['model']>;
   readonly initial?: Partial<RunConfigInput['initial']>;
   readonly aggregation?: {
     readonly [Key in 'rule' | 'before' | 'liars' | 'weights']?: unknown;
   };
 };
 
+/** The largest number that settings before format 6 can have. */
+const earlierCountMax = 2 ** 31;
+
+/** Whether a run has a blob or a count that earlier formats cannot carry. */
+function isLarge({ model, initial, delta }: FormatSettings): boolean {
+  const { values = 0, bytes = 4 * values } = model?.frozen ?? {};
+  const blobs = [4 * (initial?.parameters ?? 0), bytes];
+  const counts = [values, delta?.blobBytesMax ?? 0, delta?.moments?.values ?? 0];
+  return blobs.some(hasDigestLists) || counts.some((each) => each > earlierCountMax);
+}
+
 /** The format that a run is founded with: that of the newest thing in its settings. */
-export function formatFor({
-  spares,
-  privacy,
-  scores,
-  evaluation,
-  trusted,
-  delta,
-  data,
-  initial,
-  aggregation: { rule = 'mean', before, liars, weights } = {},
-}: FormatSettings): RunConfig['protocol'] {
+export function formatFor(settings: FormatSettings): RunConfig['protocol'] {
+  const { spares, privacy, scores, evaluation, trusted, delta, data, initial } = settings;
+  const { rule = 'mean', before, liars, weights } = settings.aggregation ?? {};
   const hasNames = data?.kind === 'table' || (data?.kind === 'arrays' && data.classes !== undefined);
-  if (trusted || delta?.statistics || hasNames || initial?.random) return trustedVersion;
+  if (trusted || delta?.statistics || hasNames || initial?.random || isLarge(settings)) return trustedVersion;
   const isForStrangers = rule !== 'mean' || [before, liars, weights, scores, evaluation].some(Boolean);
   if (isForStrangers) return strangersVersion;
   if (privacy) return claimsVersion;

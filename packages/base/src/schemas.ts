@@ -1,5 +1,6 @@
 /** Checks of values that occur in several parts of a run's settings. */
 import { z } from 'zod';
+import { blobSizeMax } from './blob.ts';
 import { type Cid, type PeerId, parseCid, publicKeyOf } from './digest.ts';
 
 const parses =
@@ -21,6 +22,8 @@ export const peerId = z
   .string()
   .refine(parses(publicKeyOf), 'expected an Ed25519 peer id')
   .transform((text) => text as PeerId);
+/** Bytes of a blob, or values in one. */
+export const largeCount = z.int().min(1).max(blobSizeMax);
 export const count = z
   .int()
   .min(1)

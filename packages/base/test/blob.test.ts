@@ -6,15 +6,21 @@ import {
   type BlobManifest,
   blobChunkBytes,
   blobChunksMax,
+  blobSizeMax,
   chunkCids,
+  chunkCount,
   chunkLength,
   cidOf,
+  decodeFullManifest,
+  digestLists,
   encodeCbor,
+  encodeFullManifest,
   GiB,
   hasManifest,
   matchesCid,
   nameBlob,
   nameChunks,
+  parseAnyManifest,
   parseManifest,
   sha256,
 } from '@murmuration/base';
@@ -104,8 +110,63 @@ test('nameChunks refuses a count of chunks that the size does not have, and too 
     () => nameChunks({ size: blobChunkBytes + 1, chunks: [digest] }),
     blobError('too-long', 'expected 2'),
   );
-  const many = { size: (blobChunksMax + 1) * blobChunkBytes, chunks: Array(blobChunksMax + 1).fill(digest) };
-  assert.throws(() => nameChunks(many), blobError('too-long', blobChunksMax));
+  const list = new Uint8Array(blobChunkBytes);
+  const many = { size: blobSizeMax + 1, chunks: [...Array(blobChunksMax).fill(list), digest] };
+  assert.throws(() => nameChunks(many), blobError('too-long', blobSizeMax));
+});
+
+/** Digests that all differ. */
+const digestsOf = (size: number): Uint8Array =>
+  new Uint8Array(new Uint32Array(8 * chunkCount(size)).map((_, index) => index).buffer);
+
+test('nameChunks gives one name, however the digests are grouped', () => {
+  for (const count of [2, blobChunksMax, blobChunksMax + 1, 8_192, 8_193]) {
+    const size = count * blobChunkBytes - 3;
+    const packed = digestsOf(size);
+    const single = Array.from({ length: count }, (_, index) => packed.slice(32 * index, 32 * index + 32));
+    const { cid, manifestBytes } = nameChunks({ size, chunks: single }, platformHash);
+    const grouped = [packed.subarray(0, 32), packed.subarray(32)];
+    assert.equal(nameChunks({ size, chunks: grouped }, platformHash).cid, cid);
+    const lists = [packed.subarray(0, blobChunkBytes), packed.subarray(blobChunkBytes)];
+    const expected =
+      count > blobChunksMax
+        ? { size, lists: lists.filter(({ length }) => length > 0).map(platformHash) }
+        : { size, chunks: single };
+    assert.deepEqual(manifestBytes, encodeCbor(expected));
+  }
+});
+
+test('the state of 100 billion parameters has a manifest of 187 digest lists', () => {
+  const size = 400e9;
+  const manifest = { size, chunks: [digestsOf(size)] };
+  const { cid, manifestBytes } = nameChunks(manifest, platformHash);
+  assert.ok(manifestBytes && matchesCid(manifestBytes, cid));
+  const lists = digestLists(manifest).map(platformHash);
+  assert.equal(lists.length, 187);
+  assert.deepEqual(parseAnyManifest(manifestBytes, size), { size, lists });
+  const full = encodeFullManifest(manifest);
+  assert.equal(decodeFullManifest(full, cid, platformHash)?.size, size);
+  full.fill(7, 40e6, 40e6 + 1);
+  assert.equal(decodeFullManifest(full, cid, platformHash), undefined);
+});
+
+test('parseAnyManifest accepts one form for each size', () => {
+  const digest = new Uint8Array(32);
+  const size = blobChunksMax * blobChunkBytes + 1;
+  const longest = encodeCbor({ size: blobSizeMax, lists: Array(blobChunksMax).fill(digest) });
+  assert.ok(longest.length <= blobChunkBytes);
+  assert.equal(parseAnyManifest(longest, blobSizeMax).size, blobSizeMax);
+  for (const value of [
+    { size: size - 1, lists: [digest] },
+    { size, chunks: Array(blobChunksMax + 1).fill(digest) },
+    { size, lists: [digest, digest] },
+    { size, lists: [digest], chunks: [] },
+    { size: blobSizeMax + 1, lists: Array(blobChunksMax + 1).fill(digest) },
+  ])
+    assert.throws(
+      () => parseAnyManifest(encodeCbor(value), 2 * blobSizeMax),
+      blobError('bad-manifest', 'expected'),
+    );
 });
 
 test('a manifest of the longest blob fits into one chunk and comes back', () => {
@@ -154,7 +215,7 @@ test('parseManifest refuses everything that is no manifest of a blob within the 
     size: (blobChunksMax + 1) * blobChunkBytes,
     chunks: Array(blobChunksMax + 1).fill(digest),
   };
-  assert.throws(() => parseManifest(encodeCbor(tooMany), 4 * GiB), blobError('bad-manifest', 'digests'));
+  assert.throws(() => parseManifest(encodeCbor(tooMany), 4 * GiB), blobError('bad-manifest', 'a size in'));
 });
 
 test('parseManifest ends in BlobError for any bytes', () => {

@@ -188,6 +188,8 @@ export const slowSourceMs: number = 5 * second;
 export const slowSourceShare: number = 1 / 8;
 /** Missing pieces that justify one more source: a stream costs a round trip. */
 export const piecesPerSource = 3;
+/** With fewer missing pieces the next window of a long blob begins: more than all sources have outstanding. */
+export const piecesWaitingMin = 256;
 /** What a request that finds nothing costs of the byte budget: a lookup on disk. */
 export const lookupBytes: number = 4 * KiB;
 /** An idle served stream is closed after this long. */

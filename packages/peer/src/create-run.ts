@@ -214,7 +214,14 @@ export function createRun(
   const byzantineQuorum = Math.floor((2 * founders.length) / 3) + 1;
   const origin = model.isRandom ? ({ random: true } as const) : {};
   const run = parseRunConfig({
-    protocol: formatFor({ ...options, aggregation, delta: shared, data: model.data, initial: origin }),
+    protocol: formatFor({
+      ...options,
+      aggregation,
+      delta: shared,
+      data: model.data,
+      model: frozen ? { frozen } : {},
+      initial: { ...origin, parameters: theta.length },
+    }),
     nonce,
     name: options.name,
     model: { graph: graphId, bytes: graph.length, ...(frozen ? { frozen } : {}) },

@@ -60,8 +60,6 @@ export const seenLatelyMs: number = 7 * 24 * hour;
 export const runConfigBytesMax: number = 64 * KiB;
 /** A forward graph without weights; GPT-2's is about 300 kB. */
 export const graphBytesMax: number = 16 * MiB;
-/** Weights from a file, in one piece in memory while they are checked: half a billion values. */
-export const weightsBytesMax: number = 2 * GiB;
 /** The largest common `tokenizer.json` files have about 35 MB. */
 export const tokenizerBytesMax: number = 64 * MiB;
 /** After a checkpoint so many entries are asked for, at least one of which has a certificate. */

@@ -1,8 +1,17 @@
 import { mkdirSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { type Cid, chunkCids, type NamedBlob } from '@murmuration/base';
+import {
+  type Cid,
+  chunkCids,
+  digestOfCid,
+  hasDigestLists,
+  type NamedBlob,
+  packDigests,
+  parseManifest,
+} from '@murmuration/base';
 import { removeFile } from '@murmuration/files';
 import type { Database, Row } from './database.ts';
+import { DigestLists } from './digest-lists.ts';
 import { temporarySuffix } from './durable-file.ts';
 
 /** A file that the index knows: a blob, or a state that was adopted as a snapshot. */
@@ -12,8 +21,6 @@ export interface IndexedFile {
   readonly path: string;
   readonly isSnapshot: boolean;
   readonly size: number;
-  /** Encoded manifest of a blob of several chunks. */
-  readonly manifest: Uint8Array | undefined;
 }
 
 /** Which blobs there are, where they lie, and which file each chunk is a range of. */
@@ -22,6 +29,14 @@ export interface BlobIndex {
   place(cid: Cid, kind: 'blob' | 'snapshot'): string;
   find(cid: Cid): IndexedFile | undefined;
   findChunk(cid: Cid): { readonly file: IndexedFile; readonly position: number } | undefined;
+  findList(cid: Cid): { readonly file: IndexedFile; readonly digests: Uint8Array } | undefined;
+  /** Encoded manifest of a blob of several chunks. */
+  manifestOf(file: IndexedFile): Uint8Array | undefined;
+  /** The digests of its chunks, packed. */
+  digestsOf(file: IndexedFile): Uint8Array;
+  isPinned(cid: Cid): boolean;
+  /** Bytes of the pinned blobs. */
+  pinnedBytes(): number;
   add(named: NamedBlob, storedMs: number, snapshotHeight?: number): void;
   /** Removes the row. */
   drop(file: IndexedFile): void;
@@ -39,7 +54,7 @@ export interface BlobIndex {
   reconcile(): void;
 }
 
-const columns = 'blobs.id AS id, blobs.cid AS cid, size, manifest, stored_ms, snapshot_height';
+const columns = 'blobs.id AS id, blobs.cid AS cid, size, stored_ms, snapshot_height';
 const ownerOnly = 0o700;
 
 /** What a row with `columns` says. */
@@ -49,7 +64,6 @@ const indexedFile = (row: Row, pathOf: (cid: string, kind: 'blob' | 'snapshot') 
   path: pathOf(row.cid as string, row.snapshot_height === null ? 'blob' : 'snapshot'),
   isSnapshot: row.snapshot_height !== null,
   size: row.size as number,
-  manifest: (row.manifest ?? undefined) as Uint8Array | undefined,
 });
 
 /** The index of the blobs and snapshots below `directory`, in the database's tables. Methods throw `StoreError`. */
@@ -62,6 +76,15 @@ export function createBlobIndex(database: Database, directory: string): BlobInde
   const sumOfBlobs = (): number =>
     database.row('SELECT total(size) AS bytes FROM blobs WHERE snapshot_height IS NULL')?.bytes as number;
   let blobBytes = sumOfBlobs();
+  const lists = new DigestLists(database);
+  const withId = (id: number): IndexedFile | undefined => {
+    const row = database.row(`SELECT ${columns} FROM blobs WHERE id = ?`, id);
+    return row && fileOf(row);
+  };
+  const manifestOf = ({ id }: IndexedFile): Uint8Array | undefined =>
+    (database.row('SELECT manifest FROM blobs WHERE id = ?', id)?.manifest ?? undefined) as
+      | Uint8Array
+      | undefined;
 
   const find = (cid: Cid): IndexedFile | undefined => {
     const row = database.row(`SELECT ${columns} FROM blobs WHERE cid = ?`, cid);
@@ -86,10 +109,29 @@ export function createBlobIndex(database: Database, directory: string): BlobInde
         `SELECT ${columns}, position FROM chunks JOIN blobs ON blobs.id = chunks.blob WHERE chunks.cid = ? LIMIT 1`,
         cid,
       );
-      return row && { file: fileOf(row), position: row.position as number };
+      if (row) return { file: fileOf(row), position: row.position as number };
+      const chunk = lists.findChunk(cid);
+      const file = chunk && withId(chunk.blob);
+      return file && { file, position: chunk.position };
     },
+    findList(cid) {
+      const list = lists.findList(cid);
+      const file = list && withId(list.blob);
+      return file && { file, digests: list.digests };
+    },
+    manifestOf,
+    digestsOf(file) {
+      if (hasDigestLists(file.size)) return lists.digestsOf(file.id, file.size);
+      const manifest = manifestOf(file);
+      return manifest ? packDigests(parseManifest(manifest, file.size)) : digestOfCid(file.cid);
+    },
+    isPinned: (cid) => database.row('SELECT cid FROM pins WHERE cid = ?', cid) !== undefined,
+    pinnedBytes: () =>
+      database.row(
+        'SELECT total(size) AS bytes FROM blobs WHERE snapshot_height IS NULL AND cid IN (SELECT cid FROM pins)',
+      )?.bytes as number,
     add(named, storedMs, snapshotHeight) {
-      database.atomically(() => addRows(database, named, storedMs, snapshotHeight));
+      database.atomically(() => addRows(database, lists, named, storedMs, snapshotHeight));
       if (snapshotHeight === undefined) blobBytes += named.manifest.size;
     },
     drop,
@@ -134,9 +176,10 @@ export function createBlobIndex(database: Database, directory: string): BlobInde
   };
 }
 
-/** A blob's row, and one for each of its chunks where it has several. */
+/** A blob's row, and one for each of its chunks or digest lists where it has several. */
 function addRows(
   database: Database,
+  lists: DigestLists,
   { cid, manifest, manifestBytes }: NamedBlob,
   storedMs: number,
   snapshotHeight: number | undefined,
@@ -151,8 +194,10 @@ function addRows(
   );
   if (!manifestBytes) return;
   const id = database.row('SELECT id FROM blobs WHERE cid = ?', cid)?.id as number;
-  for (const [position, chunk] of chunkCids(manifest).entries())
-    database.run('INSERT INTO chunks (cid, blob, position) VALUES (?, ?, ?)', chunk, id, position);
+  if (hasDigestLists(manifest.size)) lists.add(id, manifest);
+  else
+    for (const [position, chunk] of chunkCids(manifest).entries())
+      database.run('INSERT INTO chunks (cid, blob, position) VALUES (?, ?, ?)', chunk, id, position);
 }
 
 /** Removes our files that the index does not know; returns those that it knows and that are not there. */

@@ -11,12 +11,18 @@
  */
 import { renameSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { type Cid, nameChunks } from '@murmuration/base';
+import { type Cid, digestOfCid, nameChunks } from '@murmuration/base';
 import { flushFolder, removeFile, whenFree } from '@murmuration/files';
 import { type BlobIndex, createBlobIndex, type IndexedFile } from './blob-index.ts';
 import { nameInSlices, readChunk, readWhole } from './checked-read.ts';
 import type { Database } from './database.ts';
-import { blobBytesOvershoot, blobRecentMs, youngSnapshotsBytesMax, youngSnapshotsShare } from './defaults.ts';
+import {
+  blobBytesOvershoot,
+  blobRecentMs,
+  pinnedShareMax,
+  youngSnapshotsBytesMax,
+  youngSnapshotsShare,
+} from './defaults.ts';
 import { copyDurably, flushFile, stageFile } from './durable-file.ts';
 import { StoreError, storeErrorOf } from './errors.ts';
 import { hashBytes } from './identity.ts';
@@ -50,13 +56,13 @@ export interface Blobs {
   limitBlobs(bytesMax: number): void;
   /**
    * For serving: the bytes that hash to `cid`, checked, at most 256 KiB of them, read piecewise. That is a short blob,
-   * a chunk of a longer one (also of a snapshot), or, for a longer blob's own name, its manifest.
+   * a chunk or digest list of a longer one (also of a snapshot), or, for a longer blob's own name, its manifest.
    */
   openBlob(cid: Cid): Promise<StoredBlob | undefined>;
   /**
    * Moves a state file into `snapshots/` as blob `tensors` with its chunks, which the caller has computed from the file
    * (checked when they are served). The last `snapshotsKept` by height stay. Throws `bad-blob` if size or chunks do
-   * not make `tensors`.
+   * not make `tensors`. A pinned `tensors` becomes an ordinary blob instead, which stays whatever its height.
    */
   adoptSnapshot(snapshot: {
     readonly path: string;
@@ -100,12 +106,15 @@ export function createBlobs(first: BlobsInit, database: Database): Blobs {
     if (!intact && !init.readOnly) index.remove(file);
     return intact;
   };
-  const intactBytes = (file: IndexedFile) => intactOrGone(file, readWhole(file));
+  const intactBytes = (file: IndexedFile) => intactOrGone(file, readWhole(file, index.digestsOf(file)));
   const chunkOf = async (cid: Cid): Promise<Uint8Array | undefined> => {
     const chunk = index.findChunk(cid);
-    if (chunk) readers.noteRead(chunk.file);
-    return chunk && intactOrGone(chunk.file, readChunk(chunk.file, chunk.position));
+    if (!chunk) return index.findList(cid)?.digests;
+    readers.noteRead(chunk.file);
+    return intactOrGone(chunk.file, readChunk(chunk.file, chunk.position, digestOfCid(cid)));
   };
+  const wholeOf = (cid: Cid): IndexedFile | undefined =>
+    index.find(cid) ?? (index.findChunk(cid) ?? index.findList(cid))?.file;
 
   return {
     blobBytes: index.blobBytes,
@@ -114,8 +123,8 @@ export function createBlobs(first: BlobsInit, database: Database): Blobs {
       init.blobBytesMax = bytesMax;
       prune(init, index);
     },
-    hasBlob: (cid) => index.find(cid) !== undefined || index.findChunk(cid) !== undefined,
-    wholeOf: (cid) => index.find(cid) ?? index.findChunk(cid)?.file,
+    hasBlob: (cid) => wholeOf(cid) !== undefined,
+    wholeOf,
     async getBlob(cid) {
       const file = index.find(cid);
       return file ? intactBytes(file) : chunkOf(cid);
@@ -130,7 +139,7 @@ export function createBlobs(first: BlobsInit, database: Database): Blobs {
     async openBlob(cid) {
       const file = index.find(cid);
       if (file) readers.noteRead(file);
-      const bytes = file ? (file.manifest ?? (await intactBytes(file))) : await chunkOf(cid);
+      const bytes = file ? (index.manifestOf(file) ?? (await intactBytes(file))) : await chunkOf(cid);
       return bytes && served(bytes);
     },
     async adoptSnapshot(snapshot) {
@@ -192,7 +201,7 @@ async function putBlob(
 }
 
 function prune(init: BlobsInit, index: BlobIndex): void {
-  let bytes = index.blobBytes();
+  let bytes = index.blobBytes() - Math.max(0, index.pinnedBytes() - pinnedShareMax * init.blobBytesMax);
   if (bytes <= init.blobBytesMax) return;
   const recentMs = init.now() - blobRecentMs;
   const doomed: IndexedFile[] = [];
@@ -221,7 +230,8 @@ async function adoptSnapshot(
         `${found ?? 'no'} bytes with the hash ${named.cid}.`,
       { code: 'bad-blob', path, expected: tensors, got: named.cid },
     );
-  const target = index.place(tensors, 'snapshot');
+  const isPinned = index.isPinned(tensors);
+  const target = index.place(tensors, isPinned ? 'blob' : 'snapshot');
   const isNear = statSync(path).dev === statSync(dirname(target)).dev;
   const staged = isNear ? path : await copyDurably(path, target);
   if (isNear) await flushFile(path);
@@ -231,14 +241,15 @@ async function adoptSnapshot(
       renameSync(staged, target);
       database.atomically(() => {
         if (old) index.drop(old);
-        index.add(named, init.now(), height);
+        index.add(named, init.now(), isPinned ? undefined : height);
       });
-      if (old && !old.isSnapshot) removeFile(old.path);
+      if (old && old.path !== target) removeFile(old.path);
     });
   } catch (error) {
     throw storeErrorOf(error, target);
   }
-  if (!isNear) removeFile(path);
+  // A rename between two hard links of one file leaves both.
+  if (path !== target) removeFile(path);
   await flushFolder(dirname(target));
 }
 

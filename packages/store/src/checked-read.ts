@@ -1,12 +1,11 @@
 import { type FileHandle, open } from 'node:fs/promises';
 import {
-  type BlobManifest,
   blobChunkBytes,
+  chunkCount,
   chunkLength,
-  digestOfCid,
+  digestAt,
   type NamedBlob,
   nameChunks,
-  parseManifest,
 } from '@murmuration/base';
 import type { IndexedFile } from './blob-index.ts';
 import { hashSliceBytes } from './defaults.ts';
@@ -14,24 +13,28 @@ import { storeErrorOf } from './errors.ts';
 import { hashBytes } from './identity.ts';
 
 /** File gone, or a sector that cannot be read: as good as rotten. */
-const lost = ['ENOENT', 'EIO'];
+export const isLost = (error: unknown): boolean =>
+  ['ENOENT', 'EIO'].includes((error as { code?: string } | undefined)?.code ?? '');
 
 /** The whole file, every chunk of it hashed and compared; `undefined` if it is gone, cut, longer or changed. */
-export async function readWhole(file: IndexedFile): Promise<Uint8Array | undefined> {
-  const digests = digestsOf(file);
+export async function readWhole(file: IndexedFile, digests: Uint8Array): Promise<Uint8Array | undefined> {
   const bytes = new Uint8Array(file.size);
   const intact = await withFile(file.path, async (handle) => {
     if ((await handle.stat()).size !== file.size) return false;
-    for (const [position, digest] of digests.entries())
-      if (!(await readInto(handle, chunkIn(bytes, position), position, digest))) return false;
+    for (let position = 0; position < chunkCount(file.size); position++)
+      if (!(await readInto(handle, chunkIn(bytes, position), position, digestAt(digests, position))))
+        return false;
     return true;
   });
   return intact ? bytes : undefined;
 }
 
 /** One chunk of a file, hashed and compared; `undefined` if the file is gone, cut or changed there. */
-export async function readChunk(file: IndexedFile, position: number): Promise<Uint8Array | undefined> {
-  const digest = digestsOf(file)[position] as Uint8Array;
+export async function readChunk(
+  file: IndexedFile,
+  position: number,
+  digest: Uint8Array,
+): Promise<Uint8Array | undefined> {
   const bytes = new Uint8Array(chunkLength(file.size, position));
   const intact = await withFile(file.path, (handle) => readInto(handle, bytes, position, digest));
   return intact ? bytes : undefined;
@@ -50,9 +53,6 @@ export async function nameInSlices(bytes: Uint8Array): Promise<NamedBlob> {
 const chunkIn = (bytes: Uint8Array, position: number): Uint8Array =>
   bytes.subarray(position * blobChunkBytes, (position + 1) * blobChunkBytes);
 
-const digestsOf = ({ cid, manifest, size }: IndexedFile): BlobManifest['chunks'] =>
-  manifest ? parseManifest(manifest, size).chunks : [digestOfCid(cid)];
-
 async function readInto(
   handle: FileHandle,
   bytes: Uint8Array,
@@ -69,7 +69,7 @@ async function withFile(path: string, check: (handle: FileHandle) => Promise<boo
     handle = await open(path, 'r');
     return await check(handle);
   } catch (error) {
-    if (lost.includes((error as { code?: string }).code ?? '')) return false;
+    if (isLost(error)) return false;
     throw storeErrorOf(error, path);
   } finally {
     await handle?.close();

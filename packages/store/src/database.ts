@@ -51,6 +51,13 @@ const sentSchema = `
   CREATE TABLE readers (id INTEGER PRIMARY KEY, peer TEXT NOT NULL UNIQUE) STRICT;
 `;
 
+/** Of blobs above 2 GB, which earlier releases cannot have. */
+const digestListsSchema = `
+  CREATE TABLE IF NOT EXISTS digest_lists (blob INTEGER NOT NULL REFERENCES blobs (id) ON DELETE CASCADE,
+    position INTEGER NOT NULL, cid TEXT NOT NULL, digests BLOB NOT NULL, UNIQUE (blob, position)) STRICT;
+  CREATE INDEX IF NOT EXISTS digest_lists_by_cid ON digest_lists (cid);
+`;
+
 /**
  * Opens (and unless `readOnly` makes) the ledger. Write-ahead log with a flush at each commit: a reader never waits
  * for the writer, and a commit is on disk when `run` returns. Throws `StoreError` `corrupt`, `unknown-version`,
@@ -98,7 +105,7 @@ function checkOrCreate(connection: DatabaseSync, path: string, readOnly: boolean
       code: 'missing',
       path,
     });
-  if (isNew) connection.exec(`BEGIN IMMEDIATE; ${schema} ${sentSchema} COMMIT;`);
+  if (isNew) connection.exec(`BEGIN IMMEDIATE; ${schema} ${sentSchema} ${digestListsSchema} COMMIT;`);
   if (pragma('application_id') !== applicationId)
     throw new StoreError(`${path} is not a murmur ledger: it is another program's SQLite file.`, {
       code: 'corrupt',
@@ -118,6 +125,7 @@ function checkOrCreate(connection: DatabaseSync, path: string, readOnly: boolean
 
 /** What a folder of an earlier release lacks. Its format stays the same: that release still opens it. */
 function addLaterTables(connection: DatabaseSync): void {
+  connection.exec(digestListsSchema);
   if (connection.prepare("SELECT name FROM sqlite_master WHERE name = 'sent'").get()) return;
   connection.exec(`BEGIN IMMEDIATE; ${sentSchema}
     INSERT INTO facts (name, value) VALUES ('sentSince', ${Date.now()}); COMMIT;`);

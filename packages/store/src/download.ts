@@ -9,16 +9,17 @@ import {
   type BlobManifest,
   blobChunkBytes,
   type Cid,
+  chunkCount,
   chunkLength,
+  decodeFullManifest,
+  digestAt,
   digestOfCid,
-  hasManifest,
-  matchesCid,
+  packDigests,
   parseCid,
-  parseManifest,
 } from '@murmuration/base';
 import { removeFile, writeWholeFile } from '@murmuration/files';
 import type { Blobs } from './blobs.ts';
-import { downloadsKept, hashSliceBytes } from './defaults.ts';
+import { downloadsKept } from './defaults.ts';
 import { StoreError, storeErrorOf } from './errors.ts';
 import { hashBytes } from './identity.ts';
 
@@ -27,7 +28,7 @@ export interface Download {
   /** Absent until `begin` was called, in this life or an earlier one. */
   readonly manifest: Uint8Array | undefined;
   readonly bytesHere: number;
-  /** Takes the manifest, which the caller has checked; gives the positions of the chunks that are here. */
+  /** Takes the bytes of `encodeFullManifest`; gives the positions of the chunks that are here. */
   begin(manifest: Uint8Array): ReadonlySet<number>;
   /** Takes a chunk, which the caller has checked. It need not survive a power failure. Throws `disk-full`. */
   write(position: number, bytes: Uint8Array): void;
@@ -63,9 +64,9 @@ export async function openDownload(
     mkdirSync(join(directory, folder), { recursive: true, mode: 0o700 });
     const manifest = readManifest(path, cid);
     if (!manifest) removeFile(path);
-    const held = manifest ? await intactChunks(path, parseManifest(manifest, Number.MAX_SAFE_INTEGER)) : [];
+    const held = manifest ? await intactChunks(path, manifest.decoded) : new Set<number>();
     dropOldest(join(directory, folder), cid);
-    return new FileDownload({ cid, path, manifest, held: new Set(held), adopt });
+    return new FileDownload({ cid, path, manifest, held, adopt });
   } catch (error) {
     throw storeErrorOf(error, path);
   }
@@ -83,24 +84,35 @@ export function openDownloads(directory: string): { readonly cid: Cid; readonly 
     });
 }
 
-function readManifest(path: string, cid: Cid): Uint8Array | undefined {
-  if (!statSync(path + manifestSuffix, { throwIfNoEntry: false })) return undefined;
-  const bytes = readFileSync(path + manifestSuffix);
-  return hasManifest(cid) && matchesCid(bytes, cid, hashBytes) ? new Uint8Array(bytes) : undefined;
+/** A full manifest that is the blob's. */
+interface CheckedManifest {
+  readonly bytes: Uint8Array;
+  readonly decoded: BlobManifest;
 }
 
-/** Positions of the chunks that a file has; the event loop gets its turn between slices. */
-async function intactChunks(path: string, { size, chunks }: BlobManifest): Promise<number[]> {
-  if (!statSync(path, { throwIfNoEntry: false })) return [];
-  const intact: number[] = [];
+function checkManifest(bytes: Uint8Array, cid: Cid): CheckedManifest | undefined {
+  const decoded = decodeFullManifest(bytes, cid, hashBytes);
+  return decoded && { bytes, decoded };
+}
+
+function readManifest(path: string, cid: Cid): CheckedManifest | undefined {
+  if (!statSync(path + manifestSuffix, { throwIfNoEntry: false })) return undefined;
+  return checkManifest(new Uint8Array(readFileSync(path + manifestSuffix)), cid);
+}
+
+/** Positions of the chunks that a file has. */
+async function intactChunks(path: string, manifest: BlobManifest): Promise<Set<number>> {
+  const intact = new Set<number>();
+  if (!statSync(path, { throwIfNoEntry: false })) return intact;
+  const digests = packDigests(manifest);
+  const buffer = new Uint8Array(blobChunkBytes);
   const file = await open(path, 'r');
   try {
-    for (const [position, digest] of chunks.entries()) {
-      const bytes = new Uint8Array(chunkLength(size, position));
+    for (let position = 0; position < chunkCount(manifest.size); position++) {
+      const bytes = buffer.subarray(0, chunkLength(manifest.size, position));
       const { bytesRead } = await file.read(bytes, 0, bytes.length, position * blobChunkBytes);
-      if (bytesRead === bytes.length && Buffer.compare(hashBytes(bytes), digest) === 0) intact.push(position);
-      if ((position * blobChunkBytes) % hashSliceBytes === 0)
-        await new Promise((resolve) => setImmediate(resolve));
+      if (bytesRead < bytes.length) break;
+      if (Buffer.compare(hashBytes(bytes), digestAt(digests, position)) === 0) intact.add(position);
     }
   } finally {
     await file.close();
@@ -123,7 +135,7 @@ function dropOldest(directory: string, cid: Cid): void {
 interface FileDownloadInit {
   readonly cid: Cid;
   readonly path: string;
-  readonly manifest: Uint8Array | undefined;
+  readonly manifest: CheckedManifest | undefined;
   readonly held: Set<number>;
   readonly adopt: Blobs['adoptSnapshot'];
 }
@@ -131,7 +143,7 @@ interface FileDownloadInit {
 class FileDownload implements Download {
   readonly #init: FileDownloadInit;
   readonly #held: Set<number>;
-  #manifest: Uint8Array | undefined;
+  #manifest: CheckedManifest | undefined;
   #file: number | undefined;
   #size = 0;
 
@@ -139,11 +151,11 @@ class FileDownload implements Download {
     this.#init = init;
     this.#held = init.held;
     this.#manifest = init.manifest;
-    if (init.manifest) this.#size = parseManifest(init.manifest, Number.MAX_SAFE_INTEGER).size;
+    this.#size = init.manifest?.decoded.size ?? 0;
   }
 
   get manifest(): Uint8Array | undefined {
-    return this.#manifest;
+    return this.#manifest?.bytes;
   }
 
   get bytesHere(): number {
@@ -151,18 +163,24 @@ class FileDownload implements Download {
   }
 
   begin(manifest: Uint8Array): ReadonlySet<number> {
-    const { path } = this.#init;
-    return this.#translated(() => {
-      if (!this.#manifest)
-        writeWholeFile(path + manifestSuffix, manifest, {
-          temporary: `${path}.tmp`,
-          mode: 0o600,
-          isFlushed: false,
-        });
-      this.#manifest = manifest;
-      this.#size = parseManifest(manifest, Number.MAX_SAFE_INTEGER).size;
-      return this.#held;
-    });
+    if (this.#manifest) return this.#held;
+    const { cid, path } = this.#init;
+    const checked = checkManifest(manifest, cid);
+    if (!checked)
+      throw new StoreError(`Cannot download ${cid}: the manifest is another blob's.`, {
+        code: 'bad-blob',
+        path,
+      });
+    this.#translated(() =>
+      writeWholeFile(path + manifestSuffix, manifest, {
+        temporary: `${path}.tmp`,
+        mode: 0o600,
+        isFlushed: false,
+      }),
+    );
+    this.#manifest = checked;
+    this.#size = checked.decoded.size;
+    return this.#held;
   }
 
   write(position: number, bytes: Uint8Array): void {
@@ -184,11 +202,11 @@ class FileDownload implements Download {
   async finish(height: number): Promise<void> {
     const { cid, path, adopt } = this.#init;
     const size = this.#size;
-    const chunks = this.#manifest ? parseManifest(this.#manifest, size).chunks : [digestOfCid(cid)];
-    const missing = chunks.length - this.#held.size;
+    const chunks = this.#manifest?.decoded.chunks ?? [digestOfCid(cid)];
+    const missing = chunkCount(size) - this.#held.size;
     if (missing > 0)
       throw new StoreError(
-        `The download ${path} is incomplete: ${missing} of ${chunks.length} chunks are missing.`,
+        `The download ${path} is incomplete: ${missing} of ${chunkCount(size)} chunks are missing.`,
         { code: 'bad-blob', path },
       );
     this.close();

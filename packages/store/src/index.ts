@@ -9,6 +9,7 @@
  * store.putRecord({ key: 'vote/0/3', height: 2, bytes });
  */
 export type { BestRound, BestState, BestStates } from './best-state.ts';
+export { type HashOptions, hashFile, type ImportInit, importBlob, verifyBlob } from './blob-files.ts';
 export type { Blobs, StoredBlob } from './blobs.ts';
 export { type CopyLedgerInit, copyLedger, type LedgerFile } from './copy-ledger.ts';
 export { type Disk, diskOf, folderBytes } from './disk.ts';

@@ -2,20 +2,30 @@
  * What is still missing of one blob. It starts with the piece that the blob is named by; if that is a manifest, the
  * pieces that it lists follow. A piece is pending, or with one or two sources, or here. Every piece is checked
  * against its own name before it counts, so pieces may come from anybody in any order.
+ *
+ * Of a blob above 2 GB the digest lists come first. Its chunks then become pieces a window at a time: a piece takes
+ * some hundred bytes of memory, and 400 GB have 1.5 million.
  */
 import { hash as hashOf } from 'node:crypto';
 import {
   BlobError,
   type BlobManifest,
   blobChunkBytes,
+  blobChunksMax,
   type Cid,
-  chunkCids,
+  chunkCount,
   chunkLength,
+  cidOfDigest,
+  decodeFullManifest,
+  digestAt,
+  digestLength,
+  encodeFullManifest,
   hasManifest,
   matchesCid,
-  parseManifest,
+  packDigests,
+  parseAnyManifest,
 } from '@murmuration/base';
-import { slowPieceMs } from '../defaults.ts';
+import { piecesWaitingMin, slowPieceMs } from '../defaults.ts';
 import { NetworkError } from '../errors.ts';
 
 /** Where the chunks of a long blob go as they come, so that an interrupted download goes on where it was. */
@@ -23,7 +33,8 @@ export interface ChunkSink {
   /** From an earlier attempt. */
   readonly manifest?: Uint8Array | undefined;
   /**
-   * Called first, for blobs of several chunks, with the checked manifest; gives the positions of chunks that are here.
+   * Called first, for blobs of several chunks, with the checked manifest (with its digest lists: the bytes of
+   * `encodeFullManifest`); gives the positions of chunks that are here.
    */
   begin(manifest: Uint8Array): ReadonlySet<number>;
   /** A checked chunk. Throwing ends the download. */
@@ -33,8 +44,8 @@ export interface ChunkSink {
 /** A chunk or manifest to ask for. */
 export interface Piece {
   readonly cid: Cid;
-  /** Where its bytes go; equal chunks of one blob are one piece. The manifest goes nowhere. */
-  readonly offsets: readonly number[];
+  /** Where its bytes go; equal chunks of one window are one piece. The manifest goes nowhere. */
+  readonly offsets: number[];
   /** Known for pieces that a manifest lists. */
   readonly length: number | undefined;
 }
@@ -60,6 +71,7 @@ interface PiecesInit {
 
 /** The pieces of one blob, for one call of `fetchBlob` or `downloadBlob`. */
 export class Pieces {
+  readonly #cid: Cid;
   readonly #bytesMax: number;
   readonly #missing = new Map<Cid, State>();
   readonly #hedgeMs: number;
@@ -67,6 +79,12 @@ export class Pieces {
   readonly #sink: ChunkSink | undefined;
   #blob: Uint8Array = new Uint8Array();
   #size: number | undefined;
+  /** Of the chunks, packed; while `#awaitsLists` the pieces are digest lists, and go here. */
+  #digests: Uint8Array = new Uint8Array();
+  #awaitsLists = false;
+  #held: ReadonlySet<number> | undefined;
+  /** The first chunk that has not become a piece yet. */
+  #next = 0;
   #bytesHere = 0;
   #fatal: Error | undefined;
   #waiters: (() => void)[] = [];
@@ -75,12 +93,13 @@ export class Pieces {
    * A piece may be asked from a second source when the first one is silent, as `isSilent` tells, or takes very long.
    */
   constructor({ cid, bytesMax, hedgeMs, isSilent, sink }: PiecesInit) {
+    this.#cid = cid;
     this.#bytesMax = bytesMax;
     this.#hedgeMs = hedgeMs;
     this.#isSilent = isSilent;
     this.#sink = sink;
-    if (sink?.manifest && hasManifest(cid) && matchesCid(sink.manifest, cid, sha256))
-      this.#expand(cid, sink.manifest);
+    const kept = sink?.manifest && decodeFullManifest(sink.manifest, cid, sha256);
+    if (kept) this.#orFatal(() => this.#beginChunks(kept));
     else this.#add({ cid, offsets: hasManifest(cid) ? [] : [0], length: undefined });
   }
 
@@ -150,7 +169,8 @@ export class Pieces {
 
   /** Checks and stores a piece; throws `NetworkError` `bad-message` if it is not what its name says. */
   put(piece: Piece, bytes: Uint8Array): void {
-    if (!this.#missing.has(piece.cid)) return;
+    const waiting = this.#missing.get(piece.cid)?.piece;
+    if (!waiting) return;
     const lengthHolds = piece.length === undefined || bytes.length === piece.length;
     if (!lengthHolds || !matchesCid(bytes, piece.cid, sha256))
       throw new NetworkError(`received ${bytes.length} bytes that do not hash to ${piece.cid}`, {
@@ -159,26 +179,32 @@ export class Pieces {
         length: bytes.length,
       });
     this.#missing.delete(piece.cid);
-    if (piece.length !== undefined) this.#keep(piece, bytes);
-    else if (hasManifest(piece.cid)) this.#expand(piece.cid, bytes);
-    else if (bytes.length > this.#bytesMax) this.#fatal = tooLong(bytes.length, this.#bytesMax);
-    else {
-      this.#size = bytes.length;
-      if (!this.#sink) this.#blob = new Uint8Array(bytes.length);
-      this.#keep(piece, bytes);
-    }
+    this.#orFatal(() => {
+      if (this.#awaitsLists) this.#keepList(waiting, bytes);
+      else if (waiting.length !== undefined) this.#keep(waiting, bytes);
+      else if (hasManifest(piece.cid)) this.#expand(bytes);
+      else {
+        this.#setSize(bytes.length);
+        if (!this.#sink) this.#blob = new Uint8Array(bytes.length);
+        this.#keep(waiting, bytes);
+      }
+    });
     this.wake();
   }
 
   #keep({ offsets }: Piece, bytes: Uint8Array): void {
-    try {
-      for (const offset of offsets)
-        if (this.#sink) this.#sink.write(offset / blobChunkBytes, bytes);
-        else this.#blob.set(bytes, offset);
-      this.#bytesHere += bytes.length * offsets.length;
-    } catch (error) {
-      this.#fatal = error instanceof Error ? error : new Error(String(error));
-    }
+    for (const offset of offsets)
+      if (this.#sink) this.#sink.write(offset / blobChunkBytes, bytes);
+      else this.#blob.set(bytes, offset);
+    this.#bytesHere += bytes.length * offsets.length;
+    this.#refill();
+  }
+
+  #keepList({ offsets }: Piece, bytes: Uint8Array): void {
+    for (const offset of offsets) this.#digests.set(bytes, offset);
+    if (this.#missing.size > 0) return;
+    this.#awaitsLists = false;
+    this.#beginChunks({ size: this.#size as number, chunks: [this.#digests] });
   }
 
   /** Resolves at the next change, or when a slow piece may be asked again. */
@@ -199,22 +225,76 @@ export class Pieces {
     for (const wake of waiters) wake();
   }
 
-  #expand(cid: Cid, bytes: Uint8Array): void {
+  #expand(bytes: Uint8Array): void {
+    const manifest = parseAnyManifest(bytes, Number.MAX_SAFE_INTEGER);
+    if ('chunks' in manifest) {
+      this.#beginChunks(manifest);
+      return;
+    }
+    this.#setSize(manifest.size);
+    this.#digests = new Uint8Array(chunkCount(manifest.size) * digestLength);
+    this.#awaitsLists = true;
+    for (const [position, digest] of manifest.lists.entries())
+      this.#addChunk(digest, position, this.#digests.length);
+  }
+
+  #beginChunks(manifest: BlobManifest): void {
+    const { size } = manifest;
+    this.#setSize(size);
+    this.#digests = packDigests(manifest);
+    this.#held = this.#sink?.begin(encodeFullManifest(manifest));
+    if (!this.#held) this.#blob = new Uint8Array(size);
+    for (const position of this.#held ?? []) this.#bytesHere += chunkLength(size, position);
+    this.#refill();
+  }
+
+  #setSize(size: number): void {
+    if (size > this.#bytesMax) throw tooLong(size, this.#bytesMax);
+    this.#size = size;
+  }
+
+  /** Makes pieces of the next windows of chunks, so that no source runs out of them. */
+  #refill(): void {
+    const count = this.#digests.length / digestLength;
+    while (this.#next < count && this.#wantsWindow()) {
+      const end = Math.min(count, this.#next + blobChunksMax);
+      for (; this.#next < end; this.#next++)
+        if (!this.#held?.has(this.#next))
+          this.#addChunk(digestAt(this.#digests, this.#next), this.#next, this.#size as number);
+    }
+  }
+
+  /** Counts chunks, not pieces: a blob of zeros would otherwise become one piece, written in one call. */
+  #wantsWindow(): boolean {
+    if (this.#missing.size >= piecesWaitingMin) return false;
+    return (
+      this.#missing.values().reduce((sum, { piece }) => sum + piece.offsets.length, 0) < piecesWaitingMin
+    );
+  }
+
+  /** A chunk of so many bytes in all. Throws `BlobError` where equal digests would need unequal lengths. */
+  #addChunk(digest: Uint8Array, position: number, size: number): void {
+    const cid = cidOfDigest(digest);
+    const length = chunkLength(size, position);
+    const offset = position * blobChunkBytes;
+    const equal = this.#missing.get(cid)?.piece;
+    if (!equal) this.#add({ cid, offsets: [offset], length });
+    else if (equal.length === length) equal.offsets.push(offset);
+    else
+      throw new BlobError(`blob manifest: chunk ${cid} would have ${equal.length} and ${length} bytes`, {
+        code: 'bad-manifest',
+        cid,
+      });
+  }
+
+  #orFatal(work: () => void): void {
     try {
-      const { size, chunks } = parseManifest(bytes, Number.MAX_SAFE_INTEGER);
-      if (size > this.#bytesMax) throw tooLong(size, this.#bytesMax);
-      this.#size = size;
-      const held = this.#sink?.begin(bytes);
-      if (!held) this.#blob = new Uint8Array(size);
-      for (const piece of piecesOf({ size, chunks }))
-        if (held && piece.offsets.every((offset) => held.has(offset / blobChunkBytes)))
-          this.#bytesHere += piece.length * piece.offsets.length;
-        else this.#add(piece);
+      work();
     } catch (cause) {
       if (cause instanceof BlobError)
         this.#fatal = new NetworkError(
-          `${cid} is not a valid blob: ${cause.message}`,
-          { code: 'unavailable', cid },
+          `${this.#cid} is not a valid blob: ${cause.message}`,
+          { code: 'unavailable', cid: this.#cid },
           { cause },
         );
       else this.#fatal = cause instanceof Error ? cause : new Error(String(cause));
@@ -230,23 +310,6 @@ function hand(state: State, source: string, now: number): Piece {
   state.holders.add(source);
   state.takenAtMs = now;
   return state.piece;
-}
-
-/** The distinct chunks of a manifest; throws `BlobError` where equal digests would need unequal lengths. */
-function piecesOf(manifest: BlobManifest): Iterable<Piece & { readonly length: number }> {
-  const pieces = new Map<Cid, { cid: Cid; offsets: number[]; length: number }>();
-  chunkCids(manifest).forEach((cid, index) => {
-    const length = chunkLength(manifest.size, index);
-    const piece = pieces.get(cid) ?? { cid, offsets: [], length };
-    if (piece.length !== length)
-      throw new BlobError(`blob manifest: chunk ${cid} would have ${piece.length} and ${length} bytes`, {
-        code: 'bad-manifest',
-        cid,
-      });
-    piece.offsets.push(index * blobChunkBytes);
-    pieces.set(cid, piece);
-  });
-  return pieces.values();
 }
 
 /** More bytes than the caller allows. */

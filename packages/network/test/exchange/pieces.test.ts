@@ -1,6 +1,18 @@
 import assert from 'node:assert/strict';
+import { hash as hashOf } from 'node:crypto';
 import { test } from 'node:test';
-import { blobChunkBytes, type Cid, createRandom, nameBlob } from '@murmuration/base';
+import {
+  blobChunkBytes,
+  blobChunksMax,
+  type Cid,
+  chunkCount,
+  chunkLength,
+  cidOfDigest,
+  createRandom,
+  digestLists,
+  nameBlob,
+  nameChunks,
+} from '@murmuration/base';
 import { fc } from '../../../../test/properties.ts';
 import { NetworkError } from '../../src/errors.ts';
 import { type Piece, Pieces } from '../../src/exchange/pieces.ts';
@@ -66,4 +78,42 @@ test('Pieces.mayServe is false once a source has refused everything', () => {
   assert.ok(pieces.mayServe('a'));
   pieces.giveBack(piece, 'a', true);
   assert.ok(!pieces.mayServe('a') && pieces.mayServe('b'));
+});
+
+test('Pieces resumes the state of 100 billion parameters, and holds a window of its chunks', () => {
+  const size = 400e9;
+  const count = chunkCount(size);
+  const memory = new BlobMemory();
+  const hash = (bytes: Uint8Array): Uint8Array => hashOf('sha256', bytes, 'buffer');
+  const digests = new Uint8Array(new Uint32Array(8 * count).map((_, index) => index).buffer);
+  const lacking = new Map(
+    [5, 8_192, 2 ** 20, count - 1].map((at) => [at, randomBytes(chunkLength(size, at), `${at % 3}`)]),
+  );
+  for (const [position, bytes] of lacking) digests.set(hash(bytes), 32 * position);
+  const manifest = { size, chunks: [digests] };
+  const { cid, manifestBytes } = nameChunks(manifest, hash);
+  memory.set(cid, manifestBytes as Uint8Array);
+  for (const bytes of [...digestLists(manifest), ...lacking.values()])
+    memory.set(cidOfDigest(hash(bytes)), bytes);
+
+  const held = new Set<number>();
+  for (let position = 0; position < count; position++) if (!lacking.has(position)) held.add(position);
+  const written = new Map<number, Uint8Array>();
+  let kept: Uint8Array | undefined;
+  const begin = (bytes: Uint8Array): ReadonlySet<number> => {
+    kept = bytes;
+    return held;
+  };
+  const write = (position: number, bytes: Uint8Array): void => void written.set(position, bytes);
+  const init = { cid, bytesMax: size, hedgeMs: 1, isSilent: () => false };
+  const pieces = new Pieces({ ...init, sink: { begin, write } });
+  for (let piece = pieces.take('a'); piece; piece = pieces.take('a'))
+    pieces.put(piece, memory.get(piece.cid) as Uint8Array);
+  assert.ok(pieces.complete && !pieces.fatal);
+  assert.equal(pieces.bytesHere, size);
+  assert.deepEqual(written, lacking);
+
+  const empty = new Pieces({ ...init, sink: { manifest: kept, begin: () => new Set(), write } });
+  assert.equal(empty.size, size);
+  assert.equal(empty.missing, blobChunksMax);
 });

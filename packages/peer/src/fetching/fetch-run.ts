@@ -1,32 +1,24 @@
 import {
+  blobSizeMax,
   type Cid,
-  chunkCids,
   decodeRunConfig,
   frozenBytes,
-  hasManifest,
   matchesCid,
-  parseManifest,
   type RunConfig,
   tokenizerFileOf,
 } from '@murmuration/base';
 import { setBytesMax } from '@murmuration/evaluations';
 import { type DownloadProgress, type Network, NetworkError } from '@murmuration/network';
 import { retryDelayMs } from '@murmuration/session';
-import type { Store } from '@murmuration/store';
-import {
-  fetchProgressMs,
-  graphBytesMax,
-  runConfigBytesMax,
-  tokenizerBytesMax,
-  weightsBytesMax,
-} from '../defaults.ts';
+import { diskOf, type Store, StoreError, verifyBlob } from '@murmuration/store';
+import { fetchProgressMs, graphBytesMax, runConfigBytesMax, tokenizerBytesMax } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
 import type { RunPart } from '../events/peer-event.ts';
 import { sleep } from '../sleep.ts';
 
 interface FetchComponents {
-  readonly store: Pick<Store, 'getBlob' | 'openBlob' | 'putBlob' | 'pinBlob'>;
-  readonly network: Pick<Network, 'fetchBlob'>;
+  readonly store: Pick<Store, 'getBlob' | 'pinBlob' | 'blobPath' | 'wholeOf' | 'openDownload' | 'directory'>;
+  readonly network: Pick<Network, 'downloadBlob'>;
   onWait(what: RunPart): void;
   /** Now and then, of a part that takes a while. */
   onProgress?(progress: { readonly what: RunPart; readonly bytes: number; readonly size: number }): void;
@@ -46,7 +38,7 @@ function filesOf({ initial, model, data, evaluation }: RunConfig): readonly File
     part,
     cid,
     bytes,
-    bytesMax: weightsBytesMax,
+    bytesMax: blobSizeMax,
   });
   const parts: FilePart[] = [];
   const tokenizer = tokenizerFileOf(data);
@@ -62,45 +54,69 @@ function filesOf({ initial, model, data, evaluation }: RunConfig): readonly File
   return parts;
 }
 
-/**
- * Whether the store has a file of the run. It is checked chunk by chunk: weights may be as large as all free memory,
- * and only the engine needs them. What has rotted is gone afterwards.
- */
-async function holds(store: FetchComponents['store'], { cid, bytes, bytesMax }: FilePart): Promise<boolean> {
-  const named = await store.openBlob(cid);
-  if (!named || !hasManifest(cid)) return named?.size === bytes;
-  const manifest = parseManifest(await named.read(0, named.size), bytesMax);
-  for (const chunk of chunkCids(manifest)) if (!(await store.getBlob(chunk))) return false;
-  return manifest.size === bytes;
-}
-
-async function haveBlob(
-  cid: Cid,
-  bytesMax: number,
-  what: RunPart,
+/** Repeats the download until a peer serves it. Chunks go to the disk as they arrive, and survive a restart. */
+async function download(
+  { part, cid, bytes }: Omit<FilePart, 'bytesMax'>,
   { store, network, onWait, onProgress }: FetchComponents,
   signal: AbortSignal,
-): Promise<Uint8Array> {
-  store.pinBlob(cid);
-  const stored = await store.getBlob(cid);
-  if (stored) return stored;
-  onWait(what);
+): Promise<void> {
+  onWait(part);
   let reportedMs = performance.now();
   const report = ({ bytesHere, size }: DownloadProgress): void => {
     if (performance.now() - reportedMs < fetchProgressMs) return;
     reportedMs = performance.now();
-    onProgress?.({ what, bytes: bytesHere, size });
+    onProgress?.({ what: part, bytes: bytesHere, size });
   };
-  for (let asks = 1; ; asks++)
-    try {
-      const bytes = await network.fetchBlob(cid, { bytesMax, signal, onProgress: report });
-      await store.putBlob(cid, bytes);
-      return bytes;
-    } catch (error) {
-      if (signal.aborted || !(error instanceof NetworkError)) throw error;
-      await sleep(retryDelayMs(asks), signal);
-    }
+  const file = await store.openDownload(cid);
+  try {
+    checkRoom(part, bytes - file.bytesHere, store.directory);
+    for (let asks = 1; ; asks++)
+      try {
+        await network.downloadBlob(cid, file, { bytesMax: bytes, signal, onProgress: report });
+        return await file.finish(0);
+      } catch (error) {
+        if (signal.aborted || !(error instanceof NetworkError)) throw error;
+        await sleep(retryDelayMs(asks), signal);
+      }
+  } finally {
+    file.close();
+  }
 }
+
+/** Pins a part of the run, and downloads it unless the store has an intact copy. */
+async function havePart(
+  file: Omit<FilePart, 'bytesMax'>,
+  components: FetchComponents,
+  signal: AbortSignal,
+): Promise<void> {
+  components.store.pinBlob(file.cid);
+  if (!(await verifyBlob(components.store, file.cid, { signal }))) await download(file, components, signal);
+}
+
+async function readPart(
+  file: Omit<FilePart, 'bytesMax'>,
+  components: FetchComponents,
+  signal: AbortSignal,
+): Promise<Uint8Array> {
+  components.store.pinBlob(file.cid);
+  for (;;) {
+    const stored = await components.store.getBlob(file.cid);
+    if (stored) return stored;
+    await download(file, components, signal);
+  }
+}
+
+function checkRoom(what: RunPart, bytes: number, directory: string): void {
+  const { freeBytes } = diskOf(directory);
+  if (bytes > freeBytes)
+    throw new StoreError(
+      `Cannot download the run's ${what}: ${gigabytes(bytes)} are missing, but the disk of ${directory} has ` +
+        `${gigabytes(freeBytes)} free. Free some space, or choose another data directory with --store.`,
+      { code: 'disk-full', path: directory, bytes },
+    );
+}
+
+const gigabytes = (bytes: number): string => `${(bytes / 1e9).toFixed(2)} GB`;
 
 function checkSize(what: RunPart, bytes: number, bytesMax: number): void {
   if (bytes > bytesMax)
@@ -120,24 +136,29 @@ export async function fetchRun(
   components: FetchComponents,
   signal: AbortSignal,
 ): Promise<{ run: RunConfig; graph: Uint8Array }> {
-  const settings = await haveBlob(runId, runConfigBytesMax, 'run settings', components, signal);
+  const settings = await readPart(
+    { part: 'run settings', cid: runId, bytes: runConfigBytesMax },
+    components,
+    signal,
+  );
   if (!matchesCid(settings, runId))
     throw new PeerError(`The run settings do not match the run id ${runId}.`, { code: 'bad-run', runId });
   const run = decodeRunConfig(settings);
   checkSize('model graph', run.model.bytes, graphBytesMax);
   const files = filesOf(run);
   for (const { part, bytes, bytesMax } of files) checkSize(part, bytes, bytesMax);
-  const graph = await haveBlob(run.model.graph, run.model.bytes, 'model graph', components, signal);
+  const graph = await readPart(
+    { part: 'model graph', cid: run.model.graph, bytes: run.model.bytes },
+    components,
+    signal,
+  );
   for (const file of files) {
     const { part, cid, bytes } = file;
-    if (await holds(components.store, file)) {
-      components.store.pinBlob(cid);
-      continue;
-    }
-    const found = await haveBlob(cid, bytes, part, components, signal);
-    if (found.length !== bytes)
+    await havePart(file, components, signal);
+    const found = components.store.wholeOf(cid)?.size;
+    if (found !== bytes)
       throw new PeerError(
-        `Wrong size of the run's ${part}: ${found.length} bytes, but the run settings declare ${bytes}.`,
+        `Wrong size of the run's ${part}: ${found} bytes, but the run settings declare ${bytes}.`,
         { code: 'bad-run' },
       );
   }

@@ -2,7 +2,7 @@
 import { assert } from '@murmuration/base';
 import { type Network, NetworkError } from '@murmuration/network';
 import type { Cancellation, Clock, Storage, Transport } from '@murmuration/session';
-import type { Download, Store } from '@murmuration/store';
+import { type Download, type Store, verifyBlob } from '@murmuration/store';
 
 /** Never steps back. */
 const now = (): number => Math.floor(performance.timeOrigin + performance.now());
@@ -29,7 +29,7 @@ export const storageOf = (store: Store): Storage => ({
   adoptSnapshot: store.adoptSnapshot,
   downloads: store.downloads,
   openDownload: store.openDownload,
-  hasSnapshot: async (tensors) => (await store.getBlob(tensors)) !== undefined,
+  hasSnapshot: (tensors) => verifyBlob(store, tensors),
   storedSnapshot(tensors) {
     const path = store.blobPath(tensors);
     assert(path, 'a stored state has a file');
