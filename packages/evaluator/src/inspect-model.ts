@@ -45,7 +45,6 @@ import {
   type Tensor,
   type ValueInfo,
 } from '@murmuration/onnx';
-import { memoryBytesMax } from '@murmuration/parameters';
 import { byteTokenizer, openTokenizer } from '@murmuration/tokenizer';
 import {
   createSession,
@@ -153,13 +152,14 @@ function firstValues(
 ): Float32Array {
   if (given.length > 0) return given;
   const bytes = 4 * length;
-  if (bytes > memoryBytesMax)
+  const bytesMax = machineMemory().bytes;
+  if (bytes > bytesMax)
     throw new EngineError(
-      `The model is too large: its ${length} trainable parameters exceed the limit of ${memoryBytesMax} bytes.`,
+      `The model is too large: its ${length} trainable parameters exceed this machine's ${bytesMax} bytes of memory.`,
       {
         code: 'too-many-parameters',
         bytes,
-        bytesMax: memoryBytesMax,
+        bytesMax,
       },
     );
   return initializeParameters(declarations.map(awayFromZero), 'inspection');

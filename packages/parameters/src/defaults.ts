@@ -23,7 +23,7 @@ export const comparedMax = 512;
 /** Executions whose result is kept until `apply`: one per view of a height is usual. */
 export const executionsMax = 4;
 
-/** Of all vectors together: pointers of a WebAssembly memory have 32 bits. */
+/** The size of a WebAssembly memory, whose pointers have 32 bits. */
 export const memoryBytesMax = 2 ** 32;
 
 /** A delta that is so much shorter than the middle one of its block is next to nothing. */

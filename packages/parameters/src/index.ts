@@ -1,7 +1,6 @@
 /** The parameters θ that all peers compute alike from the blocks of the ledger, and a peer's own deltas. */
 
 export { type DeltaCounters, encodeTrained } from './contribution.ts';
-export { memoryBytesMax } from './defaults.ts';
 export { DeltaReader, type SaidMoments, type ScoredDelta } from './delta-reader.ts';
 export { errorFeedbackOf } from './error-feedback.ts';
 export { holdParameters, type ParameterFiles, type Synchronous } from './hold-parameters.ts';
@@ -24,24 +23,5 @@ export {
 export type { ExecutionInput, ReplicatedParameters } from './replicated-parameters.ts';
 export { adoptStatistics } from './running-statistics.ts';
 export type { CoordinateRange } from './vectors/array-loops.ts';
-export { createVectorMemory, type FlatVector, type VectorMemory } from './vectors/vector-memory.ts';
-export {
-  addIntegers,
-  bitsOfBoth,
-  type Code,
-  exclusiveOr,
-  forEvery,
-  get,
-  instantiate,
-  isBelow,
-  load,
-  narrow,
-  set,
-  shiftLeft,
-  shiftRight,
-  small,
-  splatByte,
-  splatShort,
-  store,
-  type WasmFunction,
-} from './vectors/wasm-code.ts';
+export { createVectorMemory } from './vectors/vector-memory.ts';
+export type { FlatVector, VectorMemory } from './vectors/wasm-memory.ts';

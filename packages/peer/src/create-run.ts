@@ -191,7 +191,7 @@ export function createRun(
   const graph = writeModel(model.graph);
   const declarations = parametersOf(model.graph);
   const inner = innerSettings(chosen.rounds, options.inner);
-  checkParameterCount(createLayout(declarations).length, inner);
+  checkParameterCount(createLayout(declarations).length);
   const theta = model.parameters ?? initializeParameters(declarations, nonce);
   const moments = {
     values: chosen.momentsEvery > 0 ? momentCount(declarations, inner.optimizer.kind) : 0,

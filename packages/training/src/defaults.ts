@@ -15,6 +15,9 @@ export const youngObjectsMiB = 4;
 /** Inner steps over which a fresh optimizer reaches the round's learning rate: its moments are noise until then. */
 export const freshOptimizerSteps = 10;
 
+/** The formats are tested up to this size. */
+export const trainedParametersMax = 100e9;
+
 /**
  * From this many values on, threads share the work on one matrix of Muon. Below, they wait for each other more than
  * they work: 24 matrices of a model with 0.9 M parameters take 19 ms by one thread, 86 ms by two.

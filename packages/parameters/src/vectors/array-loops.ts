@@ -1,9 +1,9 @@
 /**
- * The loops of `simd-kernels.ts` over arrays that lie anywhere: stretch by stretch they pass through a small memory.
+ * The loops of `simd-kernels.ts` over arrays that lie anywhere, shared memory included: stretch by stretch they pass
+ * through a small memory, of which each thread has its own.
  */
-import { assert } from '@murmuration/base';
-import { type LoopName, loopSignatures, type ScalarOf, type VectorOf } from './simd-kernels.ts';
-import { createVectorMemory, type VectorRange } from './vector-memory.ts';
+import { type LoopName, loopSignatures, type ScalarOf, type VectorOf, writtenBy } from './simd-kernels.ts';
+import { createWasmMemory, type FlatVector, type VectorMemory, type VectorRange } from './wasm-memory.ts';
 
 /** Neighbouring coordinates. */
 export interface CoordinateRange {
@@ -11,29 +11,64 @@ export interface CoordinateRange {
   readonly end: number;
 }
 
-/** Three stretches of so many values fit into a core's own cache. */
-const stretchLength = 16_384;
-const memory = createVectorMemory([stretchLength, stretchLength, stretchLength]);
+/** The stretches of a loop's vectors fit into a core's own cache. */
+const stretchLength = 8_192;
+const vectorsMax = Math.max(...Object.values(loopSignatures).map(({ vectors }) => vectors.length));
+const memory = createWasmMemory(Array.from({ length: vectorsMax }, () => stretchLength));
 
-/** Runs a loop over the same range of up to three arrays. */
+function copyIn({ vector, from }: VectorRange, at: number, length: number, stretch: FlatVector): void {
+  stretch.values.set(vector.values.subarray(from + at, from + at + length));
+}
+
+const run: VectorMemory['run'] = (loop, total, ranges, scalars) => {
+  const written = writtenBy(loop);
+  const names: readonly (keyof typeof ranges)[] = loopSignatures[loop].vectors;
+  const places = names.map((name, index) => ({
+    name,
+    range: ranges[name],
+    stretch: memory.vectors[index] as FlatVector,
+  }));
+  const changed = places.filter(({ name }) => written.has(name));
+  const stretches = Object.fromEntries(
+    places.map(({ name, stretch }) => [name, { vector: stretch, from: 0 }]),
+  );
+  for (let at = 0; at < total; at += stretchLength) {
+    const length = Math.min(stretchLength, total - at);
+    for (const { range, stretch } of places) copyIn(range, at, length, stretch);
+    memory.run(loop, length, stretches as typeof ranges, scalars);
+    for (const { range, stretch } of changed)
+      range.vector.values.set(stretch.values.subarray(0, length), range.from + at);
+  }
+};
+
+function sumOfSquares(range: VectorRange, total: number): number {
+  const stretch = memory.vectors[0] as FlatVector;
+  let sum = 0;
+  for (let at = 0; at < total; at += stretchLength) {
+    const length = Math.min(stretchLength, total - at);
+    copyIn(range, at, length, stretch);
+    sum = memory.sumOfSquares({ vector: stretch, from: 0 }, length, at > 0);
+  }
+  return sum;
+}
+
+/** Allocates one ordinary array per length. */
+export const createArrayMemory = (lengths: readonly number[]): VectorMemory => ({
+  vectors: lengths.map((length) => ({ values: new Float32Array(length) })),
+  sumOfSquares,
+  run,
+});
+
+/** Runs a loop over the same range of arrays. Arrays that the loop only reads are not written. */
 export function runOverArrays<Name extends LoopName>(
   loop: Name,
   { start, end }: CoordinateRange,
   arrays: Readonly<Record<VectorOf<Name>, Float32Array>>,
   scalars: Readonly<Record<ScalarOf<Name>, number>>,
 ): void {
-  const names: readonly VectorOf<Name>[] = loopSignatures[loop].vectors;
-  assert(names.length <= memory.vectors.length, `a loop of at most ${memory.vectors.length} vectors`);
-  const places = names.map((name, index) => ({
+  const ranges = Object.entries<Float32Array>(arrays).map(([name, values]) => [
     name,
-    array: arrays[name],
-    range: { vector: memory.vectors[index], from: 0 } as VectorRange,
-  }));
-  const ranges = Object.fromEntries(places.map(({ name, range }) => [name, range]));
-  for (let at = start; at < end; at += stretchLength) {
-    const length = Math.min(stretchLength, end - at);
-    for (const { array, range } of places) range.vector.values.set(array.subarray(at, at + length));
-    memory.run(loop, length, ranges as Record<VectorOf<Name>, VectorRange>, scalars);
-    for (const { array, range } of places) array.set(range.vector.values.subarray(0, length), at);
-  }
+    { vector: { values }, from: start },
+  ]);
+  run(loop, end - start, Object.fromEntries(ranges), scalars);
 }

@@ -6,6 +6,7 @@
 import {
   add,
   addDoubles,
+  addIntegers,
   type Code,
   constant,
   divide,
@@ -16,6 +17,7 @@ import {
   multiply,
   multiplyDoubles,
   set,
+  small,
   splat,
   squareRoot,
   store,
@@ -23,7 +25,7 @@ import {
   sumOfDoubles,
   upperDoubles,
   type WasmFunction,
-} from './wasm-code.ts';
+} from '@murmuration/base/wasm-code';
 
 /** What a loop's body is written with: four lanes each. */
 interface Lanes<Vector extends string, Scalar extends string> {
@@ -174,6 +176,18 @@ export const loopSignatures: {
   };
 } = loops;
 
+/** The vectors that a loop changes. */
+export function writtenBy(name: LoopName): ReadonlySet<string> {
+  const written = new Set<string>();
+  const nothing = (): Code => [];
+  const write = (vector: string): Code => {
+    written.add(vector);
+    return [];
+  };
+  loops[name].body({ at: nothing, scalar: nothing, keep: nothing, kept: nothing, write });
+  return written;
+}
+
 function compile(name: string, { vectors, scalars, body }: ElementwiseLoop): WasmFunction {
   const count = vectors.length;
   const parameters = vectors.length + 1 + scalars.length;
@@ -203,19 +217,22 @@ function compile(name: string, { vectors, scalars, body }: ElementwiseLoop): Was
   };
 }
 
-/** Σ x², summed in float64. */
+/** Σ x², summed in four float64 lanes, which start from the 32 bytes at `sums` and are stored there. */
 function sumOfSquares(): WasmFunction {
-  const [values, count, loaded, half, low, high] = [0, 1, 2, 3, 4, 5] as const;
+  const [values, count, sums, loaded, half, low, high] = [0, 1, 2, 3, 4, 5, 6] as const;
+  const upperSums = addIntegers(get(sums), small(16));
   const accumulate = (sum: number, doubles: Code): Code => [
     ...set(half, doubles),
     ...set(sum, addDoubles(get(sum), multiplyDoubles(get(half), get(half)))),
   ];
   return {
     name: 'sumOfSquares',
-    parameters: ['i32', 'i32'],
+    parameters: ['i32', 'i32', 'i32'],
     results: ['f64'],
     locals: ['v128', 'v128', 'v128', 'v128'],
     body: [
+      ...set(low, load(get(sums))),
+      ...set(high, load(upperSums)),
       ...forEvery(
         4,
         count,
@@ -226,6 +243,8 @@ function sumOfSquares(): WasmFunction {
           ...accumulate(high, upperDoubles(get(loaded))),
         ],
       ),
+      ...store(get(sums), get(low)),
+      ...store(upperSums, get(high)),
       ...set(low, addDoubles(get(low), get(high))),
       ...sumOfDoubles(get(low)),
     ],
@@ -233,7 +252,9 @@ function sumOfSquares(): WasmFunction {
 }
 
 /** The module's functions. Pointers are byte offsets; counts are values and multiples of four. */
-export type SimdFunctions = { readonly sumOfSquares: (values: number, count: number) => number } & {
+export type SimdFunctions = {
+  readonly sumOfSquares: (values: number, count: number, sums: number) => number;
+} & {
   readonly [Name in LoopName]: (...parameters: readonly number[]) => void;
 };
 

@@ -2,7 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createRandom } from '@murmuration/base';
 import { fc } from '../../../../test/properties.ts';
-import { createVectorMemory, type FlatVector, type VectorMemory } from '../../src/vectors/vector-memory.ts';
+import { createArrayMemory, runOverArrays } from '../../src/vectors/array-loops.ts';
+import { type LoopName, loopSignatures } from '../../src/vectors/simd-kernels.ts';
+import { createVectorMemory } from '../../src/vectors/vector-memory.ts';
+import { createWasmMemory, type FlatVector, type VectorMemory } from '../../src/vectors/wasm-memory.ts';
 
 const length = 40;
 
@@ -83,10 +86,56 @@ test('VectorMemory reaches values behind 2 GiB', () => {
   const count = 150_000_000;
   const memory = createVectorMemory([count, count, count, count, count]);
   const [first, , , , last] = memory.vectors as [FlatVector, FlatVector, FlatVector, FlatVector, FlatVector];
-  assert.ok(last.at > 2 ** 31);
+  assert.ok(last.values.byteOffset > 2 ** 31);
   last.values.set([1, 2, 3, 4, 5, 6, 7], count - 7);
   const from = count - 7;
   memory.run('accumulate', 7, { sum: { vector: first, from }, gradient: { vector: last, from } }, {});
   assert.deepEqual([...first.values.subarray(count - 8)], [0, 1, 2, 3, 4, 5, 6, 7]);
   assert.equal(memory.sumOfSquares({ vector: last, from: count - 8 }, 8), 140);
+});
+
+test('VectorMemory holds a vector of more than 4 GiB', () => {
+  const count = 2 ** 30 + 100;
+  const memory = createVectorMemory([count, 7]);
+  const [large, small] = memory.vectors as [FlatVector, FlatVector];
+  small.values.set([1, 2, 3, 4, 5, 6, 7]);
+  const from = count - 7;
+  memory.run('accumulate', 7, { sum: { vector: large, from }, gradient: { vector: small, from: 0 } }, {});
+  assert.deepEqual([...large.values.subarray(count - 8)], [0, 1, 2, 3, 4, 5, 6, 7]);
+  assert.equal(memory.sumOfSquares({ vector: large, from: count - 8 }, 8), 140);
+});
+
+test('createArrayMemory has the bits of createWasmMemory in every loop and in sums', () => {
+  const size = 41_000;
+  const random = createRandom('both memories');
+  const first = Float32Array.from({ length: 4 * size }, () => random.unit() ** 8);
+  for (const count of [0, 3, 8_192, 16_385, 40_003])
+    for (const [loop, signature] of Object.entries(loopSignatures)) {
+      const [inPlace, copied] = [createWasmMemory, createArrayMemory].map((create) => {
+        const memory: VectorMemory = create([size, size, size, size]);
+        const ranges = memory.vectors.map((vector, index) => {
+          vector.values.set(first.subarray(index * size, (index + 1) * size));
+          return { vector, from: 5 * index };
+        });
+        memory.run(
+          loop as LoopName,
+          count,
+          Object.fromEntries(signature.vectors.map((name, index) => [name, ranges[index]])) as never,
+          Object.fromEntries(signature.scalars.map((name, index) => [name, 0.9 - index / 20])) as never,
+        );
+        return ranges.map((range) => [range.vector.values, memory.sumOfSquares(range, count)]);
+      });
+      assert.deepEqual(copied, inPlace, `${loop} ${count}`);
+    }
+});
+
+test('runOverArrays takes shared memory, and does not write to what a loop only reads', () => {
+  const shared = (value: number): Float32Array =>
+    new Float32Array(new SharedArrayBuffer(4 * 20_000)).fill(value);
+  const [parameters, residual, local] = [shared(8), shared(2), shared(4)];
+  parameters.set = () => assert.fail('θ is only read');
+  const scalars = { feedback: 0.5, ahead: 0.5, nextAhead: 0.25 };
+  runOverArrays('gather', { start: 1, end: 19_999 }, { parameters, residual, local }, scalars);
+  assert.deepEqual(residual, shared(2).fill(4, 1, 19_999));
+  assert.deepEqual(local, shared(4).fill(7, 1, 19_999));
 });

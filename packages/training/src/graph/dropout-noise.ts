@@ -23,7 +23,7 @@ import {
   splatShort,
   store,
   type WasmFunction,
-} from '@murmuration/parameters';
+} from '@murmuration/base/wasm-code';
 
 /** Which masks a training graph wants. */
 export interface NoiseInput {

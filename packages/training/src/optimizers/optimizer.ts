@@ -97,7 +97,6 @@ function allocate(rule: UpdateRule, length: number, accumulate: number) {
 
 /**
  * Makes a run's optimizer. The first `freshOptimizerSteps` updates of a fresh one are smaller, whatever its rule.
- * Throws `EngineError` `too-many-parameters` when its vectors need more than 4 GiB (AdamW: 268 million parameters).
  */
 export function createOptimizer(init: OptimizerInit): Optimizer {
   const { declarations, layout, inner } = init;

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createLayout, createRandom, exampleRun, parseRunConfig, type RunConfig } from '@murmuration/base';
 import type { ParameterDeclaration } from '@murmuration/onnx';
-import { createVectorMemory } from '@murmuration/parameters';
 import { fc } from '../../../../test/properties.ts';
 import { createOptimizer, type Optimizer } from '../../src/optimizers/optimizer.ts';
 import { parameterRanges, splitMatrices } from '../../src/optimizers/ranges.ts';
@@ -182,10 +181,3 @@ for (const optimizer of kinds)
         name,
       );
   });
-
-test('createVectorMemory refuses more than a memory holds, and says how many parameters there may be', () => {
-  assert.throws(() => createVectorMemory([3e8, 3e8, 3e8, 3e8]), {
-    code: 'too-many-parameters',
-    message: /300000000 trainable parameters at 16\.0 bytes each, and at most 26843\d{4} fit/,
-  });
-});

@@ -1,5 +1,5 @@
 /**
- * The part of WebAssembly's binary format that this package's loops need: 128-bit SIMD over float32 and bytes, loops
+ * The part of WebAssembly's binary format that the project's loops need: 128-bit SIMD over float32 and bytes, loops
  * over memory, modules of a few functions. Code is a list of bytes; an expression's code leaves its value on the stack.
  */
 
