@@ -70,7 +70,11 @@ const rules: Readonly<Record<string, Rule>> = {
     doors: ['onnxruntime-node', 'node:module', 'node:child_process', 'node:fs', 'node:os', 'node:crypto'],
   },
   evaluator: { layer: 7, doors: ['node:child_process', 'node:fs', 'node:os', 'node:crypto'] },
-  engine: { layer: 8, packagesMax: 8, doors: ['node:child_process', 'node:fs', 'node:os', 'node:crypto'] },
+  engine: {
+    layer: 8,
+    packagesMax: 8,
+    doors: ['node:child_process', 'node:worker_threads', 'node:events', 'node:fs', 'node:os', 'node:crypto'],
+  },
   store: { layer: 3, doors: ['node:sqlite', 'node:fs', 'node:crypto'] },
   network: {
     layer: 3,

@@ -23,3 +23,15 @@ export const checkedPieceBytes: number = 8 * MiB;
 
 /** A trainer may take so long to keep what it needs when an engine closes. */
 export const trainerCloseMs: number = 3 * minute;
+
+/** θ of an observer stays in memory up to this share of what the engine may use. */
+export const inMemoryShare: number = 2 / 3;
+
+/** A worker thread costs about 40 MB, so each gets at least so many shards: 32 million parameters. */
+export const shardsPerThread = 32;
+/** Passes are bound by memory bandwidth long before this. */
+export const shardThreadsMax = 16;
+/** One to work on, and two that cover the time in which the main thread runs a job of its own. */
+export const jobsPerWorker = 3;
+/** A job takes milliseconds, and seconds on a busy disk. */
+export const shardTimeoutMs: number = 10 * minute;

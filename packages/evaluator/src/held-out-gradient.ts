@@ -1,5 +1,5 @@
 import type { Inputs } from '@murmuration/datasets';
-import type { Head } from '@murmuration/parameters';
+import type { TrainingHead } from '@murmuration/parameters';
 import { readArray } from '@murmuration/trainer';
 import type { Elsewhere, Job, Learner, OpenedTrainer } from '@murmuration/training';
 
@@ -20,7 +20,7 @@ export interface HeldOutGradients {
 }
 
 /** Puts θ where the learner works, and back again. */
-function exchange({ parameters, local }: Pick<Head, 'parameters' | 'local'>): void {
+function exchange({ parameters, local }: Pick<TrainingHead<Float32Array>, 'parameters' | 'local'>): void {
   for (let i = 0; i < local.length; i++) {
     const value = local[i] as number;
     local[i] = parameters[i] as number;
@@ -41,7 +41,7 @@ function add(sum: Float32Array, gradient: Float32Array): Float32Array {
 /** By the learner, which sees θ in the place of the local parameters: one batch in each slice. */
 export const gradientsOfLearner = (
   { inputs, gradient: differentiate }: Pick<Learner, 'inputs'> & Required<Pick<Learner, 'gradient'>>,
-  head: Pick<Head, 'parameters' | 'local'>,
+  head: Pick<TrainingHead<Float32Array>, 'parameters' | 'local'>,
 ): HeldOutGradients => ({
   inputs,
   measure({ samples, batches, use }) {
@@ -70,7 +70,7 @@ export const gradientsOfLearner = (
 /** By a trainer, between two of its orders. Where it stops meanwhile nothing is measured. */
 export const gradientsOfTrainer = (
   { kept, vectors, samples: given, inputs, files }: OpenedTrainer,
-  head: Pick<Head, 'parameters'>,
+  head: Pick<TrainingHead<Float32Array>, 'parameters'>,
 ): HeldOutGradients => ({
   inputs,
   measure({ samples, batches, use }) {

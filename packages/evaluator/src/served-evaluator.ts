@@ -1,6 +1,6 @@
 import { textSettingsOf } from '@murmuration/base';
 import { shareFiles } from '@murmuration/datasets';
-import type { Head } from '@murmuration/parameters';
+import { copyVector, type Head } from '@murmuration/parameters';
 import type { TrainerParts, TrainingState } from '@murmuration/training';
 import {
   certifiesStatistics,
@@ -32,9 +32,13 @@ function gradientsAt(
 ): HeldOutGradients | undefined {
   // Scores measured on private data would leak it.
   if (protection) return undefined;
-  if (trainer?.canGiveGradients) return gradientsOfTrainer(trainer, head);
+  const { parameters, local } = head;
+  // Only an observer's vectors are in files.
+  if (!(parameters instanceof Float32Array && local instanceof Float32Array)) return undefined;
+  if (trainer?.canGiveGradients) return gradientsOfTrainer(trainer, { parameters });
   return (
-    learner?.gradient && gradientsOfLearner({ inputs: learner.inputs, gradient: learner.gradient }, head)
+    learner?.gradient &&
+    gradientsOfLearner({ inputs: learner.inputs, gradient: learner.gradient }, { parameters, local })
   );
 }
 
@@ -58,9 +62,12 @@ export function serveEvaluator(
    */
   function copyOf(which: 'common' | 'local'): Float32Array {
     const { head, counters } = state();
-    const copy = (which === 'local' ? head.local : head.parameters).slice();
+    const { runner, parameters, local = parameters } = head;
+    const copy = new Float32Array(parameters.length);
+    copyVector(runner, which === 'local' ? local : parameters, copy);
     if (certifiesStatistics(init.run) || counters.isProtected || init.privacy) return copy;
-    for (const { start, end } of runModel.averages) copy.set(head.local.subarray(start, end), start);
+    if (local instanceof Float32Array)
+      for (const { start, end } of runModel.averages) copy.set(local.subarray(start, end), start);
     return copy;
   }
 

@@ -7,7 +7,11 @@ import { writeWholeFile } from './whole-file.ts';
 const temporarySuffix = '.partial';
 
 /** Writes a file atomically, and creates its folder. Throws `EngineError` `disk-full`, `disk`. */
-export function saveFile(path: string, bytes: Uint8Array, { isFlushed = true } = {}): void {
+export function saveFile(
+  path: string,
+  bytes: Uint8Array | Iterable<Uint8Array>,
+  { isFlushed = true } = {},
+): void {
   try {
     mkdirSync(dirname(path), { recursive: true });
     writeWholeFile(path, bytes, { temporary: `${path}${temporarySuffix}`, isFlushed });

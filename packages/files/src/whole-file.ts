@@ -14,14 +14,15 @@ export interface WholeFileInit {
 /** Writes a file under a temporary name, then renames it: who looks finds the old file or the new one, whole. */
 export function writeWholeFile(
   path: string,
-  contents: string | Uint8Array,
+  contents: string | Uint8Array | Iterable<Uint8Array>,
   { temporary, mode, isFlushed = true }: WholeFileInit,
   system: FileSystem = fileSystem,
 ): void {
   try {
     const file = openSync(temporary, 'w', mode);
     try {
-      writeFileSync(file, contents);
+      const isWhole = typeof contents === 'string' || contents instanceof Uint8Array;
+      for (const piece of isWhole ? [contents] : contents) writeFileSync(file, piece);
       if (isFlushed) fsyncSync(file);
     } finally {
       closeSync(file);

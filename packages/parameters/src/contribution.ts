@@ -10,12 +10,21 @@ import {
   type RunConfig,
   tokensPerStep,
 } from '@murmuration/base';
-import { chunkLength, DeltaError, deltaNorm, encodeDelta, type VectorSource } from '@murmuration/delta';
+import {
+  chunkLength,
+  DeltaError,
+  type DeltaSettings,
+  type EncodedShard,
+  joinShards,
+} from '@murmuration/delta';
 import { sentMax } from './defaults.ts';
 import type { DeltaReader } from './delta-reader.ts';
 import type { EncodedDelta } from './parameters.ts';
-import { type Fragment, gatherTrained, type Head, message, send } from './parameters.ts';
+import { gatherTrained, type Head, send, type TrainingHead } from './parameters.ts';
 import { statisticsToSend } from './running-statistics.ts';
+import { runPass } from './shards/sharded.ts';
+import { encodedOf } from './shards/sparse.ts';
+import type { Fragment } from './shards/tasks.ts';
 import type { CoordinateRange } from './vectors/array-loops.ts';
 
 /** What the trainer counts for the next delta. */
@@ -31,17 +40,17 @@ export interface DeltaCounters {
   stepsWithoutNoise: number;
 }
 
-function isZero({ length, chunk }: VectorSource): boolean {
-  for (let start = 0; start < length; start += chunkLength)
-    if (chunk(start, Math.min(start + chunkLength, length)).some((value) => value !== 0)) return false;
-  return true;
-}
-
-/** The fragment whose turn it is, or the next one after it that has anything to say. */
-function fragmentOf(residual: Float32Array, turn: number, count: number): Fragment {
-  const fragments = Array.from({ length: count }, (_, offset) => ({ index: (turn + offset) % count, count }));
-  const said = fragments.find((fragment) => !isZero(message(residual, fragment)));
-  return said ?? { index: turn % count, count };
+/** Encodes the fragment whose turn it is, or the next one after it that has anything to say. */
+function encodeFragment(
+  { runner, residual }: TrainingHead,
+  settings: DeltaSettings,
+  { index: turn, count }: Fragment,
+): { readonly index: number; readonly shards: readonly EncodedShard[] } {
+  for (let offset = 0; ; offset++) {
+    const index = (turn + offset) % count;
+    const shards = runPass(runner, 'encode', { residual }, () => ({ settings, fragment: { index, count } }));
+    if (offset === count - 1 || shards.some((shard) => shard.count > 0)) return { index, shards };
+  }
 }
 
 /** Why no delta can be made at this head now. */
@@ -75,7 +84,7 @@ function codeOf({ code }: DeltaError): EngineErrorCode {
  * Counts steps anew. Throws `EngineError` `already-sent`, `nothing-to-encode`, `not-finite`.
  */
 export function encodeTrained(
-  head: Head,
+  head: TrainingHead,
   counters: DeltaCounters,
   reader: DeltaReader,
   from: {
@@ -92,7 +101,6 @@ export function encodeTrained(
   const { run, runDigest, self, kept, k, moments, pay } = from;
   const { bits, k: kMax, kMin, fragments } = deltaSettings(run);
   assert(k >= kMin && k <= kMax, `k from ${kMin} to ${kMax}, got ${k}`);
-  assert(head.parameters.length === run.initial.parameters, 'all of θ: a delta covers every coordinate');
   const problem = hindrance(head, counters);
   if (problem) throw problem;
   const { block: base, height: baseHeight } = head.position;
@@ -102,18 +110,18 @@ export function encodeTrained(
     const header = { runDigest, base: digestOfCid(base), author: publicKeyOf(self) };
     const said = moments?.say(baseHeight);
     const count = Math.min(fragments, Math.ceil(head.residual.length / chunkLength));
-    const fragment = fragmentOf(head.residual, counters.fragment, count);
+    const fragment = encodeFragment(head, { k, bits }, { index: counters.fragment, count });
     // With differential privacy only the noised gradients may leave.
     const statistics = pay ? undefined : statisticsToSend(head, run);
-    const bytes = encodeDelta(message(head.residual, fragment), header, { k, bits }, said, statistics);
+    const bytes = joinShards(fragment.shards, head.residual.length, header, { k, bits }, said, statistics);
     const { cid: blob } = nameBlob(bytes, reader.hash);
-    const { delta: decoded } = reader.decode(blob, bytes, self, base);
-    const norm = deltaNorm(decoded);
+    const decoded = reader.read(blob, bytes, self, base);
+    const { norm } = decoded;
     const steps = counters.stepsSinceEncode;
     const tokens = Math.max(1, steps * tokensPerStep(run) + (counters.moreTokens ?? 0));
     const told = spent === undefined ? { loss: counters.lossSum / steps } : { loss: 0, spent };
     const delta = { blob, bytes, base, baseHeight, norm, tokens, steps, ...told };
-    send(head, { delta, decoded });
+    send(head, { delta, decoded: encodedOf(decoded) });
     if (spent === undefined) counters.stepsWithoutNoise += steps;
     counters.stepsSinceEncode = 0;
     counters.lossSum = 0;

@@ -9,8 +9,8 @@ export const sentMax = 16;
  */
 export const undoMax = 16;
 
-/** Decoded deltas kept between `validate`, `execute` and `apply`: about 64 deltas of a 10 M parameter model. */
-export const decodedBytesMax: number = 96 * MiB;
+/** Validated deltas kept between `validate`, `execute` and `apply`: five of a model of a billion parameters. */
+export const cachedBytesMax: number = 96 * MiB;
 
 /**
  * From this cosine on a delta is taken for a copy of another's. Honest peers reach 0.7 where they train a small model on

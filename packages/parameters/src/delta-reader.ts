@@ -1,46 +1,41 @@
 /**
- * The only module that sees the deltas of single authors. It validates them, aggregates them, scores them and looks for
- * copies; everything else gets results, and this peer's own deltas. Decoded deltas are cached between these uses.
- *
- * Deltas are always read whole, also for a range of θ: the norm and the Byzantine-robust rules depend on all their
- * coordinates. Only `score` needs a dense vector as long as θ.
+ * The only module that sees the deltas of single authors. It validates them, weighs them, scores them and looks for
+ * copies. Validated deltas are cached between these uses, still encoded.
  */
 import {
-  assert,
   type Cid,
+  digestOfCid,
   EngineError,
   FactError,
   nameBlob,
   type PeerId,
+  publicKeyOf,
   type RunConfig,
 } from '@murmuration/base';
 import {
-  aggregate,
-  type DecodedDelta,
-  deltaNorm,
+  decodeShard,
   deltaRules,
-  type Executed,
-  execute,
   heardOf,
-  readDelta,
+  type IndexedDelta,
+  indexDelta,
+  innerProducts,
+  placeOf,
   resemblance,
   type SparseDelta,
-  statisticsIn,
+  shardCount,
+  shardLength,
 } from '@murmuration/delta';
 import { BoundedCache } from './bounded-cache.ts';
 import {
   blobsRemembered,
+  cachedBytesMax,
   comparedMax,
   copyResemblance,
-  decodedBytesMax,
   weightlessShare,
 } from './defaults.ts';
-import type { Head, OwnInclusion } from './parameters.ts';
 import { repeatedIn } from './repeated-deltas.ts';
 import type { ExecutionInput, ReplicatedParameters } from './replicated-parameters.ts';
-import { meanOf } from './shift.ts';
 import type { CoordinateRange } from './vectors/array-loops.ts';
-import { type SparseVector, sliceOf } from './vectors/sparse-vector.ts';
 
 export type Blobs = ReadonlyMap<Cid, Uint8Array>;
 type Validate = ReplicatedParameters['validate'];
@@ -73,16 +68,59 @@ export interface DeltaReaderComponents {
   readonly random: () => number;
 }
 
+/** An input of a block with its delta. */
+export type ReadInput = ExecutionInput['inputs'][number] & { readonly delta: IndexedDelta };
+
+interface CachedDelta {
+  readonly blob: Cid;
+  readonly author: PeerId;
+  readonly delta: IndexedDelta;
+  /** The shard in which deltas are compared; absent in runs that compare none. */
+  readonly sample: SparseDelta | undefined;
+}
+
 /** By how much a delta lowers the loss, in units of what it would do with random signs; 0 where it does nothing. */
-export function effectOf({ indices, values }: SparseDelta, gradient: Float32Array): number {
-  let sum = 0;
-  let squares = 0;
-  for (let i = 0; i < values.length; i++) {
-    const product = (gradient[indices[i] as number] as number) * (values[i] as number);
-    sum += product;
-    squares += product * product;
+export function effectOf(shards: Iterable<SparseDelta>, gradient: Float32Array): number {
+  let [sum, squares, start] = [0, 0, 0];
+  for (const { length, indices, values } of shards) {
+    for (let i = 0; i < values.length; i++) {
+      const product = (gradient[start + (indices[i] as number)] as number) * (values[i] as number);
+      sum += product;
+      squares += product * product;
+    }
+    start += length;
   }
   return squares > 0 && Number.isFinite(squares) ? sum / Math.sqrt(squares) : 0;
+}
+
+function* shardsIn(delta: IndexedDelta): Generator<SparseDelta> {
+  for (let shard = 0; shard < shardCount(delta.length); shard++) yield decodeShard(delta, shard);
+}
+
+/** The first of some rising ranges in which a delta has a value. */
+function firstSaid(delta: IndexedDelta, ranges: readonly CoordinateRange[]): CoordinateRange | undefined {
+  for (let shard = 0; shard < shardCount(delta.length); shard++) {
+    const first = shard * shardLength;
+    const within = ranges.filter(({ start, end }) => start < first + shardLength && end > first);
+    if (within.length === 0) continue;
+    const { indices } = decodeShard(delta, shard);
+    const said = within.find(
+      ({ start, end }) => placeOf(indices, start - first) < placeOf(indices, end - first),
+    );
+    if (said) return said;
+  }
+  return undefined;
+}
+
+/** The sums follow the order of the coordinates, so they run on one thread. */
+function productsOf(inputs: readonly ReadInput[], length: number): Float64Array[] {
+  let products: Float64Array[] | undefined;
+  for (let shard = 0; shard < shardCount(length); shard++)
+    products = innerProducts(
+      inputs.map(({ delta }) => decodeShard(delta, shard)),
+      products,
+    );
+  return products ?? [];
 }
 
 export class DeltaReader {
@@ -90,11 +128,13 @@ export class DeltaReader {
   readonly run: RunConfig;
   readonly #init: DeltaReaderInit;
   readonly #rules: ReturnType<typeof deltaRules>;
-  readonly #decoded = new BoundedCache<{ blob: Cid; author: PeerId; decoded: DecodedDelta }>(decodedBytesMax);
+  readonly #cache = new BoundedCache<CachedDelta>(cachedBytesMax);
   /** The first block that had a delta. */
   readonly #heights = new Map<Cid, number>();
   readonly #copiesAt: number;
   readonly #repeatsAt: number;
+  /** A full one where there is one: the last shard may have a single value. */
+  readonly #sampledShard: number;
 
   constructor(init: DeltaReaderInit, { hash, random }: DeltaReaderComponents) {
     this.hash = hash;
@@ -103,39 +143,35 @@ export class DeltaReader {
     this.#rules = deltaRules(init.run, init.runId);
     this.#copiesAt = random();
     this.#repeatsAt = random();
+    this.#sampledShard = Math.floor(random() * Math.floor(init.run.initial.parameters / shardLength));
   }
 
-  /** Decodes a delta that must come from this author and base. Throws `DeltaError`. */
-  decode(blob: Cid, bytes: Uint8Array, author: PeerId, base: Cid): DecodedDelta {
-    const key = `${blob}/${author}/${base}`;
-    const known = this.#decoded.get(key);
-    if (known) return known.decoded;
-    const decoded = readDelta(bytes, this.#rules, { author, base });
-    const { delta, moments, statistics } = decoded;
-    const size =
-      delta.indices.byteLength + delta.values.byteLength + moments.byteLength + statistics.byteLength;
-    this.#decoded.set(key, { blob, author, decoded }, size);
-    return decoded;
+  /** Validates a delta that must come from this author and base. Throws `DeltaError`. */
+  read(blob: Cid, bytes: Uint8Array, author: PeerId, base: Cid): IndexedDelta {
+    return this.#cached(blob, bytes, author, base).delta;
   }
 
   validate(...[bytes, { author, base, norm }]: Parameters<Validate>): Awaited<ReturnType<Validate>> {
-    const { run, averages } = this.#init;
+    const { run, averages = [] } = this.#init;
     const invalid = (reason: string) => ({ valid: false, reason }) as const;
     if (bytes.length > run.delta.blobBytesMax)
       return invalid(`expected at most ${run.delta.blobBytesMax} bytes, got ${bytes.length}`);
     try {
       const { cid } = nameBlob(bytes, this.hash);
-      const { delta } = this.decode(cid, bytes, author, base);
-      const average = averages?.find(({ start, end }) => delta.indices.some((i) => i >= start && i < end));
+      const cached = this.#cached(cid, bytes, author, base);
+      const { delta } = cached;
+      const average = firstSaid(delta, averages);
       if (average)
         return invalid(
           `expected no values for the running statistics, which start at index ${average.start}`,
         );
-      const found = deltaNorm(delta);
-      if (found !== norm) return invalid(`expected norm ${norm}, got ${found}`);
-      const like = (run.aggregation.before?.includes('copies') ? this.#decoded.newest(comparedMax) : [])
+      if (delta.norm !== norm) return invalid(`expected norm ${norm}, got ${delta.norm}`);
+      const like = (run.aggregation.before?.includes('copies') ? this.#cache.newest(comparedMax) : [])
         .filter((other) => other.author !== author && other.blob !== cid)
-        .filter(({ decoded }) => resemblance(delta, decoded.delta, this.#copiesAt) >= copyResemblance)
+        .filter(
+          (other) =>
+            resemblance(this.#sampleOf(cached), this.#sampleOf(other), this.#copiesAt) >= copyResemblance,
+        )
         .map(({ blob }) => blob);
       return like.length > 0 ? { valid: true, like } : { valid: true };
     } catch (error) {
@@ -144,42 +180,25 @@ export class DeltaReader {
     }
   }
 
-  /** Applies a block's aggregate to a range of θ, in place. Throws `DeltaError`, `EngineError` `missing-blob`. */
-  step(theta: Float32Array, range: CoordinateRange, execution: ExecutionInput, blobs: Blobs): Executed {
-    const { aggregation, limits } = this.#rules;
-    assert(
-      range.end <= limits.parameters,
-      `a range within ${limits.parameters} parameters, got ${range.end}`,
-    );
-    assert(
-      !limits.statistics || theta.length === limits.parameters,
-      'all of θ in a run that shares statistics',
-    );
-    const decoded = this.#inputsOf(execution, blobs);
-    const deltas = decoded.map(({ delta }) => delta);
-    return execute(theta, execution, deltas, {
-      aggregation,
-      statistics: statisticsIn(decoded, this.#rules),
-      hash: this.hash,
-      aggregate: (inputs, rule) => sliceOf(aggregate(inputs, { ...rule, length: limits.parameters }), range),
-    });
-  }
-
-  /** What a peer needs of a block beside θ: its own deltas (`ours`), the mean for its shift, and second moments. */
+  /**
+   * The inputs of a block: `all` of them, and those that the run's rule keeps, with the weights and clips that it gives
+   * them. Throws `DeltaError`, `EngineError` `missing-blob`.
+   */
   readBlock(
-    { range, shift }: Pick<Head, 'range' | 'shift'>,
-    execution: ExecutionInput,
+    { inputs, height, parent }: ExecutionInput,
     blobs: Blobs,
-    ours: ReadonlySet<Cid>,
-  ): { own: readonly OwnInclusion[]; mean: SparseVector | undefined; moments: readonly SaidMoments[] } {
+  ): { readonly all: readonly ReadInput[]; readonly heard: readonly ReadInput[] } {
     const { aggregation, limits } = this.#rules;
-    const inputs = this.#inputsOf(execution, blobs);
-    const heard = heardOf(inputs, { ...aggregation, parent: execution.parent });
-    const own = inputs
-      .filter(({ blob }) => ours.has(blob))
-      .map(({ blob, clip, delta }) => ({ blob, clip, decoded: sliceOf(delta, range) }));
-    const mean = own.length > 0 && shift ? sliceOf(meanOf(heard, limits.parameters), range) : undefined;
-    return { own, mean, moments: heard };
+    const all = inputs.map((input) => {
+      const { blob, author, base } = input;
+      const bytes = blobs.get(blob);
+      if (bytes) return { ...input, delta: this.read(blob, bytes, author, base) };
+      throw new EngineError(`Cannot apply the block at height ${height}: blob ${blob} is missing.`, {
+        code: 'missing-blob',
+        blob,
+      });
+    });
+    return { all, heard: heardOf(all, { ...aggregation, parent }, () => productsOf(all, limits.parameters)) };
   }
 
   /** Remembers when deltas first entered a block: later ones that repeat them score 0. */
@@ -193,32 +212,40 @@ export class DeltaReader {
 
   /** Each delta's `effectOf`; 0 for a negligible one, and for one that repeats another author's of an earlier block. */
   score(scored: readonly ScoredDelta[], blobs: Blobs, gradient: Float32Array): readonly number[] {
-    const deltas = scored.map(
-      ({ blob, author, base }) => this.decode(blob, blobs.get(blob) as Uint8Array, author, base).delta,
+    const deltas = scored.map(({ blob, author, base }) =>
+      this.#cached(blob, blobs.get(blob) as Uint8Array, author, base),
     );
-    const others = this.#decoded.newest(comparedMax).flatMap(({ blob, author, decoded: { delta } }) => {
-      const height = this.#heights.get(blob);
-      return height === undefined ? [] : [{ author, height, delta }];
+    const others = this.#cache.newest(comparedMax).flatMap((cached) => {
+      const height = this.#heights.get(cached.blob);
+      return height === undefined ? [] : [{ author: cached.author, height, delta: this.#sampleOf(cached) }];
     });
-    const alike = repeatedIn(deltas, others, this.#repeatsAt);
+    const samples = deltas.map((cached) => this.#sampleOf(cached));
+    const alike = repeatedIn(samples, others, this.#repeatsAt);
     const median = scored.map(({ norm }) => norm).sort((a, b) => a - b)[scored.length >> 1] ?? 0;
     return scored.map(({ author, height, norm }, index) => {
       const isRepeated = alike[index]?.some((other) => other.author !== author && other.height < height);
       return isRepeated || norm < weightlessShare * median
         ? 0
-        : effectOf(deltas[index] as SparseDelta, gradient);
+        : effectOf(shardsIn((deltas[index] as CachedDelta).delta), gradient);
     });
   }
 
-  #inputsOf({ inputs, height }: ExecutionInput, blobs: Blobs) {
-    return inputs.map((input) => {
-      const { blob, author, base } = input;
-      const bytes = blobs.get(blob);
-      if (bytes) return { ...input, ...this.decode(blob, bytes, author, base) };
-      throw new EngineError(`Cannot apply the block at height ${height}: blob ${blob} is missing.`, {
-        code: 'missing-blob',
-        blob,
-      });
-    });
+  #sampleOf({ delta, sample }: CachedDelta): SparseDelta {
+    return sample ?? decodeShard(delta, this.#sampledShard);
+  }
+
+  #cached(blob: Cid, bytes: Uint8Array, author: PeerId, base: Cid): CachedDelta {
+    const key = `${blob}/${author}/${base}`;
+    const known = this.#cache.get(key);
+    if (known) return known;
+    const { runDigest, limits } = this.#rules;
+    const expected = { runDigest, base: digestOfCid(base), author: publicKeyOf(author) };
+    const delta = indexDelta(bytes, { ...limits, expected });
+    const compares = this.run.scores || this.run.aggregation.before?.includes('copies');
+    const sample = compares ? decodeShard(delta, this.#sampledShard) : undefined;
+    const cached = { blob, author, delta, sample };
+    const size = bytes.length + 2 * (sample?.values.byteLength ?? 0) + delta.moments.byteLength;
+    this.#cache.set(key, cached, size + delta.statistics.byteLength);
+    return cached;
   }
 }

@@ -1,38 +1,57 @@
 import { type Cid, EngineError, FactError } from '@murmuration/base';
-import { revertUpdate } from '@murmuration/delta';
-import type { Blobs, DeltaReader } from './delta-reader.ts';
-import { type Head, withParametersAfter } from './parameters.ts';
+import type { Blobs, DeltaReader, ReadInput, SaidMoments } from './delta-reader.ts';
+import { type Head, noStep, type OuterStep, type OwnInclusion } from './parameters.ts';
 import type { ExecutionInput } from './replicated-parameters.ts';
-import { gather, type SparseVector } from './vectors/sparse-vector.ts';
+import { statisticsAfter } from './running-statistics.ts';
+import { encodedOf, type Mean } from './shards/sparse.ts';
+import { meanOf } from './shift.ts';
 
-/** A head's range of θ after an execution: its name, and its values where they differ from the parent's. */
-export interface ExecutionResult {
-  readonly tensors: Cid;
-  readonly after: SparseVector;
+/** A block whose deltas are validated and weighed. */
+export interface PlannedBlock {
+  readonly step: OuterStep;
+  readonly inputs: readonly ReadInput[];
+  /** What a shift learns from. */
+  readonly mean: Mean;
+  readonly moments: readonly SaidMoments[];
 }
 
-/** What a block makes of θ, which stays unchanged. Throws `EngineError` `unknown-parent`, `missing-blob`, `bad-blob`. */
-export function executeBlock(
-  head: Head,
-  reader: DeltaReader,
-  execution: ExecutionInput,
-  blobs: Blobs,
-): ExecutionResult {
+/** Runs `work`, and reports invalid deltas or weights as `EngineError` `bad-blob`. */
+export function blaming<Result>({ height }: ExecutionInput, work: () => Result): Result {
   try {
-    return withParametersAfter(head, execution.parent, (theta) => {
-      const { tensors, undo } = reader.step(theta, head.range, execution, blobs);
-      try {
-        return { tensors, after: gather(theta, undo.indices) };
-      } finally {
-        revertUpdate(theta, undo);
-      }
-    });
+    return work();
   } catch (error) {
     if (error instanceof EngineError || !(error instanceof FactError)) throw error;
     throw new EngineError(
-      `Cannot apply the block at height ${execution.height}: ${error.message}`,
-      { code: 'bad-blob', height: execution.height },
+      `Cannot apply the block at height ${height}: ${error.message}`,
+      { code: 'bad-blob', height },
       { cause: error },
     );
   }
 }
+
+/** What a block does to θ of its parent. Throws `EngineError` `unknown-parent`, `missing-blob`, `bad-blob`. */
+export function planBlock(
+  head: Head,
+  reader: DeltaReader,
+  execution: ExecutionInput,
+  blobs: Blobs,
+): PlannedBlock {
+  return blaming(execution, () => {
+    const { all, heard } = reader.readBlock(execution, blobs);
+    const { kappa, outerStep } = execution;
+    const inputs = heard.map(({ delta, clip, weight }) => ({ delta: encodedOf(delta), clip, weight }));
+    const values = statisticsAfter(head, reader.run, execution, all);
+    return {
+      step: all.length > 0 ? { update: { inputs, kappa }, outerStep, values } : noStep,
+      inputs: all,
+      mean: meanOf(inputs),
+      moments: heard.map(({ author, weight, delta }) => ({ author, weight, moments: delta.moments })),
+    };
+  });
+}
+
+/** The inputs of a block that are among some blobs. */
+export const ownIn = ({ inputs }: PlannedBlock, ours: ReadonlySet<Cid>): OwnInclusion[] =>
+  inputs
+    .filter(({ blob }) => ours.has(blob))
+    .map(({ blob, clip, delta }) => ({ blob, clip, decoded: encodedOf(delta) }));

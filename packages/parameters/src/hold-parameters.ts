@@ -1,19 +1,21 @@
-import { type Cid, EngineError, nameVector } from '@murmuration/base';
+import { type Cid, EngineError } from '@murmuration/base';
 import { BoundedCache } from './bounded-cache.ts';
 import { executionsMax } from './defaults.ts';
 import type { Blobs, DeltaReader, SaidMoments } from './delta-reader.ts';
-import { type ExecutionResult, executeBlock } from './execution.ts';
+import { blaming, ownIn, type PlannedBlock, planBlock } from './execution.ts';
 import {
   applyBlock,
   expire,
   type Head,
   installParameters,
+  nameAfter,
   rewindParameters,
   settleBlock,
   undoBlock,
 } from './parameters.ts';
 import type { ExecutionInput, ReplicatedParameters } from './replicated-parameters.ts';
 import { keepingStatistics } from './running-statistics.ts';
+import type { Vector } from './shards/sharded.ts';
 
 /** An interface whose methods return their results directly. */
 export type Synchronous<Calls> = {
@@ -25,10 +27,11 @@ export type Synchronous<Calls> = {
 /** Where θ is kept as files. Reading throws `EngineError` `bad-snapshot` unless the bytes are `tensors`. */
 export interface ParameterFiles {
   /** Returns the file's path. */
-  writeSnapshot(values: Float32Array, height: number, tensors: Cid): string;
-  readSnapshot(path: string, length: number, tensors: Cid): Float32Array;
-  writeFork(values: Float32Array): void;
-  readFork(length: number, tensors: Cid): Float32Array;
+  writeSnapshot(values: Vector, height: number, tensors: Cid): string;
+  /** The file is open until `use` returns. */
+  readSnapshot(path: string, length: number, tensors: Cid, use: (values: Vector) => void): void;
+  writeFork(values: Vector): void;
+  readFork(length: number, tensors: Cid, use: (values: Vector) => void): void;
 }
 
 export interface ParametersComponents {
@@ -42,17 +45,24 @@ export interface ParametersComponents {
   save(): void;
 }
 
-/** `ReplicatedParameters` over a head. Where the head has a part of θ, every `tensors` is the name of that part. */
+interface Executed {
+  readonly planned: PlannedBlock;
+  readonly tensors: Cid;
+}
+
+/** `ReplicatedParameters` over a head. */
 export function holdParameters(components: ParametersComponents): Synchronous<ReplicatedParameters> {
   const { reader, files, onMoved, save } = components;
   /** From `execute`, for `apply`; valid until θ moves on. */
-  const results = new BoundedCache<ExecutionResult>(executionsMax);
+  const results = new BoundedCache<Executed>(executionsMax);
 
-  function resultOf(execution: ExecutionInput, blobs: Blobs): ExecutionResult {
-    const key = JSON.stringify(execution);
-    const result = results.get(key) ?? executeBlock(components.head(), reader, execution, blobs);
-    results.set(key, result, 1);
-    return result;
+  function execute(execution: ExecutionInput, blobs: Blobs): Executed {
+    const head = components.head();
+    const planned = planBlock(head, reader, execution, blobs);
+    return {
+      planned,
+      tensors: blaming(execution, () => nameAfter(head, execution.parent, planned.step).cid),
+    };
   }
 
   function replaced(): void {
@@ -63,7 +73,12 @@ export function holdParameters(components: ParametersComponents): Synchronous<Re
 
   return {
     validate: (blob, expected) => reader.validate(blob, expected),
-    execute: (execution, blobs) => resultOf(execution, blobs).tensors,
+    execute(execution, blobs) {
+      const key = JSON.stringify(execution);
+      const result = results.get(key) ?? execute(execution, blobs);
+      results.set(key, result, 1);
+      return result.tensors;
+    },
     apply(block, execution, blobs, own, carried = false) {
       const head = components.head();
       const { parent, height } = execution;
@@ -72,19 +87,25 @@ export function holdParameters(components: ParametersComponents): Synchronous<Re
           `apply: expected a child of the head ${head.position.block}, got one of ${parent}`,
           { code: 'unknown-parent', block, parent, head: head.position.block },
         );
-      const { after } = resultOf(execution, blobs);
+      const planned =
+        results.get(JSON.stringify(execution))?.planned ?? planBlock(head, reader, execution, blobs);
       results.clear();
       reader.noteBlock(execution);
-      const ours = new Set([...own, ...head.sent.map(({ delta }) => delta.blob)]);
-      const { moments, ...read } = reader.readBlock(head, execution, blobs, ours);
-      if (!own.every((blob) => read.own.some((input) => input.blob === blob)))
+      const ours = ownIn(planned, new Set([...own, ...head.sent.map(({ delta }) => delta.blob)]));
+      if (!own.every((blob) => ours.some((input) => input.blob === blob)))
         throw new EngineError(`apply: own blobs ${own.join(', ')} are not all among the inputs`, {
           code: 'missing-blob',
           own,
         });
-      keepingStatistics(head, reader.run, () =>
-        applyBlock(head, { position: { block, height }, after, carried, ...read }),
-      );
+      const { step, moments } = planned;
+      const change = {
+        position: { block, height },
+        step,
+        carried,
+        own: ours,
+        mean: head.shift && planned.mean,
+      };
+      keepingStatistics(head, reader.run, () => blaming(execution, () => applyBlock(head, change)));
       onMoved({ height, moments });
     },
     undo(block) {
@@ -94,19 +115,21 @@ export function holdParameters(components: ParametersComponents): Synchronous<Re
     settle: (block) => settleBlock(components.head(), block),
     expire: (blob) => expire(components.head(), blob),
     snapshot() {
-      const { parameters, position } = components.head();
-      const { cid: tensors, manifest } = nameVector(parameters, reader.hash);
+      const head = components.head();
+      const { parameters, position } = head;
+      const { cid: tensors, manifest } = nameAfter(head, position.block);
       const path = files.writeSnapshot(parameters, position.height, tensors);
       return { path, ...position, tensors, chunks: manifest.chunks, size: manifest.size };
     },
     install({ path, block, height, tensors, own }) {
       const head = components.head();
-      const values = files.readSnapshot(path, head.parameters.length, tensors);
       const taken = head.sent.flatMap(({ delta: { blob }, decoded }) => {
         const clip = own.find((each) => each.blob === blob)?.clip;
         return clip === undefined ? [] : [{ blob, clip, decoded }];
       });
-      installParameters(head, values, { block, height }, taken);
+      files.readSnapshot(path, head.parameters.length, tensors, (values) =>
+        installParameters(head, values, { block, height }, taken),
+      );
       replaced();
     },
     fork(block) {
@@ -121,7 +144,9 @@ export function holdParameters(components: ParametersComponents): Synchronous<Re
     },
     rewind({ block, height, tensors, carry }) {
       const head = components.head();
-      rewindParameters(head, files.readFork(head.parameters.length, tensors), { block, height }, carry);
+      files.readFork(head.parameters.length, tensors, (values) =>
+        rewindParameters(head, values, { block, height }, carry),
+      );
       replaced();
     },
   };

@@ -1,6 +1,7 @@
 /** The parameters θ that all peers compute alike from the blocks of the ledger, and a peer's own deltas. */
 
 export { type DeltaCounters, encodeTrained } from './contribution.ts';
+export { createHead, createObserverHead, withTraining } from './create-head.ts';
 export { DeltaReader, type SaidMoments, type ScoredDelta } from './delta-reader.ts';
 export { errorFeedbackOf } from './error-feedback.ts';
 export { holdParameters, type ParameterFiles, type Synchronous } from './hold-parameters.ts';
@@ -10,18 +11,29 @@ export {
   type EncodedDelta,
   giveUpTrained,
   type Head,
+  isTrainingHead,
+  type TrainingHead,
   undoBlock,
 } from './parameters.ts';
 export {
   type CheckpointArray,
   type CheckpointContents,
   type CheckpointReader,
-  createHead,
   describeHead,
   restoreHead,
 } from './parameters-checkpoint.ts';
 export type { ExecutionInput, ReplicatedParameters } from './replicated-parameters.ts';
 export { adoptStatistics } from './running-statistics.ts';
+export {
+  createJobRunner,
+  type FileVector,
+  inThisThread,
+  type ShardJob,
+  type ShardPlatform,
+  type ShardRunner,
+  type Vector,
+} from './shards/sharded.ts';
+export { copyVector, nameOfVector } from './shards/whole-vectors.ts';
 export type { CoordinateRange } from './vectors/array-loops.ts';
 export { createVectorMemory } from './vectors/vector-memory.ts';
 export type { FlatVector, VectorMemory } from './vectors/wasm-memory.ts';

@@ -1,10 +1,12 @@
-/** A head as a checkpoint's facts and arrays, and back. The order of the arrays is the order of `describeHead`. */
-import { assert, type Cid } from '@murmuration/base';
-import { chunkLength } from '@murmuration/delta';
-import type { AppliedBlock, BlockPosition, EncodedDelta, ErrorFeedback, Head } from './parameters.ts';
-import type { SparseVector } from './vectors/sparse-vector.ts';
+/** A head as a checkpoint's facts and arrays, and back. The arrays are its vectors, then those of its deltas. */
+import type { Cid } from '@murmuration/base';
+import { type Packed, pack, unpack } from './packed-arrays.ts';
+import type { AppliedBlock, BlockPosition, EncodedDelta, Head } from './parameters.ts';
+import type { Vector } from './shards/sharded.ts';
+import type { SparseShards } from './shards/sparse.ts';
+import { copyVector, placeValues } from './shards/whole-vectors.ts';
 
-export type CheckpointArray = Float32Array | Uint32Array;
+export type CheckpointArray = Vector | Uint32Array;
 
 /** What one checkpoint holds: facts that dag-cbor can carry, and arrays that go with them. */
 export interface CheckpointContents {
@@ -17,116 +19,75 @@ export interface CheckpointReader {
   /** The bytes of a small array. */
   take(): ArrayBuffer;
   /** Reads a vector in place; without a target, skips it. False if it was saved empty: the target is unchanged. */
-  fill(target: Float32Array | undefined): boolean;
+  fill(target: Vector | undefined): boolean;
 }
 
-interface AppliedFacts {
-  readonly position: BlockPosition;
-  readonly parent: BlockPosition;
-  readonly carried: boolean;
-  readonly own: readonly {
-    readonly blob: Cid;
-    readonly clip: number;
-    readonly delta: EncodedDelta | null;
-  }[];
-  readonly hasMean: boolean;
+type Deltas = Pick<Head, 'sent' | 'applied'>;
+
+/** Checkpoints of version 8 hold deltas decoded, and all old values of θ that a block changed. */
+interface DecodedFacts {
+  readonly sent: readonly EncodedDelta[];
+  readonly applied: readonly (Pick<AppliedBlock, 'position' | 'parent' | 'carried'> & {
+    readonly own: readonly {
+      readonly blob: Cid;
+      readonly clip: number;
+      readonly delta: EncodedDelta | null;
+    }[];
+    readonly hasMean: boolean;
+  })[];
 }
 
-interface HeadFacts {
+type HeadFacts = {
   readonly position: BlockPosition;
   readonly ahead: number;
-  readonly sent: readonly EncodedDelta[];
   readonly newest: Cid | null;
-  readonly applied: readonly AppliedFacts[];
-}
+} & ({ readonly deltas: Packed } | DecodedFacts);
 
-const sparseArrays = ({ indices, values }: SparseVector): CheckpointArray[] => [indices, values];
-
-const appliedFacts = ({ position, parent, carried, own, mean }: AppliedBlock): AppliedFacts => ({
-  position,
-  parent,
-  carried,
-  hasMean: mean !== undefined,
-  own: own.map(({ blob, clip, delta = null }) => ({ blob, clip, delta })),
-});
-
-const appliedArrays = ({ before, own, mean }: AppliedBlock): CheckpointArray[] =>
-  [before, ...own.map(({ decoded }) => decoded), ...(mean ? [mean] : [])].flatMap(sparseArrays);
+const absent = new Float32Array();
 
 /** What must be kept of a head. */
 export function describeHead(head: Head): CheckpointContents {
-  const { position, ahead, parameters, local, residual, shift, sent, applied } = head;
-  const state: HeadFacts = {
+  const {
     position,
     ahead,
-    sent: sent.map(({ delta }) => delta),
-    newest: head.newest ?? null,
-    applied: applied.map(appliedFacts),
-  };
+    parameters,
+    local = absent,
+    residual = absent,
+    shift = absent,
+    sent,
+    applied,
+  } = head;
+  const { packed, arrays } = pack({ sent, applied } satisfies Deltas);
+  const state: HeadFacts = { position, ahead, newest: head.newest ?? null, deltas: packed };
+  return { state, arrays: [parameters, local, residual, ...(head.errors.shift ? [shift] : []), ...arrays] };
+}
+
+function readDecoded(facts: DecodedFacts, arrays: CheckpointReader): Deltas {
+  const sparse = (): SparseShards =>
+    placeValues(new Uint32Array(arrays.take()), new Float32Array(arrays.take()));
   return {
-    state,
-    arrays: [
-      parameters,
-      local,
-      residual,
-      ...(shift ? [shift.values] : []),
-      ...sent.flatMap(({ decoded }) => sparseArrays(decoded)),
-      ...applied.flatMap(appliedArrays),
-    ],
+    sent: facts.sent.map((delta) => ({ delta, decoded: sparse() })),
+    applied: facts.applied.map(({ own, hasMean, ...block }) => ({
+      ...block,
+      step: { update: undefined, outerStep: 0, values: sparse() },
+      own: own.map(({ blob, clip, delta }) => ({ blob, clip, delta: delta ?? undefined, decoded: sparse() })),
+      mean: hasMean ? sparse() : undefined,
+    })),
   };
 }
 
 /** Fills a head from what `describeHead` gave. */
 export function restoreHead(head: Head, state: unknown, arrays: CheckpointReader): void {
   const facts = state as HeadFacts;
-  const sparse = (): SparseVector => ({
-    indices: new Uint32Array(arrays.take()),
-    values: new Float32Array(arrays.take()),
-  });
   arrays.fill(head.parameters);
-  if (!arrays.fill(head.local)) head.local.set(head.parameters);
+  if (!arrays.fill(head.local) && head.local) copyVector(head.runner, head.parameters, head.local);
   arrays.fill(head.residual);
-  if (head.shift) arrays.fill(head.shift.values);
+  if (head.errors.shift) arrays.fill(head.shift);
   head.position = facts.position;
   head.ahead = facts.ahead;
   head.newest = facts.newest ?? undefined;
-  head.sent = facts.sent.map((delta) => ({ delta, decoded: sparse() }));
-  head.applied = facts.applied.map(
-    ({ position, parent, carried, own, hasMean }): AppliedBlock => ({
-      position,
-      parent,
-      carried,
-      before: sparse(),
-      own: own.map(({ blob, clip, delta }) => ({ blob, clip, delta: delta ?? undefined, decoded: sparse() })),
-      mean: hasMean ? sparse() : undefined,
-    }),
-  );
-}
-
-/** A head at genesis. `parameters` is θ from coordinate `start` on, which must begin a chunk of deltas. */
-export function createHead(
-  parameters: Float32Array,
-  local: Float32Array,
-  genesis: Cid,
-  errors: ErrorFeedback,
-  start = 0,
-): Head {
-  assert(
-    start >= 0 && start % chunkLength === 0,
-    `a range that starts at a multiple of ${chunkLength}, got ${start}`,
-  );
-  local.set(parameters);
-  return {
-    errors,
-    range: { start, end: start + parameters.length },
-    parameters,
-    local,
-    residual: new Float32Array(parameters.length),
-    ahead: 0,
-    shift: errors.shift && { ...errors.shift, values: new Float32Array(parameters.length) },
-    position: { block: genesis, height: 0 },
-    applied: [],
-    sent: [],
-    newest: undefined,
-  };
+  const { sent, applied } =
+    'deltas' in facts ? (unpack(facts.deltas, () => arrays.take()) as Deltas) : readDecoded(facts, arrays);
+  head.sent = sent;
+  head.applied = applied;
 }

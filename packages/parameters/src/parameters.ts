@@ -1,5 +1,5 @@
 /**
- * The numbers that a peer's life is about, as flat vectors over one range of coordinates: θ, which blocks make and everybody has;
+ * The numbers that a peer's life is about, as flat vectors: θ, which blocks make and everybody has;
  * θ_local, which inner steps move; the residual e, what no delta has said yet. Own deltas Δ̂ are *sent* until a block
  * has them.
  *
@@ -9,15 +9,18 @@
  * θ_local by as much; when it takes a delta of ours, clip·Δ̂ leaves θ_local, as θ has it now. `shift.ts` adds what the
  * run's shift is, if it has one.
  *
- * Memory is what bounds a model, so nothing here copies a whole vector: a block's undo record holds the old values of θ
- * at the coordinates of its deltas.
+ * Memory is what bounds a model, so each change is a pass over shards (`shards/tasks.ts`), and nothing copies a whole
+ * vector or holds a decoded delta.
  */
-import { type Cid, EngineError } from '@murmuration/base';
-import { chunkLength, type VectorSource } from '@murmuration/delta';
+import { type Cid, EngineError, type NamedBlob } from '@murmuration/base';
 import { undoMax } from './defaults.ts';
-import { type Shift, type ShiftSettings, shiftBack, shiftBy } from './shift.ts';
-import { type CoordinateRange, runOverArrays } from './vectors/array-loops.ts';
-import { add, gather, type SparseVector } from './vectors/sparse-vector.ts';
+import type { StepPiece } from './shards/outer-step.ts';
+import { runPass, type Shard, type ShardRunner, type Vector } from './shards/sharded.ts';
+import { type Mean, nothing, pieceOf, type Sparse, type SparseShards } from './shards/sparse.ts';
+import type { TaskInput } from './shards/tasks.ts';
+import { nameShards } from './shards/whole-vectors.ts';
+import type { ShiftSettings } from './shift.ts';
+import type { CoordinateRange } from './vectors/array-loops.ts';
 
 /** Where θ stands. */
 export interface BlockPosition {
@@ -43,26 +46,34 @@ export interface EncodedDelta {
 /** Our delta on its way into a block. */
 export interface SentDelta {
   readonly delta: EncodedDelta;
-  readonly decoded: SparseVector;
+  readonly decoded: Sparse;
 }
 
 /** Our delta as a block takes it. */
 export interface OwnInclusion {
   readonly blob: Cid;
   readonly clip: number;
-  readonly decoded: SparseVector;
+  readonly decoded: Sparse;
+}
+
+/** What a block does to θ: a step against the update, and new `values` at coordinates that the update leaves out. */
+export interface OuterStep {
+  readonly update: Mean | undefined;
+  readonly outerStep: number;
+  readonly values: SparseShards;
 }
 
 /** What takes an applied block back. */
 export interface AppliedBlock {
   readonly position: BlockPosition;
   readonly parent: BlockPosition;
-  readonly before: SparseVector;
+  /** Its `values` are the old ones that adding the update does not restore. */
+  readonly step: OuterStep;
   /** The local parameters did not move along. */
   readonly carried: boolean;
   /** Our deltas in it; `delta` is absent where that one was not on its way: an expired one can be in a block, too. */
   readonly own: readonly (OwnInclusion & { readonly delta: EncodedDelta | undefined })[];
-  readonly mean: SparseVector | undefined;
+  readonly mean: Sparse | undefined;
 }
 
 export interface ErrorFeedback {
@@ -73,17 +84,16 @@ export interface ErrorFeedback {
   readonly shift?: ShiftSettings;
 }
 
-/** All of a peer's parameters, as they stand after the newest block that was applied. */
+/** A peer's parameters, as they stand after the newest block that was applied. An observer has only θ. */
 export interface Head {
   readonly errors: ErrorFeedback;
-  /** The coordinates of θ that the vectors hold; all indices in a head count from its start. */
-  readonly range: CoordinateRange;
-  readonly parameters: Float32Array;
-  readonly local: Float32Array;
-  readonly residual: Float32Array;
+  readonly runner: ShardRunner;
+  readonly parameters: Vector;
+  readonly local: Vector | undefined;
+  readonly residual: Vector | undefined;
   /** ρ of this residual. */
   ahead: number;
-  readonly shift: Shift | undefined;
+  readonly shift: Vector | undefined;
   position: BlockPosition;
   /** Oldest first; each one's parent is the position of the one before. */
   applied: readonly AppliedBlock[];
@@ -93,65 +103,50 @@ export interface Head {
   newest: Cid | undefined;
 }
 
-/** Writes values into θ; θ_local moves by as much, or stays. */
-function moveTo(head: Head, { indices, values }: SparseVector, carried: boolean): void {
-  const { parameters, local } = head;
-  for (let j = 0; j < indices.length; j++) {
-    const i = indices[j] as number;
-    const after = values[j] as number;
-    if (!carried) local[i] = (local[i] as number) + (after - (parameters[i] as number));
-    parameters[i] = after;
-  }
+/** The head of a peer that trains, or has trained. */
+export interface TrainingHead<Values extends Vector = Vector> extends Head {
+  readonly parameters: Values;
+  readonly local: Values;
+  readonly residual: Values;
+  readonly shift: Values | undefined;
 }
 
-/** The coordinates of a vector of this length outside of some ranges, which rise. */
-function outside(kept: readonly CoordinateRange[], length: number): CoordinateRange[] {
-  const starts = [0, ...kept.map(({ end }) => end)];
-  const ends = [...kept.map(({ start }) => start), length];
-  return starts.map((start, index) => ({ start, end: ends[index] as number }));
+export const isTrainingHead = (head: Head): head is TrainingHead => head.local !== undefined;
+
+/** The coordinates of a shard outside of some ranges, which rise; counted from its start. */
+function outside(kept: readonly CoordinateRange[], shard: Shard): CoordinateRange[] {
+  const within = kept.filter(({ start, end }) => start < shard.end && end > shard.start);
+  const starts = [shard.start, ...within.map(({ end }) => end)];
+  const ends = [...within.map(({ start }) => start), shard.end];
+  return starts
+    .map((start, index) => ({ start: start - shard.start, end: (ends[index] as number) - shard.start }))
+    .filter(({ start, end }) => start < end);
 }
+
+const sentIn = ({ sent }: Head, shard: Shard) => sent.map(({ decoded }) => pieceOf(decoded, shard));
 
 /**
  * What was trained since the last delta goes on in the residual: e becomes u = β·e + D, rounded to float32, and θ_local
  * is θ − ρ·u − ΣΔ̂. The ranges `kept`, which rise, stay as they are.
  */
-export function gatherTrained(head: Head, kept: readonly CoordinateRange[] = []): void {
-  const { parameters, local, residual, ahead, errors, sent, position } = head;
-  const nextAhead = errors.aheadAt(position.height + 1);
-  for (const { decoded } of sent) add(local, decoded, 1);
-  for (const range of outside(kept, local.length))
-    runOverArrays(
-      'gather',
-      range,
-      { parameters, residual, local },
-      { feedback: errors.feedback, ahead, nextAhead },
-    );
-  for (const { decoded } of sent) add(local, decoded, -1);
-  head.ahead = nextAhead;
-}
-
-/** Every `count`-th chunk, from the one of this number on. */
-export interface Fragment {
-  readonly index: number;
-  readonly count: number;
-}
-
-/** What a delta has to say of the residual: all, or one fragment; 0 elsewhere. */
-export function message(residual: Float32Array, fragment: Fragment = { index: 0, count: 1 }): VectorSource {
-  const nothing = new Float32Array(fragment.count > 1 ? chunkLength : 0);
-  return {
-    length: residual.length,
-    chunk: (start, end) =>
-      (start / chunkLength) % fragment.count === fragment.index
-        ? residual.subarray(start, end)
-        : nothing.subarray(0, end - start),
-  };
+export function gatherTrained(head: TrainingHead, kept: readonly CoordinateRange[] = []): void {
+  const { parameters, local, residual, ahead, errors, position } = head;
+  const scalars = { feedback: errors.feedback, ahead, nextAhead: errors.aheadAt(position.height + 1) };
+  runPass(head.runner, 'gather', { parameters, residual, local }, (shard) => ({
+    sent: sentIn(head, shard),
+    ranges: outside(kept, shard),
+    scalars,
+  }));
+  head.ahead = scalars.nextAhead;
 }
 
 /** A delta of the residual is on its way: what it says is unsaid no more, and in θ_local. */
-export function send(head: Head, sent: SentDelta): void {
-  add(head.residual, sent.decoded, -1);
-  add(head.local, sent.decoded, head.ahead - 1);
+export function send(head: TrainingHead, sent: SentDelta): void {
+  const { residual, local, ahead } = head;
+  runPass(head.runner, 'send', { residual, local }, (shard) => ({
+    delta: pieceOf(sent.decoded, shard),
+    ahead,
+  }));
   head.sent = [...head.sent, sent];
   head.newest = sent.delta.blob;
 }
@@ -161,71 +156,82 @@ export function expire(head: Head, blob: Cid): void {
   head.sent = head.sent.filter(({ delta }) => delta.blob !== blob);
 }
 
-const nothing: SparseVector = { indices: new Uint32Array(), values: new Float32Array() };
-
 /**
  * Gives up what was trained and not sent, with the residual: θ_local is θ − ΣΔ̂ again, and with `all` θ itself. Then the
  * next delta takes back what a block still takes of ours.
  */
-export function giveUpTrained(head: Head, all: boolean): void {
-  const { parameters, local, residual, shift } = head;
-  if (all) {
-    head.sent = head.sent.map(({ delta }) => ({ delta, decoded: nothing }));
-    shift?.values.fill(0);
-  }
-  local.set(parameters);
-  residual.fill(0);
-  for (const { decoded } of head.sent) add(local, decoded, -1);
+export function giveUpTrained(head: TrainingHead, all: boolean): void {
+  const { parameters, local, residual } = head;
+  if (all) head.sent = head.sent.map(({ delta }) => ({ delta, decoded: [] }));
+  const shift = all ? head.shift : undefined;
+  runPass(head.runner, 'giveUp', { parameters, residual, local, shift }, (shard) => sentIn(head, shard));
 }
 
-/** What a block takes of our deltas leaves θ_local. */
-function includeOwn(
-  head: Head,
-  own: readonly OwnInclusion[],
-  mean: SparseVector | undefined,
-): AppliedBlock['own'] {
+/** The step of a block without contributions. */
+export const noStep: OuterStep = { update: undefined, outerStep: 0, values: [] };
+
+const changes = ({ update, values }: OuterStep): boolean =>
+  update !== undefined || values.some(({ indices }) => indices.length > 0);
+
+const stepIn = ({ update, outerStep, values }: OuterStep, shard: Shard): StepPiece => ({
+  update: update ? pieceOf(update, shard) : nothing,
+  outerStep,
+  values: values[shard.index] ?? nothing,
+});
+
+type BlockChange = Pick<AppliedBlock, 'step' | 'carried' | 'own' | 'mean'>;
+
+/** Runs a task over the vectors that a block moves; nothing where it moves none. */
+function passOver<Name extends 'apply' | 'undo'>(head: Head, task: Name, block: BlockChange) {
+  const { step, carried, own, mean } = block;
+  if (!changes(step) && own.length === 0) return [];
+  const { parameters, local, errors } = head;
+  const shift = own.length > 0 ? head.shift : undefined;
+  const inputOf = (shard: Shard): TaskInput<'apply'> => ({
+    step: stepIn(step, shard),
+    carried,
+    own: own.map(({ decoded, clip, delta }) => ({
+      decoded: pieceOf(decoded, shard),
+      clip,
+      wasSent: !!delta,
+    })),
+    mean: mean && pieceOf(mean, shard),
+    shift: errors.shift,
+  });
+  return runPass(head.runner, task as 'apply', { parameters, local, shift }, inputOf);
+}
+
+/** Notes which of our deltas in a block were on their way; they are no more. */
+function takeSent(head: Head, own: readonly OwnInclusion[]): AppliedBlock['own'] {
   return own.map((inclusion) => {
     const sent = head.sent.find(({ delta }) => delta.blob === inclusion.blob);
     expire(head, inclusion.blob);
-    add(head.local, inclusion.decoded, inclusion.clip);
-    if (head.shift && sent) shiftBy(head.shift, inclusion, mean, head.local);
     return { ...inclusion, delta: sent?.delta };
   });
 }
 
-/** Makes θ that of a block, whose values at the changed coordinates are `after`. */
+/** Makes θ that of a block. What the block takes of our deltas leaves θ_local. */
 export function applyBlock(
   head: Head,
   block: {
     readonly position: BlockPosition;
-    readonly after: SparseVector;
+    readonly step: OuterStep;
     readonly own?: readonly OwnInclusion[];
     /** That of all its deltas, for a shift to learn from. */
-    readonly mean?: SparseVector | undefined;
+    readonly mean?: Sparse | undefined;
     readonly carried?: boolean;
   },
 ): void {
-  const { position, after, own = [], mean, carried = false } = block;
-  const changes = after.indices.length > 0;
-  if (changes && head.applied.filter(({ before }) => before.indices.length > 0).length >= undoMax)
+  const { position, step, carried = false } = block;
+  if (changes(step) && head.applied.filter((applied) => changes(applied.step)).length >= undoMax)
     throw new EngineError(`${undoMax} applied blocks are not settled: block ${position.block} must wait`, {
       code: 'undo-limit',
       block: position.block,
     });
-  const before = gather(head.parameters, after.indices);
-  moveTo(head, after, carried);
-  const taken = includeOwn(head, own, mean);
-  head.applied = [
-    ...head.applied,
-    {
-      position,
-      parent: head.position,
-      before,
-      carried,
-      own: taken,
-      mean: taken.length > 0 ? mean : undefined,
-    },
-  ];
+  const own = takeSent(head, block.own ?? []);
+  const change = { step, carried, own, mean: own.length > 0 ? block.mean : undefined };
+  const values = passOver(head, 'apply', change);
+  head.applied = [...head.applied, { ...change, position, parent: head.position, step: { ...step, values } }];
   head.position = position;
 }
 
@@ -237,12 +243,11 @@ export function undoBlock(head: Head, block: Cid): void {
       `expected the newest applied block ${last?.position.block ?? '(none can be undone)'}, got ${block}`,
       { code: 'not-undoable', block, head: head.position.block },
     );
-  for (const { delta, ...own } of last.own.toReversed()) {
-    if (head.shift && delta) shiftBack(head.shift, own, last.mean, head.local);
-    add(head.local, own.decoded, -own.clip);
-    if (delta) head.sent = [{ delta, decoded: own.decoded }, ...head.sent];
-  }
-  moveTo(head, last.before, last.carried);
+  passOver(head, 'undo', last);
+  head.sent = [
+    ...last.own.flatMap(({ delta, decoded }) => (delta ? [{ delta, decoded }] : [])),
+    ...head.sent,
+  ];
   head.applied = head.applied.slice(0, -1);
   head.position = last.parent;
 }
@@ -253,57 +258,39 @@ export function settleBlock(head: Head, block: Cid): void {
   head.applied = head.applied.slice(index + 1);
 }
 
-/** Puts values into θ; gives those that were there. */
-function exchange(parameters: Float32Array, { indices, values }: SparseVector): SparseVector {
-  const before = gather(parameters, indices);
-  for (let j = 0; j < indices.length; j++) parameters[indices[j] as number] = values[j] as number;
-  return before;
+/** The steps to take back, newest first, for θ as it was after `block`. Throws `EngineError` `unknown-parent`. */
+export function stepsSince({ applied, position }: Head, block: Cid): OuterStep[] {
+  if (position.block === block) return [];
+  const index = applied.findLastIndex(({ parent }) => parent.block === block);
+  if (index < 0)
+    throw new EngineError(
+      `expected the head ${position.block} or a block before it that can be undone, got ${block}`,
+      { code: 'unknown-parent', block, head: position.block },
+    );
+  return applied
+    .slice(index)
+    .map(({ step }) => step)
+    .reverse();
 }
 
-/**
- * Lends θ as it was after `block`: the newest block's, or that of one which can be gone back to. `use` sees it in place
- * of the head's; every bit is back when this returns, or throws.
- */
-export function withParametersAfter<Result>(
-  head: Head,
-  block: Cid,
-  use: (parameters: Float32Array) => Result,
-): Result {
-  const { parameters, applied } = head;
-  const depth =
-    head.position.block === block
-      ? 0
-      : applied.toReversed().findIndex(({ parent }) => parent.block === block) + 1;
-  if (depth === 0 && head.position.block !== block)
-    throw new EngineError(
-      `expected the head ${head.position.block} or a block before it that can be undone, got ${block}`,
-      { code: 'unknown-parent', block, head: head.position.block },
-    );
-  const undone = applied.slice(applied.length - depth).reverse();
-  const taken = undone.map(({ before }) => exchange(parameters, before));
-  try {
-    return use(parameters);
-  } finally {
-    for (const values of taken.reverse()) exchange(parameters, values);
-  }
+/** The name of θ after `parent`, and after one more step. θ stays as it is. Throws as `stepsSince`. */
+export function nameAfter(head: Head, parent: Cid, step: OuterStep = noStep): NamedBlob {
+  const { parameters } = head;
+  const undone = stepsSince(head, parent).filter(changes);
+  const digests = runPass(head.runner, 'hash', { parameters }, (shard) => ({
+    undo: undone.map((each) => stepIn(each, shard)),
+    step: changes(step) ? stepIn(step, shard) : undefined,
+  }));
+  return nameShards(digests, parameters.length);
 }
 
 /**
  * Puts θ back to an earlier value; θ_local moves along, or stays (`carry`) where it is. No delta is on its way any
  * more: the next one says again what they said, and corrects that if a block takes them.
  */
-export function rewindParameters(
-  head: Head,
-  values: Float32Array,
-  position: BlockPosition,
-  carry: boolean,
-): void {
-  const { parameters, local } = head;
-  for (let i = 0; i < values.length; i++) {
-    const after = values[i] as number;
-    if (!carry) local[i] = after + ((local[i] as number) - (parameters[i] as number));
-    parameters[i] = after;
-  }
+export function rewindParameters(head: Head, values: Vector, position: BlockPosition, carry: boolean): void {
+  const local = carry ? undefined : head.local;
+  runPass(head.runner, 'rebase', { parameters: head.parameters, values, local }, () => true);
   head.position = position;
   head.applied = [];
   head.sent = [];
@@ -315,11 +302,11 @@ export function rewindParameters(
  */
 export function installParameters(
   head: Head,
-  values: Float32Array,
+  values: Vector,
   position: BlockPosition,
   own: readonly OwnInclusion[],
 ): void {
-  includeOwn(head, own, undefined);
+  passOver(head, 'apply', { step: noStep, carried: false, own: takeSent(head, own), mean: undefined });
   const { sent } = head;
   rewindParameters(head, values, position, false);
   head.sent = sent;

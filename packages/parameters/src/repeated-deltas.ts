@@ -1,6 +1,16 @@
-import { innerProducts, type SparseDelta } from '@murmuration/delta';
+import { innerProducts, placeOf, type SparseDelta } from '@murmuration/delta';
 import { comparedValues, copyResemblance } from './defaults.ts';
-import { sliceOf } from './vectors/sparse-vector.ts';
+import type { CoordinateRange } from './vectors/array-loops.ts';
+
+/** A delta's values in a range, with indices from the range's start. */
+function sliceOf({ indices, values }: SparseDelta, { start, end }: CoordinateRange): SparseDelta {
+  const [from, to] = [placeOf(indices, start), placeOf(indices, end)];
+  return {
+    length: end - start,
+    indices: indices.subarray(from, to).map((index) => index - start),
+    values: values.subarray(from, to),
+  };
+}
 
 /**
  * For each delta those among `others` that are nearly the same, in a range of θ that begins at a share of it. All are

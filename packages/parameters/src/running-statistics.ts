@@ -3,30 +3,60 @@
  * move them, so another peer's outlier never enters them, and each delta carries them whole.
  */
 import type { RunConfig } from '@murmuration/base';
-import { areValidStatistics, statisticsIndices } from '@murmuration/delta';
-import type { Head } from './parameters.ts';
-import { gather } from './vectors/sparse-vector.ts';
+import { areValidStatistics, averageStatistics, statisticsIndices } from '@murmuration/delta';
+import type { ReadInput } from './delta-reader.ts';
+import { type Head, stepsSince, type TrainingHead } from './parameters.ts';
+import type { ExecutionInput } from './replicated-parameters.ts';
+import { shardAt } from './shards/sharded.ts';
+import type { SparseShards } from './shards/sparse.ts';
+import { assignValues, placeValues, valuesAt } from './shards/whole-vectors.ts';
 
 type Run = Pick<RunConfig, 'delta'>;
 
 /** The peer continues from the statistics of θ. Does nothing in a run that shares none. */
-export function adoptStatistics({ parameters, local }: Head, { delta }: Run): void {
-  for (const index of statisticsIndices(delta.statistics)) local[index] = parameters[index] as number;
+export function adoptStatistics({ runner, parameters, local }: Head, { delta }: Run): void {
+  if (!delta.statistics || !local) return;
+  const indices = statisticsIndices(delta.statistics);
+  assignValues(runner, local, placeValues(indices, valuesAt(runner, parameters, indices)));
 }
 
 /** Runs `move`, which leaves the peer's own statistics unchanged. */
-export function keepingStatistics({ local }: Head, { delta }: Run, move: () => void): void {
-  const { indices, values } = gather(local, statisticsIndices(delta.statistics));
+export function keepingStatistics({ runner, local }: Head, { delta }: Run, move: () => void): void {
+  const indices = statisticsIndices(delta.statistics);
+  const own = local ? placeValues(indices, valuesAt(runner, local, indices)) : [];
   move();
-  for (const [at, index] of indices.entries()) local[index] = values[at] as number;
+  if (local) assignValues(runner, local, own);
 }
 
 /** The statistics for the next delta. Invalid ones, as after an overflow, are not sent, and are replaced by θ's. */
-export function statisticsToSend(head: Head, run: Run): Float32Array | undefined {
+export function statisticsToSend(head: TrainingHead, run: Run): Float32Array | undefined {
   const { statistics: layers } = run.delta;
   if (!layers) return undefined;
-  const { values } = gather(head.local, statisticsIndices(layers));
+  const values = valuesAt(head.runner, head.local, statisticsIndices(layers));
   if (areValidStatistics(values, layers)) return values;
   adoptStatistics(head, run);
   return undefined;
+}
+
+/** θ's statistics after an execution (R129); none where no input has any. Throws as `stepsSince`. */
+export function statisticsAfter(
+  head: Head,
+  { delta: { statistics: layers }, aggregation }: RunConfig,
+  { parent, outerStep }: ExecutionInput,
+  inputs: readonly ReadInput[],
+): SparseShards {
+  if (!layers || inputs.every(({ delta }) => delta.statistics.length === 0)) return [];
+  const indices = statisticsIndices(layers);
+  const now = valuesAt(head.runner, head.parameters, indices);
+  const known = new Map(Array.from(indices, (index, at) => [index, now[at] as number]));
+  // No update has a value at these coordinates, so undo records hold all their old values.
+  for (const { values } of stepsSince(head, parent))
+    for (const [shard, old] of values.entries()) {
+      const { start } = shardAt(shard, head.parameters.length);
+      for (const [at, index] of old.indices.entries())
+        if (known.has(start + index)) known.set(start + index, old.values[at] as number);
+    }
+  const weighted = inputs.map(({ weight, delta }) => ({ weight, statistics: delta.statistics }));
+  const current = Float32Array.from(known.values());
+  return placeValues(indices, averageStatistics(current, weighted, layers, { ...aggregation, outerStep }));
 }

@@ -9,7 +9,7 @@
  * shifts of all would add up to 0. The other is momentum: what all say goes on as gain ÷ decay of itself.
  */
 import { kappaMax } from '@murmuration/base';
-import { aggregate, type SparseDelta, type WeightedDelta } from '@murmuration/delta';
+import type { Mean } from './shards/sparse.ts';
 import { runOverArrays } from './vectors/array-loops.ts';
 import { add, type SparseVector } from './vectors/sparse-vector.ts';
 
@@ -19,8 +19,8 @@ export interface ShiftSettings {
   readonly decay: number;
 }
 
-export interface Shift extends ShiftSettings {
-  /** As long as θ. */
+interface Shift extends ShiftSettings {
+  /** Of one shard. */
   readonly values: Float32Array;
 }
 
@@ -34,10 +34,10 @@ interface SaidDelta {
 const meansTaken = 2;
 
 /** The weighted mean of clipped deltas, where those that do not say a coordinate count as 0. */
-export function meanOf(inputs: readonly WeightedDelta[], length: number): SparseDelta {
+export function meanOf(inputs: Mean['inputs']): Mean {
   const sum = inputs.reduce((total, { weight }) => total + weight, 0);
   const norm = Math.sqrt(inputs.reduce((total, { weight }) => total + weight * weight, 0));
-  return aggregate(inputs, { rule: 'mean', kappa: Math.min(kappaMax, sum / norm), length });
+  return { inputs, kappa: Math.min(kappaMax, sum / norm) };
 }
 
 /** Adds what a block shows to the shift and to the local parameters, which are ahead by it. */

@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { exampleRun, parseRunConfig, runDigest, runIdOf } from '@murmuration/base';
+import { decodeDelta } from '@murmuration/delta';
 import { sha256 } from '@murmuration/files';
 import { encodeTrained } from '../src/contribution.ts';
+import { createHead } from '../src/create-head.ts';
 import { DeltaReader } from '../src/delta-reader.ts';
 import { expire } from '../src/parameters.ts';
-import { createHead } from '../src/parameters-checkpoint.ts';
 import { errors, genesis, peer } from './heads.ts';
 
 const chunkLength = 4_096;
@@ -36,7 +37,7 @@ function chunksSaid(deltas: number, moved: readonly number[]): readonly (readonl
       moments: undefined,
     });
     expire(head, delta.blob);
-    const { indices } = reader.decode(delta.blob, delta.bytes, self, delta.base).delta;
+    const { indices } = decodeDelta(delta.bytes, { parameters }).delta;
     return [...new Set(Array.from(indices, (index) => Math.floor(index / chunkLength)))];
   });
 }

@@ -1,9 +1,20 @@
 /** Heads with random numbers, their blocks, and comparisons, that several tests share. */
 import assert from 'node:assert/strict';
 import { type Cid, cidOf, createRandom, type PeerId, peerIdOf } from '@murmuration/base';
-import { type ErrorFeedback, gatherTrained, type Head, type OwnInclusion, send } from '../src/parameters.ts';
-import { createHead } from '../src/parameters-checkpoint.ts';
+import { createHead } from '../src/create-head.ts';
+import {
+  type ErrorFeedback,
+  gatherTrained,
+  type OuterStep,
+  type OwnInclusion,
+  send,
+  type TrainingHead,
+} from '../src/parameters.ts';
+import { shardAt } from '../src/shards/sharded.ts';
+import { decodePiece, pieceOf, type Sparse } from '../src/shards/sparse.ts';
 import { add, type SparseVector } from '../src/vectors/sparse-vector.ts';
+
+export type Head = TrainingHead<Float32Array>;
 
 export const peer = (byte: number): PeerId => peerIdOf(new Uint8Array(32).fill(byte));
 export const block = (name: string): Cid => cidOf(new TextEncoder().encode(name), 'dag-cbor');
@@ -20,7 +31,7 @@ export function randomHead(seed: string, errorFeedback: ErrorFeedback = errors):
   const head = createHead(vector(), new Float32Array(length), genesis, errorFeedback);
   head.local.set(vector());
   head.residual.set(vector());
-  head.shift?.values.set(vector());
+  head.shift?.set(vector());
   head.ahead = errors.aheadAt(0);
   return head;
 }
@@ -31,15 +42,27 @@ export function randomSparse(seed: string): SparseVector {
   return { indices, values: Float32Array.from(indices, () => random.unit() * 2 - 1) };
 }
 
+/** The step of a block that sets these values. */
+export const stepTo = (values: SparseVector): OuterStep => ({
+  update: undefined,
+  outerStep: 0,
+  values: [values],
+});
+
+/** The values of a delta of one shard. */
+export const valuesOf = (decoded: Sparse): SparseVector =>
+  decodePiece(pieceOf(decoded, shardAt(0, length)), length);
+
 /** D: what was trained since the last delta. */
 export function trained({ parameters, local, residual, ahead, sent }: Head): Float32Array {
   const d = parameters.map((θ, i) => θ - ahead * (residual[i] as number) - (local[i] as number));
-  for (const { decoded } of sent) add(d, decoded, -1);
+  for (const { decoded } of sent) add(d, valuesOf(decoded), -1);
   return d;
 }
 
 /** Sends a delta of these values of the residual, without bytes; gives it as a block takes it. */
-export function sendGathered(head: Head, decoded: SparseVector, name = 'own', clip = 1): OwnInclusion {
+export function sendGathered(head: Head, values: SparseVector, name = 'own', clip = 1): OwnInclusion {
+  const decoded = [values];
   const blob = name as Cid;
   const { block: base, height: baseHeight } = head.position;
   const delta = { blob, bytes: new Uint8Array(), base, baseHeight, norm: 1, tokens: 1, steps: 1, loss: 1 };

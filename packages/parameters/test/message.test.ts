@@ -3,8 +3,9 @@ import { test } from 'node:test';
 import { createRandom } from '@murmuration/base';
 import { decodeDelta, encodeDelta, valueBits } from '@murmuration/delta';
 import { fc } from '../../../test/properties.ts';
-import { applyBlock, gatherTrained, message, settleBlock } from '../src/parameters.ts';
-import { createHead } from '../src/parameters-checkpoint.ts';
+import { createHead } from '../src/create-head.ts';
+import { applyBlock, gatherTrained, settleBlock } from '../src/parameters.ts';
+import { fragmentIn } from '../src/shards/tasks.ts';
 import {
   at,
   bits,
@@ -15,6 +16,7 @@ import {
   length,
   randomHead,
   sendGathered,
+  stepTo,
   trained,
 } from './heads.ts';
 
@@ -36,7 +38,7 @@ test('the residual is what was not said, to the bit, whatever k a peer takes fro
           u,
           d.map((value, i) => feedback * (e[i] as number) + value),
         );
-        const bytes = encodeDelta(message(head.residual), header, chosen);
+        const bytes = encodeDelta(head.residual, header, chosen);
         const { delta: decoded } = decodeDelta(bytes, { parameters: size });
         const expected = u.slice();
         decoded.indices.forEach((index, j) => {
@@ -45,7 +47,7 @@ test('the residual is what was not said, to the bit, whatever k a peer takes fro
         const own = [sendGathered(head, decoded)];
         assert.equal(bits(head.residual), bits(expected));
         const after = { indices: new Uint32Array(), values: new Float32Array() };
-        applyBlock(head, { position: at(`${round + 1}`, round + 1), after, own });
+        applyBlock(head, { position: at(`${round + 1}`, round + 1), step: stepTo(after), own });
         settleBlock(head, head.position.block);
       });
     }),
@@ -70,12 +72,12 @@ test('gatherTrained leaves the ranges that stay with a peer as they are', () => 
   }
 });
 
-test('message says one fragment only; in as many rounds as there are fragments it says all', () => {
+test('fragmentIn says one fragment only; in as many rounds as there are fragments it says all', () => {
   const size = 6 * 4_096 + 100;
   const residual = new Float32Array(size).fill(1);
   const times = new Map<number, number>();
   for (let index = 0; index < 3; index++) {
-    const source = message(residual, { index, count: 3 });
+    const source = fragmentIn(residual, 0, { index, count: 3 });
     for (let start = 0; start < size; start += 4_096) {
       const values = source.chunk(start, Math.min(size, start + 4_096));
       assert.equal(values.length, Math.min(4_096, size - start));

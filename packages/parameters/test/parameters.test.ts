@@ -1,21 +1,22 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Cid } from '@murmuration/base';
+import { type Cid, nameVector } from '@murmuration/base';
 import { readerOf } from '../../../test/checkpoint-reader.ts';
 import { fc } from '../../../test/properties.ts';
+import { createHead } from '../src/create-head.ts';
 import { undoMax } from '../src/defaults.ts';
 import {
   applyBlock,
   expire,
   installParameters,
+  nameAfter,
   type OwnInclusion,
   rewindParameters,
   settleBlock,
   undoBlock,
-  withParametersAfter,
 } from '../src/parameters.ts';
-import { createHead, describeHead, restoreHead } from '../src/parameters-checkpoint.ts';
-import { add, type SparseVector } from '../src/vectors/sparse-vector.ts';
+import { describeHead, restoreHead } from '../src/parameters-checkpoint.ts';
+import { add } from '../src/vectors/sparse-vector.ts';
 import {
   at,
   bits,
@@ -29,7 +30,9 @@ import {
   randomSparse,
   sendRandom,
   shifting,
+  stepTo,
   trained,
+  valuesOf,
 } from './heads.ts';
 
 /** How many own deltas each block has. */
@@ -44,7 +47,7 @@ test('undoBlock restores the bits of θ over any chain of blocks', () => {
         const own = allOf(count).map((i) => sendRandom(head, `${seed} ${index}/${i}`, 0.5));
         const after = randomSparse(`${seed} ${index}`);
         const θ = bits(head.parameters);
-        applyBlock(head, { position: at(`${index}`, index + 1), after, own });
+        applyBlock(head, { position: at(`${index}`, index + 1), step: stepTo(after), own });
         return θ;
       });
       for (const [index, θ] of [...before.entries()].reverse()) {
@@ -63,15 +66,15 @@ test('undoBlock takes back all that applyBlock did', () => {
     sendRandom(head, '3');
     const { sent } = head;
     const [local, e] = [head.local.slice(), bits(head.residual)];
-    const shift = head.shift?.values.slice() ?? new Float32Array(length);
+    const shift = head.shift?.slice() ?? new Float32Array(length);
     const [after, mean] = [randomSparse('after'), randomSparse('mean')];
-    applyBlock(head, { position: at('1', 1), after, own, mean });
+    applyBlock(head, { position: at('1', 1), step: stepTo(after), own, mean: [mean] });
     assert.equal(head.sent.length, 1);
     undoBlock(head, block('1'));
     assert.deepEqual(head.sent, sent);
     assert.equal(bits(head.residual), e);
     close(head.local, local);
-    close(head.shift?.values ?? new Float32Array(length), shift);
+    close(head.shift ?? new Float32Array(length), shift);
   }
 });
 
@@ -81,11 +84,11 @@ test('send leaves θ_local at θ − ρ·e and what is on its way; the residual 
   const d = trained(head);
   const { decoded } = sendRandom(head);
   const unsaid = e.map((value, i) => feedback * value + (d[i] as number));
-  add(unsaid, decoded, -1);
+  add(unsaid, valuesOf(decoded), -1);
   close(head.residual, unsaid);
   assert.equal(head.ahead, errors.aheadAt(1));
   const expected = head.parameters.map((value, i) => value - head.ahead * (unsaid[i] as number));
-  add(expected, decoded, -1);
+  add(expected, valuesOf(decoded), -1);
   close(head.local, expected);
   close(trained(head), new Float32Array(length));
 });
@@ -99,12 +102,12 @@ test('applyBlock takes what a block has of our deltas out of θ_local, and leave
   });
   close(trained(head), since);
   const own = [first, { ...third, clip: 0.25 }] as OwnInclusion[];
-  applyBlock(head, { position: at('1', 1), after: randomSparse('after'), own });
+  applyBlock(head, { position: at('1', 1), step: stepTo(randomSparse('after')), own });
   assert.deepEqual(
     head.sent.map(({ delta }) => delta.blob),
     [second?.blob],
   );
-  add(since, third?.decoded as SparseVector, 0.75);
+  add(since, valuesOf((third as OwnInclusion).decoded), 0.75);
   close(trained(head), since);
 });
 
@@ -114,7 +117,7 @@ test('applyBlock without the own delta leaves residual, what is on its way and w
   const { sent } = head;
   const before = trained(head);
   const e = bits(head.residual);
-  applyBlock(head, { position: at('1', 1), after: randomSparse('after') });
+  applyBlock(head, { position: at('1', 1), step: stepTo(randomSparse('after')) });
   assert.equal(head.sent, sent);
   assert.equal(bits(head.residual), e);
   close(trained(head), before);
@@ -124,42 +127,36 @@ test('an expired delta is said again, and less of it when a block takes it never
   const head = randomHead('expired');
   const own = sendRandom(head, 'own', 0.5);
   const expected = new Float32Array(length);
-  add(expected, own.decoded, 1);
+  add(expected, valuesOf(own.decoded), 1);
   expire(head, own.blob);
   close(trained(head), expected);
-  applyBlock(head, { position: at('1', 1), after: randomSparse('after'), own: [own] });
+  applyBlock(head, { position: at('1', 1), step: stepTo(randomSparse('after')), own: [own] });
   const rest = expected.slice();
-  add(rest, own.decoded, -0.5);
+  add(rest, valuesOf(own.decoded), -0.5);
   close(trained(head), rest);
   undoBlock(head, block('1'));
   assert.deepEqual(head.sent, []);
   close(trained(head), expected);
 });
 
-test('withParametersAfter lends θ of every block that can be undone, and refuses others', () => {
+test('nameAfter names θ of every block that can be undone, and refuses others', () => {
   const head = randomHead('history');
   const history = [head.parameters.slice()];
   const names: Cid[] = [genesis];
   for (let height = 1; height <= 4; height++) {
-    applyBlock(head, { position: at(`${height}`, height), after: randomSparse(`${height}`) });
+    applyBlock(head, { position: at(`${height}`, height), step: stepTo(randomSparse(`${height}`)) });
     history.push(head.parameters.slice());
     names.push(block(`${height}`));
   }
   const now = bits(head.parameters);
-  const after = (name: Cid): string => withParametersAfter(head, name, bits);
+  const after = (name: Cid): string => nameAfter(head, name).cid;
   names.forEach((name, height) => {
-    assert.equal(after(name), bits(history[height] as Float32Array));
+    assert.equal(after(name), nameVector(history[height] as Float32Array).cid);
     assert.equal(bits(head.parameters), now);
   });
-  assert.throws(() =>
-    withParametersAfter(head, genesis, () => {
-      throw new Error('in use');
-    }),
-  );
-  assert.equal(bits(head.parameters), now);
   settleBlock(head, block('2'));
   assert.equal(head.applied.length, 2);
-  assert.equal(after(block('2')), bits(history[2] as Float32Array));
+  assert.equal(after(block('2')), nameVector(history[2] as Float32Array).cid);
   assert.throws(() => after(block('1')), { code: 'unknown-parent' });
 });
 
@@ -167,9 +164,9 @@ test('undoBlock refuses all but the newest block; applyBlock refuses more than c
   const head = randomHead('limits');
   assert.throws(() => undoBlock(head, genesis), { code: 'not-undoable' });
   for (let height = 1; height <= undoMax; height++)
-    applyBlock(head, { position: at(`${height}`, height), after: randomSparse(`${height}`) });
+    applyBlock(head, { position: at(`${height}`, height), step: stepTo(randomSparse(`${height}`)) });
   assert.throws(() => undoBlock(head, block('1')), { code: 'not-undoable' });
-  const next = { position: at('more', undoMax + 1), after: randomSparse('more') };
+  const next = { position: at('more', undoMax + 1), step: stepTo(randomSparse('more')) };
   assert.throws(() => applyBlock(head, next), { code: 'undo-limit' });
   settleBlock(head, block('1'));
   applyBlock(head, next);
@@ -180,7 +177,7 @@ test('applyBlock takes any number of empty blocks, which finality may leave behi
   const before = bits(head.parameters);
   const empty = { indices: new Uint32Array(), values: new Float32Array() };
   for (let height = 1; height <= 4 * undoMax; height++)
-    applyBlock(head, { position: at(`${height}`, height), after: empty });
+    applyBlock(head, { position: at(`${height}`, height), step: stepTo(empty) });
   for (let height = 4 * undoMax; height > 0; height--) undoBlock(head, block(`${height}`));
   assert.equal(bits(head.parameters), before);
 });
@@ -188,7 +185,7 @@ test('applyBlock takes any number of empty blocks, which finality may leave behi
 test('installParameters keeps what was trained and is on its way, and forgets what came before', () => {
   const head = randomHead('install');
   sendRandom(head);
-  applyBlock(head, { position: at('1', 1), after: randomSparse('after') });
+  applyBlock(head, { position: at('1', 1), step: stepTo(randomSparse('after')) });
   const before = trained(head);
   const { sent } = head;
   const values = randomHead('other').parameters;
@@ -206,7 +203,7 @@ test('installParameters takes the own deltas of the skipped blocks out of θ_loc
     OwnInclusion[],
     unknown,
   ];
-  applyBlock(applied, { position: at('64', 64), after, own });
+  applyBlock(applied, { position: at('64', 64), step: stepTo(after), own });
   installParameters(installed, values, at('64', 64), own);
   assert.equal(bits(installed.parameters), bits(applied.parameters));
   close(installed.local, applied.local);
@@ -217,10 +214,15 @@ test('restoreHead gives back what describeHead kept, and it can be undone the sa
   const head = randomHead('saved', shifting);
   const [first, second] = [sendRandom(head, '1'), sendRandom(head, '2')];
   const mean = randomSparse('mean');
-  applyBlock(head, { position: at('1', 1), after: randomSparse('1'), own: [first, second], mean });
+  applyBlock(head, {
+    position: at('1', 1),
+    step: stepTo(randomSparse('1')),
+    own: [first, second],
+    mean: [mean],
+  });
   expire(head, sendRandom(head, '3').blob);
-  const third = { blob: '3' as Cid, clip: 1, decoded: randomSparse('3') };
-  applyBlock(head, { position: at('2', 2), after: randomSparse('2'), own: [third] });
+  const third = { blob: '3' as Cid, clip: 1, decoded: [randomSparse('3')] };
+  applyBlock(head, { position: at('2', 2), step: stepTo(randomSparse('2')), own: [third] });
   sendRandom(head, '4');
   sendRandom(head, '5');
   const { state, arrays } = describeHead(head);
@@ -239,7 +241,7 @@ test('rewindParameters gives θ of the fork back; θ_local − θ stays, or θ_l
     const head = randomHead('rewind');
     const fork = head.parameters.slice();
     sendRandom(head);
-    applyBlock(head, { position: at('65', 65), after: randomSparse('block') });
+    applyBlock(head, { position: at('65', 65), step: stepTo(randomSparse('block')) });
     settleBlock(head, block('65'));
     const [local, ahead] = [head.local.slice(), head.local.map((v, i) => v - (head.parameters[i] as number))];
     rewindParameters(head, fork, at('64', 64), carry);
@@ -257,7 +259,7 @@ test('rewindParameters gives θ of the fork back; θ_local − θ stays, or θ_l
 test('applyBlock leaves θ_local where the block was carried, and undoBlock, too', () => {
   const head = randomHead('carried');
   const [parameters, local] = [head.parameters.slice(), head.local.slice()];
-  applyBlock(head, { position: at('65', 65), after: randomSparse('block'), carried: true });
+  applyBlock(head, { position: at('65', 65), step: stepTo(randomSparse('block')), carried: true });
   assert.equal(bits(head.local), bits(local));
   assert.notEqual(bits(head.parameters), bits(parameters));
   undoBlock(head, head.position.block);

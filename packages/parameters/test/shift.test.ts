@@ -1,19 +1,30 @@
 import { test } from 'node:test';
 import { aggregate, applyUpdate, type SparseDelta } from '@murmuration/delta';
 import { isThorough } from '../../../test/thorough.ts';
-import { applyBlock, gatherTrained, type Head, settleBlock } from '../src/parameters.ts';
-import { createHead } from '../src/parameters-checkpoint.ts';
+import { createHead } from '../src/create-head.ts';
+import { applyBlock, gatherTrained, settleBlock } from '../src/parameters.ts';
 import { meanOf } from '../src/shift.ts';
-import { at, close, genesis, randomHead, randomSparse, sendGathered, sendRandom, shifting } from './heads.ts';
+import {
+  at,
+  close,
+  genesis,
+  type Head,
+  randomHead,
+  randomSparse,
+  sendGathered,
+  sendRandom,
+  shifting,
+  stepTo,
+} from './heads.ts';
 
 test('applyBlock with the own delta learns from it and the mean, and shifts θ_local by what was learned', () => {
   const [head, plain] = [randomHead('shift', shifting), randomHead('shift')];
-  const learned = head.shift?.values.slice() as Float32Array;
+  const learned = head.shift.slice() as Float32Array;
   const mean = randomSparse('shift/mean');
   const [decoded, clip] = [randomSparse('shift/own'), 0.5];
   for (const each of [head, plain]) {
     const own = [sendRandom(each, 'shift/own', clip)];
-    applyBlock(each, { position: at('1', 1), after: randomSparse('shift/after'), own, mean });
+    applyBlock(each, { position: at('1', 1), step: stepTo(randomSparse('shift/after')), own, mean: [mean] });
   }
   const { gain, decay } = shifting.shift;
   const expected = learned.map((value) => (1 - decay) * value);
@@ -21,13 +32,13 @@ test('applyBlock with the own delta learns from it and the mean, and shifts θ_l
     indices.forEach((index, j) => {
       expected[index] = (expected[index] as number) + factor * gain * (values[j] as number);
     });
-  close(head.shift?.values as Float32Array, expected);
+  close(head.shift as Float32Array, expected);
   close(
     head.local.map((value, i) => value - (plain.local[i] as number)),
     expected,
   );
-  applyBlock(head, { position: at('2', 2), after: randomSparse('shift/foreign') });
-  close(head.shift?.values as Float32Array, expected);
+  applyBlock(head, { position: at('2', 2), step: stepTo(randomSparse('shift/foreign')) });
+  close(head.shift as Float32Array, expected);
 });
 
 /**
@@ -57,10 +68,10 @@ function settle(peers: number): { readonly said: Float32Array; readonly moved: F
     const values = before.slice();
     applyUpdate(values, aggregate(inputs, { kappa: 1, length }), 1);
     const after = { indices: Uint32Array.from(values, (_, i) => i), values };
-    const mean = meanOf(inputs, length);
+    const mean = meanOf(inputs.map((input) => ({ ...input, delta: [input.delta] })));
     heads.forEach((head, peer) => {
       const own = inputs.slice(peer, peer + 1).map((input) => input.own);
-      applyBlock(head, { position: at(`${height}`, height), after, own, mean });
+      applyBlock(head, { position: at(`${height}`, height), step: stepTo(after), own, mean });
       settleBlock(head, head.position.block);
     });
   }

@@ -20,7 +20,7 @@ import type { TrainingTrouble } from './trouble.ts';
 export interface PreparedTrainer
   extends Pick<TrainerParts, 'learner' | 'trainer' | 'stepParts' | 'lots' | 'protection'> {
   readonly device: DeviceChoice;
-  /** An engine that does not train gets optimizer state only to keep that of its checkpoint. */
+  /** An engine that does not train gets θ_local and optimizer state only to keep those of its checkpoint. */
   memoryFor(hasOptimizerState: boolean): Pick<TrainingState, 'optimizer' | 'moments'>;
 }
 
@@ -173,7 +173,7 @@ export async function prepareTrainer(
         ? momentsKept(stepsElsewhere)
         : (full ?? { step: 0, states: { second: new Float32Array() } });
       return {
-        optimizer: full ?? withoutState(layout.length),
+        optimizer: full ?? withoutState(0),
         moments: createCommonMoments(run, kept, runModel.moments),
       };
     },

@@ -8,6 +8,7 @@ import {
   encodeTrained,
   giveUpTrained,
   type Head,
+  isTrainingHead,
   type SaidMoments,
 } from '@murmuration/parameters';
 import type { RunModel } from './graph/run-model.ts';
@@ -100,6 +101,10 @@ export class ServedTrainer {
 
   encode(from: Parameters<LocalTrainer['encode']>[0]): EncodedDelta {
     const { head, counters, moments } = this.#state;
+    if (!isTrainingHead(head))
+      throw new EngineError('expected inner steps since the last encode, got none', {
+        code: 'nothing-to-encode',
+      });
     if (from.base !== head.position.block)
       throw new EngineError(`encode: expected the head ${head.position.block} as base, got ${from.base}`, {
         code: 'unknown-parent',
@@ -183,7 +188,7 @@ export class ServedTrainer {
   /** Back to the certified parameters, with a fresh optimizer. */
   #reset(all: boolean): void {
     const { head, optimizer } = this.#state;
-    giveUpTrained(head, all);
+    if (isTrainingHead(head)) giveUpTrained(head, all);
     this.vectors?.discard();
     optimizer.step = 0;
     for (const state of Object.values(optimizer.states)) state.fill(0);

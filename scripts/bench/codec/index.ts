@@ -1,4 +1,4 @@
-/** Question `codec`: how small, how exact and how fast are deltas, and how much memory do they take? See README.md. */
+/** Question `codec`: how small, how exact and how fast are deltas? See README.md. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -19,7 +19,6 @@ import {
 } from '../../../packages/delta/src/index.ts';
 import { nameVector } from '../../../packages/files/src/named-vectors.ts';
 import { announcementBytes } from '../wire-size/announcement.ts';
-import { measureMemory } from './memory.ts';
 import { language, realDelta, rounds, stepsPerRound } from './real-delta.ts';
 import { dense, type Point, sparseLoCo, squares } from './rivals.ts';
 
@@ -216,10 +215,6 @@ export async function bench(options: readonly string[] = []): Promise<CodecFigur
     );
     const ours = densities.flatMap((k) => valueBits.map((bits) => measure(vector, { k, bits })));
     printPoints(vector, ours);
-    console.log('');
-    heading(['what allocates', 'bytes per parameter']);
-    for (const { name, bytesPerParameter } of measureMemory(vector))
-      row([name, bytesPerParameter.toFixed(2)]);
     const large = measureLarge(vector);
     console.log(
       `\n16 deltas into 125 M parameters: ${large.seconds.toFixed(3)} s; hash of θ: ${large.hashMs.toFixed(2)} ms per M`,

@@ -16,12 +16,14 @@ import {
   type RunConfig,
   runIdOf,
 } from '@murmuration/base';
+import { decodeDelta, deltaLimits } from '@murmuration/delta';
 import { createEngine, type Engine } from '@murmuration/engine';
 import { gpt, initializeParameters, parametersOf, writeModel } from '@murmuration/onnx';
 import { prepareCorpus } from '../../../packages/cli/src/demo/corpus.ts';
 import { openCheckpoints } from '../../../packages/engine/src/disk/checkpoint.ts';
+import { createHead } from '../../../packages/parameters/src/create-head.ts';
 import { errorFeedbackOf } from '../../../packages/parameters/src/error-feedback.ts';
-import { createHead, restoreHead } from '../../../packages/parameters/src/parameters-checkpoint.ts';
+import { restoreHead } from '../../../packages/parameters/src/parameters-checkpoint.ts';
 import { add } from '../../../packages/parameters/src/vectors/sparse-vector.ts';
 
 const model = gpt({ vocabulary: 260, context: 128, width: 384, layers: 6, heads: 6 });
@@ -88,7 +90,7 @@ function newestMessage(directory: string, run: RunConfig): Float32Array {
   restoreHead(head, facts, loaded.arrays);
   const sent = head.sent.at(-1);
   if (!sent) throw new Error(`${directory}: expected a delta on its way, found none`);
-  add(head.residual, sent.decoded, 1);
+  add(head.residual, decodeDelta(sent.delta.bytes, deltaLimits(run)).delta, 1);
   return head.residual;
 }
 

@@ -1,6 +1,6 @@
 /** Peers that train like the others, and say something else. */
 import { createRandom, digestOfCid, nameBlob, publicKeyOf, runDigest, runIdOf } from '@murmuration/base';
-import { DeltaError, deltaNorm, denseOf, encodeDelta } from '@murmuration/delta';
+import { DeltaError, decodeDelta, deltaLimits, deltaNorm, denseOf, encodeDelta } from '@murmuration/delta';
 import { expire } from '../../../packages/parameters/src/parameters.ts';
 import { attacks } from '../../../packages/simulator/src/attacks/attacks.ts';
 import type { Offer } from './methods.ts';
@@ -18,12 +18,12 @@ export const isLiar = ({ attack, peers }: TrainingPlan, index: number): boolean 
  * What liars offer in place of their own deltas, when they have seen those of the others from the same round. Nothing of
  * a liar whose vector has no encoding.
  */
-export function bend({ plan, setting, reader }: World, offers: readonly Offer[]): Offer[] {
+export function bend({ plan, setting }: World, offers: readonly Offer[]): Offer[] {
   const { attack } = plan;
   if (!attack?.name) return [...offers];
   const { name, strength } = attack;
-  const read = ({ trainee, delta }: Offer): Float32Array =>
-    denseOf(reader.decode(delta.blob, delta.bytes, peerOf(trainee.index), delta.base).delta);
+  const limits = deltaLimits(setting.run);
+  const read = ({ delta }: Offer): Float32Array => denseOf(decodeDelta(delta.bytes, limits).delta);
   const others = offers.filter(({ trainee }) => !isLiar(plan, trainee.index)).map(read);
   return offers.flatMap((offer): Offer[] => {
     const { trainee, delta, sequence } = offer;
@@ -37,11 +37,11 @@ export function bend({ plan, setting, reader }: World, offers: readonly Offer[])
       author: publicKeyOf(author),
     };
     try {
-      const { moments: learned } = reader.decode(delta.blob, delta.bytes, author, delta.base);
+      const { moments: learned } = decodeDelta(delta.bytes, limits);
       const moments = attack.loudMoments ? learned.map(() => momentMax) : learned;
       const bytes = encodeDelta(vector, header, { k: plan.k, bits: plan.bits }, moments);
       const { cid: blob } = nameBlob(bytes);
-      const { delta: said } = reader.decode(blob, bytes, author, delta.base);
+      const { delta: said } = decodeDelta(bytes, limits);
       return [{ ...offer, delta: { ...delta, blob, bytes, norm: deltaNorm(said) }, honest: delta }];
     } catch (error) {
       if (!(error instanceof DeltaError)) throw error;

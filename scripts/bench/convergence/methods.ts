@@ -1,13 +1,11 @@
 /** How peers become one model: data-parallel, DiLoCo, ours, and each alone. */
 
 import { type Cid, createRandom, digestOfCid, type RunConfig, runIdOf } from '@murmuration/base';
-import { heardOf, type SparseDelta } from '@murmuration/delta';
 import type { ScoredDelta } from '@murmuration/parameters';
 import type { Execution, Testimony } from '@murmuration/protocol';
-import { executeBlock } from '../../../packages/parameters/src/execution.ts';
+import { planBlock } from '../../../packages/parameters/src/execution.ts';
 import type { EncodedDelta } from '../../../packages/parameters/src/parameters.ts';
 import { applyBlock, expire, settleBlock } from '../../../packages/parameters/src/parameters.ts';
-import { meanOf } from '../../../packages/parameters/src/shift.ts';
 import { genesisState, nextState } from '../../../packages/protocol/src/ledger/next-state.ts';
 import { type LedgerState, weightContext } from '../../../packages/protocol/src/state.ts';
 import { executionOf } from '../../../packages/protocol/src/weights.ts';
@@ -151,13 +149,6 @@ export function decide(
   };
 }
 
-/** What a delta of a peer says. */
-export const readOffer = (
-  { reader }: World,
-  index: number,
-  { blob, bytes, base }: EncodedDelta,
-): SparseDelta => reader.decode(blob, bytes, peerOf(index), base).delta;
-
 /** Makes the block of an execution, and brings every peer there. */
 export function makeBlock(
   world: World,
@@ -169,15 +160,8 @@ export function makeBlock(
   const { height } = execution;
   const blobs = new Map(offers.map(({ delta }) => [delta.blob, delta.bytes]));
   const [first] = trainees as [Trainee];
-  const { after } = executeBlock(first.head, reader, execution, blobs);
+  const { step, inputs, mean, moments: heard } = planBlock(first.head, reader, execution, blobs);
   const position = { block: blockAt(height), height };
-  const inputs = execution.inputs.map((input) => ({
-    ...input,
-    ...reader.decode(input.blob, blobs.get(input.blob) as Uint8Array, input.author, input.base),
-  }));
-  const heard = heardOf(inputs, { ...world.setting.run.aggregation, parent: execution.parent });
-  const learns = first.head.shift && inputs.length > 0;
-  const mean = learns ? meanOf(heard, first.head.parameters.length) : undefined;
   const honestOf = new Map(offers.map(({ delta, honest }) => [delta.blob, honest]));
   for (const { index, head, moments } of trainees) {
     const own = inputs
@@ -185,10 +169,14 @@ export function makeBlock(
       .map(({ blob, clip, delta: decoded }) => {
         const honest = honestOf.get(blob);
         return honest
-          ? { blob: honest.blob, clip: 1, decoded: readOffer(world, index, honest) }
+          ? {
+              blob: honest.blob,
+              clip: 1,
+              decoded: reader.read(honest.blob, honest.bytes, peerOf(index), honest.base),
+            }
           : { blob, clip, decoded };
       });
-    applyBlock(head, { position, after, own, mean });
+    applyBlock(head, { position, step, own, mean: head.shift && mean });
     settleBlock(head, position.block);
     moments?.hear(height, heard);
   }

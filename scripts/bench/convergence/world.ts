@@ -14,10 +14,10 @@ import type { RunData, SampleSource } from '../../../packages/datasets/src/batch
 import { readTextData } from '../../../packages/datasets/src/batches/text/text-samples.ts';
 import { createEvaluation } from '../../../packages/evaluator/src/evaluation.ts';
 import { encodeTrained } from '../../../packages/parameters/src/contribution.ts';
+import { createHead } from '../../../packages/parameters/src/create-head.ts';
 import { DeltaReader } from '../../../packages/parameters/src/delta-reader.ts';
 import { errorFeedbackOf } from '../../../packages/parameters/src/error-feedback.ts';
-import type { EncodedDelta, Head } from '../../../packages/parameters/src/parameters.ts';
-import { createHead } from '../../../packages/parameters/src/parameters-checkpoint.ts';
+import type { EncodedDelta, TrainingHead } from '../../../packages/parameters/src/parameters.ts';
 import { openFrozenWeights } from '../../../packages/training/src/graph/frozen-weights.ts';
 import { createForwardProgram, createTrainingProgram } from '../../../packages/training/src/graph/program.ts';
 import { type RunModel, readRunModel } from '../../../packages/training/src/graph/run-model.ts';
@@ -44,7 +44,7 @@ const evaluationBatch = 32;
 /** A peer of a training. */
 export interface Trainee {
   readonly index: number;
-  readonly head: Head;
+  readonly head: TrainingHead<Float32Array>;
   readonly optimizer: Optimizer;
   readonly learner: Learner;
   readonly counters: TrainingCounters;

@@ -8,8 +8,15 @@ import {
   runDigest,
   runIdOf,
 } from '@murmuration/base';
-import { aggregate, deltaNorm, denseOf, encodeDelta, type SparseDelta } from '@murmuration/delta';
-import type { DeltaReader } from '../../../packages/parameters/src/delta-reader.ts';
+import {
+  aggregate,
+  decodeDelta,
+  deltaLimits,
+  deltaNorm,
+  denseOf,
+  encodeDelta,
+  type SparseDelta,
+} from '@murmuration/delta';
 import type { EncodedDelta } from '../../../packages/parameters/src/parameters.ts';
 import type { LedgerState } from '../../../packages/protocol/src/state.ts';
 import { type AttackName, attacks } from '../../../packages/simulator/src/attacks/attacks.ts';
@@ -32,11 +39,10 @@ export interface Offered {
 
 interface Setting {
   readonly run: RunConfig;
-  readonly reader: DeltaReader;
 }
 
-const read = ({ reader }: Setting, { trainee, delta }: Offered): SparseDelta =>
-  reader.decode(delta.blob, delta.bytes, peerOf(trainee.index), delta.base).delta;
+const read = ({ run }: Setting, { delta }: Offered): SparseDelta =>
+  decodeDelta(delta.bytes, deltaLimits(run)).delta;
 
 function meanOf(vectors: readonly Float32Array[]): Float32Array {
   const mean = new Float32Array(vectors[0]?.length ?? 0);
@@ -47,12 +53,7 @@ function meanOf(vectors: readonly Float32Array[]): Float32Array {
 }
 
 /** Sends a vector in a peer's name, in the round of an honest offer. */
-function offerOf(
-  { run, reader }: Setting,
-  { delta, sequence }: Offered,
-  index: number,
-  vector: Float32Array,
-) {
+function offerOf({ run }: Setting, { delta, sequence }: Offered, index: number, vector: Float32Array) {
   const author = peerOf(index);
   const { k, bits } = run.delta;
   const header = {
@@ -62,7 +63,7 @@ function offerOf(
   };
   const bytes = encodeDelta(vector, header, { k, bits });
   const { cid: blob } = nameBlob(bytes);
-  const said = reader.decode(blob, bytes, author, delta.base).delta;
+  const said = decodeDelta(bytes, deltaLimits(run)).delta;
   return { trainee: { index }, sequence, said, delta: { ...delta, blob, bytes, norm: deltaNorm(said) } };
 }
 

@@ -5,10 +5,10 @@ import { sha256 } from '@murmuration/files';
 import { type Inputs, sizeInputs } from '../../../packages/datasets/src/batches/inputs.ts';
 import type { SampleSource } from '../../../packages/datasets/src/batches/samples.ts';
 import { encodeTrained } from '../../../packages/parameters/src/contribution.ts';
+import { createHead } from '../../../packages/parameters/src/create-head.ts';
 import { DeltaReader } from '../../../packages/parameters/src/delta-reader.ts';
 import { errorFeedbackOf } from '../../../packages/parameters/src/error-feedback.ts';
-import type { EncodedDelta, Head } from '../../../packages/parameters/src/parameters.ts';
-import { createHead } from '../../../packages/parameters/src/parameters-checkpoint.ts';
+import type { EncodedDelta, TrainingHead } from '../../../packages/parameters/src/parameters.ts';
 import { openFrozenWeights } from '../../../packages/training/src/graph/frozen-weights.ts';
 import { createForwardProgram, createTrainingProgram } from '../../../packages/training/src/graph/program.ts';
 import { readRunModel } from '../../../packages/training/src/graph/run-model.ts';
@@ -43,7 +43,7 @@ function fillBatch(inputs: Inputs, { pixels, labels }: Pictures, rows: ArrayLike
 /** An honest peer. */
 export interface Student {
   readonly index: number;
-  readonly head: Head;
+  readonly head: TrainingHead<Float32Array>;
   train(steps: number, round: number): Promise<void>;
   encode(): EncodedDelta;
 }

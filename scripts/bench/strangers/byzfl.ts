@@ -11,7 +11,7 @@ import {
   type RunConfig,
 } from '@murmuration/base';
 import { initializeParameters, parametersOf, writeModel } from '@murmuration/onnx';
-import { executeBlock } from '../../../packages/parameters/src/execution.ts';
+import { planBlock } from '../../../packages/parameters/src/execution.ts';
 import { applyBlock, settleBlock } from '../../../packages/parameters/src/parameters.ts';
 import { genesisState } from '../../../packages/protocol/src/ledger/next-state.ts';
 import { decide } from '../convergence/methods.ts';
@@ -139,7 +139,7 @@ async function trainCell(
   const parts = splitPictures(train.labels, { peers: honestPeers, similarity, seed: `${seed}` });
   for (const [index, rows] of parts.entries())
     students.push(await school.enrol(index, inTurns(rows, `${seed}/${index}`)));
-  const lieTo = createLiars({ run, reader }, { lie, count: liars });
+  const lieTo = createLiars({ run }, { lie, count: liars });
   const common = (students[0] as Student).head;
   const curve: MeasuredCell['curve'][number][] = [];
   let state = genesisState(run);
@@ -154,7 +154,7 @@ async function trainCell(
     const decided = decide(run, state, offers, height);
     state = decided.state;
     const { execution } = decided;
-    const { after } = executeBlock(common, reader, execution, blobsOf(offers.map(({ delta }) => delta)));
+    const { step } = planBlock(common, reader, execution, blobsOf(offers.map(({ delta }) => delta)));
     const position = { block: blockAt(height), height };
     for (const { head, index } of students) {
       const { delta } = honest[index] as Offered;
@@ -163,9 +163,9 @@ async function trainCell(
         .map(({ blob, clip, base, author }) => ({
           blob,
           clip,
-          decoded: reader.decode(blob, delta.bytes, author, base).delta,
+          decoded: reader.read(blob, delta.bytes, author, base),
         }));
-      applyBlock(head, { position, after, own });
+      applyBlock(head, { position, step, own });
       settleBlock(head, position.block);
     }
     const steps = height * roundSteps;

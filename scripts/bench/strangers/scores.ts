@@ -13,7 +13,7 @@ import {
   runDigest,
   runIdOf,
 } from '@murmuration/base';
-import { deltaNorm, encodeDelta } from '@murmuration/delta';
+import { decodeDelta, deltaLimits, deltaNorm, encodeDelta } from '@murmuration/delta';
 import type { ScoredDelta } from '@murmuration/parameters';
 import { standingFactor } from '@murmuration/protocol';
 import { prepareCorpus } from '../../../packages/cli/src/demo/corpus.ts';
@@ -133,13 +133,13 @@ const copiedAfter = 3;
 const nearlyNothing = 1e-3;
 
 /** Deltas of those that train nothing, from what the honest ones say. */
-function createRiders({ setting: { run, theta }, plan, reader }: World) {
+function createRiders({ setting: { run, theta }, plan }: World) {
   const digest = runDigest(runIdOf(run));
   const random = createRandom(`riders ${plan.seed}`);
   const earlier: Float32Array[] = [];
-  const vectorOf = (index: number, { blob, bytes, base }: EncodedDelta): Float32Array => {
+  const vectorOf = ({ bytes }: EncodedDelta): Float32Array => {
     const vector = new Float32Array(theta.length);
-    const { indices, values } = reader.decode(blob, bytes, peerOf(index), base).delta;
+    const { indices, values } = decodeDelta(bytes, deltaLimits(run)).delta;
     for (const [place, at] of indices.entries()) vector[at] = values[place] as number;
     return vector;
   };
@@ -148,11 +148,11 @@ function createRiders({ setting: { run, theta }, plan, reader }: World) {
     const header = { runDigest: digest, base: digestOfCid(like.base), author: publicKeyOf(author) };
     const bytes = encodeDelta(vector, header, { k: plan.k, bits: plan.bits });
     const { cid: blob } = nameBlob(bytes);
-    const { delta } = reader.decode(blob, bytes, author, like.base);
+    const { delta } = decodeDelta(bytes, deltaLimits(run));
     return { ...like, blob, bytes, norm: deltaNorm(delta) };
   };
   return (index: number, plays: Part, honest: readonly Offer[]): EncodedDelta => {
-    const others = honest.map(({ trainee, delta }) => vectorOf(trainee.index, delta));
+    const others = honest.map(({ delta }) => vectorOf(delta));
     const [own, like] = [others[0] as Float32Array, (honest[0] as Offer).delta];
     if (plays === 'copy') {
       earlier.push(others[1] as Float32Array);
@@ -162,7 +162,7 @@ function createRiders({ setting: { run, theta }, plan, reader }: World) {
     const wanted = like.norm * (plays === 'noise' ? 1 : nearlyNothing);
     return encode(
       index,
-      vectorOf(index, noise).map((value) => (value * wanted) / noise.norm),
+      vectorOf(noise).map((value) => (value * wanted) / noise.norm),
       like,
     );
   };

@@ -4,26 +4,23 @@
  */
 import { type Cid, EngineError } from '@murmuration/base';
 import { type EvaluatorParts, serveEvaluator } from '@murmuration/evaluator';
-import { nameVector } from '@murmuration/files';
 import {
   type CheckpointContents,
-  createHead,
+  createObserverHead,
   errorFeedbackOf,
   holdParameters,
+  nameOfVector,
+  withTraining,
 } from '@murmuration/parameters';
 import type { PreparedTrainer } from '@murmuration/training';
-import {
-  firstParameters,
-  freshCounters,
-  ServedTrainer,
-  type TrainerParts,
-  type TrainingState,
-} from '@murmuration/training';
+import { freshCounters, ServedTrainer, type TrainerParts, type TrainingState } from '@murmuration/training';
 import { checkpointIntervalMs } from '../defaults.ts';
 import type { Checkpoints } from '../disk/checkpoint.ts';
 import { stateFiles } from '../disk/state-files.ts';
 import type { EngineState } from '../engine.ts';
 import type { ChildInit, EngineCall, EngineCalls } from '../process/messages.ts';
+import { fillFirstParameters } from '../shards/first-parameters.ts';
+import type { VectorPlace } from '../shards/place-vectors.ts';
 import { describeEngine, hasOptimizerState, restoreEngine } from './engine-checkpoint.ts';
 
 /** What a call needs of the vectors of a step on the host, where a device has newer ones. */
@@ -57,7 +54,7 @@ export interface ServedEngine extends ServedCalls {
 }
 
 /** What there is before `open`. */
-interface Parts extends TrainerParts, EvaluatorParts, PreparedTrainer {
+interface Parts extends TrainerParts, EvaluatorParts, PreparedTrainer, VectorPlace {
   readonly init: ChildInit;
   readonly checkpoints: Checkpoints;
 }
@@ -68,11 +65,13 @@ interface Opened extends TrainingState {
 }
 
 function open(parts: Parts, genesis: Cid): Opened {
-  const { init, runModel } = parts;
+  const { init, runModel, runner, allocate } = parts;
   const loaded = parts.checkpoints.load();
-  const first = loaded ? new Float32Array(runModel.layout.length) : firstParameters(init, runModel);
+  const common = createObserverHead(allocate(), genesis, errorFeedbackOf(init.run), runner);
+  if (!loaded) fillFirstParameters(common, init, runModel);
   const { optimizer, moments } = parts.memoryFor(loaded !== undefined && hasOptimizerState(loaded));
-  const head = createHead(first, optimizer.parameters, genesis, errorFeedbackOf(init.run));
+  const head =
+    optimizer.parameters.length > 0 ? withTraining(common, optimizer.parameters, allocate) : common;
   const state = { head, optimizer, moments, counters: freshCounters() };
   return { ...state, trainer: new ServedTrainer(parts, state, loaded ? restoreEngine(loaded, state) : 0) };
 }
@@ -84,7 +83,7 @@ function stateOf(
   return {
     head: head.position,
     undoable: head.applied.map(({ position }) => position),
-    tensors: nameVector(head.parameters).cid,
+    tensors: nameOfVector(head.runner, head.parameters).cid,
     parameters: head.parameters.length,
     sent: head.sent.map(({ delta }) => delta),
     newest: head.sent.find(({ delta }) => delta.blob === head.newest)?.delta,
@@ -124,7 +123,7 @@ export function serveEngine(parts: Parts): ServedEngine {
   const parameters = holdParameters({
     head: () => required().head,
     reader,
-    files: stateFiles(init.directory, (path) => {
+    files: stateFiles(init.directory, parts.runner, (path) => {
       unflushed = path;
     }),
     onMoved: (block) => required().trainer.moved(block),

@@ -11,6 +11,7 @@ import {
 } from '@murmuration/training';
 import { foreignCheckpoints, openCheckpoints } from '../disk/checkpoint.ts';
 import type { ChildInit } from '../process/messages.ts';
+import { placeVectors } from '../shards/place-vectors.ts';
 import { type ServedEngine, serveEngine } from './child-engine.ts';
 
 /** Reads graph and data and makes the training program. Throws `EngineError` as `createEngine` says. */
@@ -25,9 +26,11 @@ export async function createChildEngine(
   const { run, runId } = init;
   const opened = await openRun(init, tell, onReading);
   const { averages } = opened.runModel;
+  const place = await placeVectors(init, init.data.length > 0);
   return serveEngine({
     ...opened,
     ...(await prepareTrainer(init, opened, tell, randomness)),
+    ...place,
     init,
     schedule,
     report,

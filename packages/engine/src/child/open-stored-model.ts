@@ -1,5 +1,5 @@
 import { createStoredModel, type StoredModel, type StoredModelInit } from '@murmuration/evaluator';
-import { createHead, errorFeedbackOf, undoBlock } from '@murmuration/parameters';
+import { createObserverHead, errorFeedbackOf, undoBlock } from '@murmuration/parameters';
 import { readCheckpoint } from '../disk/checkpoint.ts';
 import { restoreHeadAlone } from './engine-checkpoint.ts';
 
@@ -12,8 +12,7 @@ export async function openStoredModel(init: StoredModelInit): Promise<StoredMode
   return createStoredModel(init, (length, heightMax) => {
     const found = readCheckpoint(directory, runId);
     if (!found) return undefined;
-    const [parameters, local] = [new Float32Array(length), new Float32Array(length)];
-    const head = createHead(parameters, local, run.initial.tensors, errorFeedbackOf(run));
+    const head = createObserverHead(new Float32Array(length), run.initial.tensors, errorFeedbackOf(run));
     restoreHeadAlone(found, head);
     for (const { position } of head.applied.toReversed())
       if (position.height > heightMax) undoBlock(head, position.block);

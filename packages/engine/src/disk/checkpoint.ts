@@ -21,10 +21,11 @@ import {
 } from 'node:fs';
 import { copyFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type Cid, decodeCbor, EngineError, encodeCbor, vectorBytes } from '@murmuration/base';
+import { type Cid, decodeCbor, EngineError, encodeCbor } from '@murmuration/base';
 import { diskError, flushFolderSync, readInto } from '@murmuration/files';
 import type { CheckpointContents, CheckpointReader } from '@murmuration/parameters';
 import { checkedPieceBytes, checkpointFactsBytesMax, pieceBytesMax } from '../defaults.ts';
+import { bytesOfVector, writeValues } from '../shards/file-vectors.ts';
 
 /**
  * What was read: the arrays are raw 32-bit words, to be viewed as the writer knows them. Each is read when it is asked
@@ -51,8 +52,9 @@ export interface Checkpoints {
 }
 
 const magic = new TextEncoder().encode('MURMCKPT');
-/** Another one needs another `storeFormat`: to a murmur that does not know it the file is damaged, and so absent. */
-const formatVersion = 8;
+/** To a murmur that does not know the version the file is damaged, and so absent. */
+const formatVersion = 9;
+const knownVersions: readonly number[] = [8, formatVersion];
 const headBytes = magic.length + 8;
 const checksumBytes = 16;
 const fileNames = ['checkpoint-0', 'checkpoint-1'] as const;
@@ -123,7 +125,7 @@ function checksumOf(parts: Iterable<Uint8Array>): Buffer {
 function parse(buffer: Buffer<ArrayBuffer>): Found | undefined {
   const end = buffer.length - checksumBytes;
   if (end < headBytes || !buffer.subarray(0, magic.length).equals(magic)) return undefined;
-  if (buffer.readUInt32LE(magic.length) !== formatVersion) return undefined;
+  if (!knownVersions.includes(buffer.readUInt32LE(magic.length))) return undefined;
   if (!buffer.subarray(end).equals(checksumOf([buffer.subarray(0, end)]))) return undefined;
   const factsLength = buffer.readUInt32LE(magic.length + 4);
   const facts = decodeCbor(buffer.subarray(headBytes, headBytes + factsLength)) as Found['facts'];
@@ -155,7 +157,7 @@ function* piecesOf(path: string, end: number): Generator<Uint8Array> {
 function readFacts(path: string): Found | undefined {
   const head = readPart(path, 0, headBytes);
   if (head?.length !== headBytes || !head.subarray(0, magic.length).equals(magic)) return undefined;
-  if (head.readUInt32LE(magic.length) !== formatVersion) return undefined;
+  if (!knownVersions.includes(head.readUInt32LE(magic.length))) return undefined;
   const factsLength = head.readUInt32LE(magic.length + 4);
   const encoded = readPart(path, headBytes, Math.min(factsLength, checkpointFactsBytesMax));
   try {
@@ -200,7 +202,11 @@ function arraysOf({ facts, arraysAt, read }: Found): CheckpointReader {
     fill(target) {
       const { start, size } = next();
       for (let done = 0; target && done < size; done += checkedPieceBytes)
-        target.set(new Float32Array(read(start + done, Math.min(checkedPieceBytes, size - done))), done / 4);
+        writeValues(
+          target,
+          done / 4,
+          new Float32Array(read(start + done, Math.min(checkedPieceBytes, size - done))),
+        );
       return size > 0;
     },
   };
@@ -332,11 +338,19 @@ export function openCheckpoints(
     try {
       const lengths = arrays.map(({ length }) => length);
       const start = encodeStart({ run: runId, counter, lengths, state });
-      const parts = [start, ...arrays.map((array) => vectorBytes(array))];
-      parts.push(checksumOf(parts));
-      file = openSync(path, constants.O_RDWR | constants.O_CREAT, 0o600);
-      let at = 0;
-      for (const part of parts) at += writeWhole(file, part, at);
+      const opened = openSync(path, constants.O_RDWR | constants.O_CREAT, 0o600);
+      file = opened;
+      let at = writeWhole(file, start, 0);
+      function* written(): Generator<Uint8Array> {
+        yield start;
+        for (const array of arrays)
+          for (const piece of bytesOfVector(array)) {
+            at += writeWhole(opened, piece, at);
+            yield piece;
+          }
+      }
+      const checksum = checksumOf(written());
+      at += writeWhole(file, checksum, at);
       ftruncateSync(file, at);
       if (!created.has(path)) flushFolder(directory);
       created.add(path);

@@ -1,0 +1,196 @@
+/** What each pass does to one shard. `parameters.ts` explains the vectors. */
+import { blobChunkBytes, digestLength, vectorBytes } from '@murmuration/base';
+import {
+  chunkLength,
+  type DeltaSettings,
+  type EncodedShard,
+  encodeShard,
+  type VectorSource,
+} from '@murmuration/delta';
+import { type ShiftSettings, shiftBack, shiftBy } from '../shift.ts';
+import { type CoordinateRange, runOverArrays } from '../vectors/array-loops.ts';
+import { add, assign, gather, type SparseVector } from '../vectors/sparse-vector.ts';
+import { type StepPiece, stepBack, stepForward, stepOnly } from './outer-step.ts';
+import { decodePiece, type Piece } from './sparse.ts';
+
+interface Tools {
+  /** The shard's first coordinate in θ. */
+  readonly start: number;
+  hash(bytes: Uint8Array): Uint8Array;
+  /** Scratch space of the shard's length, valid until the task ends. */
+  allocate(): Float32Array;
+}
+
+type Views<Name extends string, Optional extends string = never> = Readonly<
+  Record<Name, Float32Array> & Record<Optional, Float32Array | undefined>
+>;
+
+/** Every `count`-th chunk, from the one of this number on. */
+export interface Fragment {
+  readonly index: number;
+  readonly count: number;
+}
+
+/** How a block moves θ and θ_local. */
+interface BlockPiece {
+  readonly step: StepPiece;
+  readonly carried: boolean;
+  /** Our deltas in it; the shift learns from those that were on their way. */
+  readonly own: readonly { readonly decoded: Piece; readonly clip: number; readonly wasSent: boolean }[];
+  readonly mean: Piece | undefined;
+  readonly shift: ShiftSettings | undefined;
+}
+
+const task = <Vectors, Input, Output>(
+  writes: readonly NoInfer<keyof Vectors & string>[],
+  run: (vectors: Vectors, input: Input, tools: Tools) => Output,
+): { readonly writes: readonly string[]; readonly run: typeof run } => ({ writes, run });
+
+const zeros = new Float32Array(chunkLength);
+
+/** One fragment of a shard that begins at `first`; 0 elsewhere. */
+export const fragmentIn = (
+  values: Float32Array,
+  first: number,
+  { index, count }: Fragment,
+): VectorSource => ({
+  length: values.length,
+  chunk: (start, end) =>
+    ((first + start) / chunkLength) % count === index
+      ? values.subarray(start, end)
+      : zeros.subarray(0, end - start),
+});
+
+const decodeAll = (pieces: readonly Piece[], { length }: Float32Array): SparseVector[] =>
+  pieces.map((piece) => decodePiece(piece, length));
+
+export const tasks = {
+  copy: task(['to'], ({ to, from }: Views<'to' | 'from'>, _: true) => to.set(from)),
+
+  pick: task([], ({ from }: Views<'from'>, indices: Uint32Array) => gather(from, indices)),
+
+  assign: task(['to'], ({ to }: Views<'to'>, values: SparseVector) => assign(to, values)),
+
+  /** The digests of θ's chunks, after some blocks are undone and another is applied. θ stays as it is. */
+  hash: task(
+    [],
+    (
+      { parameters }: Views<'parameters'>,
+      { undo = [], step }: { readonly undo?: readonly StepPiece[]; readonly step?: StepPiece | undefined },
+      { hash, allocate }: Tools,
+    ): Uint8Array => {
+      const theta = step || undo.length > 0 ? allocate() : parameters;
+      if (theta !== parameters) theta.set(parameters);
+      for (const each of undo) stepBack(theta, undefined, each);
+      if (step) stepOnly(theta, step);
+      const bytes = vectorBytes(theta);
+      const digests = new Uint8Array(Math.ceil(bytes.length / blobChunkBytes) * digestLength);
+      for (let chunk = 0; chunk * blobChunkBytes < bytes.length; chunk++) {
+        const at = chunk * blobChunkBytes;
+        digests.set(hash(bytes.subarray(at, at + blobChunkBytes)), chunk * digestLength);
+      }
+      return digests;
+    },
+  ),
+
+  /** e becomes u = β·e + D in some ranges, and θ_local becomes θ − ρ·u − ΣΔ̂. */
+  gather: task(
+    ['residual', 'local'],
+    (
+      vectors: Views<'parameters' | 'residual' | 'local'>,
+      input: {
+        readonly sent: readonly Piece[];
+        readonly ranges: readonly CoordinateRange[];
+        readonly scalars: { readonly feedback: number; readonly ahead: number; readonly nextAhead: number };
+      },
+    ) => {
+      const sent = decodeAll(input.sent, vectors.local);
+      for (const decoded of sent) add(vectors.local, decoded, 1);
+      for (const range of input.ranges) runOverArrays('gather', range, vectors, input.scalars);
+      for (const decoded of sent) add(vectors.local, decoded, -1);
+    },
+  ),
+
+  encode: task(
+    [],
+    (
+      { residual }: Views<'residual'>,
+      { settings, fragment }: { readonly settings: DeltaSettings; readonly fragment: Fragment },
+      { start }: Tools,
+    ): EncodedShard =>
+      encodeShard(fragment.count > 1 ? fragmentIn(residual, start, fragment) : residual, settings, start),
+  ),
+
+  send: task(
+    ['residual', 'local'],
+    (
+      { residual, local }: Views<'residual' | 'local'>,
+      input: { readonly delta: Piece; readonly ahead: number },
+    ) => {
+      const decoded = decodePiece(input.delta, local.length);
+      add(residual, decoded, -1);
+      add(local, decoded, input.ahead - 1);
+    },
+  ),
+
+  giveUp: task(
+    ['residual', 'local', 'shift'],
+    (vectors: Views<'parameters' | 'residual' | 'local', 'shift'>, sent: readonly Piece[]) => {
+      const { parameters, residual, local, shift } = vectors;
+      local.set(parameters);
+      residual.fill(0);
+      shift?.fill(0);
+      for (const decoded of decodeAll(sent, local)) add(local, decoded, -1);
+    },
+  ),
+
+  /** Returns what `undo` needs as its step's `values`. */
+  apply: task(
+    ['parameters', 'local', 'shift'],
+    (
+      { parameters, local, shift }: Views<'parameters', 'local' | 'shift'>,
+      block: BlockPiece,
+    ): SparseVector => {
+      const before = stepForward(parameters, block.carried ? undefined : local, block.step);
+      if (!local) return before;
+      const mean = block.mean && decodePiece(block.mean, local.length);
+      for (const { clip, wasSent, ...own } of block.own) {
+        const decoded = decodePiece(own.decoded, local.length);
+        add(local, decoded, clip);
+        if (shift && block.shift && wasSent)
+          shiftBy({ ...block.shift, values: shift }, { decoded, clip }, mean, local);
+      }
+      return before;
+    },
+  ),
+
+  undo: task(
+    ['parameters', 'local', 'shift'],
+    ({ parameters, local, shift }: Views<'parameters', 'local' | 'shift'>, block: BlockPiece) => {
+      const mean = local && block.mean && decodePiece(block.mean, local.length);
+      if (local)
+        for (const { clip, wasSent, ...own } of block.own.toReversed()) {
+          const decoded = decodePiece(own.decoded, local.length);
+          if (shift && block.shift && wasSent)
+            shiftBack({ ...block.shift, values: shift }, { decoded, clip }, mean, local);
+          add(local, decoded, -clip);
+        }
+      stepBack(parameters, block.carried ? undefined : local, block.step);
+    },
+  ),
+
+  /** θ becomes `values`; θ_local keeps its difference to θ. */
+  rebase: task(['parameters', 'local'], (vectors: Views<'parameters' | 'values', 'local'>, _: true) => {
+    const { parameters, values, local } = vectors;
+    if (local)
+      for (let i = 0; i < values.length; i++)
+        local[i] = (values[i] as number) + ((local[i] as number) - (parameters[i] as number));
+    parameters.set(values);
+  }),
+};
+
+export type TaskName = keyof typeof tasks;
+type RunOf<Name extends TaskName> = (typeof tasks)[Name]['run'];
+export type TaskVectors<Name extends TaskName> = Parameters<RunOf<Name>>[0];
+export type TaskInput<Name extends TaskName> = Parameters<RunOf<Name>>[1];
+export type TaskOutput<Name extends TaskName> = ReturnType<RunOf<Name>>;
