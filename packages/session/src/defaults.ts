@@ -59,5 +59,11 @@ export const uplinkShare = 0.5;
 export const shortRoundMs: number = 1 * second;
 /** k rises when it may be so many times as large: estimates of a line differ by less from round to round. */
 export const densityRise = 1.5;
+/** Values of deltas that one core decodes and aggregates per second (benchmark `codec`). */
+export const decodedValuesPerSecond = 20e6;
+/** A round's deltas may take this share of its training time to decode. */
+export const decodingShare = 0.1;
+/** Decoding never lowers k below this: then selecting and hashing take longer, whatever k is. */
+export const decodingKMin = 64;
 /** Events waiting for the replica; gossip beyond that is ignored. */
 export const eventsMax = 4_096;

@@ -279,7 +279,7 @@ export class TrainingPace {
       return;
     }
     const { uplink, peers } = line();
-    const k = this.#density.next(uplink, peers, this.#trainingMs);
+    const k = this.#density.next(uplink, peers, this.#trainingMs, view().members.length);
     const encodedSteps = this.#encodedSteps ?? 0;
     let delta: EncodedDelta;
     try {

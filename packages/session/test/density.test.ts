@@ -74,3 +74,14 @@ test('Density counts the copies that were pulled, at most one for each peer', ()
   assert.equal(copiesFor(0, 8), 256);
   assert.ok(copiesFor(400_000, 8) < 64);
 });
+
+test('chooseK lowers k where decoding all deltas would take over a tenth of a round, but not below 64', () => {
+  const unmeasured = { bytesPerSecond: undefined, copies: 1, trainingMs };
+  const fast = { ...unmeasured, bytesPerSecond: 1e12 };
+  assert.equal(chooseK(run, 256, { ...fast, deltas: 4 }), 256);
+  assert.equal(chooseK(run, 256, { ...fast, deltas: 16 }), 102);
+  assert.equal(chooseK(run, 256, { ...unmeasured, deltas: 16 }), 102);
+  assert.equal(chooseK(run, 102, { ...fast, deltas: 16, trainingMs: 4 * trainingMs }), 256);
+  assert.equal(chooseK(run, 256, { ...fast, deltas: 200 }), 64);
+  assert.equal(chooseK(run, 256, { ...fast, deltas: 200, bytesPerSecond: bytesOf(20) }), 20);
+});
