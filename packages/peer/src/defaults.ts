@@ -120,6 +120,11 @@ export const validationBytesMax: number = 4 * KiB;
  * loss counts, within so many epochs and these bounds of steps. It is validated on so many batches.
  */
 export const rowPatience = { share: 0.002, epochs: 3, stepsMin: 24, stepsMax: 600, batches: 8 } as const;
+/**
+ * A language model that is trained from scratch gains slowly too, and crosses plateaus. It has an epoch, and at least so many
+ * steps. It trains for long, so it is validated less often: 1 % of the time with `init`'s batch.
+ */
+export const scratchPatience = { share: 0.002, stepsMin: 256, validationStepsMax: 128 } as const;
 /** The common model is measured on held-out data and on evaluation sets for at most this share of the time. */
 export const heldOutTimeShare = 0.01;
 /** At first, when most is learned and somebody watches, for this share until it has taken so long in all. */

@@ -3,7 +3,7 @@
  * epoch of its own steps. A peer with too little data for a validation split goes by its training loss. Once the training
  * loss of an epoch is below that share, the data have nothing left to teach, and nobody waits for another epoch.
  */
-import type { RunConfig } from '@murmuration/base';
+import { hasGivenWeights, type RunConfig } from '@murmuration/base';
 import type { EngineState } from '@murmuration/engine';
 import type { Store } from '@murmuration/store';
 import {
@@ -11,6 +11,7 @@ import {
   patienceStepsMin,
   recentLossesMax,
   rowPatience,
+  scratchPatience,
   validationSteps,
   validationsPerEpoch,
 } from '../defaults.ts';
@@ -45,6 +46,30 @@ export interface EarlyStoppingInit {
   readonly epochSteps: number;
   /** Rows per step; absent for text. */
   readonly stepRows?: number | undefined;
+  /** Whether the run began with random weights. */
+  readonly isFromScratch?: boolean;
+}
+
+interface Patience {
+  /** The validation loss must fall by this share of the first one within so many steps. */
+  readonly share: number;
+  readonly steps: number;
+  /** Between two validations. */
+  readonly validationStepsMax: number;
+}
+
+const epochOf = ({ epochSteps }: EarlyStoppingInit): number =>
+  Math.max(validationSteps.min, Math.round(epochSteps));
+
+function patienceOf(init: EarlyStoppingInit): Patience {
+  const epoch = epochOf(init);
+  const validationStepsMax = validationSteps.max;
+  if (init.stepRows) {
+    const { share, epochs, stepsMin, stepsMax } = rowPatience;
+    return { share, steps: Math.min(stepsMax, Math.max(stepsMin, epochs * epoch)), validationStepsMax };
+  }
+  if (init.isFromScratch) return { ...scratchPatience, steps: Math.max(scratchPatience.stepsMin, epoch) };
+  return { share: improvementShareMin, steps: Math.max(patienceStepsMin, epoch), validationStepsMax };
 }
 
 /** How many more deltas it takes until the last `kept` losses sum to less than `sumMax`, if all of those have no loss. */
@@ -63,12 +88,14 @@ export const stepsLeftMin = (store: Pick<Store, 'getSetting'>): number | undefin
 
 export class EarlyStopping {
   readonly #init: EarlyStoppingInit;
+  readonly #patience: Patience;
   readonly #store: Pick<Store, 'getSetting' | 'putSetting'>;
   #progress: Progress;
 
   constructor(init: EarlyStoppingInit, store: Pick<Store, 'getSetting' | 'putSetting'>) {
     const saved = getJson<Progress>(store, setting);
     this.#init = init;
+    this.#patience = patienceOf(init);
     this.#store = store;
     this.#progress = saved?.data === init.data ? saved : { data: init.data, steps: 0, announced: true };
   }
@@ -86,14 +113,16 @@ export class EarlyStopping {
 
   get isValidationDue(): boolean {
     const { steps, losses } = this.#progress;
-    const every = Math.min(validationSteps.max, Math.round(this.#init.epochSteps / validationsPerEpoch));
+    const every = Math.min(
+      this.#patience.validationStepsMax,
+      Math.round(this.#init.epochSteps / validationsPerEpoch),
+    );
     return losses ? steps - losses.newestSteps >= Math.max(validationSteps.min, every) : steps > 0;
   }
 
   noteLoss(loss: number): void {
     const { steps, losses = { first: loss, best: loss, bestSteps: steps } } = this.#progress;
-    const share = this.#init.stepRows ? rowPatience.share : improvementShareMin;
-    const isBetter = loss < losses.best - share * losses.first;
+    const isBetter = loss < losses.best - this.#patience.share * losses.first;
     this.#save({
       losses: { ...losses, ...(isBetter && { best: loss, bestSteps: steps }), newestSteps: steps },
     });
@@ -101,10 +130,8 @@ export class EarlyStopping {
 
   /** Counts a delta, and returns `improving` for its contribution. */
   announce(delta: { readonly steps: number; readonly loss: number }, validates: boolean): boolean {
-    const epoch = Math.max(validationSteps.min, Math.round(this.#init.epochSteps));
-    const patience = this.#init.stepRows
-      ? Math.min(rowPatience.stepsMax, Math.max(rowPatience.stepsMin, rowPatience.epochs * epoch))
-      : Math.max(patienceStepsMin, epoch);
+    const epoch = epochOf(this.#init);
+    const { steps: patience } = this.#patience;
     const kept = Math.min(recentLossesMax, Math.ceil(epoch / delta.steps));
     const recent = [...(this.#progress.recent ?? []), delta.loss].slice(-kept);
     this.#progress = { ...this.#progress, steps: this.#progress.steps + delta.steps, recent };
@@ -143,7 +170,12 @@ export function earlyStoppingOf(
   const data = JSON.stringify([config.data, count, documents?.bytes, documents?.tokens ?? dataRevision]);
   const stepSamples = run.batch * run.inner.accumulate;
   return new EarlyStopping(
-    { data, epochSteps: count / stepSamples, stepRows: samples && stepSamples },
+    {
+      data,
+      epochSteps: count / stepSamples,
+      stepRows: samples && stepSamples,
+      isFromScratch: !hasGivenWeights(run),
+    },
     store,
   );
 }

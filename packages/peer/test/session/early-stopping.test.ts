@@ -94,3 +94,19 @@ test('EarlyStopping follows the slow gains of a classifier, at which it stops a 
   const steps = stepsWith(64);
   assert.ok(steps >= 920 && steps <= 960, `${steps}`);
 });
+
+test('EarlyStopping lets a model from scratch cross a plateau and gain slowly, and validates it less often', () => {
+  const lossAt = (step: number) => 4 - 1e-4 * Math.min(2_000, Math.max(0, step - 100));
+  const stopsAt = (isFromScratch: boolean) =>
+    stepsUntilStop(new EarlyStopping({ data: 'a', epochSteps: 50, isFromScratch }, memoryStore()), lossAt);
+  assert.ok(stopsAt(false) < 100);
+  assert.ok(stopsAt(true) > 2_100 && stopsAt(true) < 2_400, `${stopsAt(true)}`);
+
+  let validations = 0;
+  const long = new EarlyStopping({ data: 'a', epochSteps: 1_280, isFromScratch: true }, memoryStore());
+  stepsUntilStop(long, () => {
+    validations++;
+    return 1;
+  });
+  assert.equal(validations, 11);
+});
