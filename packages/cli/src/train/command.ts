@@ -16,17 +16,20 @@ const listed: Readonly<Record<string, string>> = {
   classes: 'class names of a classifier, such as benign,malignant',
   classWeights: 'loss weights for rare classes: by name, such as sick=9, or balanced',
   train: 'parameters to train: lora, lora:r=16,targets=PATTERN,…, names:PATTERN,… or all',
+  width: 'without a model: hidden size of the transformer',
+  layers: 'without a model: number of its layers',
+  heads: 'without a model: number of its attention heads',
   context: 'context length: maximum tokens per sample',
   batch: 'samples per step',
   learningRate: 'peak learning rate',
-  k: 'top-k sparsification: values sent per chunk of 4,096',
+  k: 'top-k sparsification: values sent per chunk of 4,096 on a fast connection',
   rounds: 'train for this many rounds, without early stopping',
 };
 
 const runGroup = 'Settings of a new run (default: chosen from model and data):';
 
-/** An open model decides these. */
-const ofOtherModels = 'model width layers heads vocabulary texts samples tokens targets mode'.split(' ');
+/** The model is an argument, and decides the others. */
+const ofOtherModels = 'model samples tokens targets mode'.split(' ');
 
 /** The options of `init` that a peer lacks. */
 function runOnlyOptions(): Command['options'] {
@@ -43,7 +46,7 @@ export function addTrain(program: Command): void {
     )
     .summary('train on text, tables or images, and print a link for others')
     .description(
-      'Fine-tune a language model, or train a classifier or a regression on a table, text or images. ' +
+      'Fine-tune a language model or train one from scratch, or train a classifier or a regression on a table, text or images. ' +
         'Prints a link with which others join and train on their own data.',
     )
     .showHelpAfterError('(as in `murmur train MODEL --data FILE`; see --help)')
@@ -55,6 +58,8 @@ Examples:
   murmur join LINK --data their-chats.jsonl  # each friend
   murmur chat
 
+  # a small language model, from scratch
+  murmur train --data texts/
   # a table: classifier or regression
   murmur train --data cohort.csv --label outcome
   # a coordinator without data, which waits for three sites
@@ -68,8 +73,7 @@ Examples:
 Anyone with the link has equal weight and can read the model: share it only with
 people you trust. Early stopping ends training when no peer's validation loss
 improves, and training resumes when a friend joins. Run the command again to
-resume after Ctrl-C. The other options of \`murmur init\` for a model from a file
-also work here.
+resume after Ctrl-C. Most other options of \`murmur init\` also work here.
 
 ${savedOptionsNote}`,
     );

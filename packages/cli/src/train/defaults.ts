@@ -53,8 +53,6 @@ export const unknownData: DataSize = {
   conversationTokens: 0,
   textTokens: 256 * 256,
 };
-/** A step's noise is the same for any number of units, so lots are large: 64 units. */
-export const privateLot = { batch: 8, accumulate: 8 } as const;
 
 /** Fine-tuning takes about so many epochs until it stops. */
 export const usualEpochs = 3;

@@ -8,10 +8,10 @@ import { foundRun } from '../commands/init.ts';
 import { dataSettingsIn } from '../commands/options.ts';
 import { resolveModel, resolveModelOptions, trainingUse } from '../commands/resolve-model.ts';
 import { CliError } from '../errors.ts';
-import { adamw, errorFeedback, privateLot, rank, unknownData, warmupRounds } from './defaults.ts';
+import { adamw, errorFeedback, rank, unknownData, warmupRounds } from './defaults.ts';
 import { type ModelSize, planRun } from './plan.ts';
 import { printPlan } from './print-plan.ts';
-import { type Terms, termsOf } from './terms/terms.ts';
+import { privateLot, type Terms, termsOf } from './terms/terms.ts';
 import { givenOf, type TrainOptions } from './terms/train-options.ts';
 
 function sizeOf(path: string): ModelSize {

@@ -12,6 +12,7 @@ import { printError } from '../print-error.ts';
 import { checkTensorboardFolder } from '../tensorboard/check-folder.ts';
 import { commandLine } from '../words/command-line.ts';
 import { foundPlanned } from './found-planned.ts';
+import { foundFresh } from './fresh/found-fresh.ts';
 import { foundSupervised } from './supervised/found-supervised.ts';
 import { taskOf } from './supervised/tasks.ts';
 import { givenOf, type TrainOptions } from './terms/train-options.ts';
@@ -23,6 +24,7 @@ interface Typed {
 }
 
 const nameLengthMax = 64;
+const transformerOptions: readonly string[] = ['width', 'layers', 'heads', 'vocabulary', 'texts'];
 
 const nameOfRun = (model: string, { name }: TrainOptions, { command }: Typed): string =>
   command.getOptionValueSource('name') === 'cli' ? name : modelNameOf(model).slice(0, nameLengthMax);
@@ -56,13 +58,24 @@ function checkResumed(
     );
 }
 
+function refuseTransformerOptions({ settings }: Typed): void {
+  const stray = settings.find((option) => transformerOptions.includes(option.attributeName()));
+  if (stray)
+    throw new CliError(
+      `Cannot use ${stray.long} here: it describes a language model that is trained from scratch. Omit it, or pass only text with --data.`,
+      { code: 'bad-option' },
+    );
+}
+
 async function foundNew(model: string | undefined, typedOptions: TrainOptions, typed: Typed): Promise<void> {
   const options = { ...typedOptions, ...(model && { name: nameOfRun(model, typedOptions, typed) }) };
   const task = await taskOf(model, options, givenOf(options, typed.command));
+  if (task || model !== undefined) refuseTransformerOptions(typed);
   if (task) return foundSupervised(task, options, typed.command);
   if (model !== undefined) return foundPlanned(model, options, typed.command);
+  if (options.data || options.observer) return foundFresh(options, typed.command);
   throw new CliError(
-    `There is no run to resume in ${options.store}. Name a model to start one: ` +
+    `There is no run to resume in ${options.store}. To start one, pass --data, and a model to fine-tune it: ` +
       commandLine(['train', 'HuggingFaceTB/SmolLM2-135M-Instruct', '--data', 'my-chats.jsonl']),
     { code: 'bad-option' },
   );

@@ -10,6 +10,8 @@ interface Remedy {
   readonly helps: Readonly<Record<string, string>>;
 }
 
+const otherData = 'Pass other or more files with --data (repeatable).';
+
 /** For errors about what nobody typed: a default, or what a peer remembers. */
 const remedies: readonly Remedy[] = [
   {
@@ -43,6 +45,13 @@ const remedies: readonly Remedy[] = [
     },
   },
   {
+    errors: ['DocumentsError no-documents'],
+    helps: {
+      '--label': `${otherData} To predict a column of a table, pass --label COLUMN.`,
+      '--data': otherData,
+    },
+  },
+  {
     errors: [
       ...[
         'bad-data-path',
@@ -52,11 +61,11 @@ const remedies: readonly Remedy[] = [
         'bad-samples',
         'no-data',
       ].map((code) => `EngineError ${code}`),
-      ...['no-documents', 'too-much-text'].map((code) => `DocumentsError ${code}`),
+      'DocumentsError too-much-text',
       ...['no-pictures', 'too-many-pictures', 'no-labels'].map((code) => `ImagesError ${code}`),
       'CorpusError too-little-text',
     ],
-    helps: { '--data': 'Pass other or more files with --data (repeatable).' },
+    helps: { '--data': otherData },
   },
   {
     errors: ['PeerError bad-evaluation-set'],

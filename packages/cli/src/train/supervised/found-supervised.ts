@@ -1,29 +1,15 @@
 /** Founds the run of a classifier or a regression, and prints its plan. */
-import { classNamesOf, type RunConfig } from '@murmuration/base';
 import type { Command } from 'commander';
 import { checkedOptions, foundWith } from '../../commands/init.ts';
 import { layRows } from '../../terminal/lay-rows.ts';
 import { printable } from '../../terminal/text-width.ts';
-import { printPlanEvent } from '../terms/plan-event.ts';
+import { printPlanEvent, runPlanOf } from '../terms/plan-event.ts';
 import { termsOf } from '../terms/terms.ts';
 import { termsRows } from '../terms/terms-rows.ts';
 import { givenOf, type TrainOptions } from '../terms/train-options.ts';
 import { balancedWeights } from './balanced-weights.ts';
 import { adamw, allRecipes, deltaRecipe, openEndedSchedule, recipes, unclipped } from './recipes.ts';
 import type { Task } from './task.ts';
-
-function printJsonPlan({ name, data, batch, inner, round, delta }: RunConfig): void {
-  const classes = classNamesOf(data);
-  printPlanEvent({
-    name,
-    ...(classes && { classes }),
-    batch,
-    accumulate: inner.accumulate,
-    steps: round.steps,
-    learningRate: inner.learningRate,
-    k: delta.k,
-  });
-}
 
 export async function foundSupervised(task: Task, typed: TrainOptions, command: Command): Promise<void> {
   const given = givenOf(typed, command);
@@ -53,7 +39,7 @@ export async function foundSupervised(task: Task, typed: TrainOptions, command: 
       ...(trusted?.earlyStopping && !given.schedule && { schedule: openEndedSchedule }),
     },
   }));
-  if (typed.json) return printJsonPlan(run);
+  if (typed.json) return printPlanEvent(runPlanOf(run));
   const steps = {
     name: 'steps',
     parts: [

@@ -8,6 +8,9 @@ const roundsMax = 1_000_000;
 /** The length of a run with differential privacy: noise is calibrated to it, and it must not depend on the data. */
 const privateRounds = 100;
 
+/** A step's noise is the same for any number of units, so lots are large: 64 units. */
+export const privateLot = { batch: 8, accumulate: 8 } as const;
+
 /** Guests get a seat after their first round, and lose it after missing so many. */
 const seats = { earnedAfter: 1, silentAfter: 8 } as const;
 
