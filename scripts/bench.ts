@@ -20,6 +20,7 @@ const questions: Readonly<Record<string, () => Promise<Question>>> = {
   finetune: () => import('./bench/finetune/index.ts'),
   friends: () => import('./bench/friends/index.ts'),
   consortium: () => import('./bench/consortium/index.ts'),
+  rivals: () => import('./bench/rivals/index.ts'),
   data: () => import('./bench/data/index.ts'),
   loop: () => import('./bench/loop/index.ts'),
   memory: () => import('./bench/memory/index.ts'),

@@ -39,19 +39,19 @@ export class Friend {
   }
 
   /** The same for whoever waits for more. Throws once the peer has ended. */
-  get #soFar(): string {
+  get outputSoFar(): string {
     const code = this.#child?.exitCode ?? null;
     if (code !== null) throw new Error(`a peer ended with code ${code}:\n${this.#output}`);
     return this.#output;
   }
 
   get link(): string | undefined {
-    return /^(murmur1\w+)\n/m.exec(this.#soFar)?.[1];
+    return /^(murmur1\w+)\n/m.exec(this.outputSoFar)?.[1];
   }
 
   /** The round after which its peer has converged, unless it has resumed since. */
   get convergedAfter(): number | undefined {
-    const round = [...this.#soFar.matchAll(/converged after round (\d+)|training resumes/g)].at(-1)?.[1];
+    const round = [...this.outputSoFar.matchAll(/converged after round (\d+)|training resumes/g)].at(-1)?.[1];
     return round === undefined ? undefined : Number(round);
   }
 

@@ -270,4 +270,5 @@ def main():
         print(json.dumps({"ms": times, "loss": value}), flush=True)
 
 
-main()
+if __name__ == "__main__":
+    main()
