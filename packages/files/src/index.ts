@@ -15,6 +15,7 @@ export { flushFile, flushFolder, flushFolderSync } from './flush.ts';
 export { whenFree, whenFreeSync } from './held-files.ts';
 export { isRunning } from './is-running.ts';
 export { makeFolder } from './make-folder.ts';
+export { type NamedFile, openNamed } from './named-file.ts';
 export { nameVector, readNamed, readVector, sha256 } from './named-vectors.ts';
 export { readInto } from './read-into.ts';
 export { removeFile, removeTree } from './remove.ts';

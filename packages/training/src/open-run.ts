@@ -29,7 +29,7 @@ export interface OpenedRun {
   readonly tokenizer: Tokenizer;
 }
 
-/** Reads the graph, the data and the frozen weights, without loading onnxruntime. */
+/** Reads the graph and the data, without loading onnxruntime or the frozen weights. */
 export async function openRun(
   init: TrainingInit,
   tell: (trouble: TrainingTrouble) => void,

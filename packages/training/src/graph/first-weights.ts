@@ -1,5 +1,5 @@
 import { EngineError, frozenBytes } from '@murmuration/base';
-import { nameVector, readNamed, readVector } from '@murmuration/files';
+import { nameVector, openNamed, readVector } from '@murmuration/files';
 import { initializeParameters } from '@murmuration/onnx';
 import type { TrainingInit } from '../training-init.ts';
 import { type FrozenWeights, openFrozenWeights } from './frozen-weights.ts';
@@ -41,10 +41,10 @@ export function firstParameters(
   return values;
 }
 
-/** The weights that never train. Throws `EngineError` `missing-weights`, or as `readNamed` does. */
+/** The weights that never train, still on disk. Throws `EngineError` `missing-weights`, or as `openNamed` does. */
 export function frozenWeights({ run, weights }: WeightsInit, { model }: RunModel): FrozenWeights {
   const wanted = run.model.frozen;
   if (!wanted) return openFrozenWeights(model);
   if (weights?.frozen === undefined) throw missing('frozen weights', wanted.tensors);
-  return openFrozenWeights(model, readNamed(weights.frozen, frozenBytes(wanted), wanted.tensors));
+  return openFrozenWeights(model, openNamed(weights.frozen, frozenBytes(wanted), wanted.tensors));
 }

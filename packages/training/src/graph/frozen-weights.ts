@@ -6,13 +6,18 @@ import {
   type StoredPart,
   storedLayout,
 } from '@murmuration/autodiff';
+import type { NamedFile } from '@murmuration/files';
 import type { Model } from '@murmuration/onnx';
 import type { Tensor } from 'onnxruntime-node';
 import { createTensor } from '../runtime/load-runtime.ts';
 
-/** The weights of a run that never train, in memory as they are in their blob. */
+/** The weights of a run that never train, in memory as they are in their blob, or still on disk. */
 export interface FrozenWeights extends FrozenValues {
-  /** One weight as float32: where it lies if it is stored so, else made anew at each call. */
+  /** Absent if the blob was given in memory. */
+  readonly file?: NamedFile | undefined;
+  /** Memory that `feeds` is yet to take. */
+  readonly unloadedBytes: number;
+  /** One weight as float32: a view if it is loaded and stored so, else made anew at each call. */
   tensor(name: string): Float32Array;
   /** A graph that reads them as `feeds` has them, in the place of one that reads float32. */
   readBy(model: Model): Model;
@@ -42,23 +47,44 @@ function tensorIn({ buffer, byteOffset }: Uint8Array, { type, shape, offset, byt
   }
 }
 
-/** Opens the blob of a model's frozen weights. Throws `AutodiffError` for one of another length. */
-export function openFrozenWeights(model: Model, blob: Uint8Array = new Uint8Array()): FrozenWeights {
+/**
+ * Opens the blob of a model's frozen weights. A file is loaded when a graph first needs `feeds`, once for all graphs.
+ * Throws `AutodiffError` for a blob of another length; reading throws as `NamedFile` does.
+ */
+export function openFrozenWeights(
+  model: Model,
+  source: Uint8Array | NamedFile = new Uint8Array(),
+): FrozenWeights {
   const weights = frozenOf(model);
-  const values = readWeights(weights, blob);
-  const parts = [...storedLayout(weights).parts.values()].flat();
+  const { parts } = storedLayout(weights);
+  const file = source instanceof Uint8Array ? undefined : source;
+  let loaded = source instanceof Uint8Array ? readWeights(weights, source) : undefined;
   let feeds: FrozenWeights['feeds'] | undefined;
+  function tensor(name: string): Float32Array {
+    if (loaded) return loaded.tensor(name);
+    const alone = weights.filter((weight) => weight.name === name);
+    const blob = (file as NamedFile).read(parts.get(name)?.[0]?.offset ?? 0, storedLayout(alone).bytes);
+    return readWeights(alone, blob).tensor(name);
+  }
+  function load(): FrozenWeights['feeds'] {
+    const blob = source instanceof Uint8Array ? source : source.readAll();
+    loaded = readWeights(weights, blob);
+    return Object.fromEntries([...parts.values()].flat().map((part) => [part.name, tensorIn(blob, part)]));
+  }
   return {
-    tensor: values.tensor,
+    tensor,
+    file,
+    get unloadedBytes() {
+      return loaded ? 0 : source.length;
+    },
     readBy: (graph) => readStored(graph, weights),
-    // Tensors load onnxruntime, which an observer does not need.
     get feeds() {
-      feeds ??= Object.fromEntries(parts.map((part) => [part.name, tensorIn(blob, part)]));
+      feeds ??= load();
       return feeds;
     },
     floats: () =>
       Object.fromEntries(
-        weights.map(({ name, shape }) => [name, createTensor('float32', values.tensor(name), shape)]),
+        weights.map(({ name, shape }) => [name, createTensor('float32', tensor(name), shape)]),
       ),
   };
 }
