@@ -147,6 +147,12 @@ export const sampledValues = 65_536;
 export const madeBytesMax: number = 32 * 1024 * KiB;
 
 /**
+ * In a large model a part has up to this share of all weights instead, 147 MB at 7 billion: each part adds nodes, and
+ * onnxruntime's time to load a graph grows with their square.
+ */
+export const madeShareMax: number = 1 / 200;
+
+/**
  * Channels that one Hadamard rotation mixes before integer products; a power of two. SmolLM2's gradient differs from that
  * of float32 by 24 % with 2, 13 % with 16 and 32, and 12 % with 64. The cost grows with it.
  */

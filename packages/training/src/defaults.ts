@@ -126,6 +126,12 @@ export const fullRowShare = 0.8;
 /** Share of the machine's memory for integer products, which take 2 bytes per frozen weight: 1 billion weights in 16 GB. */
 export const integerShareMax: number = 1 / 8;
 
+/**
+ * A model with more frozen weights trains with activation checkpointing and without integer products, on any machine. At
+ * 7 billion the integer copies would take 14 GB, and the activations of 256 tokens 2 GB.
+ */
+export const largeFrozenValues = 2e9;
+
 /** What fine-tuning took on one core of an AMD EPYC (Zen 3, AVX2); `estimateTraining` is made of it. */
 export const cost = {
   /** Per token and weight, forward and backward. */
@@ -141,5 +147,6 @@ export const cost = {
   trainedBytes: 40,
   /** Per token and channel, and per token and word of the vocabulary. */
   activationBytes: 5,
+  checkpointedBytes: 1,
   logitBytes: 12,
 } as const;

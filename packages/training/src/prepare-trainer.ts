@@ -1,6 +1,7 @@
 import { EngineError, MiB } from '@murmuration/base';
 import { sizeInputs } from '@murmuration/datasets';
 import { machineMemory } from '@murmuration/machine';
+import { largeFrozenValues } from './defaults.ts';
 import type { OpenedRun } from './open-run.ts';
 import { createOptimizer, type OptimizerMemory, withoutState } from './optimizers/optimizer.ts';
 import { createLearnerByUnits, type LearnerWithLots } from './private/create-private-learner.ts';
@@ -41,11 +42,16 @@ const vectorsTouched = 9;
 const runtimeBytes: number = 48 * MiB;
 
 /** What is left for a step of what the process may take, once it has read its data. */
-const stepMemoryOf = ({ memoryMaxBytes, privacy }: TrainingInit, parameters: number): number | undefined =>
+const stepMemoryOf = (
+  { memoryMaxBytes, privacy }: TrainingInit,
+  parameters: number,
+  { unloadedBytes }: OpenedRun['frozen'],
+): number | undefined =>
   memoryMaxBytes === undefined
     ? undefined
     : memoryMaxBytes -
       process.memoryUsage.rss() -
+      unloadedBytes -
       runtimeBytes -
       4 * (vectorsTouched + (privacy ? 1 : 0)) * parameters;
 
@@ -119,7 +125,7 @@ export async function prepareTrainer(
     throw error;
   }
   if (protection) warnOfMiscount(protection.state(), tell);
-  const stepBytesMax = stepMemoryOf(init, layout.length);
+  const stepBytesMax = stepMemoryOf(init, layout.length, frozen);
   const make = async (stepParts: StepParts): Promise<MadeLearner> => {
     const { batch, inner } = partedRun(run, stepParts);
     // A lot of units takes any number of micro-batches.
@@ -152,9 +158,8 @@ export async function prepareTrainer(
         });
     return { ...placed, optimizer, stepParts };
   };
-  const ways = sampleShapes
-    ? waysToStep(runModel, run, init.checkpointActivations ?? false, protection !== undefined)
-    : [];
+  const recomputes = init.checkpointActivations || runModel.frozen.length > largeFrozenValues;
+  const ways = sampleShapes ? waysToStep(runModel, run, recomputes, protection !== undefined) : [];
   const made = stepsElsewhere
     ? { optimizer: stepsElsewhere.memory }
     : await firstThatFits(ways.slice(init.waysPassed), make, init);

@@ -14,7 +14,7 @@ import {
   renameValues,
   usedValues,
 } from '@murmuration/onnx';
-import { madeBytesMax } from '../defaults.ts';
+import { madeBytesMax, madeShareMax } from '../defaults.ts';
 import { elementBytes } from '../element-types.ts';
 import { plainNode } from '../plain-node.ts';
 import { type FrozenWeight, storedLayout } from './frozen-weights.ts';
@@ -59,6 +59,9 @@ function productInParts(graph: GraphBuilder, node: Node, rows: number, count: nu
 const floatBytes = ({ shape }: FrozenWeight): number =>
   shape.reduce((product, size) => product * size, elementBytes.float32);
 
+const partBytesOf = (weights: readonly FrozenWeight[]): number =>
+  Math.max(madeBytesMax, madeShareMax * weights.reduce((sum, weight) => sum + floatBytes(weight), 0));
+
 /** The weight of which a node only looks up rows. */
 const lookedUp = (node: Node): string | undefined =>
   node.operator === 'Gather' && intOf(node, 'axis', 0) === 0 ? node.inputs[0] : undefined;
@@ -72,7 +75,7 @@ const lookedUp = (node: Node): string | undefined =>
 export function readStored(
   model: Model,
   weights: readonly FrozenWeight[],
-  bytesMax: number = madeBytesMax,
+  bytesMax: number = partBytesOf(weights),
 ): Model {
   const { parts } = storedLayout(weights);
   const packed = new Map(weights.filter(({ bits }) => bits !== undefined).map((each) => [each.name, each]));

@@ -1,7 +1,7 @@
 /** Time and memory of fine-tuning an open language model on the CPU, from its sizes alone. */
 
 import { machineMemory } from '@murmuration/machine';
-import { cost, integerShareMax, passTokensMax } from '../defaults.ts';
+import { cost, integerShareMax, largeFrozenValues, passTokensMax } from '../defaults.ts';
 
 export interface TrainingSizes {
   /** Of the model's weights. */
@@ -31,15 +31,17 @@ export function estimateTraining(sizes: TrainingSizes): TrainingEstimate {
   const head = Math.max(...counts);
   const body = counts.reduce((sum, count) => sum + (count < head ? count : 0), 0);
   const hasAdapters = trained < body;
-  const hasIntegers = hasAdapters && 2 * body <= integerShareMax * machineBytes;
+  const recomputes = hasAdapters && all > largeFrozenValues;
+  const hasIntegers = hasAdapters && !recomputes && 2 * body <= integerShareMax * machineBytes;
   const products = body * (hasIntegers ? cost.integerSeconds : cost.floatSeconds) + head * cost.floatSeconds;
   const passTokens = Math.max(passTokensMax, sampleTokens);
   const attention = (body / width) * passTokens * cost.attentionSeconds;
   const weightBytes = (hasAdapters ? cost.frozenBytes * all : 0) + (hasIntegers ? 2 * body : 0);
-  const tokenBytes = (cost.activationBytes * body + cost.logitBytes * head) / width;
+  const tokenBytes =
+    ((recomputes ? cost.checkpointedBytes : cost.activationBytes) * body + cost.logitBytes * head) / width;
   return {
-    // Weights that train need a third product, for their own gradient.
-    secondsPerToken: (hasAdapters ? 1 : 1.5) * products + attention,
+    // Weights that train need a third product, for their own gradient, and so does a recomputed forward pass.
+    secondsPerToken: (hasAdapters && !recomputes ? 1 : 1.5) * products + attention,
     memoryBytes: Math.round(
       cost.processBytes + weightBytes + cost.trainedBytes * trained + passTokens * tokenBytes,
     ),
