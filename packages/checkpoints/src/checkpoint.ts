@@ -42,9 +42,20 @@ export interface CheckpointAdapter {
   readonly scale: number;
 }
 
+/** A matrix on 4 bits, as a run stores it: a value is scale · (number − zero ÷ 16), in blocks of 32 along a row. */
+export interface NibbleMatrix {
+  /** Each byte has a number of a row's first half in its lower bits, and one of the second half in its upper bits. */
+  readonly pairs: Uint8Array;
+  /** float16, as bits. */
+  readonly scales: Uint16Array;
+  readonly zeros: Uint8Array;
+}
+
 /** Values that are read, or made, when somebody wants them. */
 export interface Values {
   readonly shape: readonly number[];
+  /** Returns nothing unless they are stored so. */
+  readNibbles?(): NibbleMatrix | undefined;
   /** Row by row, read anew each time. */
   read(): Float32Array;
 }

@@ -5,7 +5,7 @@ import { isEncoder } from './encoders/families.ts';
 import { CheckpointError } from './errors.ts';
 import type { Architecture } from './graphs/architecture.ts';
 import { architectures } from './graphs/architectures.ts';
-import { buildDecoder } from './graphs/build-decoder.ts';
+import { buildDecoder, type DecoderUse } from './graphs/build-decoder.ts';
 import { type Decoder, decoderOf } from './graphs/decoder.ts';
 import { type Config, createSettings, ofDecoder } from './graphs/settings.ts';
 import { rememberedIn, rememberSettings } from './remembered.ts';
@@ -80,8 +80,10 @@ export const isEncoderGraph = (model: Model): boolean => isEncoder(rememberedIn(
 export interface ContinuingOptions {
   /** Logits are those of each text's last token. */
   readonly lastOnly?: boolean;
-  /** 8 bits for each value in matrices: less memory and time. 32 unless given. */
-  readonly bits?: 8 | 32;
+  /** 8 bits for each value in matrices: less memory and time. With 4, matrices that are stored so keep them. 32 unless given. */
+  readonly bits?: 4 | 8 | 32;
+  /** Gets each weight as soon as it is made, and returns the initializer that stands for it. */
+  readonly put?: DecoderUse['put'];
 }
 
 /**
@@ -92,12 +94,12 @@ export interface ContinuingOptions {
  */
 export const continuingGraphOf = (
   checkpoint: Checkpoint,
-  { lastOnly = false, bits = 32 }: ContinuingOptions = {},
-): Model => buildDecoder(checkpoint, decoderIn(checkpoint), { texts: 'continued', lastOnly, bits });
+  { lastOnly = false, bits = 32, put }: ContinuingOptions = {},
+): Model => buildDecoder(checkpoint, decoderIn(checkpoint), { texts: 'continued', lastOnly, bits, put });
 
 /**
  * The same for a caller that keeps keys and values in buffers with room for more (`graphs/kept-texts.ts` has inputs and
  * outputs); logits are those of each text's last token. Throws as `graphOf`.
  */
-export const keepingGraphOf = (checkpoint: Checkpoint, { bits = 32 }: ContinuingOptions = {}): Model =>
-  buildDecoder(checkpoint, decoderIn(checkpoint), { texts: 'kept', lastOnly: true, bits });
+export const keepingGraphOf = (checkpoint: Checkpoint, { bits = 32, put }: ContinuingOptions = {}): Model =>
+  buildDecoder(checkpoint, decoderIn(checkpoint), { texts: 'kept', lastOnly: true, bits, put });

@@ -13,6 +13,7 @@ export type {
   CheckpointAdapter,
   CheckpointTensor,
   ModelHeader,
+  NibbleMatrix,
   Origin,
   Values,
 } from './checkpoint.ts';

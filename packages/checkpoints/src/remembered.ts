@@ -111,7 +111,12 @@ export interface TrainedWeights {
   readonly adapters?: readonly CheckpointAdapter[];
 }
 
-const asTensor = ({ shape, read }: Values): CheckpointTensor => ({ shape, storage: 'float32', read });
+const asTensor = ({ shape, read, readNibbles }: Values): CheckpointTensor => ({
+  shape,
+  storage: 'float32',
+  read,
+  ...(readNibbles && { readNibbles }),
+});
 
 /**
  * What a run trains as a checkpoint, with the settings that a graph of `graphOf` remembers, or as GPT-2 where the run

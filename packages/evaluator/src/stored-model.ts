@@ -1,5 +1,6 @@
 import { exportModel, type TrainedWeights, trainedWeights } from '@murmuration/autodiff';
 import type { Cid } from '@murmuration/base';
+import type { NibbleMatrix } from '@murmuration/checkpoints';
 import { openRunTokenizer } from '@murmuration/datasets';
 import { readVector } from '@murmuration/files';
 import type { Model } from '@murmuration/onnx';
@@ -33,6 +34,8 @@ export interface StoredModel {
   stateIn(file: { readonly path: string; readonly tensors: Cid; readonly height: number }): CommonState;
   /** The weights of such a state, with all that never trains. */
   weightsAt(state: CommonState): TrainedWeights;
+  /** A frozen weight as it is stored, if that is on 4 bits. */
+  nibblesOf(name: string): NibbleMatrix | undefined;
   /** The same as a model to use elsewhere, adapters merged. */
   exportAt(state: CommonState): Model;
 }
@@ -55,6 +58,7 @@ export function createStoredModel(
       parameters: readVector(path, runModel.layout.length, tensors),
     }),
     weightsAt: ({ parameters }) => trainedWeights(runModel.model, { parameters, frozen }),
+    nibblesOf: frozen.nibbles,
     exportAt: ({ parameters }) => exportModel(runModel.model, { parameters, frozen, merge: true }),
   };
 }

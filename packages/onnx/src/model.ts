@@ -41,6 +41,8 @@ export interface Tensor {
   readonly data: TensorData;
   /** What its file calls it, where that says nothing: see `nameWeights`. */
   readonly alias?: string;
+  /** For writing only: the file that has the values, as external data. `data` is then empty. */
+  readonly location?: string;
 }
 
 /** The type of a named value; without `shape` even the rank is unknown. */

@@ -50,7 +50,7 @@ function readShape(message: Message, where: string): readonly number[] {
 }
 
 /** `TensorProto.DataLocation.EXTERNAL`. */
-const externalLocation = 1;
+export const externalLocation = 1;
 
 /** The bytes of a tensor that lie in another file. */
 function readExternalBytes(

@@ -1,5 +1,6 @@
 import { encodeModel, type Message } from './message.ts';
 import type { Attribute, Dimension, Graph, Model, Node, Tensor, ValueInfo } from './model.ts';
+import { externalLocation } from './read-tensor.ts';
 import { attributeKinds } from './schema.ts';
 import { elementFormats, rawBytes } from './tensor-data.ts';
 
@@ -11,7 +12,9 @@ const writeTensor = (tensor: Tensor): Message => ({
   dims: tensor.shape.map(BigInt),
   dataType: elementFormats[tensor.type].code,
   name: tensor.name,
-  rawData: rawBytes(tensor.data),
+  ...(tensor.location === undefined
+    ? { rawData: rawBytes(tensor.data) }
+    : { externalData: [{ key: 'location', value: tensor.location }], dataLocation: externalLocation }),
 });
 
 const writeDimension = (dimension: Dimension): Message =>

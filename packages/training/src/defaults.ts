@@ -132,6 +132,9 @@ export const integerShareMax: number = 1 / 8;
  */
 export const largeFrozenValues = 2e9;
 
+/** A smaller weight stays inside its graph, where shape inference can read it. */
+export const externalBytesMin: number = 4 * KiB;
+
 /** What fine-tuning took on one core of an AMD EPYC (Zen 3, AVX2); `estimateTraining` is made of it. */
 export const cost = {
   /** Per token and weight, forward and backward. */

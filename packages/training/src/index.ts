@@ -43,6 +43,7 @@ export {
   type Tensor,
 } from './runtime/load-runtime.ts';
 export { createSession, type InPlaceSession, openInPlaceSession, runSession } from './runtime/session.ts';
+export { createWeightFiles, type WeightFiles } from './runtime/weight-files.ts';
 export { createSchedule, type Elsewhere, type Job, type Schedule } from './schedule/schedule.ts';
 export { ServedTrainer, type TrainerParts, type TrainingState } from './served-trainer.ts';
 export { createLearner } from './steps/create-learner.ts';

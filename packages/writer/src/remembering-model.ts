@@ -4,7 +4,13 @@
  */
 import { adapterInputs, type Checkpoint, contextOf, keepingGraphOf } from '@murmuration/checkpoints';
 import type { Model } from '@murmuration/onnx';
-import { createTensor, type InPlaceSession, openInPlaceSession, type Tensor } from '@murmuration/training';
+import {
+  createTensor,
+  createWeightFiles,
+  type InPlaceSession,
+  openInPlaceSession,
+  type Tensor,
+} from '@murmuration/training';
 import { readAtOnceMax } from './defaults.ts';
 import { KeptMemory, type KeptShape } from './kept-memory.ts';
 import { type LanguageModel, type Reading, rowsOf } from './language-model.ts';
@@ -13,8 +19,10 @@ type Tensors = Readonly<Record<string, Tensor>>;
 
 export interface RememberingModelInit {
   readonly threads: number;
-  /** Of each value in matrices. */
-  readonly bits: 8 | 32;
+  /** Of each value in matrices. With 4, those that are not stored so have 8. */
+  readonly bits: 4 | 8 | 32;
+  /** Hands the weights to onnxruntime as temporary files. A graph with its weights inside ends at 2 GiB. */
+  readonly usesFiles?: boolean;
 }
 
 /** What is given to the graph with all tokens: the adapters, which change from round to round. */
@@ -134,14 +142,27 @@ export interface RememberingModel extends LanguageModel {
   adapt(checkpoint: Checkpoint): void;
 }
 
+async function load(
+  checkpoint: Checkpoint,
+  { threads, bits, usesFiles }: RememberingModelInit,
+): Promise<{ readonly model: Model; readonly session: InPlaceSession }> {
+  const files = usesFiles ? createWeightFiles() : undefined;
+  try {
+    const model = keepingGraphOf(checkpoint, { bits, put: files?.put });
+    return { model, session: await openInPlaceSession(model, threads, files?.folder) };
+  } finally {
+    files?.remove();
+  }
+}
+
 export async function createRememberingModel(
   checkpoint: Checkpoint,
-  { threads, bits }: RememberingModelInit,
+  init: RememberingModelInit,
 ): Promise<RememberingModel> {
-  const model = keepingGraphOf(checkpoint, { bits });
+  const { model, session } = await load(checkpoint, init);
   const logits = model.graph.outputs.find(({ name }) => name === 'logits');
   const opened: Opened = {
-    session: await openInPlaceSession(model, threads),
+    session,
     parts: partsOf(model),
     vocabulary: Number(logits?.shape?.at(-1)),
     context: contextOf(checkpoint),

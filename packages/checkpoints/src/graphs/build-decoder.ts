@@ -1,4 +1,4 @@
-import { createGraphBuilder, int, type Model, withRunnableOpset } from '@murmuration/onnx';
+import { createGraphBuilder, int, type Model, type Tensor, withRunnableOpset } from '@murmuration/onnx';
 import type { Checkpoint } from '../checkpoint.ts';
 import { CheckpointError } from '../errors.ts';
 import type { Layer } from './architecture.ts';
@@ -12,6 +12,7 @@ import { keptTexts } from './kept-texts.ts';
 import { layerEmbeddings, withLayerEmbedding } from './layer-embeddings.ts';
 import { linearAttention } from './linear-attention.ts';
 import { plainMatrices, withAdapters } from './matrices.ts';
+import { nibbleMatrices } from './nibble-matrices.ts';
 import { packedTexts } from './packed-texts.ts';
 import { perceptron } from './perceptron.ts';
 import type { Span, SpanInit } from './span.ts';
@@ -114,9 +115,13 @@ export interface DecoderUse {
   readonly texts: 'whole' | 'continued' | 'kept' | { readonly packed: number };
   /** Logits of the last token of each text alone. */
   readonly lastOnly: boolean;
-  /** Bits of each value in matrices. */
-  readonly bits: 8 | 32;
+  /** Bits of each value in matrices. With 4, those that are not stored so have 8. */
+  readonly bits: 4 | 8 | 32;
+  /** Gets each weight as soon as it is made, and returns the initializer that stands for it. */
+  readonly put?: ((weight: Tensor) => Tensor) | undefined;
 }
+
+const matricesOf = { 4: nibbleMatrices, 8: byteMatrices, 32: plainMatrices } as const;
 
 /** The last token's row of each text: [batch·tokens, width] → [batch, width]. */
 function lastRows({ graph, byText, decoder }: DecoderGraph, x: string): string {
@@ -130,13 +135,14 @@ function lastRows({ graph, byText, decoder }: DecoderGraph, x: string): string {
 export function buildDecoder(
   checkpoint: Checkpoint,
   decoder: Decoder,
-  { texts, lastOnly, bits }: DecoderUse,
+  { texts, lastOnly, bits, put = (weight) => weight }: DecoderUse,
 ): Model {
   const graph = createGraphBuilder('decoder');
-  const weights = createWeights(checkpoint, graph);
+  const storing = { ...graph, initializer: (weight: Tensor) => graph.initializer(put(weight)) };
+  const weights = createWeights(checkpoint, storing);
   const { width, architecture, layers, logitMax } = decoder;
   const { positions, layers: layersName, norm } = architecture.weights;
-  const stored = (bits === 8 ? byteMatrices : plainMatrices)({ graph, weights });
+  const stored = matricesOf[bits]({ graph: storing, weights });
   const matrices = withAdapters(stored, graph, checkpoint.adapters);
   const building = createDecoderGraph({
     graph,

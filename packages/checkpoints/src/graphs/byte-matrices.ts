@@ -3,10 +3,9 @@
  * takes it. Every 32 values along the inputs have a scale; the largest of them is ±127.
  */
 import { type GraphBuilder, int, microsoft } from '@murmuration/onnx';
-import type { Matrices, MatrixShape } from './matrices.ts';
-import type { Weights } from './weights.ts';
+import type { Matrices, MatricesInit, MatrixShape } from './matrices.ts';
 
-const block = 32;
+export const block = 32;
 const zero = 128;
 const most = 127;
 /** Products by integers: within 0.5 % of a scale's step. */
@@ -14,7 +13,7 @@ const integerProducts = 4;
 const float32Code = 1;
 
 interface Quantized {
-  /** uint8 [outputs, blocks, 32]. */
+  /** uint8 [outputs, blocks, bytes of a block]. */
   readonly values: Uint8Array;
   /** [outputs, blocks]. */
   readonly scales: Float32Array;
@@ -61,50 +60,48 @@ interface Stored {
   readonly scales: string;
 }
 
-/** Weights are initializers `<name>.bytes` and `<name>.scales`; a table that is also a head is stored once. */
-export function byteMatrices({
-  graph,
-  weights,
-}: {
-  readonly graph: GraphBuilder;
-  readonly weights: Weights;
-}): Matrices {
+/** Adds the initializers `<name>.bytes` and `<name>.scales` of a matrix with so many outputs. */
+export function storeBlocks(graph: GraphBuilder, name: string, to: number, matrix: Quantized): Stored {
+  const { values, scales } = matrix;
+  const blocks = scales.length / to;
+  const shape = [to, blocks, values.length / scales.length];
+  return {
+    values: graph.initializer({ name: `${name}.bytes`, type: 'uint8', shape, data: values }),
+    scales: graph.initializer({ name: `${name}.scales`, type: 'float32', shape: [to, blocks], data: scales }),
+  };
+}
+
+export function blockProduct(
+  graph: GraphBuilder,
+  x: string,
+  { values, scales }: Stored,
+  { from, to, bits }: { readonly from: number; readonly to: number; readonly bits: 4 | 8 },
+  output?: string,
+): string {
+  const sizes = { K: from, N: to, bits, block_size: block, accuracy_level: integerProducts };
+  const attributes = Object.fromEntries(Object.entries(sizes).map(([key, size]) => [key, int(size)]));
+  return graph.node('MatMulNBits', [x, values, scales], attributes, output, microsoft);
+}
+
+/** A table that is also a head is stored once. */
+export function byteMatrices({ graph, weights }: MatricesInit): Matrices {
   const known = new Map<string, Stored>();
   function store(name: string, { from, to, inputsFirst }: MatrixShape): Stored {
     const before = known.get(name);
     if (before) return before;
     const given = weights.read(name, inputsFirst ? [from, to] : [to, from]);
-    const { values, scales } = toBytes(inputsFirst ? transposed(given, from, to) : given, from);
-    const blocks = scales.length / to;
-    const stored = {
-      values: graph.initializer({
-        name: `${name}.bytes`,
-        type: 'uint8',
-        shape: [to, blocks, block],
-        data: values,
-      }),
-      scales: graph.initializer({
-        name: `${name}.scales`,
-        type: 'float32',
-        shape: [to, blocks],
-        data: scales,
-      }),
-    };
+    const stored = storeBlocks(
+      graph,
+      name,
+      to,
+      toBytes(inputsFirst ? transposed(given, from, to) : given, from),
+    );
     known.set(name, stored);
     return stored;
   }
   return {
     product(x, name, shape, { bias, output }) {
-      const { values, scales } = store(name, shape);
-      const sizes = {
-        K: shape.from,
-        N: shape.to,
-        bits: 8,
-        block_size: block,
-        accuracy_level: integerProducts,
-      };
-      const attributes = Object.fromEntries(Object.entries(sizes).map(([key, size]) => [key, int(size)]));
-      const product = graph.node('MatMulNBits', [x, values, scales], attributes, output, microsoft);
+      const product = blockProduct(graph, x, store(name, shape), { ...shape, bits: 8 }, output);
       return bias === undefined ? product : graph.node('Add', [product, weights.take(bias, [shape.to])]);
     },
     rows(name, [count, width], tokens) {

@@ -18,7 +18,7 @@ export interface Matrices {
   rows(table: string, shape: readonly [number, number], tokens: string): string;
 }
 
-interface MatricesInit {
+export interface MatricesInit {
   readonly graph: GraphBuilder;
   readonly weights: Weights;
 }

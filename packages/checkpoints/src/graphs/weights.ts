@@ -1,5 +1,5 @@
 import type { GraphBuilder } from '@murmuration/onnx';
-import type { Checkpoint } from '../checkpoint.ts';
+import type { Checkpoint, CheckpointTensor, NibbleMatrix } from '../checkpoint.ts';
 import { CheckpointError } from '../errors.ts';
 
 /** A checkpoint's weights on their way into a graph. */
@@ -14,6 +14,8 @@ export interface Weights {
   take(name: string, shape: readonly number[]): string;
   /** The values themselves, for whoever stores them in another way. Throws as `take`. */
   read(name: string, shape: readonly number[]): Float32Array;
+  /** The same as 4 bits, if it is stored so. */
+  readNibbles(name: string, shape: readonly number[]): NibbleMatrix | undefined;
   /** Names of the weights that nobody took. */
   left(): readonly string[];
 }
@@ -33,7 +35,7 @@ export function createWeights({ tensors }: Checkpoint, graph: GraphBuilder): Wei
       },
     );
   };
-  const read = (name: string, shape: readonly number[]): Float32Array => {
+  const claim = (name: string, shape: readonly number[]): CheckpointTensor => {
     const tensor = find(name);
     if (tensor.shape.join() !== shape.join())
       throw new CheckpointError(
@@ -42,12 +44,14 @@ export function createWeights({ tensors }: Checkpoint, graph: GraphBuilder): Wei
         { code: 'bad-checkpoint', name, shape: tensor.shape, expected: shape },
       );
     taken.add(name);
-    return tensor.read();
+    return tensor;
   };
+  const read = (name: string, shape: readonly number[]): Float32Array => claim(name, shape).read();
   return {
     has: (name) => tensors.has(name),
     shapeOf: (name) => find(name).shape,
     read,
+    readNibbles: (name, shape) => claim(name, shape).readNibbles?.(),
     take(name, shape) {
       if (!stored.has(name)) graph.initializer({ name, type: 'float32', shape, data: read(name, shape) });
       stored.add(name);

@@ -138,9 +138,15 @@ export async function readCommonModel(
       stateRoot: rootOf(state, store, runId),
       checkpoint({ adapters }) {
         const { plain, merged, adapters: beside } = stored.weightsAt(state);
+        const weights = new Map(
+          [...plain].map(([name, values]) => [
+            name,
+            { ...values, readNibbles: () => stored.nibblesOf(name) },
+          ]),
+        );
         const found = checkpointIn(
           stored.model,
-          adapters === 'merged' ? { weights: merged } : { weights: plain, adapters: beside },
+          adapters === 'merged' ? { weights: merged } : { weights, adapters: beside },
         );
         return found && { ...found, tokenizer };
       },

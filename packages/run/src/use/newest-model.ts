@@ -18,6 +18,7 @@ import {
   createRereadingModel,
   createWriter,
   type RememberingModel,
+  type RememberingModelInit,
   type Writer,
 } from '@murmuration/writer';
 import { type CertifiedModel, type CommonModel, readCommonModel } from './common-model.ts';
@@ -73,12 +74,18 @@ const lookEveryMs = 500;
 /** From here on one round more is not worth reading the whole ledger at each look. */
 const mayLagFromRound = 200;
 
+/** A graph with more bytes of weights is near protobuf's limit of 2 GiB, and loading it takes four times as much. */
+const inGraphBytesMax = 1.5e9;
+
 const sizeOf = ({ tensors }: Checkpoint): number =>
   tensors.values().reduce((sum, { shape }) => sum + shape.reduce((product, size) => product * size, 1), 0);
 
-/** How a checkpoint is held: exactly, unless it is large and may be rounded. */
-const bitsFor = (checkpoint: Checkpoint, mayRound: boolean): 8 | 32 =>
-  mayRound && sizeOf(checkpoint) >= bytesFrom ? 8 : 32;
+/** How a checkpoint is held: exactly, unless it is large and may be rounded. A very large one keeps 4 bits if it has them. */
+function storageFor(checkpoint: Checkpoint, mayRound: boolean): Omit<RememberingModelInit, 'threads'> {
+  const size = sizeOf(checkpoint);
+  if (!mayRound || size < bytesFrom) return { bits: 32, usesFiles: 4 * size > inGraphBytesMax };
+  return size > inGraphBytesMax ? { bits: 4, usesFiles: true } : { bits: 8 };
+}
 
 /** A file that `exportModel` wrote as the checkpoint that it is, if it is one. */
 function checkpointOf({ model }: ExportedFile): Checkpoint | undefined {
@@ -101,7 +108,7 @@ async function openFile(file: string, { threads, exact }: Computing): Promise<Ne
       const model = await createExportedModel(exported as ExportedFile, file);
       return { tokenizer, writer: createWriter(createRereadingModel(model), tokenizer) };
     }
-    const model = await createRememberingModel(checkpoint, { threads, bits: bitsFor(checkpoint, !exact) });
+    const model = await createRememberingModel(checkpoint, { threads, ...storageFor(checkpoint, !exact) });
     return { tokenizer, writer: createWriter(model, tokenizer) };
   };
   const model = await ready();
@@ -191,7 +198,7 @@ class FollowedModel implements NewestModel {
     const stays = checkpoint.adapters !== undefined;
     const model = await createRememberingModel(checkpoint, {
       threads: this.#how.threads,
-      bits: bitsFor(checkpoint, stays && !this.#how.exact),
+      ...storageFor(checkpoint, stays && !this.#how.exact),
     });
     this.#adaptable = stays ? model : undefined;
     return createWriter(model, tokenizer);

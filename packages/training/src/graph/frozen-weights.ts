@@ -6,6 +6,7 @@ import {
   type StoredPart,
   storedLayout,
 } from '@murmuration/autodiff';
+import type { NibbleMatrix } from '@murmuration/checkpoints';
 import type { NamedFile } from '@murmuration/files';
 import type { Model } from '@murmuration/onnx';
 import type { Tensor } from 'onnxruntime-node';
@@ -19,6 +20,8 @@ export interface FrozenWeights extends FrozenValues {
   readonly unloadedBytes: number;
   /** One weight as float32: a view if it is loaded and stored so, else made anew at each call. */
   tensor(name: string): Float32Array;
+  /** One weight as it is stored, if that is on 4 bits. */
+  nibbles(name: string): NibbleMatrix | undefined;
   /** A graph that reads them as `feeds` has them, in the place of one that reads float32. */
   readBy(model: Model): Model;
   readonly feeds: Readonly<Record<string, Tensor>>;
@@ -58,24 +61,34 @@ export function openFrozenWeights(
   const weights = frozenOf(model);
   const { parts } = storedLayout(weights);
   const file = source instanceof Uint8Array ? undefined : source;
-  let loaded = source instanceof Uint8Array ? readWeights(weights, source) : undefined;
+  let blob = source instanceof Uint8Array ? source : undefined;
+  // Checks its length.
+  if (blob) readWeights(weights, blob);
   let feeds: FrozenWeights['feeds'] | undefined;
+  const bytesAt = (offset: number, length: number): Uint8Array =>
+    blob?.subarray(offset, offset + length) ?? (file as NamedFile).read(offset, length);
   function tensor(name: string): Float32Array {
-    if (loaded) return loaded.tensor(name);
     const alone = weights.filter((weight) => weight.name === name);
-    const blob = (file as NamedFile).read(parts.get(name)?.[0]?.offset ?? 0, storedLayout(alone).bytes);
-    return readWeights(alone, blob).tensor(name);
+    const offset = parts.get(name)?.[0]?.offset ?? 0;
+    return readWeights(alone, bytesAt(offset, storedLayout(alone).bytes)).tensor(name);
+  }
+  function nibbles(name: string): NibbleMatrix | undefined {
+    if (weights.find((weight) => weight.name === name)?.bits !== 4) return undefined;
+    const stored = (parts.get(name) ?? []).map(({ offset, bytes }) => bytesAt(offset, bytes));
+    const [pairs, halves, zeros] = stored as [Uint8Array, Uint8Array, Uint8Array];
+    return { pairs, scales: new Uint16Array(halves.buffer, halves.byteOffset, halves.length / 2), zeros };
   }
   function load(): FrozenWeights['feeds'] {
-    const blob = source instanceof Uint8Array ? source : source.readAll();
-    loaded = readWeights(weights, blob);
-    return Object.fromEntries([...parts.values()].flat().map((part) => [part.name, tensorIn(blob, part)]));
+    const whole = blob ?? (file as NamedFile).readAll();
+    blob = whole;
+    return Object.fromEntries([...parts.values()].flat().map((part) => [part.name, tensorIn(whole, part)]));
   }
   return {
     tensor,
+    nibbles,
     file,
     get unloadedBytes() {
-      return loaded ? 0 : source.length;
+      return blob ? 0 : source.length;
     },
     readBy: (graph) => readStored(graph, weights),
     get feeds() {

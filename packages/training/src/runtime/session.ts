@@ -36,6 +36,7 @@ async function loadSession(
   threads: number,
   dimensions: Readonly<Record<string, number>>,
   disabledOptimizers: readonly string[] | 'all',
+  weightsFolder?: string,
 ): Promise<InferenceSession> {
   const { InferenceSession } = runtime();
   try {
@@ -52,6 +53,7 @@ async function loadSession(
         freeDimensionOverrides: dimensions,
         logSeverityLevel: ownErrorsOnly,
         extra: {
+          ...(weightsFolder && { session: { model_external_initializers_file_folder_path: weightsFolder } }),
           optimization: {
             disable_specified_optimizers: disabledOptimizers === 'all' ? '' : disabledOptimizers.join(';'),
           },
@@ -112,7 +114,7 @@ export async function createInPlaceSession(
   model: Model,
   threads: number,
   dimensions: Readonly<Record<string, number>> = {},
-  { optimize = true }: SessionOptions = {},
+  { optimize = true, weightsFolder }: SessionOptions & { readonly weightsFolder?: string | undefined } = {},
 ): Promise<InPlaceSession> {
   const { graph } = model;
   const last = 'engine.noTensor';
@@ -138,6 +140,7 @@ export async function createInPlaceSession(
     threads,
     dimensions,
     optimize ? [...optimizersAgainstMemory, ...brokenOptimizers] : 'all',
+    weightsFolder,
   );
   return {
     async run(feeds, fetches) {
@@ -151,6 +154,12 @@ export async function createInPlaceSession(
   };
 }
 
-/** `createInPlaceSession` for any graph whose first output is small. An output may share the memory of an input. */
-export const openInPlaceSession: (model: Model, threads: number) => Promise<InPlaceSession> =
-  createInPlaceSession;
+/**
+ * `createInPlaceSession` for any graph whose first output is small. An output may share the memory of an input.
+ * `weightsFolder` has the graph's external data.
+ */
+export const openInPlaceSession = (
+  model: Model,
+  threads: number,
+  weightsFolder?: string,
+): Promise<InPlaceSession> => createInPlaceSession(model, threads, {}, { weightsFolder });
