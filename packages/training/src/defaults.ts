@@ -128,7 +128,8 @@ export const integerShareMax: number = 1 / 8;
 
 /**
  * A model with more frozen weights trains with activation checkpointing and without integer products, on any machine. At
- * 7 billion the integer copies would take 14 GB, and the activations of 256 tokens 2 GB.
+ * 7 billion the integer copies would take 14 GB, and the activations of 256 tokens 2 GB. Its training and validation
+ * graphs also free their memory after each pass.
  */
 export const largeFrozenValues = 2e9;
 

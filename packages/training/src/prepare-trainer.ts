@@ -1,7 +1,6 @@
 import { EngineError, MiB } from '@murmuration/base';
 import { sizeInputs } from '@murmuration/datasets';
 import { machineMemory } from '@murmuration/machine';
-import { largeFrozenValues } from './defaults.ts';
 import type { OpenedRun } from './open-run.ts';
 import { createOptimizer, type OptimizerMemory, withoutState } from './optimizers/optimizer.ts';
 import { createLearnerByUnits, type LearnerWithLots } from './private/create-private-learner.ts';
@@ -158,7 +157,7 @@ export async function prepareTrainer(
         });
     return { ...placed, optimizer, stepParts };
   };
-  const recomputes = init.checkpointActivations || runModel.frozen.length > largeFrozenValues;
+  const recomputes = init.checkpointActivations || frozen.isLarge;
   const ways = sampleShapes ? waysToStep(runModel, run, recomputes, protection !== undefined) : [];
   const made = stepsElsewhere
     ? { optimizer: stepsElsewhere.memory }

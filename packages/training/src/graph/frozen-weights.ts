@@ -6,16 +6,20 @@ import {
   type StoredPart,
   storedLayout,
 } from '@murmuration/autodiff';
+import { createLayout } from '@murmuration/base';
 import type { NibbleMatrix } from '@murmuration/checkpoints';
 import type { NamedFile } from '@murmuration/files';
 import type { Model } from '@murmuration/onnx';
 import type { Tensor } from 'onnxruntime-node';
+import { largeFrozenValues } from '../defaults.ts';
 import { createTensor } from '../runtime/load-runtime.ts';
 
 /** The weights of a run that never train, in memory as they are in their blob, or still on disk. */
 export interface FrozenWeights extends FrozenValues {
   /** Absent if the blob was given in memory. */
   readonly file?: NamedFile | undefined;
+  /** Whether graphs must save memory at the cost of time. */
+  readonly isLarge: boolean;
   /** Memory that `feeds` is yet to take. */
   readonly unloadedBytes: number;
   /** One weight as float32: a view if it is loaded and stored so, else made anew at each call. */
@@ -87,6 +91,7 @@ export function openFrozenWeights(
     tensor,
     nibbles,
     file,
+    isLarge: createLayout(weights).length > largeFrozenValues,
     get unloadedBytes() {
       return blob ? 0 : source.length;
     },

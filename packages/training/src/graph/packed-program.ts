@@ -51,7 +51,12 @@ export async function loadPass(training: Model, init: PassInit, integers?: Integ
     ? await integers.readBy(training)
     : { model: training, feeds: {} };
   const model = frozen.readBy(rewritten);
-  const session = await createInPlaceSession(model, threads, {}, { optimize: false });
+  const session = await createInPlaceSession(
+    model,
+    threads,
+    {},
+    { optimize: false, freesMemory: frozen.isLarge },
+  );
   const names = model.graph.inputs.map(({ name }) => name);
   const weights = { ...viewTensors(parameters, runModel.layout), ...frozen.feeds, ...feeds };
   return async (inputs, into) => {
@@ -127,7 +132,12 @@ export async function createPackedLoss({
   frozen,
   threads,
 }: PackedInit): Promise<ForwardProgram> {
-  const session = await createSession(frozen.readBy(packed.model), threads, {}, { optimize: false });
+  const session = await createSession(
+    frozen.readBy(packed.model),
+    threads,
+    {},
+    { optimize: false, freesMemory: frozen.isLarge },
+  );
   return {
     async run(parameters, inputs) {
       const weights = wantedBy(session.inputNames, {

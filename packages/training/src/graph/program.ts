@@ -104,7 +104,7 @@ export async function createTrainingProgram(
   const short = skipFinalReshapes(whole);
   const model = onProcessor ? frozen.readBy(short) : short;
   const session = onProcessor
-    ? await createInPlaceSession(model, threads, sizes.sizes)
+    ? await createInPlaceSession(model, threads, sizes.sizes, { freesMemory: frozen.isLarge })
     : await createProviderSession(model, provider, sizes.sizes);
   const loss = new Float32Array(1);
   const wanted = model.graph.inputs.map(({ name }) => name);
@@ -135,7 +135,8 @@ export async function createForwardPass(init: ProgramInit, outputs: readonly str
   const { runModel, frozen, threads } = init;
   const { model } = runModel;
   const still = { ...model, graph: { ...model.graph, nodes: model.graph.nodes.map(outsideTraining) } };
-  const session = await createSession(frozen.readBy(withExactRows(pruneModel(still, outputs))), threads);
+  const forward = frozen.readBy(withExactRows(pruneModel(still, outputs)));
+  const session = await createSession(forward, threads, {}, { freesMemory: frozen.isLarge });
   const isEncoder = isEncoderGraph(model);
   return async (parameters, inputs) => {
     const feeds = wantedBy(session.inputNames, {

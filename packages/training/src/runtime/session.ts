@@ -36,7 +36,7 @@ async function loadSession(
   threads: number,
   dimensions: Readonly<Record<string, number>>,
   disabledOptimizers: readonly string[] | 'all',
-  weightsFolder?: string,
+  { freesMemory = false, weightsFolder }: SessionOptions,
 ): Promise<InferenceSession> {
   const { InferenceSession } = runtime();
   try {
@@ -50,6 +50,7 @@ async function loadSession(
         graphOptimizationLevel: disabledOptimizers === 'all' ? 'disabled' : 'all',
         // One block planned for a whole step costs 55 MB more at 0.9 M parameters, 250 MB at 5 M, and saves no time.
         enableMemPattern: false,
+        enableCpuMemArena: !freesMemory,
         freeDimensionOverrides: dimensions,
         logSeverityLevel: ownErrorsOnly,
         extra: {
@@ -65,9 +66,13 @@ async function loadSession(
   }
 }
 
-/** Whether onnxruntime rewrites a graph before it runs it. For ten thousand nodes that takes ten seconds. */
 export interface SessionOptions {
+  /** Whether onnxruntime rewrites a graph before it runs it. For ten thousand nodes that takes ten seconds. */
   readonly optimize?: boolean;
+  /** Frees a run's memory at its end. Otherwise each session keeps its peak for the next run, which is faster. */
+  readonly freesMemory?: boolean;
+  /** Has the graph's external data. */
+  readonly weightsFolder?: string | undefined;
 }
 
 /** Loads a graph; `dimensions` fixes symbolic sizes. Throws `EngineError` `bad-graph`. */
@@ -75,8 +80,8 @@ export const createSession = (
   model: Model,
   threads: number,
   dimensions: Readonly<Record<string, number>> = {},
-  { optimize = true }: SessionOptions = {},
-): Promise<InferenceSession> => loadSession(model, threads, dimensions, optimize ? [] : 'all');
+  { optimize = true, ...options }: SessionOptions = {},
+): Promise<InferenceSession> => loadSession(model, threads, dimensions, optimize ? [] : 'all', options);
 
 /** What the graph makes of its inputs; a failing operator is the graph's fault. */
 export async function runSession(
@@ -114,7 +119,7 @@ export async function createInPlaceSession(
   model: Model,
   threads: number,
   dimensions: Readonly<Record<string, number>> = {},
-  { optimize = true, weightsFolder }: SessionOptions & { readonly weightsFolder?: string | undefined } = {},
+  { optimize = true, ...options }: SessionOptions = {},
 ): Promise<InPlaceSession> {
   const { graph } = model;
   const last = 'engine.noTensor';
@@ -140,7 +145,7 @@ export async function createInPlaceSession(
     threads,
     dimensions,
     optimize ? [...optimizersAgainstMemory, ...brokenOptimizers] : 'all',
-    weightsFolder,
+    options,
   );
   return {
     async run(feeds, fetches) {
