@@ -33,7 +33,7 @@ export {
   type ShardRunner,
   type Vector,
 } from './shards/sharded.ts';
-export { copyVector, nameOfVector } from './shards/whole-vectors.ts';
+export { copyVector, mergeTrained, nameOfVector } from './shards/whole-vectors.ts';
 export type { CoordinateRange } from './vectors/array-loops.ts';
 export { createVectorMemory } from './vectors/vector-memory.ts';
 export type { FlatVector, VectorMemory } from './vectors/wasm-memory.ts';

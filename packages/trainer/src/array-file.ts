@@ -19,6 +19,13 @@ function withFile(path: string, flags: 'r' | 'r+' | 'w', use: (file: number) => 
   }
 }
 
+function writeAt(file: number, array: ArrayBufferView, position: number): number {
+  const bytes = bytesOf(array);
+  for (let at = 0; at < bytes.length; )
+    at += writeSync(file, bytes, at, Math.min(pieceBytes, bytes.length - at), position + at);
+  return bytes.length;
+}
+
 /**
  * Writes arrays one after another, as many as come, over what a file has; gives their bytes. Throws `TrainerError`
  * `disk-full`, `disk`.
@@ -30,16 +37,14 @@ export function writeArrays(
 ): number {
   let position = 0;
   withFile(path, flags, (file) => {
-    for (const array of arrays) {
-      const bytes = bytesOf(array);
-      for (let at = 0; at < bytes.length; ) {
-        const written = writeSync(file, bytes, at, Math.min(pieceBytes, bytes.length - at), position);
-        at += written;
-        position += written;
-      }
-    }
+    for (const array of arrays) position += writeAt(file, array, position);
   });
   return position;
+}
+
+/** Overwrites a file from a byte on. Throws as `writeArrays`. */
+export function writeArray(path: string, array: ArrayBufferView, start: number): void {
+  withFile(path, 'r+', (file) => writeAt(file, array, start));
 }
 
 /** Makes a file of so many zeros, so that its room is taken now. Throws as `writeArrays`. */

@@ -8,9 +8,9 @@
  * const { steps, loss } = await trainer.train(order);
  */
 
-export { makeZeros, readArray, writeArrays } from './array-file.ts';
+export { makeZeros, readArray, writeArray, writeArrays } from './array-file.ts';
 export type { TrainerLimits } from './defaults.ts';
-export { TrainerError, type TrainerErrorCode } from './errors.ts';
+export { diskError, TrainerError, type TrainerErrorCode } from './errors.ts';
 export { makeArrayFolder, removeLeft } from './exchange-folder.ts';
 export { type FasterTrainer, findFasterTrainer, type TrainerFacts } from './faster-trainer.ts';
 export { lookForPyTorch, type PyTorch } from './look-for-pytorch.ts';

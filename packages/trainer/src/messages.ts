@@ -79,6 +79,8 @@ export interface TrainOrder {
   readonly fresh: boolean;
   /** Whether second moments were written. */
   readonly moments?: boolean;
+  /** Whether the peer has no use for the trainer's second moments after this order. */
+  readonly skipMoments?: boolean;
   readonly seconds: number;
   readonly samples?: SamplesPlace;
 }

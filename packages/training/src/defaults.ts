@@ -96,9 +96,6 @@ export const orderSecondsMax = 86_400;
 /** A trainer that stops again and again is started after 1, 2, 4 … seconds, and then this often. */
 export const restartSecondsMax = 300;
 
-/** θ is taken from a trainer in pieces of so many values. */
-export const exchangedValues: number = 2 ** 20;
-
 /** Samples that a trainer is given with one order: it gets more orders instead. */
 export const givenBytesMax: number = 256 * MiB;
 

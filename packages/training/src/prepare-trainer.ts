@@ -1,6 +1,7 @@
 import { EngineError, MiB } from '@murmuration/base';
 import { sizeInputs } from '@murmuration/datasets';
 import { machineMemory } from '@murmuration/machine';
+import type { ShardRunner } from '@murmuration/parameters';
 import type { OpenedRun } from './open-run.ts';
 import { createOptimizer, type OptimizerMemory, withoutState } from './optimizers/optimizer.ts';
 import { createLearnerByUnits, type LearnerWithLots } from './private/create-private-learner.ts';
@@ -11,7 +12,7 @@ import type { TrainerParts, TrainingState } from './served-trainer.ts';
 import { createCommonMoments } from './steps/common-moments.ts';
 import { createLearner } from './steps/create-learner.ts';
 import { partedRun, type StepParts, waysToStep } from './steps/step-parts.ts';
-import { type OpenedTrainer, openTrainer } from './trainer/open-trainer.ts';
+import { openTrainer } from './trainer/open-trainer.ts';
 import { unitsByTrainer } from './trainer/trainer-unit-program.ts';
 import type { TrainingInit } from './training-init.ts';
 import type { TrainingTrouble } from './trouble.ts';
@@ -83,18 +84,10 @@ async function firstThatFits(
   );
 }
 
-/** What common moments are made of where a trainer has the optimizer. */
-const momentsKept = ({ memory, moments }: OpenedTrainer): Pick<OptimizerMemory, 'step' | 'states'> => ({
-  get step() {
-    return moments?.areKnown ? memory.step : 0;
-  },
-  states: moments ? { second: moments.values } : {},
-});
-
 /** Starts the external trainer, opens the privacy budget, and makes the largest step that fits in memory. */
 export async function prepareTrainer(
   init: TrainingInit & { readonly device: DeviceChoice },
-  { runModel, packed, frozen, data }: OpenedRun,
+  { runModel, packed, frozen, data, runner }: OpenedRun & { readonly runner: ShardRunner },
   tell: (trouble: TrainingTrouble) => void,
   randomness?: PrivateRandomness,
 ): Promise<PreparedTrainer> {
@@ -103,7 +96,9 @@ export async function prepareTrainer(
   const { sampleShapes } = data;
   // First, so that a refused trainer costs no budget.
   const trainer =
-    init.trainer && sampleShapes && (await openTrainer(init.trainer, { init, runModel, frozen, data, tell }));
+    init.trainer &&
+    sampleShapes &&
+    (await openTrainer(init.trainer, { init, runModel, frozen, data, runner, tell }));
   const stepsElsewhere = privacy ? undefined : trainer;
   let protection: Protection | undefined;
   try {
@@ -173,9 +168,7 @@ export async function prepareTrainer(
         optimizer ??
         (hasState ? createOptimizer({ declarations, layout, inner: run.inner, threads }) : undefined);
       // Shared second moments are collected also before the first step, and written only after it.
-      const kept = stepsElsewhere
-        ? momentsKept(stepsElsewhere)
-        : (full ?? { step: 0, states: { second: new Float32Array() } });
+      const kept = stepsElsewhere?.moments ?? full ?? { step: 0, states: { second: new Float32Array() } };
       return {
         optimizer: full ?? withoutState(0),
         moments: createCommonMoments(run, kept, runModel.moments),

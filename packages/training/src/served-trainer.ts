@@ -154,7 +154,8 @@ export class ServedTrainer {
       reset: (again) => this.#reset(again),
       timeUse: this.#parts.schedule.timeUse,
     };
-    if (!learner) return trainer && createOrderedTraining({ ...context, trainer, source });
+    if (!learner)
+      return trainer && createOrderedTraining({ ...context, trainer, source, moments: this.#state.moments });
     const parted = stepParts && !lots ? partedSource(source, learner.inputs, stepParts) : source;
     // With differential privacy the number of tokens that leaves must not depend on the data.
     const ignored = run.data.kind === 'text' && !protection ? classesOf(runModel.model)?.ignore : undefined;

@@ -29,7 +29,7 @@ export async function createChildEngine(
   const place = await placeVectors(init, init.data.length > 0);
   return serveEngine({
     ...opened,
-    ...(await prepareTrainer(init, opened, tell, randomness)),
+    ...(await prepareTrainer(init, { ...opened, ...place }, tell, randomness)),
     ...place,
     init,
     schedule,

@@ -8,7 +8,7 @@ import {
   type VectorSource,
 } from '@murmuration/delta';
 import { type ShiftSettings, shiftBack, shiftBy } from '../shift.ts';
-import { type CoordinateRange, runOverArrays } from '../vectors/array-loops.ts';
+import { areFinite, type CoordinateRange, runOverArrays } from '../vectors/array-loops.ts';
 import { add, assign, gather, type SparseVector } from '../vectors/sparse-vector.ts';
 import { type StepPiece, stepBack, stepForward, stepOnly } from './outer-step.ts';
 import { decodePiece, type Piece } from './sparse.ts';
@@ -176,6 +176,17 @@ export const tasks = {
           add(local, decoded, -clip);
         }
       stepBack(parameters, block.carried ? undefined : local, block.step);
+    },
+  ),
+
+  /** False, and no change, unless all of `trained` is finite. */
+  merge: task(
+    ['local'],
+    ({ local, trained, start }: Views<'local' | 'trained', 'start'>, _: true): boolean => {
+      if (!areFinite(trained)) return false;
+      if (start) runOverArrays('merge', { start: 0, end: local.length }, { local, trained, start }, {});
+      else local.set(trained);
+      return true;
     },
   ),
 

@@ -8,6 +8,15 @@ export function copyVector(runner: ShardRunner, from: Vector, to: Vector): void 
   runPass(runner, 'copy', { to, from }, () => true);
 }
 
+/**
+ * Makes θ_local what a trainer has made of it, plus whatever moved it since it was `start`. Returns false if some
+ * shards of `trained` were not finite, and were left out.
+ */
+export const mergeTrained = (
+  runner: ShardRunner,
+  vectors: { readonly local: Vector; readonly trained: Vector; readonly start: Vector | undefined },
+): boolean => runPass(runner, 'merge', vectors, () => true).every(Boolean);
+
 /** The name of a vector of `length` values, from the results of the task `hash`. */
 export function nameShards(digests: readonly Uint8Array[], length: number): NamedBlob {
   const chunks = digests.flatMap((shard) =>

@@ -52,6 +52,9 @@ function sumOfSquares(range: VectorRange, total: number): number {
   return sum;
 }
 
+export const areFinite = (values: Float32Array): boolean =>
+  Number.isFinite(sumOfSquares({ vector: { values }, from: 0 }, values.length));
+
 /** Allocates one ordinary array per length. */
 export const createArrayMemory = (lengths: readonly number[]): VectorMemory => ({
   vectors: lengths.map((length) => ({ values: new Float32Array(length) })),

@@ -152,6 +152,10 @@ const loops = {
       write('local', subtract(at('parameters'), multiply(kept('u'), scalar('nextAhead')))),
     ],
   ),
+  /** θ_local ← trained + (θ_local − start): exactly what was trained where θ_local is still `start`. */
+  merge: loop(['local', 'trained', 'start'], [], ({ at, write }) => [
+    write('local', add(at('trained'), subtract(at('local'), at('start')))),
+  ]),
   /** s ← keep·s; θ_local ← θ_local + s. */
   shift: loop(['shift', 'local'], ['keep'], ({ at, scalar, keep, kept, write }) => [
     keep('s', withoutDust(multiply(at('shift'), scalar('keep')))),

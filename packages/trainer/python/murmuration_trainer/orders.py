@@ -42,6 +42,8 @@ class Train:
     """The optimizer forgets what it knows."""
     moments: bool
     """The peer has written second moments."""
+    skip_moments: bool
+    """The peer will not read ours after this order."""
     seconds: float
     samples: GivenSamples | None
 
@@ -123,6 +125,7 @@ def parse_order(message: object) -> Order | None:
         changed=fields.flag("changed"),
         fresh=fields.flag("fresh"),
         moments=fields.flag("moments"),
+        skip_moments=fields.flag("skipMoments"),
         seconds=fields.number("seconds"),
         samples=_samples(fields.object("samples")) if fields.has("samples") else None,
     )

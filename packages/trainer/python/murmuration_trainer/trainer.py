@@ -127,7 +127,7 @@ class Trainer:
                 break
         begun = monotonic()
         self._write(self._run.trained, self._placed())
-        if self._run.moments and self._optimizer.steps > 0:
+        if self._run.moments and self._optimizer.steps > 0 and not order.skip_moments:
             self._write(self._run.moments, self._optimizer.second_moments())
         self._answer_seconds = monotonic() - begun
         return progress

@@ -20,7 +20,19 @@ import {
 } from '../optimizers/factored-moments.ts';
 import type { OptimizerMemory } from '../optimizers/optimizer.ts';
 
+/** Where a peer's own second moments are. */
+export interface SecondMoments {
+  /** False before the optimizer's first step. */
+  readonly areKnown: boolean;
+  /** Their factors, without Adam's bias; nothing where they are not at hand. */
+  factor(): Float32Array | undefined;
+  /** Goes on from a weighted sum of factors. */
+  replace(sum: Float32Array, weight: number): void;
+}
+
 export interface CommonMoments {
+  /** Whether a delta from this height should have them. */
+  areDue(height: number): boolean;
   /** What a delta from this height says: nothing, unless it is the first since moments were due. */
   say(height: number): Float32Array | undefined;
   /** Takes in what the block of a height says. True when the optimizer's second moments have changed. */
@@ -52,26 +64,52 @@ function dueHeight(height: number, every: number): number {
   return height > 0 ? 2 ** Math.floor(Math.log2(height)) : 0;
 }
 
-/**
- * Makes a run's common moments; `undefined` where each peer keeps its own. Second moments without first ones are those of
- * a trainer: it has taken the bias out of them, and raises what it hears by itself.
- */
+type Optimizer = Pick<OptimizerMemory, 'step' | 'states'>;
+
+/** Those of the engine's own optimizer; SGD has none. */
+function momentsOf(
+  { inner }: RunConfig,
+  optimizer: Optimizer,
+  tensors: readonly MomentTensor[],
+): SecondMoments | undefined {
+  const { optimizer: settings } = inner;
+  const { first, second } = optimizer.states;
+  if (!second || settings.kind === 'sgd') return undefined;
+  /** What Adam's bias correction divides moments by. */
+  const biasOf = (beta: number): number => 1 - beta ** optimizer.step;
+  return {
+    get areKnown() {
+      return optimizer.step > 0;
+    },
+    factor: () => factorMoments(second, tensors, 1 / biasOf(settings.beta2)),
+    replace(sum, weight) {
+      multiplyFactors(sum, tensors, biasOf(settings.beta2) / weight, second);
+      if (!first) return;
+      // No mean of squares is below the square of the mean. Where the first gradients came after second moments were
+      // said, what was said is 0, and Adam's step would be as good as infinite.
+      const factor = biasOf(settings.beta2) / biasOf(settings.beta1) ** 2;
+      for (let i = 0; i < second.length; i++)
+        second[i] = Math.max(second[i] as number, factor * (first[i] as number) ** 2);
+    },
+  };
+}
+
+/** Makes a run's common moments, over an optimizer or a trainer's file; `undefined` where each peer keeps its own. */
 export function createCommonMoments(
   run: RunConfig,
-  optimizer: Pick<OptimizerMemory, 'step' | 'states'>,
+  holder: Optimizer | SecondMoments,
   tensors: readonly MomentTensor[],
 ): CommonMoments | undefined {
   const { moments: shared } = run.delta;
-  const { optimizer: settings, clipNorm } = run.inner;
-  const { first, second } = optimizer.states;
-  if (!shared || !second || settings.kind === 'sgd') return undefined;
+  const { clipNorm } = run.inner;
+  const own = 'states' in holder ? momentsOf(run, holder, tensors) : holder;
+  if (!shared || !own) return undefined;
   const { every, values } = shared;
   let saidAt = -1;
   let heard: Heard = { dueAt: -1, authors: [], weight: 0, isNews: false };
   /** Σ of what the authors said, each by its weight. */
   const sum = new Float32Array(values);
-  /** What Adam's bias correction divides moments by. */
-  const biasOf = (beta: number): number => (first ? 1 - beta ** optimizer.step : 1);
+  const areDue = (height: number): boolean => dueHeight(height, every) > saidAt;
 
   /** No mean of squared gradients is above the squared norm that gradients are clipped to: so much may anybody say. */
   const within = (moments: Float32Array): number =>
@@ -90,30 +128,19 @@ export function createCommonMoments(
     for (let i = 0; i < sum.length; i++) sum[i] = (sum[i] as number) + share * (moments[i] as number);
   }
 
-  /**
-   * No mean of squares is below the square of the mean. Where the first gradients came after second moments were said,
-   * what was said is 0, and Adam's step would be as good as infinite.
-   */
-  const raise = (): void => {
-    if (!first) return;
-    const factor = biasOf(settings.beta2) / biasOf(settings.beta1) ** 2;
-    for (let i = 0; i < second.length; i++)
-      second[i] = Math.max(second[i] as number, factor * (first[i] as number) ** 2);
-  };
-
   return {
+    areDue,
     say(height) {
-      if (optimizer.step === 0 || dueHeight(height, every) <= saidAt) return undefined;
-      saidAt = height;
-      return factorMoments(second, tensors, 1 / biasOf(settings.beta2));
+      const factors = own.areKnown && areDue(height) ? own.factor() : undefined;
+      if (factors) saidAt = height;
+      return factors;
     },
     hear(height, inputs) {
       for (const input of inputs) if (input.moments.length > 0) add(input, dueHeight(height - 1, every));
       // Before its first step an optimizer has no moments that could be replaced.
-      if (!heard.isNews || optimizer.step === 0) return false;
+      if (!heard.isNews || !own.areKnown) return false;
       heard = { ...heard, isNews: false };
-      multiplyFactors(sum, tensors, biasOf(settings.beta2) / heard.weight, second);
-      raise();
+      own.replace(sum, heard.weight);
       return true;
     },
     describe: () => ({ state: { saidAt, heard } satisfies SavedMoments, arrays: [sum] }),

@@ -7,6 +7,7 @@ import { configIn } from '@murmuration/checkpoints';
 import { createInput, type Inputs, type RunData, sizeInputs } from '@murmuration/datasets';
 import { diskError, removeTree } from '@murmuration/files';
 import { writeModel as encodeModel } from '@murmuration/onnx';
+import type { ShardRunner } from '@murmuration/parameters';
 import {
   makeArrayFolder,
   makeZeros,
@@ -29,7 +30,8 @@ import type { TrainingTrouble } from '../trouble.ts';
 import { createGivenSamples, type GivenSamples } from './given-samples.ts';
 import { KeptTrainer } from './kept-trainer.ts';
 import { trainerFolder } from './trainer-folder.ts';
-import { type TrainerMoments, TrainerVectors, type VectorFiles } from './trainer-vectors.ts';
+import { TrainerMoments } from './trainer-moments.ts';
+import { TrainerVectors, type VectorFiles } from './trainer-vectors.ts';
 import { Waits } from './waiting-training.ts';
 
 interface OpenTrainerInit {
@@ -37,6 +39,7 @@ interface OpenTrainerInit {
   readonly runModel: RunModel;
   readonly frozen: FrozenWeights;
   readonly data: RunData;
+  readonly runner: ShardRunner;
   tell(trouble: TrainingTrouble): void;
 }
 
@@ -148,12 +151,11 @@ const parametersIn = (file: string, { declarations, layout }: RunModel): RunMess
   }),
 });
 
-function momentsOf({ init, runModel }: OpenTrainerInit): TrainerMoments | undefined {
+function momentsOf(file: string, { init, runModel }: OpenTrainerInit): TrainerMoments | undefined {
   const { delta, inner } = init.run;
   if (init.privacy || !delta.moments || inner.optimizer.kind === 'sgd') return undefined;
   const slots = momentSlots(runModel.declarations, runModel.layout, inner.optimizer.kind);
-  const values = new Float32Array(slots.reduce((sum, { length }) => sum + length, 0));
-  return { slots, values, areKnown: false };
+  return new TrainerMoments({ file, slots, tensors: runModel.moments });
 }
 
 /** Throws `TrainerError`, `EngineError`. */
@@ -166,7 +168,7 @@ async function openIn(
   const { init, runModel, data, tell } = given;
   const { run, runId, self } = init;
   const { length } = runModel.layout;
-  const moments = momentsOf(given);
+  const moments = momentsOf(join(folder, 'moments'), given);
   const files: VectorFiles = {
     parameters: join(folder, 'parameters'),
     trained: join(folder, 'trained'),
@@ -215,7 +217,7 @@ async function openIn(
     kept,
     memory,
     moments,
-    vectors: new TrainerVectors({ files, memory, moments }),
+    vectors: new TrainerVectors({ files, memory, moments, runner: given.runner }),
     samples: createGivenSamples({ file: samplesFile, inputs, accumulate: run.inner.accumulate }),
     files,
     samplesFile,

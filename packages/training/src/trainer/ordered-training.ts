@@ -9,6 +9,7 @@ import { type Progress, type Trained, TrainerError } from '@murmuration/trainer'
 import { orderSeconds, orderSecondsMax, progressMs, rateRise, skippedStepsMax } from '../defaults.ts';
 import type { TrainProgress } from '../local-trainer.ts';
 import type { Elsewhere } from '../schedule/schedule.ts';
+import type { CommonMoments } from '../steps/common-moments.ts';
 import { giveUp } from '../steps/give-up.ts';
 import { createLossWatch } from '../steps/loss-watch.ts';
 import type { Training } from '../steps/training.ts';
@@ -20,6 +21,7 @@ import type { Changes } from './trainer-vectors.ts';
 interface OrderedTrainingInit extends TrainingContext {
   readonly trainer: Pick<OpenedTrainer, 'kept' | 'vectors' | 'samples'>;
   readonly source: SampleSource;
+  readonly moments: Pick<CommonMoments, 'areDue'> | undefined;
 }
 
 /** What a piece of training has come to. */
@@ -89,13 +91,13 @@ export function createOrderedTraining(init: OrderedTrainingInit): Training {
       };
 
       /** Counts an answer; true where training leads nowhere. */
-      function take(trained: Trained, wanted: number, tookSeconds: number): boolean {
+      function take(trained: Trained, wanted: number, tookSeconds: number, hasMoments: boolean): boolean {
         const isEarly = trained.steps < wanted && !stop.signal.aborted && tookSeconds < seconds;
         const isDiverged = isEarly && trained.skipped >= skippedStepsMax;
         if (isEarly && trained.steps === 0 && !isDiverged)
           throw new TrainerError('The trainer replied without running a step.', { code: 'nonsense' });
         if (trained.steps === 0 && !isEarly) seconds = Math.min(orderSecondsMax, 2 * seconds);
-        const outcome = vectors.takeIn(trained.steps);
+        const outcome = vectors.takeIn(trained.steps, hasMoments);
         if (outcome === 'given-up') return false;
         if (outcome === 'not-finite') return giveUp(init) === 'stuck';
         const loss = trained.loss * tokensPerByte;
@@ -117,6 +119,8 @@ export function createOrderedTraining(init: OrderedTrainingInit): Training {
           const left = steps - done.steps;
           const wanted = isGiven ? Math.min(left, samples.stepsMax) : left;
           const given = isGiven ? { samples: await samples.give(source, wanted) } : {};
+          // The next delta may start from the block after this round's.
+          const skipMoments = !init.moments?.areDue(round + 1);
           const startedMs = performance.now();
           const since = (): number => (performance.now() - startedMs) / 1_000;
           const onProgress = ({ loss, ...progress }: Progress): void => {
@@ -128,14 +132,17 @@ export function createOrderedTraining(init: OrderedTrainingInit): Training {
             told = changes;
             const rate = learningRate * counters.rateShare;
             return settled(
-              trainer.train({ steps: wanted, learningRate: rate, ...changes, seconds, ...given }, onProgress),
+              trainer.train(
+                { steps: wanted, learningRate: rate, ...changes, skipMoments, seconds, ...given },
+                onProgress,
+              ),
             );
           });
           stop.signal.addEventListener('abort', end);
           yield { until: answer, isWork: true };
           const outcome = await answer;
           if ('error' in outcome) throw outcome.error;
-          const isStuck = take(outcome.trained, wanted, since());
+          const isStuck = take(outcome.trained, wanted, since(), !skipMoments);
           worked();
           return isStuck;
         } catch (error) {

@@ -2,11 +2,19 @@
  * θ_local between the engine and a trainer. An order begins with what is in the file `parameters`, and its answer lies in
  * `trained`. Blocks, deltas and snapshots change θ_local meanwhile: then the difference between the two files is added.
  */
-import type { TensorSlot } from '@murmuration/base';
-import { readArray, writeArrays } from '@murmuration/trainer';
-import { exchangedValues } from '../defaults.ts';
+import { closeSync, openSync } from 'node:fs';
+import { EngineError } from '@murmuration/base';
+import {
+  copyVector,
+  type FileVector,
+  mergeTrained,
+  type ShardRunner,
+  type Vector,
+} from '@murmuration/parameters';
+import { diskError } from '@murmuration/trainer';
 import type { OptimizerMemory } from '../optimizers/optimizer.ts';
 import type { SharedVectors } from '../steps/learner.ts';
+import type { TrainerMoments } from './trainer-moments.ts';
 
 export interface VectorFiles {
   readonly parameters: string;
@@ -15,17 +23,10 @@ export interface VectorFiles {
   readonly moments?: string;
 }
 
-/** Second moments that peers share, and which parameters have some, in this order. */
-export interface TrainerMoments {
-  readonly values: Float32Array;
-  readonly slots: readonly TensorSlot[];
-  /** A trainer has said them in this life of the engine. */
-  areKnown: boolean;
-}
-
 interface VectorsInit {
   readonly files: VectorFiles;
   readonly memory: OptimizerMemory;
+  readonly runner: ShardRunner;
   readonly moments: TrainerMoments | undefined;
 }
 
@@ -77,9 +78,8 @@ export class TrainerVectors implements SharedVectors {
     const changes = this.#changes;
     this.#changes = none;
     this.#isGivenUp = false;
-    const { files, memory } = this.#init;
-    const write = (): unknown => writeArrays(files.parameters, [memory.parameters]);
-    if (changes.moments) this.#writeMoments();
+    const write = (): void => this.#write(this.#init.memory.parameters);
+    if (changes.moments) this.#init.moments?.write();
     if (changes.changed) write();
     const answer = give(changes);
     if (!changes.changed) write();
@@ -87,76 +87,50 @@ export class TrainerVectors implements SharedVectors {
   }
 
   /** Gives the trainer others, which are not trained: the next order begins with θ_local again. */
-  lend(parameters: Float32Array): void {
+  lend(parameters: Vector): void {
     this.note({ changed: true, fresh: false, moments: false });
-    writeArrays(this.#init.files.parameters, [parameters]);
+    this.#write(parameters);
   }
 
-  /** Takes in what an order has trained, unless that leads on from what was given up, or is not finite. */
-  takeIn(steps: number): 'taken' | 'given-up' | 'not-finite' {
+  /**
+   * Takes in what an order has trained, unless that leads on from what was given up. Shards that are not finite are left
+   * out, so θ_local must be reset then. `hasMoments`: the order asked for second moments.
+   */
+  takeIn(steps: number, hasMoments = true): 'taken' | 'given-up' | 'not-finite' {
     if (this.#isGivenUp) return 'given-up';
     if (steps === 0) return 'taken';
-    const { files, memory } = this.#init;
-    const { parameters: local } = memory;
-    const trained = new Float32Array(Math.min(local.length, exchangedValues));
-    const start = this.#changes.changed ? new Float32Array(trained.length) : undefined;
-    if (!this.#isFinite(trained)) return 'not-finite';
-    for (let at = 0; at < local.length; at += trained.length) {
-      const ours = local.subarray(at, at + trained.length);
-      readArray(files.trained, trained.subarray(0, ours.length), 4 * at);
-      if (start) {
-        readArray(files.parameters, start.subarray(0, ours.length), 4 * at);
-        addDifference(ours, start, trained);
-      } else ours.set(trained.subarray(0, ours.length));
-    }
+    const { files, memory, runner, moments } = this.#init;
+    const merge = (trained: FileVector, start?: FileVector): boolean =>
+      mergeTrained(runner, { local: memory.parameters, trained, start });
+    const wasFinite = this.#withFile(files.trained, 'r', (trained) =>
+      this.#changes.changed
+        ? this.#withFile(files.parameters, 'r', (start) => merge(trained, start))
+        : merge(trained),
+    );
+    if (!wasFinite) return 'not-finite';
     memory.step += steps;
-    if (!this.#changes.moments) this.#readMoments();
+    if (!this.#changes.moments) moments?.answered(hasMoments);
     return 'taken';
   }
 
-  #isFinite(piece: Float32Array): boolean {
-    const { files, memory } = this.#init;
-    const { length } = memory.parameters;
-    let sum = 0;
-    for (let at = 0; at < length && sum === 0; at += piece.length) {
-      const values = piece.subarray(0, length - at);
-      readArray(files.trained, values, 4 * at);
-      // 0 for a number, and not a number for all else.
-      for (let i = 0; i < values.length; i++) sum += 0 * (values[i] as number);
-    }
-    return sum === 0;
+  #write(values: Vector): void {
+    this.#withFile(this.#init.files.parameters, 'r+', (file) => copyVector(this.#init.runner, values, file));
   }
 
-  #writeMoments(): void {
-    const { files, memory, moments } = this.#init;
-    if (!files.moments || !moments) return;
-    const all = new Float32Array(memory.parameters.length);
-    let from = 0;
-    for (const { offset, length } of moments.slots) {
-      all.set(moments.values.subarray(from, from + length), offset);
-      from += length;
+  /** Throws `TrainerError` `disk`, `disk-full`: the trainer then starts again, with new files. */
+  #withFile<Result>(path: string, flags: 'r' | 'r+', use: (file: FileVector) => Result): Result {
+    let descriptor: number | undefined;
+    try {
+      descriptor = openSync(path, flags);
+      return use({ descriptor, path, length: this.#init.memory.parameters.length });
+    } catch (error) {
+      throw diskError(
+        error instanceof EngineError ? (error.cause ?? error) : error,
+        flags === 'r' ? 'read' : 'write',
+        path,
+      );
+    } finally {
+      if (descriptor !== undefined) closeSync(descriptor);
     }
-    writeArrays(files.moments, [all]);
-  }
-
-  #readMoments(): void {
-    const { files, moments } = this.#init;
-    if (!files.moments || !moments) return;
-    let from = 0;
-    for (const { offset, length } of moments.slots) {
-      readArray(files.moments, moments.values.subarray(from, from + length), 4 * offset);
-      from += length;
-    }
-    moments.areKnown = true;
-  }
-}
-
-/** Where ours has not changed since the start, it becomes exactly what was trained. */
-function addDifference(ours: Float32Array, start: Float32Array, trained: Float32Array): void {
-  for (let i = 0; i < ours.length; i++) {
-    const value = ours[i] as number;
-    const before = start[i] as number;
-    const after = trained[i] as number;
-    ours[i] = value === before ? after : value + (after - before);
   }
 }

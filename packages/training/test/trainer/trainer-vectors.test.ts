@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { inThisThread } from '@murmuration/parameters';
 import { makeZeros, readArray, writeArrays } from '@murmuration/trainer';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';
+import { nodePlatform } from '../../../engine/src/shards/file-vectors.ts';
 import { type Changes, TrainerVectors } from '../../src/trainer/trainer-vectors.ts';
 
 const nothing: Changes = { changed: false, fresh: false, moments: false };
@@ -13,7 +15,12 @@ function create(t: TestContext) {
   for (const file of Object.values(files)) makeZeros(file, 12);
   const parameters = Float32Array.of(1, 2, 3);
   const memory = { parameters, states: {}, sum: undefined, step: 0, collected: 0 };
-  const vectors = new TrainerVectors({ files, memory, moments: undefined });
+  const vectors = new TrainerVectors({
+    files,
+    memory,
+    moments: undefined,
+    runner: inThisThread(nodePlatform),
+  });
   const begin = (): Changes => vectors.begin((changes) => changes);
   const answer = (...values: number[]): unknown => writeArrays(files.trained, [Float32Array.from(values)]);
   const start = (): number[] => {
