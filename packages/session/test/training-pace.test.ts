@@ -69,6 +69,7 @@ test('TrainingPace asks for fewer values when the line is slow, and for more whe
           waiting: [],
           head: { block, height: 0 },
           mayContribute: true,
+          members: [],
         }) as unknown as ReplicaView,
       laneFollowsView: () => true,
       isApplied: () => true,
@@ -99,7 +100,13 @@ function stage({
   const run = parseRunConfig({ ...exampleRun, round: { ...exampleRun.round, ...round } });
   const orders: { left: number; resolve(): void }[] = [];
   const encoded: number[] = [];
-  const view = { phase: 'running', head: { block, height: 0 }, mayContribute: true, waiting: [] };
+  const view = {
+    phase: 'running',
+    head: { block, height: 0 },
+    mayContribute: true,
+    waiting: [],
+    members: [],
+  };
   const lane = { followsView: true, isApplied: true };
   let [step, encodedSteps] = [0, 0];
   const parts = withLane();
@@ -294,7 +301,13 @@ test('TrainingPace of a newcomer warms its optimizer up before the first delta',
 /** The pace at an engine whose calls are these; `failed` resolves with what ends its session. */
 function paceAt(engine: Pick<Engine, 'train' | 'encode'>, onBudgetSpent = (): void => assert.fail('spent')) {
   const failure = Promise.withResolvers<unknown>();
-  const view = { phase: 'running', head: { block, height: 0 }, mayContribute: true, waiting: [] };
+  const view = {
+    phase: 'running',
+    head: { block, height: 0 },
+    mayContribute: true,
+    waiting: [],
+    members: [],
+  };
   const pace = new TrainingPace(
     { run: parseRunConfig(exampleRun), step: 0 },
     {
