@@ -32,7 +32,7 @@ export interface WasmFunction {
 }
 
 /** Unsigned LEB128, the integers of the binary format. */
-function leb(value: number): number[] {
+export function leb(value: number): number[] {
   const bytes: number[] = [];
   let rest = value;
   do {
@@ -46,11 +46,14 @@ const vector = (items: readonly Code[]): number[] => [...leb(items.length), ...i
 const section = (id: number, content: Code): number[] => [id, ...leb(content.length), ...content];
 const named = (name: string): number[] => [...leb(name.length), ...new TextEncoder().encode(name)];
 
-const simd = (opcode: number): Code => [0xfd, ...leb(opcode)];
-const binary =
+/** A vector instruction. */
+export const simd = (opcode: number): Code => [0xfd, ...leb(opcode)];
+/** An instruction with two operands. */
+export const binary =
   (opcode: Code) =>
   (left: Code, right: Code): Code => [...left, ...right, ...opcode];
-const unary =
+/** An instruction with one operand. */
+export const unary =
   (opcode: Code) =>
   (value: Code): Code => [...value, ...opcode];
 

@@ -6,6 +6,7 @@
 
 import { fromHalf, toHalf } from '@murmuration/base';
 import { blockLength } from '../defaults.ts';
+import { batchLength, createNibbleKernels, gridCount, type NibbleKernels } from './nibble-kernels.ts';
 
 /** Blocks of numbers on 8 bits. */
 export interface ByteBlocks {
@@ -75,60 +76,64 @@ export function fromBytes({ numbers, scales }: ByteBlocks): Float32Array {
 /** Cutting a block's extremes off a little makes the steps between all others smaller. */
 const shares = [1, 0.94, 0.88, 0.82];
 
-/** The number from 0 to 15 that is nearest to `place`; `Math.round` takes three times as long. */
-const nearest = (place: number): number => (place < 0 ? 0 : place > 14.5 ? 15 : (place + 0.5) | 0);
+let kernels: NibbleKernels | undefined;
+const [gridHalves, gridZeros] = [new Uint16Array(gridCount), new Uint8Array(gridCount)];
 
-/** Σ (value − what it becomes)² over a block; more than `most` where it is known to be. */
-function errorOf(values: Float32Array, start: number, scale: number, zero: number, most: number): number {
-  const inverse = 1 / scale;
-  const offset = zero / 16;
-  let error = 0;
-  for (let i = start; i < start + blockLength && error < most; i++) {
-    const value = values[i] as number;
-    const difference = value - scale * (nearest(value * inverse + offset) - offset);
-    error += difference * difference;
+/** Rounds the block at an index of the kernels' values. Returns the grid that it took, or −1 if the block is all zeros. */
+function roundBlock(kernels: NibbleKernels, start: number): number {
+  const { extremes, scales, inverses, offsets, errors, chosen } = kernels;
+  kernels.findExtremes(4 * start, start);
+  let [low, high] = [0, 0];
+  for (let lane = 0; lane < 4; lane++) {
+    low = Math.min(low, extremes[lane] as number);
+    high = Math.max(high, extremes[4 + lane] as number);
   }
-  return error;
+  for (let grid = 0; grid <= shares.length; grid++) {
+    const share = grid < shares.length ? (shares[grid] as number) : 0;
+    const half = toHalf(share === 0 ? Math.max(high, -low) / 8 : (share * (high - low)) / 15);
+    const scale = fromHalf(half);
+    const zero =
+      share === 0 ? 16 * (high > -low ? 7 : 8) : clamp(Math.round((-16 * share * low) / scale), 0, 255);
+    gridHalves[grid] = half;
+    gridZeros[grid] = zero;
+    scales[grid] = scale;
+    inverses[grid] = 1 / scale;
+    offsets[grid] = zero / 16;
+  }
+  kernels.findErrors(4 * start, start);
+  let [best, least] = [-1, Number.POSITIVE_INFINITY];
+  for (let grid = 0; grid <= shares.length; grid++)
+    if (scales[grid] !== 0 && (errors[grid] as number) < least) {
+      best = grid;
+      least = errors[grid] as number;
+    }
+  if (best < 0) return best;
+  chosen[0] = chosen[1] = scales[best] as number;
+  chosen[2] = chosen[3] = offsets[best] as number;
+  kernels.round(4 * start, start);
+  return best;
 }
 
 /**
  * Of each block the scale and the zero that change its values least: with 16 steps from the lowest to the highest value
- * or about so, or as GGUF's Q4_0 does, which has the largest value at an end.
+ * or about so, or as GGUF's Q4_0 does, which has the largest value at an end. The values are finite.
  */
 export function toNibbles(values: Float32Array): NibbleBlocks {
+  kernels ??= createNibbleKernels();
   const numbers = new Uint8Array(values.length);
   const scales = new Uint16Array(values.length / blockLength);
   const zeros = new Uint8Array(scales.length);
-  for (let block = 0; block < scales.length; block++) {
-    const start = block * blockLength;
-    const end = start + blockLength;
-    let low = 0;
-    let high = 0;
-    for (let i = start; i < end; i++) {
-      const value = values[i] as number;
-      if (value < low) low = value;
-      if (value > high) high = value;
+  for (let from = 0; from < values.length; from += batchLength) {
+    const batch = values.subarray(from, from + batchLength);
+    kernels.values.set(batch);
+    kernels.numbers.fill(0);
+    for (let start = 0; start < batch.length; start += blockLength) {
+      const grid = roundBlock(kernels, start);
+      if (grid < 0) continue;
+      scales[(from + start) / blockLength] = gridHalves[grid] as number;
+      zeros[(from + start) / blockLength] = gridZeros[grid] as number;
     }
-    let best = Number.POSITIVE_INFINITY;
-    for (let turn = 0; turn <= shares.length && best > 0; turn++) {
-      const share = shares[turn];
-      const half = toHalf(share === undefined ? Math.max(high, -low) / 8 : (share * (high - low)) / 15);
-      const scale = fromHalf(half);
-      if (scale === 0) continue;
-      const zero =
-        share === undefined
-          ? 16 * (high > -low ? 7 : 8)
-          : clamp(Math.round((-16 * share * low) / scale), 0, 255);
-      const error = errorOf(values, start, scale, zero, best);
-      if (error >= best) continue;
-      best = error;
-      scales[block] = half;
-      zeros[block] = zero;
-    }
-    const scale = fromHalf(scales[block] as number);
-    if (scale === 0) continue;
-    const offset = (zeros[block] as number) / 16;
-    for (let i = start; i < end; i++) numbers[i] = nearest((values[i] as number) / scale + offset);
+    numbers.set(kernels.numbers.subarray(0, batch.length), from);
   }
   return { numbers, scales, zeros };
 }
