@@ -157,3 +157,6 @@ export const madeShareMax: number = 1 / 200;
  * of float32 by 24 % with 2, 13 % with 16 and 32, and 12 % with 64. The cost grows with it.
  */
 export const rotationLength = 32;
+
+/** A larger table of a checkpoint is a token embedding, so it is not loaded to test whether it is a constant. */
+export const constantValuesMax: number = 2 ** 24;

@@ -41,7 +41,7 @@ export {
 } from './frozen/frozen-weights.ts';
 export { type IntegerMatrix, quantizingGraph, withIntegerProducts } from './frozen/integer-products.ts';
 export { readStored } from './frozen/read-stored.ts';
-export { readWeights, storeWeights } from './frozen/store-weights.ts';
+export { readWeights, storedPieces, storeWeights } from './frozen/store-weights.ts';
 export { checkOperators, type OperatorSupport, operatorSupport } from './operator-support.ts';
 export { withExactRows } from './passes/lower-training.ts';
 export { maskDropout, type NoiseDeclaration, noiseOf } from './passes/mask-dropout.ts';

@@ -1,4 +1,4 @@
-import { GiB, MiB } from '@murmuration/base';
+import { MiB } from '@murmuration/base';
 
 /**
  * Largest header of a file of weights: that of 262,144 tokens takes 7 MB. Reference: `safetensors` refuses more than
@@ -21,11 +21,8 @@ export const cardBytesMax: number = 1 * MiB;
 /** An ONNX file with its weights inside is no larger: protobuf ends at 2 GiB. */
 export const onnxBytesMax: number = 2_000_000_000;
 
-/**
- * Weights that a lazy graph keeps as float32. Founding reads the others twice: with none kept, SmolLM2-135M takes
- * half the memory and 40 % more time.
- */
-export const keptWeightsBytesMax: number = 1 * GiB;
+/** Weights that a lazy graph keeps as float32. Founding reads the others twice, in pieces. */
+export const keptWeightsBytesMax: number = 64 * MiB;
 
 /** Standard deviation of a new classification head's weights: BERT's `initializer_range`. */
 export const headDeviation = 0.02;

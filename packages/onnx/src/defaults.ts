@@ -107,3 +107,6 @@ export const dimensionTextMax = 256;
  * operator changed its meaning.
  */
 export const completeOpset = 21;
+
+/** Values in a piece of a tensor that is streamed: 1 MiB, which stays in the processor's cache. */
+export const pieceValues: number = 2 ** 18;

@@ -26,6 +26,7 @@ export {
   embedParameters,
   type InitialDistribution,
   initializeParameters,
+  initialPieces,
   type ParameterDeclaration,
   parametersKey,
   parametersOf,
@@ -51,5 +52,6 @@ export {
 export { withRawColumns } from './table-export.ts';
 export { tableHiddenWidths, tableMlp } from './table-network.ts';
 export { countOf } from './tensor-data.ts';
+export { tensorPieces } from './tensor-pieces.ts';
 export { upgradeModel } from './upgrade/upgrade-model.ts';
 export { writeModel, writeModelWithShapes } from './write-model.ts';

@@ -1,8 +1,9 @@
-import { createLayout, createRandom, tensorView } from '@murmuration/base';
-import { rankMax } from './defaults.ts';
+import { createLayout, createRandom, type Random, tensorView } from '@murmuration/base';
+import { pieceValues, rankMax } from './defaults.ts';
 import { OnnxError } from './errors.ts';
 import type { Model, Tensor } from './model.ts';
 import { pruneModel } from './prune.ts';
+import { countOf } from './tensor-data.ts';
 
 /** How a parameter's first values are drawn, exact on every platform; or `given`: they come from elsewhere. */
 export type InitialDistribution =
@@ -103,21 +104,16 @@ export function parametersOf(model: Model): ParameterDeclaration[] {
 }
 
 /**
- * The first values of all parameters as one flat vector in declaration order: each drawn from its own stream of
+ * The first values of all parameters in declaration order, piece by piece: each parameter drawn from its own stream of
  * `seed`, rounded to float32 once, so that every platform gets the same bits. Throws `OnnxError` `bad-parameters` when
  * one's values are given elsewhere.
  */
-export function initializeParameters(
+export function* initialPieces(
   declarations: readonly ParameterDeclaration[],
   seed: string,
-): Float32Array {
-  const layout = createLayout(declarations);
-  const vector = new Float32Array(layout.length);
+): Generator<Float32Array> {
   const random = createRandom(seed);
-  declarations.forEach(({ name, initial }, index) => {
-    const slot = layout.slots[index];
-    if (!slot) return;
-    const values = tensorView(vector, slot);
+  for (const { name, shape, initial } of declarations) {
     if (initial.kind === 'given')
       throw new OnnxError(
         `parameter ${name}: cannot be initialized from a seed, since its initial values come from a file`,
@@ -126,13 +122,30 @@ export function initializeParameters(
           name,
         },
       );
-    if (initial.kind === 'constant') {
-      values.fill(Math.fround(initial.value));
-      return;
-    }
     const stream = random.fork(name);
-    for (let i = 0; i < values.length; i++) values[i] = Math.fround(initial.limit * (2 * stream.unit() - 1));
-  });
+    for (let left = countOf(shape); left > 0; left -= pieceValues) {
+      const values = new Float32Array(Math.min(left, pieceValues));
+      yield initial.kind === 'constant' ? values.fill(initial.value) : uniform(values, initial.limit, stream);
+    }
+  }
+}
+
+function uniform(values: Float32Array, limit: number, stream: Random): Float32Array {
+  for (let i = 0; i < values.length; i++) values[i] = limit * (2 * stream.unit() - 1);
+  return values;
+}
+
+/** The values of `initialPieces` as one flat vector. */
+export function initializeParameters(
+  declarations: readonly ParameterDeclaration[],
+  seed: string,
+): Float32Array {
+  const vector = new Float32Array(createLayout(declarations).length);
+  let offset = 0;
+  for (const piece of initialPieces(declarations, seed)) {
+    vector.set(piece, offset);
+    offset += piece.length;
+  }
   return vector;
 }
 

@@ -1,5 +1,5 @@
 import { halfMax } from '@murmuration/base';
-import type { Tensor } from '@murmuration/onnx';
+import { type Tensor, tensorPieces } from '@murmuration/onnx';
 import { sampledValues, unchangedMax } from '../defaults.ts';
 import { normOf } from '../parameter-lines.ts';
 import { largestMagnitude } from './block-values.ts';
@@ -27,12 +27,18 @@ function fitsFour(weight: FrozenWeight, values: Float32Array): boolean {
 }
 
 /** A frozen weight as it is stored: on as many bits as asked for, or the next width that its shape and values allow. */
-export function withWidth({ name, shape, data }: Tensor, wish: FrozenBits): FrozenWeight {
+export function withWidth(tensor: Tensor, wish: FrozenBits): FrozenWeight {
+  const { name, shape } = tensor;
   const weight = { name, shape };
-  const values = data as Float32Array;
+  if (wish === 32) return weight;
+  // The first piece has more than the `sampledValues` that `fitsFour` reads.
+  let values: Float32Array | undefined;
+  for (const piece of tensorPieces(tensor)) {
+    values ??= piece;
+    if (!(largestMagnitude(piece) <= halfMax)) return weight;
+  }
   const allowed = storedWidths.filter((bits) => canStore(shape, bits));
-  if (wish === 32 || !(largestMagnitude(values) <= halfMax)) return weight;
-  const least = wish !== 'auto' ? wish : allowed.includes(4) && fitsFour(weight, values) ? 4 : 8;
+  const least = wish !== 'auto' ? wish : allowed.includes(4) && values && fitsFour(weight, values) ? 4 : 8;
   const bits = allowed.findLast((each) => each >= least);
   return bits === undefined ? weight : { ...weight, bits };
 }

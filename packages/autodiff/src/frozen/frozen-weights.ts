@@ -3,7 +3,7 @@
  * blob. There a weight has as many bits as the list says, in one part or several: its numbers, the scales of its
  * blocks, their zeros. The parts lie one after another in the order of the list, each at a multiple of four bytes.
  */
-import type { ElementType, Model, Tensor } from '@murmuration/onnx';
+import { type ElementType, type Model, type Tensor, tensorPieces } from '@murmuration/onnx';
 import { blockLength } from '../defaults.ts';
 import { elementBytes } from '../element-types.ts';
 import { AutodiffError } from '../errors.ts';
@@ -28,6 +28,8 @@ export interface FrozenWeight {
 export interface FrozenValues {
   /** Row by row. Throws `AutodiffError` `bad-request` for a name that is not among them. */
   tensor(name: string): Float32Array;
+  /** The same, some whole rows at a time. */
+  pieces?(name: string): Iterable<Float32Array>;
 }
 
 export const noSuchWeight = (name: string): AutodiffError =>
@@ -39,11 +41,16 @@ export const noSuchWeight = (name: string): AutodiffError =>
 /** The values of tensors where they lie. */
 export function frozenValues(tensors: readonly Pick<Tensor, 'name' | 'data'>[] = []): FrozenValues {
   const known = new Map(tensors.map((tensor) => [tensor.name, tensor]));
+  function find(name: string): (typeof tensors)[number] {
+    const tensor = known.get(name);
+    if (tensor) return tensor;
+    throw noSuchWeight(name);
+  }
   return {
-    tensor(name) {
-      const tensor = known.get(name);
-      if (tensor) return tensor.data as Float32Array;
-      throw noSuchWeight(name);
+    tensor: (name) => find(name).data as Float32Array,
+    pieces(name) {
+      const tensor = find(name);
+      return 'shape' in tensor ? tensorPieces(tensor as Tensor) : [tensor.data as Float32Array];
     },
   };
 }

@@ -18,18 +18,20 @@ import {
 function pairRows(numbers: Uint8Array, row: number): Uint8Array {
   const half = row / 2;
   const pairs = new Uint8Array(numbers.length / 2);
-  for (let at = 0, first = 0; at < pairs.length; at++, first += at % half === 0 ? half + 1 : 1)
-    pairs[at] = (numbers[first] as number) | ((numbers[first + half] as number) << 4);
+  for (let start = 0; start < pairs.length; start += half)
+    for (let at = start; at < start + half; at++)
+      pairs[at] = (numbers[start + at] as number) | ((numbers[start + at + half] as number) << 4);
   return pairs;
 }
 
 function splitRows(pairs: Uint8Array, row: number): Uint8Array {
   const half = row / 2;
   const numbers = new Uint8Array(2 * pairs.length);
-  for (let at = 0, first = 0; at < pairs.length; at++, first += at % half === 0 ? half + 1 : 1) {
-    numbers[first] = (pairs[at] as number) & 15;
-    numbers[first + half] = (pairs[at] as number) >>> 4;
-  }
+  for (let start = 0; start < pairs.length; start += half)
+    for (let at = start; at < start + half; at++) {
+      numbers[start + at] = (pairs[at] as number) & 15;
+      numbers[start + at + half] = (pairs[at] as number) >>> 4;
+    }
   return numbers;
 }
 
@@ -53,15 +55,45 @@ function partsOf(weight: FrozenWeight, values: Float32Array): readonly ArrayBuff
   }
 }
 
+const bytesOf = ({ buffer, byteOffset, byteLength }: ArrayBufferView): Uint8Array =>
+  new Uint8Array(buffer, byteOffset, byteLength);
+
+/**
+ * The bytes of the blob in order. Of a weight that `values` has in pieces, only its scales and zeros are in memory as a
+ * whole.
+ */
+export function* storedPieces(weights: readonly FrozenWeight[], values: FrozenValues): Generator<Uint8Array> {
+  const { parts, bytes } = storedLayout(weights);
+  let end = 0;
+  function* padTo(offset: number): Generator<Uint8Array> {
+    if (offset > end) yield new Uint8Array(offset - end);
+  }
+  for (const weight of weights) {
+    const places = parts.get(weight.name) as readonly StoredPart[];
+    const later = places.map((): Uint8Array[] => []);
+    for (const [index, place] of places.entries()) {
+      yield* padTo(place.offset);
+      if (index > 0) yield* later[index] as Uint8Array[];
+      else
+        for (const piece of values.pieces?.(weight.name) ?? [values.tensor(weight.name)]) {
+          const [numbers, ...others] = partsOf(weight, piece).map(bytesOf);
+          for (const [at, other] of others.entries()) later[at + 1]?.push(other);
+          yield numbers as Uint8Array;
+        }
+      end = place.offset + place.bytes;
+    }
+  }
+  yield* padTo(bytes);
+}
+
 /** The blob with the values of these weights. */
 export function storeWeights(weights: readonly FrozenWeight[], values: FrozenValues): Uint8Array {
-  const { parts, bytes } = storedLayout(weights);
-  const blob = new Uint8Array(bytes);
-  for (const weight of weights)
-    partsOf(weight, values.tensor(weight.name)).forEach(({ buffer, byteOffset, byteLength }, index) => {
-      const part = parts.get(weight.name)?.[index] as StoredPart;
-      blob.set(new Uint8Array(buffer, byteOffset, byteLength), part.offset);
-    });
+  const blob = new Uint8Array(storedLayout(weights).bytes);
+  let offset = 0;
+  for (const piece of storedPieces(weights, values)) {
+    blob.set(piece, offset);
+    offset += piece.length;
+  }
   return blob;
 }
 

@@ -4,6 +4,7 @@
  * say nothing. Where both leave a doubt it is a weight: a constant that trains costs less than a weight that does not.
  */
 import { countOf, type Model, type Node, type Tensor, usedValues } from '@murmuration/onnx';
+import { constantValuesMax } from '../defaults.ts';
 
 /** Why an initializer is a constant. */
 export type ConstantKind =
@@ -302,6 +303,7 @@ export function constantsAmong(
   return new Map(
     candidates.flatMap((tensor): [Tensor, ConstantKind][] => {
       if (isReadAt(tensor, uses, products)) return [];
+      if (tensor.readRange && countOf(tensor.shape) > constantValuesMax) return [];
       const kind = kinds.find(([, holds]) => holds(tensor, uses))?.[0];
       return kind ? [[tensor, kind]] : [];
     }),

@@ -160,7 +160,7 @@ export function prepareTraining(given: Model, request: TrainingRequest): Prepare
     const adapters = attachAdapters(model, trains);
     const full = model.graph.initializers.filter(({ name }) => trains.full?.includes(name));
     const declarations = [...declareWeights(model, full, outputs), ...adapters.declarations];
-    return { ...takeWeightsOut(adapters.model, declarations, list), tied, constants: [] };
+    return Object.assign(takeWeightsOut(adapters.model, declarations, list), { tied, constants: [] });
   }
   const candidates = candidatesOf(model, 'loss', stored);
   const chosen = trains.kind === 'all' ? candidates.weights : chooseWeights(candidates, trains.patterns);
@@ -174,5 +174,6 @@ export function prepareTraining(given: Model, request: TrainingRequest): Prepare
     .filter(([tensor]) => !chosen.includes(tensor))
     .map(([{ name, shape }, kind]) => ({ name, shape, kind }));
   const list = listFrozen(candidates.weights, frozenBits);
-  return { ...takeWeightsOut(model, declarations, list), tied, constants };
+  // A spread would read `parameters`.
+  return Object.assign(takeWeightsOut(model, declarations, list), { tied, constants });
 }

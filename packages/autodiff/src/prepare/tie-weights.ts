@@ -6,6 +6,7 @@ import {
   type Node,
   renameGraph,
   type Tensor,
+  tensorPieces,
   usedValues,
 } from '@murmuration/onnx';
 import { plainNode } from '../plain-node.ts';
@@ -21,29 +22,63 @@ export interface Tie {
 interface Table {
   readonly name: string;
   readonly shape: readonly [number, number];
-  /** The elements' bits by row. */
-  readonly bits: Uint32Array;
+  /** The elements' bits by row, in pieces whose lengths depend on the shape alone. */
+  pieces(): Generator<Uint32Array>;
   /** Whether the file holds it with a column per class. */
   readonly turned: boolean;
 }
 
-function tableOf(tensor: Tensor | undefined, turned: boolean): Table | undefined {
-  if (tensor?.type !== 'float32' || tensor.shape.length !== 2) return undefined;
-  const { name, shape, data } = tensor;
-  const bits = new Uint32Array(data.buffer, data.byteOffset, data.length);
-  if (bits.every((value) => value === bits[0])) return undefined;
+const bitsOf = ({ buffer, byteOffset, length }: Float32Array): Uint32Array =>
+  new Uint32Array(buffer, byteOffset, length);
+
+function* bitPieces(tensor: Tensor): Generator<Uint32Array> {
+  for (const piece of tensorPieces(tensor)) yield bitsOf(piece);
+}
+
+function isUniform(tensor: Tensor): boolean {
+  let first: number | undefined;
+  for (const bits of bitPieces(tensor)) {
+    first ??= bits[0];
+    if (bits.some((value) => value !== first)) return false;
+  }
+  return true;
+}
+
+function transposed({ name, type, shape, data }: Tensor): Tensor {
   const [rows, columns] = shape as [number, number];
-  if (!turned) return { name, shape: [rows, columns], bits, turned };
+  const bits = bitsOf(data as Float32Array);
   const byRow = bits.map((_, index) => bits[(index % rows) * columns + Math.floor(index / rows)] as number);
-  return { name, shape: [columns, rows], bits: byRow, turned };
+  return { name, type, shape: [columns, rows], data: new Float32Array(byRow.buffer) };
+}
+
+function tableOf(tensor: Tensor | undefined, turned: boolean): Table | undefined {
+  if (tensor?.type !== 'float32' || tensor.shape.length !== 2 || isUniform(tensor)) return undefined;
+  const byRow = turned ? transposed(tensor) : tensor;
+  return {
+    name: tensor.name,
+    shape: byRow.shape as [number, number],
+    pieces: () => bitPieces(byRow),
+    turned,
+  };
 }
 
 /** What equal tables have in common, and hardly any others. */
-function fingerprint({ shape, bits }: Table): string {
+function fingerprint({ shape, pieces }: Table): string {
   let mixed = 0;
-  for (let i = 0; i < bits.length; i++)
-    mixed = Math.imul((mixed << 5) ^ (mixed >>> 27) ^ (bits[i] as number), 0x9e3779b1);
+  for (const bits of pieces())
+    for (let i = 0; i < bits.length; i++)
+      mixed = Math.imul((mixed << 5) ^ (mixed >>> 27) ^ (bits[i] as number), 0x9e3779b1);
   return `${shape}:${mixed}`;
+}
+
+/** Of two tables of one shape. */
+function areEqual(left: Table, right: Table): boolean {
+  const others = right.pieces();
+  for (const bits of left.pieces()) {
+    const other = others.next().value as Uint32Array;
+    if (!bits.every((value, index) => value === other[index])) return false;
+  }
+  return true;
 }
 
 /** Operators behind which a product is no output head. */
@@ -109,8 +144,7 @@ export function tieWeights(model: Model): { readonly model: Model; readonly tied
   const tied: Tie[] = [];
   for (const head of embeddings.size > 0 ? headsOf(model, weights) : []) {
     const embedding = embeddings.get(fingerprint(head));
-    if (!embedding || embedding.name === head.name) continue;
-    if (!embedding.bits.every((value, index) => value === head.bits[index])) continue;
+    if (!embedding || embedding.name === head.name || !areEqual(embedding, head)) continue;
     tied.push({ head: head.name, embedding: embedding.name });
     if (head.turned) turned.push(plainNode('Transpose', [embedding.name], head.name, { perm: ints([1, 0]) }));
     else equal.set(head.name, embedding.name);

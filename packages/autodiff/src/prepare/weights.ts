@@ -6,6 +6,7 @@ import {
   type ParameterDeclaration,
   parametersKey,
   type Tensor,
+  tensorPieces,
   type ValueInfo,
 } from '@murmuration/onnx';
 import { inlineWeightsMax } from '../defaults.ts';
@@ -16,7 +17,10 @@ import { type FrozenValues, type FrozenWeight, frozenKey, frozenValues } from '.
 /** A graph without large weights, and their values; parameters in the order of the list in its metadata. */
 export interface WithoutWeights {
   readonly model: Model;
+  /** Made when it is first read. */
   readonly parameters: Float32Array;
+  /** The same values in pieces, for a model that is larger than the memory. */
+  parameterPieces(): Iterable<Float32Array>;
   readonly frozen: FrozenValues;
 }
 
@@ -28,17 +32,23 @@ function firstWrong(values: Float32Array, mayBeInfinite: boolean): number {
 }
 
 /** Throws for the first value that is no number, or is infinite where infinities are no use: a mask may have them. */
-function checkValues({ name, data }: Tensor, trains: boolean): void {
-  const values = data as Float32Array;
-  const wrong = firstWrong(values, !trains);
-  if (wrong < 0) return;
+function checkValues(tensor: Tensor, trains: boolean): void {
+  let offset = 0;
+  for (const piece of tensorPieces(tensor)) {
+    const wrong = firstWrong(piece, !trains);
+    if (wrong >= 0) throw wrongValue(tensor.name, piece[wrong] as number, offset + wrong, trains);
+    offset += piece.length;
+  }
+}
+
+function wrongValue(name: string, value: number, index: number, trains: boolean): AutodiffError {
   const remedy = trains
     ? ` If it is a constant table, exclude it from training with the pattern !${name}`
     : '';
-  throw new AutodiffError(
-    `The weight ${name} contains ${values[wrong]} at index ${wrong}, but must contain only ` +
+  return new AutodiffError(
+    `The weight ${name} contains ${value} at index ${index}, but must contain only ` +
       `${trains ? 'finite values' : 'numbers'}.${remedy}`,
-    { code: 'bad-request', name, index: wrong },
+    { code: 'bad-request', name, index },
   );
 }
 
@@ -80,6 +90,7 @@ export function takeWeightsOut(
     if (weight.bits === undefined) checkValues(tensor, false);
     return weight;
   });
+  let parameters: Float32Array | undefined;
   return {
     model: {
       ...model,
@@ -94,7 +105,13 @@ export function takeWeightsOut(
         initializers: initializers.filter((tensor) => !leaving.has(tensor)),
       },
     },
-    parameters: flatten(trained),
+    get parameters() {
+      parameters ??= flatten(trained);
+      return parameters;
+    },
+    *parameterPieces() {
+      for (const tensor of trained) yield* tensorPieces(tensor);
+    },
     frozen: frozenValues(frozen),
   };
 }

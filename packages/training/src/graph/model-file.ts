@@ -69,13 +69,20 @@ export interface ModelWithTokenizer {
   readonly tokenizer: TokenizerSource | undefined;
 }
 
-/** Reads both; a file or folder that has both is opened once. Throws as `readModelFile` and `readTokenizer`. */
-export function readModelWithTokenizer(path: string, choice: TokenizerChoice): ModelWithTokenizer {
+/**
+ * Reads both; a file or folder that has both is opened once. A checkpoint's matrices stay on disk, as `lazyGraphOf` has
+ * them. Throws as `readModelFile` and `readTokenizer`.
+ */
+export function readModelWithTokenizer(
+  path: string,
+  choice: TokenizerChoice,
+  onProgress?: (share: number) => void,
+): ModelWithTokenizer {
   if (!isCheckpoint(path)) return { tokenizer: readTokenizer(choice), model: readModelFile(path) };
   const checkpoint = openCheckpoint(path);
   return {
     tokenizer: choice === path ? checkpoint.tokenizer : readTokenizer(choice),
-    model: lazyGraphOf(checkpoint),
+    model: lazyGraphOf(checkpoint, undefined, onProgress),
   };
 }
 

@@ -35,7 +35,9 @@ export function storedTensor({ path, size }: FileBytes, { name, shape, storage, 
     withFile(path, (file) =>
       readValues(file, from + first * storage.blockBytes, Math.min(wanted, blocks - first), storage),
     );
-  return { shape, storage: storage.name, read: () => readBlocks(0, blocks), readBlocks };
+  const readRange = (first: number, to: number): Float32Array =>
+    readBlocks(first / storage.blockValues, (to - first) / storage.blockValues);
+  return { shape, storage: storage.name, read: () => readBlocks(0, blocks), readBlocks, readRange };
 }
 
 function readValues(file: FileBytes, from: number, blocks: number, storage: Storage): Float32Array {
