@@ -10,6 +10,7 @@
  */
 export type { BestRound, BestState, BestStates } from './best-state.ts';
 export { type HashOptions, hashFile, type ImportInit, importBlob, verifyBlob } from './blob-files.ts';
+export { type BlobSource, loadSource, nameSource, sourceOf } from './blob-source.ts';
 export type { Blobs, StoredBlob } from './blobs.ts';
 export { type CopyLedgerInit, copyLedger, type LedgerFile } from './copy-ledger.ts';
 export { type Disk, diskOf, folderBytes } from './disk.ts';
@@ -24,6 +25,7 @@ export {
   spareHeading,
   verifySignature,
 } from './identity.ts';
+export { type ImportedSource, importSources } from './import-sources.ts';
 export type { Entries, Ledger, Metrics, Records, Settings, StoredEntry, StoredRecord } from './ledger.ts';
 export { type Lock, lockFolder, processUsing, withLock } from './lock.ts';
 export { type OpenedBook, openSentBook } from './open-sent-book.ts';
