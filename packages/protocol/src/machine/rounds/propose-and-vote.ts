@@ -184,10 +184,10 @@ function timeoutOf(machine: Machine): number {
   const isGone =
     !isActive(machine, proposer) || isSilent(machine, proposer) || machine.votes.evidence.has(proposer);
   if (isGone && proposer !== machine.init.self) return 0;
+  const { viewTimeoutMs } = machine.rules.run.round;
   const grown =
-    machine.rules.run.round.viewTimeoutMs *
-    viewTimeoutGrowth ** Math.min(64, machine.votes.view - machine.votes.floor - 1);
-  return Math.min(viewTimeoutMaxMs, grown);
+    viewTimeoutMs * viewTimeoutGrowth ** Math.min(64, machine.votes.view - machine.votes.floor - 1);
+  return Math.min(Math.max(viewTimeoutMaxMs, viewTimeoutMs), grown);
 }
 
 /** Whether every contribution that we waited for is held by a quorum, so that waiting longer brings nothing. */
