@@ -1,7 +1,7 @@
 /** Every command that takes a model takes its Hugging Face name. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { existsSync, truncateSync } from 'node:fs';
+import { existsSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { folderOf, readFixture, temporaryFolder } from '../packages/checkpoints/test/setting.ts';
@@ -10,7 +10,7 @@ import { llamaHeader, type MockFile, startMockHub } from './mock-hub.ts';
 
 const llama = readFixture('llama');
 const gguf = llama.get('model.gguf') as Buffer;
-const large = llamaHeader({ width: 4_096, layers: 24 });
+const large = llamaHeader({ width: 131_072, layers: 24 });
 
 async function setUp(t: TestContext) {
   const hub = await startMockHub(t, {
@@ -83,19 +83,18 @@ test('a model that is too large is refused from its header, on the hub and on di
     ['config.json', large.config],
     ['model.safetensors', large.head],
   ]);
+  writeFileSync(join(folder, 'text.txt'), 'some text');
   truncateSync(join(local, 'model.safetensors'), large.size);
   for (const model of ['us/large', local]) {
-    const { code, stderr } = await run('init', '--store', 'run', '--model', model, '--train', 'lora');
+    const { code, stderr } = await run('init', '--store', 'run', '--model', model);
     assert.equal(code, 1);
     assert.match(
-      stderr,
-      /too large \(2\.82 billion parameters\).* 3\.00 GB at 8 bits.* 2\.02 GB\. Pass --frozen-bits 4/,
+      stderr.replace(/\s+/g, ' '),
+      /too large for this machine \(2886\.26 billion parameters\): storing its weights needs at least 11545\.0 GB of disk space.* pass --store with a larger disk/,
     );
   }
-  assert.match(
-    (await run('init', '--store', 'run', '--model', 'us/large')).stderr,
-    /limit with adamw is 268,435,456.*--train lora/,
-  );
+  const { stderr } = await run('train', 'us/large', '--store', 'run', '--train', 'all', '--data', 'text.txt');
+  assert.match(stderr.replace(/\s+/g, ' '), /training needs at least 75043\.\d GB of memory/);
   assert.deepEqual(hub.downloads(), []);
   assert.ok(!existsSync(join(folder, 'run')));
 });

@@ -122,10 +122,11 @@ export async function startMockHub(
 export interface LlamaSizes {
   readonly width: number;
   readonly layers: number;
+  readonly vocabulary?: number;
 }
 
 /** `config.json` and the header of `model.safetensors` of a Llama in bfloat16 with 256 tokens. */
-export function llamaHeader({ width, layers }: LlamaSizes): {
+export function llamaHeader({ width, layers, vocabulary = 256 }: LlamaSizes): {
   readonly config: Buffer;
   readonly head: Buffer;
   readonly size: number;
@@ -136,7 +137,7 @@ export function llamaHeader({ width, layers }: LlamaSizes): {
     intermediate_size: width,
     num_hidden_layers: layers,
     num_attention_heads: 2,
-    vocab_size: 256,
+    vocab_size: vocabulary,
     max_position_embeddings: 64,
     tie_word_embeddings: true,
   };
@@ -144,7 +145,7 @@ export function llamaHeader({ width, layers }: LlamaSizes): {
     ...['q', 'k', 'v', 'o'].map((each) => `self_attn.${each}_proj`),
     ...['gate', 'up', 'down'].map((each) => `mlp.${each}_proj`),
   ];
-  const shapes: Record<string, readonly number[]> = { embed_tokens: [256, width], norm: [width] };
+  const shapes: Record<string, readonly number[]> = { embed_tokens: [vocabulary, width], norm: [width] };
   for (let layer = 0; layer < layers; layer++) {
     for (const name of matrices) shapes[`layers.${layer}.${name}`] = [width, width];
     for (const name of ['input', 'post_attention']) shapes[`layers.${layer}.${name}_layernorm`] = [width];

@@ -26,6 +26,7 @@ export * from './merkle.ts';
 export * from './metric-names.ts';
 export * from './nickname.ts';
 export * from './random.ts';
+export * from './role-needs.ts';
 export * from './run-config.ts';
 export * from './run-defaults.ts';
 export {
@@ -44,6 +45,7 @@ export {
   textColumnOf,
   tokenizerFileOf,
 } from './sample-kinds.ts';
+export * from './size-defaults.ts';
 export * from './units.ts';
 export * from './vector.ts';
 export * from './version.ts';

@@ -1,13 +1,10 @@
-import { type FrozenValues, frozenOf, storeWeights } from '@murmuration/autodiff';
 import {
   type AggregationRuleName,
   type Cid,
-  createLayout,
   encodeRunConfig,
   formatFor,
   frozenBytes,
   nameBlob,
-  nameVector,
   type PeerId,
   parseRunConfig,
   type RunConfig,
@@ -15,37 +12,25 @@ import {
   runDefaults,
   runIdOf,
   sampleKinds,
+  sizeDefaults,
   type TokenizerFile,
-  vectorBytes,
 } from '@murmuration/base';
 import { deltaBytesMax, statisticsCount } from '@murmuration/delta';
+import { type GptConfig, gpt, parametersOf, writeModel } from '@murmuration/onnx';
 import {
-  type GptConfig,
-  gpt,
-  initializeParameters,
-  type Model,
-  parametersOf,
-  writeModel,
-} from '@murmuration/onnx';
-import { hashBytes, type Store } from '@murmuration/store';
+  type BlobSource,
+  type HashOptions,
+  hashBytes,
+  importSources,
+  loadSource,
+  nameSource,
+  type Store,
+} from '@murmuration/store';
 import { byteTokenizer, specialTokensMetadata, type TokenizerSource } from '@murmuration/tokenizer';
 import { checkParameterCount, momentCount, statisticsLayersOf } from '@murmuration/training';
 import { toString as toText } from 'uint8arrays/to-string';
-
-/** What a run trains. */
-export interface RunModel {
-  /** A training model: its parameters and frozen weights are inputs. */
-  readonly graph: Model;
-  /** θ₀; drawn from the run's nonce by the graph's declarations if absent. */
-  readonly parameters?: Float32Array;
-  /** Whether `parameters` are a random initialization. Such a run has format 6. */
-  readonly isRandom?: boolean;
-  /** The weights that never train: how many values, and their blob. */
-  readonly frozen?: { readonly values: number; readonly blob: Uint8Array };
-  readonly data: RunConfigInput['data'];
-  /** The bytes of the `tokenizer.json` that `data` names, if it names one. */
-  readonly tokenizer?: Uint8Array;
-}
+import type { RunModel, UnstoredRunModel } from './founding/run-model.ts';
+import { type RunWeights, sizesOfWeights, weightsOf } from './founding/run-weights.ts';
 
 /** Sizes of a transformer; the vocabulary is that of its tokenizer unless a larger one is wanted. */
 export type TextModelConfig = Omit<GptConfig, 'vocabulary'> &
@@ -159,40 +144,73 @@ function innerSettings(
 }
 
 /** Where all of them are float32 the settings say no length: that is what every version understands. */
-function nameFrozen({
-  values,
-  blob,
-}: NonNullable<RunModel['frozen']>): RunConfig['model']['frozen'] & object {
-  const named = { tensors: nameBlob(blob, hashBytes).cid, values };
-  return blob.length === frozenBytes(named) ? named : { ...named, bytes: blob.length };
+function nameFrozen(
+  { values, bytes }: NonNullable<RunWeights['frozen']>,
+  tensors: Cid,
+): RunConfig['model']['frozen'] & object {
+  const named = { tensors, values };
+  return bytes === frozenBytes(named) ? named : { ...named, bytes };
 }
 
-/** @deprecated Pass `frozen` as `{ values, blob }`, with the blob of `storeWeights`. */
-export interface UnstoredRunModel extends Omit<RunModel, 'frozen'> {
-  /** All values in the order of `frozenOf`, or `frozen` of `prepareTraining`. */
-  readonly frozen?: Float32Array | FrozenValues;
-}
-
-function storeFrozen({ graph, frozen }: RunModel | UnstoredRunModel): RunModel['frozen'] {
-  if (!frozen || 'blob' in frozen) return frozen;
-  if (frozen instanceof Float32Array)
-    return frozen.length > 0 ? { values: frozen.length, blob: vectorBytes(frozen) } : undefined;
-  const weights = frozenOf(graph);
-  const { length: values } = createLayout(weights);
-  return values > 0 ? { values, blob: storeWeights(weights, frozen) } : undefined;
-}
+type AnyRunOptions = Omit<RunOptions, 'model'> & { readonly model: RunModel | UnstoredRunModel };
 
 /** Makes a run: its settings, its id, and the blobs that its first peer serves. Throws `RunConfigError`. */
 export function createRun(
   options: Omit<RunOptions, 'model'> & { readonly model: RunModel | UnstoredRunModel },
 ): CreatedRun {
+  const weights = weightsOf(options.model, options.nonce);
+  const loaded = new Map<Cid, Uint8Array>();
+  function load(source: BlobSource): Cid {
+    const blob = loadSource(source);
+    const { cid } = nameBlob(blob, hashBytes);
+    loaded.set(cid, blob);
+    return cid;
+  }
+  const { initial, isSeeded, frozen } = weights;
+  const created = runAround(options, weights, [
+    isSeeded ? nameSource(initial) : load(initial),
+    frozen && load(frozen),
+  ]);
+  return { ...created, blobs: new Map([...created.blobs, ...loaded]) };
+}
+
+/** A run whose weights have not been read: their names, and so its id, are placeholders. */
+export interface RunDraft extends CreatedRun {
+  /** Streams the weights into the store. Returns the run, whose `blobs` are all the others. Throws as `importSources`. */
+  storeWeights(store: Store, options?: HashOptions): Promise<CreatedRun>;
+}
+
+/** As `createRun`, for a model of any size. Bad settings are refused before any weight is read. */
+export function draftRun(options: RunOptions): RunDraft {
+  const weights = weightsOf(options.model, options.nonce);
+  const { initial, isSeeded, frozen } = weights;
+  const placeholder = nameBlob(new Uint8Array(), hashBytes).cid;
+  const sources = [{ ...initial, isDiscarded: isSeeded }, ...(frozen ? [frozen] : [])];
+  return {
+    ...runAround(options, weights, [placeholder, placeholder]),
+    storeWeights: async (store, following) =>
+      runAround(options, weights, await importSources(store, sources, following)),
+  };
+}
+
+/** The run of weights with these names, θ₀'s first, and its other blobs. */
+function runAround(
+  options: AnyRunOptions,
+  weights: RunWeights,
+  names: readonly (Cid | undefined)[],
+): CreatedRun {
   const { model, founders, nonce, evaluation } = options;
-  const chosen = { ...runDefaults, ...options };
+  const sizes = sizesOfWeights(weights);
+  const { parameters } = sizes;
+  const suited = sizeDefaults(sizes);
+  const chosen = { ...runDefaults, ...suited, ...options };
   const graph = writeModel(model.graph);
   const declarations = parametersOf(model.graph);
-  const inner = innerSettings(chosen.rounds, options.inner);
-  checkParameterCount(createLayout(declarations).length);
-  const theta = model.parameters ?? initializeParameters(declarations, nonce);
+  checkParameterCount(parameters);
+  const inner = innerSettings(chosen.rounds, {
+    ...(suited?.learningRate && { learningRate: suited.learningRate }),
+    ...options.inner,
+  });
   const moments = {
     values: chosen.momentsEvery > 0 ? momentCount(declarations, inner.optimizer.kind) : 0,
     every: chosen.momentsEvery,
@@ -200,10 +218,8 @@ export function createRun(
   // Where every peer must train with differential privacy, none sends any.
   const statistics = options.privacy?.asked ? undefined : statisticsLayersOf(model.graph);
   const shared = statistics ? { statistics } : {};
-  const initial = nameVector(theta, hashBytes).cid;
   const graphId = nameBlob(graph, hashBytes).cid;
-  const stored = storeFrozen(model);
-  const frozen = stored && nameFrozen(stored);
+  const frozen = weights.frozen && nameFrozen(weights.frozen, names[1] as Cid);
   const aggregation = {
     rule: chosen.aggregation,
     kappa: chosen.kappa,
@@ -220,7 +236,7 @@ export function createRun(
       delta: shared,
       data: model.data,
       model: frozen ? { frozen } : {},
-      initial: { ...origin, parameters: theta.length },
+      initial: { ...origin, parameters },
     }),
     nonce,
     name: options.name,
@@ -228,18 +244,20 @@ export function createRun(
     data: model.data,
     batch: chosen.batch,
     initial: {
-      tensors: initial,
-      parameters: theta.length,
-      ...(model.parameters ? origin : { seed: nonce }),
+      tensors: names[0],
+      parameters,
+      ...(weights.isSeeded ? { seed: nonce } : origin),
     },
     inner,
     round: {
       steps: chosen.steps,
       overlapSteps: chosen.overlapSteps,
       graceMs: chosen.graceMs,
-      durationMaxMs: options.trusted
-        ? Math.max(runDefaults.durationMaxMs, chosen.graceMs)
-        : runDefaults.durationMaxMs,
+      durationMaxMs: Math.max(
+        runDefaults.durationMaxMs,
+        suited?.durationMaxMs ?? 0,
+        options.trusted || suited ? chosen.graceMs : 0,
+      ),
       viewTimeoutMs: chosen.viewTimeoutMs,
     },
     delta: {
@@ -253,7 +271,7 @@ export function createRun(
       ...(options.fragments ? { fragments: options.fragments } : {}),
       ...(options.shift ? { shift: options.shift } : {}),
       ...shared,
-      blobBytesMax: deltaBytesMax(theta.length, chosen, moments.values, statisticsCount(statistics)),
+      blobBytesMax: deltaBytesMax(parameters, chosen, moments.values, statisticsCount(statistics)),
     },
     aggregation,
     ...(options.scores && { scores: options.scores }),
@@ -278,9 +296,7 @@ export function createRun(
     [runId, encodeRunConfig(run)],
     [graphId, graph],
     ...(model.tokenizer ? [[nameBlob(model.tokenizer, hashBytes).cid, model.tokenizer] as const] : []),
-    ...(model.parameters ? [[initial, vectorBytes(theta)] as const] : []),
     ...(evaluation?.sets.map(({ file }) => [nameBlob(file, hashBytes).cid, file] as const) ?? []),
-    ...(frozen && stored ? [[frozen.tensors, stored.blob] as const] : []),
   ]);
   return { run, runId, blobs };
 }

@@ -20,6 +20,8 @@ export class PeerError extends FactError<
   | 'bad-run'
   /** The link's trusted block cannot be verified. */
   | 'bad-checkpoint'
+  /** This machine lacks the memory or the disk space for the peer's role in the run. */
+  | 'machine-too-small'
   /** The peer was stopped. */
   | 'stopped'
   /** No peer of the run responded in time. */

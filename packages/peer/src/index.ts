@@ -29,14 +29,14 @@ export { createPeer } from './create-peer.ts';
 export {
   type CreatedRun,
   createRun,
+  draftRun,
   freshNonce,
   nameTokenizer,
-  type RunModel,
+  type RunDraft,
   type RunOptions,
   storeRun,
   type TextModelConfig,
   textModel,
-  type UnstoredRunModel,
 } from './create-run.ts';
 export { engineInitOf } from './engine-init.ts';
 export { PeerError } from './errors.ts';
@@ -45,12 +45,23 @@ export type { MetPeer } from './events/met-peers.ts';
 export type { PeerEvent, RunPart } from './events/peer-event.ts';
 export type { PeerStatus, TrainerStatus } from './events/peer-status.ts';
 export { lastStatus, type SavedStatus } from './events/saved-status.ts';
+export type { RunModel, UnstoredRunModel } from './founding/run-model.ts';
+export { sizesOfModel } from './founding/run-weights.ts';
 export { blocksAfter } from './ledger/blocks-after.ts';
 export { type LedgerSource, openStoredLedger } from './ledger/ledger-source.ts';
 export { openRemoteLedger, type RemoteLedgerInit } from './ledger/remote-ledger.ts';
 export type { ReplayedRange } from './ledger/replay.ts';
 export { type AuditProgress, type LedgerVerdict, verifyLedger } from './ledger/verify-ledger.ts';
 export { lengthOf } from './limits/hours.ts';
+export {
+  type Alternative,
+  gigabytes,
+  type MachineRoom,
+  machineRoom,
+  misfitInWords,
+  roleOf,
+  shortfallOf,
+} from './limits/machine-fit.ts';
 export {
   changedLimits,
   type Hours,

@@ -31,6 +31,7 @@ import { fetchBase } from './fetching/fetch-checkpoint.ts';
 import { fetchRun } from './fetching/fetch-run.ts';
 import { hasContributed } from './ledger/has-contributed.ts';
 import { LimitsWatch } from './limits/limits-watch.ts';
+import { checkMachineFits } from './limits/machine-fit.ts';
 import type { LimitsChange, PeerLimits } from './limits/peer-limits.ts';
 import { NicknameNotices } from './nicknames/nickname-notices.ts';
 import type { Peer } from './peer.ts';
@@ -371,6 +372,10 @@ export class RunningPeer implements Peer {
       {
         store: this.#store,
         network,
+        // Later a peer that lacks room pauses training, and keeps voting.
+        onSettings: (settings) => {
+          if (!this.#store.lastHeight()) checkMachineFits(settings, this.#config, this.#store.directory);
+        },
         onWait: (what) => this.#onEvent({ kind: 'waiting', for: what }),
         onProgress: (progress) => this.#onEvent({ kind: 'fetching', ...progress }),
       },

@@ -44,7 +44,7 @@ export {
   type FileModelOptions,
   modelFromFile,
 } from './prepare/model-from-file.ts';
-export { checkModelSize, type ModelUse } from './prepare/model-size.ts';
+export { checkModelSize, type ModelUse, tooLargeError } from './prepare/model-size.ts';
 export { type OwnTexts, ownTexts } from './prepare/own-texts.ts';
 
 // Govern: create a run and sign the decisions of its founders.

@@ -144,8 +144,6 @@ export const cost = {
   processBytes: 200e6,
   /** Per frozen weight: 8 bits and its block's scale. */
   frozenBytes: 1.0625,
-  /** Per trainable parameter: ten float32 vectors. */
-  trainedBytes: 40,
   /** Per token and channel, and per token and word of the vocabulary. */
   activationBytes: 5,
   checkpointedBytes: 1,

@@ -10,6 +10,7 @@ import {
 } from '@murmuration/run';
 import { readTokenizer } from '@murmuration/training';
 import { CliError } from '../errors.ts';
+import { withProgressBar } from '../terminal/progress-bar.ts';
 import { settledDataPaths } from './data-paths.ts';
 import { strayOption, type TrainingOptions, trainingRequest } from './training-options.ts';
 
@@ -82,16 +83,20 @@ export async function chooseModel(options: ModelOptions): Promise<ChosenModel> {
   if (file !== undefined) {
     const isOpen = isCheckpoint(file);
     const step = isOpen ? stepOf(options) : options;
-    const chosen = await modelFromFile({
-      file,
-      samples: options.samples,
-      tokenizer: options.tokenizer,
-      classes: options.classes,
-      ...trainingRequest(options),
-      frozenBits: options.frozenBits ?? (isOpen ? 'auto' : 32),
-      batch: isGiven('batch') || step.batch !== batch ? step.batch : undefined,
-      context: isGiven('context') ? context : undefined,
-    }).catch(nameFlag);
+    const chosen = await withProgressBar('checking weights', (onProgress) =>
+      modelFromFile({
+        streams: true,
+        onProgress,
+        file,
+        samples: options.samples,
+        tokenizer: options.tokenizer,
+        classes: options.classes,
+        ...trainingRequest(options),
+        frozenBits: options.frozenBits ?? (isOpen ? 'auto' : 32),
+        batch: isGiven('batch') || step.batch !== batch ? step.batch : undefined,
+        context: isGiven('context') ? context : undefined,
+      }),
+    ).catch(nameFlag);
     return { ...chosen, accumulate: step.accumulate };
   }
   const stray = strayOption(options) ?? (options.classes && 'classes');

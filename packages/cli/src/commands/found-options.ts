@@ -1,5 +1,5 @@
 /** What a run is made of, by the options of `murmur init`. */
-import { type RunConfigInput, runDefaults, second } from '@murmuration/base';
+import { type RunConfigInput, type RunSizes, runDefaults, second, sizeDefaults } from '@murmuration/base';
 import type { FoundOptions, RunModel } from '@murmuration/run';
 import { bitsOf, type InitOptions, type InnerSettings, optimizers } from './init-options.ts';
 import { defenceOf } from './strangers-options.ts';
@@ -79,4 +79,21 @@ export function withAdapterOptions(options: InitOptions, isGiven: (option: strin
   if (options.train?.kind !== 'lora') return options;
   const open = Object.entries(adapterOptions).filter(([option]) => !isGiven(option));
   return { ...options, ...Object.fromEntries(open) };
+}
+
+/** What was given, and for a large model the timeouts and the learning rate that suit it. */
+export function withSizeOptions(
+  options: InitOptions,
+  sizes: RunSizes,
+  isGiven: (option: string) => boolean,
+): InitOptions {
+  const suited = sizeDefaults(sizes);
+  if (!suited) return options;
+  const { graceMs, viewTimeoutMs, learningRate } = suited;
+  const all = {
+    grace: graceMs / second,
+    viewTimeout: viewTimeoutMs / second,
+    ...(learningRate && options.optimizer === 'adamw' && { learningRate }),
+  };
+  return { ...options, ...Object.fromEntries(Object.entries(all).filter(([option]) => !isGiven(option))) };
 }

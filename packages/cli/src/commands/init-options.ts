@@ -306,13 +306,13 @@ const withRounds = (command: Command): Command =>
     )
     .option(
       '--grace <seconds>',
-      'how long a round waits for a straggler: a member that contributed recently',
+      'how long a round waits for a straggler: a member that contributed recently; longer by default for a large model',
       decimalNumber(0, 86_400),
       runDefaults.graceMs / second,
     )
     .option(
       '--view-timeout <seconds>',
-      "how long members wait at most for a round's proposer",
+      "how long members wait at most for a round's proposer; longer by default for a large model",
       decimalNumber(0.05, 86_400),
       runDefaults.viewTimeoutMs / second,
     );

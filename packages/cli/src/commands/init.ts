@@ -15,6 +15,8 @@ import type { GroupCost } from '@murmuration/tokenizer';
 import type { Command } from 'commander';
 import { CliError } from '../errors.ts';
 import { printError } from '../print-error.ts';
+import { withProgressBar } from '../terminal/progress-bar.ts';
+import { orExit } from '../terminal/signals.ts';
 import { printable } from '../terminal/text-width.ts';
 import { advise } from '../words/advice.ts';
 import { commandLine } from '../words/command-line.ts';
@@ -23,8 +25,9 @@ import { rulesInWords } from '../words/rules-in-words.ts';
 import { classesInWords } from '../words/samples-in-words.ts';
 import type { ChosenModel } from './choose-model.ts';
 import { withNamedWeights } from './class-weights.ts';
-import { foundOptions, withAdapterOptions } from './found-options.ts';
+import { foundOptions, withAdapterOptions, withSizeOptions } from './found-options.ts';
 import { frozenBitsOf, type InitOptions, withInitOptions } from './init-options.ts';
+import { checkMachine } from './machine-check.ts';
 import { resolveModelOptions, trainingUse } from './resolve-model.ts';
 import { withStrangersDefaults } from './strangers-options.ts';
 import { adapterOptions, knownOf, tieText } from './training-options.ts';
@@ -258,9 +261,12 @@ export async function foundWith(
   const spare = options.spare?.map(spareOf);
   const sets = options.evaluation && (await setsToFoundWith(options.evaluation));
   const weighted = options.classWeights ? await withNamedWeights(model, options.classWeights) : model;
-  return found(adjust(foundOptions({ ...options, ...(spare && { spare }) }, weighted, sets))).catch(
-    advise('store-exists', ' Pass --store with another data directory.'),
-  );
+  const { sizesOfModel } = await import('@murmuration/peer');
+  await checkMachine(sizesOfModel(model), options);
+  const chosen = adjust(foundOptions({ ...options, ...(spare && { spare }) }, weighted, sets));
+  return withProgressBar('storing weights', (onProgress) =>
+    orExit((signal) => found({ ...chosen, signal, onProgress })),
+  ).catch(advise('store-exists', ' Pass --store with another data directory.'));
 }
 
 /** Founds the run of these options. `isGiven`: whether an option was chosen, and is no default. `adjust` sets what has no option. */
@@ -288,7 +294,9 @@ export async function foundRun(
     ...frozenBits,
     isGiven,
   });
-  return { founded: await foundWith({ ...options, batch, accumulate }, model, adjust), chosen };
+  const { sizesOfModel } = await import('@murmuration/peer');
+  const sized = withSizeOptions({ ...options, batch, accumulate }, sizesOfModel(model), isGiven);
+  return { founded: await foundWith(sized, model, adjust), chosen };
 }
 
 async function initRun(typed: InitOptions, command: Command): Promise<void> {

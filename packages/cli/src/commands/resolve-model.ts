@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { checkModelSize, type ModelUse } from '@murmuration/run';
 import { createDownloadView } from '../terminal/download-view.ts';
 import { frozenBitsOf, type InitOptions } from './init-options.ts';
+import { type RoleOptions, roleIn } from './machine-check.ts';
 
 /** A model on this machine. */
 export interface ResolvedModel {
@@ -12,17 +13,14 @@ export interface ResolvedModel {
 }
 
 /** What the options of a new run ask of a model. */
-export const trainingUse = ({
-  train = { kind: 'all' },
-  frozenBits,
-  optimizer,
-  accumulate,
-}: Partial<Pick<InitOptions, 'train' | 'frozenBits' | 'optimizer' | 'accumulate'>>): ModelUse => ({
+export const trainingUse = (
+  options: Partial<Pick<InitOptions, 'train' | 'frozenBits' | 'store'>> & RoleOptions,
+): ModelUse => ({
   kind: 'training',
-  trains: train,
-  frozenBits: frozenBits ? frozenBitsOf[frozenBits] : 'auto',
-  optimizer,
-  accumulate,
+  trains: options.train ?? { kind: 'all' },
+  frozenBits: options.frozenBits ? frozenBitsOf[options.frozenBits] : 'auto',
+  directory: options.store,
+  role: roleIn(options),
 });
 
 async function download(text: string, use: ModelUse | 'tokenizer'): Promise<string> {

@@ -5,6 +5,7 @@ import { type FoundOptions, measureTexts } from '@murmuration/run';
 import type { Command } from 'commander';
 import { settledDataPaths } from '../commands/data-paths.ts';
 import { foundRun } from '../commands/init.ts';
+import { roleIn } from '../commands/machine-check.ts';
 import { dataSettingsIn } from '../commands/options.ts';
 import { resolveModel, resolveModelOptions, trainingUse } from '../commands/resolve-model.ts';
 import { CliError } from '../errors.ts';
@@ -45,9 +46,10 @@ export async function foundPlanned(model: string, typed: TrainOptions, command: 
       },
     );
   const paths = typed.data && settledDataPaths(typed.data);
+  // The plan falls back to 4 bits where 8 do not fit.
   const { path } = await resolveModel(
     model,
-    trainingUse({ train: { kind: 'lora', rank: rank.usual }, ...typed }),
+    trainingUse({ train: { kind: 'lora', rank: rank.usual }, frozenBits: '4', ...typed }),
   );
   const options = await resolveModelOptions(typed);
   const given = givenOf(options, command);
@@ -62,6 +64,7 @@ export async function foundPlanned(model: string, typed: TrainOptions, command: 
   const isPrivate = options.privacy || (!data && options.askPrivacy);
   const plan = planRun({
     model: size,
+    role: roleIn(options),
     // All peers see the settings, so with differential privacy they must not follow from the data.
     data: data && !isPrivate ? data : unknownData,
     threads: options.threads ?? Math.max(1, Math.floor(machineCores() / 2)),

@@ -1,7 +1,9 @@
 /** The settings of a fine-tuning run, chosen from the sizes of model and data and this machine's threads and memory. */
-import { second } from '@murmuration/base';
-import { estimateTraining } from '@murmuration/training';
-import type { InitOptions } from '../commands/init-options.ts';
+import { frozenBytesOf } from '@murmuration/autodiff';
+import { type Role, roleNeeds, second } from '@murmuration/base';
+import { machineMemory, memoryShareMax } from '@murmuration/machine';
+import { estimateTraining, type TrainingEstimate } from '@murmuration/training';
+import { frozenBitsOf, type InitOptions } from '../commands/init-options.ts';
 import type { DataSize } from './defaults.ts';
 import * as defaults from './defaults.ts';
 
@@ -18,6 +20,8 @@ export interface PlanInit {
   /** Of this machine. */
   readonly threads: number;
   readonly machineBytes?: number;
+  /** Of the founder's peer; `training` unless given. */
+  readonly role?: Role | undefined;
   /** What the founder said. */
   readonly given: Partial<InitOptions>;
 }
@@ -25,7 +29,7 @@ export interface PlanInit {
 type Planned = 'train' | 'context' | 'batch' | 'accumulate' | 'steps' | 'learningRate' | 'k' | 'grace';
 
 export interface Plan {
-  readonly settings: Required<Pick<InitOptions, Planned>>;
+  readonly settings: Required<Pick<InitOptions, Planned>> & Pick<InitOptions, 'frozenBits'>;
   /** Estimates for this peer. */
   readonly roundsPerEpoch: number;
   readonly roundSeconds: number;
@@ -61,7 +65,8 @@ function rateFor({ width }: ModelSize, train: Plan['settings']['train'], epochSt
 }
 
 /** What is given counts, and the other settings follow from it. */
-export function planRun({ model, data, threads, given, ...machine }: PlanInit): Plan {
+export function planRun(init: PlanInit): Plan {
+  const { model, data, threads, given, role = 'training', machineBytes = machineMemory().bytes } = init;
   const { rank, step, round, delta, grace } = defaults;
   const tokens = data.conversationTokens + data.textTokens;
   const loraRank = tokens < rank.largeFromTokens ? rank.usual : rank.large;
@@ -74,12 +79,18 @@ export function planRun({ model, data, threads, given, ...machine }: PlanInit): 
   const { steps = between(1, Math.floor(epochSteps / round.perEpochMin), round.stepsMax) } = given;
   const trained = trainedCount(model, train);
   const longest = data.textTokens > 0 ? context : Math.min(context, data.lengths.at(-1) ?? context);
-  const { secondsPerToken, memoryBytes } = estimateTraining({
-    ...model,
-    ...machine,
-    trained,
-    sampleTokens: longest,
-  });
+  function estimateAt(bits: keyof typeof frozenBitsOf): TrainingEstimate {
+    const frozenBytes = train.kind === 'all' ? 0 : frozenBytesOf(model.shapes, frozenBitsOf[bits]);
+    const own = estimateTraining({ ...model, machineBytes, trained, frozenBytes, sampleTokens: longest });
+    const sizes = { parameters: trained, frozenValues: 0, frozenBytes, hasInitialBlob: false, deltaBytes: 0 };
+    const memoryBytes =
+      role === 'training' ? own.memoryBytes + defaults.peerBytes : roleNeeds(sizes, role).memoryBytes;
+    return { ...own, memoryBytes };
+  }
+  const usual = estimateAt(given.frozenBits ?? '8');
+  const isTight = usual.memoryBytes > memoryShareMax * machineBytes;
+  const takesFourBits = isTight && train.kind !== 'all' && !given.frozenBits;
+  const { secondsPerToken, memoryBytes } = takesFourBits ? estimateAt('4') : usual;
   const roundSeconds =
     (steps * batch * accumulate * sampleTokens * secondsPerToken) / threads ** defaults.threadsGain;
   const fitting = (4_096 * 8 * delta.bytes) / (delta.bitsPerValue * trained);
@@ -91,12 +102,15 @@ export function planRun({ model, data, threads, given, ...machine }: PlanInit): 
     steps,
     learningRate: given.learningRate ?? rateFor(model, train, epochSteps),
     k: given.k ?? between(Math.max(delta.kMin, given.kMin ?? 0), Math.round(fitting), delta.kMax),
-    grace: given.grace ?? Math.ceil(Math.max(grace.minMs / second, grace.slowdown * roundSeconds)),
+    grace:
+      given.grace ??
+      Math.ceil(between(grace.minMs / second, grace.slowdown * roundSeconds, grace.maxMs / second)),
+    ...(takesFourBits && { frozenBits: '4' as const }),
   };
   return {
     settings,
     roundsPerEpoch: epochSteps / steps,
     roundSeconds,
-    memoryBytes: memoryBytes + defaults.peerBytes,
+    memoryBytes,
   };
 }

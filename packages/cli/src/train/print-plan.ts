@@ -37,7 +37,14 @@ export function planRows(founded: FoundedPlan): readonly StatusRow[] {
       parts: [printable(run.name), `${formatCount(run.model.frozen?.values ?? parameters)} parameters`],
     },
     { name: 'data', parts: data ? dataParts(data) : ['none: only other peers train'] },
-    { name: 'method', parts: [method, `${formatCount(parameters)} trainable parameters`] },
+    {
+      name: 'method',
+      parts: [
+        method,
+        `${formatCount(parameters)} trainable parameters`,
+        ...(plan.settings.frozenBits ? ['frozen weights at 4 bits, to fit in memory'] : []),
+      ],
+    },
     {
       name: 'steps',
       parts: [`batch ${batch * accumulate}`, `context ${context}`, `learning rate ${learningRate}`],

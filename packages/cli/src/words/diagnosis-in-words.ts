@@ -183,20 +183,28 @@ function pytorchInWords(pytorch: NonNullable<MachineDiagnosis['pytorch']>): stri
 }
 
 function diskInWords(
-  { verdict, freeBytes, networkDrive }: MachineDiagnosis['disk'],
+  { verdict, freeBytes, networkDrive, problem }: MachineDiagnosis['disk'],
   directory: string,
 ): string {
   const free = `${formatBytes(freeBytes)} free`;
   if (networkDrive !== undefined)
     return `${directory} is on a network drive (${networkDrive}), which can corrupt the ledger: pass --store a directory on a local disk`;
+  if (problem) return `${free}; ${problem}`;
   return verdict === 'good'
     ? free
     : `${free} on the disk of ${directory}: free up space, or move the data directory to a larger disk`;
 }
 
-function memoryInWords({ verdict, bytes, isLimited, neededBytes = 0 }: MachineDiagnosis['memory']): string {
+function memoryInWords({
+  verdict,
+  bytes,
+  isLimited,
+  neededBytes = 0,
+  problem,
+}: MachineDiagnosis['memory']): string {
   const all = `${formatBytes(bytes)}${isLimited ? ', the limit of this container or service' : ''}`;
   if (verdict === 'good') return all;
+  if (problem) return `${all}; ${problem}`;
   const remedy = isLimited ? 'raise the limit' : 'use a machine with more memory';
   return `${all}; the run's model needs at least ${formatBytes(neededBytes)}: ${remedy}, or follow the run with --observer`;
 }

@@ -42,6 +42,17 @@ test('planRun gives a large model sparser deltas and more time for a slow peer',
   assert.ok(large.k < usual.k && large.grace > usual.grace && large.learningRate < usual.learningRate);
 });
 
+test('planRun takes 4 bits only where 8 do not fit and nobody chose', () => {
+  const init = { model: modelOf(4_096, 32), data: chats(32, 50), given: {}, threads: 1 };
+  const roomy = planRun({ ...init, machineBytes: 32e9 });
+  const tight = { ...init, machineBytes: roomy.memoryBytes };
+  const chosen = planRun(tight);
+  assert.deepEqual([roomy.settings.frozenBits, chosen.settings.frozenBits], [undefined, '4']);
+  assert.ok(chosen.memoryBytes < roomy.memoryBytes - 3e9);
+  assert.equal(planRun({ ...tight, given: { frozenBits: '8' } }).settings.frozenBits, undefined);
+  assert.equal(planRun({ ...tight, role: 'observer' }).settings.frozenBits, undefined);
+});
+
 test('planRun keeps what is given', () => {
   const given = {
     train: { kind: 'all' },

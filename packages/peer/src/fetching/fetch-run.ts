@@ -14,11 +14,14 @@ import { diskOf, type Store, StoreError, verifyBlob } from '@murmuration/store';
 import { fetchProgressMs, graphBytesMax, runConfigBytesMax, tokenizerBytesMax } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
 import type { RunPart } from '../events/peer-event.ts';
+import { gigabytes } from '../limits/machine-fit.ts';
 import { sleep } from '../sleep.ts';
 
 interface FetchComponents {
   readonly store: Pick<Store, 'getBlob' | 'pinBlob' | 'blobPath' | 'wholeOf' | 'openDownload' | 'directory'>;
   readonly network: Pick<Network, 'downloadBlob'>;
+  /** Called before anything else is downloaded; what it throws ends the fetch. */
+  onSettings?(run: RunConfig): void;
   onWait(what: RunPart): void;
   /** Now and then, of a part that takes a while. */
   onProgress?(progress: { readonly what: RunPart; readonly bytes: number; readonly size: number }): void;
@@ -116,8 +119,6 @@ function checkRoom(what: RunPart, bytes: number, directory: string): void {
     );
 }
 
-const gigabytes = (bytes: number): string => `${(bytes / 1e9).toFixed(2)} GB`;
-
 function checkSize(what: RunPart, bytes: number, bytesMax: number): void {
   if (bytes > bytesMax)
     throw new PeerError(
@@ -147,6 +148,7 @@ export async function fetchRun(
   checkSize('model graph', run.model.bytes, graphBytesMax);
   const files = filesOf(run);
   for (const { part, bytes, bytesMax } of files) checkSize(part, bytes, bytesMax);
+  components.onSettings?.(run);
   const graph = await readPart(
     { part: 'model graph', cid: run.model.graph, bytes: run.model.bytes },
     components,

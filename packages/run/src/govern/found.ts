@@ -19,6 +19,10 @@ export interface FoundOptions extends Omit<RunOptions, 'nonce' | 'founders' | 's
   readonly addresses?: readonly string[];
   /** Whether only those can connect who have a link of the run, by a secret in it; default no. */
   readonly closed?: boolean;
+  /** Ends it: the promise rejects with the signal's reason, and a folder that was new is removed. */
+  readonly signal?: AbortSignal | undefined;
+  /** Gets the share of the weights that have been stored. */
+  readonly onProgress?: ((share: number) => void) | undefined;
 }
 
 export interface FoundedRun {
@@ -35,10 +39,19 @@ export interface FoundedRun {
  * that names each bad setting, and `PeerError` `forbidden` by a policy that lies in the folder.
  */
 export async function found(options: FoundOptions): Promise<FoundedRun> {
-  const { directory, coFounders = [], spares = [], addresses = [], closed = false, ...chosen } = options;
+  const {
+    directory,
+    coFounders = [],
+    spares = [],
+    addresses = [],
+    closed = false,
+    signal,
+    onProgress,
+    ...chosen
+  } = options;
   // As `start` prints them, with the peer's own id, or without.
   const places = addresses.map((address) => checkMultiaddr(address).replace(/\/p2p\/[^/]+$/, ''));
-  const { announceAt, checkRunIn, createRun, freshNonce, storeRun } = await import('@murmuration/peer');
+  const { announceAt, checkRunIn, draftRun, freshNonce, storeRun } = await import('@murmuration/peer');
   const isNew = !existsSync(directory);
   const { checkRun } = await import('@murmuration/training');
   const store = openStore({ directory });
@@ -47,15 +60,19 @@ export async function found(options: FoundOptions): Promise<FoundedRun> {
       throw new RunError(`${directory} already belongs to run ${store.runId}.`, { code: 'store-exists' });
     const { peer } = store.identity;
     const founders = [peer, ...(coFounders as readonly PeerId[])];
-    const created = createRun({
+    const draft = draftRun({
       ...chosen,
       nonce: freshNonce(),
       founders,
       ...(spares.length > 0 && { spares: spares as readonly PeerId[] }),
     });
+    await checkRun(draft.run, draft.blobs);
+    checkRunIn(directory, draft.run, draft.blobs.get(draft.run.model.graph) ?? new Uint8Array());
+    const created = await draft.storeWeights(store, {
+      signal,
+      onProgress: (done, total) => onProgress?.(done / total),
+    });
     const { run, runId } = created;
-    await checkRun(run, created.blobs);
-    checkRunIn(directory, run, created.blobs.get(run.model.graph) ?? new Uint8Array());
     const secret = closed ? crypto.getRandomValues(new Uint8Array(32)) : undefined;
     const peers = places.map((address) => `${address}/p2p/${peer}`);
     const link = formatRunLink({ runId, peers, ...(secret && { secret }) });

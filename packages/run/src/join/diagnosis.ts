@@ -36,14 +36,20 @@ export interface MachineDiagnosis {
     readonly freeBytes: number;
     /** The network file system that the folder is on; absent for a local disk. */
     readonly networkDrive?: string;
+    /** What the data directory takes in the peer's role; absent where the folder has no run. */
+    readonly neededBytes?: number;
+    /** Why the run does not fit, with the remedies. */
+    readonly problem?: string;
   };
   readonly memory: {
     readonly verdict: Verdict;
     readonly bytes: number;
     /** Whether that is the limit of a container or a service instead of the machine's memory. */
     readonly isLimited: boolean;
-    /** What the run's model takes at least; absent where the folder has no run. */
+    /** What the peer takes at least in its role; absent where the folder has no run. */
     readonly neededBytes?: number;
+    /** Why the run does not fit, with the remedies. */
+    readonly problem?: string;
   };
   /** Where the engine trains, or why it does not start. */
   readonly device: {

@@ -1,7 +1,7 @@
-import { EngineError, GiB, MiB, thisRelease } from '@murmuration/base';
+import { EngineError, GiB, MiB, type RoleNeeds, roleNeeds, sizesOfRun, thisRelease } from '@murmuration/base';
 import { machineMemory } from '@murmuration/machine';
-import { savedConfig } from '@murmuration/peer';
-import { diskOf } from '@murmuration/store';
+import { machineRoom, misfitInWords, roleOf, savedConfig, shortfallOf } from '@murmuration/peer';
+import { diskOf, folderBytes } from '@murmuration/store';
 import { isTorch, lookForPyTorch } from '@murmuration/trainer';
 import { resolveDevice } from '@murmuration/training';
 import { runOf } from '../run-of.ts';
@@ -10,10 +10,6 @@ import type { Folder, MachineDiagnosis } from './diagnosis.ts';
 /** Below this a peer soon fails to save what it must; below the other one it lacks room for snapshots and deltas. */
 const freeBytesMin: number = 256 * MiB;
 const freeBytesGood: number = 2 * GiB;
-/**
- * What training holds of each parameter at least, as float32: common and local value, gradient, what no delta has said.
- */
-const bytesPerParameterMin = 16;
 
 /** What a peer in this folder has to work with. */
 export async function lookAtMachine(
@@ -22,29 +18,50 @@ export async function lookAtMachine(
 ): Promise<MachineDiagnosis> {
   const { status } = folder?.last ?? {};
   const { tokensPerSecond = 0, unit = 'tokens' } = status ?? {};
+  const fit = await fitOf(directory, folder);
   return {
     version: { verdict: 'good', murmur: thisRelease.version, node: process.versions.node },
-    disk: lookAtDisk(directory),
-    memory: await lookAtMemory(folder),
+    disk: lookAtDisk(directory, fit),
+    memory: lookAtMemory(fit),
     device: await lookAtDevice(folder),
     pytorch: await lookAtPyTorch(folder),
     ...(tokensPerSecond > 0 && { speed: { perSecond: tokensPerSecond, unit } }),
   };
 }
 
-function lookAtDisk(directory: string): MachineDiagnosis['disk'] {
-  const disk = diskOf(directory);
+/** What the folder's peer needs in its role, and what the machine lacks of it. */
+interface Fit {
+  readonly needs: RoleNeeds;
+  readonly lacks: 'memory' | 'disk' | undefined;
+  readonly problem: string | undefined;
+}
+
+/** A peer that has never started is taken for one that trains. */
+async function fitOf(directory: string, folder: Folder | undefined): Promise<Fit | undefined> {
+  const { store } = folder ?? {};
+  if (store?.runId === undefined || !store.hasBlob(store.runId)) return undefined;
+  const sizes = sizesOfRun((await runOf(store)).run);
+  const { data, role: wish = 'guest', trainer = null } = savedConfig(store);
+  const role = data ? roleOf({ data, role: wish, trainer }) : 'training';
+  const room = machineRoom(directory, folderBytes(directory));
+  return {
+    needs: roleNeeds(sizes, role),
+    lacks: shortfallOf(sizes, role, room)?.of,
+    problem: misfitInWords(sizes, role, room),
+  };
+}
+
+function lookAtDisk(directory: string, fit: Fit | undefined): MachineDiagnosis['disk'] {
+  const disk = { ...diskOf(directory), ...(fit && { neededBytes: fit.needs.diskBytes }) };
+  if (fit?.lacks === 'disk' && fit.problem) return { verdict: 'bad', ...disk, problem: fit.problem };
   if (disk.networkDrive !== undefined || disk.freeBytes < freeBytesMin) return { verdict: 'bad', ...disk };
   return { verdict: disk.freeBytes < freeBytesGood ? 'poor' : 'good', ...disk };
 }
 
-async function lookAtMemory(folder: Folder | undefined): Promise<MachineDiagnosis['memory']> {
-  const memory = machineMemory();
-  const { store } = folder ?? {};
-  const hasSettings = store?.runId !== undefined && store.hasBlob(store.runId);
-  if (!store || !hasSettings) return { verdict: 'good', ...memory };
-  const neededBytes = bytesPerParameterMin * (await runOf(store)).run.initial.parameters;
-  return { verdict: neededBytes > memory.bytes ? 'bad' : 'good', ...memory, neededBytes };
+function lookAtMemory(fit: Fit | undefined): MachineDiagnosis['memory'] {
+  const memory = { ...machineMemory(), ...(fit && { neededBytes: fit.needs.memoryBytesMin }) };
+  if (fit?.lacks === 'memory' && fit.problem) return { verdict: 'bad', ...memory, problem: fit.problem };
+  return { verdict: 'good', ...memory };
 }
 
 async function lookAtDevice(folder: Folder | undefined): Promise<MachineDiagnosis['device']> {

@@ -23,6 +23,10 @@ export interface FileModelOptions extends Partial<TrainingRequest> {
   readonly classes?: readonly string[] | undefined;
   /** Replaces the last linear layer by a new one for `classes`, where the model ends in one that will train. */
   readonly replacesHead?: boolean | undefined;
+  /** Leaves the weights in the file, for `found` to stream: the model has `onDisk` instead of `parameters` and `frozen`. */
+  readonly streams?: boolean | undefined;
+  /** Gets the share of a checkpoint's weights that have been read and checked. */
+  readonly onProgress?: ((share: number) => void) | undefined;
 }
 
 /** What `found` takes as `model` and `batch`, and the weights of the file that became one. */
@@ -57,13 +61,15 @@ export async function modelFromFile({
   tokenizer,
   classes,
   replacesHead,
+  streams = false,
+  onProgress,
   ...request
 }: FileModelOptions): Promise<FileModel> {
   const { classesOf, frozenOf, prepareTraining, storeWeights } = await import('@murmuration/autodiff');
   const { checkTokenizer, readModelWithTokenizer } = await import('@murmuration/training');
   const { contextIn } = await import('@murmuration/checkpoints');
   const { nameTokenizer } = await import('@murmuration/peer');
-  if (isCheckpoint(file))
+  if (isCheckpoint(file) && !streams)
     await checkModelSize(file, readModelHeader(file), {
       kind: 'training',
       trains,
@@ -73,8 +79,9 @@ export async function modelFromFile({
   const { model: forward, tokenizer: source } = readModelWithTokenizer(
     file,
     request.text ? tokenizer : undefined,
+    onProgress,
   );
-  const { replaceHead } = await import('@murmuration/onnx');
+  const { parametersOf, replaceHead } = await import('@murmuration/onnx');
   const resized = classes && replacesHead && trains.kind !== 'lora' && replaceHead(forward, classes.length);
   const prepared = prepareTraining(resized || forward, {
     ...request,
@@ -99,12 +106,17 @@ export async function modelFromFile({
   const classCount =
     data.kind === 'arrays' && loss.kind === 'cross-entropy' ? classesOf(prepared.model)?.count : undefined;
   const names = classNamesFor(forward, classCount, classes);
+  const isGiven = parametersOf(prepared.model).some(({ initial }) => initial.kind === 'given');
   const model: RunModel = {
     graph: { ...prepared.model, metadata: { ...prepared.model.metadata, ...specialTokensMetadata(source) } },
-    ...(prepared.parameters.length > 0 && { parameters: prepared.parameters }),
-    ...(weights.length > 0 && {
-      frozen: { values: createLayout(weights).length, blob: storeWeights(weights, prepared.frozen) },
-    }),
+    ...(streams
+      ? { onDisk: { ...(isGiven && { parameters: prepared.parameterPieces }), frozen: prepared.frozen } }
+      : {
+          ...(isGiven && { parameters: prepared.parameters }),
+          ...(weights.length > 0 && {
+            frozen: { values: createLayout(weights).length, blob: storeWeights(weights, prepared.frozen) },
+          }),
+        }),
     data: names ? { kind: 'arrays', classes: names } : data,
     ...(source && { tokenizer: source.file }),
   };

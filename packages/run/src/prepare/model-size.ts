@@ -1,8 +1,9 @@
 /** Refuses a model that is too large, from its header. Every figure is a lower bound: what could work is never refused. */
 import type { FrozenBits, Trainable } from '@murmuration/autodiff';
-import { blobChunkBytes, blobChunksMax, type RunConfig } from '@murmuration/base';
+import { type Role, type RunConfig, type RunSizes, roleNeeds } from '@murmuration/base';
 import { checkArchitecture, type ModelHeader, weightShapes } from '@murmuration/checkpoints';
 import { countOf } from '@murmuration/onnx';
+import type { Alternative, MachineRoom } from '@murmuration/peer';
 import { RunError } from '../errors.ts';
 
 /** What a model is needed for. */
@@ -11,28 +12,78 @@ export type ModelUse =
       readonly kind: 'training';
       readonly trains: Trainable;
       readonly frozenBits: FrozenBits;
-      /** What limits the parameters that train; the most frugal choice unless given. */
+      /** @deprecated No size depends on it. */
       readonly optimizer?: RunConfig['inner']['optimizer']['kind'] | undefined;
+      /** @deprecated No size depends on it. */
       readonly accumulate?: number | undefined;
       /** The model is to be a text encoder, such as BERT. */
       readonly isEncoder?: boolean;
+      /** The data directory into which the weights are streamed. Without it they must fit into memory. */
+      readonly directory?: string | undefined;
+      /** Of the peer that starts in that directory. Without it the run is only founded here. */
+      readonly role?: Role | undefined;
     }
   | { readonly kind: 'evaluation' | 'generation' };
 
-const blobBytesMax = blobChunksMax * blobChunkBytes;
-/** Parameters that patterns can choose to train: 12 bytes each with SGD, in the 4 GiB of the optimizer's memory. */
-const trainedMax = 2 ** 32 / 12;
-const gigabytes = (bytes: number): string => `${(bytes / 1e9).toFixed(2)} GB`;
+type Shapes = readonly (readonly number[])[];
+type Bits = Exclude<FrozenBits, 'auto'>;
+
+/** That of `--train lora`. */
+const usualRank = 8;
 
 /** `auto` keeps 4 bits where a GGUF file has no more. */
-function leastBits({ tensors }: ModelHeader, bits: FrozenBits): Exclude<FrozenBits, 'auto'> {
+function leastBits({ tensors }: ModelHeader, bits: FrozenBits): Bits {
   if (bits !== 'auto') return bits;
   return [...tensors.values()].some(({ storage }) => /^Q[2-4]/.test(storage)) ? 4 : 8;
 }
 
+/** Adapters count on the shorter side of each matrix, and what patterns choose counts as frozen. */
+async function sizesOf(shapes: Shapes, trains: Trainable, bits: Bits): Promise<RunSizes> {
+  const { frozenBytesOf } = await import('@murmuration/autodiff');
+  const count = shapes.reduce((sum, shape) => sum + countOf(shape), 0);
+  if (trains.kind === 'all')
+    return { parameters: count, hasInitialBlob: true, frozenValues: 0, frozenBytes: 0, deltaBytes: 0 };
+  const rank = trains.kind === 'lora' && !trains.targets ? trains.rank : 0;
+  const matrices = shapes.filter((shape) => shape.length === 2);
+  return {
+    parameters: matrices.reduce((sum, shape) => sum + 2 * rank * Math.min(...shape), 0),
+    hasInitialBlob: false,
+    frozenValues: count,
+    frozenBytes: frozenBytesOf(shapes, bits),
+    deltaBytes: 0,
+  };
+}
+
+/** Lighter ways to train the model, the most exact one first. */
+function alternativesOf(shapes: Shapes, trains: Trainable, bits: Bits): Promise<readonly Alternative[]> {
+  const lora = { kind: 'lora', rank: usualRank } as const;
+  const choices: readonly (readonly [string, Trainable, Bits])[] =
+    trains.kind === 'all'
+      ? [
+          ['--train lora', lora, 8],
+          ['--train lora --frozen-bits 4', lora, 4],
+        ]
+      : ([8, 4] as const)
+          .filter((each) => each < bits)
+          .map((each) => [`--frozen-bits ${each}`, trains, each]);
+  return Promise.all(
+    choices.map(async ([flags, ...choice]) => ({ flags, sizes: await sizesOf(shapes, ...choice) })),
+  );
+}
+
+/** The error for a model of `count` weights that this machine cannot take. */
+export const tooLargeError = (name: string, count: number, cause: string): RunError =>
+  new RunError(
+    `${name} is too large for this machine (${(count / 1e9).toFixed(2)} billion parameters): ${cause}`,
+    {
+      code: 'model-too-large',
+      count,
+    },
+  );
+
 /**
- * Throws `RunError` `model-too-large` where the frozen weights exceed a blob or the weights exceed the memory,
- * `EngineError` `too-many-parameters` where all are to train and no optimizer holds them, and as `weightShapes`.
+ * Throws `RunError` `model-too-large` where this machine lacks the memory or the disk space for the use, and as
+ * `weightShapes`.
  */
 export async function checkModelSize(
   name: string,
@@ -40,42 +91,33 @@ export async function checkModelSize(
   use: ModelUse,
   memoryBytes?: number,
 ): Promise<void> {
-  const { frozenBytesOf } = await import('@murmuration/autodiff');
-  const { checkParameterCount } = await import('@murmuration/training');
   const { machineMemory } = await import('@murmuration/machine');
   checkArchitecture(header.config, use.kind === 'training' && use.isEncoder ? 'encoder' : 'decoder');
   const shapes = weightShapes(header);
   const count = shapes.reduce((sum, shape) => sum + countOf(shape), 0);
-  const tooLarge = (cause: string): RunError =>
-    new RunError(`${name} is too large (${(count / 1e9).toFixed(2)} billion parameters): ${cause}`, {
-      code: 'model-too-large',
-      count,
-    });
-  let neededBytes = use.kind === 'generation' ? count : Float32Array.BYTES_PER_ELEMENT * count;
-  if (use.kind === 'training' && use.trains.kind !== 'all') {
-    const frozenShare = use.trains.kind === 'lora' ? 1 : Math.max(0, 1 - trainedMax / count);
-    const bytesAt = (bits: Exclude<FrozenBits, 'auto'>): number => frozenShare * frozenBytesOf(shapes, bits);
+  const { gigabytes, machineRoom, misfitInWords } = await import('@murmuration/peer');
+  let loadedBytes = use.kind === 'generation' ? count : Float32Array.BYTES_PER_ELEMENT * count;
+  if (use.kind === 'training') {
+    const { trains, directory, role } = use;
     const bits = leastBits(header, use.frozenBits);
-    const bytes = bytesAt(bits);
-    const fitting = ([16, 8, 4] as const).find((each) => bytesAt(each) <= blobBytesMax);
-    if (bytes > blobBytesMax)
-      throw tooLarge(
-        `its frozen weights take ${gigabytes(bytes)} at ${bits} bits, and a run allows at most ${gigabytes(blobBytesMax)}. ` +
-          (fitting
-            ? `Pass --frozen-bits ${fitting}, or choose a smaller model.`
-            : 'Choose a model of at most 1.9 billion parameters, or 3.4 billion with --frozen-bits 4.'),
-      );
-    neededBytes = bytes + Float32Array.BYTES_PER_ELEMENT * Math.max(...shapes.map(countOf));
+    const sizes = await sizesOf(shapes, trains, bits);
+    loadedBytes = roleNeeds(sizes, 'observer').downloadBytes;
+    if (directory !== undefined) {
+      const room: MachineRoom = {
+        ...machineRoom(directory),
+        ...(memoryBytes !== undefined && { memoryBytes }),
+      };
+      const misfit = misfitInWords(sizes, role, room, await alternativesOf(shapes, trains, bits));
+      if (misfit) throw tooLargeError(name, count, misfit);
+      return;
+    }
   }
-  if (use.kind === 'training' && use.trains.kind === 'all')
-    checkParameterCount(count, {
-      optimizer: { kind: use.optimizer ?? 'sgd' },
-      accumulate: use.accumulate ?? 1,
-    });
   const available = memoryBytes ?? machineMemory().bytes;
-  if (neededBytes > available)
-    throw tooLarge(
-      `loading it takes at least ${gigabytes(neededBytes)} of memory, and this machine has ${gigabytes(available)}. ` +
+  if (loadedBytes > available)
+    throw tooLargeError(
+      name,
+      count,
+      `loading it takes at least ${gigabytes(loadedBytes)} of memory, and this machine has ${gigabytes(available)}. ` +
         'Choose a smaller model, or a machine with more memory.',
     );
 }

@@ -1,5 +1,6 @@
 /** Time and memory of fine-tuning an open language model on the CPU, from its sizes alone. */
 
+import { processesBytes, roleNeeds } from '@murmuration/base';
 import { machineMemory } from '@murmuration/machine';
 import { cost, integerShareMax, largeFrozenValues, passTokensMax } from '../defaults.ts';
 
@@ -10,6 +11,8 @@ export interface TrainingSizes {
   readonly width: number;
   /** Parameters that train. Fewer than the model's weights means adapters beside 8-bit matrices. */
   readonly trained: number;
+  /** What the frozen weights take; as at 8 bits unless given. */
+  readonly frozenBytes?: number;
   /** Tokens of the longest sample. */
   readonly sampleTokens: number;
   /** This machine's unless given. */
@@ -36,14 +39,15 @@ export function estimateTraining(sizes: TrainingSizes): TrainingEstimate {
   const products = body * (hasIntegers ? cost.integerSeconds : cost.floatSeconds) + head * cost.floatSeconds;
   const passTokens = Math.max(passTokensMax, sampleTokens);
   const attention = (body / width) * passTokens * cost.attentionSeconds;
-  const weightBytes = (hasAdapters ? cost.frozenBytes * all : 0) + (hasIntegers ? 2 * body : 0);
+  const frozenBytes = hasAdapters ? (sizes.frozenBytes ?? cost.frozenBytes * all) : 0;
+  const model = { parameters: trained, frozenValues: all, frozenBytes, hasInitialBlob: false, deltaBytes: 0 };
+  const weightBytes =
+    roleNeeds(model, 'training').memoryBytes - processesBytes + (hasIntegers ? 2 * body : 0);
   const tokenBytes =
     ((recomputes ? cost.checkpointedBytes : cost.activationBytes) * body + cost.logitBytes * head) / width;
   return {
     // Weights that train need a third product, for their own gradient, and so does a recomputed forward pass.
     secondsPerToken: (hasAdapters && !recomputes ? 1 : 1.5) * products + attention,
-    memoryBytes: Math.round(
-      cost.processBytes + weightBytes + cost.trainedBytes * trained + passTokens * tokenBytes,
-    ),
+    memoryBytes: Math.round(cost.processBytes + weightBytes + passTokens * tokenBytes),
   };
 }

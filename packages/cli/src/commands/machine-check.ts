@@ -1,0 +1,29 @@
+/** Whether this machine can found a run, and run the peer that the options ask for. */
+import type { Role, RunSizes } from '@murmuration/base';
+import { tooLargeError } from '@murmuration/run';
+import { printError } from '../print-error.ts';
+import type { PeerOptions } from './options.ts';
+
+export type RoleOptions = Partial<Pick<PeerOptions, 'data' | 'observer' | 'trainer'>>;
+
+/** The role of the peer that `murmur train` starts; `murmur init` starts none. */
+export function roleIn({ data, observer, trainer }: RoleOptions): Role | undefined {
+  if (observer) return 'observer';
+  if (!data) return undefined;
+  return trainer ? 'external-trainer' : 'training';
+}
+
+/** Throws `RunError` `model-too-large`. A run that only other machines can train is founded, with a warning. */
+export async function checkMachine(
+  sizes: RunSizes,
+  options: RoleOptions & { readonly store: string },
+): Promise<void> {
+  const { machineRoom, misfitInWords } = await import('@murmuration/peer');
+  const room = machineRoom(options.store);
+  const role = roleIn(options);
+  const misfit = misfitInWords(sizes, role, room);
+  if (misfit) throw tooLargeError('The model', sizes.parameters + sizes.frozenValues, misfit);
+  const warning = role ? undefined : misfitInWords(sizes, 'training', room);
+  if (warning)
+    printError(`Warning: \`murmur start --data\` will refuse this run on this machine: ${warning}`);
+}

@@ -1,0 +1,54 @@
+import { second } from '@murmuration/base';
+import { formatDuration } from '../words/format.ts';
+import { canRedraw, createLiveView, type LiveOutput } from './live-view.ts';
+
+/** Time between two lines in a terminal, and in a log. Work that ends sooner shows nothing. */
+const redrawMs = 0.5 * second;
+const logMs = 10 * second;
+const barWidth = 24;
+
+/** The progress of long work on the error output. It needs no timer, so the work may block the event loop. */
+export interface ProgressBar {
+  show(share: number): void;
+  close(): void;
+}
+
+export function createProgressBar(
+  title: string,
+  output: LiveOutput = process.stderr,
+  now: () => number = () => performance.now(),
+): ProgressBar {
+  const isLive = canRedraw(output, process.env);
+  let view: ReturnType<typeof createLiveView> | undefined;
+  const startedMs = now();
+  let shownMs = startedMs;
+  return {
+    show(share) {
+      const timeMs = now();
+      if (timeMs - shownMs < (isLive ? redrawMs : logMs) || share <= 0) return;
+      shownMs = timeMs;
+      const leftMs = Math.max(second, ((timeMs - startedMs) * (1 - share)) / share);
+      const numbers = `${Math.floor(100 * share)} %, ${formatDuration(leftMs)} left`;
+      if (!isLive) return void output.write(`${title}: ${numbers}\n`);
+      view ??= createLiveView({ output });
+      view.show([`${title} [${'#'.repeat(Math.round(share * barWidth)).padEnd(barWidth, '-')}] ${numbers}`]);
+    },
+    close() {
+      view?.show([]);
+      view?.close();
+    },
+  };
+}
+
+/** Shows a bar until the work is done. */
+export async function withProgressBar<Result>(
+  title: string,
+  work: (onProgress: (share: number) => void) => Promise<Result>,
+): Promise<Result> {
+  const bar = createProgressBar(title);
+  try {
+    return await work(bar.show);
+  } finally {
+    bar.close();
+  }
+}

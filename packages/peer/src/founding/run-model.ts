@@ -1,0 +1,29 @@
+import type { FrozenValues } from '@murmuration/autodiff';
+import type { RunConfigInput } from '@murmuration/base';
+import type { Model } from '@murmuration/onnx';
+
+/** What a run trains. */
+export interface RunModel {
+  /** A training model: its parameters and frozen weights are inputs. */
+  readonly graph: Model;
+  /** θ₀; drawn from the run's nonce by the graph's declarations if absent. */
+  readonly parameters?: Float32Array;
+  /** Whether `parameters` are a random initialization. Such a run has format 6. */
+  readonly isRandom?: boolean;
+  /** The weights that never train: how many values, and their blob. */
+  readonly frozen?: { readonly values: number; readonly blob: Uint8Array };
+  /** In the place of `parameters` and `frozen`: the same values, read from a file while the run is founded. */
+  readonly onDisk?: {
+    readonly parameters?: () => Iterable<Float32Array>;
+    readonly frozen: FrozenValues;
+  };
+  readonly data: RunConfigInput['data'];
+  /** The bytes of the `tokenizer.json` that `data` names, if it names one. */
+  readonly tokenizer?: Uint8Array;
+}
+
+/** @deprecated Pass `frozen` as `{ values, blob }`, with the blob of `storeWeights`. */
+export interface UnstoredRunModel extends Omit<RunModel, 'frozen'> {
+  /** All values in the order of `frozenOf`, or `frozen` of `prepareTraining`. */
+  readonly frozen?: Float32Array | FrozenValues;
+}

@@ -1,0 +1,59 @@
+/** θ₀ and the frozen weights of a new run, in whichever form its model has them. */
+import { frozenOf, storedLayout, storedPieces } from '@murmuration/autodiff';
+import { createLayout, type RunSizes, vectorBytes } from '@murmuration/base';
+import { initialPieces, parametersOf } from '@murmuration/onnx';
+import { type BlobSource, sourceOf } from '@murmuration/store';
+import type { RunModel, UnstoredRunModel } from './run-model.ts';
+
+export interface RunWeights {
+  readonly initial: BlobSource;
+  /** Whether θ₀ is drawn from the run's nonce. It is then named, but not stored. */
+  readonly isSeeded: boolean;
+  readonly frozen?: (BlobSource & { readonly values: number }) | undefined;
+}
+
+function vectorSource(length: number, pieces: () => Iterable<Float32Array>): BlobSource {
+  return {
+    bytes: Float32Array.BYTES_PER_ELEMENT * length,
+    *pieces() {
+      for (const piece of pieces()) yield vectorBytes(piece);
+    },
+  };
+}
+
+function frozenSource({ graph, frozen: given, onDisk }: RunModel | UnstoredRunModel): RunWeights['frozen'] {
+  const frozen = given ?? onDisk?.frozen;
+  if (!frozen) return undefined;
+  if ('blob' in frozen) return { values: frozen.values, ...sourceOf(frozen.blob) };
+  if (frozen instanceof Float32Array)
+    return frozen.length > 0 ? { values: frozen.length, ...sourceOf(vectorBytes(frozen)) } : undefined;
+  const weights = frozenOf(graph);
+  if (weights.length === 0) return undefined;
+  const { length: values } = createLayout(weights);
+  return { values, bytes: storedLayout(weights).bytes, pieces: () => storedPieces(weights, frozen) };
+}
+
+/** Reads and draws nothing yet. */
+export function weightsOf(model: RunModel | UnstoredRunModel, nonce: string): RunWeights {
+  const declarations = parametersOf(model.graph);
+  const { length } = createLayout(declarations);
+  const { parameters, onDisk } = model;
+  const initial = parameters
+    ? sourceOf(vectorBytes(parameters))
+    : vectorSource(length, onDisk?.parameters ?? (() => initialPieces(declarations, nonce)));
+  return { initial, isSeeded: !parameters && !onDisk?.parameters, frozen: frozenSource(model) };
+}
+
+/** The size of a delta is still open. */
+export function sizesOfWeights({ initial, isSeeded, frozen }: RunWeights): RunSizes {
+  return {
+    parameters: initial.bytes / Float32Array.BYTES_PER_ELEMENT,
+    hasInitialBlob: !isSeeded,
+    frozenValues: frozen?.values ?? 0,
+    frozenBytes: frozen?.bytes ?? 0,
+    deltaBytes: 0,
+  };
+}
+
+/** The sizes of a run of this model, but for that of a delta. */
+export const sizesOfModel = (model: RunModel): RunSizes => sizesOfWeights(weightsOf(model, ''));

@@ -1,0 +1,119 @@
+/** Whether a machine can take a role in a run, and if not, what it can do instead. */
+import {
+  processesBytes,
+  type Role,
+  type RunConfig,
+  type RunSizes,
+  roleNeeds,
+  sizesOfRun,
+} from '@murmuration/base';
+import { machineMemory } from '@murmuration/machine';
+import { diskOf, folderBytes } from '@murmuration/store';
+import { memoryShareMax } from '../defaults.ts';
+import { PeerError } from '../errors.ts';
+import { type PeerConfig, trainsWith } from '../peer-config.ts';
+
+/** What a peer may use. */
+export interface MachineRoom {
+  readonly memoryBytes: number;
+  /** Free on the disk of the data directory, plus what the peer has there already. */
+  readonly diskBytes: number;
+}
+
+export interface Shortfall {
+  readonly of: 'memory' | 'disk';
+  readonly neededBytes: number;
+  readonly availableBytes: number;
+}
+
+export const roleOf = (config: Pick<PeerConfig, 'data' | 'role' | 'trainer'>): Role =>
+  !trainsWith(config) ? 'observer' : config.trainer ? 'external-trainer' : 'training';
+
+/** `storedBytes`: what the directory already has of the run. */
+export const machineRoom = (directory: string, storedBytes: number = 0): MachineRoom => ({
+  memoryBytes: Math.floor(memoryShareMax * machineMemory().bytes),
+  diskBytes: diskOf(directory).freeBytes + storedBytes,
+});
+
+/**
+ * What the machine lacks for the role, or without one, for storing the weights. A small model is never refused: the
+ * estimate is too coarse for it, and its peer pauses training by itself when something runs out.
+ */
+export function shortfallOf(
+  sizes: RunSizes,
+  role: Role | undefined,
+  room: MachineRoom,
+): Shortfall | undefined {
+  const needs = roleNeeds(sizes, role ?? 'observer');
+  const diskBytes = role ? needs.diskBytes : needs.downloadBytes;
+  if (role && needs.memoryBytesMin > Math.max(room.memoryBytes, 2 * processesBytes))
+    return { of: 'memory', neededBytes: needs.memoryBytesMin, availableBytes: room.memoryBytes };
+  if (diskBytes > Math.max(room.diskBytes, processesBytes))
+    return { of: 'disk', neededBytes: diskBytes, availableBytes: room.diskBytes };
+  return undefined;
+}
+
+export const gigabytes = (bytes: number): string => `${(bytes / 1e9).toFixed(bytes < 1e10 ? 2 : 1)} GB`;
+
+const activities: Readonly<Record<Role, string>> = {
+  observer: 'following the run',
+  'external-trainer': 'the peer beside the trainer',
+  training: 'training',
+};
+
+/** Other settings of a run that is yet to be founded. */
+export interface Alternative {
+  readonly flags: string;
+  readonly sizes: RunSizes;
+}
+
+/**
+ * The cause and the remedies, or `undefined` if the machine suffices. Only what fits this machine is proposed: the
+ * first of the `alternatives` that does, and the lighter roles.
+ */
+export function misfitInWords(
+  sizes: RunSizes,
+  role: Role | undefined,
+  room: MachineRoom,
+  alternatives: readonly Alternative[] = [],
+): string | undefined {
+  const shortfall = shortfallOf(sizes, role, room);
+  if (!shortfall) return undefined;
+  const { of, neededBytes, availableBytes } = shortfall;
+  const lighter: readonly (Alternative & { readonly role: Role })[] = [
+    { flags: '--trainer torch to train on a GPU', sizes, role: 'external-trainer' },
+    { flags: '--observer to follow the run while others train', sizes, role: 'observer' },
+  ];
+  const choices = [
+    ...alternatives
+      .filter((each) => !shortfallOf(each.sizes, role, room))
+      .slice(0, 1)
+      .map((each) => ({ ...each, role })),
+    ...lighter.filter((each) => role && !shortfallOf(sizes, each.role, room)),
+  ].map((each) => {
+    const needs = roleNeeds(each.sizes, each.role ?? 'observer');
+    const diskBytes = each.role ? needs.diskBytes : needs.downloadBytes;
+    return `${each.flags} (${gigabytes(of === 'memory' ? needs.memoryBytesMin : diskBytes)})`;
+  });
+  const more =
+    of === 'memory' ? 'use a machine with more memory' : 'free some space or pass --store with a larger disk';
+  const remedy =
+    choices.length > 0
+      ? `Pass ${choices.join(', or ')}; or ${more}`
+      : `${more[0]?.toUpperCase()}${more.slice(1)}`;
+  return (
+    `${role ? activities[role] : 'storing its weights'} needs at least ${gigabytes(neededBytes)} of ` +
+    `${of === 'memory' ? 'memory' : 'disk space'}, and ${gigabytes(availableBytes)} are available. ${remedy}.`
+  );
+}
+
+/** Throws `PeerError` `machine-too-small`. */
+export function checkMachineFits(run: RunConfig, config: PeerConfig, directory: string): void {
+  const misfit = misfitInWords(
+    sizesOfRun(run),
+    roleOf(config),
+    machineRoom(directory, folderBytes(directory)),
+  );
+  if (misfit)
+    throw new PeerError(`The run is too large for this machine: ${misfit}`, { code: 'machine-too-small' });
+}
