@@ -47,3 +47,6 @@ export const inspectedTextBytesMax: number = 4 * MiB;
 export const scoringShare: number = 1 / 32;
 /** More make an effect hardly clearer: what a delta would do by chance stays the same. */
 export const scoringBatchesMax = 32;
+
+/** Protobuf ends at 2 GiB, of which the graph and a tokenizer take some megabytes. */
+export const onnxWeightsBytesMax: number = 2 ** 31 - 48e6;

@@ -35,7 +35,7 @@ export interface Inference {
   evaluateSets(parameters: Float32Array, sets: readonly EvaluationSet[]): Promise<readonly SetResult[]>;
   /** Throws `EngineError` `not-a-text-model`, `bad-prompt`. */
   generate(parameters: Float32Array, prompt: string, options: GenerationOptions): Promise<string>;
-  exportOnnx(path: string, parameters: Float32Array, options?: ExportOptions): void;
+  exportOnnx(path: string, parameters: Float32Array, options?: ExportOptions): Promise<void>;
 }
 
 /** The batch size of a graph that takes no other. */
@@ -145,7 +145,11 @@ export function createInference(
 
     exportOnnx(path, parameters, options) {
       const { tokenizerPath, exported } = init;
-      writeExportedModel(path, { run, runModel: exported, parameters, frozen, tokenizerPath }, options);
+      return writeExportedModel(
+        path,
+        { run, runModel: exported, parameters, frozen, tokenizerPath },
+        options,
+      );
     },
   };
 }

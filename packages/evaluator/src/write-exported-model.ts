@@ -1,9 +1,11 @@
 import { exportModel, type FrozenValues } from '@murmuration/autodiff';
 import { classNamesKey, classNamesOf, EngineError, FactError, type RunConfig } from '@murmuration/base';
+import { saveLargeOnnx } from '@murmuration/checkpoints';
 import { readerOf } from '@murmuration/datasets';
-import { saveFile } from '@murmuration/files';
+import { diskError, saveFile } from '@murmuration/files';
 import { withRawColumns, writeModel } from '@murmuration/onnx';
 import type { RunModel } from '@murmuration/training';
+import { onnxWeightsBytesMax } from './defaults.ts';
 import { contextKey } from './exported-model.ts';
 import { tokenizerMetadata } from './exported-tokenizer.ts';
 
@@ -22,12 +24,15 @@ export interface ExportedWeights {
   readonly tokenizerPath: string | undefined;
 }
 
-/** Writes an ONNX file that stock onnxruntime runs. Throws `EngineError` `bad-graph`, `disk-full`, `disk`. */
-export function writeExportedModel(
+/**
+ * Writes an ONNX file that stock onnxruntime runs, beyond protobuf's limit with its weights in `PATH_data`.
+ * Throws `EngineError` `bad-graph`, `disk-full`, `disk`.
+ */
+export async function writeExportedModel(
   path: string,
   { run, runModel, parameters, frozen, tokenizerPath }: ExportedWeights,
   { merge = false }: ExportOptions = {},
-): void {
+): Promise<void> {
   try {
     const context = readerOf(run.data).contextOf?.(run.data);
     const classes = classNamesOf(run.data);
@@ -41,7 +46,12 @@ export function writeExportedModel(
       ...(classes && { [classNamesKey]: JSON.stringify(classes) }),
       ...tokenizerMetadata(run.data, tokenizerPath),
     };
-    saveFile(path, writeModel({ ...model, metadata }));
+    const whole = { ...model, metadata };
+    const bytes = model.graph.initializers.reduce((sum, { data }) => sum + data.byteLength, 0);
+    if (bytes <= onnxWeightsBytesMax) return saveFile(path, writeModel(whole));
+    await saveLargeOnnx(path, whole).catch((error: unknown) => {
+      throw error instanceof FactError ? error : diskError(error, 'write', path);
+    });
   } catch (error) {
     if (error instanceof EngineError || !(error instanceof FactError)) throw error;
     throw new EngineError(error.message, { code: 'bad-graph', facts: error.facts }, { cause: error });

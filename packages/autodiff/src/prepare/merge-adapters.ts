@@ -19,21 +19,31 @@ function checkShapes(weight: Tensor, a: Tensor, b: Tensor, transposed: boolean):
     );
 }
 
+const transpose = (values: Float32Array, rows: number, columns: number): Float32Array =>
+  values.map((_, index) => values[(index % rows) * columns + Math.floor(index / rows)] as number);
+
+function addMultiple(sums: Float64Array, factor: number, values: Float32Array): void {
+  for (let i = 0; i < sums.length; i++) sums[i] = (sums[i] as number) + factor * (values[i] as number);
+}
+
 /** W + scale·A·B, row by row; sums in double precision. */
 export function mergedWeight(weight: Tensor, a: Tensor, b: Tensor, { scale, transposed }: Adapter): Tensor {
   checkShapes(weight, a, b, transposed);
   const [from = 0, rank = 0] = a.shape;
   const to = b.shape[1] ?? 0;
-  const down = a.data as Float32Array;
-  const up = b.data as Float32Array;
-  const data = Float32Array.from(weight.data as Float32Array);
-  for (let i = 0; i < from; i++)
-    for (let j = 0; j < to; j++) {
-      let sum = 0;
-      for (let r = 0; r < rank; r++) sum += (down[i * rank + r] as number) * (up[r * to + j] as number);
-      const at = transposed ? j * from + i : i * to + j;
-      data[at] = (data[at] as number) + scale * sum;
-    }
+  // With one factor for each row of the weight, and the other along its columns, memory is read in order.
+  const [rows, columns] = transposed ? [to, from] : [from, to];
+  const left = transposed ? transpose(b.data as Float32Array, rank, to) : (a.data as Float32Array);
+  const right = transposed ? transpose(a.data as Float32Array, from, rank) : (b.data as Float32Array);
+  const data = (weight.data as Float32Array).slice();
+  const sums = new Float64Array(columns);
+  for (let row = 0; row < rows; row++) {
+    sums.fill(0);
+    for (let r = 0; r < rank; r++)
+      addMultiple(sums, left[row * rank + r] as number, right.subarray(r * columns));
+    for (let at = row * columns, column = 0; column < columns; at++, column++)
+      data[at] = (data[at] as number) + scale * (sums[column] as number);
+  }
   return { ...weight, data };
 }
 

@@ -2,7 +2,7 @@ import { type FileHandle, open } from 'node:fs/promises';
 import type { CheckpointTensor } from '../checkpoint.ts';
 import { stretchBytes } from '../defaults.ts';
 import { CheckpointError } from '../errors.ts';
-import type { Encoding } from './encodings.ts';
+import { type Encoding, encodings } from './encodings.ts';
 
 /** A file while it is written, from its start to its end. */
 export interface Output {
@@ -78,3 +78,9 @@ export const encodedBytes = (
   { shape }: Pick<CheckpointTensor, 'shape'>,
   { blockValues, blockBytes }: Encoding,
 ): number => (shape.reduce((product, size) => product * size, 1) / blockValues) * blockBytes;
+
+/** About what all these tensors take in a file. */
+export const encodedBytesOf = (
+  tensors: Iterable<Pick<CheckpointTensor, 'shape'>>,
+  storage: keyof typeof encodings,
+): number => [...tensors].reduce((sum, tensor) => sum + encodedBytes(tensor, encodings[storage]), 0);

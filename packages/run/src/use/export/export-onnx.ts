@@ -1,5 +1,5 @@
 /** The shared model as one ONNX file, with its tokenizer or its card beside it. */
-import { mkdirSync } from 'node:fs';
+import { mkdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { textColumnOf, tokenizerFileOf } from '@murmuration/base';
 import type { ExportOptions } from '@murmuration/evaluator';
@@ -23,6 +23,8 @@ export interface ExportModelOptions extends ExportOptions, StateChoice {
 export interface ExportedFiles {
   /** The certified round that the model is of. */
   readonly round: number;
+  /** The weights of a model above protobuf's 2 GiB: beside `model.onnx` `model.onnx_data`. */
+  readonly weights?: string;
   /**
    * A folder with the tokenizer of a run that has one, as `transformers` reads it: beside `model.onnx`
    * `model.tokenizer`.
@@ -89,12 +91,20 @@ export async function exportModel({
   const { stateEvaluation } = await import('../../audit/evaluations-of.ts');
   checkWay(directory, 'export');
   if (best) checkBestMayLeave(directory);
+  const { checkOnnxFileFits } = await import('./export-room.ts');
+  const { settingsOf } = await import('../../run-of.ts');
+  // Opening the engine has the better message for a folder without a run.
+  const run = await settingsOf(directory).catch(() => undefined);
+  if (run) checkOnnxFileFits(file, run, options.merge === true);
+  const startedMs = Date.now();
   const exported = await withOffline({ directory, best, release }, async (offline) => {
     await offline.engine.exportOnnx(file, options);
+    const data = statSync(`${file}_data`, { throwIfNoEntry: false });
+    const weights = data && data.mtimeMs >= startedMs ? { weights: `${file}_data` } : {};
     const tokenizer = await exportTokenizer(offline, `${file.replace(/\.onnx$/, '')}.tokenizer`);
     const card = await exportCard(offline, `${file.replace(/\.onnx$/i, '')}.card.md`);
     const evaluation = stateEvaluation(offline.store, offline.run, offline.round);
-    return { round: offline.round, ...tokenizer, ...card, ...(evaluation && { evaluation }) };
+    return { round: offline.round, ...weights, ...tokenizer, ...card, ...(evaluation && { evaluation }) };
   });
   noteFile(directory, 'export', { path: file, round: exported.round });
   return exported;

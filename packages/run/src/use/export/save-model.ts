@@ -42,6 +42,16 @@ export interface SavedModel extends RunFacts {
 
 const refused = (message: string): RunError => new RunError(message, { code: 'no-checkpoint' });
 
+/** The default storage of a whole model, and the smaller ones. Adapters are small. */
+const storagesOf = {
+  transformers: ['float32', 'bfloat16'],
+  onnx: ['float32'],
+  gguf: ['float16', 'q8_0'],
+  ollama: ['float16', 'q8_0'],
+  peft: [],
+  'gguf-adapter': [],
+} as const satisfies Record<SaveModelOptions['kind'], readonly SaveModelOptions['storage'][]>;
+
 const isFile = (kind: SaveModelOptions['kind']): kind is FileKind =>
   kind === 'gguf' || kind === 'gguf-adapter';
 
@@ -143,10 +153,14 @@ export async function saveModel(options: SaveModelOptions): Promise<SavedModel> 
   const { checkBestMayLeave, checkWay } = await import('@murmuration/peer');
   checkWay(directory, 'export');
   if (options.best) checkBestMayLeave(directory);
+  const { checkStateFits, checkWeightsFit } = await import('./export-room.ts');
   const common = await openCommonModel(directory, options);
   try {
+    checkStateFits(path, common.run);
     const state = common.newest();
     const checkpoint = await checkpointOf(common, state, kind);
+    const [usual, ...smaller] = storagesOf[kind];
+    if (usual) checkWeightsFit(path, checkpoint, kind === 'onnx' ? usual : (storage ?? usual), smaller);
     const facts = await runFactsOf(directory, common, state);
     const saving = { ...options, checkpoint, facts, context: textColumnOf(common.run.data)?.context };
     if (isFile(kind)) await saveToFile(kind, saving);
