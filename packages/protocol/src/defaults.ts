@@ -37,8 +37,10 @@ export const depthMax = 8;
 export const clipFactor = 4;
 /** Blocks whose certified norms bound the clip. */
 export const normHistory = 16;
-/** Deltas of one block together: what a home link can pull within a round. */
+/** Deltas of one block together: what a home link can pull within a round. `blockBytesOf` raises it for a large model. */
 export const blockBytesMax: number = 256 * MiB;
+/** So many of the run's largest deltas then fit into a block, and one into the strangers' share. */
+export const blockDeltasMin = 16;
 
 /** Members that are waited for get this much more than they took the last time, and at least so long. */
 export const graceMargin = 1.5;
@@ -46,6 +48,9 @@ export const graceMinMs = 50;
 /** View timer: growth per view since the last final block, and the longest. */
 export const viewTimeoutGrowth = 1.5;
 export const viewTimeoutMaxMs: number = 60 * second;
+/** For a large model it grows further, to what a voter needs with 10 Mbit/s and with θ on a slow disk. */
+export const slowBytesPerSecond = 1.25e6;
+export const slowParametersPerSecond = 5e6;
 /**
  * A view waits for its proposal so many times as long as the slowest of the last ones took, and at least so long: a
  * proposal that is lost twice comes after 2.5 s. With every view since the last final block it waits longer.
@@ -142,8 +147,6 @@ export const guestsMax = 64;
 export const strangerShare = 10;
 /** Strangers whose announcement waits for the draw, the luckiest of those that came: 32 KB. */
 export const strangersWaitingMax = 32;
-/** Deltas of strangers asked for in one round, together: on a line of 10 Mbit/s 20 s of a round's minute. */
-export const strangerBytesMax: number = Math.floor(blockBytesMax / strangerShare);
 /** Strangers that announce within this time draw together; so long a lonely one waits for its fetch. */
 export const drawMs = 300;
 /** Lots remembered within a round. */

@@ -1,6 +1,6 @@
 /** Peers that nobody knows, and what they send. */
 import assert from 'node:assert/strict';
-import { encodeCbor, nameBlob, runDigest } from '@murmuration/base';
+import { encodeCbor, nameBlob, runDigest, strangersVersion } from '@murmuration/base';
 import { genesisBlockId, type Verdict } from '@murmuration/protocol';
 import {
   contributionBody,
@@ -30,9 +30,11 @@ export function announce(
   const { height: baseHeight } = from.replica.view.head;
   const blob = nameBlob(encodeCbor([peer, base])).cid;
   const draft = { base, baseHeight, blob, blobBytes, norm: 1.5, tokens: 1_000, steps: 5, loss: 2.5 };
+  const testimony =
+    bus.run.protocol >= strangersVersion ? { text: 1, scores: null, results: null } : undefined;
   return encodeSigned(
     'contribution',
-    contributionBody(runDigest(bus.runId), peer, 1, draft),
+    contributionBody(runDigest(bus.runId), peer, 1, { ...draft, testimony }),
     components.sign,
   );
 }

@@ -149,7 +149,7 @@ function readContribution(body: unknown, bytes: Uint8Array, hash: Hash) {
     baseHeight: integerField(fields, 'baseHeight', 0, 2 ** 31),
     sequence: integerField(fields, 'sequence', 1),
     blob: cidField(fields, 'blob'),
-    blobBytes: integerField(fields, 'blobBytes', 1, 2 ** 31),
+    blobBytes: integerField(fields, 'blobBytes', 1),
     norm,
     tokens: integerField(fields, 'tokens', 1, 2 ** 31),
     steps: integerField(fields, 'steps', 1, 2 ** 31),

@@ -77,7 +77,7 @@ test('the largest contribution fits its bound', () => {
   const body = contributionBody(runDigest(bus.runId), key.peer, Number.MAX_SAFE_INTEGER, {
     ...draftOf(bus.peers[0] as BusPeer, 1),
     baseHeight: height,
-    blobBytes: 2 ** 31,
+    blobBytes: 2 ** 52,
     tokens: 2 ** 31,
     steps: 2 ** 31,
     norm: 1 / 3,

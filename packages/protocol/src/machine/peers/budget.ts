@@ -9,14 +9,8 @@
 
 import type { PeerId } from '@murmuration/base';
 import { keepAtMost } from '../../collections.ts';
-import {
-  blockBytesMax,
-  bucketsMax,
-  checksOf,
-  deltasPerMemberMax,
-  strangerBytesMax,
-  verifiedMax,
-} from '../../defaults.ts';
+import { bucketsMax, checksOf, deltasPerMemberMax, verifiedMax } from '../../defaults.ts';
+import { blockBytesOf, strangerBytesOf } from '../../size-limits.ts';
 import type { Machine } from '../machine.ts';
 import { classOf } from './lottery.ts';
 import { type Bucket, type PeerClass, writable } from './state.ts';
@@ -63,7 +57,7 @@ export function openBudget(machine: Machine): boolean {
 
 /** Whether a delta of this class and length may still be asked for in this round; charges it if so. */
 export function chargeDelta(
-  { peers: { budget } }: Machine,
+  { peers: { budget }, rules: { run } }: Machine,
   author: PeerId,
   peerClass: PeerClass,
   blobBytes: number,
@@ -71,8 +65,8 @@ export function chargeDelta(
   const { bytes, asked } = budget;
   const bytesMax: Readonly<Record<PeerClass, number>> = {
     member: Number.POSITIVE_INFINITY,
-    guest: blockBytesMax - strangerBytesMax - bytes.member,
-    stranger: strangerBytesMax,
+    guest: blockBytesOf(run) - strangerBytesOf(run) - bytes.member,
+    stranger: strangerBytesOf(run),
   };
   const before = asked.get(author) ?? 0;
   if (before >= (peerClass === 'stranger' ? 1 : deltasPerMemberMax)) return false;

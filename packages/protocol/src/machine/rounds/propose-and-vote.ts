@@ -15,7 +15,6 @@ import {
   proposeGraceMs,
   reproposeDelayMs,
   viewTimeoutGrowth,
-  viewTimeoutMaxMs,
 } from '../../defaults.ts';
 import {
   type Announcement,
@@ -26,6 +25,7 @@ import {
 } from '../../ledger/block-record.ts';
 import { nextState, stateRootOf } from '../../ledger/next-state.ts';
 import { encodeChange } from '../../ledger/roster-change.ts';
+import { viewTimeoutMaxOf } from '../../size-limits.ts';
 import { weightContext } from '../../state.ts';
 import { encodeCertificate } from '../../statements/certificate.ts';
 import { decodeHeader, encodeHeader, type Header } from '../../statements/header.ts';
@@ -184,10 +184,10 @@ function timeoutOf(machine: Machine): number {
   const isGone =
     !isActive(machine, proposer) || isSilent(machine, proposer) || machine.votes.evidence.has(proposer);
   if (isGone && proposer !== machine.init.self) return 0;
-  const { viewTimeoutMs } = machine.rules.run.round;
   const grown =
-    viewTimeoutMs * viewTimeoutGrowth ** Math.min(64, machine.votes.view - machine.votes.floor - 1);
-  return Math.min(Math.max(viewTimeoutMaxMs, viewTimeoutMs), grown);
+    machine.rules.run.round.viewTimeoutMs *
+    viewTimeoutGrowth ** Math.min(64, machine.votes.view - machine.votes.floor - 1);
+  return Math.min(viewTimeoutMaxOf(machine.rules.run), grown);
 }
 
 /** Whether every contribution that we waited for is held by a quorum, so that waiting longer brings nothing. */

@@ -5,7 +5,6 @@ import type { Contribution } from '../../block.ts';
 import { derived, once } from '../../collections.ts';
 import {
   baseAheadMax,
-  blockBytesMax,
   contributionsPerAuthorMax,
   drawMs,
   guestsMax,
@@ -13,6 +12,7 @@ import {
   strangersWaitingMax,
 } from '../../defaults.ts';
 import { type Announcement, type BlockRecord, checkContribution } from '../../ledger/block-record.ts';
+import { blockBytesOf } from '../../size-limits.ts';
 import { recentNames, slotOf } from '../../state.ts';
 import { holdingOf } from '../../statements/statement.ts';
 import { countsAsMember, headOf, type Machine, report, tipOf, votersOf } from '../machine.ts';
@@ -254,7 +254,7 @@ export function selectForBlock(machine: Machine): PoolEntry[] {
   return [...members, ...guests]
     .filter(({ contribution }) => {
       bytes += contribution.blobBytes;
-      const fits = bytes <= blockBytesMax && !blobs.has(contribution.blob);
+      const fits = bytes <= blockBytesOf(machine.rules.run) && !blobs.has(contribution.blob);
       blobs.add(contribution.blob);
       return fits;
     })

@@ -4,11 +4,13 @@ import { cidOf, encodeCbor, type PeerId, sha256 } from '@murmuration/base';
 import { createInvitation, type InvitedRole, signInvitation, type Verdict } from '@murmuration/protocol';
 import { fc } from '../../../../../test/properties.ts';
 import { isThorough } from '../../../../../test/thorough.ts';
-import { checksOf, drawMs, strangerBytesMax, strangerShare } from '../../../src/defaults.ts';
+import { blockBytesMax, checksOf, drawMs, strangerShare } from '../../../src/defaults.ts';
 import { lotOf } from '../../../src/machine/peers/lottery.ts';
 import { keepGuests } from '../../../src/state.ts';
 import { type Bus, type BusPeer, createBus, type Key } from '../../harness.ts';
 import { announce, createStranger, presence, send } from '../../strangers.ts';
+
+const strangerBytesMax = Math.floor(blockBytesMax / strangerShare);
 
 const strangersPerRound = (bus: Bus): number =>
   Math.floor(bus.run.aggregation.contributionsMax / strangerShare);

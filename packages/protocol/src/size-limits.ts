@@ -1,0 +1,23 @@
+/** Limits that grow with a run's model. None decides whether a block is valid, so peers may differ in them. */
+import { type RunConfig, second, trustedVersion } from '@murmuration/base';
+import {
+  blockBytesMax,
+  blockDeltasMin,
+  slowBytesPerSecond,
+  slowParametersPerSecond,
+  strangerShare,
+  viewTimeoutMaxMs,
+} from './defaults.ts';
+
+/** R231: Bytes of the deltas in one block. Runs before format 6 keep the limit that their peers of 0.5.0 apply. */
+export const blockBytesOf = ({ protocol, delta }: RunConfig): number =>
+  Math.max(blockBytesMax, protocol < trustedVersion ? 0 : blockDeltasMin * delta.blobBytesMax);
+
+/** Bytes of strangers' deltas that are requested in one round. */
+export const strangerBytesOf = (run: RunConfig): number => Math.floor(blockBytesOf(run) / strangerShare);
+
+/** R210: The longest view timeout. In it a slow voter downloads a delta that it lacks, and executes the block. */
+export function viewTimeoutMaxOf({ round, delta, initial }: RunConfig): number {
+  const seconds = delta.blobBytesMax / slowBytesPerSecond + initial.parameters / slowParametersPerSecond;
+  return Math.max(viewTimeoutMaxMs, round.viewTimeoutMs, seconds * second);
+}
