@@ -188,6 +188,8 @@ export const slowSourceMs: number = 5 * second;
 export const slowSourceShare: number = 1 / 8;
 /** Missing pieces that justify one more source: a stream costs a round trip. */
 export const piecesPerSource = 3;
+/** A source that lacks so many chunks in a row lacks the blob: it is not asked for thousands more. */
+export const refusalsInRowMax = 32;
 /** With fewer missing pieces the next window of a long blob begins: more than all sources have outstanding. */
 export const piecesWaitingMin = 256;
 /** What a request that finds nothing costs of the byte budget: a lookup on disk. */

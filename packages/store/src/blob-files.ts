@@ -12,7 +12,7 @@ import {
 import { removeFile } from '@murmuration/files';
 import type { Blobs } from './blobs.ts';
 import { isLost } from './checked-read.ts';
-import { hashSliceBytes } from './defaults.ts';
+import { hashReadBytes } from './defaults.ts';
 import { linkOrCopy } from './durable-file.ts';
 import { StoreError, storeErrorOf } from './errors.ts';
 import { hashBytes } from './identity.ts';
@@ -34,8 +34,8 @@ export async function hashFile(
     file = await open(path, 'r');
     const { size } = await file.stat();
     const digests = new Uint8Array(chunkCount(size) * digestLength);
-    const slice = new Uint8Array(Math.min(size, hashSliceBytes));
-    for (let start = 0; start === 0 || start < size; start += hashSliceBytes) {
+    const slice = new Uint8Array(Math.min(size, hashReadBytes));
+    for (let start = 0; start === 0 || start < size; start += hashReadBytes) {
       signal?.throwIfAborted();
       const length = Math.min(slice.length, size - start);
       const { bytesRead } = await file.read(slice, 0, length, start);

@@ -70,6 +70,8 @@ export interface Blobs {
     readonly tensors: Cid;
     readonly size: number;
     readonly chunks: readonly Uint8Array[];
+    /** Stores the file as an ordinary blob, which is pruned like others. */
+    readonly isBlob?: boolean;
   }): Promise<void>;
   /** What a name is part of: the blob itself, or the one that it is a chunk of. */
   wholeOf(cid: Cid): { readonly cid: Cid; readonly size: number; readonly isSnapshot: boolean } | undefined;
@@ -144,6 +146,7 @@ export function createBlobs(first: BlobsInit, database: Database): Blobs {
     },
     async adoptSnapshot(snapshot) {
       await adoptSnapshot(init, index, database, snapshot);
+      if (snapshot.isBlob) return prune(init, index);
       const adopted = index.find(snapshot.tensors);
       if (adopted) readers.noteAdopted(adopted);
       readers.unused(index.surplusSnapshots(init.snapshotsKept)).forEach(index.remove);
@@ -219,7 +222,7 @@ async function adoptSnapshot(
   init: BlobsInit,
   index: BlobIndex,
   database: Database,
-  { path, height, tensors, size, chunks }: Parameters<Blobs['adoptSnapshot']>[0],
+  { path, height, tensors, size, chunks, isBlob }: Parameters<Blobs['adoptSnapshot']>[0],
 ): Promise<void> {
   requireWritable(init);
   const named = nameChunks({ size, chunks }, hashBytes);
@@ -230,8 +233,8 @@ async function adoptSnapshot(
         `${found ?? 'no'} bytes with the hash ${named.cid}.`,
       { code: 'bad-blob', path, expected: tensors, got: named.cid },
     );
-  const isPinned = index.isPinned(tensors);
-  const target = index.place(tensors, isPinned ? 'blob' : 'snapshot');
+  const isSnapshot = !isBlob && !index.isPinned(tensors);
+  const target = index.place(tensors, isSnapshot ? 'snapshot' : 'blob');
   const isNear = statSync(path).dev === statSync(dirname(target)).dev;
   const staged = isNear ? path : await copyDurably(path, target);
   if (isNear) await flushFile(path);
@@ -241,7 +244,7 @@ async function adoptSnapshot(
       renameSync(staged, target);
       database.atomically(() => {
         if (old) index.drop(old);
-        index.add(named, init.now(), isPinned ? undefined : height);
+        index.add(named, init.now(), isSnapshot ? height : undefined);
       });
       if (old && old.path !== target) removeFile(old.path);
     });

@@ -1,4 +1,4 @@
-import { GiB, hour, MiB, minute, second } from '@murmuration/base';
+import { GiB, hour, KiB, MiB, minute, second } from '@murmuration/base';
 
 /** Deltas of a demo peer are some 15 KB, of a 100M-parameter one 2 MB: weeks of rounds. */
 export const blobBytesMax: number = 2 * GiB;
@@ -18,6 +18,8 @@ export const snapshotsKept = 2;
 /** An older snapshot of which somebody took a chunk in this time stays as well, up to so many. */
 export const snapshotReadMs: number = 2 * minute;
 export const snapshotsReadMax = 3;
+/** A large one stays longer, 7 minutes for 4 GB: a newcomer that restarts first hashes what it has. */
+export const snapshotReadBytesPerMs = 10_000;
 /** Those that are no older than that stay, too, up to so many bytes, and this share of what blobs may have. */
 export const youngSnapshotsBytesMax: number = 32 * MiB;
 export const youngSnapshotsShare: number = 1 / 8;
@@ -56,6 +58,8 @@ export const checkedBytesMax: number = 256 * MiB;
 
 /** Between two slices of this many bytes the event loop gets its turn (hashing: about 3 ms). */
 export const hashSliceBytes: number = 4 * MiB;
+/** A file is hashed in reads of two chunks: all deltas of a block are checked at the same time. */
+export const hashReadBytes: number = 512 * KiB;
 
 /**
  * What left with data in it has a line of its own: so many of them, some 22 MB. A peer with a round every 30 s has them

@@ -20,6 +20,7 @@ import {
 import { removeFile, writeWholeFile } from '@murmuration/files';
 import type { Blobs } from './blobs.ts';
 import { downloadsKept } from './defaults.ts';
+import { temporaryName } from './durable-file.ts';
 import { StoreError, storeErrorOf } from './errors.ts';
 import { hashBytes } from './identity.ts';
 
@@ -66,10 +67,23 @@ export async function openDownload(
     if (!manifest) removeFile(path);
     const held = manifest ? await intactChunks(path, manifest.decoded) : new Set<number>();
     dropOldest(join(directory, folder), cid);
-    return new FileDownload({ cid, path, manifest, held, adopt });
+    return new FileDownload({ cid, path, manifest, held, adopt, isResumable: true });
   } catch (error) {
     throw storeErrorOf(error, path);
   }
+}
+
+/**
+ * Begins the download of an ordinary blob, such as a delta, to the temporary file `path`. `finish` stores it; `close`, or
+ * the next start after a crash, removes it.
+ */
+export function receiveBlob(
+  store: Pick<Blobs, 'adoptSnapshot'> & { readonly directory: string },
+  cid: Cid,
+): Download & { readonly path: string } {
+  const path = temporaryName(join(store.directory, 'blobs', parseCid(cid)));
+  const adopt: Blobs['adoptSnapshot'] = (file) => store.adoptSnapshot({ ...file, isBlob: true });
+  return new FileDownload({ cid, path, manifest: undefined, held: new Set(), adopt, isResumable: false });
 }
 
 /** The downloads in a folder. Files are sparse: what the disk holds of one is what came, or a little more. */
@@ -138,6 +152,8 @@ interface FileDownloadInit {
   readonly manifest: CheckedManifest | undefined;
   readonly held: Set<number>;
   readonly adopt: Blobs['adoptSnapshot'];
+  /** Whether the file and its manifest stay for a later attempt. */
+  readonly isResumable: boolean;
 }
 
 class FileDownload implements Download {
@@ -152,6 +168,10 @@ class FileDownload implements Download {
     this.#held = init.held;
     this.#manifest = init.manifest;
     this.#size = init.manifest?.decoded.size ?? 0;
+  }
+
+  get path(): string {
+    return this.#init.path;
   }
 
   get manifest(): Uint8Array | undefined {
@@ -171,13 +191,14 @@ class FileDownload implements Download {
         code: 'bad-blob',
         path,
       });
-    this.#translated(() =>
-      writeWholeFile(path + manifestSuffix, manifest, {
-        temporary: `${path}.tmp`,
-        mode: 0o600,
-        isFlushed: false,
-      }),
-    );
+    if (this.#init.isResumable)
+      this.#translated(() =>
+        writeWholeFile(path + manifestSuffix, manifest, {
+          temporary: `${path}.tmp`,
+          mode: 0o600,
+          isFlushed: false,
+        }),
+      );
     this.#manifest = checked;
     this.#size = checked.decoded.size;
     return this.#held;
@@ -209,12 +230,17 @@ class FileDownload implements Download {
         `The download ${path} is incomplete: ${missing} of ${chunkCount(size)} chunks are missing.`,
         { code: 'bad-blob', path },
       );
-    this.close();
+    this.#closeFile();
     await adopt({ path, height, tensors: cid, size, chunks });
     removeFile(path + manifestSuffix);
   }
 
   close(): void {
+    this.#closeFile();
+    if (!this.#init.isResumable) removeFile(this.#init.path);
+  }
+
+  #closeFile(): void {
     if (this.#file !== undefined) closeSync(this.#file);
     this.#file = undefined;
   }

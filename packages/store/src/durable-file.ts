@@ -12,7 +12,8 @@ export const temporarySuffix = '.tmp';
 
 let temporaryCount = 0;
 
-const temporaryName = (path: string): string =>
+/** A name beside `path` that nobody else uses. */
+export const temporaryName = (path: string): string =>
   `${path}.${process.pid}.${temporaryCount++}${temporarySuffix}`;
 
 /**

@@ -14,7 +14,7 @@ export { type BlobSource, loadSource, nameSource, sourceOf } from './blob-source
 export type { Blobs, StoredBlob } from './blobs.ts';
 export { type CopyLedgerInit, copyLedger, type LedgerFile } from './copy-ledger.ts';
 export { type Disk, diskOf, folderBytes } from './disk.ts';
-export type { Download, Downloads } from './download.ts';
+export { type Download, type Downloads, receiveBlob } from './download.ts';
 export { StoreError, type StoreErrorCode } from './errors.ts';
 export type { EvaluatedStates } from './evaluated-states.ts';
 export {

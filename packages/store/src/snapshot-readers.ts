@@ -1,5 +1,5 @@
 import type { IndexedFile } from './blob-index.ts';
-import { snapshotReadMs, snapshotsReadMax } from './defaults.ts';
+import { snapshotReadBytesPerMs, snapshotReadMs, snapshotsReadMax } from './defaults.ts';
 
 /**
  * Which old snapshots stay though newer ones have come: those that others are downloading, or whoever has a slow line
@@ -7,6 +7,7 @@ import { snapshotReadMs, snapshotsReadMax } from './defaults.ts';
  * the next ones are there.
  */
 export class SnapshotReaders {
+  /** When a snapshot was last read; ahead of the clock by the time that a large one stays longer. */
   readonly #readMs = new Map<string, number>();
   readonly #adoptedMs = new Map<string, number>();
   readonly #now: () => number;
@@ -18,8 +19,9 @@ export class SnapshotReaders {
     this.#bytesMax = bytesMax;
   }
 
-  noteRead({ path, isSnapshot }: IndexedFile): void {
-    if (isSnapshot) this.#readMs.set(path, this.#now());
+  noteRead({ path, size, isSnapshot }: IndexedFile): void {
+    if (isSnapshot)
+      this.#readMs.set(path, this.#now() + Math.max(0, size / snapshotReadBytesPerMs - snapshotReadMs));
   }
 
   noteAdopted({ path }: IndexedFile): void {

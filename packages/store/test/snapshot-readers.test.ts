@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { type Cid, minute, nameBlob, second } from '@murmuration/base';
 import { hashBytes, openStore } from '@murmuration/store';
+import { SnapshotReaders } from '../src/snapshot-readers.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 
 test('adoptSnapshot keeps older states for as long as somebody downloads them, and small ones for two minutes', async (context) => {
@@ -34,4 +35,18 @@ test('adoptSnapshot keeps older states for as long as somebody downloads them, a
   context.mock.timers.tick(3 * minute);
   await adoptNext();
   assert.deepEqual(kept(), [6, 7]);
+});
+
+test('a snapshot of 32 GB stays through a download of an hour, and through a restart of its newcomer', () => {
+  let nowMs = 0;
+  const readers = new SnapshotReaders(() => nowMs, 0);
+  const file = { id: 1, cid: nameBlob(Uint8Array.of(1)).cid, path: 'state', isSnapshot: true, size: 32e9 };
+  for (; nowMs < 60 * minute; nowMs += minute) {
+    readers.noteRead(file);
+    assert.deepEqual(readers.unused([file]), []);
+  }
+  nowMs += 30 * minute;
+  assert.deepEqual(readers.unused([file]), []);
+  nowMs += 30 * minute;
+  assert.deepEqual(readers.unused([file]), [file]);
 });

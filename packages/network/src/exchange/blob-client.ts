@@ -16,6 +16,7 @@ import {
   framingBytesMax,
   hedgeMs,
   piecesPerSource,
+  refusalsInRowMax,
   slowSourceMs,
   slowSourceShare,
 } from '../defaults.ts';
@@ -171,6 +172,7 @@ async function pullFrom(
   const outstanding: Piece[] = [];
   const answerMax = hasManifest(init.cid) ? answerBytesMax : 1 + Math.min(init.bytesMax, blobChunkBytes);
   let over = false;
+  let refusals = 0;
   const requests = async function* (): AsyncGenerator<Uint8ArrayList> {
     while (!over && !pieces.settled && pieces.mayServe(source)) {
       await rate.ready(signal);
@@ -196,6 +198,8 @@ async function pullFrom(
         init.onBytes(chunk.length);
       } else pieces.giveBack(piece, source, true);
       outstanding.shift();
+      refusals = chunk ? 0 : refusals + 1;
+      if (refusals >= refusalsInRowMax) return;
       if (pieces.settled || (outstanding.length === 0 && !pieces.mayServe(source))) return;
     }
     if (outstanding.length > 0)
