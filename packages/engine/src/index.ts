@@ -89,3 +89,4 @@ export { checkpointPosition } from './child/engine-checkpoint.ts';
 export { openStoredModel } from './child/open-stored-model.ts';
 export { copyCheckpoint } from './disk/checkpoint.ts';
 export type { Engine, EngineInit, EngineState } from './engine.ts';
+export type { DeltaFile } from './process/delta-files.ts';

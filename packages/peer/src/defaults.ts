@@ -17,8 +17,6 @@ export const quotedLineMax = 100;
 /** Blobs of which it is remembered what they are while others pull their chunks. */
 export const blobKindsMax = 1_024;
 
-/** How often a download of the run's files reports its progress. */
-export const fetchProgressMs: number = 0.5 * second;
 export const statusEveryMs: number = 1 * second;
 /** How old the engine's memory in a status may be; asking takes the engine from training for a moment. */
 export const engineMemoryEveryMs: number = 5 * second;
@@ -71,6 +69,9 @@ export const checkpointPatienceMs: number = 10 * second;
 export const behindMin = 16;
 /** After the last round a peer stays this long for those who are behind. */
 export const lingerMs: number = 30 * second;
+/** It stays on while others download so much from it in that time (1 Mbit/s), at most for 32 GB at 12 Mbit/s. */
+export const servingBytesMin: number = 4 * MiB;
+export const servingLingerMs: number = 6 * hour;
 /** A converged peer stays at most so long for a connected one that downloads the model or reads its data. */
 export const newcomerLingerMs: number = 30 * minute;
 /** After the run's end an engine that nobody has called for so long ends, and gives its memory back. */
@@ -85,8 +86,14 @@ export const diskReserveBytes: number = 256 * MiB;
 export const stateCopies = 8;
 /** A disk is nearly full with less than so many times what must stay free. */
 export const diskLowShare = 2;
-/** Blobs of the open rounds, however little the folder may take. */
+/** Blobs of the open rounds, however little the folder may take; of a large model so many of its largest deltas. */
 export const blobBytesMin: number = 32 * MiB;
+export const deltasKeptMin = 16;
+/**
+ * The default limit of blobs grows to so many times the size of θ. A newcomer needs the deltas since the last snapshot:
+ * in 64 rounds, four peers send about as many bytes as θ has.
+ */
+export const statesOfDeltasKept = 2;
 export const diskEveryMs: number = 10 * second;
 /** What the process that holds the network and the ledger takes of the memory: some 250 MB, more with many peers. */
 export const peerMemoryBytes: number = 300 * MiB;

@@ -18,6 +18,8 @@ import {
   newcomerLingerMs,
   saveAddressesEveryMs,
   saveStatusEveryMs,
+  servingBytesMin,
+  servingLingerMs,
   statusEveryMs,
 } from './defaults.ts';
 import { PeerError } from './errors.ts';
@@ -153,6 +155,7 @@ export class RunningPeer implements Peer {
       {
         store,
         enginePids: () => this.#session?.enginePids,
+        run: () => this.#run,
         stateBytes: () => 4 * (this.#run?.initial.parameters ?? 0),
         onEvent: this.#onEvent,
         onChange: () => this.#limitsChanged(),
@@ -537,9 +540,13 @@ export class RunningPeer implements Peer {
     }
   }
 
-  /** Stays for those who are behind, and in a converged run for a newcomer that is still on its way to its first round. */
+  /** Stays for those who are behind or still downloading, and in a converged run for a newcomer that is still on its way to its first round. */
   async #linger(round: number, waitedMs = lingerMs): Promise<void> {
+    const servedBytes = (): number => this.#network?.uplink().servedBytes ?? 0;
+    const servedBefore = servedBytes();
     await sleep(lingerMs, this.#abort.signal).catch(() => undefined);
+    const isServing = !this.#abort.signal.aborted && servedBytes() - servedBefore >= servingBytesMin;
+    if (isServing && waitedMs < servingLingerMs) return this.#linger(round, waitedMs + lingerMs);
     const mayResume = this.#sessions.isReloading && this.#view?.phase !== 'ended';
     if (mayResume && !this.#abort.signal.aborted) return this.#linger(round, waitedMs);
     const session = this.#abort.signal.aborted ? undefined : this.#session;

@@ -1,4 +1,4 @@
-import { minute, second } from '@murmuration/base';
+import { MiB, minute, second } from '@murmuration/base';
 import type { FetchPriority } from '@murmuration/protocol';
 
 /** One blob that nobody serves is asked for again after this long, growing to the maximum. */
@@ -17,7 +17,9 @@ export const fetchGiveUpMs: Readonly<Record<FetchPriority, number>> = {
   // 1 MB at 0.4 Mbit/s; the contribution may come again in the next round.
   stranger: 20 * second,
 };
-/** Fetches under way at once: bounds memory to this many blobs. Half of them only for what goes first. */
+/** That time begins anew whenever so many more bytes have arrived: a large delta takes as long as it needs. */
+export const fetchProgressBytes: number = 1 * MiB;
+/** Fetches under way at once: bounds memory to this many chunks, and their request windows. Half of them only for what goes first. */
 export const fetchesMax = 32;
 export const fetchPlaces: Readonly<Record<FetchPriority, number>> = {
   first: fetchesMax,
@@ -32,8 +34,14 @@ export const fetchesWaitingMax = 1_024;
 export const executeLoadMaxMs: number = 30 * second;
 /** The engine's changes wait so long for a delta that has vanished from the disk; then a snapshot takes their place. */
 export const applyLoadMaxMs: number = 2 * minute;
+/** Both waits are for so many bytes of deltas, and grow with more: 9 Mbit/s for an execution. */
+export const loadedBytesPerWait: number = 32 * MiB;
+/** A delta's file can be pruned between its check and the engine's turn; it is then loaded once more. */
+export const deltaLoadsMax = 2;
 /** How often a download tells how far it is. */
 export const progressEveryMs: number = 1 * second;
+/** Its rate is the mean over this time. */
+export const rateWindowMs: number = 10 * second;
 /** Ledger entries asked for in one request. */
 export const syncEntriesMax = 256;
 /**

@@ -2,11 +2,12 @@
 import type { Cid, RunConfig } from '@murmuration/base';
 import type { AggregationInput, Block, ReplicaEvent } from '@murmuration/protocol';
 import { Cancellation } from './cancellation.ts';
-import { applyLoadMaxMs, executeLoadMaxMs } from './defaults.ts';
+import { applyLoadMaxMs, deltaLoadsMax, executeLoadMaxMs, loadedBytesPerWait } from './defaults.ts';
 import type { EngineLane } from './engine-lane.ts';
+import { isMissingBlob } from './fetching/blob-transfer.ts';
 import type { CatchUp } from './fetching/catch-up.ts';
 import { loadDeltas } from './fetching/load-deltas.ts';
-import type { CatchUpEvent, EffectOf, Ports, Snapshot } from './ports.ts';
+import type { BlobBody, CatchUpEvent, EffectOf, Ports, Snapshot } from './ports.ts';
 import { type Pending, type Runner, type Task, wait } from './task.ts';
 
 interface EngineDriverComponents extends Pick<Ports, 'parameters' | 'storage' | 'transport' | 'clock'> {
@@ -123,14 +124,13 @@ export class EngineDriver {
   }
 
   /** The deltas of a block; `undefined` when one of them, or one of an earlier block, could not be had in time. */
-  *#load(
-    inputs: readonly AggregationInput[],
-    timeMs: number,
-  ): Task<ReadonlyMap<Cid, Uint8Array> | undefined> {
+  *#load(inputs: readonly AggregationInput[], timeMs: number): Task<ReadonlyMap<Cid, BlobBody> | undefined> {
     if (this.#unapplied.size > 0) return undefined;
     const { clock, stopped } = this.#components;
     const late = new Cancellation(stopped);
-    late.onCancel(clock.at(clock.now() + timeMs, () => late.cancel()));
+    const bytes = inputs.reduce((sum, { blobBytes }) => sum + blobBytes, 0);
+    const dueMs = clock.now() + timeMs * Math.max(1, bytes / loadedBytesPerWait);
+    late.onCancel(clock.at(dueMs, () => late.cancel()));
     try {
       return yield* wait(loadDeltas(inputs, this.#components, late));
     } finally {
@@ -138,12 +138,30 @@ export class EngineDriver {
     }
   }
 
+  /** Calls the engine with a block's deltas, and again if one was pruned meanwhile. `undefined` as for `#load`. */
+  *#withDeltas<Result>(
+    inputs: readonly AggregationInput[],
+    timeMs: number,
+    call: (blobs: ReadonlyMap<Cid, BlobBody>) => Pending<Result>,
+  ): Task<{ readonly result: Result } | undefined> {
+    for (let attempt = 0; attempt < deltaLoadsMax; attempt++) {
+      const blobs = yield* this.#load(inputs, timeMs);
+      try {
+        return blobs && { result: yield* wait(call(blobs)) };
+      } catch (error) {
+        if (!isMissingBlob(error)) throw error;
+      }
+    }
+    return undefined;
+  }
+
   /** An execution whose deltas are gone must not hold up the changes behind it: the replica asks again. */
   *#execute({ request, execution }: EffectOf<'execute'>): Task {
     const { parameters, post } = this.#components;
-    const blobs = yield* this.#load(execution.inputs, executeLoadMaxMs);
-    const tensors = blobs && (yield* wait(parameters.execute(execution, blobs)));
-    post({ kind: 'executed', request, tensors });
+    const done = yield* this.#withDeltas(execution.inputs, executeLoadMaxMs, (blobs) =>
+      parameters.execute(execution, blobs),
+    );
+    post({ kind: 'executed', request, tensors: done?.result });
   }
 
   /** A block whose deltas are gone is left out, with all that follow it: the replica then takes a snapshot instead. */
@@ -151,15 +169,16 @@ export class EngineDriver {
     const { run, parameters, post, applyLoadMs = applyLoadMaxMs } = this.#components;
     const { id, height, execution } = effect.block;
     const own = ownInputs(effect);
-    const blobs = yield* this.#load(execution.inputs, applyLoadMs);
-    if (!blobs) {
+    const ownBlobs = own.map(({ blob }) => blob);
+    const done = yield* this.#withDeltas(execution.inputs, applyLoadMs, (blobs) =>
+      parameters.apply(id, execution, blobs, ownBlobs, effect.carried ?? false),
+    );
+    if (!done) {
       const isFirst = this.#unapplied.size === 0;
       this.#unapplied.set(id, { height, own });
       if (isFirst) post({ kind: 'unapplied', block: id, height });
       return;
     }
-    const ownBlobs = own.map(({ blob }) => blob);
-    yield parameters.apply(id, execution, blobs, ownBlobs, effect.carried ?? false);
     this.#head = id;
     if (height % run.snapshotEvery !== 0) return;
     this.#snapshots.set(id, undefined);

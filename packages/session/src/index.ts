@@ -2,6 +2,7 @@
 export { Cancellation } from './cancellation.ts';
 export type { Clock } from './clock.ts';
 export { syncEntriesMax } from './defaults.ts';
+export { DownloadMeter, type DownloadReport } from './fetching/download-meter.ts';
 export { retryDelayMs } from './fetching/fetch-until-served.ts';
 export type {
   BlobRequest,

@@ -3,7 +3,13 @@
  * simulator builds them in virtual time. A port that throws or rejects ends the loop, unless noted otherwise.
  */
 import type { Cid, PeerId } from '@murmuration/base';
-import type { EncodedDelta, LocalTrainer, ReplicatedParameters, TrainProgress } from '@murmuration/engine';
+import type {
+  DeltaFile,
+  EncodedDelta,
+  LocalTrainer,
+  ReplicatedParameters,
+  TrainProgress,
+} from '@murmuration/engine';
 import type { DownloadProgress, Uplink } from '@murmuration/network';
 import type {
   Block,
@@ -16,9 +22,11 @@ import type {
 } from '@murmuration/protocol';
 import type { Cancellation } from './cancellation.ts';
 import type { Clock } from './clock.ts';
+import type { DownloadReport } from './fetching/download-meter.ts';
 import type { Pending } from './task.ts';
 
 export type EffectOf<Kind extends Effect['kind']> = Extract<Effect, { kind: Kind }>;
+type Validate = ReplicatedParameters['validate'];
 type Draft = Extract<ReplicaEvent, { kind: 'contributed' }>['draft'];
 
 /** The same methods, which may return any thenable. */
@@ -41,14 +49,26 @@ export interface Download {
   close(): void;
 }
 
-/** `ReplicatedParameters`, with snapshots as handles. */
+/** The bytes of a blob, or the file that has them. Files come only from a storage with `deltaFiles`. */
+export type BlobBody = Uint8Array | DeltaFile;
+
+/** A delta being downloaded to a temporary file, which `close` removes. */
+export interface IncomingDelta extends Download {
+  /** The complete download, before it is validated. */
+  file(): DeltaFile;
+  /** Stores it as a blob. */
+  keep(): Pending<DeltaFile>;
+}
+
+/** `ReplicatedParameters`, with snapshots as handles. A call with a file that is gone rejects with `missing-blob`. */
 export interface ParametersPort
-  extends Port<Pick<ReplicatedParameters, 'validate' | 'undo' | 'settle' | 'expire' | 'fork' | 'rewind'>> {
-  execute(execution: Execution, blobs: ReadonlyMap<Cid, Uint8Array>): Pending<Cid | undefined>;
+  extends Port<Pick<ReplicatedParameters, 'undo' | 'settle' | 'expire' | 'fork' | 'rewind'>> {
+  validate(delta: BlobBody, announced: Parameters<Validate>[1]): Pending<Awaited<ReturnType<Validate>>>;
+  execute(execution: Execution, blobs: ReadonlyMap<Cid, BlobBody>): Pending<Cid | undefined>;
   apply(
     block: Cid,
     execution: Execution,
-    blobs: ReadonlyMap<Cid, Uint8Array>,
+    blobs: ReadonlyMap<Cid, BlobBody>,
     own: readonly Cid[],
     carried: boolean,
   ): Pending<void>;
@@ -70,6 +90,12 @@ export interface Storage {
   /** `undefined` if absent or corrupt. */
   getBlob(blob: Cid): Pending<Uint8Array | undefined>;
   putBlob(blob: Cid, bytes: Uint8Array): Pending<void>;
+  /** For deltas of several chunks. Absent: they pass through memory. */
+  readonly deltaFiles?: {
+    /** `undefined` if absent or corrupt. A file above `bytesMax` is not checked. */
+    find(blob: Cid, bytesMax: number): Pending<DeltaFile | undefined>;
+    receive(blob: Cid): IncomingDelta;
+  };
   /** Keeps and serves what `parameters.snapshot` returned. */
   adoptSnapshot(snapshot: Snapshot): Pending<void>;
   /** Whether an intact copy is stored. */
@@ -130,13 +156,7 @@ export interface Ports {
 
 /** The progress of catching up from a snapshot. */
 export type CatchUpEvent =
-  | {
-      readonly kind: 'downloading';
-      readonly round: number;
-      readonly bytes: number;
-      readonly size: number;
-      readonly sources: number;
-    }
+  | ({ readonly kind: 'downloading'; readonly round: number } & DownloadReport)
   | { readonly kind: 'installed'; readonly round: number; readonly bytes: number };
 
 /** What the owner of a loop adds to a round. */

@@ -3,6 +3,7 @@ import { writeSync } from 'node:fs';
 import { getPriority, setPriority } from 'node:os';
 import { EngineError, toErrorMessage } from '@murmuration/base';
 import { createSchedule, whenDoubled } from '@murmuration/training';
+import { withDeltaBytes } from '../process/delta-files.ts';
 import type { ChildInit, Request, Response } from '../process/messages.ts';
 import type { ServedEngine } from './child-engine.ts';
 import { createChildEngine } from './create-child-engine.ts';
@@ -43,7 +44,7 @@ async function answer({ id, call, parameters }: Extract<Request, { kind: 'call' 
   const sent = call === 'close' ? (): void => process.exit(0) : undefined;
   try {
     const serve = engine?.[call].bind(engine) as ((...given: readonly unknown[]) => unknown) | undefined;
-    const value = serve?.(...parameters);
+    const value = serve?.(...parameters.map(withDeltaBytes));
     const unflushed = engine?.takeUnflushed();
     send({ kind: 'value', id, value: await value, unflushed }, sent);
   } catch (error) {

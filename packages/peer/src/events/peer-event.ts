@@ -48,8 +48,17 @@ export type PeerEvent =
    * The peer is waiting for another peer to supply a part of the run. `checkpoint` is the link's trusted block.
    */
   | { readonly kind: 'waiting'; readonly for: RunPart }
-  /** A part of the run is downloading: `bytes` of `size` have arrived. */
-  | { readonly kind: 'fetching'; readonly what: RunPart; readonly bytes: number; readonly size: number }
+  /** A part of the run is downloading: `bytes` of `size` have arrived, and `sources` peers are sending. */
+  | {
+      readonly kind: 'fetching';
+      readonly what: RunPart;
+      readonly bytes: number;
+      readonly size: number;
+      readonly sources?: number;
+      /** Over the last 10 s. */
+      readonly bytesPerSecond?: number;
+      readonly secondsLeft?: number;
+    }
   /**
    * The model is loaded. `parameters` counts trainable parameters; `restored` means that they come from a
    * checkpoint, at round `head`. With `isReading`, the peer only follows and votes while it tokenizes, and a second
@@ -219,13 +228,16 @@ export type PeerEvent =
   | { readonly kind: 'installed'; readonly round: number; readonly bytes: number }
   /** A contribution of this peer will not enter a block. Its progress stays in the local parameters. */
   | { readonly kind: 'expired' }
-  /** A snapshot is downloading: `bytes` of `size` have arrived from `sources` peers. */
+  /** A snapshot is downloading: `bytes` of `size` have arrived, and `sources` peers are sending. */
   | {
       readonly kind: 'downloading';
       readonly round: number;
       readonly bytes: number;
       readonly size: number;
       readonly sources: number;
+      /** Over the last 10 s. Absent in the first event of a download. */
+      readonly bytesPerSecond?: number;
+      readonly secondsLeft?: number;
     }
   | TrainingTrouble
   /**

@@ -9,9 +9,9 @@ import {
 } from '@murmuration/base';
 import { setBytesMax } from '@murmuration/evaluations';
 import { type DownloadProgress, type Network, NetworkError } from '@murmuration/network';
-import { retryDelayMs } from '@murmuration/session';
+import { DownloadMeter, type DownloadReport, retryDelayMs } from '@murmuration/session';
 import { diskOf, type Store, StoreError, verifyBlob } from '@murmuration/store';
-import { fetchProgressMs, graphBytesMax, runConfigBytesMax, tokenizerBytesMax } from '../defaults.ts';
+import { graphBytesMax, runConfigBytesMax, tokenizerBytesMax } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
 import type { RunPart } from '../events/peer-event.ts';
 import { gigabytes } from '../limits/machine-fit.ts';
@@ -24,7 +24,7 @@ interface FetchComponents {
   onSettings?(run: RunConfig): void;
   onWait(what: RunPart): void;
   /** Now and then, of a part that takes a while. */
-  onProgress?(progress: { readonly what: RunPart; readonly bytes: number; readonly size: number }): void;
+  onProgress?(progress: { readonly what: RunPart } & DownloadReport): void;
 }
 
 /** A blob that a run has beside its settings and its graph. */
@@ -64,11 +64,13 @@ async function download(
   signal: AbortSignal,
 ): Promise<void> {
   onWait(part);
-  let reportedMs = performance.now();
-  const report = ({ bytesHere, size }: DownloadProgress): void => {
-    if (performance.now() - reportedMs < fetchProgressMs) return;
-    reportedMs = performance.now();
-    onProgress?.({ what: part, bytes: bytesHere, size });
+  const meter = new DownloadMeter();
+  let isLong = false;
+  const report = (progress: DownloadProgress): void => {
+    const measured = meter.report(progress, performance.now());
+    // A part that arrives within the first second needs no progress.
+    isLong ||= measured?.bytesPerSecond !== undefined && measured.bytes < measured.size;
+    if (measured && isLong) onProgress?.({ what: part, ...measured });
   };
   const file = await store.openDownload(cid);
   try {

@@ -1,4 +1,12 @@
-import { blobBytesMin, diskLowShare, diskReserveBytes, stateCopies } from '../defaults.ts';
+import {
+  blobBytesMin,
+  defaults,
+  deltasKeptMin,
+  diskLowShare,
+  diskReserveBytes,
+  stateCopies,
+  statesOfDeltasKept,
+} from '../defaults.ts';
 
 /** What there is on the disk, bytes. */
 export interface DiskUse {
@@ -15,6 +23,9 @@ export interface DiskWish {
   readonly blobBytesMax: number;
   /** Bytes of the run's parameters. */
   readonly stateBytes: number;
+  /** Of the run's largest delta, and of the weights that it begins with, which are never pruned. */
+  readonly deltaBytes?: number | undefined;
+  readonly pinnedBytes?: number | undefined;
 }
 
 export interface DiskRoom {
@@ -30,15 +41,24 @@ export interface DiskRoom {
 /** `wasFull`: a peer that rests for want of room begins again only when there is clearly more. */
 export function diskRoom(
   { free, blobs, others }: DiskUse,
-  { diskBytesMax = Number.POSITIVE_INFINITY, blobBytesMax, stateBytes }: DiskWish,
+  {
+    diskBytesMax = Number.POSITIVE_INFINITY,
+    blobBytesMax,
+    stateBytes,
+    deltaBytes = 0,
+    pinnedBytes = 0,
+  }: DiskWish,
   wasFull: boolean,
 ): DiskRoom {
   const reserve = diskReserveBytes + stateCopies * stateBytes;
-  const room = Math.min(diskBytesMax - others, free + blobs - diskLowShare * reserve);
+  const room = Math.min(diskBytesMax - others, free + blobs - diskLowShare * reserve) - pinnedBytes;
+  const isDefault = blobBytesMax === defaults.blobBytesMax;
+  const least = Math.max(blobBytesMin, deltasKeptMin * deltaBytes);
+  const wanted = isDefault ? Math.max(blobBytesMax, least, statesOfDeltasKept * stateBytes) : blobBytesMax;
   const margin = wasFull ? blobBytesMin : 0;
   return {
     // Those of the last minutes stay up to twice as many.
-    blobBytesMax: Math.min(blobBytesMax, Math.max(blobBytesMin, room / 2)),
+    blobBytesMax: Math.min(wanted, Math.max(least, room / 2)),
     isLow: free < diskLowShare * reserve,
     isFull: free < reserve + margin || diskBytesMax < others + blobBytesMin + margin,
     reserve,

@@ -1,4 +1,5 @@
 /** What the owner allows the peer, with a look at the clock, the battery, the processor and the disk now and then. */
+import { frozenBytes, type RunConfig } from '@murmuration/base';
 import { isOnBattery, othersMs } from '@murmuration/machine';
 import { diskOf, folderBytes, type Store } from '@murmuration/store';
 import { diskEveryMs } from '../defaults.ts';
@@ -23,10 +24,15 @@ interface LimitsWatchComponents {
   enginePids(): readonly number[] | undefined;
   /** Bytes of the run's parameters. */
   stateBytes(): number;
+  /** The run's settings, once they have arrived. */
+  run(): RunConfig | undefined;
   onEvent(event: PeerEvent): void;
   /** Is told after each change of the limits or the rest. */
   onChange(): void;
 }
+
+const weightBytesOf = ({ initial, model }: RunConfig): number =>
+  (initial.seed === undefined ? 4 * initial.parameters : 0) + (model.frozen ? frozenBytes(model.frozen) : 0);
 
 export class LimitsWatch {
   readonly #init: LimitsWatchInit;
@@ -101,9 +107,11 @@ export class LimitsWatch {
     const { store, stateBytes, onEvent } = this.#components;
     const { archive, blobBytesMax } = this.#init.config;
     const { freeBytes } = diskOf(store.directory);
+    const run = this.#components.run();
+    const sizes = run && { deltaBytes: run.delta.blobBytesMax, pinnedBytes: weightBytesOf(run) };
     const room = diskRoom(
       { free: freeBytes, blobs: store.blobBytes(), others: folderBytes(store.directory, ['blobs']) },
-      { diskBytesMax: this.limits.diskBytesMax, blobBytesMax, stateBytes: stateBytes() },
+      { diskBytesMax: this.limits.diskBytesMax, blobBytesMax, stateBytes: stateBytes(), ...sizes },
       this.#disk.isFull,
     );
     if (!archive && room.blobBytesMax !== this.#blobBytesMax) {

@@ -3,6 +3,7 @@ import { assert } from '@murmuration/base';
 import { type Network, NetworkError } from '@murmuration/network';
 import type { Cancellation, Clock, Storage, Transport } from '@murmuration/session';
 import { type Download, type Store, verifyBlob } from '@murmuration/store';
+import { deltaFilesOf } from './delta-files.ts';
 
 /** Never steps back. */
 const now = (): number => Math.floor(performance.timeOrigin + performance.now());
@@ -26,6 +27,7 @@ export const storageOf = (store: Store): Storage => ({
   putState: store.putState,
   getBlob: store.getBlob,
   putBlob: store.putBlob,
+  deltaFiles: deltaFilesOf(store),
   adoptSnapshot: store.adoptSnapshot,
   downloads: store.downloads,
   openDownload: store.openDownload,

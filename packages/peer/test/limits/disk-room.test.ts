@@ -41,3 +41,13 @@ test('diskRoom does not end a rest at the first byte that is free again', () => 
   assert.equal(diskRoom(barely, wish, true).isFull, true);
   assert.equal(diskRoom(barely, wish, false).isFull, false);
 });
+
+test('diskRoom keeps the deltas since the last snapshot of 8 billion parameters, and those of the open rounds at least', () => {
+  const large = { ...wish, stateBytes: 32e9, deltaBytes: 137e6, pinnedBytes: 32e9 };
+  const limitOf = (free: number, change = {}): number =>
+    diskRoom({ blobs: 32e9, others: 64e9, free }, { ...large, ...change }, false).blobBytesMax;
+  assert.equal(limitOf(2e12), 64e9);
+  assert.equal(limitOf(0), 16 * 137e6);
+  assert.equal(limitOf(2e12, { diskBytesMax: 116e9 }), 10e9);
+  assert.equal(limitOf(2e12, { blobBytesMax: 3e9 }), 3e9);
+});

@@ -18,17 +18,17 @@ import {
   fetchesWaitingMax,
   fetchGiveUpMs,
   fetchPlaces,
+  fetchProgressBytes,
 } from '../defaults.ts';
-import type { EffectOf, ParametersPort, Storage, Transport } from '../ports.ts';
+import type { BlobBody, BlobRequest, EffectOf, ParametersPort } from '../ports.ts';
 import { type Runner, type Task, wait } from '../task.ts';
+import { BlobTransfer, isMissingBlob, type TransferComponents } from './blob-transfer.ts';
 import { fetchUntilServed } from './fetch-until-served.ts';
 
 export type Fetch = EffectOf<'fetch'>;
 type BlobEvent = Extract<ReplicaEvent, { kind: 'blob' }>;
 
-interface BlobFetcherComponents {
-  readonly storage: Pick<Storage, 'getBlob' | 'putBlob'>;
-  readonly transport: Pick<Transport, 'fetchBlob'>;
+interface BlobFetcherComponents extends TransferComponents {
   readonly parameters: Pick<ParametersPort, 'validate'>;
   readonly clock: Clock;
   readonly runner: Runner;
@@ -150,26 +150,41 @@ export class BlobFetcher {
     this.#components.post({ kind: 'blob', blob, outcome: 'unavailable' });
   }
 
-  *#fulfil(fetch: Fetch, { requests }: Wish): Task<BlobEvent> {
-    const { storage, transport, parameters, clock } = this.#components;
-    const stored = yield* wait(storage.getBlob(fetch.blob));
-    const ask = () => transport.fetchBlob(fetch.blob, { bytesMax: fetch.bytes, from: fetch.from }, requests);
-    const bytes = stored ?? (yield* fetchUntilServed(ask, clock, requests, fetchAsksMax));
-    if (!bytes) return { kind: 'blob', blob: fetch.blob, outcome: 'unavailable' };
-    if (bytes.length !== fetch.bytes) return { kind: 'blob', blob: fetch.blob, outcome: 'invalid' };
-    let like: readonly Cid[] | undefined;
-    if (fetch.purpose === 'delta' && fetch.input) {
-      const judged = yield* wait(parameters.validate(bytes, fetch.input));
-      if (!judged.valid) return { kind: 'blob', blob: fetch.blob, outcome: 'invalid' };
-      like = judged.like;
-    }
-    if (!stored) yield storage.putBlob(fetch.blob, bytes);
-    return {
-      kind: 'blob',
-      blob: fetch.blob,
-      outcome: 'held',
-      ...(fetch.purpose === 'contributions' ? { bytes } : {}),
-      ...(like && { like }),
+  *#fulfil(fetch: Fetch, wish: Wish): Task<BlobEvent> {
+    const { blob, bytes, from } = fetch;
+    const { clock, runner } = this.#components;
+    const { requests } = wish;
+    let grantedAt = 0;
+    const onProgress: BlobRequest['onProgress'] = ({ bytesHere }) => {
+      if (bytesHere < grantedAt + fetchProgressBytes || requests.isCancelled) return;
+      grantedAt = bytesHere;
+      this.#grant(wish, wish.priority);
     };
+    const transfer = new BlobTransfer(blob, { bytesMax: bytes, from, onProgress }, this.#components);
+    try {
+      const stored = yield* transfer.stored();
+      const ask = () => runner.run(transfer.attempt(requests));
+      const body = stored ?? (yield* fetchUntilServed(ask, clock, requests, fetchAsksMax));
+      if (!body) return { kind: 'blob', blob, outcome: 'unavailable' };
+      const event = yield* this.#judge(fetch, body);
+      if (event.outcome === 'held' && !stored) yield* transfer.keep(body);
+      return event;
+    } catch (error) {
+      if (isMissingBlob(error)) return { kind: 'blob', blob, outcome: 'unavailable' };
+      throw error;
+    } finally {
+      transfer.close();
+    }
+  }
+
+  *#judge({ blob, bytes, purpose, input }: Fetch, body: BlobBody): Task<BlobEvent> {
+    const invalid = { kind: 'blob', blob, outcome: 'invalid' } as const;
+    const held = { kind: 'blob', blob, outcome: 'held' } as const;
+    if (body.length !== bytes) return invalid;
+    if (purpose === 'contributions') return body instanceof Uint8Array ? { ...held, bytes: body } : invalid;
+    if (!input) return held;
+    const judged = yield* wait(this.#components.parameters.validate(body, input));
+    if (!judged.valid) return invalid;
+    return judged.like ? { ...held, like: judged.like } : held;
   }
 }

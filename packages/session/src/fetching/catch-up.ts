@@ -2,9 +2,10 @@
 import type { ReplicaEvent } from '@murmuration/protocol';
 import { Cancellation } from '../cancellation.ts';
 import type { Clock } from '../clock.ts';
-import { progressEveryMs, syncEntriesMax } from '../defaults.ts';
+import { syncEntriesMax } from '../defaults.ts';
 import type { BlobRequest, CatchUpEvent, EffectOf, ParametersPort, Storage, Transport } from '../ports.ts';
 import { type Task, wait } from '../task.ts';
+import { DownloadMeter } from './download-meter.ts';
 import { fetchUntilServed } from './fetch-until-served.ts';
 
 interface CatchUpComponents {
@@ -65,12 +66,12 @@ export class CatchUp {
   ): Task<boolean> {
     const { transport, storage, clock, post, onEvent } = this.#components;
     const download = yield* wait(storage.openDownload(tensors));
-    let toldMs = Number.NEGATIVE_INFINITY;
-    const onProgress: BlobRequest['onProgress'] = ({ size, bytesHere, bytesFrom }) => {
-      if (clock.now() - toldMs < progressEveryMs && bytesHere < size) return;
-      toldMs = clock.now();
+    const meter = new DownloadMeter();
+    const onProgress: BlobRequest['onProgress'] = (progress) => {
+      const report = meter.report(progress, clock.now());
+      if (!report) return;
       post({ kind: 'arriving', block });
-      onEvent({ kind: 'downloading', round: height, bytes: bytesHere, size, sources: bytesFrom.size });
+      onEvent({ kind: 'downloading', round: height, ...report });
     };
     const ask = () => transport.downloadBlob(tensors, download, { bytesMax, from, onProgress }, cancellation);
     try {

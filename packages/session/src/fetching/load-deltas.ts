@@ -2,41 +2,48 @@ import type { Cid } from '@murmuration/base';
 import type { AggregationInput } from '@murmuration/protocol';
 import type { Cancellation } from '../cancellation.ts';
 import type { Clock } from '../clock.ts';
-import type { Storage, Transport } from '../ports.ts';
-import { Deferred, type Pending, type Runner, type Task, wait } from '../task.ts';
+import type { BlobBody } from '../ports.ts';
+import { Deferred, type Pending, type Runner, type Task } from '../task.ts';
+import { BlobTransfer, type TransferComponents } from './blob-transfer.ts';
 import { fetchUntilServed } from './fetch-until-served.ts';
 
-interface LoadComponents {
-  readonly storage: Pick<Storage, 'getBlob' | 'putBlob'>;
-  readonly transport: Pick<Transport, 'fetchBlob'>;
+interface LoadComponents extends TransferComponents {
   readonly clock: Clock;
   readonly runner: Runner;
 }
 
 function* loadDelta(
   { blob, blobBytes, author }: AggregationInput,
-  { storage, transport, clock }: LoadComponents,
+  components: LoadComponents,
   cancellation: Cancellation,
-): Task<Uint8Array | undefined> {
-  const stored = yield* wait(storage.getBlob(blob));
-  if (stored) return stored;
-  const ask = () => transport.fetchBlob(blob, { bytesMax: blobBytes, from: [author] }, cancellation);
-  const bytes = yield* fetchUntilServed(ask, clock, cancellation);
-  if (bytes) yield storage.putBlob(blob, bytes);
-  return bytes;
+): Task<BlobBody | undefined> {
+  const { clock, runner } = components;
+  const transfer = new BlobTransfer(blob, { bytesMax: blobBytes, from: [author] }, components);
+  try {
+    const stored = yield* transfer.stored();
+    if (stored) return stored;
+    const body = yield* fetchUntilServed(
+      () => runner.run(transfer.attempt(cancellation)),
+      clock,
+      cancellation,
+    );
+    return body && (yield* transfer.keep(body));
+  } finally {
+    transfer.close();
+  }
 }
 
 /**
- * The bytes of a block's deltas, loaded concurrently; one that is missing or corrupted on disk is pulled again.
+ * A block's deltas, loaded concurrently; one that is missing or corrupted on disk is pulled again.
  * `undefined` when canceled before all have arrived.
  */
 export function loadDeltas(
   inputs: readonly AggregationInput[],
   components: LoadComponents,
   cancellation: Cancellation,
-): Pending<ReadonlyMap<Cid, Uint8Array> | undefined> {
-  const result = new Deferred<ReadonlyMap<Cid, Uint8Array> | undefined>();
-  const blobs = new Map<Cid, Uint8Array>();
+): Pending<ReadonlyMap<Cid, BlobBody> | undefined> {
+  const result = new Deferred<ReadonlyMap<Cid, BlobBody> | undefined>();
+  const blobs = new Map<Cid, BlobBody>();
   let missing = inputs.length;
   if (missing === 0) result.resolve(blobs);
   for (const input of inputs)

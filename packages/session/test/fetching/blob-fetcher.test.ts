@@ -4,6 +4,7 @@ import { type Cid, cidOf, encodeCbor } from '@murmuration/base';
 import type { FetchPriority, ReplicaEvent } from '@murmuration/protocol';
 import { fetchesMax, fetchGiveUpMs, fetchPlaces } from '../../src/defaults.ts';
 import { BlobFetcher } from '../../src/fetching/blob-fetcher.ts';
+import type { BlobRequest } from '../../src/ports.ts';
 import { createParts } from '../parts.ts';
 
 const blobOf = (index: number): Cid => cidOf(encodeCbor(index));
@@ -12,11 +13,13 @@ const blobOf = (index: number): Cid => cidOf(encodeCbor(index));
 function createFetcher() {
   const underWay = new Map<Cid, (bytes: Uint8Array) => void>();
   const events: ReplicaEvent[] = [];
+  const requests: BlobRequest[] = [];
   const fetcher = new BlobFetcher({
     storage: { getBlob: async () => undefined, putBlob: async () => undefined },
     transport: {
-      fetchBlob: (blob, _, cancellation) =>
+      fetchBlob: (blob, request, cancellation) =>
         new Promise<Uint8Array | undefined>((resolve) => {
+          requests.push(request);
           underWay.set(blob, resolve);
           cancellation.onCancel(() => {
             underWay.delete(blob);
@@ -37,7 +40,7 @@ function createFetcher() {
     underWay.get(blobOf(index))?.(new Uint8Array(1));
     underWay.delete(blobOf(index));
   };
-  return { fetcher, underWay, events, want, rest, serve };
+  return { fetcher, underWay, requests, events, want, rest, serve };
 }
 
 test('BlobFetcher keeps half of its places for what goes first, however many strangers there are (G6)', async () => {
@@ -124,5 +127,20 @@ test('BlobFetcher tells of a blob that nobody has after some seconds, not after 
     t.mock.timers.tick(1_000);
   }
   assert.deepEqual(events, [{ kind: 'blob', blob, outcome: 'unavailable' }]);
+  fetcher.stop();
+});
+
+test('BlobFetcher waits for a large delta for as long as it keeps arriving', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const { fetcher, underWay, requests, want, rest } = createFetcher();
+  want(0, 'first');
+  await rest();
+  for (let minutes = 1; minutes <= 60; minutes++) {
+    t.mock.timers.tick(60_000);
+    requests[0]?.onProgress?.({ size: 1.7e9, bytesHere: minutes * 25e6, bytesFrom: new Map() });
+  }
+  assert.equal(underWay.size, 1);
+  t.mock.timers.tick(fetchGiveUpMs.first + 1);
+  assert.equal(underWay.size, 0);
   fetcher.stop();
 });

@@ -122,7 +122,7 @@ export class SimulatedEngine implements ParametersPort, TrainerPort {
 
   readonly validate: ParametersPort['validate'] = (bytes, announced) =>
     this.#life.answer(callMs, () =>
-      this.#setting.mutant?.trustsDeltas || this.#setting.reader.isValid(bytes, announced)
+      this.#setting.mutant?.trustsDeltas || this.#setting.reader.isValid(bytes as Uint8Array, announced)
         ? { valid: true }
         : { valid: false, reason: 'does not match its announcement' },
     );
@@ -132,7 +132,7 @@ export class SimulatedEngine implements ParametersPort, TrainerPort {
     return this.#life.answer(
       drawMs(this.#setting.scenario.execution, random) * (traits.executeFactor ?? 1),
       () => {
-        this.#blobs = blobs;
+        this.#blobs = blobs as ReadonlyMap<Cid, Uint8Array>;
         return this.trainer.execute(execution);
       },
     );
@@ -142,7 +142,7 @@ export class SimulatedEngine implements ParametersPort, TrainerPort {
     this.#change(() => {
       const block = this.blocks.get(execution);
       assert(block?.id === id, 'G2: a block is applied with its own execution');
-      this.#blobs = blobs;
+      this.#blobs = blobs as ReadonlyMap<Cid, Uint8Array>;
       this.trainer.apply(block, own, carried);
       this.#setting.trace?.note(this.#peer.index, 'apply', block.height);
     });
