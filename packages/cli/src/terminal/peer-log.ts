@@ -1,9 +1,8 @@
 /** A peer without a terminal: a line a minute about rounds and work, and one for each event that matters. */
 import { minute } from '@murmuration/base';
 import type { PeerEvent, PeerStatus } from '@murmuration/peer';
-import { downloadInWords } from '../words/download-in-words.ts';
+import { downloadLine } from '../words/download-in-words.ts';
 import { EventWords } from '../words/event-words.ts';
-import { runPartInWords } from '../words/run-part-in-words.ts';
 import { lacksMembers, statusLine } from '../words/status-rows.ts';
 import type { LiveOutput } from './live-view.ts';
 import { createLogLines } from './log-lines.ts';
@@ -51,9 +50,8 @@ export function createPeerLog({
     show(event: PeerEvent) {
       if (event.kind === 'status') status = event.status;
       if (event.kind === 'reading') reading = readingLine(event);
-      if (event.kind === 'fetching')
-        reading = `fetching the ${runPartInWords(event.what)}: ${downloadInWords(event)}`;
-      if (event.kind === 'documents' || event.kind === 'opened') reading = undefined;
+      if (event.kind === 'fetching' || event.kind === 'downloading') reading = downloadLine(event);
+      if (['documents', 'opened', 'installed'].includes(event.kind)) reading = undefined;
       // Logs are passed on: they hold no text of the owner's.
       const news = words.of(event.kind === 'documents' ? { ...event, beginning: '' } : event);
       const isFirst = event.kind === 'certified' && !hasRounds;

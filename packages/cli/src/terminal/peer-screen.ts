@@ -3,9 +3,9 @@
  * which grow in place, and where the peer is.
  */
 import type { PeerEvent, PeerStatus } from '@murmuration/peer';
-import { downloadInWords } from '../words/download-in-words.ts';
+import { type DownloadEvent, downloadName, downloadParts, percentOf } from '../words/download-in-words.ts';
 import { EventWords } from '../words/event-words.ts';
-import { peersInWords, shortName } from '../words/peer-names.ts';
+import { shortName } from '../words/peer-names.ts';
 import { runPartInWords } from '../words/run-part-in-words.ts';
 import { type StatusRow, statusRows } from '../words/status-rows.ts';
 import { layRows } from './lay-rows.ts';
@@ -29,7 +29,7 @@ export function createPeerScreen({ date = () => new Date(), ...init }: PeerScree
   const view = createLiveView({ ...init, indent: timeWidth });
   const words = new EventWords({ now, nameOf: shortName });
   let status: PeerStatus | undefined;
-  let download: StatusRow | undefined;
+  let download: readonly StatusRow[] = [];
   let reading: StatusRow | undefined;
   let certifiedMs: number | undefined;
   let roundsSince = '';
@@ -53,7 +53,8 @@ export function createPeerScreen({ date = () => new Date(), ...init }: PeerScree
     const passedMs = certifiedMs === undefined ? undefined : now() - certifiedMs;
     const rows = [
       ...(status ? statusRows(status, passedMs) : []),
-      ...[reading, download].filter((row) => row !== undefined),
+      ...(reading ? [reading] : []),
+      ...download,
     ];
     view.show([
       ...(rounds ? wrapLine(`${roundsSince}  ${rounds}`, columns, timeWidth) : []),
@@ -64,11 +65,9 @@ export function createPeerScreen({ date = () => new Date(), ...init }: PeerScree
   function note(event: PeerEvent): void {
     if (event.kind === 'certified') certifiedMs = now();
     if (event.kind === 'status') status = event.status;
-    if (event.kind === 'downloading') download = downloadRow(event);
-    if (event.kind === 'waiting') download = { name: 'fetching', parts: [runPartInWords(event.for)] };
-    if (event.kind === 'fetching')
-      download = { name: 'fetching', parts: [runPartInWords(event.what), downloadInWords(event)] };
-    if (['installed', 'reading', 'documents', 'opened'].includes(event.kind)) download = undefined;
+    if (event.kind === 'downloading' || event.kind === 'fetching') download = downloadRows(event);
+    if (event.kind === 'waiting') download = [{ name: 'fetching', parts: [runPartInWords(event.for)] }];
+    if (['installed', 'reading', 'documents', 'opened'].includes(event.kind)) download = [];
     if (event.kind === 'reading')
       reading =
         event.doneBytes < event.totalBytes
@@ -95,12 +94,13 @@ export function createPeerScreen({ date = () => new Date(), ...init }: PeerScree
   };
 }
 
-const downloadRow = ({
-  round,
-  bytes,
-  size,
-  sources,
-}: Extract<PeerEvent, { kind: 'downloading' }>): StatusRow => ({
-  name: 'fetching',
-  parts: [`state of round ${round}`, downloadInWords({ bytes, size }), `from ${peersInWords(sources)}`],
-});
+const barWidth = 30;
+
+function downloadRows(event: DownloadEvent): readonly StatusRow[] {
+  const filled = Math.floor((barWidth * event.bytes) / Math.max(1, event.size));
+  const bar = `[${'#'.repeat(filled).padEnd(barWidth, '-')}] ${percentOf(event)}`;
+  return [
+    { name: 'fetching', parts: [`${downloadName(event)} ${bar}`] },
+    { name: '', parts: downloadParts(event) },
+  ];
+}

@@ -1,5 +1,34 @@
-import { formatBytes } from './format.ts';
+import { second } from '@murmuration/base';
+import type { PeerEvent } from '@murmuration/peer';
+import { formatBytes, formatDuration } from './format.ts';
+import { peersInWords } from './peer-names.ts';
+import { runPartInWords } from './run-part-in-words.ts';
 
-/** `12.0 MB of 146 MB, 8 %`. */
-export const downloadInWords = ({ bytes, size }: { readonly bytes: number; readonly size: number }): string =>
-  `${formatBytes(bytes)} of ${formatBytes(size)}, ${Math.floor((100 * bytes) / Math.max(1, size))} %`;
+export type DownloadEvent = Extract<PeerEvent, { kind: 'fetching' | 'downloading' }>;
+
+/** What is being downloaded. */
+export const downloadName = (event: DownloadEvent): string =>
+  event.kind === 'fetching' ? runPartInWords(event.what) : `state of round ${event.round}`;
+
+export const percentOf = ({ bytes, size }: DownloadEvent): string =>
+  `${Math.floor((100 * bytes) / Math.max(1, size))} %`;
+
+/** Bytes, rate, time left and sources, as far as they are known. */
+export const downloadParts = ({
+  bytes,
+  size,
+  sources,
+  bytesPerSecond,
+  secondsLeft,
+}: DownloadEvent): string[] => [
+  `${formatBytes(bytes)} of ${formatBytes(size)}`,
+  ...(bytesPerSecond ? [`${formatBytes(bytesPerSecond)}/s`] : []),
+  ...(secondsLeft ? [`${formatDuration(secondsLeft * second)} left`] : []),
+  ...(sources ? [`from ${peersInWords(sources)}`] : []),
+];
+
+/** The same as one line of a log. */
+export function downloadLine(event: DownloadEvent): string {
+  const [bytes, ...others] = downloadParts(event);
+  return `fetching the ${downloadName(event)}: ${[bytes, percentOf(event), ...others].join(', ')}`;
+}
