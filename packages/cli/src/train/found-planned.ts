@@ -12,6 +12,7 @@ import { CliError } from '../errors.ts';
 import { adamw, errorFeedback, rank, unknownData, warmupRounds } from './defaults.ts';
 import { type ModelSize, planRun } from './plan.ts';
 import { printPlan } from './print-plan.ts';
+import { whyPrivate } from './terms/private-data.ts';
 import { privateLot, type Terms, termsOf } from './terms/terms.ts';
 import { givenOf, type TrainOptions } from './terms/train-options.ts';
 
@@ -66,7 +67,7 @@ export async function foundPlanned(model: string, typed: TrainOptions, command: 
     model: size,
     role: roleIn(options),
     // All peers see the settings, so with differential privacy they must not follow from the data.
-    data: data && !isPrivate ? data : unknownData,
+    data: data && !(await whyPrivate(options)) ? data : unknownData,
     threads: options.threads ?? Math.max(1, Math.floor(machineCores() / 2)),
     given: { ...(isPrivate && privateLot), ...given },
   });

@@ -54,7 +54,7 @@ test('balanced counts data or an example table, and never private data', async (
   ];
   writeFileSync(declared, '[columns]\n');
   const balanced = async (options: object) =>
-    Object.fromEntries(await balancedWeights(table, options as TrainOptions));
+    Object.fromEntries(await balancedWeights(table, { store: folder, ...options } as TrainOptions));
   const privacy = { epsilon: 8, delta: 1e-6, unit: 'row' };
   assert.deepEqual(await balanced({ data: [cohort] }), { healthy: 0.53, sick: 10 });
   assert.deepEqual(await balanced({ data: [cohort], schema: example, privacy }), { healthy: 0.67, sick: 2 });
@@ -62,6 +62,9 @@ test('balanced counts data or an example table, and never private data', async (
   await assert.rejects(balanced({ data: [cohort], askPrivacy: { asked: privacy } }), /private data/);
   await assert.rejects(balanced({ schema: declared }), /no --data/);
   await assert.rejects(balanced({ data: [write('well.csv', 9, 0)] }), /no sample of "sick"/);
+  await assert.rejects(balanced({ data: [cohort], schema: cohort, privacy }), /private data/);
+  writeFileSync(join(folder, 'policy.toml'), 'privacy = "epsilon=8,delta=1e-6,unit=row"\n');
+  await assert.rejects(balanced({ data: [cohort], schema: declared }), /policy\.toml requires differential/);
 });
 
 test('balanced counts the targets of arrays', async (t) => {
@@ -72,6 +75,7 @@ test('balanced counts the targets of arrays', async (t) => {
   writeFileSync(join(folder, `${name}.npy`), npyFile('<f4', [5, ...sample], bytesOf(values)));
   writeFileSync(join(folder, 'targets.npy'), npyFile('<i4', [5], bytesOf(Int32Array.of(0, 0, 1, 0, 0))));
   const weights = await balancedWeights({ ...table, data: { kind: 'arrays' } }, {
+    store: folder,
     data: [folder],
   } as TrainOptions);
   assert.deepEqual(Object.fromEntries(weights), { 0: 0.63, 1: 2.5 });

@@ -3,6 +3,7 @@ import { countClasses, type RunModel } from '@murmuration/run';
 import { type NamedWeights, weightedClassesOf, weightsRefusal } from '../../commands/class-weights.ts';
 import { settledDataPaths } from '../../commands/data-paths.ts';
 import { dataSettingsIn } from '../../commands/options.ts';
+import { exampleTableOf, whyPrivate } from '../terms/private-data.ts';
 import type { TrainOptions } from '../terms/train-options.ts';
 
 /** All peers see the weights, so they do not give the exact counts away. */
@@ -12,14 +13,16 @@ const remedy =
   'Give weights by class, such as sick=9, or pass an example table that all peers may know as --schema.';
 
 /** The founder's data unless they are private, or else an example table. */
-async function countedPaths({ data, schema, privacy, askPrivacy }: TrainOptions): Promise<readonly string[]> {
-  if (data && !privacy && !askPrivacy) return settledDataPaths(data);
-  const { declaresSchema } = await import('@murmuration/datasets');
-  const [example] = schema === undefined ? [] : settledDataPaths([schema], '--schema');
-  if (example !== undefined && !(await declaresSchema(example))) return [example];
+async function countedPaths(options: TrainOptions): Promise<readonly string[]> {
+  const { data } = options;
+  const ofData = data && (await whyPrivate(options));
+  if (data && !ofData) return settledDataPaths(data);
+  const example = await exampleTableOf(options);
+  const reason = example === undefined ? ofData : await whyPrivate(options, example);
+  if (example !== undefined && !reason) return [example];
   throw weightsRefusal(
-    data
-      ? `balanced would show all peers the class frequencies of private data, without noise. ${remedy}`
+    reason
+      ? `balanced would show all peers the class frequencies of private data, without noise: ${reason}. ${remedy}`
       : `balanced needs data to count, and there is no --data. ${remedy}`,
   );
 }

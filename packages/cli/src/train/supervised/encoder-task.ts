@@ -3,15 +3,14 @@ import { settledDataPaths } from '../../commands/data-paths.ts';
 import { frozenBitsOf } from '../../commands/init-options.ts';
 import { dataSettingsIn } from '../../commands/options.ts';
 import { resolveModel, trainingUse } from '../../commands/resolve-model.ts';
-import { CliError } from '../../errors.ts';
 import { printable } from '../../terminal/text-width.ts';
 import { counted } from '../../words/format.ts';
+import { exampleTableOf } from '../terms/private-data.ts';
 import type { TrainOptions } from '../terms/train-options.ts';
 import { encoderDefaults } from './recipes.ts';
+import { refusal } from './refusal.ts';
 import { labelRow, schemaOf } from './table-schema.ts';
 import type { TaskMaker } from './task.ts';
-
-const refusal = (message: string): CliError => new CliError(message, { code: 'bad-option' });
 
 const unitOf = ({ privacy }: TrainOptions): string | undefined => (privacy ? privacy.unit : undefined);
 
@@ -36,11 +35,10 @@ async function textColumnOf(
   options: TrainOptions,
   label: { name: string; classes: string[] },
 ): Promise<string> {
-  const { declaresSchema, encodeTable, findTextColumn } = await import('@murmuration/datasets');
+  const { encodeTable, findTextColumn } = await import('@murmuration/datasets');
   const settings = dataSettingsIn(options);
-  const [file] = options.schema === undefined ? [] : settledDataPaths([options.schema], '--schema');
-  const example = file === undefined || (await declaresSchema(file)) ? undefined : [file];
-  const table = options.data ?? example;
+  const example = await exampleTableOf(options);
+  const table = options.data ?? (example && [example]);
   if (!table) return settings.field ?? encoderDefaults.column;
   const [paths, unit] = [settledDataPaths(table), unitOf(options)];
   const name = await findTextColumn(paths, { label: label.name, field: settings.field, unit });

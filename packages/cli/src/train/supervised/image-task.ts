@@ -10,19 +10,16 @@ import { settledDataPaths } from '../../commands/data-paths.ts';
 import { frozenBitsOf } from '../../commands/init-options.ts';
 import { dataSettingsIn } from '../../commands/options.ts';
 import { trainingRequest } from '../../commands/training-options.ts';
-import { CliError } from '../../errors.ts';
 import { printError } from '../../print-error.ts';
 import { printable } from '../../terminal/text-width.ts';
 import { counted } from '../../words/format.ts';
 import { classesInWords } from '../../words/samples-in-words.ts';
 import type { StatusRow } from '../../words/status-rows.ts';
+import { whyPrivate } from '../terms/private-data.ts';
 import type { TrainOptions } from '../terms/train-options.ts';
 import { recipes } from './recipes.ts';
+import { refusal } from './refusal.ts';
 import type { Task, TaskMaker } from './task.ts';
-
-const refusal = (message: string): CliError => new CliError(message, { code: 'bad-option' });
-
-const isPrivate = ({ privacy, askPrivacy }: TrainOptions): boolean => Boolean(privacy || askPrivacy);
 
 interface Classes {
   readonly names: readonly string[];
@@ -31,15 +28,18 @@ interface Classes {
 }
 
 /** `declared` names count before `found` ones. Refuses what the founder's own peer would refuse, before there is a run. */
-function settleClasses(
+async function settleClasses(
   declared: readonly string[] | undefined,
   found: readonly string[] | undefined,
   images: ImageClasses | undefined,
   options: TrainOptions,
-): Classes {
+): Promise<Classes> {
   const remedy = 'List the classes of all peers with --classes, such as --classes benign,malignant.';
-  if (!declared && isPrivate(options))
-    throw refusal(`Cannot take class names from private data: all peers would see them. ${remedy}`);
+  const reason = !declared && options.data && (await whyPrivate(options));
+  if (reason)
+    throw refusal(
+      `Cannot take class names from private data: ${reason}, and all peers would see them. ${remedy}`,
+    );
   const names = declared ?? found;
   if (!names) throw refusal(`Cannot name the classes: there is no --data. ${remedy}`);
   if (!classesSchema.safeParse(names).success)
@@ -63,7 +63,7 @@ function classesRow({ names, areFound }: Classes, { json }: TrainOptions): Statu
 async function cnnTask(images: ImageClasses | undefined, options: TrainOptions): Promise<Task> {
   const { prepareTraining } = await import('@murmuration/autodiff');
   const { cnn } = await import('@murmuration/onnx');
-  const classes = settleClasses(options.classes, images?.names, images, options);
+  const classes = await settleClasses(options.classes, images?.names, images, options);
   const { model: graph, parameters } = prepareTraining(
     cnn(classes.names.length, createRandom(freshNonce())),
     {
@@ -94,7 +94,12 @@ function stepFor({ model: { graph } }: FileModel, options: TrainOptions): Partia
   const batch = graph.graph.inputs.find(({ name }) => name === 'targets')?.shape?.[0];
   if (typeof batch !== 'number') return {};
   const { usual, private: noised } = recipes.pretrained;
-  const wanted = { batch: 1, accumulate: 1, ...usual, ...(isPrivate(options) && noised) };
+  const wanted = {
+    batch: 1,
+    accumulate: 1,
+    ...usual,
+    ...((options.privacy || options.askPrivacy) && noised),
+  };
   const accumulate = Math.ceil((wanted.batch * wanted.accumulate) / batch);
   return { batch, accumulate: options.accumulate > 1 ? options.accumulate : accumulate };
 }
@@ -127,7 +132,7 @@ async function fileTask(
   const classes =
     count === undefined
       ? undefined
-      : settleClasses(
+      : await settleClasses(
           options.classes ?? (data.kind === 'arrays' ? data.classes : undefined),
           options.data && namesFor(count, images?.names ?? listed),
           images,

@@ -1,33 +1,16 @@
 /** Where the schema of a new run comes from. All peers see it, so it never comes from private data. */
 import { namesInWords, type TableLabel } from '@murmuration/base';
 import type { TableSchema } from '@murmuration/datasets';
-import { whyBudgetProtects, whyPolicyProtects } from '@murmuration/peer';
 import { settledDataPaths } from '../../commands/data-paths.ts';
 import { dataSettingsIn } from '../../commands/options.ts';
-import { CliError } from '../../errors.ts';
 import type { StatusRow } from '../../words/status-rows.ts';
+import { exampleTableOf, whyPrivate } from '../terms/private-data.ts';
 import type { TrainOptions } from '../terms/train-options.ts';
-
-const refusal = (message: string): CliError => new CliError(message, { code: 'bad-option' });
+import { refusal } from './refusal.ts';
 
 const remedy =
   'Pass --schema FILE with a declared schema, or with an example table that all peers may know. ' +
   '`murmur data show TABLE --label COLUMN` prints a schema to edit.';
-
-/** Why the table that the schema would be inferred from is private: `--data`, or the example table `file`. */
-async function whyPrivate(options: TrainOptions, file: string | undefined): Promise<string | undefined> {
-  const { declaresSchema, tableFilesIn } = await import('@murmuration/datasets');
-  if (file !== undefined && (await declaresSchema(file))) return undefined;
-  const data = settledDataPaths(options.data ?? []);
-  const source = file === undefined ? data : [file];
-  // A file is listed once, under whatever names it is given.
-  const isOwn =
-    tableFilesIn([...data, ...source]).length < tableFilesIn(data).length + tableFilesIn(source).length;
-  if (isOwn && (options.privacy || options.askPrivacy?.asked))
-    return 'the run trains on it with differential privacy';
-  const byPolicy = isOwn ? whyPolicyProtects(options.store) : undefined;
-  return byPolicy ?? (options.privacy === false ? undefined : whyBudgetProtects(source));
-}
 
 /** From `--schema`, or else from `--data`. Throws `CliError` `bad-option` if that would disclose private data. */
 export async function schemaOf(options: TrainOptions): Promise<TableSchema & { readonly label: TableLabel }> {
@@ -42,7 +25,9 @@ export async function schemaOf(options: TrainOptions): Promise<TableSchema & { r
   const [file] = options.schema === undefined ? [] : settledDataPaths([options.schema], '--schema');
   if (file === undefined && !options.data)
     throw refusal(`The run needs a schema, and there is no --data to infer it from. ${remedy}`);
-  const reason = await whyPrivate(options, file);
+  const example = await exampleTableOf(options);
+  const isDeclared = file !== undefined && example === undefined;
+  const reason = isDeclared ? undefined : await whyPrivate(options, example);
   if (reason !== undefined)
     throw refusal(
       `Cannot infer the schema from ${file ?? '--data'}: ${reason}, and all peers would see its categories and scaling without noise. ${remedy}`,

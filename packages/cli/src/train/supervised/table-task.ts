@@ -2,10 +2,10 @@ import { createRandom, type SettingsOf } from '@murmuration/base';
 import { freshNonce } from '@murmuration/peer';
 import { settledDataPaths } from '../../commands/data-paths.ts';
 import { dataSettingsIn } from '../../commands/options.ts';
-import { CliError } from '../../errors.ts';
 import { printError } from '../../print-error.ts';
 import { printable } from '../../terminal/text-width.ts';
 import { counted } from '../../words/format.ts';
+import { refusal } from './refusal.ts';
 import { labelRow, schemaOf } from './table-schema.ts';
 import type { TaskMaker } from './task.ts';
 
@@ -15,11 +15,10 @@ export const tableTask: TaskMaker = async (model, options) => {
   const { columns, label, leftOut } = await schemaOf(options);
   const left = leftOut.map(({ name, reason }) => printable(`${name || 'unnamed'} (${reason})`));
   if (columns.length === 0)
-    throw new CliError(
+    throw refusal(
       `Cannot train on this table: it has no column of numbers or categories beside the label. ` +
         (left.length > 0 ? `Left out: ${left.join(', ')}. ` : '') +
         'Declare the columns with --schema, or name an encoder for text: murmur train MODEL --data FILE --label COLUMN.',
-      { code: 'bad-option' },
     );
   const data: SettingsOf<'table'> = { kind: 'table', columns: [...columns], label };
   if (options.data) {
