@@ -7,6 +7,7 @@ import { type Cell, categoryKeyOf, type DecimalMark, isMissing, numberOf } from 
 export class ColumnProfile {
   /** Cells that are not missing. */
   count = 0;
+  hasMissing = false;
   /** The first spelling of each value, until there are too many for categories. */
   readonly distinct: Map<string, Cell> = new Map();
   /** Evenly spaced cells, and their numbers or NaN. */
@@ -15,7 +16,10 @@ export class ColumnProfile {
   #stride = 1;
 
   add(cell: Cell, mark: DecimalMark): void {
-    if (isMissing(cell)) return;
+    if (isMissing(cell)) {
+      this.hasMissing = true;
+      return;
+    }
     if (this.distinct.size <= inferredCategoriesMax && !this.#seen.has(cell)) {
       this.#seen.add(cell);
       const key = categoryKeyOf(cell);
@@ -42,10 +46,15 @@ export class ColumnProfile {
     return this.sample.filter(({ cell }) => pattern.test(String(cell))).length / this.sample.length;
   }
 
-  /** Numbers in their order, then names in theirs, so that the order of the rows does not show. */
+  /**
+   * Numbers in their order, then names in theirs, so that the order of the rows does not show. Codes keep their leading
+   * zeros, since an export compares text.
+   */
   get names(): string[] {
     const names = Array.from(this.distinct, ([key, cell]) =>
-      typeof cell === 'number' || /^[-+\d.,]+$/.test(cell) ? key : cell.normalize('NFC').replace(/\s+/g, ' '),
+      typeof cell === 'number' || /^(?!0\d+$)[-+\d.,]+$/.test(cell)
+        ? key
+        : cell.normalize('NFC').replace(/\s+/g, ' '),
     );
     return names.sort(
       (one, other) => Number(one) - Number(other) || (foldName(one) < foldName(other) ? -1 : 1),
@@ -69,6 +78,10 @@ function scalingOf(numbers: readonly number[]): { readonly center: number; reado
 /** The row numbers that pandas, R and spreadsheets write. */
 export const isIndexName = (name: string): boolean =>
   /^(|unnamed: \d+|__index_level_\d+__|index|level_0|row|\.\.\.1|#|n[or]\.?)$/i.test(name);
+
+/** Whether a first cell may begin a row of totals. */
+export const namesTotals = (cell: Cell | undefined): boolean =>
+  /^((grand |sub)?totals?|sum|summe|gesamt|average):?$/i.test(String(cell));
 
 /** `PatientID` as `patient id`. */
 const wordsOf = (name: string): string =>
@@ -107,7 +120,8 @@ export function columnOf(name: string, profile: ColumnProfile): TableColumn | st
   if (count === 0) return 'empty';
   if (profile.shareOf(date) > 0.8 || (profile.isNumeric && distinct.size > 2 && dateName.test(wordsOf(name))))
     return 'date';
-  if (distinct.size === 1) return 'constant';
+  // A checkbox has one value or none.
+  if (distinct.size === 1 && !profile.hasMissing) return 'constant';
   if (profile.isNumeric)
     return areSerialNumbers(profile.numbers)
       ? 'identifier'

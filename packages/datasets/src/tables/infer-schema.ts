@@ -1,9 +1,9 @@
 /** The schema that a table's own rows suggest. */
 import { type ClassMap, EngineError, type TableColumn, type TableLabel } from '@murmuration/base';
-import { ColumnProfile, columnOf, labelOf } from './column-types.ts';
+import { ColumnProfile, columnOf, labelOf, namesTotals } from './column-types.ts';
 import { classRenamer } from './label-encoding.ts';
 import { type Notation, readRows } from './read-rows.ts';
-import { columnKeyOf } from './sheet.ts';
+import { type Cells, columnKeyOf } from './sheet.ts';
 
 export interface SchemaOptions {
   /** The column to predict. */
@@ -44,11 +44,18 @@ export async function inferSchema(paths: readonly string[], options: SchemaOptio
       const at = name === '' ? header.names.indexOf(name) : header.indexOf(name);
       return { ...column, at, mark: (header.notations[at] as Notation).mark, isLabel: key === labelKey };
     });
+    const add = (cells: Cells): void => {
+      for (const { profile, at, mark, isLabel } of columns)
+        profile.add(isLabel ? renamed(cells[at] ?? '') : (cells[at] ?? ''), mark);
+    };
+    // A last row of totals must not become a category, or it would pass as a sample.
+    let held: Cells | undefined;
     return {
       malformed: () => undefined,
       row(cells) {
-        for (const { profile, at, mark, isLabel } of columns)
-          profile.add(isLabel ? renamed(cells[at] ?? '') : (cells[at] ?? ''), mark);
+        if (held) add(held);
+        held = namesTotals(cells[0]) ? cells : undefined;
+        if (!held) add(cells);
       },
     };
   });

@@ -10,7 +10,7 @@ import { unitFieldOf } from '../batches/unit-samples.ts';
 import { tableCellsMax } from '../defaults.ts';
 import { noUnitInWords, readUnit } from '../split/unit-value.ts';
 import { type Cell, categoryKeyOf, isMissing } from './cells.ts';
-import { isIndexName } from './column-types.ts';
+import { isIndexName, namesTotals } from './column-types.ts';
 import { type EncodingContext, encodingOf, type InputPart } from './encodings.ts';
 import { labelEncodingOf } from './label-encoding.ts';
 import { type Notation, type RowTaker, readRows, type TableHeader } from './read-rows.ts';
@@ -30,8 +30,6 @@ export interface EncodedTable {
   /** Present with a privacy unit. */
   readonly marks: RowMarks | undefined;
 }
-
-const totals = /^((grand |sub)?totals?|sum|summe|gesamt|average):?$/i;
 
 function columnsOf(parts: readonly InputPart[], rows: number): readonly Column[] {
   return Array.from(
@@ -104,7 +102,7 @@ export async function encodeTable(
       malformed: (problem, row) => problems.malformed({ source, row }, problem),
       row(cells, row) {
         // In a regression, the sum of the labels would pass as a label.
-        if (!classes && !positions.includes(0) && totals.test(String(cells[0])))
+        if (!classes && !positions.includes(0) && namesTotals(cells[0]))
           return problems.malformed({ source, row }, 'it is a row of totals');
         const invalid = [];
         for (const [index, encoding] of encodings.entries()) {

@@ -67,6 +67,29 @@ test('inferSchema makes a regression of many numbers, and needs declared classes
   assert.deepEqual((await inferSchema(paths, { label: 'site', classes })).label, { name: 'site', classes });
 });
 
+const inferredOf = (t: TestContext, rows: readonly string[], last = '') => {
+  const lines = Array.from({ length: 60 }, (_, row) => `${rows[row % rows.length]},${row % 29}.5\n`);
+  return inferSchema([saved(t, 'a.csv', `value,cost\n${lines.join('')}${last}`)], { label: 'cost' });
+};
+const categories = (...names: string[]) => [{ name: 'value', type: 'category', categories: names }];
+
+test('inferSchema keeps a column that has one value or none', async (t) => {
+  assert.deepEqual((await inferredOf(t, ['x', ''])).columns, categories('x'));
+  assert.deepEqual((await inferredOf(t, ['+', '-'])).columns, categories('+'));
+  assert.deepEqual((await inferredOf(t, ['1', ''])).columns, [
+    { name: 'value', type: 'number', center: 1, scale: 1 },
+  ]);
+});
+
+test('inferSchema keeps the leading zeros of codes', async (t) => {
+  assert.deepEqual((await inferredOf(t, ['07', '12', 'ICU'])).columns, categories('07', '12', 'ICU'));
+});
+
+test('inferSchema takes no category from a last row of totals', async (t) => {
+  const { columns } = await inferredOf(t, ['average', 'good'], 'Total,870\n');
+  assert.deepEqual(columns, categories('average', 'good'));
+});
+
 test('readSchema reads what formatSchema prints, also as PowerShell saves it', async (t) => {
   const schema = await readSchema(saved(t, 'a.csv', cohort), { label: 'outcome' });
   const path = saved(t, 'schema.txt', Buffer.from(`\ufeff${formatSchema(schema)}`, 'utf16le'));
