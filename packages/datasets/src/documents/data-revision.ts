@@ -7,7 +7,8 @@ import { folderDepthMax, listedAtOnce } from '../defaults.ts';
 import { outputFolderReason, passedOverReason } from './passed-over.ts';
 
 /** Files that a peer or its owner may write beside the data: logs, exports and TensorBoard events. */
-const outputName = /\.(log|onnx|onnx\.data|gguf|safetensors|partial)$|^nohup\.out$|^events\.out\.tfevents\./i;
+const outputName =
+  /\.(log|onnx|onnx\.data|gguf|safetensors|partial|tokenizer|card\.md(\.new)?)$|^nohup\.out$|^events\.out\.tfevents\./i;
 
 function orNone(stat: () => Stats | undefined): Stats | undefined {
   try {

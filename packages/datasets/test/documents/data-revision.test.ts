@@ -40,6 +40,7 @@ test('dataRevision ignores what a peer writes among its data, and findFiles does
   write(folder, 'peer/key', 'peer/ledger.sqlite', 'model/config.json', 'model/model.safetensors');
   assert.deepEqual(findFiles([folder]).files, [join(folder, 'a.txt')]);
   write(folder, 'ledger/spent', 'peer.log', 'model.onnx', '.a.txt.swp', '~$a.xlsx', 'events.out.tfevents.1');
+  write(folder, 'model.card.md', 'model.tokenizer/tokenizer.json');
   symlinkSync(folder, join(folder, 'loop'), 'junction');
   assert.equal(await revision(), before);
 });
