@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { createPage } from '@murmuration/page';
-import { createPeer, metricCurve, type PeerEvent } from '@murmuration/peer';
+import { createPeer, keptReports, metricCurve, type PeerEvent } from '@murmuration/peer';
 import { evaluate, exportModel, found } from '@murmuration/run';
 import { openStore } from '@murmuration/store';
 import { classifier, writeSamples } from './tiny-classifier.ts';
@@ -91,6 +91,18 @@ describe('a classifier that has trained for two rounds', { timeout: 240_000 }, (
       card,
     );
     assert.doesNotMatch(card, /bits per byte/);
+  });
+
+  test('has those of the exported round in its card, though the peer evaluated only an earlier one', async () => {
+    const expected = await exportedCard();
+    const store = openStore({ directory });
+    for (const [key, set] of [['held-out-reports'], [`set-reports:${other}`, other]] as const) {
+      const earlier = keptReports(store, set).filter(({ round }) => round < 2);
+      assert.notEqual(earlier.length, 0);
+      store.putSetting(key, new TextEncoder().encode(JSON.stringify(earlier)));
+    }
+    store.close();
+    assert.equal(await exportedCard(), expected);
   });
 
   test('has none in its card once its data are protected', async () => {

@@ -102,6 +102,7 @@ export {
   type MetricsReport,
   metricCurve,
   type RoundReport,
+  reportOf,
 } from './session/measured-metrics.ts';
 export {
   bestOf,

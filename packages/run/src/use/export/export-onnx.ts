@@ -11,6 +11,7 @@ import type { StateEvaluation } from '../../audit/evaluations-of.ts';
 import { noteFile } from '../../audit/note-file.ts';
 import { withOffline } from '../use-model.ts';
 import { writeCardFile } from './card-file.ts';
+import { cardMetrics } from './card-metrics.ts';
 import { onnxCard } from './model-card.ts';
 import { runFactsOf } from './run-facts.ts';
 
@@ -65,15 +66,17 @@ async function exportTokenizer(
 
 /** The card is beside the model, which so has no figures of this peer's data, and is the same on all peers. */
 async function exportCard(
-  { run, store, round }: OfflineRun,
+  offline: OfflineRun,
   path: string,
 ): Promise<Pick<ExportedFiles, 'card' | 'keptCard'>> {
+  const { run, store, round } = offline;
   const { runId } = store;
   if (run.data.kind === 'text' || !runId) return {};
   const [entry] = round === 0 ? [] : store.entries(round, 1);
   const stateRoot = entry ? textOf(readLedgerEntry(entry.bytes, runId).stateRoot, 'base16') : null;
   const facts = await runFactsOf(store.directory, { run, runId }, { height: round, stateRoot });
-  return writeCardFile(path, onnxCard(facts)) ? { card: path } : { keptCard: path };
+  const card = onnxCard({ ...facts, ...(await cardMetrics(offline)) });
+  return writeCardFile(path, card) ? { card: path } : { keptCard: path };
 }
 
 /**

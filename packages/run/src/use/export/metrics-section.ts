@@ -1,8 +1,8 @@
 /** The part of a model card with the metrics of a classifier or a regression. */
 import type { MetricsReport } from '@murmuration/peer';
 import { metricsInWords } from '../metrics-in-words.ts';
+import type { MeasuredMetrics } from './card-metrics.ts';
 import { inMarkdown, markdownTable } from './markdown.ts';
-import type { MeasuredMetrics } from './run-facts.ts';
 
 type Classification = NonNullable<MetricsReport['classification']>;
 

@@ -1,15 +1,11 @@
 import { type Cid, classNamesOf, type RunConfig, unitOf } from '@murmuration/base';
-import type { MeasuredRound, RoundReport } from '@murmuration/peer';
+import type { MeasuredRound } from '@murmuration/peer';
 import { type AskedPrivacy, meanLoss } from '@murmuration/protocol';
-import { openStore, type Store } from '@murmuration/store';
+import { openStore } from '@murmuration/store';
 import type { StateEvaluation } from '../../audit/evaluations-of.ts';
 import { readLog } from '../../audit/read-log.ts';
 import type { CertifiedModel, CommonModel } from '../common-model.ts';
-
-/** The metrics on the peer's validation split, or on the evaluation set with the name `set`. */
-export interface MeasuredMetrics extends RoundReport {
-  readonly set?: string;
-}
+import type { MeasuredMetrics } from './card-metrics.ts';
 
 /** What can be said in public of a run, up to some round: its ledger has all of it, and its link's secret is not there. */
 export interface RunFacts {
@@ -37,19 +33,10 @@ export interface RunFacts {
    * trains with noise keeps that to itself.
    */
   readonly heldOut: MeasuredRound | undefined;
-  /** Of a classifier or a regression, likewise; absent too in a run that requires differential privacy. */
+  /** Of a classifier or a regression after this very round; absent too in a run that requires differential privacy. */
   readonly metrics?: readonly MeasuredMetrics[];
   /** What members found on the run's evaluation sets, and whether founders released the state. */
   readonly evaluation?: StateEvaluation | undefined;
-}
-
-/** The newest report of each set that is of a trained round up to `height`. */
-async function metricsUpTo(store: Store, height: number): Promise<readonly MeasuredMetrics[]> {
-  const { evaluationSets, keptReports, savedConfig } = await import('@murmuration/peer');
-  return [undefined, ...evaluationSets(savedConfig(store).evaluate ?? [])].flatMap((set) => {
-    const report = keptReports(store, set?.path).findLast(({ round }) => round > 0 && round <= height);
-    return report ? [{ ...(set && { set: set.name }), ...report }] : [];
-  });
 }
 
 /** What the folder's peer has measured and heard: founders may have moved the end of the run. */
@@ -57,7 +44,7 @@ async function notesOf(
   directory: string,
   run: RunConfig,
   height: number,
-): Promise<Pick<RunFacts, 'heldOut' | 'metrics' | 'rounds' | 'evaluation'>> {
+): Promise<Pick<RunFacts, 'heldOut' | 'rounds' | 'evaluation'>> {
   const { hasHadPrivacy, knownEnd, measuredRounds } = await import('@murmuration/peer');
   const store = openStore({ directory, readOnly: true });
   try {
@@ -66,13 +53,7 @@ async function notesOf(
       : measuredRounds(store).findLast(({ round }) => round <= height);
     const { stateEvaluation } = await import('../../audit/evaluations-of.ts');
     const evaluation = stateEvaluation(store, run, height);
-    const metrics = hasHadPrivacy(store) || run.privacy?.asked ? [] : await metricsUpTo(store, height);
-    return {
-      heldOut,
-      ...(metrics.length > 0 && { metrics }),
-      rounds: run.trusted?.earlyStopping ? height : knownEnd(store, run).rounds,
-      evaluation,
-    };
+    return { heldOut, rounds: run.trusted?.earlyStopping ? height : knownEnd(store, run).rounds, evaluation };
   } finally {
     store.close();
   }

@@ -9,6 +9,8 @@ import { noteFile } from '../../audit/note-file.ts';
 import { RunError } from '../../errors.ts';
 import type { CertifiedModel, CommonModel } from '../common-model.ts';
 import { openCommonModel } from '../open-model.ts';
+import { withOffline } from '../use-model.ts';
+import { type CardMetrics, cardMetrics } from './card-metrics.ts';
 import { type FolderKind, modelCard } from './model-card.ts';
 import { type RunFacts, runFactsOf } from './run-facts.ts';
 import { checkPlace, writeWhole, writeWholeFolder } from './whole-folder.ts';
@@ -137,6 +139,18 @@ async function saveToFile(kind: FileKind, saving: Saving): Promise<void> {
   await writeWhole(saving.path, (file) => save(file, saving.checkpoint, ggufOptionsOf(saving)));
 }
 
+/** The newest model, and the metrics of a classifier, unless a running peer certifies a round while the engine opens. */
+async function newestOf(
+  common: CommonModel,
+  { directory, best, release }: SaveModelOptions,
+): Promise<{ readonly state: CertifiedModel; readonly measured?: CardMetrics }> {
+  if (!textColumnOf(common.run.data)) return { state: common.newest() };
+  return withOffline({ directory, best, release }, async (offline) => {
+    const state = common.newest();
+    return state.height === offline.round ? { state, measured: await cardMetrics(offline) } : { state };
+  });
+}
+
 /**
  * Writes the common model as it was after the newest certified round, into a folder with a page about it. Throws
  * `RunError` `store-exists` where the folder is not ours to replace, `not-text`, `no-checkpoint` for a run whose model
@@ -157,11 +171,11 @@ export async function saveModel(options: SaveModelOptions): Promise<SavedModel> 
   const common = await openCommonModel(directory, options);
   try {
     checkStateFits(path, common.run);
-    const state = common.newest();
+    const { state, measured } = await newestOf(common, options);
     const checkpoint = await checkpointOf(common, state, kind);
     const [usual, ...smaller] = storagesOf[kind];
     if (usual) checkWeightsFit(path, checkpoint, kind === 'onnx' ? usual : (storage ?? usual), smaller);
-    const facts = await runFactsOf(directory, common, state);
+    const facts = { ...(await runFactsOf(directory, common, state)), ...measured };
     const saving = { ...options, checkpoint, facts, context: textColumnOf(common.run.data)?.context };
     if (isFile(kind)) await saveToFile(kind, saving);
     else await saveToFolder(kind, saving);
