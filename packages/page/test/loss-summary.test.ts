@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { hear, nothingHeard } from '../browser/connection.ts';
-import { lossSummary } from '../browser/overview/loss-summary.ts';
+import { lossNames, lossSummary } from '../browser/overview/loss-summary.ts';
+import { wordsOf } from '../browser/words.ts';
 
 const bits = (round: number, value: number) => ({ round, loss: value * Math.LN2 });
 
@@ -29,6 +30,18 @@ test("lossSummary takes an observer's first evaluation set, in the unit of its l
     [{ set: 'scans', common: [{ round: 2, loss: 0.5 }], alone: [] }],
   );
   assert.deepEqual([summary?.set, summary?.latest], ['scans', 0.5]);
+});
+
+test('lossNames calls only the loss on the validation split a validation loss', () => {
+  const words = wordsOf('en');
+  assert.deepEqual(lossNames({ rounds: [0, 7] }, words), {
+    title: 'Validation loss',
+    latest: 'Validation loss, round 7',
+  });
+  assert.deepEqual(lossNames({ rounds: [0, 7], set: 'test.csv' }, words), {
+    title: 'Loss on test.csv',
+    latest: 'Loss on test.csv, round 7',
+  });
 });
 
 test('hear puts a loss before round 1 first, once, when it arrives after later ones', () => {

@@ -1,5 +1,5 @@
 import type { ViewProps } from '../view-props.ts';
-import type { LossSummary } from './loss-summary.ts';
+import { type LossSummary, lossNames } from './loss-summary.ts';
 
 interface Stat {
   readonly name: string;
@@ -37,10 +37,11 @@ function timeStat(props: ViewProps): Stat {
   return { name, value: time ?? '–', detail: time ? texts.now.atThisPace : texts.now.noEstimate };
 }
 
-function lossStat({ words: { texts, say, decimal, share, number } }: ViewProps, loss: LossSummary): Stat {
-  const { latest, change, rounds } = loss;
+function lossStat({ words }: ViewProps, loss: LossSummary): Stat {
+  const { texts, say, decimal, share } = words;
+  const { latest, change } = loss;
   return {
-    name: say(texts.now.lossAfter, { round: number(rounds.at(-1) ?? 0) }),
+    name: lossNames(loss, words).latest,
     value: decimal(latest),
     detail:
       change === undefined

@@ -2,7 +2,7 @@ import { useMemo } from 'preact/hooks';
 import type { ViewProps } from '../view-props.ts';
 import { Chart, type Curve } from '../views/chart.tsx';
 import type { Words } from '../words.ts';
-import type { LossSummary } from './loss-summary.ts';
+import { type LossSummary, lossNames } from './loss-summary.ts';
 
 function curvesOf({ set, values, start }: LossSummary, { texts, say, decimal }: Words): readonly Curve[] {
   const name = set === undefined ? texts.learning.heldOut : say(texts.learning.onSet, { set });
@@ -23,7 +23,7 @@ export function LossCard({
   return (
     <article class="loss">
       <div class="title">
-        <h2>{texts.now.loss}</h2>
+        <h2>{lossNames(loss, words).title}</h2>
         <span class="quiet">
           {heard.picture.run.unit === 'tokens' ? texts.learning.bitsPerByte : texts.learning.loss}
         </span>

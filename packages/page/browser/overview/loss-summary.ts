@@ -1,4 +1,5 @@
 import type { MeasuredRound, SetCurves } from '@murmuration/run';
+import type { Words } from '../words.ts';
 
 /** The shared model's validation loss; of text in bits per byte. */
 export interface LossSummary {
@@ -11,6 +12,17 @@ export interface LossSummary {
   readonly start?: number;
   /** Relative to `start`: -0.25 is a quarter lower. Absent until a trained model was evaluated. */
   readonly change?: number;
+}
+
+/** What the loss is called, alone and with its latest round. */
+export function lossNames(
+  { set, rounds = [] }: Partial<LossSummary> = {},
+  { texts: { now }, say, number }: Words,
+): { readonly title: string; readonly latest: string } {
+  const round = number(rounds.at(-1) ?? 0);
+  return set === undefined
+    ? { title: now.loss, latest: say(now.lossAfter, { round }) }
+    : { title: say(now.lossOn, { set }), latest: say(now.lossOnAfter, { set, round }) };
 }
 
 /** Absent before the first evaluation. */

@@ -85,6 +85,8 @@ export const ar: Texts = {
     untilConverged: 'حتى يتوقف تحسّن كل النظراء',
     lossAfter: 'خسارة التحقق، الجولة {round}',
     loss: 'خسارة التحقق',
+    lossOnAfter: 'الخسارة على {set}، الجولة {round}',
+    lossOn: 'الخسارة على {set}',
     lower: 'أقل من البداية بنسبة {share}',
     higher: 'أعلى من البداية بنسبة {share}',
     start: 'قبل التدريب: {loss}',

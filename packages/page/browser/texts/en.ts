@@ -90,6 +90,8 @@ export const en = {
     untilConverged: 'until no peer improves',
     lossAfter: 'Validation loss, round {round}',
     loss: 'Validation loss',
+    lossOnAfter: 'Loss on {set}, round {round}',
+    lossOn: 'Loss on {set}',
     lower: '{share} lower than at the start',
     higher: '{share} higher than at the start',
     start: 'before training: {loss}',

@@ -90,6 +90,8 @@ export const fr: Texts = {
     untilConverged: "jusqu'à ce qu'aucun pair ne progresse",
     lossAfter: 'Perte de validation, tour {round}',
     loss: 'Perte de validation',
+    lossOnAfter: 'Perte sur {set}, tour {round}',
+    lossOn: 'Perte sur {set}',
     lower: "{share} de moins qu'au départ",
     higher: "{share} de plus qu'au départ",
     start: "avant l'entraînement : {loss}",

@@ -81,6 +81,8 @@ export const hi: Texts = {
     untilConverged: 'जब तक किसी पीयर में सुधार होता है',
     lossAfter: 'वैलिडेशन लॉस, राउंड {round}',
     loss: 'वैलिडेशन लॉस',
+    lossOnAfter: '{set} पर लॉस, राउंड {round}',
+    lossOn: '{set} पर लॉस',
     lower: 'शुरुआत से {share} कम',
     higher: 'शुरुआत से {share} अधिक',
     start: 'प्रशिक्षण से पहले: {loss}',
