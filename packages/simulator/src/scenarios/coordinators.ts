@@ -25,7 +25,7 @@ export const coordinators: readonly Plan[] = [
     about: 'a founder without data waits for three sites, which reach only that founder; one site leaves',
     scenario: {
       ...consortium,
-      // A lost request can cost a site its seat for some rounds.
+      // In a star nothing repairs a lost proposal. The site lags until the next presence, and loses its seat meanwhile.
       loss: 0,
       gossip: { degree: 8 },
       traits: { 0: { ...observes, isHub: true } },
@@ -48,6 +48,7 @@ export const coordinators: readonly Plan[] = [
     },
     seeds: { sample: 2, nightly: 200 },
     exercises: ['sync', 'report retired'],
+    membersAtEnd: 3,
   },
   ...([1, 3] as const).map(
     (members): Plan => ({
