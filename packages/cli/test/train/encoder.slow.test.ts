@@ -1,7 +1,7 @@
 /** A text classifier from the command line to `transformers`: a coordinator without data, and a site that joins. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';
@@ -70,6 +70,7 @@ test('a site fine-tunes the encoder of a coordinator, and transformers classifie
   assert.deepEqual(samples.truncated, { count: 1, context: 64 });
   const exported = await runMurmur('export', out, '--store', store);
   assert.equal(exported.code, 0, exported.stderr);
+  assert.match(readFileSync(join(out, 'README.md'), 'utf8'), /^After round 10, on \d+ samples/m);
   const labels = execFileSync(torchPython.path, ['-B', '-c', program, out, 'the is bad', 'The is GOOD'], {
     stdio: 'pipe',
   });
