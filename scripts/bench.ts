@@ -38,6 +38,7 @@ const questions: Readonly<Record<string, () => Promise<Question>>> = {
   privacy: () => import('./bench/privacy/index.ts'),
   strangers: () => import('./bench/strangers/index.ts'),
   trainer: () => import('./bench/trainer/index.ts'),
+  large: () => import('./bench/large/index.ts'),
 };
 
 const [question = '', ...flags] = process.argv.slice(2);
