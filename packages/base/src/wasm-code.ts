@@ -18,7 +18,7 @@ export interface WasmMemory {
 /** Instructions in the binary format. */
 export type Code = readonly number[];
 
-const valueTypes = { i32: 0x7f, f32: 0x7d, f64: 0x7c, v128: 0x7b } as const;
+const valueTypes = { i32: 0x7f, i64: 0x7e, f32: 0x7d, f64: 0x7c, v128: 0x7b } as const;
 /** What a parameter, a result or a local may be. */
 export type ValueType = keyof typeof valueTypes;
 

@@ -2,6 +2,7 @@
 import { kappaMax } from '@murmuration/base';
 import { liarsUsual } from './defaults.ts';
 import { DeltaError } from './errors.ts';
+import type { SparseScratch } from './roomy-sparse.ts';
 import type { AggregationRule, WeightedDelta } from './rules/aggregator.ts';
 import { hear } from './rules/hear.ts';
 import { rules } from './rules/index.ts';
@@ -39,12 +40,16 @@ const settingsOf = ({
 
 /**
  * One change of θ, made of a block's deltas by a rule of `rules/`. It depends on nothing but the inputs and their
- * order. Throws `DeltaError` `bad-input`.
+ * order. It lies in `scratch`, if given. Throws `DeltaError` `bad-input`.
  */
-export function aggregate(inputs: readonly WeightedDelta[], rule: AggregationRule): SparseDelta {
+export function aggregate(
+  inputs: readonly WeightedDelta[],
+  rule: AggregationRule,
+  scratch?: SparseScratch,
+): SparseDelta {
   checkInputs(inputs, rule);
   const settings = { ...rule, ...settingsOf(rule) };
-  return rules[settings.rule](inputs, settings);
+  return rules[settings.rule](inputs, settings, scratch);
 }
 
 /**

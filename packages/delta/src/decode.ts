@@ -1,11 +1,10 @@
 /** Reads a delta in two steps: one pass validates it and locates its shards, then any shard is decoded alone. */
 import { assert } from '@murmuration/base';
 import { BitReader } from './bits.ts';
-import { readChunks } from './chunks.ts';
+import { readChunks } from './chunk-reader.ts';
 import { shardLength } from './defaults.ts';
 import { DeltaError } from './errors.ts';
 import {
-  chunkCount,
   type DeltaHeader,
   type DeltaLimits,
   type DeltaSettings,
@@ -13,9 +12,9 @@ import {
   readHeader,
 } from './header.ts';
 import { readMoments } from './moments.ts';
-import { createRoomy, firstOf } from './roomy-sparse.ts';
+import { createRoomy, type SparseScratch } from './roomy-sparse.ts';
 import { lengthOfShard, shardCount } from './shards.ts';
-import type { SparseDelta } from './sparse-delta.ts';
+import { addSquares, type SparseDelta } from './sparse-delta.ts';
 import { readStatistics } from './statistics.ts';
 
 /** What a delta contains beside its values. */
@@ -56,16 +55,16 @@ export function indexDelta(bytes: Uint8Array, limits: DeltaLimits): IndexedDelta
   const length = limits.parameters;
   const statistics = readStatistics(bytes.subarray(headerLengthOf(length)), layers);
   const body = bytes.subarray(0, bytes.length - statistics.byteLength);
-  const reader = new BitReader(body, 8 * headerLengthOf(length));
+  let reader = new BitReader(body, 8 * headerLengthOf(length));
   const offsets = new Float64Array(shardCount(length));
-  const sparse = createRoomy(length, chunkCount(settings.k, lengthOfShard(length, 0)));
   let count = 0;
   let squares = 0;
   for (let shard = 0; shard < offsets.length; shard++) {
     offsets[shard] = reader.position;
-    const sent = readChunks(reader, settings, lengthOfShard(length, shard), sparse);
-    for (let i = 0; i < sent; i++) squares += (sparse.values[i] as number) * (sparse.values[i] as number);
-    count += sent;
+    reader = new BitReader(body, reader.position);
+    const { values } = readChunks(reader, settings, lengthOfShard(length, shard));
+    squares = addSquares(squares, values);
+    count += values.length;
   }
   const rest = body.subarray(reader.finish());
   if (rest.length > 0 && rest.length !== limits.moments)
@@ -87,16 +86,22 @@ export function indexDelta(bytes: Uint8Array, limits: DeltaLimits): IndexedDelta
   };
 }
 
-/** The values of one shard, with that shard's length and indices from its start. */
-export function decodeShard(
-  delta: Pick<IndexedDelta, 'settings' | 'length' | 'bytes' | 'offsets'>,
-  shard: number,
-): SparseDelta {
-  const offset = delta.offsets[shard];
+type ShardSource = Pick<IndexedDelta, 'settings' | 'length' | 'bytes' | 'offsets'>;
+
+/** Valid until the next call. */
+function readShard({ settings, length, bytes, offsets }: ShardSource, shard: number): SparseDelta {
+  const offset = offsets[shard];
   assert(offset !== undefined, 'a shard of the delta');
-  const length = lengthOfShard(delta.length, shard);
-  const sparse = createRoomy(length, chunkCount(delta.settings.k, length));
-  return firstOf(sparse, readChunks(new BitReader(delta.bytes, offset), delta.settings, length, sparse));
+  return readChunks(new BitReader(bytes, offset), settings, lengthOfShard(length, shard));
+}
+
+/** The values of one shard, with that shard's length and indices from its start; in `scratch`, if given. */
+export function decodeShard(delta: ShardSource, shard: number, scratch?: SparseScratch): SparseDelta {
+  const { length, indices, values } = readShard(delta, shard);
+  const copy = (scratch?.take ?? createRoomy)(length, indices.length);
+  copy.indices.set(indices);
+  copy.values.set(values);
+  return copy;
 }
 
 /**
@@ -110,7 +115,7 @@ export function decodeDelta(bytes: Uint8Array, limits: DeltaLimits): DecodedDelt
   const delta = createRoomy(length, count);
   let at = 0;
   for (let shard = 0; shard < shardCount(length); shard++) {
-    const { indices, values } = decodeShard(indexed, shard);
+    const { indices, values } = readShard(indexed, shard);
     delta.values.set(values, at);
     for (let i = 0; i < indices.length; i++)
       delta.indices[at++] = shard * shardLength + (indices[i] as number);

@@ -16,7 +16,10 @@ export type ValueBits = 1 | 2 | 4 | 8;
 export const valueBits: readonly ValueBits[] = [1, 2, 4, 8];
 
 /** Coordinates that one aggregation pass holds in accumulators: 2 × 8 bytes each stay inside a second-level cache. */
-export const aggregationWindow: number = 16 * KiB;
+export const aggregationWindow: number = 4 * KiB;
+
+/** Coordinates of all inputs that are copied at once: so many that the calls cost nothing beside the values. */
+export const aggregationSpan: number = 256 * KiB;
 
 /** Share of all weight that a rule against liars expects to lie, where the run does not say. */
 export const liarsUsual = 0.25;

@@ -1,6 +1,6 @@
 /** A delta's bytes: the header, the shards' bit strings without gaps, then second moments and running statistics, if any. */
 import { BitWriter } from './bits.ts';
-import { createChunkWriter } from './chunks.ts';
+import { createChunkWriter } from './chunk-writer.ts';
 import { chunkLength, shardLength } from './defaults.ts';
 import { DeltaError } from './errors.ts';
 import {

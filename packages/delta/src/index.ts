@@ -34,6 +34,7 @@ export {
   deltaLimits,
 } from './header.ts';
 export { resemblance } from './resemblance.ts';
+export { createSparseScratch, type SparseScratch } from './roomy-sparse.ts';
 export type { AggregationChoice, AggregationRule, WeightedDelta } from './rules/aggregator.ts';
 export { innerProducts } from './rules/inner-products.ts';
 export { shardCount } from './shards.ts';

@@ -1,100 +1,112 @@
 /**
- * The k largest of a chunk by radix selection on the bits of their magnitudes: the bits of non-negative floats are in
- * the order of their values. No comparison sort, no allocation; linear whatever the values are.
+ * The k largest magnitudes of a chunk, in two passes over it. The first takes the maxima of some 4k groups. If k groups
+ * have a maximum above a bound, so have k values, and few more. The second pass lists those candidates, and a search
+ * among them finds the exact bound. Linear whatever the values are, and without allocation.
  */
 import { chunkLength } from './defaults.ts';
 import { DeltaError } from './errors.ts';
+import { countedTogether, scanKernel, scanLayout } from './kernels/scans.ts';
 
 const magnitudeMask = 0x7fffffff;
-const infinityBits = 0x7f800000;
-/** The 31 bits of a magnitude are looked at in three digits: 11, 10 and 10 bits. */
-const highShift = 20;
-const digitBits = 10;
-const digits = 1 << digitBits;
+const largestFinite = 0x7f7fffff;
+/** In the bits of a float: a sixteenth of an octave. */
+const firstStep = 1 << 19;
 
-/** Chooses values chunk by chunk, in scratch space of its own. */
+/** Chooses values chunk by chunk, in this thread's scratch space. */
 export interface Selector {
-  /** Rising positions inside the chunk; the first `count` are valid after `select`. */
+  /** Rising positions inside the chunk, and the bits of the values there; the first `count` are valid after `select`. */
   readonly indices: Int32Array;
+  readonly words: Int32Array;
   /**
-   * Chooses up to `k` nonzero values of a chunk, given by their bits; ties go to the lower index. Returns the count.
-   * `start` is where the chunk lies, for the error.
+   * Chooses up to `k` nonzero values of a chunk; ties go to the lower index. Returns the count. `start` is where the
+   * chunk lies, for the error.
    */
-  select(bits: Int32Array, k: number, start: number): number;
+  select(values: Float32Array, k: number, start: number): number;
 }
 
-/** The digit where the k-th largest value lies, and which of the values with that digit it is. */
-function digitOfRank(histogram: Uint16Array, top: number, k: number): { digit: number; rank: number } {
-  let rank = k;
-  let digit = top;
-  while (digit > 0 && (histogram[digit] as number) < rank) rank -= histogram[digit--] as number;
-  return { digit, rank };
-}
-
-/** Scratch space for chunks of at most `chunkLength` values. */
+/** A selector for chunks of at most `chunkLength` values. */
 export function createSelector(): Selector {
-  const indices = new Int32Array(chunkLength);
-  const histogram = new Uint16Array(1 << (31 - highShift));
-  const candidates = new Int32Array(chunkLength);
-  const positions = new Int32Array(chunkLength);
+  const { at, end } = scanLayout;
+  const { functions, buffer } = scanKernel(end);
+  const { foldMaxima, countAbove, listAbove } = functions;
+  const floats = new Float32Array(buffer, at.chunk, chunkLength);
+  const chunk = new Int32Array(buffer, at.chunk, chunkLength);
+  const indices = new Int32Array(buffer, at.indices, chunkLength);
+  const words = new Int32Array(buffer, at.words, chunkLength + countedTogether);
+  /** Neighbouring chunks have similar bounds. It changes only the time that a search takes. */
+  let lastBound = 0;
 
   /**
-   * Bits of the `k`-th largest among the first `count` candidates whose bits above `shift + digitBits` equal
-   * `prefix`'s.
+   * A bound with `k` to `kMax` magnitudes above it, or if ties leave none, the highest with more. At least `k` are above
+   * `from`. Steps double from `guess` on until they pass the bound, then the search bisects.
    */
-  function refine(count: number, prefix: number, k: number): { threshold: number; rank: number } {
-    let threshold = prefix;
-    let rank = k;
-    for (let shift = highShift - digitBits; shift >= 0; shift -= digitBits) {
-      histogram.fill(0, 0, digits);
-      for (let i = 0; i < count; i++) {
-        const value = candidates[i] as number;
-        if (value >>> (shift + digitBits) === threshold) {
-          const digit = (value >>> shift) & (digits - 1);
-          histogram[digit] = (histogram[digit] as number) + 1;
-        }
-      }
-      const found = digitOfRank(histogram, digits - 1, rank);
-      threshold = (threshold << digitBits) | found.digit;
-      rank = found.rank;
+  function findBound(
+    values: number,
+    count: number,
+    k: number,
+    kMax: number,
+    from: number,
+    guess: number,
+  ): number {
+    let low = from;
+    let high = largestFinite;
+    let probe = guess;
+    for (let step = firstStep; high - low > 1; step = Math.min(2 * step, 1 << 30)) {
+      if (probe <= low || probe >= high) probe = low + ((high - low) >> 1);
+      const above = countAbove(values, count, probe);
+      if (above < k) {
+        high = probe;
+        probe -= step;
+      } else if (above > kMax) {
+        low = probe;
+        probe += Math.min(step, high - probe);
+      } else return probe;
     }
-    return { threshold, rank };
+    return low;
   }
 
-  function select(bits: Int32Array, k: number, start: number): number {
-    const { length } = bits;
-    histogram.fill(0);
-    for (let i = 0; i < length; i++) {
-      const digit = ((bits[i] as number) & magnitudeMask) >>> highShift;
-      histogram[digit] = (histogram[digit] as number) + 1;
+  /** Keeps the `k` largest of the listed values, which are all above `from`. */
+  function keepLargest(found: number, k: number, from: number): void {
+    for (let i = found; i < found + countedTogether; i++) words[i] = 0;
+    const padded = (found + countedTogether - 1) & -countedTogether;
+    const lowest = findBound(at.words, padded, k, k, from, from + firstStep) + 1;
+    let ties = k - countAbove(at.words, padded, lowest);
+    for (let i = 0, count = 0; count < k; i++) {
+      const word = words[i] as number;
+      const magnitude = word & magnitudeMask;
+      words[count] = word;
+      indices[count] = indices[i] as number;
+      // 1 if it is above the lowest, without a branch that would be mispredicted.
+      count += (lowest - magnitude) >>> 31;
+      if (magnitude === lowest && ties-- > 0) count++;
     }
-    let top = histogram.length - 1;
-    while (histogram[top] === 0) top--;
-    if (top >= infinityBits >>> highShift)
+  }
+
+  function select(values: Float32Array, k: number, start: number): number {
+    const { length } = values;
+    floats.set(values);
+    if (length < chunkLength) floats.fill(0, length);
+    let groups = at.chunk;
+    let groupCount = chunkLength;
+    while (groupCount / 4 >= Math.max(2 * k, countedTogether)) {
+      groupCount >>= 2;
+      foldMaxima(groups, groupCount);
+      groups = at.maxima;
+    }
+    if (countAbove(groups, groupCount, largestFinite) > 0)
       throw new DeltaError(`delta: values ${start} to ${start + length - 1} are not all finite`, {
         code: 'not-finite',
         start,
         length,
       });
-    const coarse = digitOfRank(histogram, top, k);
-    let found = 0;
-    const floor = coarse.digit << highShift;
-    for (let i = 0; i < length; i++) {
-      const value = (bits[i] as number) & magnitudeMask;
-      if (value >= floor && value !== 0) {
-        candidates[found] = value;
-        positions[found++] = i;
-      }
-    }
-    const { threshold, rank } =
-      found <= k ? { threshold: 0, rank: found } : refine(found, coarse.digit, coarse.rank);
-    let count = 0;
-    let ties = rank;
-    for (let i = 0; i < found; i++) {
-      const value = candidates[i] as number;
-      if (value > threshold || (value === threshold && ties-- > 0)) indices[count++] = positions[i] as number;
-    }
-    return count;
+    const nonzero = countAbove(groups, groupCount, 0);
+    if (nonzero === 0) return 0;
+    const bound = nonzero > k ? findBound(groups, groupCount, k, k + (k >> 2), 0, lastBound) : 0;
+    if (bound > 0) lastBound = bound;
+    const found = listAbove(bound);
+    for (let i = 0; i < found; i++) words[i] = chunk[indices[i] as number] as number;
+    if (found > k) keepLargest(found, k, bound);
+    return Math.min(found, k);
   }
-  return { indices, select };
+  return { indices, words, select };
 }

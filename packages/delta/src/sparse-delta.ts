@@ -7,13 +7,15 @@ export interface SparseDelta {
   readonly values: Float32Array;
 }
 
-/** Euclidean norm: √ of the sum of squares in float64, in index order. */
-export function deltaNorm(delta: SparseDelta): number {
-  const { values } = delta;
-  let sum = 0;
+/** Continues a float64 sum with the squares of some values, in their order. */
+export function addSquares(before: number, values: Float32Array): number {
+  let sum = before;
   for (let i = 0; i < values.length; i++) sum += (values[i] as number) * (values[i] as number);
-  return Math.sqrt(sum);
+  return sum;
 }
+
+/** Euclidean norm: √ of the sum of squares in float64, in index order. */
+export const deltaNorm = (delta: SparseDelta): number => Math.sqrt(addSquares(0, delta.values));
 
 /** All values, the zeros, too. */
 export function denseOf({ length, indices, values }: SparseDelta): Float32Array {

@@ -3,8 +3,10 @@ import { test } from 'node:test';
 import { createRandom } from '@murmuration/base';
 import { fc } from '../../../test/properties.ts';
 import { isThorough } from '../../../test/thorough.ts';
-import { BitReader, BitWriter } from '../src/bits.ts';
-import { indexBitsMax, readIndices, writeIndices } from '../src/indices.ts';
+import { BitWriter } from '../src/bits.ts';
+import { decodeDelta, encodeDelta } from '../src/index.ts';
+import { indexBitsMax, riceParameter, riceReciprocal, writeIndices } from '../src/indices.ts';
+import { header } from './vectors.ts';
 
 const positions = (length: number, count: number, seed: string): Int32Array => {
   const random = createRandom(seed);
@@ -16,31 +18,44 @@ const positions = (length: number, count: number, seed: string): Int32Array => {
   return all.slice(0, count).sort();
 };
 
-const encode = (indices: Int32Array, length: number): Uint8Array => {
-  const writer = new BitWriter(new Uint8Array(8_192), 0);
-  writeIndices(writer, indices, indices.length, length);
-  return writer.bytes.slice(0, writer.finish());
-};
-
 const lengthAndCount = fc
   .integer({ min: 1, max: 4_096 })
-  .chain((length) => fc.tuple(fc.constant(length), fc.integer({ min: 1, max: Math.min(length, 1_024) })));
+  .chain((length) => fc.tuple(fc.constant(length), fc.integer({ min: 1, max: Math.ceil(length / 4) })));
+
+/** What a delta of one chunk with these positions decodes to. */
+function roundTrip(indices: Iterable<number>, length: number): number[] {
+  const vector = new Float32Array(length);
+  for (const index of indices) vector[index] = 1;
+  const bytes = encodeDelta(vector, header, { k: 1_024, bits: 1 });
+  return [...decodeDelta(bytes, { parameters: length }).delta.indices];
+}
 
 test('readIndices returns what writeIndices wrote, whatever k and length', () => {
   fc.assert(
     fc.property(lengthAndCount, fc.string(), ([length, count], seed) => {
       const indices = positions(length, count, seed);
-      const read = new Uint32Array(count + 1);
-      const reader = new BitReader(encode(indices, length), 0);
-      readIndices(reader, read, 1, count, length, 100);
-      reader.finish();
-      assert.deepEqual(
-        [...read.subarray(1)],
-        [...indices].map((index) => index + 100),
-      );
+      assert.deepEqual(roundTrip(indices, length), [...indices]);
     }),
     { numRuns: 500 },
   );
+});
+
+test('readIndices returns one gap of any size, before and among neighbouring positions', () => {
+  for (const count of [2, 64, 1_024])
+    for (const before of [0, count / 2])
+      for (let gap = 4_096 - count; gap > 0; gap -= isThorough ? 1 : 13) {
+        const indices = Array.from({ length: count }, (_, i) => (i < before ? i : gap + i));
+        assert.deepEqual(roundTrip(indices, 4_096), indices);
+      }
+});
+
+test('riceReciprocal gives riceParameter for all numbers that a chunk can have', () => {
+  for (let count = 1; count <= 1_024; count++)
+    for (let free = 0; free + count <= 4_096; free++) {
+      const quotient = Math.floor(((2 * free + count) * riceReciprocal(count)) / 2 ** 32);
+      if (32 - Math.clz32(quotient) !== riceParameter(free, count))
+        assert.fail(`${count} gaps, ${free} free`);
+    }
 });
 
 test('writeIndices stays within 5 % of log2 C(4096, k) for random positions and every k from 4 on', () => {

@@ -16,7 +16,7 @@ const naive = (vector: Float32Array, k: number): number[] =>
 
 const selector = createSelector();
 const select = (vector: Float32Array, k: number): number[] => {
-  const count = selector.select(new Int32Array(vector.buffer), k, 0);
+  const count = selector.select(vector, k, 0);
   return [...selector.indices.subarray(0, count)];
 };
 
@@ -44,4 +44,27 @@ test('createSelector tells values apart that differ in the last bit only', () =>
   const bits = Int32Array.from({ length: chunkLength }, (_, i) => 0x3f800000 + ((i * 2_731) % chunkLength));
   const vector = new Float32Array(bits.buffer);
   assert.deepEqual(select(vector, 64), naive(vector, 64));
+});
+
+test('createSelector chooses the same where the largest values share few groups, and after any other chunk', () => {
+  for (const stride of [1, 16, 256, 1_024])
+    for (const k of [1, 8, 9, 64, 129, 513])
+      for (const scale of [1e-38, 1e30]) {
+        const chunk = heavyTailed(chunkLength, createRandom(`${stride} ${k}`)).map(
+          (value, i) => scale * value * (i % stride < 3 ? 1e4 : 1),
+        );
+        assert.deepEqual(select(chunk, k), naive(chunk, k));
+      }
+});
+
+test('createSelector refuses NaN and infinity at any position', () => {
+  for (const k of [1, 64, 1_024])
+    for (let at = 0; at < chunkLength; at += 13) {
+      const chunk = new Float32Array(chunkLength).fill(
+        at % 2 ? Number.NaN : Number.NEGATIVE_INFINITY,
+        at,
+        at + 1,
+      );
+      assert.throws(() => select(chunk, k), { code: 'not-finite' });
+    }
 });

@@ -4,6 +4,7 @@ import { aggregationRules, createRandom } from '@murmuration/base';
 import {
   type AggregationChoice,
   aggregate,
+  createSparseScratch,
   decodeDelta,
   decodeShard,
   deltaAuthor,
@@ -95,6 +96,35 @@ test('encodeShard names the chunk that is not finite, and joinShards refuses zer
 
 test('innerProducts continued shard by shard has the bits of the whole', () => {
   assert.deepEqual(productsByShard(), innerProducts(inputs.map(({ delta }) => delta)));
+});
+
+test('results in a scratch equal the others, and last until it is cleared', () => {
+  const scratch = createSparseScratch();
+  for (const shard of [2, 0, 1]) {
+    const [kept, fresh] = [scratch, undefined].map((place) => {
+      const decoded = inputs.map((input) => ({ ...input, delta: decodeShard(input.indexed, shard, place) }));
+      const rule = { kappa: 1, length: Math.min(shardLength, length - shard * shardLength) };
+      return [aggregate(decoded, rule, place), ...decoded.map(({ delta }) => delta)];
+    });
+    assert.deepEqual(kept, fresh);
+    scratch.clear();
+  }
+});
+
+test('aggregate and innerProducts take many dense deltas, and coordinates up to 2³²', () => {
+  const count = 300_000;
+  const indices = Uint32Array.from({ length: count }, (_, i) => 2 ** 32 - count + i);
+  const deltas = [1, 2, 6].map((value) => ({
+    length: 2 ** 32,
+    indices,
+    values: new Float32Array(count).fill(value),
+  }));
+  const update = aggregate(
+    deltas.map((delta) => ({ delta, clip: 1, weight: 1 })),
+    { kappa: 0, length: 2 ** 32 },
+  );
+  assert.deepEqual(update, { length: 2 ** 32, indices, values: new Float32Array(count).fill(3) });
+  assert.deepEqual(innerProducts(deltas)[1], Float64Array.of(2 * count, 4 * count, 12 * count));
 });
 
 test('the mean of each shard with the weights of heardOf has the bits of every rule', () => {

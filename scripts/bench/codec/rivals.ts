@@ -21,10 +21,9 @@ export const squares = (vector: Float32Array): number => {
 /** Positions of the `k` largest values of each chunk. */
 function largest(vector: Float32Array, k: number): Uint32Array {
   const selector = createSelector();
-  const words = new Int32Array(vector.buffer, vector.byteOffset, vector.length);
   const positions: number[] = [];
   for (let start = 0; start < vector.length; start += chunkLength) {
-    const chunk = words.subarray(start, start + chunkLength);
+    const chunk = vector.subarray(start, start + chunkLength);
     const count = selector.select(chunk, k, start);
     for (let i = 0; i < count; i++) positions.push(start + (selector.indices[i] as number));
   }

@@ -1,4 +1,5 @@
 import type { AggregationRuleName, Preparation } from '@murmuration/base';
+import type { SparseScratch } from '../roomy-sparse.ts';
 import type { SparseDelta } from '../sparse-delta.ts';
 
 /** One input of a block. */
@@ -42,4 +43,8 @@ export type AggregatorSettings = {
  * Makes one change of θ from the deltas of a block, which come with valid weights and the right length. All peers must
  * get the same bits: only + − × ÷ √, comparisons and rounding to float32, in the order of the inputs.
  */
-export type Aggregator = (inputs: readonly WeightedDelta[], settings: AggregatorSettings) => SparseDelta;
+export type Aggregator = (
+  inputs: readonly WeightedDelta[],
+  settings: AggregatorSettings,
+  scratch?: SparseScratch,
+) => SparseDelta;

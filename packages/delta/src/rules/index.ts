@@ -5,10 +5,11 @@ import { innerProducts } from './inner-products.ts';
 import { mean } from './mean.ts';
 
 /** The mean of what `hear` leaves. */
-const meanOfHeard: Aggregator = (inputs, settings) =>
+const meanOfHeard: Aggregator = (inputs, settings, scratch) =>
   mean(
     hear(inputs, settings, () => innerProducts(inputs.map(({ delta }) => delta))),
     settings,
+    scratch,
   );
 
 /** The rules that a run may choose, by their names in its settings (`aggregationRules` of `@murmuration/base`). */

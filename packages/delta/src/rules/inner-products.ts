@@ -1,5 +1,29 @@
-import { chunkLength } from '../defaults.ts';
+import { aggregationSpan, aggregationWindow } from '../defaults.ts';
+import { linkBytes, loadSpan, mergeLayout, type Span } from '../kernels/merging.ts';
 import type { SparseDelta } from '../sparse-delta.ts';
+
+/** Adds the products of the coordinates from `first` to `end` to the diagonal and below it. */
+function multiplySpan(
+  { functions: { link }, buffer, cursors, gap, spare }: Span,
+  [first, end]: readonly [number, number],
+  products: readonly Float64Array[],
+): void {
+  const count = cursors.length;
+  const rows = new Float64Array(buffer, spare, count * count);
+  const newest = new Int32Array(buffer, mergeLayout.at.newest, aggregationWindow);
+  for (const [which, row] of products.entries()) rows.set(row, which * count);
+  for (let start = first; start < end; start += aggregationWindow) {
+    newest.fill(0);
+    let links = spare + rows.byteLength;
+    for (let which = 0; which < count; which++) {
+      const cursor = cursors[which] as number;
+      const next = link(cursor, gap, start, which, spare + 8 * which * count, links);
+      links += ((next - cursor) >> 2) * linkBytes;
+      cursors[which] = next;
+    }
+  }
+  for (const [which, row] of products.entries()) row.set(rows.subarray(which * count, (which + 1) * count));
+}
 
 /**
  * The inner products of all deltas, a row each: float64 sums in the order of the coordinates. Costs only what deltas
@@ -13,41 +37,11 @@ export function innerProducts(
   products: Float64Array[] = deltas.map(() => new Float64Array(deltas.length)),
 ): Float64Array[] {
   const length = deltas[0]?.length ?? 0;
-  const cursors = new Uint32Array(deltas.length);
-  const room = Math.min(chunkLength, length) * deltas.length;
-  /** The newest link of each coordinate of a chunk, from 1 on; the link before it, whose it is, and what it says. */
-  const newest = new Int32Array(chunkLength);
-  const before = new Int32Array(room + 1);
-  const whose = new Uint16Array(room + 1);
-  const said = new Float64Array(room + 1);
-  for (let start = 0; start < length; start += chunkLength) {
-    newest.fill(0);
-    let count = 0;
-    for (let which = 0; which < deltas.length; which++) {
-      const { indices, values } = deltas[which] as SparseDelta;
-      const row = products[which] as Float64Array;
-      const end = start + chunkLength;
-      let square = row[which] as number;
-      let cursor = cursors[which] as number;
-      for (; cursor < indices.length; cursor++) {
-        const index = indices[cursor] as number;
-        if (index >= end) break;
-        const value = values[cursor] as number;
-        square += value * value;
-        const last = newest[index - start] as number;
-        for (let at = last; at > 0; at = before[at] as number) {
-          const other = whose[at] as number;
-          row[other] = (row[other] as number) + value * (said[at] as number);
-        }
-        count++;
-        before[count] = last;
-        whose[count] = which;
-        said[count] = value;
-        newest[index - start] = count;
-      }
-      row[which] = square;
-      cursors[which] = cursor;
-    }
+  const spareBytes = (entries: number): number =>
+    8 * deltas.length ** 2 + linkBytes * Math.min(entries, aggregationWindow * deltas.length);
+  for (let start = 0; start < length; start += aggregationSpan) {
+    const span = loadSpan(deltas, start, spareBytes);
+    if (span) multiplySpan(span, [start, Math.min(start + aggregationSpan, length)], products);
   }
   for (let row = 0; row < products.length; row++)
     for (let column = row + 1; column < products.length; column++)
