@@ -13,6 +13,7 @@ import {
   type RunConfig,
 } from '@murmuration/base';
 import {
+  createSparseScratch,
   decodeShard,
   deltaRules,
   heardOf,
@@ -115,11 +116,14 @@ function firstSaid(delta: IndexedDelta, ranges: readonly CoordinateRange[]): Coo
 /** The sums follow the order of the coordinates, so they run on one thread. */
 function productsOf(inputs: readonly ReadInput[], length: number): Float64Array[] {
   let products: Float64Array[] | undefined;
-  for (let shard = 0; shard < shardCount(length); shard++)
+  const scratch = createSparseScratch();
+  for (let shard = 0; shard < shardCount(length); shard++) {
+    scratch.clear();
     products = innerProducts(
-      inputs.map(({ delta }) => decodeShard(delta, shard)),
+      inputs.map(({ delta }) => decodeShard(delta, shard, scratch)),
       products,
     );
+  }
   return products ?? [];
 }
 

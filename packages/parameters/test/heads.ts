@@ -51,7 +51,7 @@ export const stepTo = (values: SparseVector): OuterStep => ({
 
 /** The values of a delta of one shard. */
 export const valuesOf = (decoded: Sparse): SparseVector =>
-  decodePiece(pieceOf(decoded, shardAt(0, length)), length);
+  structuredClone(decodePiece(pieceOf(decoded, shardAt(0, length)), length));
 
 /** D: what was trained since the last delta. */
 export function trained({ parameters, local, residual, ahead, sent }: Head): Float32Array {

@@ -17,6 +17,8 @@ const valueBytes = Float32Array.BYTES_PER_ELEMENT;
 /** Its reads and writes throw `EngineError` `disk`, `disk-full`. */
 export const nodePlatform: ShardPlatform = {
   hash: sha256,
+  // `fill` is a plain memcpy also where `set` and `Buffer.copy` are not.
+  copy: (from, to) => void Buffer.from(to.buffer, to.byteOffset, to.byteLength).fill(vectorBytes(from)),
   read({ descriptor, path }, start, into) {
     try {
       if (readInto(descriptor, vectorBytes(into), start * valueBytes) < into.byteLength)

@@ -4,7 +4,8 @@
  */
 import { sha256 } from '@murmuration/base';
 import { shardCount, shardLength } from '@murmuration/delta';
-import type { CoordinateRange } from '../vectors/array-loops.ts';
+import { type CoordinateRange, type CopyValues, portableCopy } from '../vectors/array-loops.ts';
+import { decodedPieces } from './sparse.ts';
 import { type TaskInput, type TaskName, type TaskOutput, type TaskVectors, tasks } from './tasks.ts';
 
 /** Little-endian float32 values in an open file. Threads of one process share file descriptors. */
@@ -25,6 +26,8 @@ export interface Shard extends CoordinateRange {
 export interface ShardPlatform {
   /** SHA-256. */
   hash(bytes: Uint8Array): Uint8Array;
+  /** In place of `TypedArray.set`, which copies shared memory word by word, at half the speed. */
+  readonly copy?: CopyValues;
   read(vector: FileVector, start: number, into: Float32Array): void;
   write(vector: FileVector, start: number, values: Float32Array): void;
 }
@@ -50,6 +53,7 @@ export const shardAt = (index: number, length: number): Shard => ({
 export function createJobRunner(platform: ShardPlatform): (job: ShardJob) => unknown {
   const scratch: Float32Array[] = [];
   return ({ task, shard: { start, end }, vectors, input }) => {
+    decodedPieces.clear();
     let used = 0;
     const allocate = (): Float32Array => {
       if ((scratch[used]?.length ?? 0) < end - start) scratch[used] = new Float32Array(end - start);
@@ -63,7 +67,12 @@ export function createJobRunner(platform: ShardPlatform): (job: ShardJob) => unk
         views[name] = allocate();
         platform.read(vector, start, views[name]);
       }
-    const output = run(views as never, input as never, { start, hash: platform.hash, allocate });
+    const output = run(views as never, input as never, {
+      start,
+      hash: platform.hash,
+      copy: platform.copy ?? portableCopy,
+      allocate,
+    });
     for (const name of writes) {
       const vector = vectors[name];
       if (vector && !(vector instanceof Float32Array))

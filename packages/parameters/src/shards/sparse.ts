@@ -2,7 +2,14 @@
  * Sparse vectors as long as θ. A decoded delta takes eight times the memory of its bytes, so deltas stay encoded, and
  * each pass decodes one shard at a time.
  */
-import { aggregate, decodeShard, type IndexedDelta, type SparseDelta } from '@murmuration/delta';
+import {
+  aggregate,
+  createSparseScratch,
+  decodeShard,
+  type IndexedDelta,
+  type SparseDelta,
+  type SparseScratch,
+} from '@murmuration/delta';
 import type { CoordinateRange } from '../vectors/array-loops.ts';
 import type { SparseVector } from '../vectors/sparse-vector.ts';
 
@@ -57,10 +64,13 @@ export function pieceOf(sparse: Sparse, shard: CoordinateRange & { readonly inde
   };
 }
 
-/** `length` is that of the piece's shard. */
+/** Where this thread's decoded pieces lie. Each job clears it. */
+export const decodedPieces: SparseScratch = createSparseScratch();
+
+/** `length` is that of the piece's shard. The result is valid until the job ends. */
 export function decodePiece(piece: Piece, length: number): SparseDelta {
   if ('indices' in piece) return { ...piece, length };
-  if (!('inputs' in piece)) return decodeShard(piece, 0);
+  if (!('inputs' in piece)) return decodeShard(piece, 0, decodedPieces);
   const inputs = piece.inputs.map((input) => ({ ...input, delta: decodePiece(input.delta, length) }));
-  return aggregate(inputs, { rule: 'mean', kappa: piece.kappa, length });
+  return aggregate(inputs, { rule: 'mean', kappa: piece.kappa, length }, decodedPieces);
 }

@@ -8,7 +8,7 @@ import {
   type VectorSource,
 } from '@murmuration/delta';
 import { type ShiftSettings, shiftBack, shiftBy } from '../shift.ts';
-import { areFinite, type CoordinateRange, runOverArrays } from '../vectors/array-loops.ts';
+import { areFinite, type CoordinateRange, type CopyValues, runOverArrays } from '../vectors/array-loops.ts';
 import { add, assign, gather, type SparseVector } from '../vectors/sparse-vector.ts';
 import { type StepPiece, stepBack, stepForward, stepOnly } from './outer-step.ts';
 import { decodePiece, type Piece } from './sparse.ts';
@@ -17,6 +17,7 @@ interface Tools {
   /** The shard's first coordinate in θ. */
   readonly start: number;
   hash(bytes: Uint8Array): Uint8Array;
+  readonly copy: CopyValues;
   /** Scratch space of the shard's length, valid until the task ends. */
   allocate(): Float32Array;
 }
@@ -47,6 +48,8 @@ const task = <Vectors, Input, Output>(
 ): { readonly writes: readonly string[]; readonly run: typeof run } => ({ writes, run });
 
 const zeros = new Float32Array(chunkLength);
+/** The encoder reads a chunk from here, since `copy` is faster on shared memory than its own. */
+const ownChunk = new Float32Array(chunkLength);
 
 /** One fragment of a shard that begins at `first`; 0 elsewhere. */
 export const fragmentIn = (
@@ -77,10 +80,10 @@ export const tasks = {
     (
       { parameters }: Views<'parameters'>,
       { undo = [], step }: { readonly undo?: readonly StepPiece[]; readonly step?: StepPiece | undefined },
-      { hash, allocate }: Tools,
+      { hash, copy, allocate }: Tools,
     ): Uint8Array => {
       const theta = step || undo.length > 0 ? allocate() : parameters;
-      if (theta !== parameters) theta.set(parameters);
+      if (theta !== parameters) copy(parameters, theta);
       for (const each of undo) stepBack(theta, undefined, each);
       if (step) stepOnly(theta, step);
       const bytes = vectorBytes(theta);
@@ -103,10 +106,11 @@ export const tasks = {
         readonly ranges: readonly CoordinateRange[];
         readonly scalars: { readonly feedback: number; readonly ahead: number; readonly nextAhead: number };
       },
+      { copy }: Tools,
     ) => {
       const sent = decodeAll(input.sent, vectors.local);
       for (const decoded of sent) add(vectors.local, decoded, 1);
-      for (const range of input.ranges) runOverArrays('gather', range, vectors, input.scalars);
+      for (const range of input.ranges) runOverArrays('gather', range, vectors, input.scalars, copy);
       for (const decoded of sent) add(vectors.local, decoded, -1);
     },
   ),
@@ -116,9 +120,16 @@ export const tasks = {
     (
       { residual }: Views<'residual'>,
       { settings, fragment }: { readonly settings: DeltaSettings; readonly fragment: Fragment },
-      { start }: Tools,
-    ): EncodedShard =>
-      encodeShard(fragment.count > 1 ? fragmentIn(residual, start, fragment) : residual, settings, start),
+      { start, copy }: Tools,
+    ): EncodedShard => {
+      const { length, chunk } = fragmentIn(residual, start, fragment);
+      const copied = (from: number, to: number): Float32Array => {
+        const values = ownChunk.subarray(0, to - from);
+        copy(chunk(from, to), values);
+        return values;
+      };
+      return encodeShard({ length, chunk: copied }, settings, start);
+    },
   ),
 
   send: task(
@@ -182,10 +193,10 @@ export const tasks = {
   /** False, and no change, unless all of `trained` is finite. */
   merge: task(
     ['local'],
-    ({ local, trained, start }: Views<'local' | 'trained', 'start'>, _: true): boolean => {
+    ({ local, trained, start }: Views<'local' | 'trained', 'start'>, _: true, { copy }: Tools): boolean => {
       if (!areFinite(trained)) return false;
-      if (start) runOverArrays('merge', { start: 0, end: local.length }, { local, trained, start }, {});
-      else local.set(trained);
+      if (start) runOverArrays('merge', { start: 0, end: local.length }, { local, trained, start }, {}, copy);
+      else copy(trained, local);
       return true;
     },
   ),

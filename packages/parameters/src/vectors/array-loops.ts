@@ -16,11 +16,21 @@ const stretchLength = 8_192;
 const vectorsMax = Math.max(...Object.values(loopSignatures).map(({ vectors }) => vectors.length));
 const memory = createWasmMemory(Array.from({ length: vectorsMax }, () => stretchLength));
 
-function copyIn({ vector, from }: VectorRange, at: number, length: number, stretch: FlatVector): void {
-  stretch.values.set(vector.values.subarray(from + at, from + at + length));
-}
+/** Copies values to an array of the same length, which does not overlap them. */
+export type CopyValues = (from: Float32Array, to: Float32Array) => void;
 
-const run: VectorMemory['run'] = (loop, total, ranges, scalars) => {
+export const portableCopy: CopyValues = (from, to) => to.set(from);
+
+const partOf = ({ vector, from }: VectorRange, at: number, length: number): Float32Array =>
+  vector.values.subarray(from + at, from + at + length);
+
+function run<Name extends LoopName>(
+  loop: Name,
+  total: number,
+  ranges: Readonly<Record<VectorOf<Name>, VectorRange>>,
+  scalars: Readonly<Record<ScalarOf<Name>, number>>,
+  copy = portableCopy,
+): void {
   const written = writtenBy(loop);
   const names: readonly (keyof typeof ranges)[] = loopSignatures[loop].vectors;
   const places = names.map((name, index) => ({
@@ -34,19 +44,20 @@ const run: VectorMemory['run'] = (loop, total, ranges, scalars) => {
   );
   for (let at = 0; at < total; at += stretchLength) {
     const length = Math.min(stretchLength, total - at);
-    for (const { range, stretch } of places) copyIn(range, at, length, stretch);
+    for (const { range, stretch } of places)
+      copy(partOf(range, at, length), stretch.values.subarray(0, length));
     memory.run(loop, length, stretches as typeof ranges, scalars);
     for (const { range, stretch } of changed)
-      range.vector.values.set(stretch.values.subarray(0, length), range.from + at);
+      copy(stretch.values.subarray(0, length), partOf(range, at, length));
   }
-};
+}
 
 function sumOfSquares(range: VectorRange, total: number): number {
   const stretch = memory.vectors[0] as FlatVector;
   let sum = 0;
   for (let at = 0; at < total; at += stretchLength) {
     const length = Math.min(stretchLength, total - at);
-    copyIn(range, at, length, stretch);
+    stretch.values.set(partOf(range, at, length));
     sum = memory.sumOfSquares({ vector: stretch, from: 0 }, length, at > 0);
   }
   return sum;
@@ -68,10 +79,11 @@ export function runOverArrays<Name extends LoopName>(
   { start, end }: CoordinateRange,
   arrays: Readonly<Record<VectorOf<Name>, Float32Array>>,
   scalars: Readonly<Record<ScalarOf<Name>, number>>,
+  copy?: CopyValues,
 ): void {
   const ranges = Object.entries<Float32Array>(arrays).map(([name, values]) => [
     name,
     { vector: { values }, from: start },
   ]);
-  run(loop, end - start, Object.fromEntries(ranges), scalars);
+  run(loop, end - start, Object.fromEntries(ranges), scalars, copy);
 }
