@@ -5,6 +5,7 @@ import type { Command } from 'commander';
 const torchOptions = {
   '--samples N': 'samples per step across all GPUs (text only)',
   '--micro-batch N': 'samples per GPU at a time; fewer use less memory',
+  '--device cpu|cuda|mps': 'default: the GPU that PyTorch finds',
   '--precision float32|bf16': 'compute precision; parameters stay in float32',
   '--parallel ddp|fsdp': 'replicate (ddp) or shard (fsdp) the model',
   '--checkpoint-activations': 'activation checkpointing: less memory, slower',

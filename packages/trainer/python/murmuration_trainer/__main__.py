@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 import sys
 
-from .errors import TrainerError
+from .errors import TrainerError, not_installed
 from .options import parse_options
 
 
@@ -17,12 +17,11 @@ def main() -> None:
     # Threads that spin while they wait make steps on a busy processor five times as long.
     os.environ.setdefault("OMP_WAIT_POLICY", "PASSIVE")
     try:
-        from .serve import serve
+        from .start import start
 
-        serve(options)
+        start(options)
     except ModuleNotFoundError as error:
-        install = f"{sys.executable} -m pip install torch numpy onnx transformers"
-        sys.exit(f"murmuration_trainer: {error.name} is not installed. Run `{install}`")
+        sys.exit(f"murmuration_trainer: {not_installed(error)}")
     except TrainerError as error:
         sys.exit(f"murmuration_trainer: {error}")
 

@@ -3,29 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any
 
 import torch.nn.functional as F  # noqa: N812
 from torch import Tensor, nn
-from torch.overrides import TorchFunctionMode
 
 from .errors import TrainerError
+from .place import parameters_on_meta
 from .run import Run
 
 _ignored = -100
 """Where a run predicts all tokens, none is called so."""
-
-
-class _WithoutDrawing(TorchFunctionMode):
-    """Leaves out the first values of weights, which take long and are overwritten."""
-
-    def __torch_function__(
-        self, function: Any, types: object, given: tuple[Any, ...] = (), named: dict[str, Any] | None = None
-    ) -> Any:
-        named = named or {}
-        if function.__name__ in ("kaiming_uniform_", "normal_", "trunc_normal_", "uniform_"):
-            return given[0] if given else named["tensor"]
-        return function(*given, **named)
 
 
 class CheckpointModel(nn.Module):
@@ -67,7 +54,7 @@ def build(run: Run) -> nn.Module:
             "--model transformers: the library is not installed. Run `pip install transformers`"
         ) from error
     config = AutoConfig.from_pretrained(str(run.checkpoint), local_files_only=True, trust_remote_code=False)
-    with _WithoutDrawing():
+    with parameters_on_meta():
         decoder: nn.Module = AutoModelForCausalLM.from_config(  # type: ignore[no-untyped-call]
             config, trust_remote_code=False
         )

@@ -38,7 +38,9 @@ class GraphModel(nn.Module):
     def __init__(self, run: Run) -> None:
         super().__init__()
         self.graph = onnx.load(str(run.graph))
-        weights = {slot.name: nn.Parameter(torch.empty(slot.shape)) for slot in run.parameters.tensors}
+        weights = {
+            slot.name: nn.Parameter(torch.empty(slot.shape, device="meta")) for slot in run.parameters.tensors
+        }
         weights.update(_frozen_weights(run))
         self.samples = [each.name for each in run.inputs]
         self.names = {name: f"input_{place}" for place, name in enumerate([*self.samples, *weights])}

@@ -8,8 +8,6 @@ from typing import Any
 
 import torch
 from torch import Tensor, nn
-from torch.distributed.device_mesh import init_device_mesh
-from torch.distributed.fsdp import MixedPrecisionPolicy, fully_shard
 from torch.nn.parallel import DistributedDataParallel
 
 from .loss_module import LossModule
@@ -19,21 +17,7 @@ from .place import place
 from .ranks import Ranks
 from .run import Run
 from .samples import MicroBatch, zeros
-
-BYTES_PER_PARAMETER = 16
-"""Float32 of the parameter, its gradient and two moments."""
-
-SHARE_FOR_PARAMETERS = 0.5
-"""Of a GPU's memory; where they take more, each GPU holds a part of them."""
-
-
-def _is_sharded(parallel: str, run: Run, ranks: Ranks) -> bool:
-    if ranks.count == 1 or parallel != "auto":
-        return ranks.count > 1 and parallel == "fsdp"
-    if ranks.device.type != "cuda":
-        return False
-    memory = torch.cuda.get_device_properties(ranks.device).total_memory
-    return run.parameters.length * BYTES_PER_PARAMETER > SHARE_FOR_PARAMETERS * memory
+from .sharding import is_sharded, shard
 
 
 class Learner:
@@ -42,16 +26,20 @@ class Learner:
     def __init__(self, run: Run, model: Model, options: Options, ranks: Ranks, micro_batch: int) -> None:
         self._run = run
         self._ranks = ranks
-        loss = LossModule(run, model, options, ranks.device)
+        self.is_sharded = is_sharded(options.parallel, run, ranks.devices)
+        """Whether each process holds a part of the parameters."""
+        loss = LossModule(run, model, options, ranks, on_meta=self.is_sharded)
         self.is_bf16 = loss.is_bf16
         """Whether matrices are multiplied in bfloat16."""
-        self.is_sharded = _is_sharded(options.parallel, run, ranks)
-        """Whether each process holds a part of the parameters."""
         module, blocks = loss.module, loss.blocks
         self._loss: nn.Module = loss
         if self.is_sharded:
-            self._shard(blocks, options)
-        place(self._loss, ranks.device)
+            for block in blocks if options.compile else ():
+                block.compile()
+            shard(loss, ranks)
+        else:
+            place(loss, ranks.device)
+        ranks.wait()  # Reading weights may take longer than NCCL waits.
         if ranks.count > 1 and not self.is_sharded:
             self._replicate(micro_batch)
         if options.compile and not (self.is_sharded and blocks):
@@ -61,19 +49,6 @@ class Learner:
         self.gradients([MicroBatch(zeros(run.inputs, micro_batch), 1)])
         self.forget_gradients()
 
-    def _shard(self, blocks: Sequence[nn.Module], options: Options) -> None:
-        mesh = init_device_mesh(self._ranks.device.type, (self._ranks.count,))
-        policy = MixedPrecisionPolicy(
-            param_dtype=torch.bfloat16 if self.is_bf16 else None,
-            reduce_dtype=torch.float32,
-            cast_forward_inputs=False,
-        )
-        for block in blocks:
-            if options.compile:
-                block.compile()
-            fully_shard(block, mesh=mesh, mp_policy=policy)
-        fully_shard(self._loss, mesh=mesh, mp_policy=policy)
-
     def _replicate(self, micro_batch: int) -> None:
         """Gradients travel while others are computed; so it must be known which parameters never get one."""
         self._loss(self._on_device(zeros(self._run.inputs, micro_batch))).backward()
@@ -82,7 +57,12 @@ class Learner:
                 parameter.requires_grad_(False)
             parameter.grad = None
         device_ids = [self._ranks.device] if self._ranks.device.type != "cpu" else None
-        self._loss = DistributedDataParallel(self._loss, device_ids=device_ids, gradient_as_bucket_view=True)
+        self._loss = DistributedDataParallel(
+            self._loss,
+            device_ids=device_ids,
+            process_group=self._ranks.device_group,
+            gradient_as_bucket_view=True,
+        )
 
     def _on_device(self, inputs: Mapping[str, Tensor]) -> dict[str, Tensor]:
         device = self._ranks.device

@@ -3,21 +3,34 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from contextlib import nullcontext
+from contextlib import nullcontext, suppress
 from typing import Any
 
 import torch
 from torch import Tensor, nn
 from torch.utils.checkpoint import checkpoint
 
+from .devices import uses_bf16
 from .errors import TrainerError
 from .model import Model, placed_parameters
 from .options import Options
+from .place import parameters_on_meta
+from .ranks import Ranks
 from .run import Run
 
 
-def _has_bf16(device: torch.device) -> bool:
-    return device.type == "cuda" and torch.cuda.is_bf16_supported(including_emulation=False)
+def _build_on_meta(model: Model, run: Run) -> nn.Module:
+    """Keeps custom code from filling a whole model, unless it needs values that the run does not supply."""
+    if not run.frozen:
+        with suppress(Exception):
+            with parameters_on_meta():
+                module = model.build(run)
+            supplied = {id(tensor) for _, tensor in placed_parameters(model, module, run)}
+            attributes = (value for each in module.modules() for value in vars(each).values())
+            tensors = (*module.parameters(), *module.buffers(), *attributes)
+            if all(id(each) in supplied for each in tensors if isinstance(each, Tensor) and each.is_meta):
+                return module
+    return model.build(run)
 
 
 def _recompute(block: nn.Module) -> None:
@@ -33,13 +46,15 @@ def _recompute(block: nn.Module) -> None:
 class LossModule(nn.Module):
     """The loss as a module's `forward`, which is where PyTorch brings processes together."""
 
-    def __init__(self, run: Run, model: Model, options: Options, device: torch.device) -> None:
+    def __init__(
+        self, run: Run, model: Model, options: Options, ranks: Ranks, *, on_meta: bool = False
+    ) -> None:
         super().__init__()
-        self.module = model.build(run).train()
+        self.module = (_build_on_meta(model, run) if on_meta else model.build(run)).train()
         self._model = model
-        self.is_bf16 = options.precision == "bf16" or (options.precision == "auto" and _has_bf16(device))
+        self.is_bf16 = uses_bf16(options.precision, ranks.devices)
         """Whether matrices are multiplied in bfloat16."""
-        self._autocast = torch.autocast(device.type, torch.bfloat16) if self.is_bf16 else nullcontext()
+        self._autocast = torch.autocast(ranks.device.type, torch.bfloat16) if self.is_bf16 else nullcontext()
         self._free_others(run)
         self.blocks: list[nn.Module] = list(getattr(model, "blocks", lambda _: [])(self.module))
         if options.checkpoint_activations:

@@ -6,6 +6,8 @@ import time
 
 import torch
 
+from .devices import APPLE_GPU
+
 SIZE = 512
 """Rows of the matrices: what murmur's own trial of a device multiplies, so that the figures can be compared."""
 PRODUCTS = 8
@@ -28,15 +30,18 @@ def shortest_seconds(device: torch.device) -> float:
     return shortest
 
 
-def speed_of_graphics() -> float:
+def speed_of_graphics(kind: str) -> float:
     """How many times as fast as the CPU the first graphics processor multiplies matrices."""
-    return shortest_seconds(torch.device("cpu")) / shortest_seconds(torch.device("cuda", 0))
+    return shortest_seconds(torch.device("cpu")) / shortest_seconds(torch.device(kind, 0))
 
 
 def main() -> None:
     """Prints the version, the names of all graphics processors, and the speed of the first one if asked for."""
     devices = [torch.cuda.get_device_name(index) for index in range(torch.cuda.device_count())]
-    speed = speed_of_graphics() if devices and "--measure" in sys.argv[1:] else None
+    kind = "cuda"
+    if not devices and torch.backends.mps.is_available():
+        devices, kind = [APPLE_GPU], "mps"
+    speed = speed_of_graphics(kind) if devices and "--measure" in sys.argv[1:] else None
     print(json.dumps({"version": torch.__version__, "devices": devices, "speed": speed}))
 
 

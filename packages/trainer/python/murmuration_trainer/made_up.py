@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import cache
 from hashlib import sha256
 from math import sqrt
 
@@ -13,18 +14,34 @@ from .run import Input, Run, TensorSlot, Text
 
 SAMPLES = 3
 
+NOISE_VALUES = 1_000_003
+"""Weights repeat after so many values: a prime, so that no two rows of a matrix are alike."""
+
 
 def _generator(name: str) -> torch.Generator:
     return torch.Generator().manual_seed(int.from_bytes(sha256(name.encode()).digest()[:4], "little"))
 
 
-def made_up_weight(slot: TensorSlot) -> Tensor:
-    """Such that values keep a common size from layer to layer: factors around 1, all others around 0."""
-    noise = torch.randn(slot.shape, generator=_generator(slot.name))
+@cache
+def _noise(device: torch.device) -> Tensor:
+    return torch.randn(NOISE_VALUES, generator=_generator("noise")).to(device)
+
+
+def fill_made_up(slot: TensorSlot, start: int, values: Tensor) -> None:
+    """Fills the part of a weight that begins at `start`, alike however the weight is sharded.
+
+    Activations keep a common size from layer to layer: factors are around 1, all other weights around 0.
+    """
+    noise = _noise(values.device)
+    at = (_generator(slot.name).initial_seed() + start) % NOISE_VALUES
+    left = values
+    while count := min(len(left), NOISE_VALUES - at):
+        left[:count] = noise[at : at + count]
+        left, at = left[count:], 0
     if len(slot.shape) < 2:
-        return 0.1 * noise + (0 if "bias" in slot.name.lower() else 1)
-    summands = min(slot.shape) if len(slot.shape) == 2 else slot.length // slot.shape[0]
-    return noise * (1 / sqrt(summands))
+        values.mul_(0.1).add_(0 if "bias" in slot.name.lower() else 1)
+    else:
+        values.div_(sqrt(min(slot.shape) if len(slot.shape) == 2 else slot.length // slot.shape[0]))
 
 
 def made_up_samples(run: Run) -> dict[str, Tensor]:

@@ -9,25 +9,15 @@ from __future__ import annotations
 import sys
 from collections.abc import Iterator, Mapping
 from importlib.util import module_from_spec, spec_from_file_location
-from math import isfinite
 from pathlib import Path
 from types import ModuleType
 from typing import Protocol, cast
 
-import torch
 from torch import Tensor, nn
 
 from . import checkpoint_model, graph_model
 from .errors import TrainerError
-from .made_up import made_up_samples, made_up_weight
-from .place import place
 from .run import Run, TensorSlot
-
-SAME = 1e-3
-"""How far the loss of `transformers` may be from the graph's, relative to it, for `auto` to take it."""
-
-SIMILAR = 1e-2
-"""How far that of somebody's own module may be: kernels and precision differ by less, mistakes by more."""
 
 
 class Model(Protocol):
@@ -72,44 +62,21 @@ def _read(path: Path) -> ModuleType:
     return module
 
 
-def choose_model(choice: str, run: Run) -> str:
-    """The name of the code for `--model`: for `auto` that of `transformers`, where it computes the same.
-
-    Raises `TrainerError` with both numbers for a module of somebody's own whose loss is not the graph's.
-    """
-    if choice == "graph" or (choice == "auto" and run.checkpoint is None):
-        return "graph"
-    expected = _graph_losses(run)
-    if choice == "auto":
-        try:
-            found = trial_losses(load_model("transformers", run), run)
-        except Exception:  # Whatever keeps the library from it, the graph does not need it.
-            return "graph"
-        return "graph" if _differing(expected, found, SAME) else "transformers"
-    found = trial_losses(load_model(choice, run), run)
-    if differing := _differing(expected, found, SIMILAR):
-        own, other = differing[0]
-        raise TrainerError(
-            f"--model {choice}: the loss on a test sample is {other:.6g}, but the run's graph gives "
-            f"{own:.6g}. Use a model that computes the same loss, or --model graph."
-        )
-    return choice
-
-
-def _differing(expected: list[float], found: list[float], share: float) -> list[tuple[float, float]]:
-    """The pairs that do; nothing is said where the graph's loss is not finite."""
-    pairs = zip(expected, found, strict=False)
-    return [
-        (own, other) for own, other in pairs if isfinite(own) and not abs(other - own) <= share * abs(own)
-    ]
-
-
-def _graph_losses(run: Run) -> list[float]:
-    """None of a graph that PyTorch cannot compute: that is when people need a module of their own."""
-    try:
-        return trial_losses(load_model("graph", run), run)
-    except TrainerError:
+def files_of_model(name: str, run: Run) -> list[Path]:
+    """A `--model FILE.py`, then the modules beside it that loading it imports, relative to its folder."""
+    if name in ("auto", "graph", "transformers"):
         return []
+    load_model(name, run)
+    folder = Path(name).resolve().parent
+    files = [Path(Path(name).name)]
+    for module_name, module in list(sys.modules.items()):
+        stem = Path(*module_name.split("."))
+        if stem.parts[:1] != (__package__,):
+            origin = getattr(module, "__dict__", {}).get("__file__")
+            files += [
+                each for each in (Path(f"{stem}.py"), stem / "__init__.py") if origin == str(folder / each)
+            ]
+    return files
 
 
 def placed_parameters(model: Model, module: nn.Module, run: Run) -> Iterator[tuple[TensorSlot, Tensor]]:
@@ -121,18 +88,3 @@ def placed_parameters(model: Model, module: nn.Module, run: Run) -> Iterator[tup
             got = "none" if weight is None else f"{list(weight.shape)}"
             raise TrainerError(f"The run needs {slot.name} of shape {list(slot.shape)}, the model has {got}.")
         yield slot, weight
-
-
-def trial_losses(model: Model, run: Run) -> list[float]:
-    """The losses of some samples by made-up weights, the same for any code that computes the same."""
-    module = model.build(run).eval()
-    place(module, torch.device("cpu"))
-    samples = made_up_samples(run)
-    count = len(next(iter(samples.values())))
-    with torch.no_grad():
-        for slot, weight in placed_parameters(model, module, run):
-            weight.copy_(made_up_weight(slot))
-        return [
-            float(model.loss(module, {name: values[at : at + 1] for name, values in samples.items()}))
-            for at in range(count)
-        ]

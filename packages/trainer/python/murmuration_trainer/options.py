@@ -12,6 +12,7 @@ class Options:
     """How this machine trains; the run says what is trained."""
 
     model: str
+    device: str
     parallel: str
     precision: str
     samples: int | None
@@ -38,6 +39,12 @@ def parse_options(arguments: Sequence[str] | None = None) -> Options:
         default="auto",
         metavar="auto|graph|transformers|FILE.py",
         help="model implementation (default: transformers if it matches the run's graph, otherwise graph)",
+    )
+    parser.add_argument(
+        "--device",
+        default="auto",
+        choices=["auto", "cpu", "cuda", "mps"],
+        help="device to train on (default: the GPU that PyTorch finds, otherwise the CPU)",
     )
     parser.add_argument(
         "--parallel",

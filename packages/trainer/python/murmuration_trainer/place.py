@@ -1,13 +1,39 @@
-"""Where a module's tensors lie."""
+"""Builds modules without memory for their parameters, and gives them memory on a device."""
+
+from collections.abc import Iterator
+from contextlib import contextmanager
 
 import torch
 from torch import Tensor, nn
+from torch.nn.modules.module import register_module_parameter_registration_hook
+from torch.utils import swap_tensors
+
+META = torch.device("meta")
+
+
+def reallocate(tensor: Tensor, device: torch.device) -> None:
+    """Replaces a tensor's data with uninitialized memory. It stays the same object, so tied weights stay tied."""
+    empty = torch.empty_like(tensor.detach(), device=device)
+    swap_tensors(
+        tensor, nn.Parameter(empty, tensor.requires_grad) if isinstance(tensor, nn.Parameter) else empty
+    )
+
+
+@contextmanager
+def parameters_on_meta() -> Iterator[None]:
+    """Modules built within get parameters on the meta device. Their buffers keep their values."""
+
+    def release(module: nn.Module, name: str, parameter: nn.Parameter) -> None:
+        if not parameter.is_meta:
+            reallocate(parameter, META)
+
+    with register_module_parameter_registration_hook(release):
+        yield
 
 
 def place(module: nn.Module, device: torch.device) -> None:
-    """Moves a module; tensors without data (of the device `meta`) get room there, and any values."""
-
-    def placed(tensor: Tensor) -> Tensor:
-        return torch.empty_like(tensor, device=device) if tensor.is_meta else tensor.to(device)
-
-    module._apply(placed)  # type: ignore[no-untyped-call]
+    """Moves a module; tensors on the meta device get memory there, with any values."""
+    for tensor in (*module.parameters(), *module.buffers()):
+        if tensor.is_meta:
+            reallocate(tensor, device)
+    module.to(device)

@@ -13,11 +13,12 @@ import torch
 from torch import Tensor
 from torch.nn.modules.batchnorm import _NormBase
 
+from .choose_model import choose_model
 from .copies import files_everywhere
 from .errors import TrainerError
 from .exchange import VALUE_BYTES, open_values
 from .loss_module import LossModule
-from .model import choose_model, load_model, placed_parameters
+from .model import load_model, placed_parameters
 from .options import Options
 from .orders import Clip
 from .place import place
@@ -47,14 +48,10 @@ def _check(options: Options) -> None:
             raise TrainerError(f"{option} does not work with --privacy: {cause}. Omit the option.")
 
 
-def _micro_batch_of(run: Run, device: torch.device) -> int:
-    """The run's batch, or as many samples as there is room for the gradients of."""
-    is_gpu = device.type == "cuda"
-    room = (
-        SHARE_FOR_GRADIENTS * torch.cuda.get_device_properties(device).total_memory
-        if is_gpu
-        else BYTES_FOR_GRADIENTS
-    )
+def _micro_batch_of(run: Run, ranks: Ranks) -> int:
+    """The run's batch, or as many samples as the smallest device has room for the gradients of."""
+    memory = min(each.memory for each in ranks.devices)
+    room = SHARE_FOR_GRADIENTS * memory if ranks.device.type == "cuda" else BYTES_FOR_GRADIENTS
     return max(1, min(run.batch, int(room / (VALUE_BYTES * run.parameters.length))))
 
 
@@ -65,10 +62,9 @@ class PrivateTrainer:
         _check(options)
         self._run = run
         self._ranks = ranks
-        with files_everywhere(run, ranks) as local:
-            name = ranks.share(choose_model(options.model, run) if ranks.is_first else None)
-            model = load_model(name, local)
-            loss = LossModule(local, model, options, ranks.device)
+        with files_everywhere(run, options, ranks) as (local, local_options):
+            model = load_model(choose_model(local, local_options, ranks), local)
+            loss = LossModule(local, model, options, ranks)
         # The peer has frozen the running statistics in the graph; these are those of somebody's own module.
         for module in loss.modules():
             if isinstance(module, _NormBase):
@@ -78,7 +74,7 @@ class PrivateTrainer:
         self._trained = [
             (slot, tensor) for slot, tensor in self._placed if slot.momentum is None and tensor.requires_grad
         ]
-        size = options.micro_batch or _micro_batch_of(run, ranks.device)
+        size = options.micro_batch or _micro_batch_of(run, ranks)
         self._distributor = Distributor(run, ranks, size)
         trial = self._on_device(zeros(run.inputs, size), slice(None))
         self._gradients = SampleGradients(loss, [tensor for _, tensor in self._trained], trial)

@@ -1,8 +1,7 @@
 """The processes that train together: one for each GPU, on one or many machines, as `torchrun` starts them.
 
-The first one (rank 0) runs beside the peer. It alone talks to it and reads files; the others get what they
-need from it. Small things and samples go through the processors (gloo), so that no GPU waits for them;
-gradients and parameters go from GPU to GPU (nccl).
+The first one (rank 0) runs beside the peer, and alone talks to it. Small things and samples go through the CPUs
+(gloo, the default group), so that no GPU waits for them; gradients and parameters go from GPU to GPU (NCCL).
 """
 
 from __future__ import annotations
@@ -15,32 +14,44 @@ from typing import TypeVar
 import torch
 import torch.distributed as dist
 
+from .devices import check_alike, choose_device, facts_of, find_gpus
+
 Value = TypeVar("Value")
 
 SILENCE = timedelta(minutes=30)
 """A process that waits for another one so long gives up; the first one says something every minute."""
 
-
-def _device(local_rank: int) -> torch.device:
-    accelerator = torch.accelerator.current_accelerator() if torch.accelerator.is_available() else None
-    if accelerator is None:
-        return torch.device("cpu")
-    return torch.device(accelerator.type, local_rank)
+DEVICE_SILENCE = timedelta(minutes=10)
+"""The same for NCCL, in which ranks wait only for each other's compilation and steps."""
 
 
 class Ranks:
     """The processes, seen from one of them."""
 
-    def __init__(self) -> None:
+    def __init__(self, device: str = "auto") -> None:
+        """Several ranks need `connect_ranks` before. Rank 0's `device` counts."""
         self.rank = int(os.environ.get("RANK", "0"))
         self.count = int(os.environ.get("WORLD_SIZE", "1"))
         self.local_rank = int(os.environ.get("LOCAL_RANK", "0"))
-        self.device = _device(self.local_rank)
+        self.device = choose_device(
+            self.share(device), find_gpus(), local_rank=self.local_rank, ranks=self.count
+        )
         if self.device.type == "cuda":
             torch.cuda.set_device(self.device)
+        self.devices = self.gather(facts_of(self.device))
+        """Of all ranks."""
+        check_alike(self.devices)
+        self.device_group: dist.ProcessGroup | None = None
+        """For the tensors of the model."""
+
+    def connect_devices(self) -> None:
+        """Creates the group of the devices, and runs its first collective."""
         if self.count > 1:
-            backend = "cpu:gloo,cuda:nccl" if self.device.type == "cuda" else "gloo"
-            dist.init_process_group(backend, timeout=SILENCE)
+            backend, timeout = ("nccl", DEVICE_SILENCE) if self.device.type == "cuda" else ("gloo", SILENCE)
+            self.device_group = dist.new_group(backend=backend, timeout=timeout)
+            ones = torch.ones(1, device=self.device)
+            self.add(ones)
+            ones.item()
 
     @property
     def is_first(self) -> bool:
@@ -96,7 +107,7 @@ class Ranks:
     def broadcast(self, tensor: torch.Tensor) -> None:
         """Overwrites a tensor with that of the first process."""
         if self.count > 1:
-            dist.broadcast(tensor, src=0)
+            dist.broadcast(tensor, src=0, group=None if tensor.is_cpu else self.device_group)
 
     def scatter(self, shares: Sequence[torch.Tensor] | None, share: torch.Tensor) -> None:
         """Overwrites `share` with this process's one of the first one's `shares`."""
@@ -108,9 +119,10 @@ class Ranks:
     def add(self, tensor: torch.Tensor) -> None:
         """Overwrites a tensor with the sum of all processes' ones."""
         if self.count > 1:
-            dist.all_reduce(tensor)
+            dist.all_reduce(tensor, group=None if tensor.is_cpu else self.device_group)
 
     def close(self) -> None:
         """Ends the talk between processes."""
         if self.count > 1:
+            self.wait()
             dist.destroy_process_group()

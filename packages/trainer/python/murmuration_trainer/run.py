@@ -136,6 +136,13 @@ class Run:
     """Whether the peer trains with differential privacy: then it orders only `clip`."""
     ignored: int | None = None
     """The target that does not count in the loss."""
+    is_self_test: bool = False
+    """Whether it is the test model of `murmur doctor`."""
+
+    @property
+    def normalizes_batches(self) -> bool:
+        """Whether the loss of a sample depends on the others in its micro-batch."""
+        return any(slot.momentum is not None for slot in self.parameters.tensors)
 
 
 def _path(fields: Fields, name: str) -> Path:
@@ -228,4 +235,5 @@ def parse_run(message: object) -> Run:
         text=text,
         is_private=private is not None,
         ignored=text.ignored if text else ignored,
+        is_self_test=fields.flag("selfTest"),
     )

@@ -105,19 +105,29 @@ class Distributor:
         self._ignored = run.text.ignored if run.text else None
         self._ranks = ranks
         self._size = size
+        self._keeps_micro_batches = run.normalizes_batches
 
     def share(self, batch: Batch | None) -> Step:
         """A part of what the first process has; `batch` of the others does not count."""
+        if self._keeps_micro_batches:
+            return self.deal(batch, self._size)
         samples, weight, position = self._facts_of(batch)
         rows = ceil(samples / self._ranks.count)
         inputs = {entry.name: self._rows_of(entry, batch, samples) for entry in self._inputs}
-        pieces = [
-            dict(zip(inputs, tensors, strict=True))
-            for tensors in zip(
-                *(tensor.tensor_split(ceil(rows / self._size)) for tensor in inputs.values()), strict=True
-            )
-        ]
+        pieces = _split(inputs, ceil(rows / self._size))
         return Step([self._micro_batch(piece, weight) for piece in pieces], position)
+
+    def deal(self, batch: Batch | None, size: int | None) -> Step:
+        """Deals out the micro-batches that a single process would compute, of at most `size` samples.
+
+        All ranks must take equally many, so some are computed twice, and then count half.
+        """
+        samples, weight, position = self._facts_of(batch)
+        pieces = _split(self.copy(batch), ceil(samples / size) if size else 1)
+        count = self._ranks.count
+        turns = [turn % len(pieces) for turn in range(ceil(len(pieces) / count) * count)]
+        own = turns[self._ranks.rank :: count]
+        return Step([self._micro_batch(pieces[at], weight * turns.count(at)) for at in own], position)
 
     def copy(self, batch: Batch | None) -> Mapping[str, Tensor]:
         """All that the first process has, for each one."""
@@ -151,7 +161,7 @@ class Distributor:
         """Of a process without a sample left: zeros that do not count."""
         if _samples_in(inputs) == 0:
             return MicroBatch(zeros(self._inputs, 1), 0)
-        return MicroBatch(inputs, self._weight_of(inputs) / weight)
+        return MicroBatch(inputs, self._weight_of(inputs) / max(weight, 1))
 
     def _rows_of(self, entry: Input, batch: Batch | None, samples: int) -> Tensor:
         """As many rows travel to each process; those that have one less leave out the last."""
@@ -190,6 +200,11 @@ class Feed:
 def zeros(inputs: Sequence[Input], samples: int) -> Mapping[str, Tensor]:
     """Samples that any model can compute: the first token, class or row, or black pictures."""
     return {entry.name: torch.zeros((samples, *entry.shape), dtype=_dtype_of(entry)) for entry in inputs}
+
+
+def _split(inputs: Mapping[str, Tensor], count: int) -> list[dict[str, Tensor]]:
+    parts = zip(*(tensor.tensor_split(count) for tensor in inputs.values()), strict=True)
+    return [dict(zip(inputs, tensors, strict=True)) for tensors in parts]
 
 
 def _samples_in(inputs: Mapping[str, Tensor]) -> int:

@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-import os
-import sys
+from dataclasses import replace
 from time import monotonic
 
 import torch
@@ -14,7 +13,8 @@ from .options import Options
 from .orders import Clip, Close, Gradient, Order, Train, parse_order
 from .private_trainer import PrivateTrainer
 from .ranks import Ranks
-from .run import Run, parse_run
+from .run import Run
+from .self_test import self_test
 from .trainer import Progress, Trainer
 
 WAITING_SECONDS = 60.0
@@ -24,23 +24,10 @@ PROGRESS_SECONDS = 0.25
 """Progress is told at most so often."""
 
 
-OUT_OF_MEMORY = (
-    "Out of memory. Try a smaller --micro-batch, --checkpoint-activations or --parallel fsdp on several GPUs."
-)
-
-
 def _name(ranks: Ranks) -> str:
     """For people."""
     version, *_ = torch.__version__.split("+")
-    device = (
-        torch.cuda.get_device_name(ranks.device) if ranks.device.type == "cuda" else ranks.device.type.upper()
-    )
-    return f"PyTorch {version}, {ranks.count} × {device}"
-
-
-def _has_lost_another(error: Exception) -> bool:
-    """Whether it only says that another process is gone; that one's words tell why."""
-    return isinstance(error, torch.distributed.DistError) or "/gloo/" in str(error)
+    return f"PyTorch {version}, {ranks.count} × {ranks.devices[0].name}"
 
 
 class _Talk:
@@ -49,10 +36,6 @@ class _Talk:
     def __init__(self, connection: Connection | None, ranks: Ranks) -> None:
         self._connection = connection
         self._ranks = ranks
-
-    def hear_run(self) -> Run:
-        """What is trained."""
-        return self._ranks.share(parse_run(self._connection.next()) if self._connection else None)
 
     def hear_order(self) -> Order | None:
         """What to do next; none for now."""
@@ -105,15 +88,18 @@ def _work_privately(talk: _Talk, trainer: PrivateTrainer, name: str) -> None:
             raise TrainerError("expected only clip orders with differential privacy, got another kind")
 
 
-def _work(options: Options, ranks: Ranks, connection: Connection | None) -> None:
+def serve(run: Run, options: Options, ranks: Ranks, connection: Connection | None) -> None:
+    """Carries out orders until the peer closes the trainer."""
     talk = _Talk(connection, ranks)
-    run, options = talk.hear_run(), ranks.share(options)
+    if run.is_self_test:
+        options = replace(options, model="graph", samples=options.samples or run.batch * ranks.count)
     if run.is_private:
         _work_privately(talk, PrivateTrainer(run, options, ranks), _name(ranks))
         return
     trainer = Trainer(run, options, ranks)
     samples = "own" if trainer.has_own_samples else "given"
-    talk.say("ready", name=_name(ranks), samples=samples, gradients=True)
+    tested = {"selfTest": self_test(ranks, is_bf16=trainer.is_bf16)} if run.is_self_test else {}
+    talk.say("ready", name=_name(ranks), samples=samples, gradients=True, **tested)
     while True:
         order = talk.hear_order()
         if isinstance(order, Train):
@@ -124,21 +110,3 @@ def _work(options: Options, ranks: Ranks, connection: Connection | None) -> None
         elif isinstance(order, Close):
             trainer.keep()
             return
-
-
-def serve(options: Options) -> None:
-    """Trains until the peer says that it is over. Raises `TrainerError` for what people can mend."""
-    connection = Connection() if os.environ.get("RANK", "0") == "0" else None
-    try:
-        ranks = Ranks()
-        _work(options, ranks, connection)
-        ranks.close()
-    except (TrainerError, torch.OutOfMemoryError) as error:
-        explained = error if isinstance(error, TrainerError) else TrainerError(OUT_OF_MEMORY)
-        if connection:
-            connection.say("failed", message=str(explained))
-        raise explained from None
-    except RuntimeError as error:
-        if not _has_lost_another(error):
-            raise
-        sys.exit("Another trainer process exited.")

@@ -6,6 +6,7 @@ it something; what it alone knows (time, `stop`) is agreed on after each step.
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from hashlib import sha256
@@ -16,18 +17,19 @@ from time import monotonic
 import torch
 from torch import Tensor
 
+from .choose_model import choose_model
 from .copies import files_everywhere
 from .errors import TrainerError
 from .exchange import open_values
 from .kept_state import KeptState
 from .learner import Learner
-from .model import choose_model, load_model
+from .model import load_model
 from .optimizer import Optimizer
 from .options import Options
 from .orders import Gradient, Train
 from .ranks import Ranks
 from .run import Run, TensorSlot, Text
-from .samples import Distributor, Feed, MicroBatch, Step, TextReader, read_given
+from .samples import Distributor, Feed, Step, TextReader, read_given
 
 SKIPPED_MAX = 3
 """Steps in a row that are not finite before an order ends: then it is not the samples."""
@@ -89,12 +91,23 @@ class Trainer:
         self._run = run
         self._ranks = ranks
         samples = _samples_of(run, options, ranks.count)
-        micro_batch = min(options.micro_batch or run.batch, ceil(samples / ranks.count))
+        self._gradient_batch = options.micro_batch
+        shares = 1 if run.normalizes_batches else ranks.count
+        micro_batch = min(options.micro_batch or run.batch, ceil(samples / shares))
+        if run.normalizes_batches and ranks.is_first and (busy := ceil(samples / micro_batch)) < ranks.count:
+            print(
+                f"Batch normalization needs whole micro-batches, and a step has {busy}: "
+                f"{ranks.count} ranks are no faster than {busy}.",
+                file=sys.stderr,
+                flush=True,
+            )
         torch.manual_seed(int.from_bytes(sha256(f"{run.seed}/{ranks.rank}".encode()).digest()[:4], "little"))
-        with files_everywhere(run, ranks) as local:
-            name = ranks.share(choose_model(options.model, run) if ranks.is_first else None)
-            self._learner = Learner(local, load_model(name, local), options, ranks, micro_batch)
-        matrices = torch.bfloat16 if self._learner.is_bf16 else torch.float32
+        with files_everywhere(run, options, ranks) as (local, local_options):
+            model = load_model(choose_model(local, local_options, ranks), local)
+            self._learner = Learner(local, model, options, ranks, micro_batch)
+        self.is_bf16 = self._learner.is_bf16
+        """Whether matrices are multiplied in bfloat16."""
+        matrices = torch.bfloat16 if self.is_bf16 else torch.float32
         self._optimizer = Optimizer(run, self._learner.parameters, matrices)
         self._kept = KeptState(run, ranks)
         self._position = self._kept.restore(self._optimizer)
@@ -137,9 +150,8 @@ class Trainer:
         if order.changed:
             self._read_parameters()
         feed = read_given(order.samples) if self._ranks.is_first else None
-        # Each process computes all of them, so that the mean is over the same ones as for a single process.
-        inputs = self._distributor.copy(next(feed) if feed else None)
-        loss = self._learner.gradients([MicroBatch(inputs, 1 / self._ranks.count)])
+        step = self._distributor.deal(next(feed) if feed else None, self._gradient_batch)
+        loss = self._learner.gradients(step.micro_batches)
         self._write(self._run.trained, self._optimizer.gradients())
         self._learner.forget_gradients()
         return float(loss)

@@ -13,7 +13,8 @@ def peer(tmp_path: Path) -> Iterator[Peer]:
     """A peer whose trainer ends with the test."""
     peer = Peer(tmp_path)
     yield peer
-    peer.end()
+    if hasattr(peer, "program"):
+        peer.end()
 
 
 @pytest.fixture(scope="session")

@@ -16,6 +16,7 @@ import torch
 from torch import Tensor, nn
 
 from murmuration_trainer.model import Model
+from murmuration_trainer.place import place
 from murmuration_trainer.run import Run, parse_run
 
 repository = Path(__file__).parents[4]
@@ -77,6 +78,7 @@ def _tensors(run: Run, file: Path) -> dict[str, Tensor]:
 def built(model: Model, known: EngineRun) -> nn.Module:
     """The run's model with the run's parameters."""
     module = model.build(known.run)
+    place(module, torch.device("cpu"))
     weights = model.parameters(module)
     with torch.no_grad():
         for name, values in _tensors(known.run, known.run.parameters.file).items():

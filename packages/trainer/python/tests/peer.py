@@ -23,7 +23,7 @@ MODEL = Path(tiny_text.__file__)
 PACKAGE = Path(__file__).parent.parent
 MOMENTS = {"beta1": 0.9, "beta2": 0.95, "epsilon": 1e-8}
 CONTEXT = 8
-PATIENCE_SECONDS = 100
+PATIENCE_SECONDS = 600
 
 Message = dict[str, Any]
 Floats = NDArray[np.float32]
@@ -45,7 +45,8 @@ class Machine:
 
     ranks: int = 1
     environment: Mapping[str, str] = field(default_factory=dict)
-    prefix: Sequence[str] = ()
+    folder: Path | None = None
+    """Its working directory: a file with a relative path is on one machine only."""
 
 
 class Peer:
@@ -116,7 +117,6 @@ class Peer:
         self.program, *self.others = (
             self._run(
                 [
-                    *machine.prefix,
                     *(sys.executable, "-m", "murmuration_trainer"),
                     *((f"--model={model}", *options) if rank == 0 else ()),
                 ],
@@ -127,12 +127,20 @@ class Peer:
                     "WORLD_SIZE": str(len(ranks)),
                     **machine.environment,
                 },
+                machine.folder,
             )
             for rank, (machine, local) in enumerate(ranks)
         )
         return self._greet()
 
-    def _run(self, command: Sequence[str], variables: Mapping[str, str]) -> subprocess.Popen[str]:
+    def adopt(self, message: Message) -> None:
+        """Takes another run, with this peer's directory and a file for results."""
+        np.zeros(message["parameters"]["length"], np.float32).tofile(self.folder / "trained")
+        self.run = {**message, **{name: self.run[name] for name in ("directory", "trained")}}
+
+    def _run(
+        self, command: Sequence[str], variables: Mapping[str, str], folder: Path | None = None
+    ) -> subprocess.Popen[str]:
         environment = {
             **os.environ,
             "MURMURATION_TRAINER": str(self.folder / "socket"),
@@ -140,7 +148,7 @@ class Peer:
             "OMP_NUM_THREADS": "1",
             **variables,
         }
-        return subprocess.Popen(command, env=environment, stderr=subprocess.PIPE, text=True)
+        return subprocess.Popen(command, env=environment, cwd=folder, stderr=subprocess.PIPE, text=True)
 
     def _greet(self) -> Message:
         self._socket, _ = self._server.accept()

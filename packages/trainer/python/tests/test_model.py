@@ -4,9 +4,12 @@ from pathlib import Path
 import numpy as np
 import pytest
 
+from murmuration_trainer.choose_model import choose_model as choose
 from murmuration_trainer.errors import TrainerError
-from murmuration_trainer.model import choose_model, load_model
-from murmuration_trainer.run import Text, TextPart
+from murmuration_trainer.model import load_model
+from murmuration_trainer.options import parse_options
+from murmuration_trainer.ranks import Ranks
+from murmuration_trainer.run import Run, Text, TextPart
 
 from .engine_runs import engine_run
 
@@ -16,6 +19,10 @@ from murmuration_trainer.graph_model import build, loss as graph_loss, parameter
 def loss(module, inputs):
     return {factor} * graph_loss(module, inputs)
 """
+
+
+def choose_model(choice: str, run: Run) -> str:
+    return choose(run, parse_options([f"--model={choice}"]), Ranks())
 
 
 def own_module(folder: Path, factor: float) -> str:

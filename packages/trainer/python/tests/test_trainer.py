@@ -4,7 +4,6 @@ import os
 import signal
 import subprocess
 import sys
-from pathlib import Path
 
 import numpy as np
 import pytest
@@ -127,8 +126,7 @@ def test_it_takes_given_samples_and_tells_their_gradient(peer: Peer) -> None:
 @pytest.mark.slow
 def test_processes_that_share_the_layers_of_a_graph_have_the_gradient_of_onnxruntime(peer: Peer) -> None:
     known = engine_run("gpt")
-    np.zeros(known.run.parameters.length, np.float32).tofile(peer.folder / "trained")
-    peer.run = {**known.message, **{name: peer.run[name] for name in ("directory", "trained")}}
+    peer.adopt(known.message)
     peer.start("--parallel=fsdp", "--checkpoint-activations", processes=2, model="graph")
     samples = {name: values[None, None].numpy() for name, values in known.batch.items()}
     peer.order("gradient", samples=peer.give(samples))
@@ -140,13 +138,6 @@ def test_processes_that_share_the_layers_of_a_graph_have_the_gradient_of_onnxrun
 def _gradient(parameter: Tensor) -> Floats:
     gradient = np.zeros(parameter.shape, np.float32) if parameter.grad is None else parameter.grad.numpy()
     return gradient.flatten()
-
-
-@pytest.mark.slow
-def test_another_machine_gets_copies_of_the_model(tmp_path: Path) -> None:
-    torchrun = (sys.executable, "-m", "torch.distributed.run", "--standalone", "--nproc-per-node=2")
-    command = (*torchrun, "-m", "tests.another_machine", str(tmp_path))
-    subprocess.run(command, check=True, cwd=PACKAGE, timeout=PATIENCE_SECONDS)
 
 
 @pytest.mark.slow

@@ -24,6 +24,10 @@ def attend(
 
     A mask is added to scores, or says which keys are seen.
     """
+    groups = query.shape[1] // key.shape[1]
+    if groups > 1 and mask is not None:
+        # No fast CUDA kernel takes both a mask and grouped heads.
+        key, value = key.repeat_interleave(groups, 1), value.repeat_interleave(groups, 1)
     shares = query.shape[1] != key.shape[1]
     return F.scaled_dot_product_attention(
         query, key, value, mask, is_causal=causal, scale=scale, enable_gqa=shares

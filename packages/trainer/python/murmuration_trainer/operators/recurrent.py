@@ -104,7 +104,8 @@ def _at_once(
         parts += [_reordered(part, layer.kind) for part in own]
     backwards = layer.direction == "reverse"
     x = x.flip(0) if backwards else x
-    settings = (parts, True, 1, 0.0, False, directions == 2, False)
+    # cuDNN has a backward pass only in training mode, which changes nothing else without dropout.
+    settings = (parts, True, 1, 0.0, True, directions == 2, False)
     hidden, cell = states
     if layer.kind == "LSTM":
         y, hidden, cell = torch.lstm(x, [hidden, cell], *settings)

@@ -1,0 +1,59 @@
+"""FSDP: whether to shard a model, and how, so that no rank ever holds all of it."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+import torch
+from torch.distributed.device_mesh import DeviceMesh
+from torch.distributed.fsdp import MixedPrecisionPolicy, fully_shard
+from torch.distributed.tensor import DTensor
+
+from .devices import DeviceFacts
+from .loss_module import LossModule
+from .place import META, place, reallocate
+from .ranks import Ranks
+from .run import Run
+
+BYTES_PER_PARAMETER = 16
+"""Float32 of the parameter, its gradient and two moments."""
+
+BYTES_PER_FROZEN_WEIGHT = 4
+
+SHARE_FOR_WEIGHTS = 0.5
+"""Of the smallest device's memory; the rest is for activations."""
+
+
+def is_sharded(parallel: str, run: Run, devices: Sequence[DeviceFacts]) -> bool:
+    """Resolves `--parallel`, alike for all ranks."""
+    if len(devices) == 1 or parallel != "auto":
+        return len(devices) > 1 and parallel == "fsdp"
+    frozen = run.frozen.length if run.frozen else 0
+    needed = BYTES_PER_PARAMETER * run.parameters.length + BYTES_PER_FROZEN_WEIGHT * frozen
+    return needed > SHARE_FOR_WEIGHTS * min(each.memory for each in devices)
+
+
+def shard(loss: LossModule, ranks: Ranks) -> None:
+    """Gives each rank its rows of every weight, on its device. Trained ones have any values.
+
+    Frozen weights are views of a mapped file, of which a rank reads only its rows.
+    """
+    weights = dict(loss.named_parameters())
+    frozen = {name: each.data for name, each in weights.items() if not (each.requires_grad or each.is_meta)}
+    for weight in weights.values():
+        reallocate(weight, META)
+    assert ranks.device_group
+    mesh = DeviceMesh.from_group(ranks.device_group, ranks.device.type)
+    policy = MixedPrecisionPolicy(
+        param_dtype=torch.bfloat16 if loss.is_bf16 else None,
+        reduce_dtype=torch.float32,
+        cast_forward_inputs=False,
+    )
+    for module in (*loss.blocks, loss):
+        fully_shard(module, mesh=mesh, mp_policy=policy)
+    place(loss, ranks.device)
+    for name, values in frozen.items():
+        sharded = loss.get_parameter(name).detach()
+        assert isinstance(sharded, DTensor)
+        if (own := sharded.to_local()).numel():
+            own.copy_(values.chunk(ranks.count)[ranks.rank])

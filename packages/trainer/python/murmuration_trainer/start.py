@@ -1,0 +1,57 @@
+"""The life of one rank: connect to the peer and the other ranks, serve orders, and exit."""
+
+from __future__ import annotations
+
+import os
+from contextlib import nullcontext
+from datetime import timedelta
+
+from .connection import Connection
+from .errors import TrainerError, summary_of
+from .failures import Failures
+from .options import Options
+from .ranks import Ranks
+from .rendezvous import connect_ranks
+from .run import parse_run
+
+START_TIMEOUT = timedelta(minutes=10)
+"""For all ranks to start: Python may load from a slow network drive."""
+
+SELF_TEST_TIMEOUT = timedelta(seconds=60)
+"""The same for a user who waits at a terminal, and the limit of the first collective."""
+
+DEVICE_REMEDY = (
+    "Set NCCL_DEBUG=INFO for details. Check NCCL_SOCKET_IFNAME, and the size of /dev/shm in containers."
+)
+
+
+def start(options: Options) -> None:
+    """Trains until the peer closes the trainer. Any failure ends the process, with a report."""
+    connection = Connection() if os.environ.get("RANK", "0") == "0" else None
+    failures = Failures(connection)
+    try:
+        received = parse_run(connection.next()) if connection else None
+        is_self_test = bool(received and received.is_self_test)
+        connect_ranks(failures, SELF_TEST_TIMEOUT if is_self_test else START_TIMEOUT)
+        ranks = Ranks(options.device)
+        _connect_devices(ranks, failures, is_self_test)
+        # Imported here, so that a package which another node lacks is reported to the peer.
+        from .serve import serve
+
+        serve(ranks.share(received), ranks.share(options), ranks, connection)
+        failures.finish()
+        ranks.close()
+    except Exception as error:
+        failures.exit(error)
+
+
+def _connect_devices(ranks: Ranks, failures: Failures, is_self_test: bool) -> None:
+    """NCCL connects during its first collective."""
+    hangs = TrainerError(f"The first all-reduce between the devices hangs. {DEVICE_REMEDY}")
+    try:
+        with failures.deadline(SELF_TEST_TIMEOUT.total_seconds(), hangs) if is_self_test else nullcontext():
+            ranks.connect_devices()
+    except RuntimeError as error:
+        if ranks.device.type != "cuda":
+            raise
+        raise TrainerError(f"The first all-reduce failed: {summary_of(error)}. {DEVICE_REMEDY}") from error
