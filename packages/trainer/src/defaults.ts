@@ -42,11 +42,11 @@ export const lineLengthMax: number = 64 * KiB;
 /** Of what a program writes, so much is kept: in two files, of which the older one goes. */
 export const logBytesMax: number = 16 * MiB;
 
-/** The last lines of it are looked through for the one that explains an end. */
-export const tailBytes: number = 8 * KiB;
+/** The last lines of it are looked through for the one that explains an end. A C++ stack trace of each rank may follow it. */
+export const tailBytes: number = 64 * KiB;
 
-/** Longer names and explanations are cut. */
-export const wordsMax = 300;
+/** Longer names and explanations are cut. An error of NCCL with its remedy has about 500 characters. */
+export const wordsMax = 600;
 
 /** Arrays are written in pieces: Node's functions take less than 2 GiB at once. */
 export const pieceBytes: number = GiB;

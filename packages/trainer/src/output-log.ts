@@ -16,6 +16,8 @@ export interface OutputLog {
 
 /** As Python writes errors. */
 const errorPattern = /^(\[rank\d+\]: )?[\w.]*(Error|Exception): \S/;
+/** As C++ writes an exception that aborts a process, such as one of NCCL's watchdog. */
+const abortPattern = /^what\(\): +\S/;
 /** From here on `torchrun` tells at length that one of its processes has ended, and not why. */
 const launcherPattern = /torch\/distributed\/elastic\/multiprocessing/;
 /** As it tells of processes that did not end by themselves: last of the first one, since it ended the others. */
@@ -58,7 +60,10 @@ export function openOutputLog(path: string): OutputLog {
       const lines = tail.split('\n').map(onOneLine).filter(hasWord);
       const end = lines.findIndex((line) => launcherPattern.test(line));
       const own = end > 0 ? lines.slice(0, end) : lines;
-      const error = own.findLast((line) => errorPattern.test(line));
+      // The launcher's own errors, such as a port in use, end a traceback that passes through its files.
+      const error =
+        own.findLast((line) => errorPattern.test(line) || abortPattern.test(line)) ??
+        lines.slice(-1).find((line) => errorPattern.test(line));
       const [, signal] = [...tail.matchAll(killedPattern)].at(-1) ?? [];
       if (error || !signal) return error ?? own.at(-1) ?? '';
       return [`one of its processes was killed by ${signal}`, meaningOf(signal)].filter(Boolean).join(': ');

@@ -40,6 +40,15 @@ test('OutputLog says which signal has ended a process of torchrun', (t) => {
   assert.equal(lastLineOf(t, error, ...table), error);
 });
 
+test('OutputLog finds the errors of NCCL and of torchrun itself', (t) => {
+  const abort = 'what():  [PG ID 1 Rank 0] Watchdog caught collective operation timeout';
+  const signal = '  traceback : Signal 6 (SIGABRT) received by PID 812';
+  assert.equal(lastLineOf(t, `  ${abort}`, 'frame #0: c10::Error::Error', signal), abort);
+  const inUse = 'torch.distributed.DistNetworkError: The server socket has failed to listen. port: 29500';
+  const frame = '  File "/venv/torch/distributed/elastic/multiprocessing/errors/__init__.py", line 367';
+  assert.equal(lastLineOf(t, 'Traceback (most recent call last):', frame, inUse), inUse);
+});
+
 test('OutputLog takes the last words of a program that names no error', (t) => {
   assert.equal(lastLineOf(t, 'no more of this', '', '-----'), 'no more of this');
   assert.equal(lastLineOf(t), '');
