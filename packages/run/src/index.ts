@@ -74,6 +74,7 @@ export type {
   Diagnosis,
   MachineDiagnosis,
   NetworkDiagnosis,
+  TrainerDiagnosis,
   Verdict,
 } from './join/diagnosis.ts';
 export { formatRunLink } from './join/link-url.ts';

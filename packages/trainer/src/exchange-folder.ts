@@ -2,7 +2,7 @@
  * Where peer and trainer meet: a folder for the socket, and one for arrays, which lie in memory where the system shares
  * some. Their names depend on the peer's folder, so that a new life finds and removes what a killed one has left.
  */
-import { existsSync, mkdirSync, statfsSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { nameBlob } from '@murmuration/base';
@@ -69,6 +69,15 @@ export function makeArrayFolder(directory: string, bytes: number): string {
     return makeAnew(onDisk);
   } catch (error) {
     throw diskError(error, 'create the folder', onDisk);
+  }
+}
+
+/** A new temporary folder, for a trainer without a peer. Throws `TrainerError` `disk`, `disk-full`. */
+export function makeScratchFolder(): string {
+  try {
+    return mkdtempSync(join(tmpdir(), 'murmuration-trainer-test-'));
+  } catch (error) {
+    throw diskError(error, 'create a folder in', tmpdir());
   }
 }
 

@@ -11,7 +11,7 @@
 export { makeZeros, readArray, writeArray, writeArrays } from './array-file.ts';
 export type { TrainerLimits } from './defaults.ts';
 export { diskError, TrainerError, type TrainerErrorCode } from './errors.ts';
-export { makeArrayFolder, removeLeft } from './exchange-folder.ts';
+export { makeArrayFolder, makeScratchFolder, removeLeft } from './exchange-folder.ts';
 export { type FasterTrainer, findFasterTrainer, type TrainerFacts } from './faster-trainer.ts';
 export { lookForPyTorch, type PyTorch } from './look-for-pytorch.ts';
 export type {
@@ -20,6 +20,7 @@ export type {
   ParameterPlace,
   RunMessage,
   SamplesPlace,
+  SelfTest,
   TensorFile,
   TensorPlace,
   TextPlace,

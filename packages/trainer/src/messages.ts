@@ -56,6 +56,8 @@ export interface RunMessage {
   readonly text?: TextPlace;
   /** Present where the peer trains with differential privacy: then there is no `text`, and all orders are `clip`. */
   readonly private?: { readonly ignored?: number };
+  /** The run is the test model of `murmur doctor`. */
+  readonly selfTest?: true;
 }
 
 /** Samples of some steps; `offset` counts bytes. */
@@ -114,6 +116,30 @@ const count = z.int().min(0);
 /** A text for people, on one line of a terminal. */
 const words = z.string().transform(onOneLine);
 
+/** What the ranks of the PyTorch trainer report about themselves in a self-test. */
+export interface SelfTest {
+  readonly nodes: readonly {
+    readonly host: string;
+    readonly device: string;
+    readonly ranks: number;
+    /** The GPUs that PyTorch finds there. */
+    readonly gpus: number;
+    /** The network interface of gloo; null for a single rank, or if gloo chooses. */
+    readonly interface: string | null;
+  }[];
+  readonly precision: 'float32' | 'bf16';
+  /** Null for a single rank. */
+  readonly allReduceBytesPerSecond: number | null;
+}
+
+const selfTestSchema: z.ZodType<SelfTest> = z.object({
+  nodes: z.array(
+    z.object({ host: words, device: words, ranks: count, gpus: count, interface: words.nullable() }),
+  ),
+  precision: z.enum(['float32', 'bf16']),
+  allReduceBytesPerSecond: z.number().nullable(),
+});
+
 const saidSchema = z.discriminatedUnion('kind', [
   z.object({
     kind: z.literal('ready'),
@@ -121,6 +147,7 @@ const saidSchema = z.discriminatedUnion('kind', [
     samples: z.enum(['own', 'given']),
     gradients: z.boolean().default(false),
     clips: z.boolean().default(false),
+    selfTest: selfTestSchema.optional(),
   }),
   z.object({ kind: z.literal('failed'), message: words }),
   z.object({

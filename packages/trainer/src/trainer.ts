@@ -1,5 +1,5 @@
 import type { TrainerLimits } from './defaults.ts';
-import type { ClipOrder, GradientOrder, RunMessage, TrainOrder } from './messages.ts';
+import type { ClipOrder, GradientOrder, RunMessage, SelfTest, TrainOrder } from './messages.ts';
 
 /** Which program, and what it trains. */
 export interface TrainerInit {
@@ -54,6 +54,8 @@ export interface Trainer {
   readonly gradients: boolean;
   /** Whether it answers `clip`. */
   readonly clips: boolean;
+  /** Present if the run is a self-test. */
+  readonly selfTest?: SelfTest | undefined;
   /** One order at a time. Throws `TrainerError` `ended`, `silent`, `nonsense`, `refused`, `closed`. */
   train(order: TrainOrder, onProgress?: (progress: Progress) => void): Promise<Trained>;
   /** The loss of some samples; the gradient is where an order's parameters are. Throws as `train`. */

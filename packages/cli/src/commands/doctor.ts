@@ -1,10 +1,14 @@
 import { type Diagnosis, diagnose, parseRunLink, type Stall, stallIn, type Verdict } from '@murmuration/run';
+import { isTorch } from '@murmuration/trainer';
 import type { Command } from 'commander';
 import { exitCodes } from '../exit-codes.ts';
 import { sayWrapped } from '../terminal/say-wrapped.ts';
+import { untilInterrupted } from '../terminal/signals.ts';
 import { diagnosisInWords } from '../words/diagnosis-in-words.ts';
 import { formatDuration } from '../words/format.ts';
+import { programFromWords } from '../words/program-from-words.ts';
 import { stallInWords } from '../words/stall-in-words.ts';
+import { trainerTestInWords } from '../words/trainer-test-in-words.ts';
 import { withJson, withStore } from './options.ts';
 
 interface DoctorOptions {
@@ -12,6 +16,8 @@ interface DoctorOptions {
   readonly link?: string;
   readonly json: boolean;
   readonly mdns: boolean;
+  readonly trainer?: string[];
+  readonly launch?: string[];
 }
 
 interface Report extends Diagnosis {
@@ -45,34 +51,58 @@ export function addDoctor(program: Command): void {
     )
     .option('--link <link>', 'test the connection to the peers of this run, even before you join')
     .option('--no-mdns', 'disable mDNS discovery and UPnP port mapping')
+    .option(
+      '--trainer <program>',
+      'self-test of the PyTorch trainer: torch, with its options',
+      programFromWords,
+    )
+    .option('--launch <command>', 'command that launches the trainer (default: python3)', programFromWords)
     .addHelpText(
       'after',
       `
 Examples:
   murmur doctor --store my-peer  # works while the peer is running
   murmur doctor --link murmur1…  # before you join
+  murmur doctor --trainer torch --launch 'torchrun --nproc-per-node 8'
 
 If the peer is running, doctor reports the peer's own findings. Otherwise it
 connects to the run for up to 30 seconds, without training or voting. The exit
-code is 1 if a problem prevents the peer from taking part.`,
+code is 1 if a problem prevents the peer from taking part.
+
+With --trainer, doctor trains a small test model on all ranks for about a
+minute. It checks an all-reduce, compares loss and gradient with onnxruntime,
+and measures tokens per second. It needs no run.`,
     )
-    .action(async ({ store: directory, link, json, mdns }: DoctorOptions) => {
-      const diagnosis = await diagnose({
-        directory,
-        link: link === undefined ? undefined : parseRunLink(link),
-        ...(mdns ? {} : { mdns }),
-        onTrial: () => {
-          if (!json && process.stderr.isTTY) console.error('looking for peers of the run (up to 30 s)');
-        },
-      }).then(withProgress);
-      if (!diagnosis.ok) process.exitCode = exitCodes.failure;
-      if (json) console.log(JSON.stringify(diagnosis));
-      else tell(diagnosis);
+    .action((options: DoctorOptions, command: Command) => {
+      const { trainer, launch } = options;
+      if (trainer ? !isTorch({ program: trainer }) : launch)
+        command.error('error: doctor tests only the PyTorch trainer. Pass --trainer torch.');
+      // The ranks are in process groups of their own, which Ctrl-C does not reach.
+      return trainer ? untilInterrupted((signal) => examine(options, signal)) : examine(options);
     });
 }
 
+async function examine(options: DoctorOptions, signal?: AbortSignal): Promise<void> {
+  const { store: directory, link, json, mdns, trainer, launch } = options;
+  const announce = (line: string) => (): void => {
+    if (!json && process.stderr.isTTY) console.error(line);
+  };
+  const diagnosis = await diagnose({
+    directory,
+    link: link === undefined ? undefined : parseRunLink(link),
+    ...(mdns ? {} : { mdns }),
+    ...(signal && { signal }),
+    trainer: trainer && { program: trainer, launch },
+    onTrial: announce('looking for peers of the run (up to 30 s)'),
+    onTrainerTest: announce('testing the trainer (about a minute; waits 2 minutes for missing nodes)'),
+  }).then(withProgress);
+  if (!diagnosis.ok) process.exitCode = exitCodes.failure;
+  if (json) console.log(JSON.stringify(diagnosis));
+  else tell(diagnosis);
+}
+
 function tell(diagnosis: Report): void {
-  const { directory, network, ok } = diagnosis;
+  const { directory, network, ok, trainer } = diagnosis;
   if (!network)
     sayWrapped(
       `Checking this machine only: ${directory} does not belong to a run yet. To test connectivity, pass a run link with --link.`,
@@ -85,7 +115,11 @@ function tell(diagnosis: Report): void {
     );
   for (const { name, verdict, text, details } of [
     ...progressInWords(diagnosis),
-    ...diagnosisInWords(diagnosis),
+    // The trainer's Python may be another than python3.
+    ...diagnosisInWords(diagnosis).filter(
+      ({ name, verdict }) => !trainer || name !== 'pytorch' || verdict === 'bad',
+    ),
+    ...(trainer ? trainerTestInWords(trainer) : []),
   ]) {
     sayWrapped(`${marks[verdict].padEnd(6)}${name.padEnd(9)}${text}`, 15);
     for (const detail of details)

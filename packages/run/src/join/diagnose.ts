@@ -4,7 +4,7 @@
  */
 import { openStore, processUsing, type Store, StoreError } from '@murmuration/store';
 import { RunError } from '../errors.ts';
-import type { DiagnoseOptions, Diagnosis, Folder, NetworkDiagnosis } from './diagnosis.ts';
+import type { DiagnoseOptions, Diagnosis, Folder, NetworkDiagnosis, TrainerDiagnosis } from './diagnosis.ts';
 
 /** Throws `RunError` `other-run` for a link of another run than the folder's, and the errors of store and network. */
 export async function diagnose(options: DiagnoseOptions): Promise<Diagnosis> {
@@ -22,18 +22,27 @@ export async function diagnose(options: DiagnoseOptions): Promise<Diagnosis> {
     const { lookAtMachine } = await import('./look-at-machine.ts');
     const network = await lookAtNetwork(folder, options);
     const machine = await lookAtMachine(directory, folder);
+    const trainer = await lookAtTrainer(options);
     return {
-      ok: isOk(machine) && (!network || isOk(network)),
+      ok: [machine, network, trainer].every((findings) => !findings || isOk(findings)),
       directory,
       machine,
       ...(network && { network }),
+      ...(trainer && { trainer }),
     };
   } finally {
     folder?.store.close();
   }
 }
 
-const isOk = (findings: Diagnosis['machine'] | NetworkDiagnosis): boolean =>
+async function lookAtTrainer(options: DiagnoseOptions): Promise<TrainerDiagnosis | undefined> {
+  if (!options.trainer) return undefined;
+  options.onTrainerTest?.();
+  const { testTrainer } = await import('./test-trainer.ts');
+  return testTrainer(options.trainer, options.signal);
+}
+
+const isOk = (findings: Diagnosis['machine'] | NetworkDiagnosis | TrainerDiagnosis): boolean =>
   Object.values(findings).every((finding: unknown) => (finding as { verdict?: string }).verdict !== 'bad');
 
 async function folderAt(directory: string): Promise<Folder | undefined> {

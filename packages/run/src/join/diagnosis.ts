@@ -2,7 +2,7 @@
 import type { Cid, PeerId } from '@murmuration/base';
 import type { DialReport, PeerStatus, Surroundings } from '@murmuration/peer';
 import type { Store } from '@murmuration/store';
-import type { PyTorch } from '@murmuration/trainer';
+import type { PyTorch, SelfTest, TrainerChoice } from '@murmuration/trainer';
 import type { DeviceChoice } from '@murmuration/training';
 import type { RunLink } from './run-link.ts';
 
@@ -16,6 +16,10 @@ export interface DiagnoseOptions {
   readonly signal?: AbortSignal;
   /** Called before a node of our own looks around, which takes half a minute at most. */
   onTrial?(): void;
+  /** The PyTorch trainer to test, with its options and launcher. */
+  readonly trainer?: TrainerChoice | undefined;
+  /** Called before that test, which takes about a minute. */
+  onTrainerTest?(): void;
 }
 
 /** A folder as it is while one looks. */
@@ -98,6 +102,37 @@ export interface NetworkDiagnosis {
   readonly clock: { readonly verdict: Verdict; readonly aheadMs?: number };
 }
 
+/** The stages of a trainer's self-test, as far as it came. */
+export interface TrainerDiagnosis {
+  /** `poor` if a node has no GPU, or an idle one. */
+  readonly ranks?: { readonly verdict: Verdict; readonly name: string } & SelfTest;
+  /** Of one batch, against onnxruntime. `gradientError` is relative to the gradient's norm. */
+  readonly loss?: {
+    readonly verdict: Verdict;
+    readonly found: number;
+    readonly reference: number;
+    readonly gradientError: number;
+  };
+  readonly training?: {
+    readonly verdict: Verdict;
+    readonly parameters: number;
+    readonly tokensPerSecond: number;
+    readonly steps: number;
+    readonly skipped: number;
+    /** The mean before, and the mean over `steps`. */
+    readonly firstLoss: number;
+    readonly loss: number;
+  };
+  readonly failure?: {
+    readonly verdict: Verdict;
+    readonly reason?: string;
+    /** Instead of a reason: the launcher started no rank within so many seconds. */
+    readonly launchSeconds?: number;
+    /** The file with the trainer's output. */
+    readonly output?: string;
+  };
+}
+
 export interface Diagnosis {
   /** Whether nothing keeps the peer from taking part. */
   readonly ok: boolean;
@@ -105,4 +140,6 @@ export interface Diagnosis {
   readonly machine: MachineDiagnosis;
   /** Absent where neither a folder nor a link names a run. */
   readonly network?: NetworkDiagnosis;
+  /** Absent unless a trainer was to be tested. */
+  readonly trainer?: TrainerDiagnosis;
 }
