@@ -56,12 +56,16 @@ export async function createUser(
   };
 }
 
-/** The lines of the `sh` blocks in a section of a page, without comments. */
-export function commandsIn(page: string, heading: string): string[] {
+/** The `sh` blocks in a section of a page. */
+export function blocksIn(page: string, heading: string): string[] {
   const sections = readFileSync(new URL(`../../${page}`, import.meta.url), 'utf8').split(/^## /m);
   const section = sections.find((each) => each.startsWith(`${heading}\n`));
   assert.ok(section, `${page} has no section ${heading}`);
-  return [...section.matchAll(/^```sh\n(.*?)\n```/gms)]
-    .flatMap(([, block = '']) => block.split('\n'))
-    .map((line) => line.replace(/\s+#.*/, ''));
+  return [...section.matchAll(/^```sh\n(.*?)\n```/gms)].map(([, block = '']) => block);
 }
+
+/** Their lines, without comments. */
+export const commandsIn = (page: string, heading: string): string[] =>
+  blocksIn(page, heading)
+    .flatMap((block) => block.split('\n'))
+    .map((line) => line.replace(/\s+#.*/, ''));

@@ -14,13 +14,11 @@
  * spawn(program, words, { env: { ...process.env, ...firewall.hub.env } });
  * await firewall.remove(); // after the peers have ended
  */
-import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout } from 'node:timers/promises';
 import { createAuthority, issue } from '../../../packages/network/test/certificates.ts';
+import { type Namespace, Processes, run } from '../namespaces.ts';
 import { type Program, rootOf } from './programs.ts';
 import { nginx, proxyPassword, proxyPort, proxyUser, squid, tinyproxy, upstreamPort } from './servers.ts';
 
@@ -55,13 +53,8 @@ export const hubName = 'hub.consortium.test';
 /** Peers treat the ranges for documentation as private, so these are public ones. No packet leaves the namespaces. */
 export const hubHost = '11.0.0.2';
 const proxyHost = '11.0.0.1';
-const startMs = 30_000;
-const pollMs = 20;
 
 const noProxy = { https_proxy: '', HTTPS_PROXY: '', no_proxy: '', NO_PROXY: '', NODE_USE_ENV_PROXY: '' };
-
-const run = ([program = '', ...words]: readonly string[]): string =>
-  execFileSync(program, words, { encoding: 'utf8', stdio: 'pipe', timeout: startMs });
 
 /** Why this cannot be built here, or `false`: the option `skip` of a test. Downloads the proxies on first use. */
 export function whyNoFirewall({
@@ -79,52 +72,6 @@ export function whyNoFirewall({
     return false;
   } catch (error) {
     return `needs root on Linux, openssl, and Debian's ${programs.join(' and ')}: ${(error as Error).message}`;
-  }
-}
-
-interface Namespace {
-  readonly pid: number;
-  readonly prefix: Machine['prefix'];
-}
-
-/** The processes that hold the namespaces, and the servers in them. */
-class Processes {
-  log = '';
-  readonly #children: ChildProcess[] = [];
-
-  /** `hosts` replaces /etc/hosts. */
-  async namespace(hosts: string): Promise<Namespace> {
-    const script =
-      'mount --bind "$0" /etc/hosts; ip link set lo up; echo 0 >/proc/sys/net/ipv4/ip_forward; exec cat';
-    const { pid = 0 } = this.#start(['unshare', '--net', '--mount', 'sh', '-ec', script, hosts]);
-    await this.#until(() => readFileSync(`/proc/${pid}/comm`, 'utf8') === 'cat\n');
-    return { pid, prefix: ['nsenter', `--target=${pid}`, '--net', '--mount', '--wd=.'] };
-  }
-
-  async serve({ prefix }: Namespace, port: number, command: readonly string[]): Promise<void> {
-    this.#start([...prefix, 'setpriv', '--pdeathsig', 'KILL', ...command]);
-    await this.#until(() => run([...prefix, 'ss', '-Hltn', `sport = :${port}`]) !== '');
-  }
-
-  async end(): Promise<void> {
-    const running = this.#children.filter((child) => child.exitCode === null && child.signalCode === null);
-    await Promise.all(running.map((child) => child.kill('SIGKILL') && once(child, 'exit')));
-  }
-
-  #start([program = '', ...words]: readonly string[]): ChildProcess {
-    const child = spawn(program, words);
-    for (const output of [child.stdout, child.stderr])
-      output.on('data', (data: Buffer) => {
-        this.log += data.toString();
-      });
-    this.#children.push(child);
-    return child;
-  }
-
-  async #until(isReady: () => boolean): Promise<void> {
-    for (const endMs = performance.now() + startMs; !isReady(); await setTimeout(pollMs))
-      if (performance.now() > endMs || this.#children.some(({ exitCode }) => exitCode !== null))
-        throw new Error(`the firewall did not start:\n${this.log}`);
   }
 }
 
