@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { inThisThread } from '@murmuration/parameters';
 import { makeZeros, readArray, writeArrays } from '@murmuration/trainer';
+import { fileRunner } from '../../../../test/file-runner.ts';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';
-import { nodePlatform } from '../../../engine/src/shards/file-vectors.ts';
 import { type Changes, TrainerVectors } from '../../src/trainer/trainer-vectors.ts';
 
 const nothing: Changes = { changed: false, fresh: false, moments: false };
@@ -19,7 +18,7 @@ function create(t: TestContext) {
     files,
     memory,
     moments: undefined,
-    runner: inThisThread(nodePlatform),
+    runner: fileRunner,
   });
   const begin = (): Changes => vectors.begin((changes) => changes);
   const answer = (...values: number[]): unknown => writeArrays(files.trained, [Float32Array.from(values)]);
