@@ -11,25 +11,28 @@ interface TypesInit {
 
 /** In `from '…'`, `import '…'` and `import('…')`. */
 const specifierPattern = /(\bfrom\s*|\bimport\s*\(?\s*)(['"])([^'"]+)\2/g;
-const ownPackage = /^@murmuration\/([^/]+)$/;
+const ownPackage = /^@murmuration\/([^/]+)(?:\/([^/]+))?$/;
 
 /** Writes `<into>/<package>/…d.ts`; each package must have been compiled. */
 export function writeTypes({ root, into, libraries }: TypesInit): void {
-  const compiled = (name: string): string => join(root, 'packages', name, 'dist/index.d.ts');
+  const compiled = (name: string, entry = 'index'): string =>
+    join(root, 'packages', name, `dist/${entry}.d.ts`);
   const placeOf = (file: string): string => {
     const [name = '', , ...rest] = relative(join(root, 'packages'), file).split(sep);
     return join(into, name, ...rest);
   };
-  const waiting = libraries.map(compiled);
+  const waiting = libraries.map((name) => compiled(name));
   const seen = new Set(waiting);
   for (const file of waiting) {
     const text = readFileSync(file, 'utf8').replace(
       specifierPattern,
       (whole: string, before: string, quote: string, specifier: string) => {
-        const [, name] = ownPackage.exec(specifier) ?? [];
+        const [, name, entry] = ownPackage.exec(specifier) ?? [];
         if (name === undefined && !specifier.startsWith('.')) return whole;
         const target =
-          name === undefined ? join(dirname(file), specifier.replace(/\.[jt]s$/, '.d.ts')) : compiled(name);
+          name === undefined
+            ? join(dirname(file), specifier.replace(/\.[jt]s$/, '.d.ts'))
+            : compiled(name, entry);
         if (!seen.has(target)) {
           seen.add(target);
           waiting.push(target);
