@@ -204,7 +204,9 @@ async function putBlob(
 }
 
 function prune(init: BlobsInit, index: BlobIndex): void {
-  let bytes = index.blobBytes() - Math.max(0, index.pinnedBytes() - pinnedShareMax * init.blobBytesMax);
+  const pinned = index.pinnedBytes();
+  const uncounted = pinned > init.blobBytesMax ? pinned - pinnedShareMax * init.blobBytesMax : 0;
+  let bytes = index.blobBytes() - uncounted;
   if (bytes <= init.blobBytesMax) return;
   const recentMs = init.now() - blobRecentMs;
   const doomed: IndexedFile[] = [];

@@ -9,7 +9,7 @@ export const blobRecentMs: number = 10 * minute;
 /** While all blobs are recent, this many times `blobBytesMax` may be in use before recent ones go too. */
 export const blobBytesOvershoot = 2;
 
-/** Pinned blobs count for at most this share of the limit: large frozen weights must not displace all deltas. */
+/** Pinned blobs that alone exceed the limit count for this share of it: large frozen weights must not displace all deltas. */
 export const pinnedShareMax: number = 1 / 2;
 
 /** Newcomers may still be downloading the last but one when the newest is taken. */
