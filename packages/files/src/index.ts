@@ -13,6 +13,7 @@ export { fileNamesIn } from './file-names.ts';
 export { type FileSystem, fileSystem } from './file-system.ts';
 export { flushFile, flushFolder, flushFolderSync } from './flush.ts';
 export { whenFree, whenFreeSync } from './held-files.ts';
+export { invalidStateFile } from './invalid-state-file.ts';
 export { isRunning } from './is-running.ts';
 export { makeFolder } from './make-folder.ts';
 export { type NamedFile, openNamed } from './named-file.ts';

@@ -1,6 +1,7 @@
 import { closeSync, fstatSync, openSync } from 'node:fs';
 import { blobChunkBytes, type Cid, chunkCount, EngineError, nameChunks } from '@murmuration/base';
 import { diskError } from './disk-error.ts';
+import { invalidStateFile } from './invalid-state-file.ts';
 import { readNamed, sha256 } from './named-vectors.ts';
 import { readInto } from './read-into.ts';
 
@@ -13,14 +14,6 @@ export interface NamedFile {
   /** The first call hashes the whole file, chunk by chunk. */
   read(offset: number, length: number): Uint8Array;
 }
-
-const invalid = (path: string, expected: string, got: string): EngineError =>
-  new EngineError(`The state file ${path} is invalid: expected ${expected}, got ${got}.`, {
-    code: 'bad-snapshot',
-    path,
-    expected,
-    got,
-  });
 
 function withFile<Result>(path: string, use: (file: number) => Result): Result {
   let file: number | undefined;
@@ -37,11 +30,11 @@ function withFile<Result>(path: string, use: (file: number) => Result): Result {
 /** Checks only the file's length. Throws `EngineError` `bad-snapshot` for another one, `disk`. */
 export function openNamed(path: string, length: number, name: Cid): NamedFile {
   const { size } = withFile(path, (file) => fstatSync(file));
-  if (size !== length) throw invalid(path, `${length} bytes`, `${size}`);
+  if (size !== length) throw invalidStateFile(path, `${length} bytes`, `${size}`);
   let isVerified = false;
   function fill(file: number, target: Uint8Array, offset: number): Uint8Array {
     const read = readInto(file, target, offset);
-    if (read < target.length) throw invalid(path, `${length} bytes`, `${offset + read}`);
+    if (read < target.length) throw invalidStateFile(path, `${length} bytes`, `${offset + read}`);
     return target;
   }
   function verifiedPath(): string {
@@ -52,7 +45,7 @@ export function openNamed(path: string, length: number, name: Cid): NamedFile {
       offsets.map((offset) => sha256(fill(file, chunk.subarray(0, length - offset), offset))),
     );
     const { cid } = nameChunks({ size: length, chunks }, sha256);
-    if (cid !== name) throw invalid(path, `the state ${name}`, cid);
+    if (cid !== name) throw invalidStateFile(path, `the state ${name}`, cid);
     isVerified = true;
     return path;
   }

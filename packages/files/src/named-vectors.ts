@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { closeSync, openSync, statSync } from 'node:fs';
 import { type Cid, EngineError, type NamedBlob, nameBlob, nameVector as nameWith } from '@murmuration/base';
 import { diskError } from './disk-error.ts';
+import { invalidStateFile } from './invalid-state-file.ts';
 import { readInto } from './read-into.ts';
 
 /** SHA-256 by the platform, several times as fast as portable code. */
@@ -15,22 +16,15 @@ export const nameVector = (vector: Float32Array): NamedBlob => nameWith(vector, 
  * bytes, before it makes room for them, and `disk` when there is nothing to read.
  */
 export function readNamed(path: string, length: number, name: Cid): Uint8Array<ArrayBuffer> {
-  const bad = (expected: string, got: string): EngineError =>
-    new EngineError(`The state file ${path} is invalid: expected ${expected}, got ${got}.`, {
-      code: 'bad-snapshot',
-      path,
-      expected,
-      got,
-    });
   let bytes: Uint8Array<ArrayBuffer>;
   try {
     const { size } = statSync(path);
-    if (size !== length) throw bad(`${length} bytes`, `${size}`);
+    if (size !== length) throw invalidStateFile(path, `${length} bytes`, `${size}`);
     bytes = new Uint8Array(length);
     const file = openSync(path, 'r');
     try {
       const read = readInto(file, bytes, 0);
-      if (read < length) throw bad(`${length} bytes`, `${read}`);
+      if (read < length) throw invalidStateFile(path, `${length} bytes`, `${read}`);
     } finally {
       closeSync(file);
     }
@@ -38,7 +32,7 @@ export function readNamed(path: string, length: number, name: Cid): Uint8Array<A
     throw error instanceof EngineError ? error : diskError(error, 'read', path);
   }
   const { cid } = nameBlob(bytes, sha256);
-  if (cid !== name) throw bad(`the state ${name}`, cid);
+  if (cid !== name) throw invalidStateFile(path, `the state ${name}`, cid);
   return bytes;
 }
 

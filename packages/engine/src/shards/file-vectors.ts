@@ -1,8 +1,8 @@
 /** Vectors in files, which are read and written a shard at a time. */
 import { closeSync, fstatSync, ftruncateSync, mkdirSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Cid, EngineError, vectorBytes } from '@murmuration/base';
-import { diskError, readInto, removeFile, sha256 } from '@murmuration/files';
+import { type Cid, vectorBytes } from '@murmuration/base';
+import { diskError, invalidStateFile, readInto, removeFile, sha256 } from '@murmuration/files';
 import {
   type FileVector,
   nameOfVector,
@@ -64,13 +64,6 @@ export function withNamedFile(
   { path, length, tensors }: { readonly path: string; readonly length: number; readonly tensors: Cid },
   use: (values: FileVector) => void,
 ): void {
-  const bad = (expected: string, got: string): EngineError =>
-    new EngineError(`The state file ${path} is invalid: expected ${expected}, got ${got}.`, {
-      code: 'bad-snapshot',
-      path,
-      expected,
-      got,
-    });
   let descriptor: number;
   try {
     descriptor = openSync(path, 'r');
@@ -79,9 +72,9 @@ export function withNamedFile(
   }
   try {
     const { size } = fstatSync(descriptor);
-    if (size !== length * valueBytes) throw bad(`${length * valueBytes} bytes`, `${size}`);
+    if (size !== length * valueBytes) throw invalidStateFile(path, `${length * valueBytes} bytes`, `${size}`);
     const { cid } = nameOfVector(runner, { descriptor, path, length });
-    if (cid !== tensors) throw bad(`the state ${tensors}`, cid);
+    if (cid !== tensors) throw invalidStateFile(path, `the state ${tensors}`, cid);
     use({ descriptor, path, length });
   } finally {
     closeSync(descriptor);
