@@ -14,9 +14,9 @@ META = torch.device("meta")
 def reallocate(tensor: Tensor, device: torch.device) -> None:
     """Replaces a tensor's data with uninitialized memory. It stays the same object, so tied weights stay tied."""
     empty = torch.empty_like(tensor.detach(), device=device)
-    swap_tensors(
-        tensor, nn.Parameter(empty, tensor.requires_grad) if isinstance(tensor, nn.Parameter) else empty
-    )
+    if isinstance(tensor, nn.Parameter):
+        empty = nn.Parameter(empty, tensor.requires_grad)
+    swap_tensors(tensor, empty)  # type: ignore[no-untyped-call]
 
 
 @contextmanager
