@@ -74,9 +74,7 @@ test('preparing a lazy graph reads no matrix whole', (t) => {
         Cid,
       ]),
     );
-    const pieces = [...lazy.parameterPieces()].map(({ buffer, byteOffset, byteLength }) =>
-      Buffer.from(buffer, byteOffset, byteLength),
-    );
+    const pieces = Array.from(lazy.parameterPieces(), (piece) => new Uint8Array(piece.slice().buffer));
     assert.equal(nameBlob(Buffer.concat(pieces)).cid, nameVector(whole.parameters).cid);
   }
 });

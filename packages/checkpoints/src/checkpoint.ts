@@ -58,8 +58,8 @@ export interface Values {
   readNibbles?(): NibbleMatrix | undefined;
   /** Row by row, read anew each time. */
   read(): Float32Array;
-  /** Whole rows, by the indices of their values; absent where only all can be read. */
-  readRange?(from: number, to: number): Float32Array;
+  /** Whole rows from the index of a value on; absent where only all can be read. */
+  readRange?(from: number, into: Float32Array): void;
 }
 
 /** A weight that stays on disk until it is read. */

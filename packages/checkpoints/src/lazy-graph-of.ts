@@ -46,10 +46,10 @@ export function lazyGraphOf(
       reach(values.length);
       return values;
     }
-    function readRange(from: number, to: number): Float32Array {
-      if (isKept || !stored.readRange) return whole().subarray(from, to);
-      reach(to);
-      return stored.readRange(from, to);
+    function readRange(from: number, into: Float32Array): void {
+      if (isKept || !stored.readRange) into.set(whole().subarray(from, from + into.length));
+      else stored.readRange(from, into);
+      reach(from + into.length);
     }
     const tensor = {
       name,

@@ -59,7 +59,8 @@ test('lazyGraphOf keeps no more than it may, and preparing a run copies no matri
           if (each === name) reads++;
           return tensor.read();
         };
-        const readRange = (from: number, to: number): Float32Array => read().subarray(from, to);
+        const readRange = (from: number, into: Float32Array): void =>
+          into.set(read().subarray(from, from + into.length));
         return [each, { ...tensor, read, readRange }];
       }),
     ),

@@ -39,8 +39,8 @@ export interface Tensor {
   readonly type: ElementType;
   readonly shape: readonly number[];
   readonly data: TensorData;
-  /** Of a float32 tensor whose `data` is loaded on demand: reads whole rows, by the indices of their values. */
-  readonly readRange?: (from: number, to: number) => Float32Array;
+  /** Of a float32 tensor whose `data` is loaded on demand: reads whole rows from the index of a value on. */
+  readonly readRange?: (from: number, into: Float32Array) => void;
   /** What its file calls it, where that says nothing: see `nameWeights`. */
   readonly alias?: string;
   /** For writing only: the file that has the values, as external data. `data` is then empty. */

@@ -13,7 +13,7 @@ import { hashBytes } from './identity.ts';
 /** The bytes of a blob, which need not be in memory. */
 export interface BlobSource {
   readonly bytes: number;
-  /** In order, anew at each call. */
+  /** In order, anew at each call. The next piece may overwrite the last. */
   pieces(): Iterable<Uint8Array>;
 }
 

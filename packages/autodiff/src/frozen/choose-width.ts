@@ -34,7 +34,7 @@ export function withWidth(tensor: Tensor, wish: FrozenBits): FrozenWeight {
   // The first piece has more than the `sampledValues` that `fitsFour` reads.
   let values: Float32Array | undefined;
   for (const piece of tensorPieces(tensor)) {
-    values ??= piece;
+    if (wish === 'auto') values ??= piece.slice();
     if (!(largestMagnitude(piece) <= halfMax)) return weight;
   }
   const allowed = storedWidths.filter((bits) => canStore(shape, bits));

@@ -28,7 +28,7 @@ export interface FrozenWeight {
 export interface FrozenValues {
   /** Row by row. Throws `AutodiffError` `bad-request` for a name that is not among them. */
   tensor(name: string): Float32Array;
-  /** The same, some whole rows at a time. */
+  /** The same, some whole rows at a time. The next piece may overwrite the last. */
   pieces?(name: string): Iterable<Float32Array>;
 }
 

@@ -60,7 +60,7 @@ const bytesOf = ({ buffer, byteOffset, byteLength }: ArrayBufferView): Uint8Arra
 
 /**
  * The bytes of the blob in order. Of a weight that `values` has in pieces, only its scales and zeros are in memory as a
- * whole.
+ * whole. The next piece may overwrite the last.
  */
 export function* storedPieces(weights: readonly FrozenWeight[], values: FrozenValues): Generator<Uint8Array> {
   const { parts, bytes } = storedLayout(weights);

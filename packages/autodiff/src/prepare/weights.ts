@@ -19,7 +19,7 @@ export interface WithoutWeights {
   readonly model: Model;
   /** Made when it is first read. */
   readonly parameters: Float32Array;
-  /** The same values in pieces, for a model that is larger than the memory. */
+  /** The same values in pieces, for a model that is larger than the memory. The next piece may overwrite the last. */
   parameterPieces(): Iterable<Float32Array>;
   readonly frozen: FrozenValues;
 }

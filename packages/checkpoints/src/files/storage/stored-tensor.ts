@@ -31,25 +31,29 @@ export function storedTensor({ path, size }: FileBytes, { name, shape, storage, 
     throw damagedError(path, `${name} has the invalid shape [${shape}] at byte ${from}`);
   const end = from + blocks * storage.blockBytes;
   if (end > size) throw cutError(path, end, size);
-  const readBlocks = (first: number, wanted: number): Float32Array =>
+  const readRange = (first: number, into: Float32Array): void =>
     withFile(path, (file) =>
-      readValues(file, from + first * storage.blockBytes, Math.min(wanted, blocks - first), storage),
+      readValues(file, from + (first / storage.blockValues) * storage.blockBytes, into, storage),
     );
-  const readRange = (first: number, to: number): Float32Array =>
-    readBlocks(first / storage.blockValues, (to - first) / storage.blockValues);
+  function readBlocks(first: number, wanted: number): Float32Array {
+    const values = new Float32Array(Math.min(wanted, blocks - first) * storage.blockValues);
+    readRange(first * storage.blockValues, values);
+    return values;
+  }
   return { shape, storage: storage.name, read: () => readBlocks(0, blocks), readBlocks, readRange };
 }
 
-function readValues(file: FileBytes, from: number, blocks: number, storage: Storage): Float32Array {
+let buffer: Uint8Array | undefined;
+
+function readValues(file: FileBytes, from: number, values: Float32Array, storage: Storage): void {
   const { blockValues, blockBytes } = storage;
-  const values = new Float32Array(blocks * blockValues);
+  const blocks = values.length / blockValues;
   const step = Math.floor(stretchBytes / blockBytes);
-  const buffer = new Uint8Array(Math.min(step, blocks) * blockBytes);
+  buffer ??= new Uint8Array(stretchBytes);
   for (let block = 0; block < blocks; block += step) {
     const count = Math.min(step, blocks - block);
     const bytes = buffer.subarray(0, count * blockBytes);
     file.read(from + block * blockBytes, bytes);
     storage.decode(bytes, values.subarray(block * blockValues, (block + count) * blockValues));
   }
-  return values;
 }
