@@ -44,7 +44,10 @@ export interface BlobIndex {
   remove(file: IndexedFile): void;
   /** Bytes of all blobs that are no snapshots. */
   blobBytes(): number;
-  /** Unpinned blobs, oldest first, until `visit` says `false`. */
+  /** Bytes of the deltas that are retained for replay. */
+  retainedBytes(): number;
+  newestSnapshot(): (IndexedFile & { readonly height: number }) | undefined;
+  /** Blobs that are neither pinned nor retained, oldest first, until `visit` says `false`. */
   eachOldest(visit: (file: IndexedFile, storedMs: number) => boolean): void;
   /** Snapshots beyond the `keep` highest. */
   surplusSnapshots(keep: number): IndexedFile[];
@@ -55,6 +58,7 @@ export interface BlobIndex {
 }
 
 const columns = 'blobs.id AS id, blobs.cid AS cid, size, stored_ms, snapshot_height';
+const staying = 'SELECT cid FROM pins UNION ALL SELECT cid FROM retained';
 const ownerOnly = 0o700;
 
 /** What a row with `columns` says. */
@@ -140,9 +144,17 @@ export function createBlobIndex(database: Database, directory: string): BlobInde
       removeFile(file.path);
     },
     blobBytes: () => blobBytes,
+    retainedBytes: () =>
+      database.row('SELECT total(size) AS bytes FROM retained JOIN blobs USING (cid)')?.bytes as number,
+    newestSnapshot() {
+      const row = database.row(
+        `SELECT ${columns} FROM blobs WHERE snapshot_height IS NOT NULL ORDER BY snapshot_height DESC LIMIT 1`,
+      );
+      return row && { ...fileOf(row), height: row.snapshot_height as number };
+    },
     eachOldest(visit) {
       const sql = `SELECT ${columns} FROM blobs
-        WHERE snapshot_height IS NULL AND cid NOT IN (SELECT cid FROM pins) ORDER BY stored_ms, id`;
+        WHERE snapshot_height IS NULL AND cid NOT IN (${staying}) ORDER BY stored_ms, id`;
       database.each(sql, [], (row) => visit(fileOf(row), row.stored_ms as number));
     },
     surplusSnapshots: (keep) =>
@@ -159,9 +171,9 @@ export function createBlobIndex(database: Database, directory: string): BlobInde
       );
       const blobs = database.rows(
         `SELECT ${columns} FROM blobs WHERE snapshot_height IS NULL
-         AND (stored_ms >= ? OR cid IN (SELECT cid FROM pins)) ORDER BY id`,
+         AND (stored_ms >= ? OR cid IN (${staying})) ORDER BY id`,
         // Deltas that a snapshot lacks may have come before it was stored.
-        all ? 0 : ((snapshots[1]?.stored_ms as number | undefined) ?? 0),
+        all ? 0 : ((snapshots.at(-1)?.stored_ms as number | undefined) ?? 0),
       );
       return [...snapshots.slice(0, 1), ...blobs].map(fileOf);
     },

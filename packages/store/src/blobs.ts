@@ -20,6 +20,7 @@ import {
   blobBytesOvershoot,
   blobRecentMs,
   pinnedShareMax,
+  spareSnapshotBytesMax,
   youngSnapshotsBytesMax,
   youngSnapshotsShare,
 } from './defaults.ts';
@@ -50,6 +51,15 @@ export interface Blobs {
   /** Exempts a blob (also one that comes later) from pruning: the run's graph, one's own deltas on their way. */
   pinBlob(cid: Cid): void;
   unpinBlob(cid: Cid): void;
+  /**
+   * Exempts the deltas of a block from pruning until a snapshot of this height or a later one is adopted: θ is replayed
+   * from them. They do not count towards the limit.
+   */
+  retainDeltas(height: number, blobs: readonly Cid[]): void;
+  /** Their bytes, and the height up to which the stored snapshot and deltas reach. Not for a read-only store. */
+  retained(): { readonly bytes: number; readonly height: number };
+  /** Its file is not checked. */
+  newestSnapshot(): { readonly path: string; readonly tensors: Cid; readonly height: number } | undefined;
   /** Bytes of all blobs that are no snapshots. */
   blobBytes(): number;
   /** From now on blobs beyond so many bytes go, oldest first; those that are too many go at once. */
@@ -61,8 +71,9 @@ export interface Blobs {
   openBlob(cid: Cid): Promise<StoredBlob | undefined>;
   /**
    * Moves a state file into `snapshots/` as blob `tensors` with its chunks, which the caller has computed from the file
-   * (checked when they are served). The last `snapshotsKept` by height stay. Throws `bad-blob` if size or chunks do
-   * not make `tensors`. A pinned `tensors` becomes an ordinary blob instead, which stays whatever its height.
+   * (checked when they are served). The last `snapshotsKept` by height stay, of a large state one. Throws `bad-blob` if
+   * size or chunks do not make `tensors`. A pinned `tensors` becomes an ordinary blob instead, which
+   * stays whatever its height.
    */
   adoptSnapshot(snapshot: {
     readonly path: string;
@@ -138,6 +149,22 @@ export function createBlobs(first: BlobsInit, database: Database): Blobs {
     unpinBlob(cid) {
       database.run('DELETE FROM pins WHERE cid = ?', cid);
     },
+    retainDeltas(height, blobs) {
+      database.runRelaxed(
+        `INSERT INTO retained (cid, height) SELECT value, ? FROM json_each(?) WHERE true
+         ON CONFLICT (cid) DO UPDATE SET height = max(height, excluded.height)`,
+        height,
+        JSON.stringify(blobs),
+      );
+    },
+    retained() {
+      const height = database.row('SELECT max(height) AS height FROM retained')?.height as number | null;
+      return { bytes: index.retainedBytes(), height: height ?? index.newestSnapshot()?.height ?? 0 };
+    },
+    newestSnapshot() {
+      const file = index.newestSnapshot();
+      return file && { path: file.path, tensors: file.cid, height: file.height };
+    },
     async openBlob(cid) {
       const file = index.find(cid);
       if (file) readers.noteRead(file);
@@ -149,7 +176,9 @@ export function createBlobs(first: BlobsInit, database: Database): Blobs {
       if (snapshot.isBlob) return prune(init, index);
       const adopted = index.find(snapshot.tensors);
       if (adopted) readers.noteAdopted(adopted);
-      readers.unused(index.surplusSnapshots(init.snapshotsKept)).forEach(index.remove);
+      const kept = snapshot.size > spareSnapshotBytesMax ? 1 : init.snapshotsKept;
+      readers.unused(index.surplusSnapshots(kept)).forEach(index.remove);
+      database.run('DELETE FROM retained WHERE height <= ?', snapshot.height);
     },
     blobPath(cid) {
       const file = index.find(cid);
@@ -208,6 +237,7 @@ function prune(init: BlobsInit, index: BlobIndex): void {
   const uncounted = pinned > init.blobBytesMax ? pinned - pinnedShareMax * init.blobBytesMax : 0;
   let bytes = index.blobBytes() - uncounted;
   if (bytes <= init.blobBytesMax) return;
+  bytes -= index.retainedBytes();
   const recentMs = init.now() - blobRecentMs;
   const doomed: IndexedFile[] = [];
   index.eachOldest((file, storedMs) => {

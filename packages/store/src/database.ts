@@ -58,6 +58,10 @@ const digestListsSchema = `
   CREATE INDEX IF NOT EXISTS digest_lists_by_cid ON digest_lists (cid);
 `;
 
+/** The deltas of applied blocks above the newest snapshot. */
+const retainedSchema =
+  'CREATE TABLE IF NOT EXISTS retained (cid TEXT PRIMARY KEY, height INTEGER NOT NULL) STRICT, WITHOUT ROWID';
+
 /**
  * Opens (and unless `readOnly` makes) the ledger. Write-ahead log with a flush at each commit: a reader never waits
  * for the writer, and a commit is on disk when `run` returns. Throws `StoreError` `corrupt`, `unknown-version`,
@@ -126,6 +130,7 @@ function checkOrCreate(connection: DatabaseSync, path: string, readOnly: boolean
 /** What a folder of an earlier release lacks. Its format stays the same: that release still opens it. */
 function addLaterTables(connection: DatabaseSync): void {
   connection.exec(digestListsSchema);
+  connection.exec(retainedSchema);
   if (connection.prepare("SELECT name FROM sqlite_master WHERE name = 'sent'").get()) return;
   connection.exec(`BEGIN IMMEDIATE; ${sentSchema}
     INSERT INTO facts (name, value) VALUES ('sentSince', ${Date.now()}); COMMIT;`);

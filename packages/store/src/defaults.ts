@@ -14,6 +14,8 @@ export const pinnedShareMax: number = 1 / 2;
 
 /** Newcomers may still be downloading the last but one when the newest is taken. */
 export const snapshotsKept = 2;
+/** Above this size the last but one stays only if somebody is downloading it. */
+export const spareSnapshotBytesMax: number = 64 * MiB;
 
 /** An older snapshot of which somebody took a chunk in this time stays as well, up to so many. */
 export const snapshotReadMs: number = 2 * minute;

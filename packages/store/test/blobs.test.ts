@@ -314,3 +314,27 @@ test('adoptSnapshot refuses a file that is missing, of another size, or not name
   await store.adoptSnapshot(snapshot);
   utimesSync(store.blobPath(cid) as string, 1, 1);
 });
+
+test('retainDeltas keeps deltas beyond the limit until a snapshot has them, and recent blobs beside them', async (context) => {
+  const { store, directory } = openTemporary(context, { blobBytesMax: 1_000 });
+  const put = async (bytes: Uint8Array, height?: number): Promise<Cid> => {
+    const { cid } = nameBlob(bytes);
+    if (height !== undefined) store.retainDeltas(height, [cid]);
+    await store.putBlob(cid, bytes);
+    return cid;
+  };
+  const blobs = [
+    await put(randomBytes(5_000), 1),
+    await put(randomBytes(5_000), 2),
+    await put(randomBytes(500)),
+  ];
+  assert.deepEqual(blobs.map(store.hasBlob), [true, true, true]);
+  assert.deepEqual(store.retained(), { bytes: 10_000, height: 2 });
+  const [path, state] = [join(directory, 'state'), randomBytes(100)];
+  writeFileSync(path, state);
+  const { cid: tensors, manifest } = nameBlob(state);
+  await store.adoptSnapshot({ path, height: 1, tensors, ...manifest });
+  store.limitBlobs(1_000);
+  assert.deepEqual(blobs.map(store.hasBlob), [false, true, true]);
+  assert.deepEqual(store.newestSnapshot(), { path: store.blobPath(tensors), tensors, height: 1 });
+});
