@@ -66,6 +66,10 @@ export class EngineDriver {
     const { storage, lane, newest, stopped } = this.#components;
     switch (effect.kind) {
       case 'apply':
+        storage.retainDeltas?.(
+          effect.block.height,
+          effect.block.execution.inputs.map(({ blob }) => blob),
+        );
         if (ownInputs(effect).some(({ blob }) => blob === newest)) this.#hasIncludedNewest = true;
         break;
       case 'undo':

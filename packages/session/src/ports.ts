@@ -96,6 +96,13 @@ export interface Storage {
     find(blob: Cid, bytesMax: number): Pending<DeltaFile | undefined>;
     receive(blob: Cid): IncomingDelta;
   };
+  /** Keeps the deltas of a block until a later snapshot. Absent: no blob is ever pruned. */
+  retainDeltas?(height: number, blobs: readonly Cid[]): void;
+  /** What θ can be rebuilt from without other peers: the newest snapshot, and the deltas up to `height`. */
+  replayable?(): {
+    readonly height: number;
+    readonly snapshot: (Snapshot & { readonly height: number }) | undefined;
+  };
   /** Keeps and serves what `parameters.snapshot` returned. */
   adoptSnapshot(snapshot: Snapshot): Pending<void>;
   /** Whether an intact copy is stored. */

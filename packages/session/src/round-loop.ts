@@ -17,7 +17,7 @@ import { CatchUp } from './fetching/catch-up.ts';
 import { followLedger } from './fetching/follow-ledger.ts';
 import type { CatchUpEvent, Hooks, Ports } from './ports.ts';
 import { ReplicaPump } from './replica-pump.ts';
-import { Deferred, type Pending, Runner, type Task } from './task.ts';
+import { Deferred, type Pending, Runner, type Task, wait } from './task.ts';
 import { Timers } from './timers.ts';
 import { TrainingPace } from './training-pace.ts';
 
@@ -165,12 +165,16 @@ export class RoundLoop {
     const { checkpoint, trains, baseHeight = 0, opening, invitation } = this.#init;
     const { storage, transport } = this.#ports;
     for (const { blob, bytes } of checkpoint.sent) yield storage.putBlob(blob, bytes);
+    const { height: replayable, snapshot } = storage.replayable?.() ?? {};
+    const isLater = snapshot !== undefined && snapshot.height > checkpoint.head.height;
+    const isIntact = isLater && (yield* wait(storage.hasSnapshot(snapshot.tensors)));
     this.#hooks.onRestored?.();
     this.post({
       kind: 'start',
       records: storage.records(),
       ledger: [...storage.everyEntry(baseHeight + 1)],
       atHand: storage.downloads().map(({ cid, bytes }) => ({ tensors: cid, bytes })),
+      stored: { replayable, snapshot: isIntact ? snapshot.height : undefined },
       applied: checkpoint.head,
       undoable: checkpoint.undoable,
     });

@@ -32,6 +32,8 @@ export type ReplicaEvent =
       readonly undoable?: readonly { readonly block: BlockId; readonly height: number }[];
       /** States whose download has begun, with the bytes that are here. */
       readonly atHand?: readonly { readonly tensors: Cid; readonly bytes: number }[];
+      /** The height up to which the deltas since the last snapshot are stored, and that of an intact stored snapshot. */
+      readonly stored?: { readonly replayable?: number | undefined; readonly snapshot?: number | undefined };
     }
   | { readonly kind: 'message'; readonly from: PeerId; readonly bytes: Uint8Array }
   | { readonly kind: 'timer'; readonly name: string }

@@ -187,7 +187,9 @@ export function sweep(machine: Machine): void {
 
 /** Whether to replay the final blocks up to a snapshot height is more than to download the state there. */
 function isLongWay(machine: Machine, height: number): boolean {
-  const before = machine.chain.decided.filter(({ block }) => block.height <= height);
+  const { decided, settled, stored } = machine.chain;
+  if (height === stored.snapshot) return height - settled.block.height > replayMin;
+  const before = decided.filter(({ block }) => block.height > stored.replayable && block.height <= height);
   if (before.length <= replayMin || before.length > replayMax) return before.length > replayMax;
   const deltas = before.flatMap(({ block }) => block.contributions);
   const missing = deltas.filter((delta) => !isHeld(machine, delta));
@@ -206,19 +208,23 @@ const mustReplay = (machine: Machine, height: number): boolean =>
   );
 
 /** Whether a state is on its way: on a slow line the next ones would never let it arrive. */
-function isArriving({ chain: { installing }, now }: Machine): boolean {
+function isArriving({ chain: { installing, stored }, now }: Machine): boolean {
   if (!installing) return false;
+  if (installing.height === stored.snapshot) return true;
   const { askedAt, arrivedAt = longAgo } = installing;
   return now < Math.max(askedAt + installHoldMs, arrivedAt + installTimeoutMs);
 }
 
 /**
  * R323: When too long a way of final blocks lies before us: stores them without applying, up to the newest snapshot
- * height.
+ * height. R365: After a crash, our own snapshot comes first: nobody else may be there.
  */
 export function skipToSnapshot(machine: Machine): boolean {
   const { snapshotEvery } = machine.rules.run;
-  const height = Math.floor(tipOf(machine).block.height / snapshotEvery) * snapshotEvery;
+  const { stored, settled } = machine.chain;
+  const newest = Math.floor(tipOf(machine).block.height / snapshotEvery) * snapshotEvery;
+  const isOwnFirst = stored.snapshot <= newest && stored.snapshot - settled.block.height > replayMin;
+  const height = isOwnFirst ? stored.snapshot : newest;
   const stuck = machine.chain.decided[0]?.block.contributions.some(
     (contribution) => failedFetches(machine, contribution) >= replayAttempts,
   );
@@ -253,7 +259,7 @@ export function askInstall(machine: Machine): void {
     return;
   const { block, height, tensors, own } = installing;
   const from = aheadOf(machine, height);
-  if (from.length === 0 && !needsState(machine)) return;
+  if (from.length === 0 && !needsState(machine) && height !== machine.chain.stored.snapshot) return;
   installing.askedAt = machine.now;
   machine.out.rest.push({ kind: 'install', block, height, tensors, from, own });
 }
@@ -263,6 +269,7 @@ export function onInstalled(machine: Machine, block: string, ledger: readonly Le
   if (machine.chain.installing?.block !== block) return;
   if (machine.chain.installing.height < machine.chain.settled.block.height) resumeFrom(machine, ledger);
   writable(machine).installing = undefined;
+  writable(machine).stored = { ...machine.chain.stored, snapshot: 0 };
   if (needsState(machine)) forgetExecutions(machine);
   writable(machine).theta = 'sound';
   reportEnd(machine);

@@ -118,6 +118,10 @@ export function placeEngine(machine: Machine, chain: readonly BlockRecord[], eve
   }
   for (const record of chain.slice(0, at.block.height + 1 - lowest)) noteSnapshot(machine, record);
   for (const { tensors, bytes } of event.atHand ?? []) writable(machine).atHand.set(tensors, bytes);
+  const { replayable = 0, snapshot = 0 } = event.stored ?? {};
+  writable(machine).stored = { replayable, snapshot };
+  // The process may have ended between storing the last entry and reporting it.
+  writable(machine).reported = Math.max(0, Math.min(replayable, tip.block.height) - 1);
   const opensEpoch = tip.state.epoch !== tip.block.epoch;
   openViews(machine, tip.block.epoch, opensEpoch ? -1 : (tip.finality?.view ?? tip.block.view));
 }

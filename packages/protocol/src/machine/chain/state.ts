@@ -55,6 +55,8 @@ export interface Chain {
   readonly snapshots: BlockRecord[];
   /** Bytes of states whose download has begun. */
   readonly atHand: Map<Cid, number>;
+  /** As in the `start` event; 0 for none. */
+  stored: { readonly replayable: number; readonly snapshot: number };
 
   syncing:
     | {
@@ -85,6 +87,7 @@ export const createChain = (genesis: BlockRecord): Chain => ({
   installing: undefined,
   snapshots: [],
   atHand: new Map(),
+  stored: { replayable: 0, snapshot: 0 },
   syncing: undefined,
   astray: false,
   behindSince: undefined,
