@@ -17,7 +17,8 @@ test('a checkpoint within a lot has no sum without noise', async () => {
       errorFeedbackOf(createSetting().run),
     );
     const counters = { ...freshCounters(), terms };
-    return describeEngine({ head, optimizer, counters, moments: undefined }, 0).arrays.includes(
+    const bookmarks = { samplerPosition: 0, disowned: [] };
+    return describeEngine({ head, optimizer, counters, moments: undefined }, bookmarks).arrays.includes(
       sum as Float32Array,
     );
   };

@@ -44,6 +44,8 @@ export const computeSettings = {
   device: z.enum(deviceWishes).default('auto'),
   /** Recomputes activations in the backward pass instead of keeping them: less memory, more time. */
   checkpointActivations: z.boolean().default(false),
+  /** Bytes a day for checkpoints and other copies of the model. A laptop's SSD (600 TBW) lasts 30 years at the default. */
+  dailyWrites: z.number().min(1).default(50e9),
   /** Added to the engine's nice value, so that a laptop stays usable and the network stays responsive. */
   niceness: z.int().min(0).max(19).default(10),
 };

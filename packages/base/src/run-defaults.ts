@@ -47,6 +47,7 @@ export const runDefaults = {
   ahead: 0.4,
   /** So rare that second moments are 2 % of what peers send with a million parameters. */
   momentsEvery: 64,
+  /** More for large models, whose snapshots would exceed the write budget. */
   snapshotEvery: 64,
   graceMs: 10 * second,
   viewTimeoutMs: 20 * second,

@@ -3,11 +3,27 @@ import { GiB, MiB, minute, second } from '@murmuration/base';
 /** Calls that wait for an answer. A peer makes a handful at a time; more is a defect in the caller. */
 export const callsMax = 1_024;
 
-/** A child that has not ended this long after `close` is killed: writing 2 GB at 100 MB/s. */
-export const closeTimeoutMs: number = 20 * second;
+/** A child that closes is killed after this long without progress: a micro-batch of a large model takes minutes. */
+export const closeSilenceMs: number = 5 * minute;
 
-/** `settle` writes a checkpoint at most this often. */
+/** Between deltas, a checkpoint is written at most this often. */
 export const checkpointIntervalMs: number = 5 * second;
+
+/** How often the child looks whether a checkpoint is due. */
+export const checkpointPollMs: number = 1 * second;
+
+/** Unused write budget accumulates for this long: 87 MB by default. */
+export const checkpointBurstMs: number = 5 * minute;
+
+/** The interval between checkpoints is reported from this length on, and again when it has grown by this factor. */
+export const reportedIntervalMinMs: number = 1 * minute;
+export const reportedIntervalChange = 1.1;
+
+/** The checkpoint before the newest stays as a spare up to this size. */
+export const spareCheckpointBytesMax: number = 64 * MiB;
+
+/** Own deltas that are known by name after a crash: twice as many as the replica has records of. */
+export const deltasRemembered = 64;
 
 /** Snapshot files kept in the engine's folder; the newest block divisible by the run's interval and the one before. */
 export const snapshotsKept = 2;
@@ -15,14 +31,11 @@ export const snapshotsKept = 2;
 /** Facts of a checkpoint beside its arrays: a dozen own deltas that are not final, of up to 37 MB (k = 1,024) each. */
 export const checkpointFactsBytesMax: number = GiB;
 
-/** Bytes per call where a checkpoint is hashed: Node's functions for that take less than 2 GiB at once. */
-export const pieceBytesMax: number = 256 * MiB;
+/** A checkpoint is written and verified in such pieces: as fast as in one, and next to no memory. */
+export const pieceBytes: number = 8 * MiB;
 
-/** An engine's own checkpoint is checked in such pieces: as fast as in one, and next to no memory. */
-export const checkedPieceBytes: number = 8 * MiB;
-
-/** A trainer may take so long to keep what it needs when an engine closes. */
-export const trainerCloseMs: number = 3 * minute;
+/** The last checkpoint is flushed in such pieces: under a second on a hard disk. */
+export const flushedPieceBytes: number = 64 * MiB;
 
 /** θ of an observer stays in memory up to this share of what the engine may use. */
 export const inMemoryShare: number = 2 / 3;

@@ -13,6 +13,13 @@ import type {
   TrainingTrouble,
   TrainProgress,
 } from '@murmuration/training';
+import type { SavingProgress } from './disk/checkpoint-file.ts';
+
+/** A crash loses at most the local work of one interval. */
+export interface CheckpointPlan {
+  readonly bytes: number;
+  readonly intervalSeconds: number;
+}
 
 export interface EngineInit extends TrainingInit, Pick<ComputeSettings, 'device'> {
   /**
@@ -33,6 +40,10 @@ export interface EngineInit extends TrainingInit, Pick<ComputeSettings, 'device'
    * when its count has doubled or some minutes have passed.
    */
   onTrouble?(trouble: TrainingTrouble): void;
+  /** Called by `open` if checkpoints are more than a minute apart, and when a slow disk lengthens the interval. */
+  onCheckpointPlan?(plan: CheckpointPlan): void;
+  /** Called while `close` writes a large checkpoint. */
+  onSaving?(progress: SavingProgress): void;
   /** The child ended without being asked to. */
   onExit?(error: FactError<string>): void;
 }
@@ -78,7 +89,7 @@ export interface Engine extends ReplicatedParameters, LocalTrainer, Evaluator {
   exportOnnx(path: string, options?: ExportOptions): Promise<void>;
   /** Resident memory of the child, bytes. */
   memory(): Promise<number>;
-  /** Saves the checkpoint and ends the child. */
+  /** Saves a checkpoint if anything has changed, and ends the child. */
   close(): Promise<void>;
   /** The child's process id. */
   readonly pid: number;

@@ -87,6 +87,7 @@ export {
 export { createEngine } from './child/create-engine.ts';
 export { checkpointPosition } from './child/engine-checkpoint.ts';
 export { openStoredModel } from './child/open-stored-model.ts';
-export { copyCheckpoint } from './disk/checkpoint.ts';
-export type { Engine, EngineInit, EngineState } from './engine.ts';
+export { copyCheckpoint, copyLastDelta } from './disk/checkpoint.ts';
+export type { SavingProgress } from './disk/checkpoint-file.ts';
+export type { CheckpointPlan, Engine, EngineInit, EngineState } from './engine.ts';
 export type { DeltaFile } from './process/delta-files.ts';

@@ -19,15 +19,17 @@ export interface CommonState {
   readonly parameters: Float32Array;
 }
 
+type IsCertified = (position: { readonly block: Cid; readonly height: number }) => boolean;
+
 export interface StoredModel {
   /** The graph that the run trains. */
   readonly model: Model;
   readonly tokenizer: Tokenizer;
   /**
-   * The newest state in the folder that is not above a height: rounds above may still be undone. It is at most a round
-   * behind the engine. θ₀ before the first one.
+   * The newest state in the folder that is not above a height: rounds above may still be undone, and so are
+   * those that fail `isCertified`. It is that of the checkpoint, which may be many rounds old. θ₀ before the first one.
    */
-  stateAt(heightMax: number): CommonState;
+  stateAt(heightMax: number, isCertified?: IsCertified): CommonState;
   /** θ₀, whatever the folder has. Throws `EngineError` `missing-weights`. */
   initialState(): CommonState;
   /** That of a file: its bytes must be those of `tensors`. Throws `EngineError` `bad-snapshot`, `disk`. */
@@ -43,7 +45,7 @@ export interface StoredModel {
 /** `savedState` reads θ, of `length` values, from the engine's checkpoint if there is one. */
 export function createStoredModel(
   init: StoredModelInit,
-  savedState: (length: number, heightMax: number) => CommonState | undefined,
+  savedState: (length: number, heightMax: number, isCertified: IsCertified) => CommonState | undefined,
 ): StoredModel {
   const runModel = readRunModel(init.graph, init.run);
   const frozen = frozenWeights(init, runModel);
@@ -51,7 +53,8 @@ export function createStoredModel(
   return {
     model: runModel.model,
     tokenizer: openRunTokenizer(init.run.data, init.tokenizer),
-    stateAt: (heightMax) => savedState(runModel.layout.length, heightMax) ?? initialState(),
+    stateAt: (heightMax, isCertified = () => true) =>
+      savedState(runModel.layout.length, heightMax, isCertified) ?? initialState(),
     initialState,
     stateIn: ({ path, tensors, height }) => ({
       height,

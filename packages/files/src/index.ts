@@ -22,3 +22,4 @@ export { readInto } from './read-into.ts';
 export { removeFile, removeTree } from './remove.ts';
 export { removeFilesBut, saveFile } from './save-file.ts';
 export { type WholeFileInit, writeWholeFile } from './whole-file.ts';
+export { WriteBudget, type WriteBudgetInit, writeShares } from './write-budget.ts';

@@ -7,7 +7,7 @@ export interface TrainerLimits {
   readonly patientMs: number;
   /** An order's answer may come so much later than it should: the step under way, and what is written. */
   readonly lateMs: number;
-  /** After `close` the program has so long to keep what it needs. */
+  /** After `close` the program has so long to exit, and again while it writes to its folder. */
   readonly closeMs: number;
 }
 
@@ -23,6 +23,12 @@ export const clipSilenceSeconds = 600;
 
 /** A program may hang that is silent so many times as long as it ever was. */
 export const silenceTimes = 3;
+
+/** How often the folder of a program that closes is looked at. */
+export const savingPollMs: number = 1 * second;
+
+/** What it has written may still have to reach a slow disk: 20 MB/s. */
+export const flushedBytesPerMs = 20_000;
 
 /** A program that ends closes its connection a little earlier. */
 export const hungUpMs: number = 10 * second;

@@ -44,6 +44,7 @@ export interface RunMessage {
   readonly checkpoint?: string;
   readonly run: unknown;
   readonly seed: string;
+  readonly dailyWrites?: number;
   readonly parameters: TensorFile<ParameterPlace>;
   readonly trained: string;
   readonly moments?: string;

@@ -7,7 +7,14 @@ import { mkdirSync } from 'node:fs';
 import { createServer, type Server, type Socket } from 'node:net';
 import { dirname, join } from 'node:path';
 import { removeTree } from '@murmuration/files';
-import { clipSilenceSeconds, hungUpMs, type TrainerLimits, trainerLimits } from './defaults.ts';
+import {
+  clipSilenceSeconds,
+  flushedBytesPerMs,
+  hungUpMs,
+  savingPollMs,
+  type TrainerLimits,
+  trainerLimits,
+} from './defaults.ts';
 import { diskError, TrainerError } from './errors.ts';
 import { makeSocketFolder, socketPathOf } from './exchange-folder.ts';
 import {
@@ -25,6 +32,7 @@ import { endLeftProcesses, type Program, startProgram } from './program.ts';
 import { protocolFile } from './shipped.ts';
 import { Silence, tellWaiting } from './silence.ts';
 import type { Progress, Trained, Trainer, TrainerInit } from './trainer.ts';
+import { bytesWrittenSince } from './written-bytes.ts';
 
 type Answer = Extract<Said, { kind: 'trained' | 'gradient' | 'clipped' }>;
 type Ready = Extract<Said, { kind: 'ready' }>;
@@ -263,13 +271,23 @@ class TrainerLife {
     this.#expectWithin(Math.min(lateMs, stepMs), 'did not stop');
   }
 
-  async close(): Promise<void> {
+  async close(onSaving?: (bytes: number) => void): Promise<void> {
     const { program } = this.#init;
     this.#isClosing = true;
     if (!this.#over) {
       this.#tell({ kind: 'close' });
       this.#expectWithin(this.#limits.closeMs, 'did not exit');
+      const beganMs = Date.now();
+      let written = 0;
+      const poll = setInterval(() => {
+        const bytes = bytesWrittenSince(this.#init.directory, beganMs);
+        if (bytes <= written) return;
+        written = bytes;
+        this.#expectWithin(this.#limits.closeMs + bytes / flushedBytesPerMs, 'did not exit');
+        onSaving?.(bytes);
+      }, savingPollMs);
       await program.ended;
+      clearInterval(poll);
     }
     await program.end();
   }

@@ -65,5 +65,5 @@ export interface Trainer {
   /** Ends the order under way after the present step. */
   stop(): void;
   /** Lets the program keep what it needs, and ends it with all that it has started. */
-  close(): Promise<void>;
+  close(onSaving?: (bytes: number) => void): Promise<void>;
 }

@@ -4,27 +4,34 @@
  */
 import { type Cid, EngineError } from '@murmuration/base';
 import { type EvaluatorParts, serveEvaluator } from '@murmuration/evaluator';
+
 import {
-  type CheckpointContents,
   createObserverHead,
   errorFeedbackOf,
   holdParameters,
   nameOfVector,
   withTraining,
 } from '@murmuration/parameters';
+
 import type { PreparedTrainer } from '@murmuration/training';
 import { freshCounters, ServedTrainer, type TrainerParts, type TrainingState } from '@murmuration/training';
-import { checkpointIntervalMs } from '../defaults.ts';
+import { deltasRemembered } from '../defaults.ts';
 import type { Checkpoints } from '../disk/checkpoint.ts';
+import type { SavingProgress } from '../disk/checkpoint-file.ts';
 import { stateFiles } from '../disk/state-files.ts';
 import type { EngineState } from '../engine.ts';
-import type { ChildInit, EngineCall, EngineCalls } from '../process/messages.ts';
+import type { CheckpointReport, ChildInit, EngineCall, EngineCalls } from '../process/messages.ts';
 import { fillFirstParameters } from '../shards/first-parameters.ts';
 import type { VectorPlace } from '../shards/place-vectors.ts';
-import { describeEngine, hasOptimizerState, restoreEngine } from './engine-checkpoint.ts';
+import { CheckpointSaver } from './checkpoint-saver.ts';
+import { type Bookmarks, describeEngine, hasOptimizerState, restoreEngine } from './engine-checkpoint.ts';
+import { continueAfter, isAfter, type LastDelta } from './last-delta.ts';
+
+type Work = EngineCall | 'saveIfDue';
 
 /** What a call needs of the vectors of a step on the host, where a device has newer ones. */
-const pulls: Readonly<Partial<Record<EngineCall, 'parameters' | 'all'>>> = {
+const pulls: Readonly<Partial<Record<Work, 'parameters' | 'all'>>> = {
+  saveIfDue: 'all',
   encode: 'all',
   install: 'all',
   fork: 'all',
@@ -38,6 +45,17 @@ const pulls: Readonly<Partial<Record<EngineCall, 'parameters' | 'all'>>> = {
   exportOnnx: 'parameters',
 };
 
+/** The calls that change what a checkpoint contains. Steps do so after their call, too. */
+const changing: ReadonlySet<Work> = new Set([
+  'encode',
+  'apply',
+  'undo',
+  'settle',
+  'expire',
+  'install',
+  'rewind',
+]);
+
 /** The calls as the child serves them: answers may come at once. */
 export type ServedCalls = {
   readonly [Call in keyof EngineCalls]: (
@@ -47,7 +65,11 @@ export type ServedCalls = {
 
 /** The calls, and what some of them must wait for. */
 export interface ServedEngine extends ServedCalls {
-  prepare(call: EngineCall): Promise<void> | undefined;
+  /** Called right before each call. */
+  prepare(call: Work): Promise<void> | undefined;
+  isCheckpointDue(): boolean;
+  /** A failure is thrown by the next `encode` or `settle`. */
+  saveIfDue(): void;
   /** The file that a call has just written and that is durable once somebody has flushed it, and says so. */
   takeUnflushed(): string | undefined;
   flushed(path: string): void;
@@ -57,23 +79,57 @@ export interface ServedEngine extends ServedCalls {
 interface Parts extends TrainerParts, EvaluatorParts, PreparedTrainer, VectorPlace {
   readonly init: ChildInit;
   readonly checkpoints: Checkpoints;
+  readonly lastDeltas: Checkpoints;
+  onCheckpoint(report: CheckpointReport): void;
 }
 
 /** What there is after it. */
 interface Opened extends TrainingState {
   readonly trainer: ServedTrainer;
+  readonly saver: CheckpointSaver;
+  readonly disowned: Bookmarks['disowned'];
+  /** As in `LastDelta`. */
+  blobs: readonly Cid[];
+}
+
+function restore(parts: Parts, genesis: Cid): TrainingState & Bookmarks & { readonly isSaved: boolean } {
+  const { init, runModel, runner, allocate } = parts;
+  const loaded = parts.checkpoints.load();
+  try {
+    const common = createObserverHead(allocate(), genesis, errorFeedbackOf(init.run), runner);
+    if (!loaded) fillFirstParameters(common, init, runModel);
+    const { optimizer, moments } = parts.memoryFor(loaded !== undefined && hasOptimizerState(loaded));
+    const head =
+      optimizer.parameters.length > 0 ? withTraining(common, optimizer.parameters, allocate) : common;
+    const state = { head, optimizer, moments, counters: freshCounters() };
+    const bookmarks = loaded ? restoreEngine(loaded, state) : { samplerPosition: 0, disowned: [] };
+    return { ...state, ...bookmarks, isSaved: loaded !== undefined };
+  } finally {
+    loaded?.close();
+  }
 }
 
 function open(parts: Parts, genesis: Cid): Opened {
-  const { init, runModel, runner, allocate } = parts;
-  const loaded = parts.checkpoints.load();
-  const common = createObserverHead(allocate(), genesis, errorFeedbackOf(init.run), runner);
-  if (!loaded) fillFirstParameters(common, init, runModel);
-  const { optimizer, moments } = parts.memoryFor(loaded !== undefined && hasOptimizerState(loaded));
-  const head =
-    optimizer.parameters.length > 0 ? withTraining(common, optimizer.parameters, allocate) : common;
-  const state = { head, optimizer, moments, counters: freshCounters() };
-  return { ...state, trainer: new ServedTrainer(parts, state, loaded ? restoreEngine(loaded, state) : 0) };
+  const { init, checkpoints, lastDeltas } = parts;
+  const state = restore(parts, genesis);
+  const found = lastDeltas.load();
+  found?.close();
+  const last = found?.state as LastDelta | undefined;
+  const isOutdated = last !== undefined && isAfter(last, state.counters);
+  if (isOutdated) continueAfter(last, state);
+  const disowned = isOutdated ? last.blobs : state.disowned;
+  const trainer = new ServedTrainer(parts, state, (isOutdated ? last : state).samplerPosition);
+  const saver = new CheckpointSaver(
+    { dailyWrites: init.dailyWrites, isBesideTrainer: parts.trainer !== undefined && !init.privacy },
+    {
+      checkpoints,
+      describe: () => describeEngine(state, { samplerPosition: trainer.position, disowned }),
+      onPlan: (plan) => parts.onCheckpoint({ kind: 'checkpoint-plan', plan }),
+      now: () => performance.now(),
+    },
+  );
+  if (!state.isSaved) saver.noteChange();
+  return { ...state, trainer, saver, disowned, blobs: last?.blobs ?? [] };
 }
 
 function stateOf(
@@ -102,24 +158,23 @@ function stateOf(
 }
 
 export function serveEngine(parts: Parts): ServedEngine {
-  const { init, reader, checkpoints } = parts;
+  const { init, reader, lastDeltas } = parts;
   let opened: Opened | undefined;
   let unflushed: string | undefined;
-  let savedMs = 0;
-  /** Decided before a call to settle, while a device's vectors can still come down. */
-  let savesAtSettle = false;
+  /** Calls of `train` that have not ended. */
+  let orders = 0;
+  let isClosing = false;
 
   function required(): Opened {
     if (!opened) throw new EngineError('expected open() first', { code: 'not-open' });
     return opened;
   }
 
-  function toSave(): CheckpointContents {
-    savedMs = performance.now();
-    return describeEngine(required(), required().trainer.position);
+  function isCheckpointDue(): boolean {
+    if (orders > 0) opened?.saver.noteChange();
+    return !init.reads && !isClosing && opened?.saver.isDue === true;
   }
 
-  const save = (): void => checkpoints.save(toSave());
   const parameters = holdParameters({
     head: () => required().head,
     reader,
@@ -127,7 +182,7 @@ export function serveEngine(parts: Parts): ServedEngine {
       unflushed = path;
     }),
     onMoved: (block) => required().trainer.moved(block),
-    save,
+    save: () => required().saver.save(),
   });
 
   return {
@@ -138,31 +193,63 @@ export function serveEngine(parts: Parts): ServedEngine {
       opened = open(parts, genesis);
       return stateOf(opened, parts);
     },
-    train: (plan) => required().trainer.train(plan),
+    async train(plan) {
+      const { trainer, saver } = required();
+      orders++;
+      try {
+        return await trainer.train(plan);
+      } finally {
+        orders--;
+        saver.noteChange();
+      }
+    },
     pause: () => opened?.trainer.pause(),
     encode(from) {
-      const delta = required().trainer.encode(from);
-      unflushed = checkpoints.write(toSave());
+      const engine = required();
+      const { trainer, saver, counters } = engine;
+      saver.throwFailure();
+      const delta = trainer.encode(from);
+      engine.blobs = [...engine.blobs, delta.blob].slice(-deltasRemembered);
+      const state: LastDelta = { counters, samplerPosition: trainer.position, blobs: engine.blobs };
+      unflushed = lastDeltas.write({ state, arrays: [] });
+      if (saver.isAllowed) void saver.saveInBackground();
       return delta;
     },
+    apply(block, execution, blobs, own, carried) {
+      const { disowned } = required();
+      const contained = own.filter((blob) => !disowned.includes(blob));
+      return parameters.apply(block, execution, blobs, contained, carried);
+    },
     settle(block) {
+      required().saver.throwFailure();
       parameters.settle(block);
-      if (savesAtSettle) save();
+    },
+    fork(block) {
+      parameters.fork(block);
+      // Snapshots are those of the regular chain: provisional blocks are replayed from here.
+      required().saver.save();
     },
     memory: () => process.memoryUsage.rss(),
     async close() {
+      isClosing = true;
+      if (orders > 0) opened?.saver.noteChange();
       await opened?.trainer.pause();
+      const onProgress = (progress: SavingProgress): void => parts.onCheckpoint({ kind: 'saving', progress });
       try {
-        if (opened) save();
+        opened?.saver.save(onProgress);
       } finally {
-        await parts.trainer?.close();
+        await parts.trainer?.close((bytes) => onProgress({ bytes }));
       }
     },
+    isCheckpointDue,
+    saveIfDue() {
+      if (isCheckpointDue()) void required().saver.saveInBackground();
+    },
     prepare(call) {
+      if (changing.has(call)) opened?.saver.noteChange();
       const vectors = opened?.trainer.vectors;
-      savesAtSettle = call === 'settle' && performance.now() - savedMs >= checkpointIntervalMs;
       // What a block says of second moments is compared with the first ones.
-      const what = savesAtSettle || (call === 'apply' && opened?.moments) ? 'all' : pulls[call];
+      const what = call === 'apply' && opened?.moments ? 'all' : pulls[call];
       return what && vectors?.isRemote ? vectors.pull(what) : undefined;
     },
     takeUnflushed() {
@@ -170,6 +257,6 @@ export function serveEngine(parts: Parts): ServedEngine {
       unflushed = undefined;
       return path;
     },
-    flushed: (path) => checkpoints.flushed(path),
+    flushed: (path) => lastDeltas.flushed(path),
   };
 }

@@ -3,6 +3,7 @@ import { writeSync } from 'node:fs';
 import { getPriority, setPriority } from 'node:os';
 import { EngineError, toErrorMessage } from '@murmuration/base';
 import { createSchedule, whenDoubled } from '@murmuration/training';
+import { checkpointPollMs } from '../defaults.ts';
 import { withDeltaBytes } from '../process/delta-files.ts';
 import type { ChildInit, Request, Response } from '../process/messages.ts';
 import type { ServedEngine } from './child-engine.ts';
@@ -23,6 +24,14 @@ function endWithDevice(error: unknown): void {
   process.exit(1);
 }
 
+function saveIfDue(): void {
+  if (!engine?.isCheckpointDue()) return;
+  schedule.serve(
+    () => engine?.saveIfDue(),
+    () => engine?.prepare('saveIfDue')?.catch(endWithDevice),
+  );
+}
+
 async function start(init: ChildInit): Promise<void> {
   try {
     setPriority(Math.min(nicenessMax, getPriority() + init.niceness));
@@ -33,7 +42,10 @@ async function start(init: ChildInit): Promise<void> {
       (progress) => send({ kind: 'progress', progress }),
       tell,
       (progress) => send({ kind: 'reading', progress }),
+      undefined,
+      send,
     );
+    setInterval(saveIfDue, checkpointPollMs).unref();
     send({ kind: 'ready' });
   } catch (error) {
     send({ kind: 'failed', error: toErrorMessage(error) });

@@ -9,8 +9,13 @@ import {
   type TrainingTrouble,
   type TrainProgress,
 } from '@murmuration/training';
-import { foreignCheckpoints, openCheckpoints } from '../disk/checkpoint.ts';
-import type { ChildInit } from '../process/messages.ts';
+import {
+  type CheckpointKind,
+  type Checkpoints,
+  foreignCheckpoints,
+  openCheckpoints,
+} from '../disk/checkpoint.ts';
+import type { CheckpointReport, ChildInit } from '../process/messages.ts';
 import { placeVectors } from '../shards/place-vectors.ts';
 import { type ServedEngine, serveEngine } from './child-engine.ts';
 
@@ -22,11 +27,14 @@ export async function createChildEngine(
   tell: (trouble: TrainingTrouble) => void = () => undefined,
   onReading?: (progress: ReadingProgress) => void,
   randomness?: PrivateRandomness,
+  onCheckpoint: (report: CheckpointReport) => void = () => undefined,
 ): Promise<ServedEngine> {
   const { run, runId } = init;
   const opened = await openRun(init, tell, onReading);
   const { averages } = opened.runModel;
   const place = await placeVectors(init, init.data.length > 0);
+  const filesOf = (kind: CheckpointKind): Checkpoints =>
+    init.reads ? foreignCheckpoints(init.reads, runId, kind) : openCheckpoints(init.directory, runId, kind);
   return serveEngine({
     ...opened,
     ...(await prepareTrainer(init, { ...opened, ...place }, tell, randomness)),
@@ -36,6 +44,8 @@ export async function createChildEngine(
     report,
     tell,
     reader: new DeltaReader({ run, runId, averages }, { hash: sha256, random: Math.random }),
-    checkpoints: init.reads ? foreignCheckpoints(init.reads, runId) : openCheckpoints(init.directory, runId),
+    checkpoints: filesOf('checkpoint'),
+    lastDeltas: filesOf('last-delta'),
+    onCheckpoint,
   });
 }

@@ -20,7 +20,7 @@ import {
   loadRuntime,
   resolveDevice,
 } from '@murmuration/training';
-import { callsMax, closeTimeoutMs, trainerCloseMs } from '../defaults.ts';
+import { callsMax, closeSilenceMs } from '../defaults.ts';
 import type { Engine, EngineInit } from '../engine.ts';
 import type { ChildInit, EngineCall, EngineCalls, Request, Response } from '../process/messages.ts';
 
@@ -63,6 +63,7 @@ class EngineProcess {
   #ready: Waiting | undefined;
   #ended: EngineError | undefined;
   #closing: Promise<void> | undefined;
+  #silence: NodeJS.Timeout | undefined;
   #errorTail = '';
 
   constructor(init: ProcessInit, device: DeviceChoice) {
@@ -102,7 +103,8 @@ class EngineProcess {
 
   /** Sends the init and waits for the child's `ready`. */
   async start(): Promise<void> {
-    const { signal, onReading: _, onProgress: __, onTrouble: ___, onExit: ____, ...init } = this.#init;
+    const { signal, onReading, onProgress, onTrouble, onCheckpointPlan, onSaving, onExit, ...init } =
+      this.#init;
     const kill = (): void => void this.#child.kill('SIGKILL');
     signal?.addEventListener('abort', kill);
     try {
@@ -142,14 +144,13 @@ class EngineProcess {
   async #close(): Promise<void> {
     if (this.#ended) return;
     const saved = this.call('close', []);
-    const timeoutMs = closeTimeoutMs + (this.#init.trainer ? trainerCloseMs : 0);
-    const timer = setTimeout(() => this.#child.kill('SIGKILL'), timeoutMs);
+    this.#silence = setTimeout(() => this.#child.kill('SIGKILL'), closeSilenceMs);
     const failure = await saved.then(
       () => undefined,
       (error: EngineError) => error,
     );
     await this.#exited;
-    clearTimeout(timer);
+    clearTimeout(this.#silence);
     if (failure) throw failure;
   }
 
@@ -178,6 +179,13 @@ class EngineProcess {
         return;
       case 'trouble':
         this.#init.onTrouble?.(response.trouble);
+        return;
+      case 'checkpoint-plan':
+        this.#init.onCheckpointPlan?.(response.plan);
+        return;
+      case 'saving':
+        this.#silence?.refresh();
+        this.#init.onSaving?.(response.progress);
         return;
       case 'value':
         if (response.unflushed === undefined) this.#take(response.id)?.resolve(response.value);

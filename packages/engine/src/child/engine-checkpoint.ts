@@ -27,10 +27,21 @@ interface SavedState {
   readonly counters: TrainingCounters;
   /** Absent where each peer keeps its own second moments. */
   readonly moments?: unknown;
+  readonly disowned?: readonly Cid[];
+}
+
+/** What a checkpoint keeps beside the training state. */
+export interface Bookmarks {
+  readonly samplerPosition: number;
+  /** Own deltas that θ_local does not contain, since they were made before a crash: see `last-delta.ts`. */
+  readonly disowned: readonly Cid[];
 }
 
 /** What must be kept to go on as if nothing had happened. */
-export function describeEngine(parts: TrainingState, samplerPosition: number): CheckpointContents {
+export function describeEngine(
+  parts: TrainingState,
+  { samplerPosition, disowned }: Bookmarks,
+): CheckpointContents {
   const { head, optimizer, counters } = parts;
   const { step, states } = optimizer;
   // The sum of a lot that is under way has no noise yet.
@@ -42,6 +53,7 @@ export function describeEngine(parts: TrainingState, samplerPosition: number): C
     optimizer: { states: Object.keys(states), step, collected },
     samplerPosition,
     counters,
+    ...(disowned.length > 0 && { disowned }),
     ...(moments && { moments: moments.state }),
   };
   const underWay: CheckpointArray[] = optimizer.sum && collected > 0 ? [optimizer.sum] : [];
@@ -52,10 +64,10 @@ export function describeEngine(parts: TrainingState, samplerPosition: number): C
 }
 
 /**
- * Fills the parts from a checkpoint; gives the sampler's position. Where a trainer made the steps before, or makes them now,
+ * Fills the parts from a checkpoint. Where a trainer made the steps before, or makes them now,
  * there are no optimizer's states on one side: it begins afresh.
  */
-export function restoreEngine({ state, arrays }: LoadedCheckpoint, parts: TrainingState): number {
+export function restoreEngine({ state, arrays }: LoadedCheckpoint, parts: TrainingState): Bookmarks {
   const saved = state as SavedState;
   const { head, optimizer, counters } = parts;
   const names = Object.keys(optimizer.states);
@@ -76,7 +88,7 @@ export function restoreEngine({ state, arrays }: LoadedCheckpoint, parts: Traini
   // Earlier versions did not count them: there all steps were.
   Object.assign(counters, { stepsWithoutNoise: saved.counters.step }, saved.counters);
   if (optimizer.collected === 0) counters.stepLossSum = 0;
-  return saved.samplerPosition;
+  return { samplerPosition: saved.samplerPosition, disowned: saved.disowned ?? [] };
 }
 
 /** Whether an optimizer has taken a gradient in; a fresh one need not be kept. */
@@ -95,6 +107,8 @@ export function restoreHeadAlone({ state, arrays }: LoadedCheckpoint, head: Head
 
 /** The block that the newest checkpoint in an engine's folder stands at; `undefined` where there is none. */
 export function checkpointPosition(directory: string, runId: Cid): BlockPosition | undefined {
-  const saved = readCheckpoint(directory, runId)?.state as SavedState | undefined;
+  const found = readCheckpoint(directory, runId);
+  found?.close();
+  const saved = found?.state as SavedState | undefined;
   return (saved?.head as Pick<Head, 'position'> | undefined)?.position;
 }

@@ -9,13 +9,17 @@ import { restoreHeadAlone } from './engine-checkpoint.ts';
  */
 export async function openStoredModel(init: StoredModelInit): Promise<StoredModel> {
   const { run, runId, directory } = init;
-  return createStoredModel(init, (length, heightMax) => {
+  return createStoredModel(init, (length, heightMax, isCertified) => {
     const found = readCheckpoint(directory, runId);
     if (!found) return undefined;
     const head = createObserverHead(new Float32Array(length), run.initial.tensors, errorFeedbackOf(run));
-    restoreHeadAlone(found, head);
+    try {
+      restoreHeadAlone(found, head);
+    } finally {
+      found.close();
+    }
     for (const { position } of head.applied.toReversed())
-      if (position.height > heightMax) undoBlock(head, position.block);
+      if (position.height > heightMax || !isCertified(position)) undoBlock(head, position.block);
     return { height: head.position.height, parameters: head.parameters };
   });
 }

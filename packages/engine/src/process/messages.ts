@@ -7,7 +7,8 @@
 import type { ErrorMessage } from '@murmuration/base';
 import type { ReadingProgress } from '@murmuration/datasets';
 import type { DeviceChoice, TrainingTrouble, TrainProgress } from '@murmuration/training';
-import type { Engine, EngineInit } from '../engine.ts';
+import type { SavingProgress } from '../disk/checkpoint-file.ts';
+import type { CheckpointPlan, Engine, EngineInit } from '../engine.ts';
 
 export type EngineCalls = Omit<Engine, 'pid'>;
 export type EngineCall = keyof EngineCalls;
@@ -15,7 +16,15 @@ export type EngineCall = keyof EngineCalls;
 /** The init with the device that the wish came to. */
 export type ChildInit = Omit<
   EngineInit,
-  'signal' | 'onReading' | 'onProgress' | 'onTrouble' | 'onExit' | 'device' | 'isReader'
+  | 'signal'
+  | 'onReading'
+  | 'onProgress'
+  | 'onTrouble'
+  | 'onCheckpointPlan'
+  | 'onSaving'
+  | 'onExit'
+  | 'device'
+  | 'isReader'
 > & {
   /** Folder of another engine, with whose checkpoint this one begins; it writes none. */
   readonly reads?: string | undefined;
@@ -32,7 +41,13 @@ export type Request =
     }
   | { readonly kind: 'flushed'; readonly path: string };
 
+/** What the child reports of its checkpoints. */
+export type CheckpointReport =
+  | { readonly kind: 'checkpoint-plan'; readonly plan: CheckpointPlan }
+  | { readonly kind: 'saving'; readonly progress: SavingProgress };
+
 export type Response =
+  | CheckpointReport
   | { readonly kind: 'ready' }
   | { readonly kind: 'failed'; readonly error: ErrorMessage }
   /** `unflushed`: a file that must be on the disk before the value is passed on. */

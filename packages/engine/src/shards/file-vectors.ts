@@ -10,7 +10,7 @@ import {
   type ShardRunner,
   type Vector,
 } from '@murmuration/parameters';
-import { checkedPieceBytes } from '../defaults.ts';
+import { pieceBytes } from '../defaults.ts';
 
 const valueBytes = Float32Array.BYTES_PER_ELEMENT;
 
@@ -83,7 +83,7 @@ export function withNamedFile(
 
 /** The bytes of a vector in pieces, each valid until the next one is asked for. */
 export function* bytesOfVector(vector: Vector | Uint32Array): Generator<Uint8Array> {
-  const step = checkedPieceBytes / valueBytes;
+  const step = pieceBytes / valueBytes;
   const scratch = new Float32Array('descriptor' in vector ? Math.min(step, vector.length) : 0);
   for (let start = 0; start < vector.length; start += step) {
     if (!('descriptor' in vector)) {

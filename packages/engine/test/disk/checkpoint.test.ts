@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { copyFileSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { copyFileSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { block } from '../../../../test/run-setting.ts';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';
-import { copyCheckpoint, openCheckpoints } from '../../src/disk/checkpoint.ts';
+import { copyCheckpoint, openCheckpoints, readCheckpoint } from '../../src/disk/checkpoint.ts';
 
 const run = block('run');
 const contents = (value: number) => ({
@@ -31,9 +31,9 @@ test('load gives back the newest state that save wrote', async (t) => {
 test('save leaves it to the system how the name of a new file becomes durable', async (t) => {
   const directory = temporaryFolder(t);
   const flushed: string[] = [];
-  const checkpoints = openCheckpoints(directory, run, (folder) => void flushed.push(folder));
+  const checkpoints = openCheckpoints(directory, run, 'checkpoint', (folder) => void flushed.push(folder));
   for (const value of [1, 2, 3]) checkpoints.save(contents(value));
-  assert.deepEqual(flushed, [directory, directory]);
+  assert.deepEqual(flushed, [directory, directory, directory]);
 });
 
 test('load falls back to the older file when the newer is torn or flipped, then to nothing', async (t) => {
@@ -128,4 +128,18 @@ test('load refuses a checkpoint of another run', async (t) => {
   const directory = temporaryFolder(t);
   openCheckpoints(directory, run).save(contents(1));
   assert.throws(() => openCheckpoints(directory, block('other')).load(), { code: 'foreign-checkpoint' });
+});
+
+test('of large checkpoints one is kept, a reader outlives its file, and save reports progress', (t) => {
+  const directory = temporaryFolder(t);
+  const checkpoints = openCheckpoints(directory, run);
+  const values = new Float32Array(17 * 2 ** 20).fill(1);
+  checkpoints.save({ state: 1, arrays: [values] });
+  const reading = readCheckpoint(directory, run);
+  const progress: number[] = [];
+  checkpoints.save({ state: 2, arrays: [values.fill(2)] }, ({ bytes }) => progress.push(bytes));
+  assert.deepEqual([readdirSync(directory), progress.length], [['checkpoint-0'], 1]);
+  reading?.arrays.fill(values);
+  reading?.close();
+  assert.deepEqual([values[0], values.at(-1)], [1, 1]);
 });

@@ -29,10 +29,13 @@ VERSION = 1
 LINE_BYTES = 512
 """Of the line of JSON, filled with spaces."""
 
-EVERY_SECONDS = 600.0
+EVERY_SECONDS = 60.0
+"""At most this often."""
 
-TIME_SHARE_MAX = 0.02
-"""However large the model is, keeping takes no more of the time."""
+TIME_SHARE_MAX = 0.004
+"""The trainer's part of the 2 % of its time that a peer spends on large writes."""
+
+DAY_SECONDS = 86_400
 
 
 def _identity(run: Run) -> str:
@@ -58,7 +61,8 @@ class KeptState:
         self._unfinished = self._file.with_suffix(".unfinished")
         self._identity = _identity(run)
         self._ranks = ranks
-        self._next = monotonic() + EVERY_SECONDS
+        self._daily_writes = run.daily_writes
+        self._next = monotonic() + self._pause(2 * run.parameters.length, 0)
         self._thread = ThreadPoolExecutor(1)
         self._finishing: Future[None] | None = None
 
@@ -86,7 +90,12 @@ class KeptState:
                 self._unfinished.unlink()
         elif self._ranks.is_first:
             self._finishing = self._thread.submit(_finish, self._unfinished, self._file)
-        self._next = monotonic() + max(EVERY_SECONDS, (monotonic() - begun) / TIME_SHARE_MAX)
+        self._next = monotonic() + self._pause(length, monotonic() - begun)
+
+    def _pause(self, length: int, seconds: float) -> float:
+        """Until the next write, after one of so many values that took so long."""
+        by_bytes = DAY_SECONDS * length * VALUE_BYTES / self._daily_writes
+        return max(EVERY_SECONDS, by_bytes, seconds / TIME_SHARE_MAX)
 
     def restore(self, optimizer: Optimizer) -> int:
         """Gives the optimizer what was kept, if there is something, and the text's position."""

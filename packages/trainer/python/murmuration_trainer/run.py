@@ -13,6 +13,9 @@ from .fields import Fields
 VERSION = 1
 """Of the protocol."""
 
+DAILY_WRITES = 10e9
+"""Unless the peer sends another figure: the trainer's share of the default."""
+
 
 @dataclass(frozen=True)
 class TensorSlot:
@@ -132,6 +135,8 @@ class Run:
     frozen: Vector | None
     inputs: tuple[Input, ...]
     text: Text | None
+    daily_writes: float = DAILY_WRITES
+    """Bytes a day for saving the optimizer's state."""
     is_private: bool = False
     """Whether the peer trains with differential privacy: then it orders only `clip`."""
     ignored: int | None = None
@@ -219,6 +224,7 @@ def parse_run(message: object) -> Run:
         checkpoint=_path(fields, "checkpoint") if fields.has("checkpoint") else None,
         settings=settings.values,
         seed=fields.text("seed"),
+        daily_writes=fields.number("dailyWrites") if fields.has("dailyWrites") else DAILY_WRITES,
         batch=settings.integer("batch"),
         accumulate=inner.integer("accumulate"),
         optimizer=_optimizer(inner.object("optimizer")),

@@ -101,8 +101,8 @@ export class KeptTrainer {
   }
 
   /** Lets the program keep what it needs, and ends it. */
-  async close(): Promise<void> {
+  async close(onSaving?: (bytes: number) => void): Promise<void> {
     this.#closing.abort();
-    await (await this.#life)?.close();
+    await (await this.#life)?.close(onSaving);
   }
 }

@@ -2,10 +2,10 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { classesOf } from '@murmuration/autodiff';
-import { EngineError } from '@murmuration/base';
+import { computeDefaults, EngineError } from '@murmuration/base';
 import { configIn } from '@murmuration/checkpoints';
 import { createInput, type Inputs, type RunData, sizeInputs } from '@murmuration/datasets';
-import { diskError, removeTree } from '@murmuration/files';
+import { diskError, removeTree, writeShares } from '@murmuration/files';
 import { writeModel as encodeModel } from '@murmuration/onnx';
 import type { ShardRunner } from '@murmuration/parameters';
 import {
@@ -58,7 +58,7 @@ export interface OpenedTrainer {
   readonly waits: Waits;
   /** One micro-batch of the run: its shapes count. */
   readonly inputs: Inputs;
-  close(): Promise<void>;
+  close(onSaving?: (bytes: number) => void): Promise<void>;
 }
 
 const bytesPerValue = Float32Array.BYTES_PER_ELEMENT;
@@ -190,6 +190,7 @@ async function openIn(
     ...writeModel(directory, given),
     run,
     seed: `${runId}/${self}`,
+    dailyWrites: Math.ceil(writeShares.trainer * (init.dailyWrites ?? computeDefaults.dailyWrites)),
     parameters: parametersIn(files.parameters, runModel),
     trained: files.trained,
     ...(files.moments !== undefined && { moments: files.moments }),
@@ -223,7 +224,7 @@ async function openIn(
     samplesFile,
     waits: new Waits(),
     inputs,
-    close: () => kept.close(),
+    close: (onSaving) => kept.close(onSaving),
   };
 }
 
@@ -249,7 +250,7 @@ export async function openTrainer(
     const directory = trainerFolder(init.directory);
     folder = makeArrayFolder(directory, bytes);
     const opened = await openIn(folder, directory, command, given);
-    return { ...opened, close: () => opened.close().finally(remove) };
+    return { ...opened, close: (onSaving) => opened.close(onSaving).finally(remove) };
   } catch (error) {
     remove();
     if (!(error instanceof TrainerError)) throw error;
