@@ -31,6 +31,7 @@ import { checkParameterCount, momentCount, statisticsLayersOf } from '@murmurati
 import { toString as toText } from 'uint8arrays/to-string';
 import type { RunModel, UnstoredRunModel } from './founding/run-model.ts';
 import { type RunWeights, sizesOfWeights, weightsOf } from './founding/run-weights.ts';
+import { snapshotInterval } from './snapshot-interval.ts';
 
 /** Sizes of a transformer; the vocabulary is that of its tokenizer unless a larger one is wanted. */
 export type TextModelConfig = Omit<GptConfig, 'vocabulary'> &
@@ -288,7 +289,7 @@ function runAround(
         ? { ...runDefaults.membership, ...options.membership }
         : { ...runDefaults.membership, earnedAfter: 0, silentAfter: 0, stallMs: 0, ...options.membership },
     lateHeights: runDefaults.lateHeights,
-    snapshotEvery: chosen.snapshotEvery,
+    snapshotEvery: options.snapshotEvery ?? snapshotInterval(parameters),
     rounds: chosen.rounds,
   });
   const runId = runIdOf(run);

@@ -208,3 +208,8 @@ export const relayedMs: number = 45 * second;
 /** The status remembers the newest delta of so many authors, and names so many guests: one is enough to invite. */
 export const roundAuthorsMax = 1_024;
 export const listedGuestsMax = 4;
+
+/** The length of a round that a new run's snapshots are planned for. */
+export const plannedRoundMs: number = 10 * second;
+/** A newcomer replays up to so many rounds after the snapshot, and every peer keeps their deltas. */
+export const snapshotEveryMax = 256;

@@ -47,7 +47,7 @@ export type { PeerStatus, TrainerStatus } from './events/peer-status.ts';
 export { lastStatus, type SavedStatus } from './events/saved-status.ts';
 export type { RunModel, UnstoredRunModel } from './founding/run-model.ts';
 export { sizesOfModel } from './founding/run-weights.ts';
-export { blocksAfter } from './ledger/blocks-after.ts';
+export { blocksAfter, isCertified, LedgerFollower } from './ledger/blocks-after.ts';
 export { type LedgerSource, openStoredLedger } from './ledger/ledger-source.ts';
 export { openRemoteLedger, type RemoteLedgerInit } from './ledger/remote-ledger.ts';
 export type { ReplayedRange } from './ledger/replay.ts';

@@ -4,6 +4,7 @@ import {
   computeDefaults,
   dataSettingsOf,
   decodeRunConfig,
+  type EngineError,
   type RunConfig,
 } from '@murmuration/base';
 import { checkpointPosition, createEngine, type Engine, type EngineState } from '@murmuration/engine';
@@ -11,7 +12,7 @@ import { type Block, genesisBlockId, readLedgerEntry } from '@murmuration/protoc
 import { openStore, type Store, StoreError } from '@murmuration/store';
 import { engineInitOf } from './engine-init.ts';
 import { PeerError } from './errors.ts';
-import { blocksAfter } from './ledger/blocks-after.ts';
+import { blocksAfter, isCertified } from './ledger/blocks-after.ts';
 import { savedConfig } from './peer-config.ts';
 import { type KeptState, keptState, type StateChoice } from './releases/kept-state.ts';
 
@@ -45,11 +46,6 @@ function openFolder(directory: string): { readonly store: Store; readonly isLock
     if (!(error instanceof StoreError) || error.code !== 'locked') throw error;
     return { store: openStore({ directory, readOnly: true }), isLocked: true };
   }
-}
-
-function isCertified(store: Store, runId: Cid, { block, height }: EngineState['head']): boolean {
-  const [entry] = store.entries(height, 1);
-  return entry !== undefined && readLedgerEntry(entry.bytes, runId).id === block;
 }
 
 /** Whether the checkpoint stands at the last block of the ledger. */
@@ -94,6 +90,18 @@ async function applyBlocks(
     await engine.settle(id);
   }
   return blocks.at(-1)?.height ?? round;
+}
+
+/** Installs the newest snapshot if it is later than the engine's round, and intact. Returns the engine's round. */
+async function toSnapshot(engine: Engine, store: Store, runId: Cid, round: number): Promise<number> {
+  const snapshot = store.newestSnapshot();
+  const [entry] = snapshot && snapshot.height > round ? store.entries(snapshot.height, 1) : [];
+  if (!snapshot || !entry) return round;
+  const block = readLedgerEntry(entry.bytes, runId).id;
+  return toKept(engine, { ...snapshot, block, round: snapshot.height }).catch((error: EngineError) => {
+    if (error.code !== 'bad-snapshot' && error.code !== 'disk') throw error;
+    return round;
+  });
 }
 
 /** A state that is kept beside the checkpoint. */
@@ -143,7 +151,9 @@ export async function openOffline(options: OfflineOptions): Promise<OfflineRun> 
       const state = await engine.open(genesis);
       // Chosen last: while its peer runs a better one may take its place.
       const kept = keptState(store, run, options);
-      const stored = kept ? await toKept(engine, kept) : await toCertified(engine, state, store, runId);
+      const stored = kept
+        ? await toKept(engine, kept)
+        : await toSnapshot(engine, store, runId, await toCertified(engine, state, store, runId));
       const later = kept ? [] : blocksAfter(store, { run, runId }, stored);
       const round = await applyBlocks(engine, store, stored, later);
       return { run, store, engine, genesis, round, close };

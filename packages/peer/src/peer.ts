@@ -74,4 +74,6 @@ export interface Peer {
   setLimits(limits: PeerLimits): void;
   /** Saves everything and stops; safe to call twice. */
   stop(): Promise<void>;
+  /** Whether `stop` is waiting for the checkpoint, which takes minutes for a large model. */
+  readonly isSaving?: boolean;
 }

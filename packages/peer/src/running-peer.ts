@@ -116,6 +116,7 @@ export class RunningPeer implements Peer {
   #wantedEnd: WantedEnd | undefined;
   #statusSavedMs = Number.NEGATIVE_INFINITY;
   #intervals: NodeJS.Timeout[] = [];
+  #isSaving = false;
   #stopping: Promise<void> | undefined;
 
   constructor(init: RunningPeerInit) {
@@ -362,6 +363,10 @@ export class RunningPeer implements Peer {
     this.#sessions.leave();
   }
 
+  get isSaving(): boolean {
+    return this.#isSaving;
+  }
+
   stop(): Promise<void> {
     this.#stopping ??= this.#stop();
     return this.#stopping;
@@ -564,7 +569,9 @@ export class RunningPeer implements Peer {
     for (const interval of this.#intervals) clearInterval(interval);
     this.#loopDelay.stop();
     this.#admission.stop();
+    this.#isSaving = true;
     await this.#sessions.stop();
+    this.#isSaving = false;
     if (this.#session) this.#tellStatus(true);
     this.#saveAddresses();
     await this.#network?.stop();

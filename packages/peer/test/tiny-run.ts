@@ -22,6 +22,7 @@ export async function createTinyRun(
     quorum?: 'crash' | 'byzantine';
     stallMs?: number;
     batch?: number;
+    snapshotEvery?: number;
   } & Pick<
     Partial<RunOptions>,
     'privacy' | 'aggregation' | 'defence' | 'scores' | 'evaluation' | 'trusted' | 'model'
@@ -45,8 +46,8 @@ export async function createTinyRun(
     overlapSteps: 2,
     batch,
     model: textModel({ context: 32, width: 32, layers: 1, heads: 2 }),
-    ...rules,
     snapshotEvery: 2,
+    ...rules,
     graceMs: 1_000,
     viewTimeoutMs: 2_000,
     membership: { earnedAfter: 0, stallMs },

@@ -4,6 +4,7 @@
  */
 import type { Cid, PeerId } from '@murmuration/base';
 import type { ReadingProgress, SamplesReport, TextsReport } from '@murmuration/datasets';
+import type { CheckpointPlan, SavingProgress } from '@murmuration/engine';
 import type { DialReport } from '@murmuration/network';
 import type { Guarantee } from '@murmuration/privacy';
 import type { NamedResult, Report } from '@murmuration/protocol';
@@ -80,6 +81,13 @@ export type PeerEvent =
       /** The peer reads text for long, follows and votes meanwhile, and is opened again when it trains. */
       readonly isReading?: true;
     }
+  /**
+   * Checkpoints of `bytes` are written every `intervalSeconds`: a crash loses at most that much unsent training. Not sent
+   * for less than a minute. Sent again when a slow disk lengthens the interval.
+   */
+  | ({ readonly kind: 'checkpoints' } & CheckpointPlan)
+  /** A large checkpoint is being saved before a stop: `bytes` of `size`. Without `size` it is an external trainer's state. */
+  | ({ readonly kind: 'saving' } & SavingProgress)
   /**
    * PyTorch multiplies matrices `speed` times as fast on the GPU `device`; `--trainer torch` would use it.
    */

@@ -1,28 +1,57 @@
 import type { Cid, RunConfig } from '@murmuration/base';
-import { type Block, createAudit } from '@murmuration/protocol';
+import { type Audit, type Block, createAudit, readLedgerEntry } from '@murmuration/protocol';
 import { hashBytes, type Store } from '@murmuration/store';
 import { baseSetting } from '../fetching/fetch-checkpoint.ts';
 
-/**
- * The certified blocks above a height. A block is stored before the engine applies it, so the checkpoint of a stopped
- * peer may lack the last ones: their deltas bring it up to date.
- */
-export function blocksAfter(
-  store: Store,
-  { run, runId }: { readonly run: RunConfig; readonly runId: Cid },
-  height: number,
-): readonly Block[] {
-  if (height >= (store.lastHeight() ?? 0)) return [];
-  const base = store.getSetting(baseSetting);
-  // The peer verified each signature before it stored the entry.
-  const audit = createAudit({ run, runId, base }, { hash: hashBytes, verify: () => true });
-  const first = audit.final.block.height;
-  if (height < first) return [];
-  const blocks: Block[] = [];
-  for (const { bytes } of store.everyEntry(first + 1)) {
-    const block = audit.take(bytes).audited?.block;
-    if (!block) break;
-    if (block.height > height) blocks.push(block);
-  }
-  return blocks;
+interface NamedRun {
+  readonly run: RunConfig;
+  readonly runId: Cid;
 }
+
+/** Whether the ledger has this block. */
+export function isCertified(
+  store: Store,
+  runId: Cid,
+  { block, height }: { readonly block: Cid; readonly height: number },
+): boolean {
+  const [entry] = store.entries(height, 1);
+  return entry !== undefined && readLedgerEntry(entry.bytes, runId).id === block;
+}
+
+/** Reads the blocks of a growing ledger. While the heights that are asked for rise, each entry is read once. */
+export class LedgerFollower {
+  readonly #store: Store;
+  readonly #run: NamedRun;
+  #audit: Audit | undefined;
+  /** Of the last entry that the audit has taken. */
+  #height = 0;
+
+  constructor(store: Store, run: NamedRun) {
+    this.#store = store;
+    this.#run = run;
+  }
+
+  /** The certified blocks above a height; none if the ledger begins later. */
+  *blocksAfter(height: number): Generator<Block> {
+    const store = this.#store;
+    if (height >= (store.lastHeight() ?? 0)) return;
+    if (!this.#audit || height < this.#height) {
+      // The peer verified each signature before it stored the entry.
+      const trusting = { hash: hashBytes, verify: () => true };
+      this.#audit = createAudit({ ...this.#run, base: store.getSetting(baseSetting) }, trusting);
+      this.#height = this.#audit.final.block.height;
+    }
+    if (height < this.#height) return;
+    for (const { bytes } of store.everyEntry(this.#height + 1)) {
+      const block = this.#audit.take(bytes).audited?.block;
+      if (!block) return;
+      this.#height = block.height;
+      if (block.height > height) yield block;
+    }
+  }
+}
+
+/** The certified blocks above a height. Their deltas bring a checkpoint or a snapshot up to date. */
+export const blocksAfter = (store: Store, run: NamedRun, height: number): readonly Block[] => [
+  ...new LedgerFollower(store, run).blocksAfter(height),
+];

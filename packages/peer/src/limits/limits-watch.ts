@@ -109,8 +109,10 @@ export class LimitsWatch {
     const { freeBytes } = diskOf(store.directory);
     const run = this.#components.run();
     const sizes = run && { deltaBytes: run.delta.blobBytesMax, pinnedBytes: weightBytesOf(run) };
+    const { bytes: retained } = store.retained();
+    const others = folderBytes(store.directory, ['blobs']) + retained;
     const room = diskRoom(
-      { free: freeBytes, blobs: store.blobBytes(), others: folderBytes(store.directory, ['blobs']) },
+      { free: freeBytes, blobs: store.blobBytes() - retained, others },
       { diskBytesMax: this.limits.diskBytesMax, blobBytesMax, stateBytes: stateBytes(), ...sizes },
       this.#disk.isFull,
     );

@@ -2,7 +2,7 @@
  * What a session does about the run's end: measures whether the common model still gets better, says where a founder
  * wants the end, and lets the engine rest once the run is over or has converged.
  */
-import type { PeerId, RunConfig, SampleSettings, TextSettings } from '@murmuration/base';
+import type { ComputeSettings, PeerId, RunConfig, SampleSettings, TextSettings } from '@murmuration/base';
 import type { EncodedDelta } from '@murmuration/engine';
 import {
   type Block,
@@ -21,7 +21,8 @@ import type { RestingEngine } from './resting-engine.ts';
 import { endWithoutProgress, saveEnd, type WantedEnd } from './run-end.ts';
 
 interface EndWatchInit {
-  readonly config: Pick<PeerConfig, 'data' | keyof TextSettings | 'evaluate' | 'role' | 'patience'>;
+  readonly config: Pick<PeerConfig, 'data' | keyof TextSettings | 'evaluate' | 'role' | 'patience'> &
+    Pick<ComputeSettings, 'dailyWrites'>;
   /** Whether the common model is measured now and then. */
   readonly measures: boolean;
   /** What the run's samples are; text unless given. */

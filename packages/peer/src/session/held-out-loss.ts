@@ -6,8 +6,15 @@
  * Round 0 and a few early rounds are measured besides, for the curves. They leave the schedule as it is, and early
  * stopping does not count them.
  */
-import type { SampleSettings, TextSettings } from '@murmuration/base';
+import {
+  type ComputeSettings,
+  computeDefaults,
+  hour,
+  type SampleSettings,
+  type TextSettings,
+} from '@murmuration/base';
 import type { Engine } from '@murmuration/engine';
+import { WriteBudget, writeShares } from '@murmuration/files';
 import type { BlockId } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 import {
@@ -57,6 +64,7 @@ interface Measured {
   readonly set: EvaluationSet | undefined;
   /** How long the round took; 0 where that is unknown. */
   readonly roundMs: number;
+  readonly isLast?: boolean;
 }
 
 /** Why the held-out part was measured: it was time, or the curve has few points. */
@@ -68,7 +76,9 @@ interface HeldOutLossComponents {
     Store,
     'metrics' | 'bestState' | 'keepBestState' | 'putMetric' | 'getSetting' | 'putSetting' | 'atomically'
   >;
-  readonly config: Pick<PeerConfig, 'data' | keyof TextSettings | 'evaluate' | 'role'>;
+  readonly config: Pick<PeerConfig, 'data' | keyof TextSettings | 'evaluate' | 'role'> &
+    Partial<Pick<PeerConfig, 'patience'>> &
+    Pick<ComputeSettings, 'dailyWrites'>;
   /** In runs with early stopping it decides when to measure, in place of the clock. */
   readonly stopping?: Pick<EarlyStopping, 'isValidationDue' | 'validationRows'> | undefined;
   /** What the run's samples are; text unless given. */
@@ -83,6 +93,7 @@ export class HeldOutLoss {
   #all: readonly (EvaluationSet | undefined)[];
   /** What of it is still to come this time: one after a round, so that none waits for long. */
   #waiting: (EvaluationSet | undefined)[] = [];
+  readonly #bestWrites: WriteBudget;
   readonly #unreadable = new Set<EvaluationSet>();
   /** Resolves when round 0 is measured; absent until that has begun. */
   #start: Promise<void> | undefined;
@@ -102,6 +113,11 @@ export class HeldOutLoss {
     this.#components = components;
     this.#sets = evaluationSets(config.evaluate);
     this.#all = [...(trainsWith(config) ? [undefined] : []), ...this.#sets];
+    this.#bestWrites = new WriteBudget({
+      dailyWrites: config.dailyWrites ?? computeDefaults.dailyWrites,
+      share: writeShares.bestState,
+      burstMs: (24 * hour * writeShares.firstBestStates) / writeShares.bestState,
+    });
     this.#status = heldOutStatus(store);
     this.#setStatuses = setStatuses(store, this.#sets);
   }
@@ -154,7 +170,7 @@ export class HeldOutLoss {
       this.#components.stopping?.isValidationDue ?? (roundMs !== undefined && nowMs >= this.#notBeforeMs);
     this.measureStart(isLast ? (roundMs ?? 0) : roundMs);
     await this.#start;
-    const what = { block, round, roundMs: roundMs ?? 0 };
+    const what = { block, round, roundMs: roundMs ?? 0, isLast };
     const wasDue = await this.#measureWaiting(what, { isDue, isLast });
     const wasEarly = await this.#measureEarly(what);
     this.#settledMs = performance.now();
@@ -278,8 +294,8 @@ export class HeldOutLoss {
     putMeasured(store, { round, loss, sample, set: set?.path });
   }
 
-  async #measure({ block, round, set }: Measured, bytesMax: number): Promise<void> {
-    const { engine, store } = this.#components;
+  async #measure({ block, round, set, isLast }: Measured, bytesMax: number): Promise<void> {
+    const { engine, store, stopping, config } = this.#components;
     const measured = await this.#evaluate(set, bytesMax);
     const { loss, sample } = measured;
     if (!Number.isFinite(loss)) return;
@@ -287,8 +303,11 @@ export class HeldOutLoss {
     if ((startSample(store, set?.path) ?? sample) !== sample)
       await this.#measureInitial(set, bytesMax).catch(() => undefined);
     const best = set ? undefined : store.bestState();
-    if (!set && (best?.sample !== sample || loss < best.loss)) {
-      const { path, tensors } = await engine.snapshot();
+    // With early stopping the best state is the run's result.
+    const mayWrite = isLast || stopping || config.patience || this.#bestWrites.allowsWrite;
+    if (!set && mayWrite && (best?.sample !== sample || loss < best.loss)) {
+      const { path, tensors, size } = await engine.snapshot();
+      this.#bestWrites.charge(size, 0);
       await store.keepBestState({ round, block, tensors, loss, sample, path });
     }
     this.#put(round, set, measured);

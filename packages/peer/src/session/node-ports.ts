@@ -28,6 +28,8 @@ export const storageOf = (store: Store): Storage => ({
   getBlob: store.getBlob,
   putBlob: store.putBlob,
   deltaFiles: deltaFilesOf(store),
+  retainDeltas: store.retainDeltas,
+  replayable: () => ({ height: store.retained().height, snapshot: store.newestSnapshot() }),
   adoptSnapshot: store.adoptSnapshot,
   downloads: store.downloads,
   openDownload: store.openDownload,

@@ -141,6 +141,8 @@ export class Session {
         components.onEvent(trouble);
       },
       onProgress: (progress) => session?.noteProgress(progress),
+      onCheckpointPlan: (plan) => components.onEvent({ kind: 'checkpoints', ...plan }),
+      onSaving: (progress) => components.onEvent({ kind: 'saving', ...progress }),
       onExit: fail,
     };
     const first = await begin();
@@ -395,7 +397,6 @@ export class Session {
     if (this.#abort.signal.aborted) return;
     this.#abort.abort();
     this.#loop.stop();
-    await this.#engine.pause().catch(() => undefined);
     await this.#engine.close().catch(() => undefined);
   }
 

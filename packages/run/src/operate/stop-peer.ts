@@ -1,9 +1,9 @@
-import { second } from '@murmuration/base';
+import { minute, second } from '@murmuration/base';
 import { processUsing } from '@murmuration/store';
 import { RunError } from '../errors.ts';
 
-/** A peer needs about two seconds: it saves its parameters and tells the others. */
-const stopWaitMs: number = 10 * second;
+/** A peer saves its checkpoint first, which takes minutes for a large model. One that hangs ends itself. */
+const stopWaitMs: number = 30 * minute;
 const lookEveryMs: number = 0.1 * second;
 
 /**

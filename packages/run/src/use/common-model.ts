@@ -1,26 +1,18 @@
 /** The common model of a folder, whose peer may be running: it is read, and nothing of the peer is disturbed. */
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import {
-  type Cid,
-  nameBlob,
-  nameVector,
-  type RunConfig,
-  textColumnOf,
-  tokenizerFileOf,
-} from '@murmuration/base';
+import { type Cid, nameVector, type RunConfig, textColumnOf, tokenizerFileOf } from '@murmuration/base';
 import { type Checkpoint, checkpointIn } from '@murmuration/checkpoints';
-import { deltaRules, execute, readDelta, statisticsIn } from '@murmuration/delta';
 import { openStoredModel } from '@murmuration/engine';
 import type { CommonState, StoredModel } from '@murmuration/evaluator';
 import type { Model } from '@murmuration/onnx';
-import { blocksAfter, keptState, runFiles, type StateChoice } from '@murmuration/peer';
+import { keptState, runFiles, type StateChoice } from '@murmuration/peer';
 import { readLedgerEntry } from '@murmuration/protocol';
-import { hashBytes, openStore, processUsing, type Store } from '@murmuration/store';
+import { hashBytes, openStore, type Store } from '@murmuration/store';
 import type { Tokenizer, TokenizerSource } from '@murmuration/tokenizer';
 import { toString as textOf } from 'uint8arrays/to-string';
 import { RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
+import { CertifiedStates } from './certified-states.ts';
 
 /** The model as it was after a certified round. */
 export interface CertifiedModel extends CommonState {
@@ -42,9 +34,8 @@ export interface CommonModel {
   readonly stored: StoredModel;
   readonly tokenizer: Tokenizer;
   /**
-   * The newest certified round whose deltas are on the disk, or the one that it was opened for. The checkpoint of a running
-   * peer can be a round behind, and catching up reads the whole ledger: `mayLag` skips that while the peer runs,
-   * unless the checkpoint is behind a round that this method has returned.
+   * The newest certified round whose deltas are on the disk, or the one that it was opened for. A later call replays
+   * only the rounds since. `mayLag` has no effect.
    */
   newest(how?: { readonly mayLag?: boolean }): CertifiedModel;
   /** The model before the first round: the pretrained weights, or the random initialization. */
@@ -59,32 +50,6 @@ async function sourceOf({ data }: RunConfig, store: Store): Promise<TokenizerSou
   const { file, bytes: _, ...marks } = named;
   const bytes = await store.getBlob(file);
   return bytes && { file: bytes, ...marks };
-}
-
-function intactBlob(store: Store, blob: Cid): Uint8Array | undefined {
-  const path = store.blobPath(blob);
-  const bytes = path === undefined ? undefined : readFileSync(path);
-  return bytes && nameBlob(bytes, hashBytes).cid === blob ? bytes : undefined;
-}
-
-/** Applies the certified rounds that the checkpoint lacks, in place, as far as the deltas are kept. */
-function caughtUp(state: CommonState, store: Store, run: RunConfig, runId: Cid): CommonState {
-  if (state.height === (store.lastHeight() ?? 0)) return state;
-  const rules = deltaRules(run, runId);
-  let { height } = state;
-  for (const { execution } of blocksAfter(store, { run, runId }, height)) {
-    const decoded = execution.inputs.flatMap((input) => {
-      const bytes = intactBlob(store, input.blob);
-      return bytes ? [readDelta(bytes, rules, input)] : [];
-    });
-    if (decoded.length < execution.inputs.length) break;
-    const deltas = decoded.map(({ delta }) => delta);
-    const statistics = statisticsIn(decoded, rules);
-    if (deltas.length > 0)
-      execute(state.parameters, execution, deltas, { ...rules, statistics, hash: hashBytes });
-    height++;
-  }
-  return { ...state, height };
 }
 
 /**
@@ -152,20 +117,19 @@ export async function readCommonModel(
       },
       onnx: () => stored.exportAt(state),
     });
-    let reached = 0;
+    const states = new CertifiedStates({ run, runId }, store, stored);
+    let newest: CertifiedModel | undefined;
     return {
       run,
       runId,
       stored,
       tokenizer: stored.tokenizer,
-      newest({ mayLag = false } = {}) {
+      newest() {
         const kept = keptState(store, run, choice);
         if (kept) return modelAt(stored.stateIn({ ...kept, height: kept.round }));
-        const state = stored.stateAt(store.lastHeight() ?? 0);
-        const lags = mayLag && state.height >= reached && processUsing(directory) !== undefined;
-        const newest = lags ? state : caughtUp(state, store, run, runId);
-        reached = newest.height;
-        return modelAt(newest);
+        const state = states.newest();
+        if (newest?.parameters !== state.parameters) newest = modelAt(state);
+        return newest;
       },
       base: () => modelAt(stored.initialState()),
       close: () => store.close(),

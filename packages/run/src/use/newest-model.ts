@@ -71,9 +71,6 @@ const bytesFrom = 20_000_000;
 /** The folder is looked into this often at most, ms. */
 const lookEveryMs = 500;
 
-/** From here on one round more is not worth reading the whole ledger at each look. */
-const mayLagFromRound = 200;
-
 /** A graph with more bytes of weights is near protobuf's limit of 2 GiB, and loading it takes four times as much. */
 const inGraphBytesMax = 1.5e9;
 
@@ -129,7 +126,6 @@ class FollowedModel implements NewestModel {
   #loads: Promise<unknown> = Promise.resolve();
   #hasBase = false;
   /** Of the newest model at the last look. */
-  #round = 0;
 
   constructor(common: CommonModel, how: Computing) {
     this.#common = common;
@@ -163,8 +159,7 @@ class FollowedModel implements NewestModel {
   async #look(): Promise<ReadyModel> {
     const now = performance.now();
     if (this.#ready && now - this.#lookedMs < lookEveryMs) return this.#ready;
-    const state = this.#common.newest({ mayLag: this.#round >= mayLagFromRound });
-    this.#round = state.height;
+    const state = this.#common.newest();
     this.#lookedMs = now;
     return this.#ready?.round === state.height ? this.#ready : this.#load(state, false);
   }

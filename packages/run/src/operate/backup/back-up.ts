@@ -145,7 +145,7 @@ async function releasedState(store: Store): Promise<string | undefined> {
 
 /** Adds what the peer goes on from, the engine's part first: it may be behind the ledger, but not ahead of it. */
 async function addFolder(archive: BackupFile, store: Store, workplace: string): Promise<void> {
-  const { copyCheckpoint } = await import('@murmuration/engine');
+  const { copyCheckpoint, copyLastDelta } = await import('@murmuration/engine');
   const { savedConfig } = await import('@murmuration/peer');
   const { directory } = store;
   const copy = join(workplace, 'copy');
@@ -156,6 +156,9 @@ async function addFolder(archive: BackupFile, store: Store, workplace: string): 
   const hasEveryBlob = savedConfig(store).archive ?? false;
   const files = copyLedger({ directory, target: copy, hasEveryBlob });
   await archive.addFile('ledger.sqlite', copy);
+  removeFile(copy);
+  const lastDelta = await copyLastDelta(join(directory, 'engine'), copy);
+  if (lastDelta) await archive.addFile(`engine/${lastDelta}`, copy);
   removeFile(copy);
   for (const path of [store.bestState()?.path, await releasedState(store)])
     if (path !== undefined) await archive.addFile(relative(directory, path), path);

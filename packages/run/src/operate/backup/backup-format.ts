@@ -44,7 +44,7 @@ export const budgetFiles = ['marks', 'touched', 'spent', 'links'] as const;
 export const protectedFile = 'engine/privacy/protected.jsonl';
 
 const names = new RegExp(
-  `^(key|ledger\\.sqlite|${smallFiles.join('|').replaceAll('.', '\\.')}|engine/checkpoint-[01]|${budgetFolder}/[0-9a-f]{32}/(${budgetFiles.join('|')})|(best|evaluated)-\\d{1,15}|` +
+  `^(key|ledger\\.sqlite|${smallFiles.join('|').replaceAll('.', '\\.')}|engine/(checkpoint|last-delta)-[01]|${budgetFolder}/[0-9a-f]{32}/(${budgetFiles.join('|')})|(best|evaluated)-\\d{1,15}|` +
     '(snapshots|blobs/[a-z2-7]{2})/b[a-z2-7]{58})$',
 );
 

@@ -1,0 +1,88 @@
+/**
+ * θ of the newest certified round in a folder whose peer may be running: the checkpoint or the newest snapshot, whichever
+ * is later, and the deltas since.
+ */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type Cid, EngineError, nameBlob, type RunConfig } from '@murmuration/base';
+import { deltaRules, execute, readDelta, statisticsIn } from '@murmuration/delta';
+import { checkpointPosition } from '@murmuration/engine';
+import type { CommonState, StoredModel } from '@murmuration/evaluator';
+import { isCertified, LedgerFollower } from '@murmuration/peer';
+import type { Block } from '@murmuration/protocol';
+import { hashBytes, type Store } from '@murmuration/store';
+
+function intactBlob(store: Store, blob: Cid): Uint8Array | undefined {
+  const path = store.blobPath(blob);
+  const bytes = path === undefined ? undefined : readFileSync(path);
+  return bytes && nameBlob(bytes, hashBytes).cid === blob ? bytes : undefined;
+}
+
+export class CertifiedStates {
+  readonly #run: { readonly run: RunConfig; readonly runId: Cid };
+  readonly #store: Store;
+  readonly #stored: StoredModel;
+  readonly #ledger: LedgerFollower;
+  #last: CommonState | undefined;
+
+  constructor(run: { readonly run: RunConfig; readonly runId: Cid }, store: Store, stored: StoredModel) {
+    this.#run = run;
+    this.#store = store;
+    this.#stored = stored;
+    this.#ledger = new LedgerFollower(store, run);
+  }
+
+  /** As far as the deltas are kept. It continues from the state that it returned last, and leaves that unchanged. */
+  newest(): CommonState {
+    const last = this.#last;
+    const certified = this.#store.lastHeight() ?? 0;
+    if (last?.height === certified) return last;
+    const isNear = last !== undefined && last.height >= (this.#store.newestSnapshot()?.height ?? 0);
+    const state = this.#replayed(isNear ? { ...last, parameters: last.parameters.slice() } : this.#saved());
+    // A provisional block may be abandoned.
+    this.#last = state.height <= (this.#store.lastHeight() ?? 0) ? state : undefined;
+    return state;
+  }
+
+  #saved(): CommonState {
+    const [store, { runId }] = [this.#store, this.#run];
+    const snapshot = store.newestSnapshot();
+    try {
+      if (
+        snapshot &&
+        snapshot.height > (checkpointPosition(join(store.directory, 'engine'), runId)?.height ?? 0)
+      )
+        return this.#stored.stateIn(snapshot);
+    } catch (error) {
+      // It is damaged, or a newer one has just replaced it.
+      if (!(error instanceof EngineError)) throw error;
+    }
+    return this.#stored.stateAt(store.lastHeight() ?? 0, (position) => isCertified(store, runId, position));
+  }
+
+  #replayed(state: CommonState): CommonState {
+    let { height } = state;
+    for (const block of this.#ledger.blocksAfter(height)) {
+      if (!this.#apply(block, state.parameters)) break;
+      height = block.height;
+    }
+    return { ...state, height };
+  }
+
+  /** False if a delta is missing. */
+  #apply({ execution }: Block, parameters: Float32Array): boolean {
+    const rules = deltaRules(this.#run.run, this.#run.runId);
+    const decoded = execution.inputs.flatMap((input) => {
+      const bytes = intactBlob(this.#store, input.blob);
+      return bytes ? [readDelta(bytes, rules, input)] : [];
+    });
+    if (decoded.length < execution.inputs.length) return false;
+    const deltas = decoded.map(({ delta }) => delta);
+    const statistics = statisticsIn(decoded, rules);
+    if (deltas.length > 0) execute(parameters, execution, deltas, { ...rules, statistics, hash: noHash });
+    return true;
+  }
+}
+
+/** Only the last state is compared with the ledger, and hashing θ is most of a round's work. */
+const noHash = (): Uint8Array => new Uint8Array(32);
