@@ -19,9 +19,9 @@ export const exitCodeSection: string = `## Exit codes\n\n${table(
 
 export const signals: string = `## Signals
 
-SIGINT (Ctrl-C) and SIGHUP give a peer 2 seconds to stop cleanly and save a checkpoint. SIGTERM gives it 25 seconds, for
-large models. A peer with a trainer has 60 seconds after any of them. A second signal, or the end of that time, exits
-immediately.`;
+SIGINT (Ctrl-C), SIGHUP and SIGTERM stop a peer cleanly. It saves a checkpoint for as long as that makes progress, and
+gives up after 5 minutes without any. All other work has 2 seconds, or 25 after SIGTERM. A second signal, or the end of that
+time, exits immediately.`;
 
 export const environmentVariables: string = `## Environment variables
 

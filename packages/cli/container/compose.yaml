@@ -34,6 +34,6 @@ services:
     security_opt: ["no-new-privileges"]
     restart: unless-stopped
     # A large model's checkpoint takes longer than the usual 10 seconds.
-    stop_grace_period: 30s
+    stop_grace_period: 30m
 volumes:
   folder:

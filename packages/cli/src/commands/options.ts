@@ -12,7 +12,7 @@ import { type Guarantee, PrivacyError, parseGuarantee } from '@murmuration/priva
 import type { DeviceWish } from '@murmuration/training';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { defaultStore } from '../default-store.ts';
-import { type LimitOptions, limitReaders } from '../words/limits-from-words.ts';
+import { amountOfBytes, type LimitOptions, limitReaders } from '../words/limits-from-words.ts';
 import { programFromWords } from '../words/program-from-words.ts';
 import { type Listening, parseListening } from './listening.ts';
 
@@ -269,6 +269,11 @@ const withEngineOptions = (command: Command): Command =>
       '--niceness <value>',
       'nice value of the training process, from 0 to 19 (default: 10)',
       wholeNumber(0, 19),
+    )
+    .option(
+      '--daily-writes <size>',
+      'how much the peer writes per day for checkpoints and other copies of the model, or none (default: 50GB)',
+      (text: string) => amountOfBytes(1e6, '50GB')(text) || Number.MAX_SAFE_INTEGER,
     )
     .option('--observer', 'follow the run without training')
     .option('--no-observer', 'train (default)');

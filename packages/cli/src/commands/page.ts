@@ -95,7 +95,11 @@ async function showRun(
   peer.on(({ kind }) => {
     if (kind === 'opened') opened.resolve(true);
   });
-  const signals = stopOnSignals(() => peer.stop());
+  const signals = stopOnSignals(
+    () => peer.stop(),
+    undefined,
+    () => peer.isSaving === true,
+  );
   let page: Page | undefined;
   try {
     const isOpen = await whileSaying('looking for peers of the run', () =>

@@ -75,7 +75,7 @@ export async function runPeer(options: PeerOptions, link?: RunLink, start?: Peer
       () => undefined,
     );
   let running: Peer | undefined;
-  const signals = stopOnSignals(stop, view?.tell, () => running?.status().trainer !== undefined);
+  const signals = stopOnSignals(stop, view?.tell, () => running?.isSaving === true);
   const peer = await opening;
   running = peer;
   const closeTensorboard = openTensorboard(peer, options, view);

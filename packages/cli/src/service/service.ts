@@ -41,8 +41,8 @@ export interface Plan {
   readonly note?: string;
 }
 
-/** How long a manager waits for a stop: a peer with an external trainer allows itself a minute for its checkpoint. */
-export const stopSeconds = 70;
+/** How long a manager waits for a stop: a checkpoint of 100 GB at 60 MB/s. A peer that hangs ends itself sooner. */
+export const stopSeconds = 1_800;
 
 /** By the last part of its path: two folders of one name cannot both be services. */
 export const serviceName = (store: string): string =>

@@ -1,8 +1,9 @@
 /** A peer without a terminal: a line a minute about rounds and work, and one for each event that matters. */
-import { minute } from '@murmuration/base';
+import { minute, second } from '@murmuration/base';
 import type { PeerEvent, PeerStatus } from '@murmuration/peer';
 import { downloadLine } from '../words/download-in-words.ts';
 import { EventWords } from '../words/event-words.ts';
+import { savingInWords } from '../words/saving-in-words.ts';
 import { lacksMembers, statusLine } from '../words/status-rows.ts';
 import type { LiveOutput } from './live-view.ts';
 import { createLogLines } from './log-lines.ts';
@@ -17,6 +18,8 @@ export interface PeerLogInit {
   date?(): Date;
 }
 
+const savingEveryMs = 5 * second;
+
 export function createPeerLog({
   output = process.stdout,
   now = () => performance.now(),
@@ -28,6 +31,7 @@ export function createPeerLog({
   let reading: string | undefined;
   let toldMs = now();
   let hasRounds = false;
+  let savingMs = Number.NEGATIVE_INFINITY;
 
   function tellMinute(): void {
     toldMs = now();
@@ -52,6 +56,10 @@ export function createPeerLog({
       if (event.kind === 'reading') reading = readingLine(event);
       if (event.kind === 'fetching' || event.kind === 'downloading') reading = downloadLine(event);
       if (['documents', 'opened', 'installed'].includes(event.kind)) reading = undefined;
+      if (event.kind === 'saving' && now() - savingMs >= savingEveryMs) {
+        savingMs = now();
+        lines.write('info', `saving ${savingInWords(event)}`);
+      }
       // Logs are passed on: they hold no text of the owner's.
       const news = words.of(event.kind === 'documents' ? { ...event, beginning: '' } : event);
       const isFirst = event.kind === 'certified' && !hasRounds;

@@ -7,6 +7,7 @@ import { type DownloadEvent, downloadName, downloadParts, percentOf } from '../w
 import { EventWords } from '../words/event-words.ts';
 import { shortName } from '../words/peer-names.ts';
 import { runPartInWords } from '../words/run-part-in-words.ts';
+import { savingInWords } from '../words/saving-in-words.ts';
 import { type StatusRow, statusRows } from '../words/status-rows.ts';
 import { layRows } from './lay-rows.ts';
 import { createLiveView, type LiveViewInit } from './live-view.ts';
@@ -15,7 +16,13 @@ import { readingParts } from './reading-view.ts';
 import { wrapLine } from './wrap-line.ts';
 
 /** Events that only change the lines below. */
-const moving: ReadonlySet<PeerEvent['kind']> = new Set(['status', 'reading', 'downloading', 'fetching']);
+const moving: ReadonlySet<PeerEvent['kind']> = new Set([
+  'status',
+  'reading',
+  'downloading',
+  'fetching',
+  'saving',
+]);
 
 const timeWidth = '00:00  '.length;
 
@@ -68,6 +75,7 @@ export function createPeerScreen({ date = () => new Date(), ...init }: PeerScree
     if (event.kind === 'downloading' || event.kind === 'fetching') download = downloadRows(event);
     if (event.kind === 'waiting') download = [{ name: 'fetching', parts: [runPartInWords(event.for)] }];
     if (['installed', 'reading', 'documents', 'opened'].includes(event.kind)) download = [];
+    if (event.kind === 'saving') download = [{ name: 'saving', parts: [savingInWords(event)] }];
     if (event.kind === 'reading')
       reading =
         event.doneBytes < event.totalBytes
@@ -88,6 +96,7 @@ export function createPeerScreen({ date = () => new Date(), ...init }: PeerScree
     tell,
     give: (word) => view.tell(word),
     close() {
+      download = download.filter(({ name }) => name !== 'saving');
       draw();
       view.close();
     },

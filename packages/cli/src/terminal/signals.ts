@@ -9,14 +9,8 @@ const exitCodeOf = {
 type StopSignal = keyof typeof exitCodeOf;
 const stopSignals = Object.keys(exitCodeOf) as StopSignal[];
 
-/**
- * A clean stop closes sockets and writes a checkpoint. Whoever pressed Ctrl-C waits no longer than 2 s. SIGTERM comes from
- * a service manager, which has more patience: the engine takes up to 20 s for a large model's checkpoint.
- */
+/** For closing sockets and files. SIGTERM comes from a service manager, which has more patience than a person. */
 const stopTimeoutMs: Readonly<Record<StopSignal, number>> = { SIGINT: 2_000, SIGHUP: 2_000, SIGTERM: 25_000 };
-
-/** A large model's trainer ends its step, gives all parameters back and keeps its optimizer. */
-const longStopTimeoutMs = 60_000;
 
 export interface SignalWatch {
   /** Gives the signals back to Node. */
@@ -28,13 +22,14 @@ const tellError = (line: string): void => {
 };
 
 /**
- * On the first Ctrl-C (or SIGTERM, SIGHUP) calls `stop`, which has `stopTimeoutMs`, or a minute where it `takesLong`; on the second, or when the time is over, ends the process at once. The exit code is 128 + the signal's number, unless the command sets another one after a
- * clean stop. Where lines are drawn in place, `tell` says so among them; without it standard error does.
+ * On the first Ctrl-C (or SIGTERM, SIGHUP) calls `stop`; on the second, or after `stopTimeoutMs`, ends the process at once.
+ * That time does not run while `isSaving`: the engine has its own watchdog. The exit code is 128 + the signal's number,
+ * unless the command sets another one after a clean stop. `tell` prints to standard error unless given.
  */
 export function stopOnSignals(
   stop: () => unknown,
   tell: (line: string) => void = tellError,
-  takesLong: () => boolean = () => false,
+  isSaving: () => boolean = () => false,
 ): SignalWatch {
   let isStopping = false;
   let deadline: NodeJS.Timeout | undefined;
@@ -45,12 +40,16 @@ export function stopOnSignals(
     isStopping = true;
     process.exitCode = exitCode;
     tell('stopping; press Ctrl-C again to force quit');
-    const timeoutMs = takesLong() ? longStopTimeoutMs : stopTimeoutMs[signal];
-    deadline = setTimeout(() => {
-      tell(`not stopped within ${timeoutMs / 1_000} s, exiting now`);
-      process.exit(exitCode);
-    }, timeoutMs);
-    deadline.unref();
+    const timeoutMs = stopTimeoutMs[signal];
+    const wait = (wasSaving: boolean): void => {
+      deadline = setTimeout(() => {
+        if (wasSaving || isSaving()) return wait(isSaving());
+        tell(`not stopped within ${timeoutMs / 1_000} s, exiting now`);
+        process.exit(exitCode);
+      }, timeoutMs);
+      deadline.unref();
+    };
+    wait(false);
     Promise.resolve()
       .then(stop)
       .catch((error: unknown) => {

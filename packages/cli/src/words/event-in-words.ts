@@ -2,7 +2,7 @@ import type { PeerEvent } from '@murmuration/peer';
 import { dialInWords, reachableInWords } from './dial-in-words.ts';
 import { documentsInWords } from './documents-in-words.ts';
 import { resultsInWords } from './evaluations-in-words.ts';
-import { counted, formatBytes, formatCount } from './format.ts';
+import { counted, formatBytes, formatCount, formatDuration } from './format.ts';
 import { restInWords } from './limits-in-words.ts';
 import { metricsLine } from './metrics-in-words.ts';
 import { peersInWords } from './peer-names.ts';
@@ -200,8 +200,11 @@ export function eventInWords(event: PeerEvent): string | undefined {
     case 'status':
     case 'reading':
     case 'downloading':
+    case 'saving':
     case 'contributed':
       return undefined;
+    case 'checkpoints':
+      return `saving a checkpoint of ${formatBytes(event.bytes)} every ${formatDuration(1_000 * event.intervalSeconds)}: a crash loses at most that much unsent training, and no certified round. --daily-writes changes this`;
     case 'disk-low':
       return `the disk is nearly full: ${formatBytes(event.freeBytes)} free, and training is paused below ${formatBytes(event.restsBelow)}. Free up space, or limit this peer's disk use with \`murmur limits --disk\``;
     case 'limits':

@@ -41,9 +41,9 @@ test('systemdPlan writes a unit that systemd takes, whatever the folder is calle
 
 test('each manager lets the peer save its checkpoint before it kills anything', () => {
   const unit = systemdPlan(init).file?.text ?? '';
-  for (const line of ['KillMode=mixed', 'OOMPolicy=continue', 'TimeoutStopSec=70'])
+  for (const line of ['KillMode=mixed', 'OOMPolicy=continue', 'TimeoutStopSec=1800'])
     assert.ok(unit.split('\n').includes(line), line);
-  assert.match(launchdPlan(init).file?.text ?? '', /<key>ExitTimeOut<\/key><integer>70</);
+  assert.match(launchdPlan(init).file?.text ?? '', /<key>ExitTimeOut<\/key><integer>1800</);
 });
 
 test('taskPlan runs as the owner, without a time limit, also on battery', () => {

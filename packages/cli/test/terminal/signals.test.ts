@@ -59,19 +59,31 @@ test('stopOnSignals tells that it stops where it is asked to', async (context) =
   assert.equal(errors, 'told: stopping; press Ctrl-C again to force quit\n');
 });
 
-for (const [signal, expected, takesLong, seconds] of [
-  ['SIGINT', 130, false, 2],
-  ['SIGTERM', 143, false, 25],
-  ['SIGINT', 130, true, 60],
+for (const [signal, expected, seconds] of [
+  ['SIGINT', 130, 2],
+  ['SIGTERM', 143, 25],
 ] as const)
-  test(`stopOnSignals ends the process ${seconds} s after ${signal} when a ${takesLong ? 'long ' : ''}stop never comes back`, async (context) => {
+  test(`stopOnSignals ends the process ${seconds} s after ${signal} when a stop never comes back`, async (context) => {
     const stop = `() => { timers.tick(${1_000 * seconds - 1}); console.error('1 ms left'); timers.tick(1); process.exit(9); }`;
-    const { child, ended } = await start(context, `${stop}, undefined, () => ${takesLong}`, mockTimers);
+    const { child, ended } = await start(context, stop, mockTimers);
     child.kill(signal);
     const { exitCode, errors } = await ended;
     assert.equal(exitCode, expected);
     assert.ok(errors.endsWith(`1 ms left\nnot stopped within ${seconds} s, exiting now\n`), errors);
   });
+
+test('stopOnSignals waits as long as a checkpoint is being saved, and not much longer', async (context) => {
+  const stop = `() => {
+    const pass = (seconds) => { for (let at = 0; at < seconds; at++) timers.tick(1_000); };
+    globalThis.isSaving = true; pass(3_600); globalThis.isSaving = false;
+    pass(2); console.error('saved'); pass(2); process.exit(9);
+  }`;
+  const { child, ended } = await start(context, `${stop}, undefined, () => globalThis.isSaving`, mockTimers);
+  child.kill('SIGINT');
+  const { exitCode, errors } = await ended;
+  assert.equal(exitCode, 130);
+  assert.ok(errors.endsWith('saved\nnot stopped within 2 s, exiting now\n'), errors);
+});
 
 test('stopOnSignals ends the process at once on the second signal', async (context) => {
   const { child, ended } = await start(context, '() => process.stdout.write("stopping")', mockTimers);
