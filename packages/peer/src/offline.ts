@@ -94,7 +94,7 @@ async function applyBlocks(
 
 /** Installs the newest snapshot if it is later than the engine's round, and intact. Returns the engine's round. */
 async function toSnapshot(engine: Engine, store: Store, runId: Cid, round: number): Promise<number> {
-  const snapshot = store.newestSnapshot();
+  const snapshot = store.newestSnapshot?.();
   const [entry] = snapshot && snapshot.height > round ? store.entries(snapshot.height, 1) : [];
   if (!snapshot || !entry) return round;
   const block = readLedgerEntry(entry.bytes, runId).id;

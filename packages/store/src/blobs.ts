@@ -55,11 +55,11 @@ export interface Blobs {
    * Exempts the deltas of a block from pruning until a snapshot of this height or a later one is adopted: θ is replayed
    * from them. They do not count towards the limit.
    */
-  retainDeltas(height: number, blobs: readonly Cid[]): void;
+  retainDeltas?(height: number, blobs: readonly Cid[]): void;
   /** Their bytes, and the height up to which the stored snapshot and deltas reach. Not for a read-only store. */
-  retained(): { readonly bytes: number; readonly height: number };
+  retained?(): { readonly bytes: number; readonly height: number };
   /** Its file is not checked. */
-  newestSnapshot(): { readonly path: string; readonly tensors: Cid; readonly height: number } | undefined;
+  newestSnapshot?(): { readonly path: string; readonly tensors: Cid; readonly height: number } | undefined;
   /** Bytes of all blobs that are no snapshots. */
   blobBytes(): number;
   /** From now on blobs beyond so many bytes go, oldest first; those that are too many go at once. */

@@ -52,6 +52,8 @@ export class LedgerFollower {
 }
 
 /** The certified blocks above a height. Their deltas bring a checkpoint or a snapshot up to date. */
-export const blocksAfter = (store: Store, run: NamedRun, height: number): readonly Block[] => [
-  ...new LedgerFollower(store, run).blocksAfter(height),
-];
+export const blocksAfter = (
+  store: Store,
+  run: { readonly run: RunConfig; readonly runId: Cid },
+  height: number,
+): readonly Block[] => [...new LedgerFollower(store, run).blocksAfter(height)];

@@ -109,7 +109,7 @@ export class LimitsWatch {
     const { freeBytes } = diskOf(store.directory);
     const run = this.#components.run();
     const sizes = run && { deltaBytes: run.delta.blobBytesMax, pinnedBytes: weightBytesOf(run) };
-    const { bytes: retained } = store.retained();
+    const retained = store.retained?.().bytes ?? 0;
     const others = folderBytes(store.directory, ['blobs']) + retained;
     const room = diskRoom(
       { free: freeBytes, blobs: store.blobBytes() - retained, others },
