@@ -224,6 +224,8 @@ export class Fleet {
     return [
       ...['--store', join(directory, `peer-${index}`), '--data', join(directory, `peer-${index}.txt`)],
       ...['--listen', listen(index), '--no-mdns', '--threads', '1', '--device', 'cpu', '--niceness', '0'],
+      // As a large model's: no checkpoint between two kills, so it replays its deltas.
+      ...(index % 2 === 1 ? ['--daily-writes', '1MB'] : []),
     ];
   }
 
