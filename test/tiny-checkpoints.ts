@@ -1,6 +1,7 @@
 /** Tiny checkpoints in memory, and the logits that transformers gives for them. */
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
+import { createRandom } from '@murmuration/base';
 import type { Checkpoint, CheckpointTensor } from '@murmuration/checkpoints';
 
 interface Packed {
@@ -36,4 +37,21 @@ export function readFixture(name: string): Fixture {
     tokens: content.tokens,
     logits: valuesOf(content.logits),
   };
+}
+
+/**
+ * The fixture `llama`, eight times as wide and with random weights. Its matrices are large enough to be stored as frozen
+ * weights, on any number of bits. Their mean is above zero, so that the zero points of 4 bits matter.
+ */
+export function wideLlama(): Omit<Fixture, 'logits'> {
+  const { checkpoint, tokens } = readFixture('llama');
+  const random = createRandom('wide');
+  const tensors = [...checkpoint.tensors].map(([name, tensor]): [string, CheckpointTensor] => {
+    const shape = tensor.shape.map((size) => (size === checkpoint.config.vocab_size ? size : 8 * size));
+    const length = shape.reduce((product, size) => product * size, 1);
+    const values = Float32Array.from({ length }, () => (random.unit() - 0.45) / 4);
+    return [name, { shape, storage: 'float32', read: () => values }];
+  });
+  const config = { ...checkpoint.config, hidden_size: 128, intermediate_size: 192, head_dim: 64 };
+  return { checkpoint: { config, tensors: new Map(tensors), tokenizer: undefined }, tokens };
 }

@@ -9,11 +9,14 @@ import { join } from 'node:path';
 import {
   classesOf,
   differentiate,
+  type FrozenBits,
   frozenOf,
   frozenValues,
   gradientName,
   type PreparedTraining,
   prepareTraining,
+  readWeights,
+  storeWeights,
   type Trainable,
 } from '@murmuration/autodiff';
 import { createLayout, type ParameterLayout, tensorView } from '@murmuration/base';
@@ -39,8 +42,9 @@ import {
 } from '../../packages/autodiff/test/models/fixture.ts';
 import { drawn } from '../../packages/autodiff/test/models/third-party.ts';
 import { runModel } from '../../packages/autodiff/test/run-model.ts';
+import { storedPlaces } from '../../packages/training/src/trainer/trainer-frozen.ts';
 import { isThorough } from '../../test/thorough.ts';
-import { readFixture } from '../../test/tiny-checkpoints.ts';
+import { readFixture, wideLlama } from '../../test/tiny-checkpoints.ts';
 import { fetchHubModel } from '../fetch-hub-model.ts';
 
 interface Case {
@@ -88,14 +92,16 @@ const withAdapters = (prepared: PreparedTraining): PreparedTraining => ({
   ),
 });
 
-function checkpoint(fixture: string, trains: Trainable): Case {
-  const { checkpoint: read, tokens } = readFixture(fixture);
+const withBits = (name: string, bits: FrozenBits): string => (bits === 32 ? name : `${name}-${bits}`);
+
+function checkpoint(fixture: string, trains: Trainable, frozenBits: FrozenBits = 32): Case {
+  const { checkpoint: read, tokens } = frozenBits === 32 ? readFixture(fixture) : wideLlama();
   const skipped = trains.kind === 'all' ? 2 : 0;
   const loss = { kind: 'cross-entropy', ...(skipped > 0 && { ignoreIndex: ignored }) } as const;
-  const prepared = prepareTraining(graphOf(read), { loss, trains, text: {} });
+  const prepared = prepareTraining(graphOf(read), { loss, trains, frozenBits, text: {} });
   const hasAdapters = trains.kind === 'lora';
   return {
-    name: hasAdapters ? `${fixture}-adapters` : fixture,
+    name: hasAdapters ? withBits(`${fixture}-adapters`, frozenBits) : fixture,
     prepared: hasAdapters ? withAdapters(prepared) : prepared,
     feeds: textFeeds(tokens, skipped),
     config: read.config,
@@ -103,9 +109,9 @@ function checkpoint(fixture: string, trains: Trainable): Case {
 }
 
 /** Adapters beside matrices that are large enough to be kept outside of the graph. */
-function frozenPerceptron(): Case {
+function frozenPerceptron(frozenBits: FrozenBits = 32): Case {
   const file = createGraphBuilder('perceptron');
-  const size = 80;
+  const size = frozenBits === 32 ? 80 : 128;
   file.input('x', 'float32', ['batch', size]);
   for (const name of ['first', 'second'])
     file.initializer({ ...drawn([size, size], name.length, [-0.2, 0.2]), name });
@@ -114,13 +120,14 @@ function frozenPerceptron(): Case {
   const prepared = prepareTraining(file.model(), {
     loss: { kind: 'cross-entropy' },
     trains: { kind: 'lora', rank: 2, targets: ['first', 'second'] },
+    frozenBits,
   });
   const targets = BigInt64Array.of(3n, 1n, 79n);
   const feeds = {
     x: drawn([3, size], 9),
     targets: { name: '', type: 'int64', shape: [3], data: targets },
   } as const;
-  return { name: 'frozen', prepared: withAdapters(prepared), feeds };
+  return { name: withBits('frozen', frozenBits), prepared: withAdapters(prepared), feeds };
 }
 
 /** A model of another framework, with its own loss or a mean squared difference. */
@@ -172,9 +179,12 @@ const isTried = (name: string): boolean => (isThorough ? name !== timeFirst : us
 
 const cases = new Map<string, () => Case | Promise<Case>>([
   ['gpt', freshTransformer],
-  ['frozen', frozenPerceptron],
+  ...([32, 16, 8, 4] as const).map(
+    (bits) => [withBits('frozen', bits), () => frozenPerceptron(bits)] as const,
+  ),
   ...architectures.map((name) => [name, () => checkpoint(name, { kind: 'all' })] as const),
   ['llama-adapters', () => checkpoint('llama', { kind: 'lora', rank: 2 })],
+  ['llama-adapters-4', () => checkpoint('llama', { kind: 'lora', rank: 2 }, 4)],
   ...caseFolders(new URL('../../packages/autodiff/test/models/fixtures/exported/', import.meta.url))
     .filter((folder) => isTried(readCase(folder).case))
     .map((folder) => [`exported-${readCase(folder).case}`, () => exported(folder)] as const),
@@ -199,7 +209,10 @@ const sampleInputs = (model: Model, feeds: Case['feeds']) =>
   });
 
 async function write(folder: string, { name, prepared, feeds, config }: Case): Promise<void> {
-  const { model, parameters, frozen } = prepared;
+  const { model, parameters } = prepared;
+  const stored = storeWeights(frozenOf(model), prepared.frozen);
+  const frozen = readWeights(frozenOf(model), stored);
+  const isQuantized = frozenOf(model).some(({ bits }) => bits);
   const declarations = parametersOf(model);
   const layout = createLayout(declarations);
   const still = createLayout(frozenOf(model));
@@ -218,7 +231,7 @@ async function write(folder: string, { name, prepared, feeds, config }: Case): P
   mkdirSync(path('checkpoint'), { recursive: true });
   writeFileSync(path('graph.onnx'), writeModel(model));
   writeFileSync(path('parameters'), bytesOf({ data: parameters }));
-  writeFileSync(path('frozen'), bytesOf({ data: weights }));
+  writeFileSync(path('frozen'), stored);
   writeFileSync(path('gradient'), bytesOf({ data: gradient }));
   if (config) writeFileSync(path('checkpoint/config.json'), JSON.stringify(config));
   const samples = Object.values(feeds).map(bytesOf);
@@ -247,7 +260,11 @@ async function write(folder: string, { name, prepared, feeds, config }: Case): P
     },
     trained: path('trained'),
     ...(still.length > 0 && {
-      frozen: { file: path('frozen'), length: still.length, tensors: still.slots },
+      frozen: {
+        file: path('frozen'),
+        length: still.length,
+        tensors: isQuantized ? storedPlaces({ model, frozen: still }) : still.slots,
+      },
     }),
     inputs: sampleInputs(model, feeds),
     ...(config && { text: { file: path('text'), bits: 16, parts: [], ignored: ignore } }),

@@ -15,7 +15,7 @@ import type { PrivateRandomness, TrainingTrouble } from '@murmuration/training';
 import { bytesOf } from '../../../test/npy-files.ts';
 import { genesis, settingOf } from '../../../test/run-setting.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
-import { readFixture } from '../../../test/tiny-checkpoints.ts';
+import { readFixture, wideLlama } from '../../../test/tiny-checkpoints.ts';
 import { torchPython } from '../../../test/torch-python.ts';
 import type { EngineInit } from '../src/engine.ts';
 import { type DataKind, dataKinds, visitsOf } from './neighbours.ts';
@@ -54,10 +54,11 @@ function coupled() {
 
 /** A tiny Llama of Hugging Face with its weights in files. Adapters are not zero, so that all have gradients. */
 function llama(trains: Trainable, folder: string) {
-  const { checkpoint } = readFixture('llama');
+  const { checkpoint } = trains.kind === 'lora' ? wideLlama() : readFixture('llama');
   const prepared = prepareTraining(graphOf(checkpoint), {
     loss: { kind: 'cross-entropy' },
     trains,
+    frozenBits: 8,
     text: {},
   });
   const { model } = prepared;
@@ -70,7 +71,7 @@ function llama(trains: Trainable, folder: string) {
   writeFileSync(weights.initial, first);
   writeFileSync(weights.frozen, blob);
   const values = createLayout(frozenOf(model)).length;
-  const frozen = values > 0 && { frozen: { tensors: nameBlob(blob).cid, values } };
+  const frozen = values > 0 && { frozen: { tensors: nameBlob(blob).cid, values, bytes: blob.length } };
   const run = {
     model: { graph: nameBlob(graph).cid, bytes: graph.length, ...frozen },
     initial: { tensors: nameBlob(bytesOf(first)).cid, parameters: length },
@@ -155,6 +156,20 @@ for (const [name, kind, model, options] of compared)
     assert.deepEqual(await other.engine.encode(from), await own.engine.encode(from));
     assert.equal(other.drawn.lots, 5);
   });
+
+test('a trainer that announces nothing gets quantized weights as float32', bounded, async (t) => {
+  const trains = { kind: 'lora', rank: 2 } as const;
+  const { written } = await openPrivate(t, 'conversations', loops(), { trains });
+  const { file = '', length = 0, tensors = [] } = (JSON.parse(written('run')) as RunMessage).frozen ?? {};
+  const values = new Float32Array(new Uint8Array(readFileSync(file)).buffer);
+  assert.ok(length > 0 && values.length === length);
+  const { checkpoint } = wideLlama();
+  for (const { name, offset, ...others } of tensors) {
+    const exact = checkpoint.tensors.get(name)?.read() as Float32Array;
+    assert.ok(norm(exact.map((value, i) => value - (values[offset + i] as number))) < 0.01 * norm(exact));
+    assert.deepEqual(Object.keys(others), ['shape']);
+  }
+});
 
 test('a trainer gets no file of the text, and no samples or sums stay in its files', bounded, async (t) => {
   const text = await openPrivate(t, 'text', loops());

@@ -72,6 +72,21 @@ export function makeArrayFolder(directory: string, bytes: number): string {
   }
 }
 
+/** Whether the trainer has announced, before it connected, that it reads quantized weights. */
+export const readsQuantized = (directory: string): boolean =>
+  existsSync(join(dirname(socketPathOf(directory)), 'quantized'));
+
+/** The array folder if it has room for so many more bytes, else one on disk. Throws `TrainerError` `disk`. */
+export function folderWithRoom(folder: string, directory: string, bytes: number): string {
+  const onDisk = diskFolderOf(directory);
+  if (folder === onDisk || hasRoom(bytes)) return folder;
+  try {
+    return makeAnew(onDisk);
+  } catch (error) {
+    throw diskError(error, 'create the folder', onDisk);
+  }
+}
+
 /** A new temporary folder, for a trainer without a peer. Throws `TrainerError` `disk`, `disk-full`. */
 export function makeScratchFolder(): string {
   try {

@@ -19,6 +19,12 @@ export interface ParameterPlace extends TensorPlace {
   readonly momentum?: number;
 }
 
+/** `bits` and `parts` are present in a quantized file. `parts` has offsets in bytes. */
+export interface FrozenPlace extends TensorPlace {
+  readonly bits?: 4 | 8 | 16 | 32;
+  readonly parts?: readonly number[];
+}
+
 /** A file of tensors one after another; `length` counts values. */
 export interface TensorFile<Place extends TensorPlace = TensorPlace> {
   readonly file: string;

@@ -16,7 +16,7 @@ import {
   trainerLimits,
 } from './defaults.ts';
 import { diskError, TrainerError } from './errors.ts';
-import { makeSocketFolder, socketPathOf } from './exchange-folder.ts';
+import { makeSocketFolder, readsQuantized, socketPathOf } from './exchange-folder.ts';
 import {
   type ClipOrder,
   createLineReader,
@@ -75,7 +75,7 @@ function openDoor(path: string): Promise<Door> {
   });
 }
 
-interface LifeInit extends Pick<TrainerInit, 'run' | 'directory' | 'limits' | 'onWaiting'> {
+interface LifeInit extends Pick<TrainerInit, 'run' | 'frozenFor' | 'directory' | 'limits' | 'onWaiting'> {
   readonly program: Program;
   readonly log: OutputLog;
   readonly door: Door;
@@ -140,8 +140,13 @@ class TrainerLife {
       this.#expectWithin(hungUpMs, 'disconnected and did not exit');
       this.#hasHungUp = true;
     });
-    const { run, directory } = this.#init;
-    this.#tell({ kind: 'run', version: 1, directory, ...run });
+    const { run, frozenFor, directory } = this.#init;
+    try {
+      const frozen = frozenFor?.(readsQuantized(directory));
+      this.#tell({ kind: 'run', version: 1, directory, ...run, ...(frozen && { frozen }) });
+    } catch (error) {
+      this.#fail(error as TrainerError);
+    }
   }
 
   #tell(message: Told): void {

@@ -1,5 +1,13 @@
 import type { TrainerLimits } from './defaults.ts';
-import type { ClipOrder, GradientOrder, RunMessage, SelfTest, TrainOrder } from './messages.ts';
+import type {
+  ClipOrder,
+  FrozenPlace,
+  GradientOrder,
+  RunMessage,
+  SelfTest,
+  TensorFile,
+  TrainOrder,
+} from './messages.ts';
 
 /** Which program, and what it trains. */
 export interface TrainerInit {
@@ -10,6 +18,8 @@ export interface TrainerInit {
   /** The trainer's own folder, with the file `output.log` of what it writes. Made if missing. */
   readonly directory: string;
   readonly run: RunMessage;
+  /** Makes `run.frozen`, once the trainer has connected. */
+  readonly frozenFor?: ((readsQuantized: boolean) => TensorFile<FrozenPlace>) | undefined;
   readonly limits?: Partial<TrainerLimits> | undefined;
   /** Hears now and then that a start takes long, or that the program has fallen silent. */
   readonly onWaiting?: ((waiting: Waiting) => void) | undefined;

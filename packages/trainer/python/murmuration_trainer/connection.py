@@ -6,6 +6,7 @@ import json
 import os
 import socket
 import sys
+from contextlib import suppress
 from pathlib import Path
 from queue import Empty, SimpleQueue
 from threading import Thread
@@ -19,13 +20,16 @@ ADDRESS = "MURMURATION_TRAINER"
 class Connection:
     """Hears the peer in a thread, so that `stop` is known between two steps; ends the program with it."""
 
-    def __init__(self) -> None:
+    def __init__(self, *, reads_quantized: bool = False) -> None:
         path = os.environ.get(ADDRESS)
         if not path:
             raise TrainerError(
                 f"{ADDRESS} is not set. Start this program with `murmur start --trainer torch`. "
                 "With torchrun on several machines, the peer's machine must have --node-rank 0."
             )
+        if reads_quantized:
+            with suppress(OSError):
+                Path(path).with_name("quantized").touch()
         self._socket = socket.socket(socket.AF_UNIX, socket.SOCK_STREAM)
         try:
             self._socket.connect(path)

@@ -15,14 +15,17 @@ from torch import Tensor, nn
 
 from .fuse_attention import fuse_attention
 from .graph_steps import Step, split_graph
+from .quantized import QuantizedWeight, read_quantized, stored_weights
 from .run import Run
 from .trace_graph import trace_graph
+
+Weight = nn.Parameter | QuantizedWeight
 
 
 class GraphLayer(nn.Module):
     """One of several parts of a graph that are alike, with its parameters."""
 
-    def __init__(self, weights: Sequence[nn.Parameter]) -> None:
+    def __init__(self, weights: Sequence[Weight]) -> None:
         super().__init__()
         self.weights = nn.ParameterList(weights)
 
@@ -38,10 +41,11 @@ class GraphModel(nn.Module):
     def __init__(self, run: Run) -> None:
         super().__init__()
         self.graph = onnx.load(str(run.graph))
-        weights = {
+        weights: dict[str, Weight] = {
             slot.name: nn.Parameter(torch.empty(slot.shape, device="meta")) for slot in run.parameters.tensors
         }
         weights.update(_frozen_weights(run))
+        self.quantized = {name for name, weight in weights.items() if isinstance(weight, QuantizedWeight)}
         self.samples = [each.name for each in run.inputs]
         self.names = {name: f"input_{place}" for place, name in enumerate([*self.samples, *weights])}
         """How programs call samples and parameters."""
@@ -63,7 +67,7 @@ class GraphModel(nn.Module):
         """Parameters that are in no layer."""
         self.weights = nn.ParameterList(self._place("", [(name, weights[name]) for name in self.common]))
 
-    def _place(self, module: str, weights: Sequence[tuple[str, nn.Parameter]]) -> list[nn.Parameter]:
+    def _place(self, module: str, weights: Sequence[tuple[str, Weight]]) -> list[Weight]:
         prefix = f"{module}.weights".lstrip(".")
         self.places.update({name: f"{prefix}.{index}" for index, (name, _) in enumerate(weights)})
         return [weight for _, weight in weights]
@@ -80,6 +84,7 @@ class GraphModel(nn.Module):
         inputs = {**{name: batch[name] for name in self.samples}, **self.shapes}
         traced = trace_graph(self.graph, inputs, training=self.training)
         fuse_attention(traced)
+        read_quantized(traced.graph, {self.names[name] for name in self.quantized})
         return split_graph(traced, {self.names[name] for name in self.shapes}, batch[self.samples[0]].device)
 
     def _apply(self, function: Callable[[Tensor], Tensor], recurse: bool = True) -> GraphModel:
@@ -105,10 +110,12 @@ class GraphModel(nn.Module):
         return outputs[0]
 
 
-def _frozen_weights(run: Run) -> dict[str, nn.Parameter]:
+def _frozen_weights(run: Run) -> dict[str, Weight]:
     """They never change, so all processes of a machine read the same memory until it goes to their devices."""
     if run.frozen is None or not run.frozen.tensors:
         return {}
+    if run.frozen.tensors[0].parts:
+        return stored_weights(run.frozen)
     values = np.memmap(run.frozen.file, "<f4", "c")
     return {
         slot.name: nn.Parameter(
@@ -125,9 +132,10 @@ def build(run: Run) -> nn.Module:
 
 
 def parameters(module: nn.Module) -> dict[str, Tensor]:
-    """Trained and frozen weights, by the run's names."""
+    """Trained weights and frozen ones of float32, by the run's names."""
     assert isinstance(module, GraphModel)
-    return {name: module.get_parameter(place) for name, place in module.places.items()}
+    places = module.places.items()
+    return {name: module.get_parameter(place) for name, place in places if name not in module.quantized}
 
 
 def loss(module: nn.Module, inputs: Mapping[str, Tensor]) -> Tensor:

@@ -31,6 +31,9 @@ class TensorSlot:
     """Of a running mean of batches, which no optimizer moves."""
     hidden: bool = True
     """False for a matrix at the network's border, which Muon leaves to AdamW."""
+    bits: int = 32
+    parts: tuple[int, ...] = ()
+    """In a file of quantized weights: the offsets of its parts, in bytes."""
 
     @property
     def length(self) -> int:
@@ -162,6 +165,8 @@ def _slot(fields: Fields) -> TensorSlot:
         decays=fields.flag("decays"),
         momentum=fields.number("momentum") if fields.has("momentum") else None,
         hidden=fields.flag("hidden", default=True),
+        bits=fields.integer("bits") if fields.has("bits") else 32,
+        parts=fields.integers("parts") if fields.has("parts") else (),
     )
 
 

@@ -18,8 +18,6 @@ from .run import Run
 BYTES_PER_PARAMETER = 16
 """Float32 of the parameter, its gradient and two moments."""
 
-BYTES_PER_FROZEN_WEIGHT = 4
-
 SHARE_FOR_WEIGHTS = 0.5
 """Of the smallest device's memory; the rest is for activations."""
 
@@ -28,15 +26,15 @@ def is_sharded(parallel: str, run: Run, devices: Sequence[DeviceFacts]) -> bool:
     """Resolves `--parallel`, alike for all ranks."""
     if len(devices) == 1 or parallel != "auto":
         return len(devices) > 1 and parallel == "fsdp"
-    frozen = run.frozen.length if run.frozen else 0
-    needed = BYTES_PER_PARAMETER * run.parameters.length + BYTES_PER_FROZEN_WEIGHT * frozen
+    frozen = sum(slot.length * slot.bits / 8 for slot in run.frozen.tensors) if run.frozen else 0
+    needed = BYTES_PER_PARAMETER * run.parameters.length + frozen
     return needed > SHARE_FOR_WEIGHTS * min(each.memory for each in devices)
 
 
 def shard(loss: LossModule, ranks: Ranks) -> None:
     """Gives each rank its rows of every weight, on its device. Trained ones have any values.
 
-    Frozen weights are views of a mapped file, of which a rank reads only its rows.
+    Frozen weights of float32 are views of a mapped file, of which a rank reads only its rows.
     """
     weights = dict(loss.named_parameters())
     frozen = {name: each.data for name, each in weights.items() if not (each.requires_grad or each.is_meta)}

@@ -27,7 +27,9 @@ DEVICE_REMEDY = (
 
 def start(options: Options) -> None:
     """Trains until the peer closes the trainer. Any failure ends the process, with a report."""
-    connection = Connection() if os.environ.get("RANK", "0") == "0" else None
+    # Custom models and FSDP take frozen weights as float32.
+    reads_quantized = options.model in ("auto", "graph") and options.parallel != "fsdp"
+    connection = Connection(reads_quantized=reads_quantized) if os.environ.get("RANK", "0") == "0" else None
     failures = Failures(connection)
     try:
         received = parse_run(connection.next()) if connection else None

@@ -16,7 +16,7 @@ from murmuration_trainer.operators.attention import attend
 from murmuration_trainer.options import parse_options
 from murmuration_trainer.orders import Gradient, parse_order
 from murmuration_trainer.ranks import Ranks
-from murmuration_trainer.run import parse_run
+from murmuration_trainer.run import TensorSlot, parse_run
 from murmuration_trainer.sharding import is_sharded
 from murmuration_trainer.trainer import Trainer
 
@@ -28,7 +28,7 @@ T4 = DeviceFacts("two", "cuda", "T4", 16 * 2**30, has_bf16=False)
 
 def test_frozen_weights_and_the_smallest_gpu_decide_on_sharding(peer: Peer) -> None:
     run = parse_run(peer.run)
-    adapters = replace(run, frozen=replace(run.parameters, length=3 * 10**9))
+    adapters = replace(run, frozen=replace(run.parameters, tensors=(TensorSlot("base", (3 * 10**9,), 0),)))
     assert not is_sharded("auto", run, [H100, T4])
     assert not is_sharded("auto", adapters, [H100, H100])
     assert is_sharded("auto", adapters, [H100, T4])

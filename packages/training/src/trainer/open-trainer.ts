@@ -13,11 +13,9 @@ import {
   makeZeros,
   type RunMessage,
   startTrainer,
-  type TensorFile,
   type Trainer,
   TrainerError,
   type Waiting,
-  writeArrays,
 } from '@murmuration/trainer';
 import { givenBytesMax } from '../defaults.ts';
 import type { FrozenWeights } from '../graph/frozen-weights.ts';
@@ -30,6 +28,7 @@ import type { TrainingTrouble } from '../trouble.ts';
 import { createGivenSamples, type GivenSamples } from './given-samples.ts';
 import { KeptTrainer } from './kept-trainer.ts';
 import { trainerFolder } from './trainer-folder.ts';
+import { frozenForTrainer } from './trainer-frozen.ts';
 import { TrainerMoments } from './trainer-moments.ts';
 import { TrainerVectors, type VectorFiles } from './trainer-vectors.ts';
 import { Waits } from './waiting-training.ts';
@@ -84,26 +83,6 @@ function problemOf({ name, clips, samples }: Trainer, message: RunMessage, kind:
     ? undefined
     : `${name} cannot train this run: it reads only text, and the run trains on ${kind}. ` +
         'The trainer must request samples from the peer (see PROTOCOL.md).';
-}
-
-const frozenIn = (file: string, { frozen }: RunModel): { readonly frozen?: TensorFile } =>
-  frozen.length === 0
-    ? {}
-    : {
-        frozen: {
-          file,
-          length: frozen.length,
-          tensors: frozen.slots.map(({ name, shape, offset }) => ({ name, shape, offset })),
-        },
-      };
-
-/** One weight is in memory at a time. */
-function writeFrozen(file: string, { runModel, frozen }: OpenTrainerInit): void {
-  if (runModel.frozen.length === 0) return;
-  function* weights(): Generator<Float32Array> {
-    for (const { name } of runModel.frozen.slots) yield frozen.tensor(name);
-  }
-  writeArrays(file, weights(), 'w');
 }
 
 function makeFolder(path: string): void {
@@ -174,13 +153,12 @@ async function openIn(
     trained: join(folder, 'trained'),
     ...(moments && { moments: join(folder, 'moments') }),
   };
-  const frozenFile = join(folder, 'frozen');
+  const frozenFor = frozenForTrainer({ ...given, folder, directory });
   /** Systems empty their shared memory when somebody logs out, and folders for temporary files now and then. */
   const makeFiles = (): void => {
     if ([folder, ...Object.values(files)].every((path) => existsSync(path))) return;
     makeFolder(folder);
     for (const file of Object.values(files)) makeZeros(file, length * bytesPerValue);
-    writeFrozen(frozenFile, given);
   };
   const { shapes } = sizeInputs(runModel.inputs, run.batch, data.sampleShapes ?? {});
   const inputs = Object.fromEntries(
@@ -194,7 +172,6 @@ async function openIn(
     parameters: parametersIn(files.parameters, runModel),
     trained: files.trained,
     ...(files.moments !== undefined && { moments: files.moments }),
-    ...frozenIn(frozenFile, runModel),
     inputs: Object.entries(inputs).map(([name, { type, shape }]) => ({ name, type, shape: shape.slice(1) })),
     ...dataOf(given),
   };
@@ -202,7 +179,7 @@ async function openIn(
   const onWaiting = (waiting: Waiting): void => tell({ kind: 'trainer-awaited', count: ++waits, ...waiting });
   const start = async (signal?: AbortSignal): Promise<Trainer> => {
     makeFiles();
-    const trainer = await startTrainer({ ...command, directory, run: message, signal, onWaiting });
+    const trainer = await startTrainer({ ...command, directory, run: message, frozenFor, signal, onWaiting });
     const problem = problemOf(trainer, message, run.data.kind);
     if (problem === undefined) return trainer;
     await trainer.close();
@@ -238,7 +215,7 @@ export async function openTrainer(
 ): Promise<OpenedTrainer> {
   const { init, runModel } = given;
   const { length } = runModel.layout;
-  const bytes = bytesPerValue * (3 * length + runModel.frozen.length) + givenBytesMax;
+  const bytes = bytesPerValue * 3 * length + givenBytesMax;
   let folder: string | undefined;
   const remove = (): void => {
     process.off('exit', remove);
