@@ -80,7 +80,7 @@ def _trial_losses(
     loss, problem = None, None
     try:
         model = load_model(name, run)
-        loss = LossModule(run, model, plain, ranks, on_meta=sharded).eval()
+        loss = LossModule(run, model, plain, ranks, sharded=sharded).eval()
     except tolerated as error:
         problem = f"{ranks.devices[ranks.rank].host}: {summary_of(error)}"
     if _any_problem(name, problem, ranks) or loss is None:

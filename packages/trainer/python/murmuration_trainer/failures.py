@@ -21,10 +21,10 @@ from threading import Event, Lock, Thread, Timer
 from typing import NoReturn
 
 import torch
+import torch.distributed as dist
 
 from .connection import Connection
 from .errors import TrainerError, not_installed, summary_of
-from .stores import Store
 
 POLL_SECONDS = 0.5
 
@@ -57,12 +57,12 @@ class Failures:
 
     def __init__(self, connection: Connection | None) -> None:
         self._connection = connection
-        self._store: Store | None = None
+        self._store: dist.Store | None = None
         self._exiting = Lock()
         self._finished = Event()
         self._thread = Thread(target=self._poll, daemon=True)
 
-    def watch(self, store: Store) -> None:
+    def watch(self, store: dist.Store) -> None:
         """Starts to poll a store, on a connection that nothing else blocks."""
         self._store = store
         self._thread.start()

@@ -28,7 +28,7 @@ class Learner:
         self._ranks = ranks
         self.is_sharded = is_sharded(options.parallel, run, ranks.devices)
         """Whether each process holds a part of the parameters."""
-        loss = LossModule(run, model, options, ranks, on_meta=self.is_sharded)
+        loss = LossModule(run, model, options, ranks, sharded=self.is_sharded)
         self.is_bf16 = loss.is_bf16
         """Whether matrices are multiplied in bfloat16."""
         module, blocks = loss.module, loss.blocks
@@ -92,6 +92,10 @@ class Learner:
         )
 
     def forget_gradients(self) -> None:
-        """Before the next step."""
+        """Before the next step. The CPU keeps their memory: freeing it fragments glibc's heap by as much again."""
+        keeps = self._ranks.device.type == "cpu" and not self.is_sharded
         for parameter in self.parameters.values():
-            parameter.grad = None
+            if keeps and parameter.grad is not None:
+                parameter.grad.zero_()
+            else:
+                parameter.grad = None

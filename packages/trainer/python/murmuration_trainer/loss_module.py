@@ -14,7 +14,7 @@ from .devices import uses_bf16
 from .errors import TrainerError
 from .model import Model, placed_parameters
 from .options import Options
-from .place import parameters_on_meta
+from .place import parameters_on_meta, return_freed_tensors
 from .ranks import Ranks
 from .run import Run
 
@@ -47,10 +47,12 @@ class LossModule(nn.Module):
     """The loss as a module's `forward`, which is where PyTorch brings processes together."""
 
     def __init__(
-        self, run: Run, model: Model, options: Options, ranks: Ranks, *, on_meta: bool = False
+        self, run: Run, model: Model, options: Options, ranks: Ranks, *, sharded: bool = False
     ) -> None:
         super().__init__()
-        self.module = (_build_on_meta(model, run) if on_meta else model.build(run)).train()
+        if sharded and ranks.device.type == "cpu":
+            return_freed_tensors()
+        self.module = (_build_on_meta(model, run) if sharded else model.build(run)).train()
         self._model = model
         self.is_bf16 = uses_bf16(options.precision, ranks.devices)
         """Whether matrices are multiplied in bfloat16."""

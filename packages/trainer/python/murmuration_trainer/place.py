@@ -1,5 +1,7 @@
 """Builds modules without memory for their parameters, and gives them memory on a device."""
 
+import ctypes
+import platform
 from collections.abc import Iterator
 from contextlib import contextmanager
 
@@ -9,6 +11,18 @@ from torch.nn.modules.module import register_module_parameter_registration_hook
 from torch.utils import swap_tensors
 
 META = torch.device("meta")
+
+M_MMAP_THRESHOLD = -3
+"""From glibc's malloc.h."""
+
+
+def return_freed_tensors() -> None:
+    """By default glibc keeps blocks of up to 32 MiB in its heap, and fails to reuse the layers that FSDP gathers.
+
+    Four ranks on the CPU then held 15 bytes per parameter each. Mapped blocks return to the system.
+    """
+    if platform.libc_ver()[0] == "glibc":
+        ctypes.CDLL(None).mallopt(M_MMAP_THRESHOLD, 2**17)
 
 
 def reallocate(tensor: Tensor, device: torch.device) -> None:

@@ -11,13 +11,11 @@ from hashlib import sha256
 from pathlib import Path
 
 import torch.distributed as dist
-from torch.distributed.rendezvous import rendezvous
 
 from .errors import TrainerError, summary_of
 from .failures import Failures
 from .interfaces import address_toward, interface_toward
 from .ranks import SILENCE
-from .stores import PrefixStore, Store, TCPStore
 
 INTERFACE = "GLOO_SOCKET_IFNAME"
 
@@ -51,14 +49,14 @@ def connect_ranks(failures: Failures, timeout: timedelta) -> None:
     if int(os.environ.get("WORLD_SIZE", "1")) == 1:
         return
     try:
-        shared, rank, count = next(rendezvous("env://", timeout=timeout))
+        shared, rank, count = next(dist.rendezvous("env://", timeout=timeout))
     except dist.DistStoreError as error:
         raise TrainerError(f"Some ranks did not start. Check the launcher. {summary_of(error)}") from error
     master = os.environ["MASTER_ADDR"]
     prefix = f"murmuration/{os.environ.get('TORCHELASTIC_RESTART_COUNT', '0')}"
-    client = TCPStore(master, int(os.environ["MASTER_PORT"]), timeout=STORE_TIMEOUT)
-    failures.watch(PrefixStore(prefix, client))
-    store = PrefixStore(prefix, shared)
+    client = dist.TCPStore(master, int(os.environ["MASTER_PORT"]), timeout=STORE_TIMEOUT)
+    failures.watch(dist.PrefixStore(prefix, client))
+    store = dist.PrefixStore(prefix, shared)
 
     own = _Member(
         host=socket.gethostname(),
@@ -67,13 +65,13 @@ def connect_ranks(failures: Failures, timeout: timedelta) -> None:
         address=address_toward(master),
         configured=os.environ.get(INTERFACE) or None,
     )
-    members = _roll_call(PrefixStore("started", store), own, rank, count, timeout)
+    members = _roll_call(dist.PrefixStore("started", store), own, rank, count, timeout)
     _check_sources(members)
     # gloo would take the address of the host's name, which is loopback on Debian and Ubuntu. So is
     # MASTER_ADDR on the first machine, which therefore takes its route to another one.
     other = next((each.address for each in members if not each.is_on_first_machine), "127.0.0.1")
     own = replace(own, routed=interface_toward(other if own.is_on_first_machine else master))
-    members = _roll_call(PrefixStore("routed", store), own, rank, count, timeout)
+    members = _roll_call(dist.PrefixStore("routed", store), own, rank, count, timeout)
     if interface := own.configured or own.routed:
         os.environ[INTERFACE] = interface
 
@@ -88,7 +86,7 @@ def connect_ranks(failures: Failures, timeout: timedelta) -> None:
         raise TrainerError(f"{problem} {summary_of(error)}") from error
 
 
-def _roll_call(store: Store, own: _Member, rank: int, count: int, timeout: timedelta) -> list[_Member]:
+def _roll_call(store: dist.Store, own: _Member, rank: int, count: int, timeout: timedelta) -> list[_Member]:
     keys = [str(each) for each in range(count)]
     store.set(str(rank), json.dumps(asdict(own)))
     try:

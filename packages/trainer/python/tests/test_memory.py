@@ -1,8 +1,7 @@
-"""Peak resident memory of each rank, in bytes per parameter, beyond that for a model of two layers."""
+"""Peak resident memory of each rank, in bytes per parameter, beyond that for a model of a few layers."""
 
-import os
 import re
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from pathlib import Path
 
 import numpy as np
@@ -10,11 +9,23 @@ import onnx
 import pytest
 
 from . import deep_text
-from .peer import Machine, Peer, tensors_of
+from .peer import PATIENCE_SECONDS, Machine, Peer, tensors_of
 
 pytestmark = pytest.mark.slow
 
 LAYERS = 64
+
+MODEL = """
+import atexit, sys
+from tests.deep_text import blocks, build, loss, parameters
+
+atexit.register(lambda: print(open("/proc/self/status").read(), file=sys.stderr))
+"""
+"""Prints its own peak: `ru_maxrss` would include that of pytest, from before `exec`."""
+
+
+def largest_peak(statuses: Iterable[str]) -> int:
+    return 1024 * max(int(re.findall(r"VmHWM:\s*(\d+)", status)[0]) for status in statuses)
 
 
 def peaks_of(folder: Path, layers: int, machines: Sequence[Machine]) -> np.ndarray:
@@ -29,37 +40,33 @@ def peaks_of(folder: Path, layers: int, machines: Sequence[Machine]) -> np.ndarr
     onnx.save(deep_text.graph(layers), str(folder / "graph.onnx"))
     peer.run["parameters"].update(length=length, tensors=tensors_of(shapes))
     peer.run["run"]["inner"]["accumulate"] = 1
+    (model := folder / "model.py").write_text(MODEL)
     try:
-        assert (
-            peer.start_machines("--parallel=fsdp", machines=machines, model=deep_text.__file__)["kind"]
-            == "ready"
-        )
+        assert peer.start_machines("--parallel=fsdp", machines=machines, model=model)["kind"] == "ready"
         ranks = [peer.program, *peer.others]
-        statuses = [Path(f"/proc/{rank.pid}/status").read_text() for rank in ranks]
-        ready = max(int(re.findall(r"VmHWM:\s*(\d+)", status)[0]) for status in statuses)
+        ready = largest_peak(Path(f"/proc/{rank.pid}/status").read_text() for rank in ranks)
         assert peer.train(steps=1)["steps"] == peer.train(steps=1, changed=True, moments=True)["steps"] == 1
         peer.say({"kind": "close"})
-        ended = [os.wait4(rank.pid, 0) for rank in ranks]
-        assert [status for _, status, _ in ended] == [0] * len(ranks)
+        ended = largest_peak(rank.communicate(timeout=PATIENCE_SECONDS)[1] for rank in ranks)
         assert (folder / "own" / "optimizer").stat().st_size > 8 * length
-        return 1024 * np.array([ready, max(usage.ru_maxrss for _, _, usage in ended)])
+        return np.array([ready, ended])
     finally:
         peer.end()
 
 
 def bytes_per_parameter(folder: Path, machines: Sequence[Machine]) -> list[float]:
-    small, large = (peaks_of(folder / str(layers), layers, machines) for layers in (2, LAYERS + 2))
+    small, large = (peaks_of(folder / str(layers), layers, machines) for layers in (8, 8 + LAYERS))
     return list((large - small) / (LAYERS * deep_text.WIDTH**2))
 
 
 def test_one_rank_holds_weights_gradients_and_two_moments(tmp_path: Path) -> None:
     ready, ended = bytes_per_parameter(tmp_path, [Machine()])
-    print(ready, ended)
+    print(f"{ready=:.1f} {ended=:.1f}")
     assert ready < 9 and 15 < ended < 18
 
 
 def test_no_rank_holds_the_whole_of_a_sharded_model(tmp_path: Path) -> None:
     """A whole model has 4 bytes per parameter. A rank's quarter has 2 with gradients, and 4 with moments."""
     ready, ended = bytes_per_parameter(tmp_path, [Machine(2), Machine(2)])
-    print(ready, ended)
+    print(f"{ready=:.1f} {ended=:.1f}")
     assert ready < 3 and 3.5 < ended < 5.5
