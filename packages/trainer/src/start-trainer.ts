@@ -347,6 +347,6 @@ export async function startTrainer(init: TrainerInit): Promise<Trainer> {
     gradient: (order) => life.gradient(order),
     clip: (order) => life.clip(order),
     stop: () => life.stop(),
-    close: () => life.close(),
+    close: (onSaving) => life.close(onSaving),
   };
 }
