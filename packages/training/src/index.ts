@@ -10,7 +10,7 @@
 export { errorTailBytes } from './defaults.ts';
 export { resolveDevice } from './device/resolve-device.ts';
 export { checkRun } from './graph/check-run.ts';
-export { firstParameters, frozenWeights } from './graph/first-weights.ts';
+export { checkSeeded, firstParameters, frozenWeights, seededPieces } from './graph/first-weights.ts';
 export { openFrozenWeights } from './graph/frozen-weights.ts';
 export { type ModelWithTokenizer, readModelFile, readModelWithTokenizer } from './graph/model-file.ts';
 export { createPackedLoss } from './graph/packed-program.ts';

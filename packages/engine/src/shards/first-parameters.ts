@@ -1,5 +1,11 @@
-import { copyVector, type Head } from '@murmuration/parameters';
-import { firstParameters, type RunModel, type TrainingInit } from '@murmuration/training';
+import { copyVector, type Head, nameOfVector } from '@murmuration/parameters';
+import {
+  checkSeeded,
+  firstParameters,
+  type RunModel,
+  seededPieces,
+  type TrainingInit,
+} from '@murmuration/training';
 import { withNamedFile, writeValues } from './file-vectors.ts';
 
 /** Makes a head's θ the run's θ₀. Throws as `firstParameters`. */
@@ -10,7 +16,14 @@ export function fillFirstParameters(
 ): void {
   const { seed, tensors } = init.run.initial;
   const path = init.weights?.initial;
-  if (seed !== undefined || path === undefined) writeValues(parameters, 0, firstParameters(init, runModel));
+  if (seed !== undefined) {
+    let start = 0;
+    for (const piece of seededPieces(runModel, seed)) {
+      writeValues(parameters, start, piece);
+      start += piece.length;
+    }
+    checkSeeded(init.run, nameOfVector(runner, parameters).cid);
+  } else if (path === undefined) writeValues(parameters, 0, firstParameters(init, runModel));
   else
     withNamedFile(runner, { path, length: parameters.length, tensors }, (values) =>
       copyVector(runner, values, parameters),

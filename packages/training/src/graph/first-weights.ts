@@ -1,6 +1,6 @@
-import { EngineError, frozenBytes } from '@murmuration/base';
+import { type Cid, EngineError, frozenBytes } from '@murmuration/base';
 import { nameVector, openNamed, readVector } from '@murmuration/files';
-import { initializeParameters } from '@murmuration/onnx';
+import { initializeParameters, initialPieces } from '@murmuration/onnx';
 import type { TrainingInit } from '../training-init.ts';
 import { type FrozenWeights, openFrozenWeights } from './frozen-weights.ts';
 import type { RunModel } from './run-model.ts';
@@ -28,17 +28,21 @@ export function firstParameters(
     return readVector(weights.initial, layout.length, tensors);
   }
   const values = initializeParameters(declarations, seed);
-  const { cid } = nameVector(values);
+  checkSeeded(run, nameVector(values).cid);
+  return values;
+}
+
+/** A seeded θ₀ in order, for a vector that already exists. */
+export const seededPieces = ({ declarations }: RunModel, seed: string): Iterable<Float32Array> =>
+  initialPieces(declarations, seed);
+
+/** Throws `EngineError` `bad-initial-state` unless the run's seed has given its θ₀. */
+export function checkSeeded({ initial: { seed, tensors } }: WeightsInit['run'], cid: Cid): void {
   if (cid !== tensors)
     throw new EngineError(
       `Cannot reproduce the run's initial parameters: seed ${seed} gives ${cid}, but the run specifies ${tensors}.`,
-      {
-        code: 'bad-initial-state',
-        expected: tensors,
-        got: cid,
-      },
+      { code: 'bad-initial-state', expected: tensors, got: cid },
     );
-  return values;
 }
 
 /** The weights that never train, still on disk. Throws `EngineError` `missing-weights`, or as `openNamed` does. */
