@@ -103,6 +103,35 @@ test('Engine encodes, applies, undoes and evaluates while a trainer works, and l
   assert.ok(next.loss < delta.loss && next.tokens === 60 * 16);
 });
 
+test('Engine applies blocks during an order without a copy of θ_local, and to the same result', async (t) => {
+  const localAfter = async (isCopied: boolean): Promise<Uint8Array> => {
+    const folders = foldersIn(t);
+    const engine = await startHere(t, { ...folders, ...trainerWith('--holds-at', '15') });
+    await engine.open(genesis);
+    await engine.train({ steps: 12, round: 0 });
+    const delta = await engine.encode(from);
+    const training = engine.train({ steps: 10, round: 0 });
+    await untilHeld(folders.directory);
+    const file = readFileSync(join(folders.directory, 'trainer', 'parameters-file'), 'utf8');
+    const start = readFileSync(file);
+    const { execution, blobs } = executionOf(genesis, 1, [{ author: peer(1), delta }]);
+    const apply = () => engine.apply(block('1'), { ...execution, outerStep: 0.5 }, blobs, [delta.blob]);
+    await apply();
+    // An undo moves θ_local to a copy, which then takes the block at once.
+    if (isCopied) await engine.undo(block('1')).then(apply);
+    assert.deepEqual(readFileSync(file), start);
+    resume(folders.directory);
+    await training;
+    await engine.train({ steps: 1, round: 1 });
+    const values = readFileSync(file);
+    await engine.close();
+    return values;
+  };
+  const floats = (bytes: Uint8Array): Float32Array => new Float32Array(Uint8Array.from(bytes).buffer);
+  const [postponed, copied] = [floats(await localAfter(false)), floats(await localAfter(true))];
+  assert.ok(postponed.every((value, index) => Math.abs(value - (copied[index] as number)) < 1e-6));
+});
+
 test('Engine pause ends an order within a step; what it trained stays', async (t) => {
   const folders = foldersIn(t);
   const engine = await startHere(t, { ...folders, ...trainerWith('--holds-at', '7') });

@@ -50,3 +50,6 @@ export const scoringBatchesMax = 32;
 
 /** Protobuf ends at 2 GiB, of which the graph and a tokenizer take some megabytes. */
 export const onnxWeightsBytesMax: number = 2 ** 31 - 48e6;
+
+/** A trainer's gradient is read in such pieces, so that only the sum takes memory. */
+export const gradientPieceValues: number = 2 ** 20;

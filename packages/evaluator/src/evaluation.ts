@@ -2,11 +2,12 @@ import { createHash } from 'node:crypto';
 import type { EvaluationBatch, MeasuredPart } from '@murmuration/datasets';
 import type { ForwardProgram, Job } from '@murmuration/training';
 import type { Evaluation } from './evaluator.ts';
+import type { HeldParameters } from './held-parameters.ts';
 
-/** The mean loss of samples, one batch per slice. `parameters` must not change until the end. */
+/** The mean loss of samples, one batch per slice. */
 export function createEvaluation(init: {
   readonly program: ForwardProgram;
-  readonly parameters: Float32Array;
+  readonly parameters: HeldParameters;
   readonly batches: Iterator<EvaluationBatch> | AsyncIterator<EvaluationBatch>;
   readonly part: MeasuredPart;
   /** Of tokens the loss is in nats. */
@@ -25,7 +26,7 @@ export function createEvaluation(init: {
       const { inputs, weight } = next.value;
       for (const { data } of Object.values(inputs))
         hash.update(new Uint8Array(data.buffer, data.byteOffset, data.byteLength));
-      const [loss] = await program.run(parameters, inputs);
+      const [loss] = await program.run(parameters.values, inputs);
       sum += (loss as number) * weight;
       weights += weight;
       bytes += next.value.bytes;

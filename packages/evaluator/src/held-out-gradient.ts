@@ -2,6 +2,7 @@ import type { Inputs } from '@murmuration/datasets';
 import type { TrainingHead } from '@murmuration/parameters';
 import { readArray } from '@murmuration/trainer';
 import type { Elsewhere, Job, Learner, OpenedTrainer } from '@murmuration/training';
+import { gradientPieceValues } from './defaults.ts';
 
 /** What to measure, and who gets it. */
 interface Measurement {
@@ -38,6 +39,15 @@ function add(sum: Float32Array, gradient: Float32Array): Float32Array {
   return sum;
 }
 
+function addFile(sum: Float32Array, path: string): void {
+  const piece = new Float32Array(Math.min(sum.length, gradientPieceValues));
+  for (let start = 0; start < sum.length; start += piece.length) {
+    const values = piece.subarray(0, sum.length - start);
+    readArray(path, values, start * piece.BYTES_PER_ELEMENT);
+    add(sum.subarray(start, start + values.length), values);
+  }
+}
+
 /** By the learner, which sees θ in the place of the local parameters: one batch in each slice. */
 export const gradientsOfLearner = (
   { inputs, gradient: differentiate }: Pick<Learner, 'inputs'> & Required<Pick<Learner, 'gradient'>>,
@@ -70,7 +80,7 @@ export const gradientsOfLearner = (
 /** By a trainer, between two of its orders. Where it stops meanwhile nothing is measured. */
 export const gradientsOfTrainer = (
   { kept, vectors, samples: given, inputs, files }: OpenedTrainer,
-  head: Pick<TrainingHead<Float32Array>, 'parameters'>,
+  head: Pick<TrainingHead, 'parameters'>,
 ): HeldOutGradients => ({
   inputs,
   measure({ samples, batches, use }) {
@@ -90,9 +100,7 @@ export const gradientsOfTrainer = (
           yield { until: answer, isWork: true };
           const [outcome] = await answer;
           if (outcome.status === 'rejected') throw outcome.reason;
-          const gradient = new Float32Array(sum.length);
-          readArray(files.trained, gradient);
-          add(sum, gradient);
+          addFile(sum, files.trained);
         }
         use(sum);
       } catch (error) {

@@ -20,21 +20,21 @@ import { evaluationBatchMax } from './defaults.ts';
 import { createEvaluation } from './evaluation.ts';
 import type { Evaluation } from './evaluator.ts';
 import { createGeneration, type GenerationOptions } from './generation.ts';
+import type { HeldParameters } from './held-parameters.ts';
 import { createMeasuringPass, type MeasuringPass } from './metrics/measuring-pass.ts';
 import { createSetEvaluation } from './set-evaluation.ts';
 import { type ExportOptions, writeExportedModel } from './write-exported-model.ts';
 
 /** Uses of the model that change nothing. */
 export interface Inference {
-  /** `parameters` must not change until it resolves. */
   evaluate(
-    parameters: Float32Array,
+    parameters: HeldParameters,
     request: Omit<EvaluationRequest, 'batch' | 'isPadded' | 'onSkipped'>,
   ): Promise<Evaluation>;
-  /** As `evaluate`. Throws `EngineError` `not-a-text-model`. */
-  evaluateSets(parameters: Float32Array, sets: readonly EvaluationSet[]): Promise<readonly SetResult[]>;
+  /** Throws `EngineError` `not-a-text-model`. */
+  evaluateSets(parameters: HeldParameters, sets: readonly EvaluationSet[]): Promise<readonly SetResult[]>;
   /** Throws `EngineError` `not-a-text-model`, `bad-prompt`. */
-  generate(parameters: Float32Array, prompt: string, options: GenerationOptions): Promise<string>;
+  generate(parameters: HeldParameters, prompt: string, options: GenerationOptions): Promise<string>;
   exportOnnx(path: string, parameters: Float32Array, options?: ExportOptions): Promise<void>;
 }
 
@@ -94,14 +94,16 @@ export function createInference(
     return made;
   }
 
-  async function textModelWith(parameters: Float32Array): Promise<MeasuredModel> {
+  async function textModelWith(parameters: HeldParameters): Promise<MeasuredModel> {
     const context = textContextOf(run, runModel);
     const program = await programFor('logits');
     return {
       context,
       tokenizer: init.tokenizer,
       logits: (tokens) =>
-        program.run(parameters, { tokens: { type: 'int64', shape: [1, tokens.length], data: tokens } }),
+        program.run(parameters.values, {
+          tokens: { type: 'int64', shape: [1, tokens.length], data: tokens },
+        }),
     };
   }
 

@@ -1,7 +1,7 @@
 import { textSettingsOf } from '@murmuration/base';
 import { shareFiles } from '@murmuration/datasets';
-import { copyVector, type Head } from '@murmuration/parameters';
-import type { TrainerParts, TrainingState } from '@murmuration/training';
+import { copyVector, currentLocal, type Head, valuesAt } from '@murmuration/parameters';
+import type { RunModel, TrainerParts, TrainingState } from '@murmuration/training';
 import {
   certifiesStatistics,
   firstParameters,
@@ -12,6 +12,7 @@ import { DeltaScores } from './delta-scores.ts';
 import type { Evaluator } from './evaluator.ts';
 import type { GenerationOptions } from './generation.ts';
 import { gradientsOfLearner, gradientsOfTrainer, type HeldOutGradients } from './held-out-gradient.ts';
+import { CopyOnWrite, type HeldParameters } from './held-parameters.ts';
 import { createInference } from './inference.ts';
 import type { ExportOptions } from './write-exported-model.ts';
 
@@ -24,6 +25,8 @@ export interface EvaluatorParts
 interface ServedEvaluator extends Evaluator {
   generate(prompt: string, options: GenerationOptions): Promise<string>;
   exportOnnx(path: string, options?: ExportOptions): Promise<void>;
+  /** Must be called before θ changes. */
+  beforeWrite(): void;
 }
 
 function gradientsAt(
@@ -33,9 +36,8 @@ function gradientsAt(
   // Scores measured on private data would leak it.
   if (protection) return undefined;
   const { parameters, local } = head;
-  // Only an observer's vectors are in files.
-  if (!(parameters instanceof Float32Array && local instanceof Float32Array)) return undefined;
   if (trainer?.canGiveGradients) return gradientsOfTrainer(trainer, { parameters });
+  if (!(parameters instanceof Float32Array && local instanceof Float32Array)) return undefined;
   return (
     learner?.gradient &&
     gradientsOfLearner({ inputs: learner.inputs, gradient: learner.gradient }, { parameters, local })
@@ -56,19 +58,37 @@ export function serveEvaluator(
   });
   let scores: DeltaScores | undefined;
 
+  const theta = new CopyOnWrite();
+
   /**
-   * A copy of the parameters. Where the run does not certify running statistics, they are this engine's own. With
-   * differential privacy they are those of θ, also where an earlier version has collected others.
+   * Where the run does not certify running statistics, the model is used with this engine's own. With differential privacy
+   * they are those of θ, also where an earlier version has collected others.
    */
+  const ownStatistics = (): RunModel['averages'] =>
+    certifiesStatistics(init.run) || state().counters.isProtected || init.privacy ? [] : runModel.averages;
+
   function copyOf(which: 'common' | 'local'): Float32Array {
-    const { head, counters } = state();
+    const { head } = state();
     const { runner, parameters, local = parameters } = head;
     const copy = new Float32Array(parameters.length);
-    copyVector(runner, which === 'local' ? local : parameters, copy);
-    if (certifiesStatistics(init.run) || counters.isProtected || init.privacy) return copy;
-    if (local instanceof Float32Array)
-      for (const { start, end } of runModel.averages) copy.set(local.subarray(start, end), start);
+    copyVector(runner, (which === 'local' && currentLocal(head)) || parameters, copy);
+    for (const { start, end } of ownStatistics()) {
+      const indices = Uint32Array.from({ length: end - start }, (_, index) => start + index);
+      copy.set(valuesAt(runner, local, indices), start);
+    }
     return copy;
+  }
+
+  /** A copy of θ would be the peak of the engine's memory, so it is read in place where that is possible. */
+  function using<Result>(
+    which: 'common' | 'local' | 'initial',
+    use: (parameters: HeldParameters) => Promise<Result>,
+  ): Promise<Result> {
+    const { parameters, position } = state().head;
+    const isTheta = which === 'common' || (which === 'initial' && position.height === 0);
+    if (isTheta && parameters instanceof Float32Array && ownStatistics().length === 0)
+      return theta.hold(parameters, use);
+    return use({ values: which === 'initial' ? firstParameters(init, runModel) : copyOf(which) });
   }
 
   return {
@@ -80,16 +100,16 @@ export function serveEvaluator(
         (shareFiles(data, init.trainedOn ?? init.data) && shareFiles(data, own.filesRead?.() ?? data));
       const { part = isTrainedOn ? 'held-out' : 'all' } = options;
       const settings = { ...(isTrainedOn && textSettingsOf(init)), ...textSettingsOf(options) };
-      const values = parameters === 'initial' ? firstParameters(init, runModel) : copyOf(parameters);
-      return inference.evaluate(values, { ...settings, data, part, bytesMax });
+      return using(parameters, (held) => inference.evaluate(held, { ...settings, data, part, bytesMax }));
     },
-    evaluateSets: async (sets) => inference.evaluateSets(copyOf('common'), sets),
+    evaluateSets: async (sets) => using('common', (held) => inference.evaluateSets(held, sets)),
     async scoreDeltas(deltas, blobs) {
       const { head, counters } = state();
       scores ??= new DeltaScores({ ...parts, gradients: gradientsAt(head, parts) });
       return scores.score(deltas, blobs, counters.microBatches);
     },
-    generate: async (prompt, options) => inference.generate(copyOf('common'), prompt, options),
+    generate: async (prompt, options) => using('common', (held) => inference.generate(held, prompt, options)),
+    beforeWrite: () => theta.beforeWrite(),
     exportOnnx: async (path, options) => inference.exportOnnx(path, copyOf('common'), options),
   };
 }

@@ -36,7 +36,7 @@ function inferenceOf(model: Model, batch: Inputs) {
   });
   const parameters = new Float32Array(runModel.layout.length);
   const request = { data: undefined, part: 'all', bytesMax: undefined } as const;
-  return { evaluate: () => inference.evaluate(parameters, request), isOpen: () => open > 0 };
+  return { evaluate: () => inference.evaluate({ values: parameters }, request), isOpen: () => open > 0 };
 }
 
 test('Inference evaluate closes its data also when the graph fails on a batch', async () => {

@@ -6,6 +6,7 @@ export { DeltaReader, type SaidMoments, type ScoredDelta } from './delta-reader.
 export { errorFeedbackOf } from './error-feedback.ts';
 export { holdParameters, type ParameterFiles, type Synchronous } from './hold-parameters.ts';
 export { learningRateAt } from './learning-rate.ts';
+export { currentLocal, type LocalBorrower } from './lent-local.ts';
 export {
   type BlockPosition,
   type EncodedDelta,
@@ -33,7 +34,8 @@ export {
   type ShardRunner,
   type Vector,
 } from './shards/sharded.ts';
-export { copyVector, mergeTrained, nameOfVector } from './shards/whole-vectors.ts';
+export type { Addend } from './shards/sparse.ts';
+export { copyVector, mergeTrained, nameOfVector, valuesAt } from './shards/whole-vectors.ts';
 export type { CoordinateRange } from './vectors/array-loops.ts';
 export { createVectorMemory } from './vectors/vector-memory.ts';
 export type { FlatVector, VectorMemory } from './vectors/wasm-memory.ts';

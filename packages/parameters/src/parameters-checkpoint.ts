@@ -1,5 +1,6 @@
 /** A head as a checkpoint's facts and arrays, and back. The arrays are its vectors, then those of its deltas. */
 import type { Cid } from '@murmuration/base';
+import { currentLocal } from './lent-local.ts';
 import { type Packed, pack, unpack } from './packed-arrays.ts';
 import type { AppliedBlock, BlockPosition, EncodedDelta, Head } from './parameters.ts';
 import type { Vector } from './shards/sharded.ts';
@@ -47,16 +48,8 @@ const absent = new Float32Array();
 
 /** What must be kept of a head. */
 export function describeHead(head: Head): CheckpointContents {
-  const {
-    position,
-    ahead,
-    parameters,
-    local = absent,
-    residual = absent,
-    shift = absent,
-    sent,
-    applied,
-  } = head;
+  const { position, ahead, parameters, residual = absent, shift = absent, sent, applied } = head;
+  const local = currentLocal(head) ?? absent;
   const { packed, arrays } = pack({ sent, applied } satisfies Deltas);
   const state: HeadFacts = { position, ahead, newest: head.newest ?? null, deltas: packed };
   return { state, arrays: [parameters, local, residual, ...(head.errors.shift ? [shift] : []), ...arrays] };

@@ -14,9 +14,10 @@
  */
 import { type Cid, EngineError, type NamedBlob } from '@murmuration/base';
 import { undoMax } from './defaults.ts';
+import type { LocalBorrower } from './lent-local.ts';
 import type { StepPiece } from './shards/outer-step.ts';
 import { runPass, type Shard, type ShardRunner, type Vector } from './shards/sharded.ts';
-import { type Mean, nothing, pieceOf, type Sparse, type SparseShards } from './shards/sparse.ts';
+import { type Addend, type Mean, nothing, pieceOf, type Sparse, type SparseShards } from './shards/sparse.ts';
 import type { TaskInput } from './shards/tasks.ts';
 import { nameShards } from './shards/whole-vectors.ts';
 import type { ShiftSettings } from './shift.ts';
@@ -90,6 +91,7 @@ export interface Head {
   readonly runner: ShardRunner;
   readonly parameters: Vector;
   readonly local: Vector | undefined;
+  readonly borrower?: LocalBorrower | undefined;
   readonly residual: Vector | undefined;
   /** ρ of this residual. */
   ahead: number;
@@ -131,6 +133,7 @@ const sentIn = ({ sent }: Head, shard: Shard) => sent.map(({ decoded }) => piece
  */
 export function gatherTrained(head: TrainingHead, kept: readonly CoordinateRange[] = []): void {
   const { parameters, local, residual, ahead, errors, position } = head;
+  head.borrower?.recall();
   const scalars = { feedback: errors.feedback, ahead, nextAhead: errors.aheadAt(position.height + 1) };
   runPass(head.runner, 'gather', { parameters, residual, local }, (shard) => ({
     sent: sentIn(head, shard),
@@ -162,6 +165,7 @@ export function expire(head: Head, blob: Cid): void {
  */
 export function giveUpTrained(head: TrainingHead, all: boolean): void {
   const { parameters, local, residual } = head;
+  head.borrower?.recall();
   if (all) head.sent = head.sent.map(({ delta }) => ({ delta, decoded: [] }));
   const shift = all ? head.shift : undefined;
   runPass(head.runner, 'giveUp', { parameters, residual, local, shift }, (shard) => sentIn(head, shard));
@@ -181,11 +185,22 @@ const stepIn = ({ update, outerStep, values }: OuterStep, shard: Shard): StepPie
 
 type BlockChange = Pick<AppliedBlock, 'step' | 'carried' | 'own' | 'mean'>;
 
+/** Hands a block's change of θ_local to its borrower, if that has it now. A shift and new `values` are no plain sum. */
+function postpone({ borrower, shift }: Head, { step, carried, own }: BlockChange): boolean {
+  if (!borrower || shift || step.values.length > 0) return false;
+  const addends: Addend[] = own.map(({ decoded, clip }) => ({ values: decoded, factor: clip }));
+  if (step.update && !carried) addends.unshift({ values: step.update, factor: -step.outerStep });
+  return borrower.postpone(addends);
+}
+
 /** Runs a task over the vectors that a block moves; nothing where it moves none. */
 function passOver<Name extends 'apply' | 'undo'>(head: Head, task: Name, block: BlockChange) {
   const { step, carried, own, mean } = block;
   if (!changes(step) && own.length === 0) return [];
-  const { parameters, local, errors } = head;
+  const { parameters, errors } = head;
+  const isPostponed = task === 'apply' && postpone(head, block);
+  if (!isPostponed) head.borrower?.recall();
+  const local = isPostponed ? undefined : head.local;
   const shift = own.length > 0 ? head.shift : undefined;
   const inputOf = (shard: Shard): TaskInput<'apply'> => ({
     step: stepIn(step, shard),
@@ -289,6 +304,7 @@ export function nameAfter(head: Head, parent: Cid, step: OuterStep = noStep): Na
  * more: the next one says again what they said, and corrects that if a block takes them.
  */
 export function rewindParameters(head: Head, values: Vector, position: BlockPosition, carry: boolean): void {
+  if (!carry) head.borrower?.recall();
   const local = carry ? undefined : head.local;
   runPass(head.runner, 'rebase', { parameters: head.parameters, values, local }, () => true);
   head.position = position;

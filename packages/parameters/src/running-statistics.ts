@@ -14,18 +14,24 @@ import { assignValues, placeValues, valuesAt } from './shards/whole-vectors.ts';
 type Run = Pick<RunConfig, 'delta'>;
 
 /** The peer continues from the statistics of θ. Does nothing in a run that shares none. */
-export function adoptStatistics({ runner, parameters, local }: Head, { delta }: Run): void {
+export function adoptStatistics({ runner, parameters, local, borrower }: Head, { delta }: Run): void {
   if (!delta.statistics || !local) return;
+  borrower?.recall();
   const indices = statisticsIndices(delta.statistics);
   assignValues(runner, local, placeValues(indices, valuesAt(runner, parameters, indices)));
 }
 
 /** Runs `move`, which leaves the peer's own statistics unchanged. */
-export function keepingStatistics({ runner, local }: Head, { delta }: Run, move: () => void): void {
+export function keepingStatistics({ runner, local, borrower }: Head, { delta }: Run, move: () => void): void {
+  if (!delta.statistics || !local) {
+    move();
+    return;
+  }
+  borrower?.recall();
   const indices = statisticsIndices(delta.statistics);
-  const own = local ? placeValues(indices, valuesAt(runner, local, indices)) : [];
+  const own = placeValues(indices, valuesAt(runner, local, indices));
   move();
-  if (local) assignValues(runner, local, own);
+  assignValues(runner, local, own);
 }
 
 /** The statistics for the next delta. Invalid ones, as after an overflow, are not sent, and are replaced by θ's. */

@@ -2,7 +2,7 @@
  * Where peer and trainer meet: a folder for the socket, and one for arrays, which lie in memory where the system shares
  * some. Their names depend on the peer's folder, so that a new life finds and removes what a killed one has left.
  */
-import { existsSync, mkdirSync, mkdtempSync, statfsSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, openSync, statfsSync, unlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { nameBlob } from '@murmuration/base';
@@ -85,6 +85,18 @@ export function folderWithRoom(folder: string, directory: string, bytes: number)
   } catch (error) {
     throw diskError(error, 'create the folder', onDisk);
   }
+}
+
+/** Opens an empty file without a name: in the array folder if that has room for so many bytes, else in the trainer's. */
+export function openSpareFile(
+  folder: string,
+  directory: string,
+  bytes: number,
+): { readonly descriptor: number; readonly path: string } {
+  const path = join(existsSync(folder) && hasRoom(bytes) ? folder : directory, 'spare');
+  const descriptor = openSync(path, 'w+', 0o600);
+  unlinkSync(path);
+  return { descriptor, path };
 }
 
 /** A new temporary folder, for a trainer without a peer. Throws `TrainerError` `disk`, `disk-full`. */

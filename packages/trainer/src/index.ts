@@ -11,7 +11,13 @@
 export { makeZeros, readArray, writeArray, writeArrays } from './array-file.ts';
 export type { TrainerLimits } from './defaults.ts';
 export { diskError, TrainerError, type TrainerErrorCode } from './errors.ts';
-export { folderWithRoom, makeArrayFolder, makeScratchFolder, removeLeft } from './exchange-folder.ts';
+export {
+  folderWithRoom,
+  makeArrayFolder,
+  makeScratchFolder,
+  openSpareFile,
+  removeLeft,
+} from './exchange-folder.ts';
 export { type FasterTrainer, findFasterTrainer, type TrainerFacts } from './faster-trainer.ts';
 export { lookForPyTorch, type PyTorch } from './look-for-pytorch.ts';
 export type {

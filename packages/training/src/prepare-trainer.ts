@@ -1,7 +1,7 @@
 import { EngineError, MiB } from '@murmuration/base';
 import { sizeInputs } from '@murmuration/datasets';
 import { machineMemory } from '@murmuration/machine';
-import type { ShardRunner } from '@murmuration/parameters';
+import type { Head, ShardRunner } from '@murmuration/parameters';
 import type { OpenedRun } from './open-run.ts';
 import { createOptimizer, type OptimizerMemory, withoutState } from './optimizers/optimizer.ts';
 import { createLearnerByUnits, type LearnerWithLots } from './private/create-private-learner.ts';
@@ -22,7 +22,9 @@ export interface PreparedTrainer
   extends Pick<TrainerParts, 'learner' | 'trainer' | 'stepParts' | 'lots' | 'protection'> {
   readonly device: DeviceChoice;
   /** An engine that does not train gets θ_local and optimizer state only to keep those of its checkpoint. */
-  memoryFor(hasOptimizerState: boolean): Pick<TrainingState, 'optimizer' | 'moments'>;
+  memoryFor(
+    hasOptimizerState: boolean,
+  ): Pick<TrainingState, 'optimizer' | 'moments'> & Pick<Head, 'local' | 'borrower'>;
 }
 
 const megabytes = (bytes: number): number => Math.ceil(bytes / 1e6);
@@ -170,7 +172,9 @@ export async function prepareTrainer(
       // Shared second moments are collected also before the first step, and written only after it.
       const kept = stepsElsewhere?.moments ?? full ?? { step: 0, states: { second: new Float32Array() } };
       return {
-        optimizer: full ?? withoutState(0),
+        optimizer: full ?? withoutState(),
+        local: stepsElsewhere?.local.vector ?? full?.parameters,
+        borrower: stepsElsewhere?.local,
         moments: createCommonMoments(run, kept, runModel.moments),
       };
     },

@@ -238,7 +238,7 @@ export async function createWorld(
       for (const batches of heldOut) {
         const job = createEvaluation({
           program,
-          parameters,
+          parameters: { values: parameters },
           batches: batches.values(),
           part: 'held-out',
           unit: 'tokens',

@@ -45,16 +45,10 @@ const pulls: Readonly<Partial<Record<Work, 'parameters' | 'all'>>> = {
   exportOnnx: 'parameters',
 };
 
+const changingTheta: ReadonlySet<Work> = new Set(['apply', 'undo', 'install', 'rewind']);
+
 /** The calls that change what a checkpoint contains. Steps do so after their call, too. */
-const changing: ReadonlySet<Work> = new Set([
-  'encode',
-  'apply',
-  'undo',
-  'settle',
-  'expire',
-  'install',
-  'rewind',
-]);
+const changing: ReadonlySet<Work> = new Set([...changingTheta, 'encode', 'settle', 'expire']);
 
 /** The calls as the child serves them: answers may come at once. */
 export type ServedCalls = {
@@ -98,9 +92,10 @@ function restore(parts: Parts, genesis: Cid): TrainingState & Bookmarks & { read
   try {
     const common = createObserverHead(allocate(), genesis, errorFeedbackOf(init.run), runner);
     if (!loaded) fillFirstParameters(common, init, runModel);
-    const { optimizer, moments } = parts.memoryFor(loaded !== undefined && hasOptimizerState(loaded));
-    const head =
-      optimizer.parameters.length > 0 ? withTraining(common, optimizer.parameters, allocate) : common;
+    const { optimizer, moments, local, borrower } = parts.memoryFor(
+      loaded !== undefined && hasOptimizerState(loaded),
+    );
+    const head = local ? withTraining({ ...common, borrower }, local, allocate) : common;
     const state = { head, optimizer, moments, counters: freshCounters() };
     const bookmarks = loaded ? restoreEngine(loaded, state) : { samplerPosition: 0, disowned: [] };
     return { ...state, ...bookmarks, isSaved: loaded !== undefined };
@@ -172,9 +167,12 @@ export function serveEngine(parts: Parts): ServedEngine {
 
   function isCheckpointDue(): boolean {
     if (orders > 0) opened?.saver.noteChange();
+    // θ_local would have to be copied first. The trainer's next reply brings it up to date.
+    if (opened?.head.borrower?.isBehind) return false;
     return !init.reads && !isClosing && opened?.saver.isDue === true;
   }
 
+  const { beforeWrite, ...evaluator } = serveEvaluator(parts, required);
   const parameters = holdParameters({
     head: () => required().head,
     reader,
@@ -187,7 +185,7 @@ export function serveEngine(parts: Parts): ServedEngine {
 
   return {
     ...parameters,
-    ...serveEvaluator(parts, required),
+    ...evaluator,
     open(genesis) {
       if (opened) throw new EngineError('the engine is already open', { code: 'already-open' });
       opened = open(parts, genesis);
@@ -246,6 +244,7 @@ export function serveEngine(parts: Parts): ServedEngine {
       if (isCheckpointDue()) void required().saver.saveInBackground();
     },
     prepare(call) {
+      if (changingTheta.has(call)) beforeWrite();
       if (changing.has(call)) opened?.saver.noteChange();
       const vectors = opened?.trainer.vectors;
       // What a block says of second moments is compared with the first ones.

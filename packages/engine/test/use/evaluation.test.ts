@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import type { Evaluation } from '@murmuration/evaluator';
 import { bytesOf, npyFile } from '../../../../test/npy-files.ts';
-import { createSetting, genesis, settingOf } from '../../../../test/run-setting.ts';
+import { block, createSetting, genesis, peer, settingOf } from '../../../../test/run-setting.ts';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';
 import { classifier, writeSamples } from '../../../../test/tiny-classifier.ts';
 import { evaluateText, openTextModel } from '../../src/index.ts';
-import { french, startEngineHere } from '../setting.ts';
+import { executionOf, french, startEngineHere } from '../setting.ts';
 
 /** A text that no engine here trains on. */
 function writeText(folder: string): string {
@@ -35,6 +35,20 @@ test('Engine evaluate measures two runs on the same text, unless they train on i
     assert.ok(own.part === 'held-out' && own.bytes < 10_000, `${own.part} ${own.bytes}`);
     assert.deepEqual(own, await measure('one', {}, 'held-out'));
   }
+});
+
+test('Engine evaluate measures the θ of its call, also when a block is applied meanwhile', async (t) => {
+  const engine = await startEngineHere(t, createSetting());
+  await engine.open(genesis);
+  await engine.train({ steps: 5, round: 0 });
+  const delta = await engine.encode({ base: genesis, baseHeight: 0 });
+  const { execution, blobs } = executionOf(genesis, 1, [{ author: peer(1), delta }]);
+  const before = await engine.evaluate();
+  const during = [engine.evaluate(), engine.evaluate({ parameters: 'initial' })];
+  await engine.apply(block('1'), execution, blobs, [delta.blob]);
+  assert.deepEqual(await Promise.all(during), [before, before]);
+  assert.notEqual((await engine.evaluate()).loss, before.loss);
+  assert.deepEqual(await engine.evaluate({ parameters: 'initial' }), before);
 });
 
 test('Engine evaluate measures two runs on the same rows of arrays, and names those that it leaves out', async (t) => {

@@ -59,13 +59,13 @@ export function createJobRunner(platform: ShardPlatform): (job: ShardJob) => unk
       if ((scratch[used]?.length ?? 0) < end - start) scratch[used] = new Float32Array(end - start);
       return (scratch[used++] as Float32Array).subarray(0, end - start);
     };
-    const { run, writes } = tasks[task];
+    const { run, writes, overwrites } = tasks[task];
     const views: Record<string, Float32Array> = {};
     for (const [name, vector] of Object.entries(vectors))
       if (vector instanceof Float32Array) views[name] = vector;
       else if (vector) {
         views[name] = allocate();
-        platform.read(vector, start, views[name]);
+        if (name !== overwrites) platform.read(vector, start, views[name]);
       }
     const output = run(views as never, input as never, {
       start,
@@ -73,7 +73,7 @@ export function createJobRunner(platform: ShardPlatform): (job: ShardJob) => unk
       copy: platform.copy ?? portableCopy,
       allocate,
     });
-    for (const name of writes) {
+    for (const name of output === false ? [] : writes) {
       const vector = vectors[name];
       if (vector && !(vector instanceof Float32Array))
         platform.write(vector, start, views[name] as Float32Array);

@@ -27,6 +27,12 @@ type Encoded = Pick<IndexedDelta, 'settings' | 'length' | 'bytes' | 'offsets'>;
 
 export type Sparse = Encoded | SparseShards | Mean;
 
+/** A change of a vector: `factor` times these values. */
+export interface Addend<Values = Sparse> {
+  readonly values: Values;
+  readonly factor: number;
+}
+
 /** One shard of a `Sparse`, small enough to be copied to another thread. */
 export type Piece = Encoded | SparseVector | Mean<Piece>;
 

@@ -11,7 +11,7 @@ import { type ShiftSettings, shiftBack, shiftBy } from '../shift.ts';
 import { areFinite, type CoordinateRange, type CopyValues, runOverArrays } from '../vectors/array-loops.ts';
 import { add, assign, gather, type SparseVector } from '../vectors/sparse-vector.ts';
 import { type StepPiece, stepBack, stepForward, stepOnly } from './outer-step.ts';
-import { decodePiece, type Piece } from './sparse.ts';
+import { type Addend, decodePiece, type Piece } from './sparse.ts';
 
 interface Tools {
   /** The shard's first coordinate in θ. */
@@ -42,10 +42,20 @@ interface BlockPiece {
   readonly shift: ShiftSettings | undefined;
 }
 
+/** Nothing is written to a file if `run` returns false. `overwrites` names a vector whose old values are not needed. */
 const task = <Vectors, Input, Output>(
   writes: readonly NoInfer<keyof Vectors & string>[],
   run: (vectors: Vectors, input: Input, tools: Tools) => Output,
-): { readonly writes: readonly string[]; readonly run: typeof run } => ({ writes, run });
+  overwrites?: NoInfer<keyof Vectors & string>,
+): {
+  readonly writes: readonly string[];
+  readonly run: typeof run;
+  readonly overwrites: string | undefined;
+} => ({
+  writes,
+  run,
+  overwrites,
+});
 
 const zeros = new Float32Array(chunkLength);
 /** The encoder reads a chunk from here, since `copy` is faster on shared memory than its own. */
@@ -68,7 +78,21 @@ const decodeAll = (pieces: readonly Piece[], { length }: Float32Array): SparseVe
   pieces.map((piece) => decodePiece(piece, length));
 
 export const tasks = {
-  copy: task(['to'], ({ to, from }: Views<'to' | 'from'>, _: true) => to.set(from)),
+  /** With `finiteOnly`: false, and no change, unless all of `from` is finite. */
+  copy: task(
+    ['to'],
+    (
+      { to, from }: Views<'to' | 'from'>,
+      { addends, finiteOnly }: { readonly addends: readonly Addend<Piece>[]; readonly finiteOnly: boolean },
+      { copy }: Tools,
+    ): boolean => {
+      if (finiteOnly && !areFinite(from)) return false;
+      copy(from, to);
+      for (const { values, factor } of addends) add(to, decodePiece(values, to.length), factor);
+      return true;
+    },
+    'to',
+  ),
 
   pick: task([], ({ from }: Views<'from'>, indices: Uint32Array) => gather(from, indices)),
 
@@ -193,10 +217,9 @@ export const tasks = {
   /** False, and no change, unless all of `trained` is finite. */
   merge: task(
     ['local'],
-    ({ local, trained, start }: Views<'local' | 'trained', 'start'>, _: true, { copy }: Tools): boolean => {
+    ({ local, trained, start }: Views<'local' | 'trained' | 'start'>, _: true, { copy }: Tools): boolean => {
       if (!areFinite(trained)) return false;
-      if (start) runOverArrays('merge', { start: 0, end: local.length }, { local, trained, start }, {}, copy);
-      else copy(trained, local);
+      runOverArrays('merge', { start: 0, end: local.length }, { local, trained, start }, {}, copy);
       return true;
     },
   ),

@@ -2,11 +2,26 @@
 import { digestLength, type NamedBlob, nameChunks } from '@murmuration/base';
 import { shardLength } from '@murmuration/delta';
 import { runPass, type ShardRunner, type Vector } from './sharded.ts';
-import type { SparseShards } from './sparse.ts';
+import { type Addend, pieceOf, type SparseShards } from './sparse.ts';
 
-export function copyVector(runner: ShardRunner, from: Vector, to: Vector): void {
-  runPass(runner, 'copy', { to, from }, () => true);
+interface CopyOptions {
+  /** Added on the way. */
+  readonly addends?: readonly Addend[];
+  /** Leaves out the shards of `from` that are not finite. */
+  readonly finiteOnly?: boolean;
 }
+
+/** Returns false if it left out a shard. A file may be copied onto itself. */
+export const copyVector = (
+  runner: ShardRunner,
+  from: Vector,
+  to: Vector,
+  { addends = [], finiteOnly = false }: CopyOptions = {},
+): boolean =>
+  runPass(runner, 'copy', { to, from }, (shard) => ({
+    addends: addends.map(({ values, factor }) => ({ values: pieceOf(values, shard), factor })),
+    finiteOnly,
+  })).every(Boolean);
 
 /**
  * Makes θ_local what a trainer has made of it, plus whatever moved it since it was `start`. Returns false if some
@@ -14,7 +29,7 @@ export function copyVector(runner: ShardRunner, from: Vector, to: Vector): void 
  */
 export const mergeTrained = (
   runner: ShardRunner,
-  vectors: { readonly local: Vector; readonly trained: Vector; readonly start: Vector | undefined },
+  vectors: { readonly local: Vector; readonly trained: Vector; readonly start: Vector },
 ): boolean => runPass(runner, 'merge', vectors, () => true).every(Boolean);
 
 /** The name of a vector of `length` values, from the results of the task `hash`. */

@@ -28,9 +28,9 @@ export interface OptimizerMemory {
   collected: number;
 }
 
-/** θ_local alone, for an engine that makes no steps itself. Worker threads can reach it. */
-export const withoutState = (length: number): OptimizerMemory => ({
-  parameters: new Float32Array(new SharedArrayBuffer(length * Float32Array.BYTES_PER_ELEMENT)),
+/** For an engine that makes no steps itself. */
+export const withoutState = (): OptimizerMemory => ({
+  parameters: new Float32Array(),
   states: {},
   sum: undefined,
   step: 0,

@@ -11,6 +11,7 @@ import type { ShardRunner } from '@murmuration/parameters';
 import {
   makeArrayFolder,
   makeZeros,
+  openSpareFile,
   type RunMessage,
   startTrainer,
   type Trainer,
@@ -27,6 +28,7 @@ import type { TrainingInit } from '../training-init.ts';
 import type { TrainingTrouble } from '../trouble.ts';
 import { createGivenSamples, type GivenSamples } from './given-samples.ts';
 import { KeptTrainer } from './kept-trainer.ts';
+import { LocalFile } from './local-file.ts';
 import { trainerFolder } from './trainer-folder.ts';
 import { frozenForTrainer } from './trainer-frozen.ts';
 import { TrainerMoments } from './trainer-moments.ts';
@@ -48,6 +50,7 @@ export interface OpenedTrainer {
   readonly canGiveGradients: boolean;
   readonly kept: KeptTrainer;
   readonly memory: OptimizerMemory;
+  readonly local: LocalFile;
   readonly moments: TrainerMoments | undefined;
   readonly vectors: TrainerVectors;
   readonly samples: GivenSamples;
@@ -147,6 +150,7 @@ async function openIn(
   const { init, runModel, data, tell } = given;
   const { run, runId, self } = init;
   const { length } = runModel.layout;
+  const bytes = length * bytesPerValue;
   const moments = momentsOf(join(folder, 'moments'), given);
   const files: VectorFiles = {
     parameters: join(folder, 'parameters'),
@@ -154,11 +158,12 @@ async function openIn(
     ...(moments && { moments: join(folder, 'moments') }),
   };
   const frozenFor = frozenForTrainer({ ...given, folder, directory });
+  let local: LocalFile | undefined;
   /** Systems empty their shared memory when somebody logs out, and folders for temporary files now and then. */
   const makeFiles = (): void => {
-    if ([folder, ...Object.values(files)].every((path) => existsSync(path))) return;
     makeFolder(folder);
-    for (const file of Object.values(files)) makeZeros(file, length * bytesPerValue);
+    if (!existsSync(files.parameters)) local?.noteReplaced();
+    for (const file of Object.values(files)) if (!existsSync(file)) makeZeros(file, bytes);
   };
   const { shapes } = sizeInputs(runModel.inputs, run.batch, data.sampleShapes ?? {});
   const inputs = Object.fromEntries(
@@ -187,21 +192,24 @@ async function openIn(
   };
   const first = await start();
   const kept = new KeptTrainer({ first, start, tell });
-  const memory = withoutState(length);
+  const memory = withoutState();
+  const openSpare = (): ReturnType<typeof openSpareFile> => openSpareFile(folder, directory, bytes);
+  local = new LocalFile({ files, length, runner: given.runner, openSpare });
   const samplesFile = join(folder, 'samples');
   return {
     name: first.name,
     canGiveGradients: first.gradients,
     kept,
     memory,
+    local,
     moments,
-    vectors: new TrainerVectors({ files, memory, moments, runner: given.runner }),
+    vectors: new TrainerVectors({ local, memory, moments }),
     samples: createGivenSamples({ file: samplesFile, inputs, accumulate: run.inner.accumulate }),
     files,
     samplesFile,
     waits: new Waits(),
     inputs,
-    close: (onSaving) => kept.close(onSaving),
+    close: (onSaving) => kept.close(onSaving).finally(() => local?.close()),
   };
 }
 

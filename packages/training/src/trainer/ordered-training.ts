@@ -128,16 +128,14 @@ export function createOrderedTraining(init: OrderedTrainingInit): Training {
             reportedMs = performance.now();
             init.report(result({ ...progress, loss: loss * tokensPerByte }, since()));
           };
-          const answer = vectors.begin((changes) => {
-            told = changes;
-            const rate = learningRate * counters.rateShare;
-            return settled(
-              trainer.train(
-                { steps: wanted, learningRate: rate, ...changes, skipMoments, seconds, ...given },
-                onProgress,
-              ),
-            );
-          });
+          told = vectors.begin();
+          const rate = learningRate * counters.rateShare;
+          const answer = settled(
+            trainer.train(
+              { steps: wanted, learningRate: rate, ...told, skipMoments, seconds, ...given },
+              onProgress,
+            ),
+          );
           stop.signal.addEventListener('abort', end);
           yield { until: answer, isWork: true };
           const outcome = await answer;
@@ -151,6 +149,7 @@ export function createOrderedTraining(init: OrderedTrainingInit): Training {
           return false;
         } finally {
           stop.signal.removeEventListener('abort', end);
+          vectors.end();
         }
       }
 

@@ -1,19 +1,7 @@
-/**
- * θ_local between the engine and a trainer. An order begins with what is in the file `parameters`, and its answer lies in
- * `trained`. Blocks, deltas and snapshots change θ_local meanwhile: then the difference between the two files is added.
- */
-import { closeSync, openSync } from 'node:fs';
-import { EngineError } from '@murmuration/base';
-import {
-  copyVector,
-  type FileVector,
-  mergeTrained,
-  type ShardRunner,
-  type Vector,
-} from '@murmuration/parameters';
-import { diskError } from '@murmuration/trainer';
-import type { OptimizerMemory } from '../optimizers/optimizer.ts';
+/** What a trainer must be told of θ_local and its optimizer before an order, and what counts of its reply. */
+import type { Vector } from '@murmuration/parameters';
 import type { SharedVectors } from '../steps/learner.ts';
+import type { LocalFile } from './local-file.ts';
 import type { TrainerMoments } from './trainer-moments.ts';
 
 export interface VectorFiles {
@@ -24,9 +12,8 @@ export interface VectorFiles {
 }
 
 interface VectorsInit {
-  readonly files: VectorFiles;
-  readonly memory: OptimizerMemory;
-  readonly runner: ShardRunner;
+  readonly local: LocalFile;
+  readonly memory: { step: number };
   readonly moments: TrainerMoments | undefined;
 }
 
@@ -70,26 +57,20 @@ export class TrainerVectors implements SharedVectors {
     };
   }
 
-  /**
-   * Has `give` tell an order, which the trainer begins at once. What it must read is in the files before; where it goes on
-   * with what it has, they are written while it trains.
-   */
-  begin<Answer>(give: (changes: Changes) => Answer): Answer {
+  /** Prepares the files for an order. `end` must follow. */
+  begin(): Changes {
     const changes = this.#changes;
+    if (changes.moments) this.#init.moments?.write();
+    this.#init.local.lend();
     this.#changes = none;
     this.#isGivenUp = false;
-    const write = (): void => this.#write(this.#init.memory.parameters);
-    if (changes.moments) this.#init.moments?.write();
-    if (changes.changed) write();
-    const answer = give(changes);
-    if (!changes.changed) write();
-    return answer;
+    return changes;
   }
 
   /** Gives the trainer others, which are not trained: the next order begins with θ_local again. */
   lend(parameters: Vector): void {
     this.note({ changed: true, fresh: false, moments: false });
-    this.#write(parameters);
+    this.#init.local.lendOthers(parameters);
   }
 
   /**
@@ -97,40 +78,18 @@ export class TrainerVectors implements SharedVectors {
    * out, so θ_local must be reset then. `hasMoments`: the order asked for second moments.
    */
   takeIn(steps: number, hasMoments = true): 'taken' | 'given-up' | 'not-finite' {
-    if (this.#isGivenUp) return 'given-up';
-    if (steps === 0) return 'taken';
-    const { files, memory, runner, moments } = this.#init;
-    const merge = (trained: FileVector, start?: FileVector): boolean =>
-      mergeTrained(runner, { local: memory.parameters, trained, start });
-    const wasFinite = this.#withFile(files.trained, 'r', (trained) =>
-      this.#changes.changed
-        ? this.#withFile(files.parameters, 'r', (start) => merge(trained, start))
-        : merge(trained),
-    );
-    if (!wasFinite) return 'not-finite';
+    if (this.#isGivenUp || steps === 0) {
+      this.end();
+      return this.#isGivenUp ? 'given-up' : 'taken';
+    }
+    const { local, memory, moments } = this.#init;
+    if (!local.take()) return 'not-finite';
     memory.step += steps;
     if (!this.#changes.moments) moments?.answered(hasMoments);
     return 'taken';
   }
 
-  #write(values: Vector): void {
-    this.#withFile(this.#init.files.parameters, 'r+', (file) => copyVector(this.#init.runner, values, file));
-  }
-
-  /** Throws `TrainerError` `disk`, `disk-full`: the trainer then starts again, with new files. */
-  #withFile<Result>(path: string, flags: 'r' | 'r+', use: (file: FileVector) => Result): Result {
-    let descriptor: number | undefined;
-    try {
-      descriptor = openSync(path, flags);
-      return use({ descriptor, path, length: this.#init.memory.parameters.length });
-    } catch (error) {
-      throw diskError(
-        error instanceof EngineError ? (error.cause ?? error) : error,
-        flags === 'r' ? 'read' : 'write',
-        path,
-      );
-    } finally {
-      if (descriptor !== undefined) closeSync(descriptor);
-    }
+  end(): void {
+    this.#init.local.release();
   }
 }
