@@ -12,6 +12,7 @@ import {
   createLayout,
   digestOfCid,
   exampleRun,
+  formatFor,
   nameBlob,
   nameChunks,
   type PeerId,
@@ -32,7 +33,7 @@ import {
   shardLength,
 } from '@murmuration/delta';
 import { createEngine, type Engine, type EngineInit } from '@murmuration/engine';
-import { removeTree, saveFile, sha256 } from '@murmuration/files';
+import { saveFile, sha256 } from '@murmuration/files';
 import { gpt, parametersOf, writeModel } from '@murmuration/onnx';
 import type { ExecutionInput } from '@murmuration/parameters';
 import { noise } from './noise.ts';
@@ -79,17 +80,18 @@ function prepare(directory: string, wanted: number): Omit<EngineInit, 'data' | '
     vectorBytes(values),
   );
   saveFile(initial, pieces, { isFlushed: false });
-  const run = parseRunConfig({
+  const config = {
     ...exampleRun,
     model: { graph: nameBlob(graph).cid, bytes: graph.length },
-    data: { kind: 'text', tokenizer: 'bytes', context },
+    data: { kind: 'text', tokenizer: 'bytes', context } as const,
     initial: {
       tensors: nameChunks({ size: 4 * length, chunks: pieces.map(sha256) }).cid,
       parameters: length,
     },
     delta: { ...exampleRun.delta, ...settings, blobBytesMax: deltaBytesMax(length, settings) },
     founders: [peerOf(1)],
-  });
+  };
+  const run = parseRunConfig({ ...config, protocol: formatFor(config) });
   return { run, runId: runIdOf(run), self: peerOf(1), graph, threads: 1, niceness: 0, weights: { initial } };
 }
 
@@ -150,8 +152,6 @@ async function measure(init: EngineInit, round: (engine: Engine, height: number)
     // Closing would write a checkpoint that nobody reads.
     process.kill(engine.pid, 'SIGKILL');
     await engine.close().catch(() => undefined);
-    removeTree(join(init.directory, 'checkpoint-0'));
-    removeTree(join(init.directory, 'checkpoint-1'));
   }
 }
 

@@ -2,9 +2,9 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { second } from '@murmuration/base';
-import type { PeerStatus } from '@murmuration/peer';
 import { type Lan, lanPort } from '../../../test/harness/lan/lan.ts';
 import { Friend, until } from '../friends/friend.ts';
+import { jsonOf, newest, statusOf } from '../friends/json-output.ts';
 import type { Outcome } from './outcome.ts';
 import type { Texts } from './texts.ts';
 
@@ -27,22 +27,6 @@ const startMaxMs = 300 * second;
 
 const sum = (values: readonly number[]): number => values.reduce((all, value) => all + value, 0);
 const mean = (values: readonly number[]): number => sum(values) / values.length;
-
-/** The last line is incomplete or empty. */
-const jsonLines = <Line>(output: string): Line[] =>
-  output
-    .split('\n')
-    .slice(0, -1)
-    .flatMap((line) => (line.startsWith('{') ? [JSON.parse(line) as Line] : []));
-
-const newest = <Event>({ outputSoFar }: Friend, kind: string): Event | undefined =>
-  jsonLines<Event & { readonly kind: string }>(outputSoFar).findLast((event) => event.kind === kind);
-
-const statusOf = (peer: Friend): PeerStatus | undefined =>
-  newest<{ readonly status: PeerStatus }>(peer, 'status')?.status;
-
-const jsonOf = async <Line>(peer: Friend, ...words: readonly string[]): Promise<Line[]> =>
-  jsonLines(await peer.run([...words, '--json']));
 
 /** The words that start the founder's peer. With `init` all peers are founders, since guests would weigh less. */
 async function found({ founding, settings }: Job, peers: readonly Friend[]): Promise<readonly string[]> {
