@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { densestK, freshOptions } from '../../src/train/fresh/recipe.ts';
 
-test("densestK is 512 up to 100 million parameters, and falls to init's 64", () => {
-  assert.deepEqual([0.9e6, 100e6, 200e6, 1e9, 70e9].map(densestK), [512, 512, 256, 64, 64]);
+test("densestK is 1,024 up to 50 million parameters, and falls to init's 64", () => {
+  assert.deepEqual([0.9e6, 100e6, 200e6, 1e9, 70e9].map(densestK), [1_024, 512, 256, 64, 64]);
 });
 
 test('freshOptions lowers the learning rate of wide models, and does not raise that of narrow ones', () => {
