@@ -33,6 +33,8 @@ export interface RoleNeeds {
 /** A peer's two processes, without a model. */
 export const processesBytes = 400e6;
 const observerOnDiskBytes = 1e9;
+/** Beside θ on disk, the deltas of so many rounds are in memory, with what undoes them (benchmark `large`). */
+const roundsInMemory = 4;
 
 /** Bytes per trainable parameter. Two checkpoints and two snapshots are kept; the exchange files take 8. */
 const perParameter: Readonly<Record<Role, { readonly memory: number; readonly disk: number }>> = {
@@ -57,9 +59,10 @@ export function roleNeeds(sizes: RunSizes, role: Role, trainers: number = 2): Ro
   const memoryBytes = processesBytes + Math.ceil(memory * parameters) + (trains ? frozenBytes : 0);
   const downloadBytes = frozenBytes + (hasInitialBlob ? Float32Array.BYTES_PER_ELEMENT * parameters : 0);
   const receivedBytes = (trains ? trainers - 1 : trainers) * deltaBytes;
+  const onDiskBytes = Math.max(observerOnDiskBytes, processesBytes + roundsInMemory * receivedBytes);
   return {
     memoryBytes,
-    memoryBytesMin: trains ? memoryBytes : Math.min(memoryBytes, observerOnDiskBytes),
+    memoryBytesMin: trains ? memoryBytes : Math.min(memoryBytes, onDiskBytes),
     downloadBytes,
     diskBytes: downloadBytes + disk * parameters,
     sentBytes: trains ? receivedBytes : 0,
