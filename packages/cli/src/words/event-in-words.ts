@@ -54,7 +54,11 @@ function modelInWords({
 }: EventOf<'opened'>): string {
   // An ONNX file does not record whether its weights were ever trained.
   const origin = hasGivenWeights ? "with the weights of the founder's model" : 'newly initialized';
-  const state = restored ? `restored at round ${head}` : pretrained ? 'pretrained' : origin;
+  const state = restored
+    ? `resumed from the checkpoint of round ${head}`
+    : pretrained
+      ? 'pretrained'
+      : origin;
   return pretrained
     ? `${pretrained.name}: ${formatCount(pretrained.frozen)} frozen and ${formatCount(parameters)} trainable parameters, ${state}`
     : `the model has ${formatCount(parameters)} parameters, ${state}`;

@@ -273,7 +273,7 @@ function folderOf({ isReader = false, ...init }: EngineInit): ProcessInit & { le
 
 /** Where the engine makes inner steps; where it makes none nothing is tried. */
 async function deviceOf({ device: wish = 'cpu', data, trainer }: EngineInit): Promise<DeviceChoice> {
-  if (data.length === 0) return { wish, name: 'cpu', reason: 'no training data' };
+  if (data.length === 0) return { wish, name: 'cpu', reason: 'not training' };
   if (trainer) return { wish, name: 'cpu', reason: 'an external trainer is in use' };
   return resolveDevice(wish);
 }

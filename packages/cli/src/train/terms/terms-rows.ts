@@ -15,7 +15,7 @@ export const termsRows = ({ trusted, rounds }: RunConfig): readonly [StatusRow, 
     ? [
         {
           name: 'peers',
-          parts: ['anyone with the link has equal weight: share it only with peers you trust'],
+          parts: ['anyone with the link has equal weight', 'share it only with peers you trust'],
         },
       ]
     : []),
