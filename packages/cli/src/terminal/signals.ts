@@ -12,6 +12,14 @@ const stopSignals = Object.keys(exitCodeOf) as StopSignal[];
 /** For closing sockets and files. SIGTERM comes from a service manager, which has more patience than a person. */
 const stopTimeoutMs: Readonly<Record<StopSignal, number>> = { SIGINT: 2_000, SIGHUP: 2_000, SIGTERM: 25_000 };
 
+/**
+ * Under an old Node, `bin/murmur.js` runs this process and passes signals on, except a terminal's Ctrl-C. A signal to all
+ * processes, as Slurm and `timeout` send it, then arrives twice within this time.
+ */
+const echoMs = 1_000;
+const mayEcho = (signal: StopSignal): boolean =>
+  process.channel !== undefined && !(signal === 'SIGINT' && process.stdin.isTTY);
+
 export interface SignalWatch {
   /** Gives the signals back to Node. */
   dispose(): void;
@@ -32,12 +40,18 @@ export function stopOnSignals(
   isSaving: () => boolean = () => false,
 ): SignalWatch {
   let isStopping = false;
+  let echoUntilMs = 0;
   let deadline: NodeJS.Timeout | undefined;
 
   const onSignal = (signal: StopSignal): void => {
     const exitCode = exitCodeOf[signal];
+    if (performance.now() < echoUntilMs) {
+      echoUntilMs = 0;
+      return;
+    }
     if (isStopping) process.exit(exitCode);
     isStopping = true;
+    if (mayEcho(signal)) echoUntilMs = performance.now() + echoMs;
     process.exitCode = exitCode;
     tell('stopping; press Ctrl-C again to force quit');
     const timeoutMs = stopTimeoutMs[signal];

@@ -95,6 +95,20 @@ test('stopOnSignals ends the process at once on the second signal', async (conte
   assert.doesNotMatch(errors, /not stopped within/);
 });
 
+test('stopOnSignals takes a signal that the launcher passes on for the same one, and the next for a second', async (context) => {
+  const stop = `() => {
+    process.emit('SIGTERM', 'SIGTERM');
+    console.error('still stopping');
+    process.emit('SIGTERM', 'SIGTERM');
+    console.error('not forced');
+  }`;
+  const { child, ended } = await start(context, stop, 'process.channel = {};');
+  child.kill('SIGTERM');
+  const { exitCode, errors } = await ended;
+  assert.equal(exitCode, 143);
+  assert.match(errors, /still stopping\n$/);
+});
+
 test('stopOnSignals says what went wrong while stopping', async (context) => {
   const { child, ended } = await start(context, '() => { throw new Error("the disk is gone"); }');
   child.kill('SIGTERM');
