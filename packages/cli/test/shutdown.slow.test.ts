@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, readlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import type { PeerStatus } from '@murmuration/peer';
@@ -22,8 +22,10 @@ const treeOf = (pid: number): number[] => [
 const hasCheckpoint = (store: string): boolean =>
   [0, 1].some((slot) => existsSync(join(store, 'engine', `checkpoint-${slot}`)));
 
-/** Stops a peer within its first round, which is too long to end: only the stop can write a checkpoint. */
-async function stoppedPeer(t: TestContext, words: readonly string[] = []): Promise<string> {
+const withTorch = ['--trainer', 'torch', '--launch', `env OMP_NUM_THREADS=1 '${torchPython.path}'`];
+
+/** A peer within its first round, which is too long to end. */
+async function trainingPeer(t: TestContext, words: readonly string[]) {
   const folder = temporaryFolder(t);
   const [store, text] = [join(folder, 'peer'), join(folder, 'text.txt')];
   writeFileSync(text, Array.from({ length: 200 }, (_, line) => `line ${line} of a text`).join('\n'));
@@ -35,6 +37,12 @@ async function stoppedPeer(t: TestContext, words: readonly string[] = []): Promi
   t.after(() => peer.kill('SIGKILL'));
   const exit = exitOf(peer);
   await lineOf(peer, ({ status }) => ((status as PeerStatus | undefined)?.step ?? 0) > 0);
+  return { peer, exit, store };
+}
+
+/** Only the stop can write a checkpoint. */
+async function stoppedPeer(t: TestContext, words: readonly string[] = []): Promise<string> {
+  const { peer, exit, store } = await trainingPeer(t, words);
   assert.ok(!hasCheckpoint(store));
   for (const pid of treeOf(peer.pid as number)) process.kill(pid, 'SIGTERM');
   const { code, stderr } = await exit;
@@ -51,7 +59,29 @@ test('SIGTERM to the peer, its engine and PyTorch leaves a checkpoint', {
   ...bounded,
   skip: torchPython.skip || !isLinux,
 }, async (t) => {
-  await stoppedPeer(t, ['--trainer', 'torch', '--launch', `env OMP_NUM_THREADS=1 '${torchPython.path}'`]);
+  await stoppedPeer(t, withTorch);
+});
+
+test('a forced quit leaves no files of the trainer in shared memory', {
+  ...bounded,
+  skip: torchPython.skip || !isLinux,
+}, async (t) => {
+  const { peer, exit } = await trainingPeer(t, withTorch);
+  const opened = treeOf(peer.pid as number).flatMap((pid) =>
+    readdirSync(`/proc/${pid}/fd`).flatMap((descriptor) => {
+      try {
+        return readlinkSync(`/proc/${pid}/fd/${descriptor}`);
+      } catch {
+        return [];
+      }
+    }),
+  );
+  const file = opened.find((path) => path.endsWith('arrays/parameters'));
+  assert.ok(file && existsSync(file));
+  peer.kill('SIGINT');
+  peer.kill('SIGTERM');
+  assert.notEqual((await exit).code, 0);
+  assert.ok(!existsSync(file));
 });
 
 /** Runs a command with a file system of 64 KiB at `folder`, in a mount namespace of its own. */

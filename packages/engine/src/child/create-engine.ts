@@ -79,7 +79,10 @@ class EngineProcess {
       this.#errorTail = (this.#errorTail + text).slice(-errorTailBytes);
     });
     this.#child.on('message', (message) => this.#receive(message as Response));
-    const kill = (): void => void this.#child.kill('SIGKILL');
+    const kill = (): void => {
+      this.#child.kill('SIGKILL');
+      if (init.trainer) cleanUpTrainer(init.directory);
+    };
     process.once('exit', kill);
     const watch = watchMemory(this.#child, init.memoryMaxBytes ?? memoryShareMax * machineMemory().bytes);
     this.#exited = new Promise((resolve) => {
