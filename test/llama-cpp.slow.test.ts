@@ -9,10 +9,14 @@ import {
   type Checkpoint,
   type CheckpointAdapter,
   type CheckpointTensor,
+  graphOf,
+  mergePart,
   openCheckpoint,
   saveGguf,
   saveGgufAdapters,
 } from '@murmuration/checkpoints';
+import { runGraph, tokensTensor } from '../packages/checkpoints/test/graphs/run-graph.ts';
+import { withTrainedPart } from '../packages/checkpoints/test/parts/trained-part.ts';
 import { folderOf, readFixture, temporaryFolder } from '../packages/checkpoints/test/setting.ts';
 import { runMurmur } from '../packages/cli/test/murmur-process.ts';
 import { condaPackage } from '../scripts/conda-package.ts';
@@ -20,12 +24,13 @@ import { startLlamaServer } from './llama-server.ts';
 
 const { bin, skip } = condaPackage('llama.cpp');
 
-/** Of each token, after a fixed prompt. */
+const prompt = [70, 101, 45, 200, 99, 120, 77, 64];
+
+/** Of each token, after the prompt. */
 async function logProbabilities(model: string, ...more: string[]): Promise<ReadonlyMap<number, number>> {
   const exact = ['--cache-type-k', 'f32', '--cache-type-v', 'f32', '--flash-attn', 'off'];
   const server = await startLlamaServer(bin, model, [...exact, '--threads', '1', ...more]);
   try {
-    const prompt = [70, 101, 45, 200, 99, 120, 77, 64];
     // Only a token that is a whole character has its probabilities in the answer.
     const how = { n_predict: 1, n_probs: 1_000, temperature: 0, grammar: 'root ::= "a"' };
     const [{ top_logprobs: all }] = (await server.post('/completion', { prompt, ...how }))
@@ -116,7 +121,22 @@ describe('llama.cpp', { skip }, () => {
       await assertAdapts(folder, 0.002);
     });
 
-  test('does so with the exports of a run that has trained, in float16', async (t) => {
+  test('computes a trunk with a part as a dense model', async (t) => {
+    const folder = folderOf(t, readFixture('llama'));
+    const path = withTrainedPart(openCheckpoint(folder), 32);
+    await saveGguf(join(folder, 'path.gguf'), mergePart(path), { storage: 'float32' });
+    const logProbabilitiesOf = async (checkpoint: Checkpoint) => {
+      const { logits } = await runGraph(graphOf(checkpoint), { tokens: tokensTensor([prompt]) });
+      const last = logits.slice(-logits.length / prompt.length);
+      const normalizer = Math.log(last.reduce((sum, logit) => sum + Math.exp(logit), 0));
+      return new Map([...last].map((logit, id) => [id, logit - normalizer]));
+    };
+    const theirs = await logProbabilities(join(folder, 'path.gguf'));
+    assert.ok(distance(theirs, await logProbabilitiesOf(openCheckpoint(folder))) > 0.05);
+    assert.ok(distance(theirs, await logProbabilitiesOf(path)) < 1e-3);
+  });
+
+  test('applies the adapters in the exports of a run that has trained, in float16', async (t) => {
     const folder = folderOf(t, readFixture('llama'));
     const store = ['--store', join(temporaryFolder(t), 'run')];
     const sizes = [

@@ -8,6 +8,7 @@ import { architectures } from './graphs/architectures.ts';
 import { buildDecoder, type DecoderUse } from './graphs/build-decoder.ts';
 import { type Decoder, decoderOf } from './graphs/decoder.ts';
 import { type Config, createSettings, ofDecoder } from './graphs/settings.ts';
+import { hasPart } from './part-names.ts';
 import { rememberedIn, rememberSettings } from './remembered.ts';
 
 export function architectureOf(config: Config): Architecture {
@@ -99,7 +100,13 @@ export const continuingGraphOf = (
 
 /**
  * The same for a caller that keeps keys and values in buffers with room for more (`graphs/kept-texts.ts` has inputs and
- * outputs); logits are those of each text's last token. Throws as `graphOf`.
+ * outputs); logits are those of each text's last token. A part's weights are inputs; a model with one also has the input
+ * `predictions` (int64 [1]), the number of last tokens that get logits, by which parts are compared. Throws as `graphOf`.
  */
 export const keepingGraphOf = (checkpoint: Checkpoint, { bits = 32, put }: ContinuingOptions = {}): Model =>
-  buildDecoder(checkpoint, decoderIn(checkpoint), { texts: 'kept', lastOnly: true, bits, put });
+  buildDecoder(checkpoint, decoderIn(checkpoint), {
+    texts: 'kept',
+    lastOnly: hasPart(checkpoint) ? 'counted' : true,
+    bits,
+    put,
+  });

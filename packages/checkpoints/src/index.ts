@@ -45,6 +45,9 @@ export {
 export { adapterInputs } from './graphs/matrices.ts';
 export { lazyGraphOf } from './lazy-graph-of.ts';
 export { type AdapterNames, packedGraphOf } from './packed-graph-of.ts';
+export { hasPart, isPartWeight, partPrefix } from './part-names.ts';
+export { addPart, parametersPerNeuron } from './parts/add-part.ts';
+export { mergePart } from './parts/merge-part.ts';
 export {
   checkpointIn,
   configIn,

@@ -6,6 +6,7 @@ import { type Model, OnnxError, parametersOf } from '@murmuration/onnx';
 import type { Checkpoint, CheckpointAdapter, CheckpointTensor, Origin, Values } from './checkpoint.ts';
 import { asGpt2 } from './fresh-transformer.ts';
 import { isConfig, withTiedHead } from './graphs/settings.ts';
+import { isPartWeight } from './part-names.ts';
 
 /** The metadata key, with JSON. */
 const checkpointKey = 'murmuration.checkpoint';
@@ -93,11 +94,11 @@ const configOf = (remembered: Remembered, weights: Pick<ReadonlySet<string>, 'ha
 
 /**
  * The `config.json` of the checkpoint that a graph was made of, if it trains weights of the checkpoint and no others, such
- * as adapters. Throws like `checkpointIn`.
+ * as adapters or a part. Throws like `checkpointIn`.
  */
 export function configIn(model: Model): Checkpoint['config'] | undefined {
   const remembered = rememberedIn(model);
-  const known = new Set(remembered?.tensors);
+  const known = new Set(remembered?.tensors.filter((name) => !isPartWeight(name)));
   if (!remembered || !parametersOf(model).every(({ name }) => known.has(name))) return undefined;
   const weights = new Set([...model.graph.inputs, ...model.graph.initializers].map(({ name }) => name));
   return configOf(remembered, weights);

@@ -6,10 +6,11 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { readFixture } from '../../../test/tiny-checkpoints.ts';
 import { torchPython } from '../../../test/torch-python.ts';
-import { openCheckpoint, saveFolder } from '../src/index.ts';
+import { graphOf, mergePart, openCheckpoint, saveFolder } from '../src/index.ts';
 import { adapted } from './adapted.ts';
 import { multimodalGemma4 } from './graphs/multimodal-gemma4.ts';
 import { runGraph, tokensTensor } from './graphs/run-graph.ts';
+import { withTrainedPart } from './parts/trained-part.ts';
 import { folderOf, readFixture as readFiles, temporaryFolder } from './setting.ts';
 
 const program = `
@@ -27,7 +28,7 @@ const names = readdirSync(new URL('graphs/fixtures', import.meta.url)).map((file
   file.replace('.json.gz', ''),
 );
 
-test('transformers computes the logits of the fine-tuned model from its folder', {
+test('transformers computes the logits of the fine-tuned model, and of the trunk with a part, from its folder', {
   skip: torchPython.skip,
 }, async (t) => {
   const root = temporaryFolder(t);
@@ -53,11 +54,20 @@ test('transformers computes the logits of the fine-tuned model from its folder',
     })),
   ];
   for (const { name, checkpoint, tokens } of cases) {
-    const { forward, merged } = adapted(checkpoint);
-    mkdirSync(join(root, name));
-    await saveFolder(join(root, name), merged);
-    writeFileSync(join(root, name, 'tokens.json'), JSON.stringify(tokens));
-    expected.set(name, (await runGraph(forward, { tokens: tokensTensor(tokens) })).logits as Float32Array);
+    const path = /^gemma4(-multimodal)?$/.test(name) ? undefined : withTrainedPart(checkpoint);
+    const models = {
+      [name]: adapted(checkpoint),
+      ...(path && { [`${name}-part`]: { forward: graphOf(path), merged: mergePart(path) } }),
+    };
+    for (const [folder, { forward, merged }] of Object.entries(models)) {
+      mkdirSync(join(root, folder));
+      await saveFolder(join(root, folder), merged);
+      writeFileSync(join(root, folder, 'tokens.json'), JSON.stringify(tokens));
+      expected.set(
+        folder,
+        (await runGraph(forward, { tokens: tokensTensor(tokens) })).logits as Float32Array,
+      );
+    }
   }
   execFileSync(torchPython.path, ['-B', '-c', program, root], { stdio: 'pipe' });
   for (const [name, logits] of expected) {

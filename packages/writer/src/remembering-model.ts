@@ -2,7 +2,13 @@
  * A checkpoint as a language model that reads each token once: keys and values of all layers are kept until the texts
  * are finished. At first each text is read alone, in pieces; then all go on together.
  */
-import { adapterInputs, type Checkpoint, contextOf, keepingGraphOf } from '@murmuration/checkpoints';
+import {
+  adapterInputs,
+  type Checkpoint,
+  contextOf,
+  isPartWeight,
+  keepingGraphOf,
+} from '@murmuration/checkpoints';
 import type { Model } from '@murmuration/onnx';
 import {
   createTensor,
@@ -14,6 +20,7 @@ import {
 import { readAtOnceMax } from './defaults.ts';
 import { KeptMemory, type KeptShape } from './kept-memory.ts';
 import { type LanguageModel, type Reading, rowsOf } from './language-model.ts';
+import { logNormalizer } from './token-scorer.ts';
 
 type Tensors = Readonly<Record<string, Tensor>>;
 
@@ -25,17 +32,19 @@ export interface RememberingModelInit {
   readonly usesFiles?: boolean;
 }
 
-/** What is given to the graph with all tokens: the adapters, which change from round to round. */
-function adapterTensors({ adapters = [] }: Checkpoint): Tensors {
-  return Object.fromEntries(
-    adapters.flatMap(({ weight, a, b }) => {
+/** What is given to the graph with all tokens: the adapters or the part, which change from round to round. */
+function adapterTensors({ adapters = [], tensors }: Checkpoint): Tensors {
+  const part = [...tensors].filter(([name]) => isPartWeight(name));
+  return Object.fromEntries([
+    ...part.map(([name, { read, shape }]) => [name, createTensor('float32', read(), shape)]),
+    ...adapters.flatMap(({ weight, a, b }) => {
       const names = adapterInputs(weight);
       return [
         [names.a, createTensor('float32', a.read(), a.shape)],
         [names.b, createTensor('float32', b.read(), b.shape)],
       ];
     }),
-  );
+  ]);
 }
 
 /** What the graph keeps of each text. */
@@ -88,6 +97,14 @@ class RememberedTexts implements Reading {
     return logits;
   }
 
+  /** The logits after each token of one new text. The graph must have the input `predictions`. */
+  async readAll(text: readonly number[]): Promise<readonly Float32Array[]> {
+    const { parts, context } = this.#model;
+    const memory = new KeptMemory({ parts, texts: 1 }, context);
+    memory.reserve(text.length);
+    return rowsOf(await this.#run([text], memory, 0, text.length), text.length);
+  }
+
   async #readAlone(text: readonly number[], at: number, memory: KeptMemory): Promise<Float32Array> {
     let logits = new Float32Array();
     for (let from = 0; from < text.length; from += readAtOnceMax) {
@@ -102,6 +119,7 @@ class RememberedTexts implements Reading {
     tokens: readonly (readonly number[])[],
     memory: KeptMemory,
     alone?: number,
+    predictions = 1,
   ): Promise<Float32Array<ArrayBuffer>> {
     const { session, vocabulary, inputs } = this.#model;
     const before = alone === undefined ? this.#lengths : [this.#lengths[alone] ?? 0];
@@ -109,7 +127,7 @@ class RememberedTexts implements Reading {
     const lengths = before.map((length) => length + added);
     const shape = [tokens.length, added];
     const positions = before.flatMap((length) => Array.from({ length: added }, (_, at) => length + at));
-    const logits = new Float32Array(tokens.length * vocabulary);
+    const logits = new Float32Array(tokens.length * predictions * vocabulary);
     const buffers = memory.buffersOf(alone).map(({ name, shape: sizes, values }) => ({
       name,
       tensor: createTensor('float32', values, sizes),
@@ -123,11 +141,12 @@ class RememberedTexts implements Reading {
         [tokens.length],
       ),
       total: createTensor('int32', Int32Array.of(Math.max(...lengths)), []),
+      predictions: createTensor('int64', BigInt64Array.of(BigInt(predictions)), [1]),
       ...Object.fromEntries(buffers.map(({ name, tensor }) => [`past.${name}`, tensor])),
       ...this.#adapters,
     };
     await session.run(Object.fromEntries(Object.entries(feeds).filter(([name]) => inputs.has(name))), {
-      logits: createTensor('float32', logits, [tokens.length, 1, vocabulary]),
+      logits: createTensor('float32', logits, [tokens.length, predictions, vocabulary]),
       ...Object.fromEntries(buffers.map(({ name, tensor }) => [`present.${name}`, tensor])),
     });
     if (alone === undefined) this.#lengths = lengths;
@@ -140,6 +159,8 @@ class RememberedTexts implements Reading {
 export interface RememberingModel extends LanguageModel {
   /** Texts that are begun from now on are read with these. */
   adapt(checkpoint: Checkpoint): void;
+  /** Of a model with a part: the mean loss on a short text, in nats, with the part of this checkpoint. */
+  lossOf?(tokens: readonly number[], checkpoint: Checkpoint): Promise<number>;
 }
 
 async function load(
@@ -169,7 +190,15 @@ export async function createRememberingModel(
     inputs: new Set(model.graph.inputs.map(({ name }) => name)),
   };
   let adapters = adapterTensors(checkpoint);
+  async function lossOf(tokens: readonly number[], other: Checkpoint): Promise<number> {
+    const rows = await new RememberedTexts(opened, adapterTensors(other)).readAll(tokens.slice(0, -1));
+    const losses = rows.map(
+      (logits, at) => logNormalizer(logits) - (logits[tokens[at + 1] as number] as number),
+    );
+    return losses.reduce((sum, loss) => sum + loss, 0) / losses.length;
+  }
   return {
+    ...(opened.inputs.has('predictions') && { lossOf }),
     context: opened.context,
     begin: () => new RememberedTexts(opened, adapters),
     adapt(newer) {

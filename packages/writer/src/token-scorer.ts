@@ -4,7 +4,7 @@ import type { ScoredToken } from './writer.ts';
 import { WrittenText } from './written-text.ts';
 
 /** log ∑ exp(logit). Throws `WriterError` `not-finite`. */
-function logNormalizer(logits: Float32Array): number {
+export function logNormalizer(logits: Float32Array): number {
   let highest = Number.NEGATIVE_INFINITY;
   for (const logit of logits) highest = Math.max(highest, logit);
   if (!Number.isFinite(highest))

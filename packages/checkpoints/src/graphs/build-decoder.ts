@@ -11,7 +11,7 @@ import { createDecoderGraph, type DecoderGraph } from './decoder-graph.ts';
 import { keptTexts } from './kept-texts.ts';
 import { layerEmbeddings, withLayerEmbedding } from './layer-embeddings.ts';
 import { linearAttention } from './linear-attention.ts';
-import { plainMatrices, withAdapters } from './matrices.ts';
+import { plainMatrices, withAdapters, withPartAsInputs } from './matrices.ts';
 import { nibbleMatrices } from './nibble-matrices.ts';
 import { packedTexts } from './packed-texts.ts';
 import { perceptron } from './perceptron.ts';
@@ -113,8 +113,8 @@ export interface DecoderUse {
    * tokens in one row.
    */
   readonly texts: 'whole' | 'continued' | 'kept' | { readonly packed: number };
-  /** Logits of the last token of each text alone. */
-  readonly lastOnly: boolean;
+  /** Logits of the last token of each text alone; `counted`: of as many last ones as the input `predictions` says. */
+  readonly lastOnly: boolean | 'counted';
   /** Bits of each value in matrices. With 4, those that are not stored so have 8. */
   readonly bits: 4 | 8 | 32;
   /** Gets each weight as soon as it is made, and returns the initializer that stands for it. */
@@ -126,6 +126,36 @@ const matricesOf = { 4: nibbleMatrices, 8: byteMatrices, 32: plainMatrices } as 
 /** The last token's row of each text: [batch·tokens, width] → [batch, width]. */
 function lastRows({ graph, byText, decoder }: DecoderGraph, x: string): string {
   return graph.node('Gather', [byText(x, [decoder.width]), graph.int64(-1)], { axis: int(1) }, 'last');
+}
+
+/** The last rows of each text, by the input `predictions` (int64 [1]): [batch·tokens, width] → [batch·predictions, width]. */
+function countedRows({ graph, byText, decoder, span }: DecoderGraph, x: string): string {
+  const from = graph.node('Sub', [span.length, graph.input('predictions', 'int64', [1])]);
+  const rows = graph.node('Slice', [byText(x, [decoder.width]), from, span.length, graph.int64s([1])]);
+  return graph.node('Reshape', [rows, graph.int64s([-1, decoder.width])], {}, 'last');
+}
+
+/** The rows that get logits, the way back to [batch, rows, vocabulary], and how many rows a text has then. */
+function predictionOf(
+  building: DecoderGraph,
+  lastOnly: DecoderUse['lastOnly'],
+  vocabulary: number,
+): { rows(x: string): string; byText(scores: string): string; readonly count?: number | string } {
+  const { graph, span } = building;
+  const unsqueezed = (axis: number) => (scores: string) =>
+    graph.node('Unsqueeze', [scores, graph.int64s([axis])]);
+  if (lastOnly === 'counted') {
+    const shape = (): string =>
+      graph.node('Concat', [span.batch, graph.int64s([-1, vocabulary])], { axis: int(0) });
+    return {
+      rows: (x) => countedRows(building, x),
+      byText: (scores) => graph.node('Reshape', [scores, shape()]),
+      count: 'predictions',
+    };
+  }
+  if (lastOnly) return { rows: (x) => lastRows(building, x), byText: unsqueezed(1), count: 1 };
+  if (span.predicting) return { rows: (x) => x, byText: unsqueezed(0), count: 'predictions' };
+  return { rows: (x) => x, byText: (scores) => building.byText(scores, [vocabulary]) };
 }
 
 /**
@@ -143,7 +173,8 @@ export function buildDecoder(
   const { width, architecture, layers, logitMax } = decoder;
   const { positions, layers: layersName, norm } = architecture.weights;
   const stored = matricesOf[bits]({ graph: storing, weights });
-  const matrices = withAdapters(stored, graph, checkpoint.adapters);
+  const own = texts === 'kept' ? withPartAsInputs(stored, { graph, weights }) : stored;
+  const matrices = withAdapters(own, graph, checkpoint.adapters);
   const building = createDecoderGraph({
     graph,
     weights,
@@ -161,19 +192,16 @@ export function buildDecoder(
       withLayer(building, stream, `${root}${layersName}.${index}.`, index, embeddings[index]),
     first,
   );
-  const read = lastOnly ? lastRows(building, last) : last;
+  const prediction = predictionOf(building, lastOnly, vocabulary);
+  const read = prediction.rows(last);
   const normed = building.times(building.norm(read, `${root}${norm}`, width), decoder.multipliers?.logits);
   const scores = matrices.product(normed, head, { from: width, to: vocabulary, inputsFirst: false }, {});
-  const { predicting } = building.span;
-  const byToken =
-    lastOnly || predicting
-      ? graph.node('Unsqueeze', [scores, graph.int64s([lastOnly ? 1 : 0])])
-      : building.byText(scores, [vocabulary]);
+  const byToken = prediction.byText(scores);
   const logits = logitMax === undefined ? byToken : capped(building, byToken, logitMax);
   const [rows = 'batch', columns = 'context'] = graph.graph().inputs[0]?.shape ?? [];
   graph.output(graph.node('Identity', [logits], {}, 'logits'), 'float32', [
     rows,
-    lastOnly ? 1 : predicting ? 'predictions' : columns,
+    prediction.count ?? columns,
     vocabulary,
   ]);
   checkLeft(decoder, weights);

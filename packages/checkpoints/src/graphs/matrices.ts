@@ -1,6 +1,7 @@
 /** How a graph holds the matrices of a checkpoint: as they are, or on fewer bits, with adapters beside them. */
 import { float, type GraphBuilder, int } from '@murmuration/onnx';
 import type { Checkpoint, CheckpointAdapter } from '../checkpoint.ts';
+import { isPartWeight } from '../part-names.ts';
 import type { Weights } from './weights.ts';
 
 /** Sizes of a matrix that is multiplied by, and how it lies. */
@@ -32,6 +33,19 @@ export const plainMatrices = ({ graph, weights }: MatricesInit): Matrices => ({
   },
   rows: (table, shape, tokens) => graph.node('Gather', [weights.take(table, shape), tokens]),
 });
+
+/** A part's weights stay float32 and are inputs under their own names, so that another part needs no new graph. */
+export function withPartAsInputs(matrices: Matrices, { graph, weights }: MatricesInit): Matrices {
+  function take(name: string, shape: readonly number[]): string {
+    weights.claim(name, shape);
+    return graph.input(name, 'float32', shape);
+  }
+  const fed = plainMatrices({ graph, weights: { ...weights, take } });
+  return {
+    rows: matrices.rows,
+    product: (x, weight, ...rest) => (isPartWeight(weight) ? fed : matrices).product(x, weight, ...rest),
+  };
+}
 
 /** What an adapter of a weight is fed by. */
 export const adapterInputs = (weight: string): { readonly a: string; readonly b: string } => ({

@@ -1,24 +1,31 @@
 import { int } from '@murmuration/onnx';
+import { partPrefix } from '../part-names.ts';
 import type { DecoderGraph } from './decoder-graph.ts';
 
-/** The perceptron of one layer: down(activation(up(x))), or down(activation(gate(x))·up(x)). */
+/** The perceptron of one layer: down(activation(up(x))), or down(activation(gate(x))·up(x)). A part adds its own. */
 export function perceptron(building: DecoderGraph, x: string, layer: string): string {
-  const { graph, decoder, linear } = building;
-  const { width, innerWidth, architecture } = decoder;
+  const { graph, decoder, weights, linear } = building;
+  const { width, architecture } = decoder;
   const activated = (value: string): string => decoder.activation(building, value, layer);
   const { gate, joinedGate, up, down } = architecture.weights.perceptron;
-  const inner = (): string => {
+  const inner = (prefix: string, neurons: number): string => {
     if (joinedGate) {
-      const both = linear(x, `${layer}${up}`, [width, 2 * innerWidth]);
-      const sizes = graph.int64s([innerWidth, innerWidth]);
+      const both = linear(x, `${prefix}${up}`, [width, 2 * neurons]);
+      const sizes = graph.int64s([neurons, neurons]);
       const [first = '', second = ''] = graph.nodes('Split', [both, sizes], ['gate', 'up'], {
         axis: int(-1),
       });
       return graph.node('Mul', [activated(first), second]);
     }
-    const risen = linear(x, `${layer}${up}`, [width, innerWidth]);
+    const risen = linear(x, `${prefix}${up}`, [width, neurons]);
     if (gate === undefined) return activated(risen);
-    return graph.node('Mul', [activated(linear(x, `${layer}${gate}`, [width, innerWidth])), risen]);
+    return graph.node('Mul', [activated(linear(x, `${prefix}${gate}`, [width, neurons])), risen]);
   };
-  return linear(inner(), `${layer}${down}`, [innerWidth, width]);
+  const branch = (prefix: string, neurons: number): string =>
+    linear(inner(prefix, neurons), `${prefix}${down}`, [neurons, width]);
+  const trunk = branch(layer, decoder.innerWidth);
+  const partDown = `${partPrefix}${layer}${down}.weight`;
+  if (!weights.has(partDown)) return trunk;
+  const neurons = weights.shapeOf(partDown)[architecture.weights.inputsFirst ? 0 : 1] ?? 0;
+  return graph.node('Add', [trunk, branch(partPrefix + layer, neurons)]);
 }

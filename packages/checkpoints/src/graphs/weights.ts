@@ -16,6 +16,8 @@ export interface Weights {
   read(name: string, shape: readonly number[]): Float32Array;
   /** The same as 4 bits, if it is stored so. */
   readNibbles(name: string, shape: readonly number[]): NibbleMatrix | undefined;
+  /** Checks a weight and counts it as taken, without reading it. Throws as `take`. */
+  claim(name: string, shape: readonly number[]): void;
   /** Names of the weights that nobody took. */
   left(): readonly string[];
 }
@@ -50,6 +52,7 @@ export function createWeights({ tensors }: Checkpoint, graph: GraphBuilder): Wei
   return {
     has: (name) => tensors.has(name),
     shapeOf: (name) => find(name).shape,
+    claim,
     read,
     readNibbles: (name, shape) => claim(name, shape).readNibbles?.(),
     take(name, shape) {

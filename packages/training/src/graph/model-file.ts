@@ -1,7 +1,7 @@
 import { closeSync, fstatSync, openSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import nodePath, { dirname, type PlatformPath, resolve } from 'node:path';
 import { EngineError } from '@murmuration/base';
-import { graphOf, isCheckpoint, lazyGraphOf, openCheckpoint } from '@murmuration/checkpoints';
+import { addPart, graphOf, isCheckpoint, lazyGraphOf, openCheckpoint } from '@murmuration/checkpoints';
 import { diskError, readInto } from '@murmuration/files';
 import {
   checkExternalLocation,
@@ -71,18 +71,19 @@ export interface ModelWithTokenizer {
 
 /**
  * Reads both; a file or folder that has both is opened once. A checkpoint's matrices stay on disk, as `lazyGraphOf` has
- * them. Throws as `readModelFile` and `readTokenizer`.
+ * them, and `partNeurons` add a part to it. Throws as `readModelFile` and `readTokenizer`.
  */
 export function readModelWithTokenizer(
   path: string,
   choice: TokenizerChoice,
   onProgress?: (share: number) => void,
+  partNeurons?: number,
 ): ModelWithTokenizer {
   if (!isCheckpoint(path)) return { tokenizer: readTokenizer(choice), model: readModelFile(path) };
   const checkpoint = openCheckpoint(path);
   return {
     tokenizer: choice === path ? checkpoint.tokenizer : readTokenizer(choice),
-    model: lazyGraphOf(checkpoint, undefined, onProgress),
+    model: lazyGraphOf(partNeurons ? addPart(checkpoint, partNeurons) : checkpoint, undefined, onProgress),
   };
 }
 
