@@ -276,6 +276,8 @@ const runConfigSchema = z.strictObject({
    * training starts once so many training peers are online. Absent: 1.
    */
   trusted: z.strictObject({ earlyStopping: z.boolean(), minPeers: count.exactOptional() }).exactOptional(),
+  /** The run trains a part of a larger model: the id of the trunk's settings. No rule reads it. */
+  partOf: cid.exactOptional(),
   /** How many founders must sign an invitation. */
   invitationSignatures: z.int().min(1).max(64),
   membership: z.strictObject({
@@ -378,13 +380,14 @@ function problemBetween(run: RunConfig): string | undefined {
     problemOfStatistics(run) ??
     problemOfSpares(run) ??
     problemOfMembership(run) ??
-    problemOfEvaluation(run)
+    problemOfEvaluation(run) ??
+    problemOfPart(run)
   );
 }
 
 /** What decides about the format of a run. */
 type FormatSettings = {
-  readonly [Key in 'spares' | 'privacy' | 'scores' | 'evaluation' | 'trusted']?: unknown;
+  readonly [Key in 'spares' | 'privacy' | 'scores' | 'evaluation' | 'trusted' | 'partOf']?: unknown;
 } & {
   readonly delta?: Partial<RunConfigInput['delta']>;
   readonly data?: RunConfigInput['data'];
@@ -408,10 +411,11 @@ function isLarge({ model, initial, delta }: FormatSettings): boolean {
 
 /** The format that a run is founded with: that of the newest thing in its settings. */
 export function formatFor(settings: FormatSettings): RunConfig['protocol'] {
-  const { spares, privacy, scores, evaluation, trusted, delta, data, initial } = settings;
+  const { spares, privacy, scores, evaluation, trusted, partOf, delta, data, initial } = settings;
   const { rule = 'mean', before, liars, weights } = settings.aggregation ?? {};
   const hasNames = data?.kind === 'table' || (data?.kind === 'arrays' && data.classes !== undefined);
-  if (trusted || delta?.statistics || hasNames || initial?.random || isLarge(settings)) return trustedVersion;
+  if (trusted || partOf || delta?.statistics || hasNames || initial?.random || isLarge(settings))
+    return trustedVersion;
   const isForStrangers = rule !== 'mean' || [before, liars, weights, scores, evaluation].some(Boolean);
   if (isForStrangers) return strangersVersion;
   if (privacy) return claimsVersion;
@@ -466,6 +470,17 @@ function problemOfMembership({ quorum, membership, trusted }: RunConfig): string
 function problemOfEvaluation({ evaluation }: RunConfig): string | undefined {
   const names = evaluation?.sets.map(({ name }) => name) ?? [];
   return new Set(names).size < names.length ? 'evaluation.sets: expected different names' : undefined;
+}
+
+/** A part's name is typed in commands and API requests, by people in any country. */
+export const problemOfPartName = (name: string): string | undefined =>
+  /^[a-z0-9][a-z0-9._-]{0,31}$/.test(name) && name !== 'trunk'
+    ? undefined
+    : 'expected up to 32 lower-case ASCII letters, digits, dots, hyphens and underscores, such as wolof, and not trunk';
+
+function problemOfPart({ partOf, name }: RunConfig): string | undefined {
+  const problem = partOf && problemOfPartName(name);
+  return problem && `name: ${problem}`;
 }
 
 /** The canonical bytes of a run's settings: the blob that a newcomer fetches by the run's id. */

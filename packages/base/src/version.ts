@@ -39,6 +39,6 @@ export const strangersVersion = 5;
 
 /**
  * The format of trusted runs, in which guests count as much as members, and which can stop early; and of
- * runs that share running statistics, name their classes, train on tables or have more than 2 GB of weights.
+ * runs that share running statistics, name their classes, train on tables, train a part of a model or have more than 2 GB of weights.
  */
 export const trustedVersion = 6;

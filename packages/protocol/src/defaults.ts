@@ -341,3 +341,9 @@ export const trustedMembersMax = 7;
 
 /** A peer of a trusted run counts as online for so long after its last statement: two retransmissions may be lost. */
 export const presentMs: number = 3 * rebroadcastMaxMs;
+
+/** Parts of one trunk, withdrawn ones included. */
+export const partsMax = 1_024;
+
+/** An offer's proof grows by about 2 kB with each membership epoch of a small run. */
+export const offerBytesMax: number = 4 * MiB;

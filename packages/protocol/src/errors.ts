@@ -14,6 +14,10 @@ export class ProtocolError extends FactError<
   | 'bad-exclusion'
   /** A release statement is invalid. */
   | 'bad-release'
+  /** The offer of a part is invalid. */
+  | 'bad-offer'
+  /** An edition file is invalid. */
+  | 'bad-edition'
   /** A recovery statement is invalid. */
   | 'bad-opening'
   /** Unused. */

@@ -16,7 +16,13 @@ export type {
   LedgerEntry,
 } from './block.ts';
 export { type ContributionLoss, meanLoss, saidLoss } from './contribution-loss.ts';
-export { endingFormat, releaseTextBytesMax, shareProofBytesMax } from './defaults.ts';
+export {
+  endingFormat,
+  offerBytesMax,
+  partsMax,
+  releaseTextBytesMax,
+  shareProofBytesMax,
+} from './defaults.ts';
 export { ProtocolError } from './errors.ts';
 export {
   type Audit,
@@ -73,6 +79,14 @@ export type {
   VoteKey,
 } from './machine/interface.ts';
 export type { Report } from './machine/report.ts';
+export {
+  type CheckedEdition,
+  checkEdition,
+  editionIdOf,
+  encodeEdition,
+  isEdition,
+} from './parts/edition.ts';
+export { checkOffer, isPartOf, type Offer, signOffer, type Trunk } from './parts/offer.ts';
 export { provisionalEntries } from './recovery/records.ts';
 export { createReplica } from './replica.ts';
 export {

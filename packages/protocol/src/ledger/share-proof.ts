@@ -79,6 +79,15 @@ export interface Share {
   readonly stateRoot: Uint8Array;
 }
 
+/** What the same proof shows of the run's newest state, if it is that of a member. */
+export interface ProvenState extends Pick<Share, 'runId' | 'height' | 'block' | 'stateRoot'> {
+  /** The name of θ. */
+  readonly tensors: Cid;
+  /** Certified tokens of all peers. */
+  readonly tokens: number;
+  readonly members: number;
+}
+
 const tooLong = (what: string, length: number, max: number): ProtocolError =>
   new ProtocolError(`${what}: expected at most ${max}, got ${length}`, { code: 'too-long', length, max });
 
@@ -90,7 +99,7 @@ export function checkShareProof(bytes: Uint8Array, components: AuditComponents):
   if (bytes.length > shareProofBytesMax)
     throw tooLong('share proof: bytes', bytes.length, shareProofBytesMax);
   try {
-    return readShareProof(bytes, components);
+    return readShareProof(bytes, components).share;
   } catch (cause) {
     const isTyped = cause instanceof DigestError || cause instanceof RunConfigError;
     if (!isTyped && !(cause instanceof ProtocolError && cause.code !== 'unknown-version')) throw cause;
@@ -102,11 +111,22 @@ export function checkShareProof(bytes: Uint8Array, components: AuditComponents):
   }
 }
 
+/** Throws `ProtocolError`, `DigestError` and `RunConfigError`. */
+export function checkStateProof(bytes: Uint8Array, components: AuditComponents): ProvenState {
+  const { share, tensors, peers } = readShareProof(bytes, components);
+  const { runId, height, block, stateRoot, tokensOfAll: tokens, standing } = share;
+  if (standing !== 'member') bad('expected the proof of a member');
+  return { runId, height, block, stateRoot, tensors, tokens, members: peers };
+}
+
 const bad = (problem: string): never => {
   throw new ProtocolError(problem, { code: 'bad-proof' });
 };
 
-function readShareProof(bytes: Uint8Array, components: AuditComponents): Share {
+function readShareProof(
+  bytes: Uint8Array,
+  components: AuditComponents,
+): { readonly share: Share; readonly tensors: Cid; readonly peers: number } {
   const outer = openProof(bytes);
   const run = decodeRunConfig(bytesField(outer, 'run', 1, runBytesMax));
   const runId = runIdOf(run);
@@ -126,13 +146,11 @@ function readShareProof(bytes: Uint8Array, components: AuditComponents): Share {
   const peer = peerField(outer, 'peer');
   const { value: tokensOfAll } = readPart(rules, header, fields, 'tokens', ['tokens']);
   const { part, value } = readPart(rules, header, fields, 'peers', ['members', 'guests']);
-  const own = listOf(value, part === 'members' ? membersMax : guestsKept).find(
-    (entry) => entry.peer === peer,
-  );
-  const tokens = own?.tokens;
+  const peers = listOf(value, part === 'members' ? membersMax : guestsKept);
+  const tokens = peers.find((entry) => entry.peer === peer)?.tokens;
   if (!isCount(tokens) || !isCount(tokensOfAll) || tokens > tokensOfAll)
     return bad(`expected tokens of ${peer} among its ${part}`);
-  return {
+  const share: Share = {
     run,
     runId,
     peer,
@@ -144,6 +162,7 @@ function readShareProof(bytes: Uint8Array, components: AuditComponents): Share {
     epoch: header.epoch,
     stateRoot: header.root,
   };
+  return { share, tensors: header.tensors, peers: peers.length };
 }
 
 /**

@@ -21,8 +21,8 @@ import { shareProofKind, shareProofVersion } from './share-proof.ts';
 export interface ShareProver {
   /** Takes the next entry, from the first one on; says what is wrong with the first that does not follow. */
   take(entry: Uint8Array): LedgerFault | undefined;
-  /** The proof's bytes. Throws `ProtocolError` `no-share` for a peer that the ledger does not know, `too-long`. */
-  prove(peer: PeerId): Uint8Array;
+  /** The proof's bytes; of any member unless one is given. Throws `ProtocolError` `no-share` for a peer that the ledger does not know, `too-long`. */
+  prove(peer?: PeerId): Uint8Array;
 }
 
 /** A part of the state after a block, and the way from it to the block's state root. */
@@ -73,7 +73,7 @@ class LedgerProver implements ShareProver {
     return undefined;
   }
 
-  prove(peer: PeerId): Uint8Array {
+  prove(peer: PeerId = this.#newest?.record.state.members[0]?.peer as PeerId): Uint8Array {
     const { rules } = this.#walk;
     const state = this.#newest?.record.state;
     const isMember = state && memberOf(state, peer) !== undefined;

@@ -12,6 +12,7 @@ type SignedKind =
   | 'ending'
   | 'exclusion'
   | 'release'
+  | 'offer'
   | 'nickname'
   | 'opening'
   | 'leave'
