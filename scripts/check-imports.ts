@@ -59,6 +59,7 @@ const rules: Readonly<Record<string, Rule>> = {
   trainer: { layer: 2, doors: ['node:child_process', 'node:net', 'node:fs', 'node:os'] },
   checkpoints: { layer: 3, doors: ['node:fs'] },
   parameters: { layer: 3, doors: pure },
+  parts: { layer: 4, doors: [] },
   hub: { layer: 4, doors: ['node:fs', 'node:crypto', 'node:os'] },
   evaluations: { layer: 5, doors: [] },
   data: { layer: 5, doors: [], isFormer: true },

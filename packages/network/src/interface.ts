@@ -98,6 +98,8 @@ export interface Network {
   neighbours(): Neighbour[];
   /** Multiaddrs of peers of this run, for the next life. */
   knownAddresses(): string[];
+  /** Dials these multiaddrs as it does `knownAddresses`; what is no multiaddr is ignored. */
+  dialKnown?(addresses: readonly string[]): void;
   /**
    * Gossip to the run's topic, to nobody if nobody is connected; own messages do not come back. Rejects with
    * `NetworkError` `too-long` above 16 KiB.

@@ -184,7 +184,7 @@ class RunNetwork implements Network {
       await this.#node.handle(noticeProtocol, createHandler(notices, served), streams);
     }
     this.#redial.keep(init.bootstrap, true);
-    this.#redial.keep(this.#dialable(known), false);
+    this.dialKnown(known);
     this.#discovery.start();
     const mesh = new MeshWatch({
       node: this.#node,
@@ -216,6 +216,10 @@ class RunNetwork implements Network {
     for (const address of newest.map(parseAddress))
       if (isInOurNetwork(address)) this.#surroundings.near.add(address);
     return newest;
+  }
+
+  dialKnown(addresses: readonly string[]): void {
+    this.#redial.keep(this.#dialable(addresses.filter(isAddress)), false);
   }
 
   meet(peer: PeerInfo): void {

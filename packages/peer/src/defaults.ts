@@ -213,3 +213,11 @@ export const listedGuestsMax = 4;
 export const plannedRoundMs: number = 10 * second;
 /** A newcomer replays up to so many rounds after the snapshot, and every peer keeps their deltas. */
 export const snapshotEveryMax = 256;
+
+/** How often a keeper compares its catalog with its neighbours', and a command that waits for them. */
+export const keeperLookMs: number = second;
+export const visitorLookMs = 200;
+
+/** Addresses of a model's keepers that are taken from links, and from the peers of a part; and the length of one. */
+export const modelAddressesMax = 32;
+export const addressLengthMax = 512;

@@ -3,7 +3,6 @@ import {
   type ClassMap,
   computeDefaults,
   dataSettingsOf,
-  decodeRunConfig,
   type EngineError,
   type RunConfig,
 } from '@murmuration/base';
@@ -13,6 +12,7 @@ import { openStore, type Store, StoreError } from '@murmuration/store';
 import { engineInitOf } from './engine-init.ts';
 import { PeerError } from './errors.ts';
 import { blocksAfter, isCertified } from './ledger/blocks-after.ts';
+import { runOrTrunkOf } from './parts/part-state.ts';
 import { savedConfig } from './peer-config.ts';
 import { type KeptState, keptState, type StateChoice } from './releases/kept-state.ts';
 
@@ -33,6 +33,8 @@ interface OfflineOptions extends StateChoice {
   readonly directory: string;
   readonly data?: readonly string[];
   readonly threads?: number;
+  /** The engine writes nothing, so the caller may install other states. */
+  readonly isReader?: boolean;
   /** Replaces the saved one. */
   readonly classMap?: ClassMap | undefined;
 }
@@ -105,7 +107,7 @@ async function toSnapshot(engine: Engine, store: Store, runId: Cid, round: numbe
 }
 
 /** A state that is kept beside the checkpoint. */
-async function toKept(engine: Engine, { path, block, round, tensors }: KeptState): Promise<number> {
+export async function toKept(engine: Engine, { path, block, round, tensors }: KeptState): Promise<number> {
   await engine.install({ path, block, height: round, tensors, own: [] });
   return round;
 }
@@ -118,9 +120,7 @@ async function toKept(engine: Engine, { path, block, round, tensors }: KeptState
 export async function openOffline(options: OfflineOptions): Promise<OfflineRun> {
   const { store, isLocked } = openFolder(options.directory);
   try {
-    const runId = store.runId;
-    const settings = runId && (await store.getBlob(runId));
-    const run = settings && decodeRunConfig(settings);
+    const { run, runId } = (await runOrTrunkOf(store)) ?? {};
     const graph = run && (await store.getBlob(run.model.graph));
     if (!runId || !run || !graph)
       throw new PeerError(`${options.directory} does not belong to a run yet.`, {
@@ -137,9 +137,11 @@ export async function openOffline(options: OfflineOptions): Promise<OfflineRun> 
       niceness: computeDefaults.niceness,
     };
     const init = engineInitOf({ run, runId, graph }, store, config);
+    const { isReader, best, release, modelPart } = options;
+    const isOtherState = isReader || best || release || modelPart !== undefined || !store.runId;
     const engine = await createEngine({
       ...init,
-      isReader: isLocked || options.best || options.release || !isUpToDate(store, runId, init.directory),
+      isReader: isLocked || isOtherState || !isUpToDate(store, runId, init.directory),
       trainedOn: [...data, ...(saved.data ?? [])],
       unit: saved.privacy?.unit,
     });

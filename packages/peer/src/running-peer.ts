@@ -36,6 +36,7 @@ import { LimitsWatch } from './limits/limits-watch.ts';
 import { checkMachineFits } from './limits/machine-fit.ts';
 import type { LimitsChange, PeerLimits } from './limits/peer-limits.ts';
 import { NicknameNotices } from './nicknames/nickname-notices.ts';
+import { OwnKeeper } from './parts/own-keeper.ts';
 import type { Peer } from './peer.ts';
 import { type PeerConfig, trainsWith } from './peer-config.ts';
 import { PolicyWatch } from './policy/policy-watch.ts';
@@ -100,6 +101,7 @@ export class RunningPeer implements Peer {
   readonly #released: ReleaseNotices;
   readonly #nicknames: NicknameNotices;
   readonly #classOrder: ClassOrderCheck;
+  readonly #keeper: OwnKeeper;
   readonly #dials: DialNews;
   readonly #met = new MetPeers();
   readonly #wait = new RoundWaitWatch();
@@ -174,6 +176,12 @@ export class RunningPeer implements Peer {
     });
     this.#admission = new Admission({ allow: config.allow, store, onEvent: this.#onEvent });
     this.#released = new ReleaseNotices({ store, network: () => this.#network, onEvent: this.#onEvent });
+    this.#keeper = new OwnKeeper(config, {
+      store,
+      network: () => this.#network,
+      onEvent: this.#onEvent,
+      onFailure: (error) => this.#fail(error),
+    });
     const heightAtStart = store.lastHeight() ?? 0;
     this.#classOrder = new ClassOrderCheck(
       { self: this.id, sends: trainsWith(config) && !config.privacy && !hasHadPrivacy(store) },
@@ -237,6 +245,7 @@ export class RunningPeer implements Peer {
             this.#admission.notices,
             this.#released.notices,
             this.#classOrder.notices,
+            this.#keeper.notices,
             this.#nicknames.notices,
           ),
           admits: (peer) => this.#admission.admits(peer),
@@ -355,6 +364,7 @@ export class RunningPeer implements Peer {
 
   #limitsChanged(): void {
     this.#network?.limitRates(this.limits());
+    this.#keeper.limitRates(this.limits());
     this.#session?.restChanged();
     this.#statusSavedMs = Number.NEGATIVE_INFINITY;
   }
@@ -401,6 +411,8 @@ export class RunningPeer implements Peer {
     checkAskedPrivacy(run, this.#config);
     this.#tellPrivacy();
     this.#checkInvitation(run);
+    this.#abort.signal.throwIfAborted();
+    await this.#keeper.open(run, this.limits());
     const runId = this.#runId;
     const onWait = (): void => this.#onEvent({ kind: 'waiting', for: 'checkpoint' });
     const base = await fetchBase({ run, runId }, { store: this.#store, network, onWait }, this.#abort.signal);
@@ -574,7 +586,7 @@ export class RunningPeer implements Peer {
     this.#isSaving = false;
     if (this.#session) this.#tellStatus(true);
     this.#saveAddresses();
-    await this.#network?.stop();
+    await Promise.all([this.#network?.stop(), this.#keeper.stop()]);
     this.#nicknames.save();
     if (this.#network) this.#sent.noteTraffic(this.#network.traffic());
     this.#store.close();

@@ -270,6 +270,8 @@ export type PeerEvent =
   | { readonly kind: 'not-evaluated'; readonly round: number; readonly reason: string }
   /** Enough founders have signed the model of `round` as a release. */
   | { readonly kind: 'released'; readonly round: number; readonly by: readonly PeerId[] }
+  /** The peer of a part has entered the network of the model `trunk`, where it listens on `addresses`. */
+  | { readonly kind: 'keeping'; readonly trunk: Cid; readonly addresses: readonly string[] }
   /** Founders withdrew the release of `round`. */
   | { readonly kind: 'withdrawn'; readonly round: number; readonly by: readonly PeerId[] }
   /** The engine (the training process) died and was restarted. */

@@ -151,6 +151,8 @@ export async function fetchRun(
   const files = filesOf(run);
   for (const { part, bytes, bytesMax } of files) checkSize(part, bytes, bytesMax);
   components.onSettings?.(run);
+  if (run.partOf)
+    await readPart({ part: 'run settings', cid: run.partOf, bytes: runConfigBytesMax }, components, signal);
   const graph = await readPart(
     { part: 'model graph', cid: run.model.graph, bytes: run.model.bytes },
     components,

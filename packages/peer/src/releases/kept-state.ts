@@ -1,6 +1,7 @@
 import type { Cid, RunConfig } from '@murmuration/base';
 import type { Store } from '@murmuration/store';
 import { PeerError } from '../errors.ts';
+import { type OfferedState, partState } from '../parts/part-state.ts';
 import { releasesIn } from './stored-releases.ts';
 
 /** Which state of the common model is meant; the newest unless one of these is. */
@@ -9,6 +10,8 @@ export interface StateChoice {
   readonly best?: boolean | undefined;
   /** The newest one that enough founders have released. */
   readonly release?: boolean | undefined;
+  /** Of a model with parts: the offered state of the part with this name, or `trunk` for the trunk alone. */
+  readonly modelPart?: string | undefined;
 }
 
 /** θ after a round, as a file. */
@@ -17,6 +20,8 @@ export interface KeptState {
   readonly block: Cid;
   readonly tensors: Cid;
   readonly path: string;
+  /** Where the state is not of the directory's own run. */
+  readonly offered?: OfferedState['offered'];
 }
 
 function releasedState(store: Store, run: RunConfig): KeptState {
@@ -30,12 +35,14 @@ function releasedState(store: Store, run: RunConfig): KeptState {
   throw new PeerError(`${store.directory}: ${why}`, { code: 'no-release', directory: store.directory });
 }
 
-/** The state that is chosen, unless that is the newest. Throws `PeerError` `no-best`, `no-release`. */
+/** The state that is chosen, unless that is the newest. Throws `PeerError` `no-best`, `no-release`, and `PartsError`. */
 export function keptState(
   store: Store,
   run: RunConfig,
-  { best = false, release = false }: StateChoice,
+  { best = false, release = false, modelPart }: StateChoice,
 ): KeptState | undefined {
+  const offered = modelPart === undefined ? undefined : partState(store, run, modelPart);
+  if (offered) return offered;
   if (release) return releasedState(store, run);
   if (!best) return undefined;
   const state = store.bestState();

@@ -113,6 +113,16 @@ export const leavingKinds = {
     fields: { public: 'bytes' },
     notes: { bytes: 'logged when the file is written, even if it stays on this machine' },
   },
+  offer: {
+    what: 'the offer of a part to the common model, or its withdrawal',
+    hasLines: true,
+    fields: { unrelated: 'run founder number signature', public: 'proof', unprotected: 'loss' },
+    notes: {
+      run: "the part's settings, with its name, which shows what its peers' data are about",
+      proof: "the ids and certified tokens of the part's members",
+      loss: "this peer's validation loss; never sent with --privacy",
+    },
+  },
   backup: {
     what: 'a backup of this peer',
     hasLines: true,
@@ -132,7 +142,7 @@ export const leavingKinds = {
     hasLines: false,
     fields: {
       unrelated: [
-        'protocol nonce name batch quorum founders spares invitationSignatures lateHeights snapshotEvery rounds',
+        'protocol nonce name batch quorum founders spares invitationSignatures lateHeights snapshotEvery rounds partOf',
         within('model', 'graph bytes frozen.tensors frozen.values frozen.bytes'),
         within('data', 'kind context tokenizer'),
         within('data.tokenizer', 'file bytes vocabulary begin end chat'),
@@ -270,15 +280,17 @@ export const leavingKinds = {
     fields: { unrelated: 'bytes run from count opening state' },
   },
   notice: {
-    what: "founders' exclusions and releases, peers' nicknames, and a hash of class names",
+    what: "founders' exclusions and releases, peers' nicknames, a hash of class names, and lists of parts and their keepers",
     hasLines: false,
     fields: {
-      unrelated: `run refused ${within('notices', 'run founder peer state number signature reviewed note nickname')}`,
+      unrelated: `run refused ${within('notices', 'run founder peer state number signature reviewed note nickname keepers offers stays')}`,
       public: within('notices', 'height block tensors values'),
-      unprotected: 'notices.classOrder',
+      unprotected: 'notices.classOrder notices.holds',
     },
     notes: {
       'notices.nickname': "the text of --nickname, and other peers' nicknames; there is no default",
+      'notices.holds':
+        'the parts whose weights this directory has, which shows what its owner trains or uses',
       'notices.classOrder':
         'a hash of the image labels, from which common names can be guessed; only in runs without class names, and never with --privacy',
     },

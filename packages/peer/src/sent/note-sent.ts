@@ -48,9 +48,10 @@ export class SentNotes {
   }
 
   /** The run's settings have come: they name its files. */
-  open(runId: Cid, { model, initial, data }: RunConfig): void {
+  open(runId: Cid, { model, initial, data, partOf }: RunConfig): void {
     const files: [string | undefined, LeavingKind][] = [
       [runId, 'settings'],
+      [partOf, 'settings'],
       [model.graph, 'graph'],
       [initial.tensors, 'weights'],
       [model.frozen?.tensors, 'weights'],

@@ -1,0 +1,20 @@
+/** A part's run has the trunk's model, which is in the store already, and training settings of its own. */
+import { encodeRunConfig, formatFor, parseRunConfig, runIdOf } from '@murmuration/base';
+import type { Trunk } from '@murmuration/protocol';
+import { draftRun, type RunDraft, type RunOptions } from '../create-run.ts';
+
+/** `options.model` has the trunk's graph and tokenizer, and no weights. Throws `RunConfigError`. */
+export function draftPartRun(trunk: Trunk, options: RunOptions): RunDraft {
+  const { model, initial } = trunk.run;
+  const draft = draftRun(options);
+  const settings = { ...draft.run, model, initial, partOf: trunk.runId };
+  const run = parseRunConfig({ ...settings, protocol: formatFor(settings) });
+  const runId = runIdOf(run);
+  const blobs = new Map(
+    [...draft.blobs].filter(([cid]) => cid !== draft.runId && cid !== draft.run.model.graph),
+  );
+  blobs
+    .set(runId, encodeRunConfig(run))
+    .set(model.graph, draft.blobs.get(draft.run.model.graph) as Uint8Array);
+  return { run, runId, blobs, storeWeights: async () => ({ run, runId, blobs }) };
+}
