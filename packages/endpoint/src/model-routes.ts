@@ -4,7 +4,7 @@ import { createEventStream, Refusal, type Route, readJson, sendJson } from '@mur
 import { type AnswerForm, chatForm, completionForm } from './answers/answer-form.ts';
 import type { Answered } from './answers/answer-order.ts';
 import { answerOrder } from './answers/answer-order.ts';
-import { checkName } from './answers/model-name.ts';
+import { checkName, namesOf } from './answers/model-name.ts';
 import { createStreamedReply } from './answers/streamed-reply.ts';
 import { createWaitingLine } from './answers/waiting-line.ts';
 import { createWholeReply } from './answers/whole-reply.ts';
@@ -28,8 +28,8 @@ export async function createModelRoutes(
   const line = createWaitingLine();
   const { tokenizer, writer } = await model.newest();
   const { context } = writer;
+  const names = (): readonly string[] => namesOf(name, model.parts?.());
   const entry = {
-    id: name,
     object: 'model',
     created: Math.floor(Date.now() / 1_000),
     owned_by: 'murmuration',
@@ -52,7 +52,7 @@ export async function createModelRoutes(
     ): Route['handle'] =>
     async ({ request, response, signal }) => {
       const order = read(await readJson(request), tokenizer, context);
-      checkName(order.model, name);
+      checkName(order.model, names());
       checkLength(order);
       const reply = order.streams
         ? createStreamedReply(createEventStream(response), form, order)
@@ -69,14 +69,15 @@ export async function createModelRoutes(
     {
       method: 'GET',
       path: '/v1/models',
-      handle: ({ response }) => sendJson(response, 200, { object: 'list', data: [entry] }),
+      handle: ({ response }) =>
+        sendJson(response, 200, { object: 'list', data: names().map((id) => ({ id, ...entry })) }),
     },
     {
       method: 'GET',
       path: '/v1/models/',
       handle({ response, rest }) {
-        checkName(rest, name);
-        sendJson(response, 200, { ...entry, id: rest });
+        checkName(rest, names());
+        sendJson(response, 200, { id: rest, ...entry });
       },
     },
     { method: 'POST', path: '/v1/chat/completions', handle: answering(readChatRequest, chatForm) },

@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import type { ModelNow, NewestModel } from '../newest-model.ts';
 import type { Order } from '../requests/order.ts';
-import { checkName, fullNameOf } from './model-name.ts';
+import { checkName, fullNameOf, namesOf, partIn } from './model-name.ts';
 import type { AnswerHead, Reply, Usage } from './reply.ts';
 import type { WaitingLine } from './waiting-line.ts';
 import { writeChoices } from './write-choices.ts';
@@ -15,7 +15,7 @@ export interface AnswerComponents {
 }
 
 export interface Answered extends Usage {
-  /** With its round. */
+  /** With its part and its round. */
   readonly model: string;
   /** Of the text that it wrote, and 8 for each log probability. */
   readonly bytes: number;
@@ -35,8 +35,8 @@ export const answerOrder = (
   { prefix, reply, signal }: { readonly prefix: string; readonly reply: Reply; readonly signal: AbortSignal },
 ): Promise<Answered> =>
   line.enter(async () => {
-    const now = await model.newest();
-    checkName(order.model, name, now);
+    const now = await model.newest({ part: partIn(order.model, name), text: order.text });
+    checkName(order.model, namesOf(name, model.parts?.()), now);
     const head = headOf(prefix, name, now);
     reply.begin(head);
     let logprobs = 0;

@@ -65,6 +65,7 @@ export function readChatRequest(request: unknown, tokenizer: Tokenizer, context:
   const names = tools.map((each) => each.function.name);
   return {
     ...samplingOf(fields),
+    text: turns.flatMap(({ role, content }) => (role === 'user' ? [content] : [])).join('\n'),
     ...choicesOf([{ prompt, echo: '' }], fields.n ?? 1),
     tokensMax: fields.max_completion_tokens ?? fields.max_tokens ?? undefined,
     logprobs: logprobsOf(fields),

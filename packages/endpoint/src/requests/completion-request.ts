@@ -58,8 +58,10 @@ export function readCompletionRequest(request: unknown, tokenizer: Tokenizer): O
     prompt: promptOf(tokenizer, text),
     echo: !fields.echo ? '' : typeof text === 'string' ? text : tokenizer.decode(text),
   }));
+  const [first = ''] = texts;
   return {
     ...samplingOf(fields),
+    text: typeof first === 'string' ? first : tokenizer.decode(first),
     ...choicesOf(sources, count),
     tokensMax: fields.max_tokens ?? completionTokensDefault,
     logprobs:

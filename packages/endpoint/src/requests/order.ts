@@ -11,6 +11,8 @@ export interface OfferedTools {
 export interface Order {
   /** As the request names it; absent: whatever there is. */
   readonly model: string | undefined;
+  /** What the client wrote, without any template: it chooses the part of a model that has parts. */
+  readonly text: string;
   /** One for each choice, those of the same text one after the other. */
   readonly prompts: readonly Prompt[];
   /** What stands before each choice, for clients that want their text back. */

@@ -44,7 +44,7 @@ const samplingSchema = z.object(samplingFields);
 
 export function samplingOf(
   request: z.infer<typeof samplingSchema>,
-): Omit<Order, 'prompts' | 'echoes' | 'promptTokens' | 'tokensMax' | 'logprobs' | 'tools'> {
+): Omit<Order, 'prompts' | 'echoes' | 'promptTokens' | 'tokensMax' | 'logprobs' | 'tools' | 'text'> {
   const { model, temperature, top_p, seed, stop, stream, stream_options } = request;
   return {
     model: model ?? undefined,
