@@ -64,6 +64,14 @@ export {
 export { type Spare, spareIn } from './govern/spare-key.ts';
 export type { WayOn } from './govern/way-on.ts';
 
+// Parts: a model of a frozen trunk and parts, each of which is a run of its own.
+
+export type { EditionReport, PartReport } from './parts/edition-report.ts';
+export type { KeepOptions, RunningKeeper } from './parts/keep-parts.ts';
+export type { ListedEdition, ListOptions } from './parts/list-parts.ts';
+export type { Offered, OfferOptions } from './parts/offer-part.ts';
+export { type PartOperations, partOperations } from './parts/open-parts.ts';
+
 // Join: links to a run, and connection diagnostics.
 
 export { checkpointLink } from './join/checkpoint-link.ts';
@@ -118,7 +126,7 @@ export type {
   StateEvaluation,
 } from './audit/evaluations-of.ts';
 export { type DeltaTensor, type OpenedDelta, type OpenedThing, openSent } from './audit/open-sent.ts';
-export { checkProofFile, type ProvenShare, writeProofFile } from './audit/proof-file.ts';
+export { checkEditionFile, checkProofFile, type ProvenShare, writeProofFile } from './audit/proof-file.ts';
 export { type ProveOptions, proveShare } from './audit/prove-share.ts';
 export { type Log, type LogOptions, type LogRound, readLog } from './audit/read-log.ts';
 export { readSent, type SentOptions, type SentReport } from './audit/read-sent.ts';
@@ -138,7 +146,13 @@ export { type SavedModel, type SaveModelOptions, saveModel } from './use/export/
 export { hasLocalStatistics } from './use/local-statistics.ts';
 export { metricsInWords } from './use/metrics-in-words.ts';
 export type { ChosenSet, SetLimit } from './use/named-sets.ts';
-export type { ModelPlace, NewestModel, NewestModelOptions, ReadyModel } from './use/newest-model.ts';
+export type {
+  ModelPlace,
+  NewestModel,
+  NewestModelOptions,
+  PartWish,
+  ReadyModel,
+} from './use/newest-model.ts';
 export { openCommonModel, openNewestModel } from './use/open-model.ts';
 export {
   type EvaluatedData,
@@ -147,5 +161,6 @@ export {
   evaluate,
   type GenerateOptions,
   generate,
+  generateWith,
 } from './use/use-model.ts';
 export { evaluateSets, setsToFoundWith } from './use/use-sets.ts';

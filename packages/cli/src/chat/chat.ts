@@ -5,6 +5,7 @@ import type { NewestModel, ReadyModel } from '@murmuration/run';
 import type { Prompt, Written } from '@murmuration/writer';
 import { createFlowingText } from '../terminal/flowing-text.ts';
 import type { LiveOutput } from '../terminal/live-view.ts';
+import { partInWords } from '../words/part-in-words.ts';
 import { createTalk } from './talk.ts';
 import type { Turns } from './turns.ts';
 
@@ -28,14 +29,20 @@ const help = [
   'Ctrl-C stops an answer. Press it twice to end the chat.',
 ];
 
-export const modelInWords = (name: string, { round }: Pick<ReadyModel, 'round'>): string =>
-  round === undefined ? name : `${name}, round ${round}`;
+export const modelInWords = (name: string, { part, round }: Pick<ReadyModel, 'part' | 'round'>): string =>
+  part !== undefined
+    ? `${name}, ${partInWords({ part, round })}`
+    : round === undefined
+      ? name
+      : `${name}, round ${round}`;
 
 /** Throws what the model and its writer throw; where somebody types, an error of one turn is only told. */
 export async function chat({ model, turns, system, temperature, output, note }: ChatInit): Promise<void> {
   const answers = createFlowingText(output);
   let now = await model.newest();
   let talk = createTalk(now, system);
+  /** What the user has written in this conversation, by which a model with parts chooses one. */
+  let asked = '';
 
   /** Returns what was written unless it was stopped. */
   async function write(
@@ -53,9 +60,13 @@ export async function chat({ model, turns, system, temperature, output, note }: 
   }
 
   async function answer(text: string, signal: AbortSignal): Promise<void> {
-    const { round } = now;
-    now = await model.newest();
-    if (now.round !== round) note(`round ${now.round}`);
+    const [before, isFirst] = [now, asked === ''];
+    asked = `${asked}\n${text}`.trim();
+    now = await model.newest({ text: asked });
+    const { part, round } = now;
+    const isOther = round !== before.round || part !== before.part;
+    if (part !== undefined && (isFirst || isOther)) note(partInWords({ part, round }));
+    else if (isOther) note(`round ${round}`);
     const { prompt, forgotten } = talk.ask(text);
     if (forgotten > 0) note(`the context is full: dropped the first ${forgotten} turns`);
     let said = '';
@@ -79,6 +90,7 @@ export async function chat({ model, turns, system, temperature, output, note }: 
       '/new',
       () => {
         talk = createTalk(now, system);
+        asked = '';
         note('new conversation');
       },
     ],

@@ -23,9 +23,10 @@ async function talk({ system, temperature, once, ...options }: ChatOptions): Pro
   const { createTypedTurns } = await import('../chat/typed-turns.ts');
   const model = await openModel(options);
   const isTyped = once === undefined && process.stdin.isTTY && process.stdout.isTTY;
+  const parts = model.parts && `${model.name}, with the parts ${model.parts().join(', ')}`;
   if (isTyped)
     note(
-      `${modelInWords(model.name, await model.newest())}. Ctrl-C stops an answer; /help lists the commands.`,
+      `${parts ?? modelInWords(model.name, await model.newest())}. Ctrl-C stops an answer; /help lists the commands.`,
     );
   const turns = isTyped
     ? createTypedTurns()

@@ -6,6 +6,7 @@ import {
   evaluate,
   evaluateSets,
   limitInWords,
+  partOperations,
   type SetProgress,
   valueInWords,
 } from '@murmuration/run';
@@ -14,8 +15,9 @@ import { CliError } from '../errors.ts';
 import { metricsParagraphs } from '../terminal/metrics-view.ts';
 import { formatTable } from '../terminal/table.ts';
 import { printable } from '../terminal/text-width.ts';
-import { createTimedLine } from '../terminal/timed-line.ts';
+import { createTimedLine, type TimedLine } from '../terminal/timed-line.ts';
 import { counted } from '../words/format.ts';
+import { partInWords } from '../words/part-in-words.ts';
 import {
   collect,
   type DataOptions,
@@ -27,6 +29,7 @@ import {
   withStore,
   withTextOptions,
 } from './options.ts';
+import { partOption } from './part-option.ts';
 import { resolveModel } from './resolve-model.ts';
 import { warnOfStatistics } from './warn-of-statistics.ts';
 
@@ -35,6 +38,7 @@ interface EvalOptions extends TextSettings, Pick<DataOptions, 'mapClass'> {
   readonly json: boolean;
   readonly model?: string;
   readonly best: boolean;
+  readonly part?: string;
   readonly data?: string[];
   readonly evaluation?: string[];
   readonly all?: boolean;
@@ -78,6 +82,77 @@ function setTable(results: readonly EvaluatedSet[]): string {
 const progressInWords = ({ name, number, count, share }: SetProgress): string =>
   `evaluating ${printable(name)}, set ${number} of ${count}${share > 0 ? `, ${Math.floor(100 * share)} % done` : ''}`;
 
+/** In a model with parts, the one for each of the data; nothing for any other model. */
+async function partsFor(options: EvalOptions, line: TimedLine): Promise<readonly string[]> {
+  const { store: directory, model, best, part, data = [], threads } = options;
+  if (model || best) return [];
+  const { chooseParts, downloadPart, hasParts } = await partOperations();
+  const onDownload = (what: string, share: number): void =>
+    line.show(`downloading ${what}, ${Math.floor(100 * share)} %`);
+  if (part !== undefined)
+    return downloadPart({ directory, onDownload }, part).then(() => data.map(() => part));
+  if (data.length === 0 || !(await hasParts(directory))) return [];
+  const onPart = (name: string): void => line.show(`trying ${partInWords({ part: name })}`);
+  return chooseParts({ ...textSettingsOf(options), directory, data, threads, onDownload, onPart }).finally(
+    () => line.show('evaluating'),
+  );
+}
+
+async function runEval(options: EvalOptions): Promise<void> {
+  const {
+    store,
+    json,
+    model,
+    best,
+    data,
+    evaluation,
+    all,
+    heldOut,
+    threads,
+    part: modelPart,
+    ...how
+  } = options;
+  if (model && !data && !evaluation)
+    throw new CliError('--model requires --data or --evaluation.', { code: 'bad-option' });
+  const part: EvaluateOptions['part'] = all ? 'all' : heldOut ? 'held-out' : undefined;
+  const place = model
+    ? { file: (await resolveModel(model, { kind: 'evaluation' })).path }
+    : { directory: store, best, modelPart, threads, classMap: dataSettingsIn(how).classMap };
+  if (!model) await warnOfStatistics(store);
+  const line = createTimedLine('evaluating');
+  const tell = (result: unknown): void => line.giveWay(() => console.log(JSON.stringify(result)));
+  const measure = (
+    paths: readonly string[],
+    chosen: { readonly modelPart?: string } = {},
+  ): Promise<unknown> =>
+    evaluate(
+      { ...place, ...chosen, data: paths, ...textSettingsOf(how), ...(part && { part }) },
+      (result) => {
+        if (json) return tell({ ...result, ...chosen });
+        const by = chosen.modelPart === undefined ? '' : `, with ${partInWords({ part: chosen.modelPart })}`;
+        line.giveWay(() => console.log([inWords(result) + by, ...metricsParagraphs(result)].join('\n\n')));
+      },
+    );
+  try {
+    const parts = await partsFor(options, line);
+    for (const [index, name] of parts.entries())
+      await measure(data?.slice(index, index + 1) ?? [], { modelPart: name });
+    if (data && parts.length === 0) await measure(data);
+    if (data && !evaluation) return;
+    const sets = await evaluateSets(
+      {
+        ...place,
+        ...(evaluation && { sets: evaluation }),
+        onProgress: (progress) => line.show(progressInWords(progress)),
+      },
+      json ? tell : undefined,
+    );
+    if (!json) line.giveWay(() => console.log(setTable(sets)));
+  } finally {
+    line.close();
+  }
+}
+
 export function addEval(program: Command): void {
   const command = withJson(withBest(withStore(program.command('eval'))))
     .summary('evaluate the model on data, benchmarks or prompt tests')
@@ -91,6 +166,7 @@ export function addEval(program: Command): void {
       'evaluate this language model instead: a Hugging Face name or folder, a GGUF file, or an exported ' +
         'ONNX file',
     )
+    .addOption(partOption("for --data the one that fits it best, for --evaluation this peer's own"))
     .option(
       '-d, --data <path>',
       'text file or folder, or a folder of images or NumPy arrays; repeatable, with one result each',
@@ -120,37 +196,5 @@ Examples:
 
 To compare models, evaluate them on data that none of them was trained on.`,
     )
-    .action(
-      async ({ store, json, model, best, data, evaluation, all, heldOut, threads, ...how }: EvalOptions) => {
-        if (model && !data && !evaluation)
-          throw new CliError('--model requires --data or --evaluation.', { code: 'bad-option' });
-        const part: EvaluateOptions['part'] = all ? 'all' : heldOut ? 'held-out' : undefined;
-        const place = model
-          ? { file: (await resolveModel(model, { kind: 'evaluation' })).path }
-          : { directory: store, best, threads, classMap: dataSettingsIn(how).classMap };
-        if (!model) await warnOfStatistics(store);
-        const line = createTimedLine('evaluating');
-        const tell = (result: unknown): void => line.giveWay(() => console.log(JSON.stringify(result)));
-        try {
-          if (data)
-            await evaluate({ ...place, data, ...textSettingsOf(how), ...(part && { part }) }, (result) => {
-              if (json) tell(result);
-              else
-                line.giveWay(() => console.log([inWords(result), ...metricsParagraphs(result)].join('\n\n')));
-            });
-          if (data && !evaluation) return;
-          const sets = await evaluateSets(
-            {
-              ...place,
-              ...(evaluation && { sets: evaluation }),
-              onProgress: (progress) => line.show(progressInWords(progress)),
-            },
-            json ? tell : undefined,
-          );
-          if (!json) line.giveWay(() => console.log(setTable(sets)));
-        } finally {
-          line.close();
-        }
-      },
-    );
+    .action(runEval);
 }

@@ -1,16 +1,20 @@
 import {
   exportModel,
+  partOperations,
   type SavedModel,
   type SaveModelOptions,
   type StateEvaluation,
   saveModel,
+  settingsOf,
 } from '@murmuration/run';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { CliError } from '../errors.ts';
+import { withDownloads } from '../terminal/download-bars.ts';
 import { sayWrapped } from '../terminal/say-wrapped.ts';
 import { untilInterrupted } from '../terminal/signals.ts';
 import { whileSaying } from '../terminal/timed-line.ts';
 import { withBest, withJson, withStore } from './options.ts';
+import { partOption } from './part-option.ts';
 import { warnOfStatistics } from './warn-of-statistics.ts';
 
 const storages = ['float32', 'bfloat16', 'float16', 'q8_0'] as const;
@@ -20,6 +24,7 @@ interface ExportCommandOptions {
   readonly json: boolean;
   readonly best: boolean;
   readonly release: boolean;
+  readonly part?: string;
   readonly merge: boolean;
   readonly adapter: boolean;
   readonly onnx: boolean;
@@ -54,6 +59,7 @@ export function addExport(program: Command): void {
         'a folder for Ollama, or ONNX.',
     )
     .option('--release', 'export the latest release instead of the latest round', false)
+    .addOption(partOption("this peer's own"))
     .option(
       '--adapter',
       'export only the LoRA adapters (--train lora), as a PEFT folder or a GGUF file',
@@ -84,9 +90,25 @@ Works while the peer is running.`,
     .action(runExport);
 }
 
+/** Downloads the part that is named. A directory that trains no part must name one. */
+async function havePart({ store: directory, part }: ExportCommandOptions): Promise<void> {
+  const hasRun = await settingsOf(directory).then(Boolean, () => false);
+  if (part === undefined && hasRun) return;
+  const { downloadPart, hasParts } = await partOperations();
+  if (part !== undefined) await withDownloads((onDownload) => downloadPart({ directory, onDownload }, part));
+  else if (await hasParts(directory))
+    throw new CliError(
+      'An export contains the trunk and one part. Pass --part with a name from `murmur part list`.',
+      {
+        code: 'bad-option',
+      },
+    );
+}
+
 async function runExport(path: string, options: ExportCommandOptions): Promise<void> {
   if (options.best && options.release)
     throw new CliError('Cannot combine --best and --release. Pass only one of them.', { code: 'bad-option' });
+  await havePart(options);
   if (/\.onnx$/i.test(path)) return exportFile(path, options);
   await untilInterrupted(async (signal) => {
     const kind = kindOf(path, options);
@@ -95,6 +117,7 @@ async function runExport(path: string, options: ExportCommandOptions): Promise<v
         directory: options.store,
         best: options.best,
         release: options.release,
+        modelPart: options.part,
         path,
         kind,
         storage: options.dtype,
@@ -128,8 +151,10 @@ function kindOf(
   return adapter ? 'peft' : 'transformers';
 }
 
-const savedInWords = ({ path, round, rounds, evaluation }: SavedModel): readonly string[] => [
-  `wrote ${path}: the model after round ${round} of ${rounds}`,
+const savedInWords = ({ path, name, trunk, round, rounds, evaluation }: SavedModel): readonly string[] => [
+  trunk
+    ? `wrote ${path}: a dense model of ${name === 'trunk' ? 'the trunk alone' : `the trunk and the part ${name} after round ${round}`}`
+    : `wrote ${path}: the model after round ${round} of ${rounds}`,
   ...(evaluation ? [releaseInWords(evaluation)] : []),
 ];
 
@@ -143,7 +168,7 @@ function releaseInWords({ release, newestRelease }: StateEvaluation): string {
 
 async function exportFile(
   file: string,
-  { store, json, merge, best, release, ...options }: ExportCommandOptions,
+  { store, json, merge, best, release, part, ...options }: ExportCommandOptions,
 ): Promise<void> {
   const stray = (['adapter', 'onnx', 'ollama', 'dtype'] as const).find((name) => options[name]);
   if (stray)
@@ -151,7 +176,7 @@ async function exportFile(
       code: 'bad-option',
     });
   const { round, evaluation, keptCard, ...others } = await whileSaying(`writing ${file}`, () =>
-    exportModel({ directory: store, file, merge, best, release }),
+    exportModel({ directory: store, file, merge, best, release, modelPart: part }),
   );
   await warnOfStatistics(store);
   if (json) {

@@ -1,9 +1,9 @@
-import { generate } from '@murmuration/run';
+import { generateWith } from '@murmuration/run';
 import type { Command } from 'commander';
 import { whileSaying } from '../terminal/timed-line.ts';
-import { type ModelOptions, withModel } from './newest-model.ts';
+import { partInWords } from '../words/part-in-words.ts';
+import { type ModelOptions, openModel, withModel } from './newest-model.ts';
 import { decimalNumber, wholeNumber, withJson } from './options.ts';
-import { resolveModelOptions } from './resolve-model.ts';
 
 interface GenerateOptions extends ModelOptions {
   readonly json: boolean;
@@ -27,11 +27,13 @@ export function addGenerate(program: Command): void {
 Example:
   murmur generate --store my-run --prompt 'Once upon a time' --bytes 400`,
     )
-    .action(async (typed: GenerateOptions) => {
-      const { store, json, model, ...options } = await resolveModelOptions(typed, { kind: 'generation' });
-      const text = await whileSaying('generating', () =>
-        generate({ ...(model ? { file: model } : { directory: store }), ...options }),
+    .action(async (options: GenerateOptions) => {
+      const { json, prompt } = options;
+      const model = await openModel({ ...options, threads: 1 });
+      const { text, part } = await whileSaying('generating', () => generateWith(model, options)).finally(() =>
+        model.close(),
       );
-      console.log(json ? JSON.stringify({ prompt: options.prompt, text }) : options.prompt + text);
+      if (part !== undefined && !json) console.error(`— ${partInWords({ part })}`);
+      console.log(json ? JSON.stringify({ prompt, text, part }) : prompt + text);
     });
 }

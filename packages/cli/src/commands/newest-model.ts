@@ -1,8 +1,10 @@
 import { availableParallelism } from 'node:os';
 import type { NewestModel } from '@murmuration/run';
 import { type Command, Option } from 'commander';
+import { createDownloadBars } from '../terminal/download-bars.ts';
 import { whileSaying } from '../terminal/timed-line.ts';
 import { wholeNumber, withBest, withStore } from './options.ts';
+import { partOption } from './part-option.ts';
 import { resolveModelOptions } from './resolve-model.ts';
 
 /** Which model writes: that of a folder, or of a file. */
@@ -13,6 +15,7 @@ export const withModel = (command: Command): Command =>
       'use this model instead: a Hugging Face name (owner/name) or folder, a GGUF file, or the output ' +
         'of `murmur export`',
     )
+    .addOption(partOption('the one with the lowest loss on the prompt'))
     .option(
       '--exact',
       'use the weights unchanged (default: quantize large models to 8 bits, which is faster)',
@@ -31,6 +34,7 @@ export interface ModelOptions {
   readonly model?: string;
   readonly best: boolean;
   readonly exact?: boolean;
+  readonly part?: string;
 }
 
 export interface NewestModelOptions extends ModelOptions {
@@ -39,13 +43,15 @@ export interface NewestModelOptions extends ModelOptions {
 
 /** Large models take a while, in which a terminal shows what is going on. */
 export async function openModel(options: NewestModelOptions): Promise<NewestModel> {
-  const { store, model, best, exact, threads } = await resolveModelOptions(options, { kind: 'generation' });
+  const resolved = await resolveModelOptions(options, { kind: 'generation' });
+  const { store: directory, model, best, exact, part } = resolved;
+  const { threads = Math.max(1, Math.floor(availableParallelism() / 2)) } = resolved;
   return whileSaying('loading the model', async () => {
-    const { openNewestModel } = await import('@murmuration/run');
-    return openNewestModel(model === undefined ? { directory: store } : { file: model }, {
-      best,
-      exact,
-      threads: threads ?? Math.max(1, Math.floor(availableParallelism() / 2)),
-    });
+    const { openNewestModel, partOperations } = await import('@murmuration/run');
+    if (model !== undefined) return openNewestModel({ file: model }, { exact, threads });
+    const { hasParts, openRoutedModel } = await partOperations();
+    if (part === undefined && (best || !(await hasParts(directory))))
+      return openNewestModel({ directory }, { best, exact, threads });
+    return openRoutedModel({ directory, part, exact, threads, onDownload: createDownloadBars().show });
   });
 }

@@ -84,7 +84,7 @@ export function guaranteeOf(text: string): Guarantee {
   }
 }
 
-function nicknameOf(text: string): string {
+export function nicknameOf(text: string): string {
   const problem = problemOfNickname(text);
   if (problem) throw new InvalidArgumentError(problem);
   return text;

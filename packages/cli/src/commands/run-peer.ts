@@ -10,7 +10,7 @@ import {
   type PeerStatus,
   savedConfig,
 } from '@murmuration/peer';
-import { currentLink, formatRunWord, type RunLink } from '@murmuration/run';
+import { currentLink, formatRunWord, partOperations, type RunLink, settingsOf } from '@murmuration/run';
 import { openStore, StoreError } from '@murmuration/store';
 import { exitCodes } from '../exit-codes.ts';
 import { printError } from '../print-error.ts';
@@ -193,18 +193,31 @@ async function tellLink(
   view: PeerView | undefined,
   isNew: boolean,
 ): Promise<void> {
-  if (!isNew)
-    await new Promise<void>((resolve) => {
-      const stopListening = peer.on(({ kind }) => {
-        if (kind !== 'opened') return;
-        stopListening();
-        resolve();
-      });
+  const opened = new Promise<void>((resolve) => {
+    const stopListening = peer.on(({ kind }) => {
+      if (kind !== 'opened' && kind !== 'keeping') return;
+      stopListening();
+      resolve();
     });
+  });
+  if (!isNew) await opened;
+  const isPart = (await settingsOf(store)).partOf !== undefined;
+  // Its keeper starts later, and has the addresses for the model's link.
+  if (isPart) await opened;
   const link = await currentLink(store);
   /** Only from `murmur train`: the link that other peers join with. */
   if (json) console.log(JSON.stringify({ kind: 'link', link: formatRunWord(link) }));
-  view?.tell('others can join with this link:');
+  const modelLink = isPart && (await partOperations()).modelLinkIn(store);
+  if (json && modelLink) console.log(JSON.stringify({ kind: 'model-link', link: modelLink }));
+  if (modelLink) {
+    view?.tell('others can use the model and add parts with this link:');
+    view?.give(modelLink);
+  }
+  view?.tell(
+    modelLink
+      ? 'others can join the training of this part with this link:'
+      : 'others can join with this link:',
+  );
   view?.give(formatRunWord(link));
   const hint = reachInWords(link.reach);
   if (hint) view?.tell(hint);

@@ -86,7 +86,7 @@ async function serve(options: ServeOptions): Promise<void> {
       },
       onFault: (error) => console.error(error),
     });
-    const { round } = await model.newest();
+    const { round } = model.parts ? { round: undefined } : await model.newest();
     const closed = Promise.withResolvers<void>();
     const close = (): Promise<void> => endpoint.close().then(closed.resolve, closed.reject);
     if (options.whileStdinOpen) process.stdin.resume().once('end', () => void close());

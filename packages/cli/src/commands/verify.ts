@@ -1,5 +1,5 @@
 import { unitOf } from '@murmuration/base';
-import { checkProofFile, parseRunLink, type Verification, verify } from '@murmuration/run';
+import { checkEditionFile, checkProofFile, parseRunLink, type Verification, verify } from '@murmuration/run';
 import type { Command } from 'commander';
 import { CliError } from '../errors.ts';
 import { exitCodes } from '../exit-codes.ts';
@@ -8,6 +8,7 @@ import { printable } from '../terminal/text-width.ts';
 import { formatCount } from '../words/format.ts';
 import { openingInWords } from '../words/opening-in-words.ts';
 import { withJson, withStore } from './options.ts';
+import { tellEdition } from './verify-edition.ts';
 
 interface VerifyOptions {
   readonly store: string;
@@ -31,7 +32,7 @@ export function addVerify(program: Command): void {
     )
     .option(
       '--proof <file>',
-      'check a proof from `murmur prove` instead; with --from, also check that it belongs to that run',
+      'check a proof from `murmur prove` or an edition from `murmur part list` instead; with --from, also check that it belongs to that run',
     )
     .option('--no-parameters', 'do not recompute the parameters from the deltas')
     .option('--no-mdns', 'with --from: disable mDNS discovery on the local network')
@@ -135,9 +136,11 @@ function tell(verification: Verification, { json, parameters }: VerifyOptions): 
 }
 
 async function verifyProof(file: string, { json, from }: VerifyOptions): Promise<void> {
+  const edition = checkEditionFile(file);
+  const expected = from === undefined ? undefined : parseRunLink(from).runId;
+  if (edition) return tellEdition(file, edition, expected, json);
   const { run, runId, peer, standing, tokens, tokensOfAll, height, epoch, stateRoot } =
     await checkProofFile(file);
-  const expected = from === undefined ? undefined : parseRunLink(from).runId;
   if (expected !== undefined && expected !== runId)
     throw new CliError(
       `${file} is a proof for run ${runId}, but the link in --from is for run ${expected}.`,

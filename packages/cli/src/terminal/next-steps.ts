@@ -22,13 +22,15 @@ export function guestInWords(
 const placeOf = (store: string): readonly string[] => (store === defaultStore ? [] : ['--store', store]);
 
 /** The commands that use the model. */
-export function modelCommands({ data }: RunConfig, store: string): readonly string[] {
+export function modelCommands({ data, partOf }: RunConfig, store: string): readonly string[] {
   const chats = tokenizerFileOf(data)?.chat !== undefined;
   const uses =
     data.kind === 'text'
       ? [chats ? ['chat'] : ['generate', '--prompt', 'The'], ['export', 'our-model']]
       : [['export', textColumnOf(data) ? 'our-model' : 'our-model.onnx']];
-  return uses.map((words) => commandLine([...words, ...placeOf(store)]));
+  return [...uses, ...(partOf ? [['part', 'offer']] : [])].map((words) =>
+    commandLine([...words, ...placeOf(store)]),
+  );
 }
 
 /** For a peer that its owner has stopped before the end of training. */

@@ -1,13 +1,7 @@
-import { Command, Option } from 'commander';
-import { withInitOptions } from '../commands/init-options.ts';
-import {
-  savedOptionsNote,
-  wholeNumber,
-  withAdvancedPeerOptions,
-  withCommonPeerOptions,
-  withPeerOptions,
-} from '../commands/options.ts';
+import { type Command, Option } from 'commander';
+import { savedOptionsNote, withAdvancedPeerOptions, withCommonPeerOptions } from '../commands/options.ts';
 import { withPatience } from '../commands/start.ts';
+import { addRunOptions, runGroup } from './run-options.ts';
 import type { TrainOptions } from './terms/train-options.ts';
 
 /** Options of `init` that `train` lists, with what it does without them. */
@@ -26,17 +20,8 @@ const listed: Readonly<Record<string, string>> = {
   rounds: 'train for this many rounds, without early stopping',
 };
 
-const runGroup = 'Settings of a new run (default: chosen from model and data):';
-
 /** The model is an argument, and decides the others. */
 const ofOtherModels = 'model samples tokens targets mode'.split(' ');
-
-/** The options of `init` that a peer lacks. */
-function runOnlyOptions(): Command['options'] {
-  const peer = withPeerOptions(new Command());
-  const taken = new Set([...peer.options.map((option) => option.attributeName()), ...ofOtherModels]);
-  return withInitOptions(new Command()).options.filter((option) => !taken.has(option.attributeName()));
-}
 
 export function addTrain(program: Command): void {
   const command = withCommonPeerOptions(program.command('train'))
@@ -89,26 +74,11 @@ ${savedOptionsNote}`,
       'columns of the table: a TOML or JSON schema, or an example table that all peers may know (default: inferred from --data)',
     ).helpGroup(runGroup),
   );
-  const minPeers = new Option(
-    '--min-peers <count>',
-    'start training once this many peers with data are online, this one included unless it is an --observer (default: 1)',
-  ).argParser(wholeNumber(1, 256));
-  command.addOption(minPeers.helpGroup(runGroup));
-  const runOptions = runOnlyOptions();
-  for (const option of runOptions) {
-    const description = listed[option.attributeName()];
-    option.helpGroup(runGroup).hideHelp(!description);
-    command.addOption(option);
-    // Commander has taken the value, which is `init`'s, and would show it.
-    Object.assign(option, { description, defaultValue: undefined });
-  }
+  const typedSettings = addRunOptions(command, { listed, without: ofOtherModels });
   withPatience(withAdvancedPeerOptions(command)).action(
     async (model: string | undefined, options: TrainOptions) => {
       const { train } = await import('./train.ts');
-      const settings = [minPeers, ...runOptions].filter(
-        (option) => command.getOptionValueSource(option.attributeName()) === 'cli',
-      );
-      await train(model, options, { command, settings });
+      await train(model, options, { command, settings: typedSettings() });
     },
   );
 }

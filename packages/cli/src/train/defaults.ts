@@ -31,6 +31,7 @@ export const loraScale = 8;
 /**
  * Of adapters on a model of this width; a wider one gets less in proportion. The rate is high, for a run of some dozen steps:
  * beyond so many steps in an epoch it falls with their fourth root, to a share at least. All weights get a share of it.
+ * A part has no alpha, and gets a multiple.
  */
 export const learningRate = {
   adapters: 2e-3,
@@ -38,6 +39,7 @@ export const learningRate = {
   epochSteps: 8,
   shareMin: 1 / 8,
   shareOfAllWeights: 1 / 20,
+  shareOfParts: 3,
 } as const;
 
 /** A delta of this size crosses a home uplink in a second. A value in it takes about so many bits with its index. */

@@ -2,6 +2,7 @@
 import { contextOf, isCheckpoint, readModelHeader, weightShapes } from '@murmuration/checkpoints';
 import { machineCores } from '@murmuration/machine';
 import { type FoundOptions, measureTexts } from '@murmuration/run';
+import type { Tokenizer } from '@murmuration/tokenizer';
 import type { Command } from 'commander';
 import { settledDataPaths } from '../commands/data-paths.ts';
 import { foundRun } from '../commands/init.ts';
@@ -9,14 +10,14 @@ import { roleIn } from '../commands/machine-check.ts';
 import { dataSettingsIn } from '../commands/options.ts';
 import { resolveModel, resolveModelOptions, trainingUse } from '../commands/resolve-model.ts';
 import { CliError } from '../errors.ts';
-import { adamw, errorFeedback, rank, unknownData, warmupRounds } from './defaults.ts';
-import { type ModelSize, planRun } from './plan.ts';
+import { adamw, type DataSize, errorFeedback, rank, unknownData, warmupRounds } from './defaults.ts';
+import { type ModelSize, type Plan, planRun } from './plan.ts';
 import { printPlan } from './print-plan.ts';
 import { whyPrivate } from './terms/private-data.ts';
 import { privateLot, type Terms, termsOf } from './terms/terms.ts';
 import { givenOf, type TrainOptions } from './terms/train-options.ts';
 
-function sizeOf(path: string): ModelSize {
+export function sizeOf(path: string): ModelSize {
   if (!isCheckpoint(path))
     throw new CliError(
       `Cannot fine-tune ${path}: it is not a Hugging Face model folder or a GGUF file. For an ONNX file, use \`murmur init --model\`.`,
@@ -38,33 +39,36 @@ function tuned(found: FoundOptions, trusted: Terms['trusted']): FoundOptions {
   };
 }
 
-export async function foundPlanned(model: string, typed: TrainOptions, command: Command): Promise<void> {
-  if (!typed.data && !typed.observer)
+/** Before any model is downloaded. */
+export function checkHasData({ data, observer }: Pick<TrainOptions, 'data' | 'observer'>): void {
+  if (data) settledDataPaths(data);
+  else if (!observer)
     throw new CliError(
       'There is no training data. Pass your conversations or texts with --data FILE, or --observer if only other peers train.',
-      {
-        code: 'bad-option',
-      },
+      { code: 'bad-option' },
     );
-  const paths = typed.data && settledDataPaths(typed.data);
-  // The plan falls back to 4 bits where 8 do not fit.
-  const { path } = await resolveModel(
-    model,
-    trainingUse({ train: { kind: 'lora', rank: rank.usual }, frozenBits: '4', ...typed }),
-  );
-  const options = await resolveModelOptions(typed);
-  const given = givenOf(options, command);
-  const size = sizeOf(path);
-  const data =
-    paths &&
-    (await measureTexts({
-      ...dataSettingsIn(options),
-      paths,
-      tokenizer: options.tokenizer ?? path,
-    }));
+}
+
+export interface PlannedRun {
+  readonly plan: Plan;
+  readonly data: DataSize | undefined;
+  /** The options that were planned or given. */
+  readonly chosen: Partial<TrainOptions>;
+  tuned(found: FoundOptions): FoundOptions;
+}
+
+/** Measures the data, and chooses the settings that were not given. */
+export async function planFor(
+  options: TrainOptions,
+  given: Partial<TrainOptions>,
+  model: ModelSize,
+  tokenizer: Tokenizer | string,
+): Promise<PlannedRun> {
+  const paths = options.data && settledDataPaths(options.data);
+  const data = paths && (await measureTexts({ ...dataSettingsIn(options), paths, tokenizer }));
   const isPrivate = options.privacy || (!data && options.askPrivacy);
   const plan = planRun({
-    model: size,
+    model,
     role: roleIn(options),
     // All peers see the settings, so with differential privacy they must not follow from the data.
     data: data && !(await whyPrivate(options)) ? data : unknownData,
@@ -73,11 +77,28 @@ export async function foundPlanned(model: string, typed: TrainOptions, command: 
   });
   const terms = termsOf(options, given);
   const chosen = { ...terms.options, ...plan.settings, ...given };
+  return { plan, data, chosen, tuned: (found) => tuned(found, terms.trusted) };
+}
+
+export async function foundPlanned(model: string, typed: TrainOptions, command: Command): Promise<void> {
+  checkHasData(typed);
+  // The plan falls back to 4 bits where 8 do not fit.
+  const { path } = await resolveModel(
+    model,
+    trainingUse({ train: { kind: 'lora', rank: rank.usual }, frozenBits: '4', ...typed }),
+  );
+  const options = await resolveModelOptions(typed);
+  const { plan, data, chosen, tuned } = await planFor(
+    options,
+    givenOf(options, command),
+    sizeOf(path),
+    options.tokenizer ?? path,
+  );
   const { founded } = await foundRun(
     { ...options, ...chosen, model: path },
     command,
     (option) => option in chosen,
-    (found) => tuned(found, terms.trusted),
+    tuned,
   );
   printPlan({ run: founded.run, plan, data, json: options.json });
 }

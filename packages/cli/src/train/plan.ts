@@ -1,6 +1,6 @@
 /** The settings of a fine-tuning run, chosen from the sizes of model and data and this machine's threads and memory. */
 import { frozenBytesOf } from '@murmuration/autodiff';
-import { type Role, roleNeeds, second } from '@murmuration/base';
+import { type Role, type RunSizes, roleNeeds, second } from '@murmuration/base';
 import { machineMemory, memoryShareMax } from '@murmuration/machine';
 import { estimateTraining, type TrainingEstimate } from '@murmuration/training';
 import { frozenBitsOf, type InitOptions } from '../commands/init-options.ts';
@@ -12,6 +12,8 @@ export interface ModelSize {
   readonly shapes: readonly (readonly number[])[];
   readonly width: number;
   readonly contextMax: number;
+  /** Where the run trains a part on a trunk that is stored already. */
+  readonly part?: Pick<RunSizes, 'parameters' | 'frozenBytes'>;
 }
 
 export interface PlanInit {
@@ -47,19 +49,20 @@ function contextFor({ lengths, textTokens }: DataSize): number {
 }
 
 /** About: embeddings have no adapters, and `names` and `targets` choose fewer. */
-function trainedCount({ shapes, width }: ModelSize, train: Plan['settings']['train']): number {
+function trainedCount({ shapes, width, part }: ModelSize, train: Plan['settings']['train']): number {
+  if (part) return part.parameters;
   const matrices = shapes.filter((shape) => shape.length === 2);
   const countOf = ([rows = 0, columns = 0]: readonly number[]): number =>
     train.kind === 'lora' ? train.rank * Math.min(rows + columns, 10 * width) : rows * columns;
   return matrices.reduce((sum, shape) => sum + countOf(shape), 0);
 }
 
-function rateFor({ width }: ModelSize, train: Plan['settings']['train'], epochSteps: number): number {
+function rateFor({ width, part }: ModelSize, train: Plan['settings']['train'], epochSteps: number): number {
   const rate = defaults.learningRate;
   const shares = [
     Math.min(1, rate.width / width),
     between(rate.shareMin, (rate.epochSteps / epochSteps) ** 0.25, 1),
-    train.kind === 'lora' ? 1 : rate.shareOfAllWeights,
+    train.kind === 'lora' ? 1 : part ? rate.shareOfParts : rate.shareOfAllWeights,
   ];
   return Number(shares.reduce<number>((product, share) => product * share, rate.adapters).toPrecision(2));
 }
@@ -80,7 +83,8 @@ export function planRun(init: PlanInit): Plan {
   const trained = trainedCount(model, train);
   const longest = data.textTokens > 0 ? context : Math.min(context, data.lengths.at(-1) ?? context);
   function estimateAt(bits: keyof typeof frozenBitsOf): TrainingEstimate {
-    const frozenBytes = train.kind === 'all' ? 0 : frozenBytesOf(model.shapes, frozenBitsOf[bits]);
+    const frozenBytes =
+      train.kind === 'all' ? 0 : (model.part?.frozenBytes ?? frozenBytesOf(model.shapes, frozenBitsOf[bits]));
     const own = estimateTraining({ ...model, machineBytes, trained, frozenBytes, sampleTokens: longest });
     const sizes = { parameters: trained, frozenValues: 0, frozenBytes, hasInitialBlob: false, deltaBytes: 0 };
     const memoryBytes =
@@ -89,7 +93,7 @@ export function planRun(init: PlanInit): Plan {
   }
   const usual = estimateAt(given.frozenBits ?? '8');
   const isTight = usual.memoryBytes > memoryShareMax * machineBytes;
-  const takesFourBits = isTight && train.kind !== 'all' && !given.frozenBits;
+  const takesFourBits = isTight && train.kind !== 'all' && !given.frozenBits && !model.part;
   const { secondsPerToken, memoryBytes } = takesFourBits ? estimateAt('4') : usual;
   const roundSeconds =
     (steps * batch * accumulate * sampleTokens * secondsPerToken) / threads ** defaults.threadsGain;

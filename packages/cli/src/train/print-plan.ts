@@ -14,6 +14,8 @@ export interface FoundedPlan {
   readonly plan: Plan;
   /** Absent for a founder without data. */
   readonly data?: DataSize | undefined;
+  /** The model's name, where the run is a part. */
+  readonly trunk?: string;
 }
 
 const secondsOf = ({ run, plan }: FoundedPlan): number =>
@@ -26,15 +28,19 @@ const dataParts = ({ conversations, conversationTokens, textTokens }: DataSize):
 ];
 
 export function planRows(founded: FoundedPlan): readonly StatusRow[] {
-  const { run, plan, data } = founded;
+  const { run, plan, data, trunk } = founded;
   const { train, context, batch, accumulate, steps, learningRate, k } = plan.settings;
   const { parameters } = run.initial;
   const [length, ...peers] = termsRows(run);
-  const method = train.kind === 'lora' ? `LoRA of rank ${train.rank}` : 'fine-tuning without LoRA';
+  const tuning = train.kind === 'lora' ? `LoRA of rank ${train.rank}` : 'fine-tuning without LoRA';
+  const method = trunk === undefined ? tuning : `the part ${run.name} on the frozen trunk`;
   return [
     {
       name: 'model',
-      parts: [printable(run.name), `${formatCount(run.model.frozen?.values ?? parameters)} parameters`],
+      parts: [
+        printable(trunk ?? run.name),
+        `${formatCount(run.model.frozen?.values ?? parameters)} parameters`,
+      ],
     },
     { name: 'data', parts: data ? dataParts(data) : ['none: only other peers train'] },
     {

@@ -17,7 +17,7 @@ import { foundSupervised } from './supervised/found-supervised.ts';
 import { taskOf } from './supervised/tasks.ts';
 import { givenOf, type TrainOptions } from './terms/train-options.ts';
 
-interface Typed {
+export interface Typed {
   readonly command: Command;
   /** The options for a new run that were given. */
   readonly settings: readonly Option[];
@@ -52,6 +52,10 @@ function checkResumed(
         `run, or resume this one with \`${commandLine(['train', '--store', store])}\`.`,
       { code: 'bad-option' },
     );
+  warnOfIgnored(store, typed);
+}
+
+export function warnOfIgnored(store: string, typed: Typed): void {
   if (typed.settings.length > 0)
     printError(
       `Warning: ignoring ${typed.settings.map(({ long }) => long).join(', ')}: the run in ${store} keeps the settings it was created with. Pass another --store to create a new run.`,

@@ -174,6 +174,8 @@ export function eventInWords(event: PeerEvent): string | undefined {
       return `members evaluated round ${event.round}: ${resultsInWords(event)}${holdInWords(event)}`;
     case 'not-evaluated':
       return `this peer could not evaluate round ${event.round} and leaves it to the other members: ${event.reason}`;
+    case 'keeping':
+      return undefined;
     case 'released':
       return `the founders have released the model after round ${event.round}: export it with \`murmur export --release\``;
     case 'withdrawn':

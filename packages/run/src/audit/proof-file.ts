@@ -1,5 +1,12 @@
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
-import { checkShareProof, type Share, shareProofBytesMax } from '@murmuration/protocol';
+import {
+  type CheckedEdition,
+  checkEdition,
+  checkShareProof,
+  isEdition,
+  type Share,
+  shareProofBytesMax,
+} from '@murmuration/protocol';
 import { hashBytes, verifySignature } from '@murmuration/store';
 import { toString as textOf } from 'uint8arrays/to-string';
 import { RunError } from '../errors.ts';
@@ -18,11 +25,7 @@ export interface ProvenShare extends Omit<Share, 'stateRoot'> {
   readonly stateRoot: string;
 }
 
-/**
- * Reads a proof file and checks it; whoever asks compares its `runId` with that of the run. Throws `RunError`
- * `bad-file`, and `ProtocolError` for a proof that does not hold.
- */
-export async function checkProofFile(file: string): Promise<ProvenShare> {
+function readProofFile(file: string): Uint8Array {
   try {
     const { size } = statSync(file);
     if (size > shareProofBytesMax)
@@ -31,16 +34,31 @@ export async function checkProofFile(file: string): Promise<ProvenShare> {
         { code: 'bad-file', file },
       );
     const bytes = readFileSync(file);
-    if (!isMap(bytes))
-      throw new RunError(`${file} is not a proof. Pass a file written by \`murmur prove\`.`, {
-        code: 'bad-file',
-        file,
-      });
-    const share = checkShareProof(bytes, { hash: hashBytes, verify: verifySignature });
-    return { ...share, stateRoot: textOf(share.stateRoot, 'base16') };
+    if (isMap(bytes)) return bytes;
+    throw new RunError(`${file} is not a proof. Pass a file written by \`murmur prove\`.`, {
+      code: 'bad-file',
+      file,
+    });
   } catch (error) {
     throw fileError(file, error);
   }
+}
+
+const components = { hash: hashBytes, verify: verifySignature };
+
+/**
+ * Reads a proof file and checks it; whoever asks compares its `runId` with that of the run. Throws `RunError`
+ * `bad-file`, and `ProtocolError` for a proof that does not hold.
+ */
+export async function checkProofFile(file: string): Promise<ProvenShare> {
+  const share = checkShareProof(readProofFile(file), components);
+  return { ...share, stateRoot: textOf(share.stateRoot, 'base16') };
+}
+
+/** The same for an edition of a model with parts; nothing for a file of another kind. */
+export function checkEditionFile(file: string): CheckedEdition | undefined {
+  const bytes = readProofFile(file);
+  return isEdition(bytes) ? checkEdition(bytes, components) : undefined;
 }
 
 /** Writes a proof file. Throws `RunError` `bad-file`. */

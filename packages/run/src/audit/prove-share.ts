@@ -18,6 +18,16 @@ export interface ProveOptions {
  */
 export async function proveShare({ directory, peer, onProgress }: ProveOptions): Promise<Uint8Array> {
   publicKeyOf(peer);
+  return proveUpTo({ directory, peer, ...(onProgress && { onProgress }) });
+}
+
+/** The same for the ledger up to a height, and for any member unless one is given. */
+export async function proveUpTo({
+  directory,
+  peer,
+  height: last = Number.POSITIVE_INFINITY,
+  onProgress,
+}: Omit<ProveOptions, 'peer'> & { readonly peer?: string; readonly height?: number }): Promise<Uint8Array> {
   const { openStoredLedger } = await import('@murmuration/peer');
   const source = await openStoredLedger(directory);
   try {
@@ -30,6 +40,7 @@ export async function proveShare({ directory, peer, onProgress }: ProveOptions):
       );
     const prover = createShareProver({ run, runId }, { hash: hashBytes, verify: () => true });
     for await (const { height, bytes } of source.entries()) {
+      if (height > last) break;
       const fault = prover.take(bytes);
       if (fault)
         throw new RunError(`Ledger block ${fault.height} is invalid: ${fault.reason}.`, {
@@ -38,7 +49,7 @@ export async function proveShare({ directory, peer, onProgress }: ProveOptions):
         });
       onProgress?.(height, source.height);
     }
-    return prover.prove(peer as PeerId);
+    return prover.prove(peer as PeerId | undefined);
   } finally {
     await source.close();
   }

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import type { Cid, PeerId, RunConfig } from '@murmuration/base';
 import { removeTree } from '@murmuration/files';
 import type { RunOptions } from '@murmuration/peer';
+import type { Trunk } from '@murmuration/protocol';
 import { openStore } from '@murmuration/store';
 import { RunError } from '../errors.ts';
 import { checkMultiaddr } from '../join/link-address.ts';
@@ -11,6 +12,8 @@ import { formatRunLink } from '../join/link-url.ts';
 export interface FoundOptions extends Omit<RunOptions, 'nonce' | 'founders' | 'spares'> {
   /** Folder of the first founder, made if missing: it holds all that newcomers ask for. */
   readonly directory: string;
+  /** Makes the run a part of this trunk, whose weights the directory has; `model` is then that of `modelOfTrunk`. */
+  readonly trunk?: Trunk;
   /** Peer ids of the other founders. */
   readonly coFounders?: readonly string[];
   /** Ids of spare keys, as `spareIn` makes them. */
@@ -41,6 +44,7 @@ export interface FoundedRun {
 export async function found(options: FoundOptions): Promise<FoundedRun> {
   const {
     directory,
+    trunk,
     coFounders = [],
     spares = [],
     addresses = [],
@@ -51,7 +55,9 @@ export async function found(options: FoundOptions): Promise<FoundedRun> {
   } = options;
   // As `start` prints them, with the peer's own id, or without.
   const places = addresses.map((address) => checkMultiaddr(address).replace(/\/p2p\/[^/]+$/, ''));
-  const { announceAt, checkRunIn, draftRun, freshNonce, storeRun } = await import('@murmuration/peer');
+  const { announceAt, checkRunIn, draftPartRun, draftRun, freshNonce, storeRun } = await import(
+    '@murmuration/peer'
+  );
   const isNew = !existsSync(directory);
   const { checkRun } = await import('@murmuration/training');
   const store = openStore({ directory });
@@ -60,12 +66,13 @@ export async function found(options: FoundOptions): Promise<FoundedRun> {
       throw new RunError(`${directory} already belongs to run ${store.runId}.`, { code: 'store-exists' });
     const { peer } = store.identity;
     const founders = [peer, ...(coFounders as readonly PeerId[])];
-    const draft = draftRun({
+    const settings = {
       ...chosen,
       nonce: freshNonce(),
       founders,
       ...(spares.length > 0 && { spares: spares as readonly PeerId[] }),
-    });
+    };
+    const draft = trunk ? draftPartRun(trunk, settings) : draftRun(settings);
     await checkRun(draft.run, draft.blobs);
     checkRunIn(directory, draft.run, draft.blobs.get(draft.run.model.graph) ?? new Uint8Array());
     const created = await draft.storeWeights(store, {

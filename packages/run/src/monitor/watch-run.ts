@@ -17,6 +17,8 @@ import {
 } from '@murmuration/peer';
 import type { Store } from '@murmuration/store';
 import type { RunEvaluations } from '../audit/evaluations-of.ts';
+import { editionIn } from '../parts/edition-in.ts';
+import type { EditionReport } from '../parts/edition-report.ts';
 import { runOf } from '../run-of.ts';
 import { type SetCurves, SetCurvesReader } from './baseline/set-curves.ts';
 import type { Finding } from './findings.ts';
@@ -75,6 +77,8 @@ export interface RunPicture {
   readonly findings: readonly Finding[];
   /** What members found on the run's evaluation sets; absent in runs that have none. */
   readonly evaluations?: RunEvaluations;
+  /** The model that the run is a part of. */
+  readonly edition?: Omit<EditionReport, 'link'> | undefined;
   /** The newest certified round, and when this peer heard of it. */
   readonly round: number;
   readonly certifiedMs?: number;
@@ -232,6 +236,7 @@ class FolderWatch implements RunWatch {
       ...(saved && { status: saved.status, statusMs: saved.timeMs }),
       findings,
       ...(evaluations && { evaluations }),
+      ...(this.run.partOf && { edition: editionIn(store.directory, isRunning) }),
       round: newest,
       ...(certifiedMs !== undefined && { certifiedMs }),
       peers,

@@ -23,6 +23,8 @@ export interface FileModelOptions extends Partial<TrainingRequest> {
   readonly classes?: readonly string[] | undefined;
   /** Replaces the last linear layer by a new one for `classes`, where the model ends in one that will train. */
   readonly replacesHead?: boolean | undefined;
+  /** Adds an untrained part of so many neurons to each layer of a checkpoint. */
+  readonly partNeurons?: number | undefined;
   /** Leaves the weights in the file, for `found` to stream: the model has `onDisk` instead of `parameters` and `frozen`. */
   readonly streams?: boolean | undefined;
   /** Gets the share of a checkpoint's weights that have been read and checked. */
@@ -61,6 +63,7 @@ export async function modelFromFile({
   tokenizer,
   classes,
   replacesHead,
+  partNeurons,
   streams = false,
   onProgress,
   ...request
@@ -80,6 +83,7 @@ export async function modelFromFile({
     file,
     request.text ? tokenizer : undefined,
     onProgress,
+    partNeurons,
   );
   const { parametersOf, replaceHead } = await import('@murmuration/onnx');
   const resized = classes && replacesHead && trains.kind !== 'lora' && replaceHead(forward, classes.length);

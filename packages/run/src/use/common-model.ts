@@ -1,11 +1,11 @@
 /** The common model of a folder, whose peer may be running: it is read, and nothing of the peer is disturbed. */
 import { join } from 'node:path';
 import { type Cid, nameVector, type RunConfig, textColumnOf, tokenizerFileOf } from '@murmuration/base';
-import { type Checkpoint, checkpointIn } from '@murmuration/checkpoints';
+import { type Checkpoint, checkpointIn, mergePart } from '@murmuration/checkpoints';
 import { openStoredModel } from '@murmuration/engine';
 import type { CommonState, StoredModel } from '@murmuration/evaluator';
 import type { Model } from '@murmuration/onnx';
-import { keptState, runFiles, type StateChoice } from '@murmuration/peer';
+import { type KeptState, keptState, runFiles, runOrTrunkOf, type StateChoice } from '@murmuration/peer';
 import { readLedgerEntry } from '@murmuration/protocol';
 import { hashBytes, openStore, type Store } from '@murmuration/store';
 import type { Tokenizer, TokenizerSource } from '@murmuration/tokenizer';
@@ -18,8 +18,10 @@ import { CertifiedStates } from './certified-states.ts';
 export interface CertifiedModel extends CommonState {
   /** What all peers signed of it, hex; `null` before the first round. */
   readonly stateRoot: string | null;
+  /** Where it is another part than the directory's own, or the trunk alone. */
+  readonly offered?: KeptState['offered'];
   /**
-   * The model as programs know it, adapters beside its weights or merged into them. Nothing where the run began with an
+   * The model as programs know it, adapters or a part beside its weights or merged into them. Nothing where the run began with an
    * ONNX file: that has no settings that others read.
    */
   checkpoint(how: { readonly adapters: 'beside' | 'merged' }): Checkpoint | undefined;
@@ -35,9 +37,9 @@ export interface CommonModel {
   readonly tokenizer: Tokenizer;
   /**
    * The newest certified round whose deltas are on the disk, or the one that it was opened for. A later call replays
-   * only the rounds since. `mayLag` has no effect.
+   * only the rounds since. `mayLag` has no effect; `modelPart` replaces the choice that it was opened with.
    */
-  newest(how?: { readonly mayLag?: boolean }): CertifiedModel;
+  newest(how?: { readonly mayLag?: boolean } & Pick<StateChoice, 'modelPart'>): CertifiedModel;
   /** The model before the first round: the pretrained weights, or the random initialization. */
   base(): CertifiedModel;
   close(): void;
@@ -79,7 +81,7 @@ export async function readCommonModel(
 ): Promise<CommonModel> {
   const store = openStore({ directory, readOnly: true });
   try {
-    const { run, runId } = await runOf(store);
+    const { run, runId } = (await runOrTrunkOf(store)) ?? (await runOf(store));
     const graph = await store.getBlob(run.model.graph);
     if (!graph)
       throw new RunError(
@@ -98,9 +100,10 @@ export async function readCommonModel(
       directory: join(directory, 'engine'),
     });
     const tokenizer = await sourceOf(run, store);
-    const modelAt = (state: CommonState): CertifiedModel => ({
+    const modelAt = (state: CommonState, offered?: KeptState['offered']): CertifiedModel => ({
       ...state,
-      stateRoot: rootOf(state, store, runId),
+      ...(offered && { offered }),
+      stateRoot: typeof offered === 'object' ? offered.state.stateRoot : rootOf(state, store, runId),
       checkpoint({ adapters }) {
         const { plain, merged, adapters: beside } = stored.weightsAt(state);
         const weights = new Map(
@@ -113,7 +116,7 @@ export async function readCommonModel(
           stored.model,
           adapters === 'merged' ? { weights: merged } : { weights, adapters: beside },
         );
-        return found && { ...found, tokenizer };
+        return found && { ...(adapters === 'merged' ? mergePart(found) : found), tokenizer };
       },
       onnx: () => stored.exportAt(state),
     });
@@ -124,9 +127,9 @@ export async function readCommonModel(
       runId,
       stored,
       tokenizer: stored.tokenizer,
-      newest() {
-        const kept = keptState(store, run, choice);
-        if (kept) return modelAt(stored.stateIn({ ...kept, height: kept.round }));
+      newest({ modelPart } = {}) {
+        const kept = keptState(store, run, modelPart === undefined ? choice : { modelPart });
+        if (kept) return modelAt(stored.stateIn({ ...kept, height: kept.round }), kept.offered);
         const state = states.newest();
         if (newest?.parameters !== state.parameters) newest = modelAt(state);
         return newest;

@@ -5,6 +5,7 @@ import { mergeAdapters } from '@murmuration/autodiff';
 import {
   type Checkpoint,
   checkpointIn,
+  hasPart,
   isCheckpoint,
   modelNameOf,
   openCheckpoint,
@@ -38,6 +39,12 @@ export interface NewestModelOptions {
   readonly exact?: boolean | undefined;
 }
 
+/** Which part of a model is to answer: the one that is named, or else the one with the lowest loss on the text. */
+export interface PartWish {
+  readonly part?: string | undefined;
+  readonly text?: string | undefined;
+}
+
 interface Computing {
   readonly threads: number;
   readonly exact: boolean;
@@ -50,13 +57,17 @@ export interface ReadyModel {
   /** The certified round that it is of, and what all peers signed of it, hex; absent for a file. */
   readonly round?: number;
   readonly stateRoot?: string | null;
+  /** Of a model with parts: the one that answers, or `trunk`. */
+  readonly part?: string;
 }
 
 export interface NewestModel {
   /** That of the run, or of the file. */
   readonly name: string;
   /** The model after the newest certified round. What is being written by an older one goes on. */
-  newest(): Promise<ReadyModel>;
+  newest(wish?: PartWish): Promise<ReadyModel>;
+  /** Names of the parts that can answer, if the model has parts. They share one writer: let it finish before the next wish. */
+  parts?(): readonly string[];
   /**
    * The model before the first round; absent for a file. It and the newest model replace each other in memory: finish
    * generating with one before asking for the other.
@@ -78,7 +89,7 @@ const sizeOf = ({ tensors }: Checkpoint): number =>
   tensors.values().reduce((sum, { shape }) => sum + shape.reduce((product, size) => product * size, 1), 0);
 
 /** How a checkpoint is held: exactly, unless it is large and may be rounded. A very large one keeps 4 bits if it has them. */
-function storageFor(checkpoint: Checkpoint, mayRound: boolean): Omit<RememberingModelInit, 'threads'> {
+export function storageFor(checkpoint: Checkpoint, mayRound: boolean): Omit<RememberingModelInit, 'threads'> {
   const size = sizeOf(checkpoint);
   if (!mayRound || size < bytesFrom) return { bits: 32, usesFiles: 4 * size > inGraphBytesMax };
   return size > inGraphBytesMax ? { bits: 4, usesFiles: true } : { bits: 8 };
@@ -190,7 +201,7 @@ class FollowedModel implements NewestModel {
       this.#adaptable.adapt(checkpoint);
       return this.#ready.writer;
     }
-    const stays = checkpoint.adapters !== undefined;
+    const stays = checkpoint.adapters !== undefined || hasPart(checkpoint);
     const model = await createRememberingModel(checkpoint, {
       threads: this.#how.threads,
       ...storageFor(checkpoint, stays && !this.#how.exact),

@@ -4,7 +4,7 @@ import { type ClassMap, type TextSettings, textSettingsOf } from '@murmuration/b
 import type { MeasuredPart } from '@murmuration/datasets';
 import type { Evaluation } from '@murmuration/evaluator';
 import type { OfflineRun, StateChoice } from '@murmuration/peer';
-import type { ModelPlace } from './newest-model.ts';
+import type { ModelPlace, NewestModel } from './newest-model.ts';
 import { openNewestModel } from './open-model.ts';
 
 export interface EvaluateOptions extends TextSettings {
@@ -18,6 +18,8 @@ export interface EvaluateOptions extends TextSettings {
   readonly part?: MeasuredPart;
   /** The best round so far instead of the newest. */
   readonly best?: boolean | undefined;
+  /** Of a model with parts: the part to measure, whose weights the directory has. */
+  readonly modelPart?: string | undefined;
   readonly threads?: number;
   /** Replaces the peer's saved map of labels to classes. */
   readonly classMap?: ClassMap | undefined;
@@ -50,7 +52,8 @@ export type GenerateOptions = ModelPlace & {
 };
 
 export async function withOffline<T>(
-  options: Pick<EvaluateOptions, 'directory' | 'threads' | 'classMap'> & StateChoice,
+  options: Pick<EvaluateOptions, 'directory' | 'threads' | 'classMap'> &
+    StateChoice & { readonly isReader?: boolean },
   work: (offline: OfflineRun) => Promise<T>,
 ): Promise<T> {
   const { openOffline } = await import('@murmuration/peer');
@@ -88,23 +91,31 @@ export async function evaluate(
     const { evaluateFiles } = await import('@murmuration/evaluator');
     return withFile(options.file, (model) => measureEach((path) => evaluateFiles(model, [path], settings)));
   }
-  const { directory, part, best, threads, classMap } = options;
-  return withOffline({ directory, best, classMap, ...(threads && { threads }) }, ({ engine }) =>
+  const { directory, part, best, modelPart, threads, classMap } = options;
+  return withOffline({ directory, best, modelPart, classMap, ...(threads && { threads }) }, ({ engine }) =>
     measureEach((path) => engine.evaluate({ ...settings, data: [path], ...(part && { part }) })),
   );
 }
 
-/** Lets a model of text continue a prompt; returns what it wrote. The folder's peer may be running. */
-export async function generate(options: GenerateOptions): Promise<string> {
+/** Lets an open model continue a prompt. Of a model with parts it also returns the one that wrote. */
+export async function generateWith(
+  model: NewestModel,
+  options: Pick<GenerateOptions, 'prompt' | 'bytes' | 'temperature' | 'seed'>,
+): Promise<{ readonly text: string; readonly part?: string | undefined }> {
   const { prompt = '', bytes = 200, temperature = 0.8, seed = 'murmuration' } = options;
   const { promptOfText } = await import('@murmuration/writer');
+  const { writer, tokenizer, part } = await model.newest({ text: prompt });
+  const { tokens } = promptOfText(tokenizer, prompt);
+  const how = { bytesMax: bytes, temperature, seed, slides: true };
+  const [written] = await writer.write([{ tokens, ends: [] }], how);
+  return { text: written?.text ?? '', part };
+}
+
+/** Lets a model of text continue a prompt; returns what it wrote. The folder's peer may be running. */
+export async function generate(options: GenerateOptions): Promise<string> {
   const model = await openNewestModel(options, { best: options.best, exact: options.exact });
   try {
-    const { writer, tokenizer } = await model.newest();
-    const { tokens } = promptOfText(tokenizer, prompt);
-    const how = { bytesMax: bytes, temperature, seed, slides: true };
-    const [written] = await writer.write([{ tokens, ends: [] }], how);
-    return written?.text ?? '';
+    return (await generateWith(model, options)).text;
   } finally {
     await model.close();
   }

@@ -88,6 +88,7 @@ export async function exportModel({
   file,
   best,
   release,
+  modelPart,
   ...options
 }: ExportModelOptions): Promise<ExportedFiles> {
   const { checkBestMayLeave, checkWay } = await import('@murmuration/peer');
@@ -100,7 +101,7 @@ export async function exportModel({
   const run = await settingsOf(directory).catch(() => undefined);
   if (run) checkOnnxFileFits(file, run, options.merge === true);
   const startedMs = Date.now();
-  const exported = await withOffline({ directory, best, release }, async (offline) => {
+  const exported = await withOffline({ directory, best, release, modelPart }, async (offline) => {
     await offline.engine.exportOnnx(file, options);
     const data = statSync(`${file}_data`, { throwIfNoEntry: false });
     const weights = data && data.mtimeMs >= startedMs ? { weights: `${file}_data` } : {};

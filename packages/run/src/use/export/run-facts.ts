@@ -11,6 +11,8 @@ import type { MeasuredMetrics } from './card-metrics.ts';
 export interface RunFacts {
   readonly name: string;
   readonly runId: Cid;
+  /** Of a part: the id of its trunk. */
+  readonly trunk?: Cid;
   /** The round after which the model was read, and how many there are in all. */
   readonly round: number;
   readonly rounds: number;
@@ -59,12 +61,50 @@ async function notesOf(
   }
 }
 
+/** Of another part only its offer is known. */
+function offeredFacts(
+  { run, runId }: Pick<CommonModel, 'run' | 'runId'>,
+  offered: NonNullable<CertifiedModel['offered']>,
+): RunFacts {
+  const known = {
+    from: 1,
+    unit: 'tokens',
+    loss: undefined,
+    heldOut: undefined,
+    trunk: run.partOf ?? runId,
+  } as const;
+  if (offered === 'trunk')
+    return {
+      ...known,
+      name: offered,
+      runId: known.trunk,
+      round: 0,
+      rounds: 0,
+      stateRoot: null,
+      peers: 0,
+      tokens: 0,
+    };
+  const { round, stateRoot, members: peers, tokens, privacy } = offered.state;
+  return {
+    ...known,
+    name: offered.name,
+    runId: offered.runId,
+    round,
+    rounds: round,
+    stateRoot,
+    peers,
+    tokens,
+    privacy,
+  };
+}
+
 /** What a folder's ledger says up to the round of a model. */
 export async function runFactsOf(
   directory: string,
   { run, runId }: Pick<CommonModel, 'run' | 'runId'>,
-  { height, stateRoot }: Pick<CertifiedModel, 'height' | 'stateRoot'>,
+  { height, stateRoot, offered }: Pick<CertifiedModel, 'height' | 'stateRoot' | 'offered'>,
 ): Promise<RunFacts> {
+  if (offered) return offeredFacts({ run, runId }, offered);
   let from: number | undefined;
   let loss: number | undefined;
   const { peers } =
@@ -81,6 +121,7 @@ export async function runFactsOf(
   return {
     name: run.name,
     runId,
+    ...(run.partOf && { trunk: run.partOf }),
     round: height,
     stateRoot,
     from: from ?? 1,

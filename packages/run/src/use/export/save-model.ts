@@ -63,7 +63,7 @@ async function checkpointOf(
   state: CertifiedModel,
   kind: SaveModelOptions['kind'],
 ): Promise<Checkpoint> {
-  const { byteTokenizerSource, withSpecialTokens } = await import('@murmuration/checkpoints');
+  const { byteTokenizerSource, hasPart, withSpecialTokens } = await import('@murmuration/checkpoints');
   if (textColumnOf(run.data) && kind !== 'transformers')
     throw refused(
       'Cannot export a text classifier in this format. Export a folder for transformers (without --adapter, ' +
@@ -77,6 +77,10 @@ async function checkpointOf(
         'Export to an ONNX file instead, such as model.onnx',
     );
   const isAdapter = kind === 'peft' || kind === 'gguf-adapter';
+  if (isAdapter && hasPart(beside))
+    throw refused(
+      'Cannot export a part as LoRA adapters: it adds neurons, which PEFT cannot load. Export the whole model instead.',
+    );
   if (isAdapter && !beside.adapters)
     throw refused(
       'Cannot export LoRA adapters: this run trains the full weights (it was created without --train ' +

@@ -1,0 +1,39 @@
+/** The options of `init` for a command that founds a run and starts its peer. */
+import { Command, Option } from 'commander';
+import { withInitOptions } from '../commands/init-options.ts';
+import { wholeNumber, withPeerOptions } from '../commands/options.ts';
+
+export const runGroup = 'Settings of a new run (default: chosen from model and data):';
+
+export interface RunOptionsInit {
+  /** Those that help lists, with what the command does without them. */
+  readonly listed: Readonly<Record<string, string>>;
+  /** Those that the command does not have. */
+  readonly without: readonly string[];
+}
+
+/** Adds `--min-peers` and the options of `init` that a peer lacks. Returns a function that lists those that were typed. */
+export function addRunOptions(
+  command: Command,
+  { listed, without }: RunOptionsInit,
+): () => readonly Option[] {
+  const minPeers = new Option(
+    '--min-peers <count>',
+    'start training once this many peers with data are online, this one included unless it is an --observer (default: 1)',
+  ).argParser(wholeNumber(1, 256));
+  command.addOption(minPeers.helpGroup(runGroup));
+  const peer = withPeerOptions(new Command());
+  const taken = new Set([...peer.options.map((option) => option.attributeName()), ...without]);
+  const options = withInitOptions(new Command()).options.filter(
+    (option) => !taken.has(option.attributeName()),
+  );
+  for (const option of options) {
+    const description = listed[option.attributeName()];
+    option.helpGroup(runGroup).hideHelp(!description);
+    command.addOption(option);
+    // Commander has taken the value, which is `init`'s, and would show it.
+    Object.assign(option, { description, defaultValue: undefined });
+  }
+  return () =>
+    [minPeers, ...options].filter((option) => command.getOptionValueSource(option.attributeName()) === 'cli');
+}

@@ -1,0 +1,66 @@
+/** An edition as people see it: its parts, who keeps them, and what the whole weighs. */
+import { type Cid, frozenBytes, type PeerId } from '@murmuration/base';
+import { type Catalog, editionOf, type KnownKeeper, modelSecretOf, type PartState } from '@murmuration/parts';
+import { linkAddresses } from '@murmuration/peer';
+import { formatRunWord } from '../join/link-word.ts';
+
+export interface Size {
+  readonly parameters: number;
+  readonly bytes: number;
+}
+
+export interface PartReport extends PartState {
+  readonly name: string;
+  readonly runId: Cid;
+  readonly founder: PeerId;
+  /** Whether this directory has its weights. */
+  readonly isHere: boolean;
+  /** Other keepers that are connected and claim to have them. */
+  readonly keepers: readonly Pick<KnownKeeper, 'peer' | 'nickname'>[];
+}
+
+export interface EditionReport {
+  /** Of the model. */
+  readonly name: string;
+  readonly trunkId: Cid;
+  readonly edition: Cid;
+  /** With it others list and use the parts, and found their own. */
+  readonly link: string;
+  /** All parts have one size. A path is the trunk with one part, which is what a peer trains and an answer needs. */
+  readonly sizes: { readonly trunk: Size; readonly part: Size; readonly path: Size; readonly whole: Size };
+  readonly parts: readonly PartReport[];
+}
+
+export function modelLinkOf({ trunk: { runId }, store }: Catalog): string {
+  return formatRunWord({ runId, peers: linkAddresses(store).addresses, secret: modelSecretOf(runId) });
+}
+
+export function reportOf(catalog: Catalog, keepers: readonly Omit<KnownKeeper, 'offers'>[]): EditionReport {
+  const { run, runId } = catalog.trunk;
+  const { frozen } = run.model;
+  const { id, parts } = editionOf(catalog);
+  const trunk = { parameters: frozen?.values ?? 0, bytes: frozen ? frozenBytes(frozen) : 0 };
+  const { parameters } = run.initial;
+  const part = { parameters, bytes: Float32Array.BYTES_PER_ELEMENT * parameters };
+  const withParts = (count: number): Size => ({
+    parameters: trunk.parameters + count * part.parameters,
+    bytes: trunk.bytes + count * part.bytes,
+  });
+  return {
+    name: run.name,
+    trunkId: runId,
+    edition: id,
+    link: modelLinkOf(catalog),
+    sizes: { trunk, part, path: withParts(1), whole: withParts(parts.length) },
+    parts: parts.map(({ name, runId, founder, offer, state }) => ({
+      name,
+      runId,
+      founder,
+      ...state,
+      isHere: catalog.weightsPath(state) !== undefined,
+      keepers: keepers
+        .filter(({ holds }) => holds.includes(offer))
+        .map(({ peer, nickname }) => ({ peer, nickname })),
+    })),
+  };
+}

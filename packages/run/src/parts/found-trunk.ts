@@ -1,0 +1,111 @@
+/** A trunk is an open model with room for parts. Its settings have the form of a run's, in which nobody trains. */
+import type { FrozenBits } from '@murmuration/autodiff';
+import { tokenizerFileOf } from '@murmuration/base';
+import {
+  contextOf,
+  parametersPerNeuron,
+  partPrefix,
+  readModelHeader,
+  weightShapes,
+} from '@murmuration/checkpoints';
+import { countOf, readModel } from '@murmuration/onnx';
+import { Catalog } from '@murmuration/parts';
+import { checkRunIn, draftRun, freshNonce, type RunModel } from '@murmuration/peer';
+import type { Trunk } from '@murmuration/protocol';
+import { openStore } from '@murmuration/store';
+import { checkRun } from '@murmuration/training';
+import { RunError } from '../errors.ts';
+import { modelFromFile } from '../prepare/model-from-file.ts';
+
+export interface FoundTrunkOptions {
+  /** Has no run and no trunk yet. */
+  readonly directory: string;
+  /** A Hugging Face folder or a GGUF file. */
+  readonly file: string;
+  readonly name: string;
+  /** Of each part, about; 2 % of the trunk's unless given. */
+  readonly partParameters?: number | undefined;
+  readonly frozenBits?: FrozenBits | undefined;
+  readonly tokenizer?: string | undefined;
+  readonly signal?: AbortSignal | undefined;
+  /** Gets the share of the work that is done. */
+  readonly onProgress?: ((share: number) => void) | undefined;
+}
+
+/** GGUF quantizes rows in blocks of so many values. */
+const neuronUnit = 32;
+
+/** A part is downloaded into memory as one blob. Unless asked for, it stays small enough for a laptop to train. */
+const partSize = { share: 0.02, usualMax: 64e6, max: 500e6 } as const;
+
+/** A directory without a part of its own evaluates in windows of so many tokens. */
+const contextMax = 512;
+
+function neuronsFor({ file, partParameters }: FoundTrunkOptions): number {
+  const header = readModelHeader(file);
+  const trunk = weightShapes(header).reduce((sum, shape) => sum + countOf(shape), 0);
+  const wanted = partParameters ?? Math.min(partSize.usualMax, partSize.share * trunk);
+  if (wanted > partSize.max)
+    throw new RunError(
+      `A part can have at most ${partSize.max / 1e6} million parameters. Pass a smaller --size.`,
+      {
+        code: 'bad-option',
+      },
+    );
+  return neuronUnit * Math.max(1, Math.round(wanted / parametersPerNeuron(header) / neuronUnit));
+}
+
+/** Stores the trunk in the directory, with an empty catalog. Throws as `modelFromFile` and `found`. */
+export async function foundTrunk(options: FoundTrunkOptions): Promise<Trunk> {
+  const { directory, file, name, frozenBits = 'auto', tokenizer = file, signal, onProgress } = options;
+  const { model } = await modelFromFile({
+    file,
+    tokenizer,
+    frozenBits,
+    partNeurons: neuronsFor(options),
+    trains: { kind: 'pattern', patterns: [`${partPrefix}*`] },
+    loss: { kind: 'cross-entropy' },
+    text: {},
+    batch: 1,
+    context: Math.min(contextMax, contextOf(readModelHeader(file))),
+    streams: true,
+    onProgress: (share) => onProgress?.(share / 2),
+  });
+  const store = openStore({ directory });
+  try {
+    const draft = draftRun({ name, model, batch: 1, nonce: freshNonce(), founders: [store.identity.peer] });
+    await checkRun(draft.run, draft.blobs);
+    checkRunIn(directory, draft.run, draft.blobs.get(draft.run.model.graph) as Uint8Array);
+    const { blobs, ...trunk } = await draft.storeWeights(store, {
+      signal,
+      onProgress: (done, total) => onProgress?.((1 + done / total) / 2),
+    });
+    for (const [cid, bytes] of blobs) {
+      store.pinBlob(cid);
+      await store.putBlob(cid, bytes);
+    }
+    (await Catalog.create(directory, trunk)).close();
+    return trunk;
+  } finally {
+    store.close();
+  }
+}
+
+/** What `found` takes as the model of a part, from a directory that has the trunk. */
+export async function modelOfTrunk(directory: string, { run }: Trunk): Promise<RunModel> {
+  const store = openStore({ directory, readOnly: true });
+  try {
+    const named = tokenizerFileOf(run.data);
+    const tokenizer = named && (await store.getBlob(named.file));
+    const graph = await store.getBlob(run.model.graph);
+    if (graph) return { graph: readModel(graph), data: run.data, ...(tokenizer && { tokenizer }) };
+    throw new RunError(
+      `The trunk in ${directory} is damaged. Delete the directory, and download the trunk again.`,
+      {
+        code: 'no-store',
+      },
+    );
+  } finally {
+    store.close();
+  }
+}

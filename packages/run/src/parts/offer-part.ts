@@ -1,0 +1,119 @@
+import { type RunConfig, second, vectorBytes } from '@murmuration/base';
+import type { KnownKeeper, ListedPart } from '@murmuration/parts';
+import { checkWay, hasHadPrivacy, measuredRounds } from '@murmuration/peer';
+import { signOffer } from '@murmuration/protocol';
+import { openSentBook, openStore, type Store } from '@murmuration/store';
+import { proveUpTo } from '../audit/prove-share.ts';
+import { RunError } from '../errors.ts';
+import { runOf } from '../run-of.ts';
+import { openCommonModel } from '../use/open-model.ts';
+import { type PartsAccess, type PartsPlace, waitFor, withParts } from './parts-access.ts';
+
+export interface OfferOptions extends PartsPlace {
+  /** Takes the part out of the model. */
+  readonly withdraw?: boolean | undefined;
+}
+
+export interface Offered extends ListedPart {
+  /** Other keepers that have received the statement, and those of them that have the weights. */
+  readonly informed: number;
+  readonly keepers: readonly Pick<KnownKeeper, 'peer' | 'nickname'>[];
+  /** Whether this directory's peer is running, and so serves the part. */
+  readonly isServed: boolean;
+}
+
+/** Keepers get so long to take the statement, and the weights after it, or after the last bytes that they downloaded. */
+const patienceMs = { statement: 10 * second, weights: 3 * second };
+
+function checkFounder({ partOf, founders, name }: RunConfig, { identity, directory }: Store): void {
+  if (!partOf)
+    throw new RunError(
+      `The run in ${directory} is not a part of a model. Create one with \`murmur part found\`.`,
+      {
+        code: 'bad-option',
+      },
+    );
+  if (!founders.includes(identity.peer))
+    throw new RunError(
+      `Only a founder of ${name} can offer or withdraw it, and ${directory} belongs to a peer that joined. Ask the founder.`,
+      { code: 'bad-option' },
+    );
+}
+
+/** The newest certified weights, with the proof and the loss that go with them. */
+async function newestOf(
+  store: Store,
+): Promise<{ proof: Uint8Array; loss: number | null; weights: Uint8Array }> {
+  const { directory } = store;
+  const common = await openCommonModel(directory);
+  try {
+    const { height, parameters } = common.newest();
+    if (height === 0)
+      throw new RunError(
+        `Nothing to offer yet: ${common.run.name} has no certified round. Let its peer train first.`,
+        {
+          code: 'no-store',
+        },
+      );
+    const measured = hasHadPrivacy(store)
+      ? undefined
+      : measuredRounds(store).findLast(({ round }) => round <= height);
+    const loss = measured && Math.round((1e6 * measured.loss) / Math.LN2);
+    return {
+      proof: await proveUpTo({ directory, height }),
+      loss: Number.isSafeInteger(loss) ? (loss as number) : null,
+      weights: vectorBytes(parameters),
+    };
+  } finally {
+    common.close();
+  }
+}
+
+async function spread(access: PartsAccess, part: ListedPart): Promise<Offered> {
+  const informed = (): readonly KnownKeeper[] =>
+    access.keepers().filter(({ offers }) => offers.includes(part.offer));
+  const holding = (): readonly KnownKeeper[] => informed().filter(({ holds }) => holds.includes(part.offer));
+  if (access.keepers().length > 0) await waitFor(() => informed().length > 0, patienceMs.statement);
+  const isDone = (): boolean => informed().length === 0 || !part.state || holding().length > 0;
+  for (let before = -1; !isDone() && before < access.servedBytes; ) {
+    before = access.servedBytes;
+    await waitFor(isDone, patienceMs.weights);
+  }
+  const keepers = holding().map(({ peer, nickname }) => ({ peer, nickname }));
+  return { ...part, informed: informed().length, keepers, isServed: access.isServed };
+}
+
+/**
+ * As a founder of a part, signs its newest certified state as the one that the model has, or withdraws the part, and hands
+ * that to the keepers that are online. The directory's peer may be running. Throws `RunError` `bad-option` for anybody
+ * else, `PeerError` `forbidden` by the directory's policy, and as `PartsAccess.open`.
+ */
+export async function offerPart(options: OfferOptions): Promise<Offered> {
+  const { directory, withdraw } = options;
+  const store = openStore({ directory, readOnly: true });
+  try {
+    const { run, runId } = await runOf(store);
+    checkFounder(run, store);
+    if (!withdraw) checkWay(directory, 'export');
+    const { weights, ...said } = withdraw
+      ? { proof: null, loss: null, weights: undefined }
+      : await newestOf(store);
+    return await withParts(options, { isAsked: true }, async (access) => {
+      const { catalog } = access;
+      const last = catalog.parts().find((part) => part.runId === runId);
+      const number = Math.max(Date.now(), (last?.number ?? 0) + 1);
+      const { identity } = store;
+      const bytes = signOffer({ run, founder: identity.peer, number, ...said }, (message) =>
+        identity.sign(message),
+      );
+      const part = catalog.check(bytes);
+      const book = openSentBook(directory);
+      book.noteSent({ kind: 'offer', name: part.offer, bytes: bytes.length, round: part.state?.round });
+      book.close();
+      await catalog.add([[part, bytes]], weights);
+      return spread(access, part);
+    });
+  } finally {
+    store.close();
+  }
+}

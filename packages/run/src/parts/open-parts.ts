@@ -1,0 +1,6 @@
+import type * as operations from './operations.ts';
+
+export type PartOperations = typeof operations;
+
+/** The functions for a model of a trunk and parts. They load the network and the runtime. */
+export const partOperations = (): Promise<PartOperations> => import('./operations.ts');

@@ -1,0 +1,9 @@
+/** All that can be done with a model of parts. It is loaded when somebody wants it: most commands do not. */
+export { chooseParts, downloadPart, hasParts } from './choose-part.ts';
+export { modelLinkIn } from './edition-in.ts';
+export { foundTrunk, modelOfTrunk } from './found-trunk.ts';
+export { keepParts } from './keep-parts.ts';
+export { listParts } from './list-parts.ts';
+export { offerPart } from './offer-part.ts';
+export { openRoutedModel } from './routed-model.ts';
+export { trunkForPart } from './trunk-for-part.ts';

@@ -1,0 +1,150 @@
+/** A model with parts for somebody to talk to: the trunk stays in memory, and each answer gets the weights of one part. */
+import type { Checkpoint } from '@murmuration/checkpoints';
+import { editionOf, findPart, PartsError, trunkName } from '@murmuration/parts';
+import { encodePrompt } from '@murmuration/tokenizer';
+import {
+  createRememberingModel,
+  createWriter,
+  type RememberingModel,
+  type Writer,
+  WriterError,
+} from '@murmuration/writer';
+import { type CertifiedModel, type CommonModel, readCommonModel } from '../use/common-model.ts';
+import {
+  type NewestModel,
+  type NewestModelOptions,
+  type PartWish,
+  type ReadyModel,
+  storageFor,
+} from '../use/newest-model.ts';
+import { PartsAccess, type PartsPlace } from './parts-access.ts';
+
+/** Parts are compared on the end of a text, in one pass each. */
+const routedText = { tokens: 64, characters: 2_000 } as const;
+
+interface RoutedModelComponents {
+  readonly access: PartsAccess;
+  readonly common: CommonModel;
+  readonly model: RememberingModel;
+}
+
+const checkpointOf = (state: CertifiedModel): Checkpoint =>
+  state.checkpoint({ adapters: 'beside' }) as Checkpoint;
+
+class RoutedModel implements NewestModel {
+  readonly name: string;
+  readonly #components: RoutedModelComponents;
+  readonly #writer: Writer;
+  /** The part that answers unless a request names another. */
+  readonly #fixed: string | undefined;
+  #last: string;
+
+  constructor(part: string | undefined, components: RoutedModelComponents) {
+    const { access, common, model } = components;
+    this.name = access.catalog.trunk.run.name;
+    this.#components = components;
+    this.#writer = createWriter(model, common.tokenizer);
+    this.#fixed = part;
+    this.#last = this.#own ?? trunkName;
+  }
+
+  /** The directory's own part answers with its newest round, offered or not. */
+  get #own(): string | undefined {
+    const { run } = this.#components.common;
+    return run.partOf && run.name;
+  }
+
+  #offered(): ReturnType<typeof editionOf>['parts'] {
+    const { access, common } = this.#components;
+    return editionOf(access.catalog).parts.filter(({ runId }) => runId !== common.runId);
+  }
+
+  parts(): readonly string[] {
+    return [
+      ...new Set([...(this.#own ? [this.#own] : []), ...this.#offered().map(({ name }) => name), trunkName]),
+    ];
+  }
+
+  async newest({ part = this.#fixed, text }: PartWish = {}): Promise<ReadyModel> {
+    const { common, model } = this.#components;
+    const name = part ?? (await this.#fitting(text ?? ''));
+    const state = await this.#stateOf(name);
+    model.adapt(checkpointOf(state));
+    this.#last = name;
+    const { height: round, stateRoot } = state;
+    return {
+      writer: this.#writer,
+      tokenizer: common.tokenizer,
+      part: name,
+      ...(name !== trunkName && { round, stateRoot }),
+    };
+  }
+
+  async #stateOf(name: string): Promise<CertifiedModel> {
+    const { access, common } = this.#components;
+    if (name === trunkName) return common.base();
+    if (name === this.#own) return common.newest();
+    const part = findPart(access.catalog, name);
+    await access.havePart(part);
+    return common.newest({ modelPart: part.runId });
+  }
+
+  /** A text that is too short to tell stays with the part that answered last. */
+  async #fitting(text: string): Promise<string> {
+    const { access, common, model } = this.#components;
+    const available = this.#offered().filter((part) => access.isAvailable(part));
+    const names = [
+      ...new Set([...(this.#own ? [this.#own] : []), ...available.map(({ name }) => name), trunkName]),
+    ];
+    const tokens = encodePrompt(common.tokenizer, text.slice(-routedText.characters)).slice(
+      -Math.min(routedText.tokens, model.context),
+    );
+    if (tokens.length < 2) return names.includes(this.#last) ? this.#last : trunkName;
+    let best = { name: trunkName, loss: Number.POSITIVE_INFINITY };
+    for (const name of names) {
+      // A part that cannot be had, or whose training has diverged, must not stop the others.
+      const loss = await this.#stateOf(name)
+        .then((state) => model.lossOf?.(tokens, checkpointOf(state)))
+        .catch((error: unknown) => {
+          if (!(error instanceof PartsError || error instanceof WriterError)) throw error;
+          return undefined;
+        });
+      if (loss !== undefined && loss < best.loss) best = { name, loss };
+    }
+    return best.name;
+  }
+
+  async close(): Promise<void> {
+    const { access, common } = this.#components;
+    await Promise.all([this.#writer.close(), access.close()]);
+    common.close();
+  }
+}
+
+export type RouteOptions = PartsPlace &
+  Pick<PartWish, 'part'> &
+  Pick<NewestModelOptions, 'threads' | 'exact'>;
+
+/**
+ * Opens a model in which all offered parts can answer, and downloads them when they are needed. `part` answers unless a
+ * request names another; without it, the one that fits the text. Throws as `PartsAccess.open` and `openNewestModel`.
+ */
+export async function openRoutedModel(options: RouteOptions): Promise<NewestModel> {
+  const { directory, part, threads = 1, exact = false } = options;
+  const access = await PartsAccess.open(options, { isAsked: false });
+  let common: CommonModel | undefined;
+  let routed: NewestModel | undefined;
+  try {
+    await access.haveTrunk();
+    common = await readCommonModel(directory);
+    const trunk = checkpointOf(common.base());
+    const model = await createRememberingModel(trunk, { threads, ...storageFor(trunk, !exact) });
+    routed = new RoutedModel(part, { access, common, model });
+    await routed.newest();
+    return routed;
+  } catch (error) {
+    if (!routed) common?.close();
+    await (routed ?? access).close();
+    throw error;
+  }
+}

@@ -1,0 +1,17 @@
+import { editionOf } from '@murmuration/parts';
+import type { Trunk } from '@murmuration/protocol';
+import { RunError } from '../errors.ts';
+import { type PartsPlace, withParts } from './parts-access.ts';
+
+/** Downloads a model's trunk for a new part of this name. Throws `RunError` `bad-option` if the name is taken. */
+export const trunkForPart = (place: PartsPlace, name: string): Promise<Trunk> =>
+  withParts(place, { isAsked: true }, async (access) => {
+    const { catalog } = access;
+    if (editionOf(catalog).parts.some((part) => part.name.split('+')[0] === name))
+      throw new RunError(
+        `${catalog.trunk.run.name} already has a part ${name}. Choose another --name, or ask that part's founder for its link and join it.`,
+        { code: 'bad-option' },
+      );
+    await access.haveTrunk();
+    return catalog.trunk;
+  });

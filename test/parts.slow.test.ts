@@ -1,0 +1,234 @@
+/** The whole life of a model with parts, by the command line. Each test builds on those before it. */
+import assert from 'node:assert/strict';
+import type { ChildProcess } from 'node:child_process';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+import { createRandom } from '@murmuration/base';
+import { Catalog, findPart } from '@murmuration/parts';
+import { exitOf, isKind, lineOf, runMurmur, startMurmur } from '../packages/cli/test/murmur-process.ts';
+import { writeTinyChatModel } from './tiny-chat-model.ts';
+import { until } from './until.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'murmuration-parts-'));
+const at = (name: string) => join(folder, name);
+const running = new Map<string, ChildProcess>();
+after(async () => {
+  await Promise.all([...running.keys()].map((name) => kill(name)));
+  rmSync(folder, { recursive: true, force: true });
+});
+
+/** Two languages without a common word. */
+const words = { birds: 'wren swift heron crane robin finch', trees: 'oak elm ash birch cedar maple' };
+for (const [name, all] of Object.entries(words)) {
+  const [random, list] = [createRandom(name), all.split(' ')];
+  const line = () => Array.from({ length: 12 }, () => list[random.below(list.length)]).join(' ');
+  for (const use of ['own', 'more', 'test'])
+    writeFileSync(at(`${name}-${use}.txt`), Array.from({ length: 200 }, line).join('\n'));
+}
+await writeTinyChatModel(at('tiny'), Object.values(words).join(' '));
+
+const local = ['--no-mdns', '--listen', '/ip4/127.0.0.1/tcp/0', '--json'];
+const peer = [...local, '--on-battery', '--no-until-end', '--threads', '1'];
+const links: Record<string, string> = {};
+
+function start(name: string, ...args: string[]) {
+  const child = startMurmur([...args, '--store', at(name)]);
+  running.set(name, child);
+  const exit = exitOf(child).then(({ stderr }) => Promise.reject(new Error(`${name} ended: ${stderr}`)));
+  exit.catch(() => undefined);
+  return (accepts: string | ((line) => boolean)) =>
+    Promise.race([lineOf(child, typeof accepts === 'string' ? isKind(accepts) : accepts), exit]);
+}
+
+async function kill(name: string) {
+  const child = running.get(name);
+  running.delete(name);
+  if (child.exitCode !== null) return;
+  const exit = exitOf(child);
+  child.kill('SIGKILL');
+  await exit;
+}
+
+async function murmur(store: string, ...args: string[]) {
+  const exit = await runMurmur(...args, '--store', at(store));
+  assert.equal(exit.code, 0, exit.stderr);
+  return exit;
+}
+
+const json = async (store: string, ...args: string[]) =>
+  (await murmur(store, ...args, '--json')).stdout
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line));
+
+async function refused(store: string, message: RegExp, ...args: string[]) {
+  const { code, stderr } = await runMurmur(...args, '--store', at(store));
+  assert.ok(code === 1 || code === 2, `exit code ${code}: ${stderr}`);
+  assert.match(stderr, message);
+}
+
+function weightsIn(store: string, part: string) {
+  const catalog = Catalog.open(at(store));
+  try {
+    return catalog.weightsPath(findPart(catalog, part).state);
+  } catch {
+    return undefined;
+  } finally {
+    catalog?.close();
+  }
+}
+
+test('two peers train one part, and a third founds another by the link of the model', async () => {
+  const settings = (name: string) => ['--name', name, '--data', at(`${name}-own.txt`), '--rounds', '30'];
+  const birds = start(
+    'birds',
+    'part',
+    'found',
+    at('tiny'),
+    ...settings('birds'),
+    '--min-peers',
+    '2',
+    ...peer,
+  );
+  const ended = birds('ended');
+  const [model, part] = await Promise.all([birds('model-link'), birds('link')]);
+  Object.assign(links, { model: model.link, birds: part.link });
+  const friend = start('friend', 'join', links.birds, '--data', at('birds-more.txt'), ...peer);
+  const trees = start('trees', 'part', 'found', links.model, ...settings('trees'), ...peer);
+  const [ours, theirs] = await Promise.all([ended, friend('ended'), trees('ended')]);
+  assert.equal(ours.stateRoot, theirs.stateRoot);
+  const [{ parts, keepersOnline }] = await json('friend', 'part', 'list');
+  assert.deepEqual([parts, keepersOnline], [[], 2], 'nothing is offered unasked');
+});
+
+test('founders offer their parts, and a keeper stores them', async () => {
+  const keeper = start('keeper', 'part', 'keep', links.model, ...local, '--nickname', 'Library');
+  const kept = keeper(({ parts }) => parts.filter(({ isHere }) => isHere).length === 2);
+  await refused('friend', /Only a founder of birds/, 'part', 'offer');
+  for (const name of ['birds', 'trees']) assert.equal((await json(name, 'part', 'offer'))[0].state.round, 30);
+  links.keeper = (await kept).link;
+  await until("the part's other peer has it", () => weightsIn('friend', 'birds') !== undefined);
+  assert.match((await murmur('birds', 'sent')).stdout, /offer/);
+});
+
+test('a newcomer gets a part from the keeper when all its peers are dead, and the part that fits answers', async () => {
+  await Promise.all([kill('birds'), kill('friend')]);
+  const [listed] = await json('new', 'part', 'list', links.keeper, '--no-mdns', '--edition', at('edition'));
+  assert.deepEqual(
+    listed.parts.map(({ name, isHere }) => [name, isHere]),
+    [
+      ['birds', false],
+      ['trees', false],
+    ],
+  );
+  assert.deepEqual(
+    listed.parts[0].keepers.map(({ nickname }) => nickname),
+    ['Library'],
+  );
+  assert.equal(
+    (await json('nowhere', 'verify', '--proof', at('edition'), '--from', links.model))[0].edition,
+    listed.edition,
+  );
+
+  await murmur('new', 'chat', '--part', 'trees', '--once', words.birds);
+  assert.deepEqual([Boolean(weightsIn('new', 'trees')), weightsIn('new', 'birds')], [true, undefined]);
+  const texts = ['--data', at('birds-test.txt'), '--data', at('trees-test.txt')];
+  const [{ losses }] = await json('new', 'part', 'list', '--no-mdns', ...texts);
+  assert.ok(
+    losses.birds[0] < 0.9 * losses.trunk[0] && losses.trees[1] < 0.9 * losses.trunk[1],
+    JSON.stringify(losses),
+  );
+  assert.deepEqual(
+    (await json('new', 'eval', ...texts)).map(({ modelPart }) => modelPart),
+    ['birds', 'trees'],
+  );
+  for (const store of ['new', 'trees'])
+    assert.match((await murmur(store, 'chat', '--once', words.birds)).stderr, /part birds, round 30/);
+  await refused(
+    'new',
+    /No part "fish" is offered\. Choose from: birds, trees, trunk/,
+    'chat',
+    '--part',
+    'fish',
+  );
+});
+
+test('serve lists the parts as models, and names the one that answered', async () => {
+  const { url } = await start('new', 'serve', '--listen', '0', '--json')('listening');
+  const { data } = await (await fetch(`${url}/models`)).json();
+  assert.deepEqual(
+    data.map(({ id }) => id),
+    ['tiny', 'tiny:birds', 'tiny:trees', 'tiny:trunk'],
+  );
+  const ask = async (model: string, content: string) => {
+    const body = JSON.stringify({ model, messages: [{ role: 'user', content }], max_tokens: 2 });
+    const answer = await (await fetch(`${url}/chat/completions`, { method: 'POST', body })).json();
+    return answer.model ?? answer.error.code;
+  };
+  assert.deepEqual(
+    await Promise.all([
+      ask('tiny', words.trees),
+      ask('tiny', words.birds),
+      ask('tiny:trees', words.birds),
+      ask('tiny:fish', 'oak'),
+    ]),
+    ['tiny:trees@round-30', 'tiny:birds@round-30', 'tiny:trees@round-30', 'model_not_found'],
+  );
+  await kill('new');
+});
+
+test('a path exports as the same dense model everywhere, also after a byte was changed on the disk', async () => {
+  const file = weightsIn('new', 'birds');
+  const bytes = readFileSync(file);
+  writeFileSync(file, bytes.with(100, bytes[100] ^ 1));
+  await murmur('new', 'export', at('theirs'), '--part', 'birds');
+  await murmur('birds', 'export', at('ours'));
+  assert.deepEqual(readFileSync(at('theirs/model.safetensors')), readFileSync(at('ours/model.safetensors')));
+  assert.equal(JSON.parse(readFileSync(at('ours/config.json'), 'utf8')).intermediate_size, 64 + 32);
+  const lossOf = async (...model: string[]) =>
+    (await json('new', 'eval', '--data', at('birds-test.txt'), ...model))[0].loss;
+  assert.ok(Math.abs((await lossOf('--model', at('ours'))) / (await lossOf('--part', 'birds')) - 1) < 0.01);
+  await refused('new', /Pass --part/, 'export', at('all'));
+  await refused(
+    'new',
+    /Cannot export a part as LoRA adapters/,
+    'export',
+    at('lora'),
+    '--adapter',
+    '--part',
+    'birds',
+  );
+});
+
+test('a withdrawal deletes the part everywhere, and leaves the other path the same to the bit', async () => {
+  const [{ informed }] = await json('trees', 'part', 'withdraw');
+  assert.equal(informed, 1);
+  await until('the keeper has deleted it', () => weightsIn('keeper', 'trees') === undefined);
+  await refused('new', /The part trees was withdrawn/, 'export', at('gone'), '--part', 'trees');
+  await murmur('new', 'export', at('after'), '--part', 'birds');
+  assert.deepEqual(readFileSync(at('after/model.safetensors')), readFileSync(at('theirs/model.safetensors')));
+});
+
+test('wrong links, names and policies are refused, and leave nothing behind', async () => {
+  const data = ['--data', at('trees-more.txt'), '--no-mdns'];
+  await refused('x', /link of a model with parts/, 'join', links.model, ...data);
+  await refused('x', /link of a run or of one part/, 'part', 'found', links.birds, '--name', 'x', ...data);
+  await refused('x', /already has a part birds/, 'part', 'found', links.keeper, '--name', 'birds', ...data);
+  await refused('x', /does not have a model with parts/, 'part', 'list');
+  assert.equal(existsSync(at('x')), false);
+  writeFileSync(at('birds/policy.toml'), 'ways = ["train"]\n');
+  await refused('birds', /"export" is not allowed/, 'part', 'offer');
+});
+
+test('a part with differential privacy offers no validation loss', async () => {
+  const privacy = ['--privacy', 'epsilon=8,delta=1e-5', '--rounds', '2', '--context', '16'];
+  const rows = readFileSync(at('trees-more.txt'), 'utf8').split('\n');
+  writeFileSync(at('records.jsonl'), rows.map((text) => JSON.stringify({ text })).join('\n'));
+  const found = ['part', 'found', links.keeper, '--name', 'private', '--data', at('records.jsonl')];
+  await start('private', ...found, ...privacy, ...peer)('ended');
+  const [{ state }] = await json('private', 'part', 'offer');
+  assert.deepEqual([state.round, state.bitsPerByte], [2, undefined]);
+  assert.ok((await json('new', 'part', 'list', '--no-mdns'))[0].parts[0].bitsPerByte > 0);
+});
