@@ -1,6 +1,7 @@
 import { useMemo } from 'preact/hooks';
 import type { ViewProps } from '../view-props.ts';
 import { Chat } from './chat.tsx';
+import { EditionCard } from './edition-card.tsx';
 import { Headline } from './headline.tsx';
 import { LossCard } from './loss-card.tsx';
 import { lossSummary } from './loss-summary.ts';
@@ -26,6 +27,7 @@ export function Overview(props: ViewProps): preact.JSX.Element {
         <PeersCard {...props} />
         {picture.does.includes('chat') && unit === 'tokens' && <Chat {...props} />}
       </div>
+      {picture.edition && <EditionCard {...props} edition={picture.edition} />}
     </section>
   );
 }

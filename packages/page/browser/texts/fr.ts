@@ -109,6 +109,20 @@ export const fr: Texts = {
     weight: 'du poids',
     waitsFor: 'En attente de',
   },
+  edition: {
+    title: 'Édition de {model}',
+    whole: 'Modèle entier',
+    path: 'Ce pair s’entraîne avec le tronc et une partie',
+    trunk: 'tronc',
+    part: 'Partie',
+    size: 'Paramètres',
+    loss: 'Perte de validation',
+    keepers: 'Conservée par',
+    nobody: 'aucun dépositaire en ligne',
+    lossNote: 'Les pertes sont en bits par octet sur le texte de chaque fondateur, selon sa déclaration.',
+    notOffered:
+      'La partie {part} n’est pas dans le modèle. Son fondateur l’ajoute avec « murmur part offer ».',
+  },
   warnings: {
     'low-weight': "{peer} n'a que {weight} du poids : le modèle apprend peu de ses données.",
     guest: 'Le poids des invités est plafonné. Un fondateur peut en faire un membre avec `murmur invite`.',
