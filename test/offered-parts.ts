@@ -1,7 +1,13 @@
 /** Offers of parts whose ledgers a production replica wrote, without any training. */
 import { createRandom, nameBlob, runIdOf, vectorBytes } from '@murmuration/base';
 import { createShareProver, signOffer, type Trunk } from '@murmuration/protocol';
-import { createBus, createKey, createRun, type Key } from '../packages/protocol/test/harness.ts';
+import {
+  type BusPeer,
+  createBus,
+  createKey,
+  createRun,
+  type Key,
+} from '../packages/protocol/test/harness.ts';
 
 function drawWeights(parameters: number, seed: string): Uint8Array {
   const random = createRandom(seed);
@@ -38,7 +44,7 @@ export function offerOf(
   bus.tensorsOf = () => tensors;
   bus.round();
   bus.wait(5_000);
-  const [{ key, ledger }] = bus.peers;
+  const [{ key, ledger }] = bus.peers as [BusPeer];
   const prover = createShareProver(bus, key.components);
   for (const { bytes } of ledger) prover.take(bytes);
   const { peer: founder, components } = signer ?? key;

@@ -42,12 +42,12 @@ function start(name: string, ...args: string[]) {
     Promise.race([lineOf(child, typeof accepts === 'string' ? isKind(accepts) : accepts), exit]);
 }
 
-async function kill(name: string) {
+async function kill(name: string, signal: NodeJS.Signals = 'SIGKILL') {
   const child = running.get(name);
   running.delete(name);
   if (child.exitCode !== null) return;
   const exit = exitOf(child);
-  child.kill('SIGKILL');
+  child.kill(signal);
   await exit;
 }
 
@@ -231,4 +231,103 @@ test('a part with differential privacy offers no validation loss', async () => {
   const [{ state }] = await json('private', 'part', 'offer');
   assert.deepEqual([state.round, state.bitsPerByte], [2, undefined]);
   assert.ok((await json('new', 'part', 'list', '--no-mdns'))[0].parts[0].bitsPerByte > 0);
+});
+
+test('two peers train a trunk beside their own parts, and then make a model of them', async () => {
+  const sizes = [
+    '--parts',
+    '60%',
+    '--width',
+    '32',
+    '--layers',
+    '1',
+    '--heads',
+    '2',
+    '--context',
+    '32',
+    '--rounds',
+    '20',
+  ];
+  const data = (name: string) => ['--data', at(`${name}-own.txt`)];
+  const first = start('run-birds', 'train', ...sizes, '--min-peers', '2', ...data('birds'), ...peer);
+  const ended = first('ended');
+  const second = start('run-trees', 'join', (await first('link')).link, ...data('trees'), ...peer);
+  assert.equal((await second('ended')).stateRoot, (await ended).stateRoot);
+
+  const found = (name: string, ...link: string[]) =>
+    start(
+      `own-${name}`,
+      'part',
+      'found',
+      ...link,
+      '--from',
+      at(`run-${name}`),
+      '--name',
+      name,
+      ...data(name),
+      '--rounds',
+      '1',
+      ...peer,
+    );
+  const birds = found('birds');
+  const birdsEnded = birds('ended');
+  await found('trees', (await birds('model-link')).link)('ended');
+  await birdsEnded;
+  await murmur('own-trees', 'part', 'offer');
+  const texts = ['--data', at('birds-test.txt'), '--data', at('trees-test.txt')];
+  const [{ losses }] = await json('own-birds', 'part', 'list', ...texts);
+  assert.ok(
+    losses.birds[0] < 0.8 * losses.trees[0] && losses.trees[1] < 0.8 * losses.birds[1],
+    JSON.stringify(losses),
+  );
+  const [before] = await json('run-trees', 'eval', '--data', at('trees-test.txt'));
+  assert.ok(
+    Math.abs(losses.trees[1] / before.bitsPerByte - 1) < 0.05,
+    'the part begins where the local one ended',
+  );
+
+  const elsewhere = ['part', 'found', links.keeper, '--name', 'y', ...data('birds'), '--no-mdns'];
+  await refused('y', /was not trained by the run in/, ...elsewhere, '--from', at('run-birds'));
+  await refused('y', /was not created with --parts/, ...elsewhere, '--from', at('birds'));
+});
+
+test('with differential privacy a local part leaves only as a part, after its run', async () => {
+  writeFileSync(
+    at('cohort.jsonl'),
+    Array.from({ length: 200 }, (_, at) => JSON.stringify({ text: `record ${at} of a cohort` })).join('\n'),
+  );
+  const data = (epsilon: number) => [
+    '--data',
+    at('cohort.jsonl'),
+    '--privacy',
+    `epsilon=${epsilon},delta=1e-5`,
+    '--rounds',
+    '2',
+  ];
+  const sizes = [
+    '--parts',
+    '60%',
+    '--width',
+    '32',
+    '--layers',
+    '1',
+    '--heads',
+    '2',
+    '--context',
+    '32',
+    '--steps',
+    '2',
+  ];
+  await start('run-private', 'train', ...sizes, ...data(7), ...peer)('ended');
+  await refused('run-private', /Found a part from it/, 'export', at('leak'));
+  const found = ['part', 'found', '--from', at('run-private'), '--name', 'cohort', ...data(8)];
+  await refused('own-private', /Let its peer finish the run, and stop it/, ...found, '--no-mdns');
+  await kill('run-private', 'SIGINT');
+  await start('own-private', ...found, ...peer)('certified');
+  assert.ok((await json('own-private', 'part', 'offer'))[0].state);
+  const [{ status }] = await json('own-private', 'status');
+  assert.ok(
+    status.status.privacy.spent > 7 && status.status.privacy.spent <= 8,
+    JSON.stringify(status.status.privacy),
+  );
 });

@@ -222,6 +222,11 @@ const runConfigSchema = z.strictObject({
     moments: z.strictObject({ values: largeCount, every: count }).exactOptional(),
     /** Running statistics that deltas carry and blocks average (R129). Absent: each peer keeps its own. */
     statistics: z.array(statisticsLayerSchema).min(1).exactOptional(),
+    /**
+     * The parameters from this index on are a part that each peer trains for itself: deltas leave them out, and θ keeps
+     * their first values. No rule reads it. Absent: all are shared.
+     */
+    localFrom: largeCount.exactOptional(),
     blobBytesMax: largeCount,
   }),
   aggregation: z.strictObject({
@@ -374,6 +379,8 @@ function problemBetween(run: RunConfig): string | undefined {
   const { contributionsMax } = run.aggregation;
   if ((run.trusted?.minPeers ?? 1) > contributionsMax)
     return `trusted.minPeers: expected at most ${contributionsMax} (the contributions of a round), got ${run.trusted?.minPeers}`;
+  if ((delta.localFrom ?? 0) >= run.initial.parameters)
+    return `delta.localFrom: expected less than ${run.initial.parameters} (the parameters), got ${delta.localFrom}`;
   if (delta.kMin > delta.k) return `delta.kMin: expected at most ${delta.k} (delta.k), got ${delta.kMin}`;
   return (
     problemOfFormat(run) ??
@@ -414,7 +421,15 @@ export function formatFor(settings: FormatSettings): RunConfig['protocol'] {
   const { spares, privacy, scores, evaluation, trusted, partOf, delta, data, initial } = settings;
   const { rule = 'mean', before, liars, weights } = settings.aggregation ?? {};
   const hasNames = data?.kind === 'table' || (data?.kind === 'arrays' && data.classes !== undefined);
-  if (trusted || partOf || delta?.statistics || hasNames || initial?.random || isLarge(settings))
+  if (
+    trusted ||
+    partOf ||
+    delta?.localFrom ||
+    delta?.statistics ||
+    hasNames ||
+    initial?.random ||
+    isLarge(settings)
+  )
     return trustedVersion;
   const isForStrangers = rule !== 'mean' || [before, liars, weights, scores, evaluation].some(Boolean);
   if (isForStrangers) return strangersVersion;

@@ -46,8 +46,9 @@ export { adapterInputs } from './graphs/matrices.ts';
 export { lazyGraphOf } from './lazy-graph-of.ts';
 export { type AdapterNames, packedGraphOf } from './packed-graph-of.ts';
 export { hasPart, isPartWeight, partPrefix } from './part-names.ts';
-export { addPart, parametersPerNeuron } from './parts/add-part.ts';
+export { addPart, neuronsFor, parametersPerNeuron } from './parts/add-part.ts';
 export { mergePart } from './parts/merge-part.ts';
+export { randomTrunk, type TrunkSizes } from './parts/random-trunk.ts';
 export {
   checkpointIn,
   configIn,

@@ -62,19 +62,27 @@ export function serveEvaluator(
 
   /**
    * Where the run does not certify running statistics, the model is used with this engine's own. With differential privacy
-   * they are those of θ, also where an earlier version has collected others.
+   * they are those of θ, also where an earlier version has collected others. A local part is always the engine's own.
    */
-  const ownStatistics = (): RunModel['averages'] =>
-    certifiesStatistics(init.run) || state().counters.isProtected || init.privacy ? [] : runModel.averages;
+  function ownRanges(): RunModel['kept'] {
+    const hasOwnStatistics = !certifiesStatistics(init.run) && !state().counters.isProtected && !init.privacy;
+    return init.run.delta.localFrom || hasOwnStatistics ? runModel.kept : [];
+  }
 
   function copyOf(which: 'common' | 'local'): Float32Array {
     const { head } = state();
-    const { runner, parameters, local = parameters } = head;
+    const { runner, parameters } = head;
     const copy = new Float32Array(parameters.length);
     copyVector(runner, (which === 'local' && currentLocal(head)) || parameters, copy);
-    for (const { start, end } of ownStatistics()) {
-      const indices = Uint32Array.from({ length: end - start }, (_, index) => start + index);
-      copy.set(valuesAt(runner, local, indices), start);
+    const local = ownRanges().length > 0 && currentLocal(head);
+    if (!local) return copy;
+    for (const { start, end } of ownRanges()) {
+      const indices = (): Uint32Array =>
+        Uint32Array.from({ length: end - start }, (_, index) => start + index);
+      copy.set(
+        local instanceof Float32Array ? local.subarray(start, end) : valuesAt(runner, local, indices()),
+        start,
+      );
     }
     return copy;
   }
@@ -86,7 +94,7 @@ export function serveEvaluator(
   ): Promise<Result> {
     const { parameters, position } = state().head;
     const isTheta = which === 'common' || (which === 'initial' && position.height === 0);
-    if (isTheta && parameters instanceof Float32Array && ownStatistics().length === 0)
+    if (isTheta && parameters instanceof Float32Array && ownRanges().length === 0)
       return theta.hold(parameters, use);
     return use({ values: which === 'initial' ? firstParameters(init, runModel) : copyOf(which) });
   }

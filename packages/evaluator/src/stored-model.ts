@@ -34,6 +34,8 @@ export interface StoredModel {
   initialState(): CommonState;
   /** That of a file: its bytes must be those of `tensors`. Throws `EngineError` `bad-snapshot`, `disk`. */
   stateIn(file: { readonly path: string; readonly tensors: Cid; readonly height: number }): CommonState;
+  /** θ with this peer's own part, as of its last checkpoint, where the run has local parts; else θ itself. */
+  withLocalPart?(parameters: Float32Array): Float32Array;
   /** The weights of such a state, with all that never trains. */
   weightsAt(state: CommonState): TrainedWeights;
   /** A frozen weight as it is stored, if that is on 4 bits. */

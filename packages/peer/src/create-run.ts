@@ -16,7 +16,7 @@ import {
   type TokenizerFile,
 } from '@murmuration/base';
 import { deltaBytesMax, statisticsCount } from '@murmuration/delta';
-import { type GptConfig, gpt, parametersOf, writeModel } from '@murmuration/onnx';
+import { type GptConfig, gpt, type Model, parametersOf, writeModel } from '@murmuration/onnx';
 import {
   type BlobSource,
   type HashOptions,
@@ -27,7 +27,7 @@ import {
   type Store,
 } from '@murmuration/store';
 import { byteTokenizer, specialTokensMetadata, type TokenizerSource } from '@murmuration/tokenizer';
-import { checkParameterCount, momentCount, statisticsLayersOf } from '@murmuration/training';
+import { checkParameterCount, momentCount, sharedOf, statisticsLayersOf } from '@murmuration/training';
 import { toString as toText } from 'uint8arrays/to-string';
 import type { RunModel, UnstoredRunModel } from './founding/run-model.ts';
 import { type RunWeights, sizesOfWeights, weightsOf } from './founding/run-weights.ts';
@@ -50,17 +50,23 @@ export const nameTokenizer = ({ file, vocabulary, begin, end, chat }: TokenizerS
   ...(chat !== undefined && { chat }),
 });
 
+/** A training model that reads bytes, or the tokens of a tokenizer. */
+export const withText = (
+  graph: Model,
+  { context, tokenizer }: Pick<TextModelConfig, 'context' | 'tokenizer'>,
+): RunModel => ({
+  graph: { ...graph, metadata: { ...graph.metadata, ...specialTokensMetadata(tokenizer) } },
+  data: sampleKinds.text.choose({ context, tokenizer: tokenizer && nameTokenizer(tokenizer) }),
+  ...(tokenizer && { tokenizer: tokenizer.file }),
+});
+
 /** A fresh transformer over bytes, or over the tokens of a tokenizer. */
 export function textModel({ tokenizer, vocabulary, ...sizes }: TextModelConfig): RunModel {
   const graph = gpt({
     vocabulary: vocabulary ?? tokenizer?.vocabulary ?? byteTokenizer.vocabulary,
     ...sizes,
   });
-  return {
-    graph: { ...graph, metadata: { ...graph.metadata, ...specialTokensMetadata(tokenizer) } },
-    data: sampleKinds.text.choose({ ...sizes, tokenizer: tokenizer && nameTokenizer(tokenizer) }),
-    ...(tokenizer && { tokenizer: tokenizer.file }),
-  };
+  return withText(graph, { ...sizes, tokenizer });
 }
 
 /** An evaluation set, with the bytes that the run's settings name. */
@@ -206,7 +212,8 @@ function runAround(
   const suited = sizeDefaults(sizes);
   const chosen = { ...runDefaults, ...suited, ...options };
   const graph = writeModel(model.graph);
-  const declarations = parametersOf(model.graph);
+  const { localFrom } = model;
+  const declarations = sharedOf(parametersOf(model.graph), localFrom);
   checkParameterCount(parameters);
   const inner = innerSettings(chosen.rounds, {
     ...(suited?.learningRate && { learningRate: suited.learningRate }),
@@ -218,7 +225,7 @@ function runAround(
   };
   // Where every peer must train with differential privacy, none sends any.
   const statistics = options.privacy?.asked ? undefined : statisticsLayersOf(model.graph);
-  const shared = statistics ? { statistics } : {};
+  const shared = { ...(statistics && { statistics }), ...(localFrom && { localFrom }) };
   const graphId = nameBlob(graph, hashBytes).cid;
   const frozen = weights.frozen && nameFrozen(weights.frozen, names[1] as Cid);
   const aggregation = {

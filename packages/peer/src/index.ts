@@ -46,6 +46,7 @@ export type { PeerEvent, RunPart } from './events/peer-event.ts';
 export type { PeerStatus, TrainerStatus } from './events/peer-status.ts';
 export { lastStatus, type SavedStatus } from './events/saved-status.ts';
 export { fetchRun } from './fetching/fetch-run.ts';
+export { type PathModelConfig, pathModel } from './founding/path-model.ts';
 export type { RunModel, UnstoredRunModel } from './founding/run-model.ts';
 export { sizesOfModel } from './founding/run-weights.ts';
 export { blocksAfter, isCertified, LedgerFollower } from './ledger/blocks-after.ts';
@@ -91,6 +92,7 @@ export {
   ways,
 } from './policy/policy-keys.ts';
 export { checkBestMayLeave } from './privacy/best-round.ts';
+export { checkLocalPartIsCharged, checkLocalPartMayLeave } from './privacy/local-part.ts';
 export type { PrivacyStatus } from './privacy/privacy-watch.ts';
 export { checkLedgerIsRemembered, hasHadPrivacy, noteRestored } from './privacy/protected-data.ts';
 export { whyBudgetProtects, whyPolicyProtects } from './privacy/why-protected.ts';

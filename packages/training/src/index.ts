@@ -15,7 +15,7 @@ export { openFrozenWeights } from './graph/frozen-weights.ts';
 export { type ModelWithTokenizer, readModelFile, readModelWithTokenizer } from './graph/model-file.ts';
 export { createPackedLoss } from './graph/packed-program.ts';
 export { createForwardPass, createForwardProgram, type ForwardProgram } from './graph/program.ts';
-export { type RunModel, readRunModel } from './graph/run-model.ts';
+export { type RunModel, readRunModel, sharedOf } from './graph/run-model.ts';
 export { certifiesStatistics, statisticsLayersOf } from './graph/statistics-layers.ts';
 export { checkGrows, textContextOf } from './graph/text-model.ts';
 export { checkTokenizer, readTokenizer, type TokenizerChoice } from './graph/tokenizer-choice.ts';

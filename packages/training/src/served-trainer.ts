@@ -119,7 +119,7 @@ export class ServedTrainer {
         runDigest: runDigest(runId),
         self,
         moments,
-        kept: runModel.averages,
+        kept: runModel.kept,
         k: from.k ?? run.delta.k,
         pay: protection?.pay,
       });

@@ -43,3 +43,10 @@ export const parametersPerNeuron = (header: ModelHeader): number =>
     (sum, { tensor, axis, halves }) => sum + countOf(tensor.shape.with(axis, halves)),
     0,
   );
+
+/** GGUF quantizes rows in blocks of so many values. */
+const neuronUnit = 32;
+
+/** The neurons of a part with about so many parameters. */
+export const neuronsFor = (header: ModelHeader, parameters: number): number =>
+  neuronUnit * Math.max(1, Math.round(parameters / parametersPerNeuron(header) / neuronUnit));

@@ -1,6 +1,6 @@
 import type { FrozenBits } from '@murmuration/autodiff';
 import { isCheckpoint } from '@murmuration/checkpoints';
-import { textModel } from '@murmuration/peer';
+import { pathModel, textModel } from '@murmuration/peer';
 import {
   type FileModel,
   type MadeVocabulary,
@@ -24,6 +24,8 @@ export interface ModelOptions extends TrainingOptions {
   readonly width: number;
   readonly layers: number;
   readonly heads: number;
+  /** Share of the parameters that are each peer's own part. */
+  readonly parts?: number;
   /** Tokens of a vocabulary that is made of `texts`. */
   readonly vocabulary?: number;
   readonly texts?: readonly string[];
@@ -105,9 +107,15 @@ export async function chooseModel(options: ModelOptions): Promise<ChosenModel> {
     throw new CliError(`--heads must be a divisor of --width (${width}), got ${heads}.`, {
       code: 'bad-option',
     });
+  const { parts: partShare } = options;
+  if (partShare && (width / heads) % 2 !== 0)
+    throw new CliError(`--parts needs heads of an even size, but --width ÷ --heads is ${width / heads}.`, {
+      code: 'bad-option',
+    });
   const { tokenizer, costs } = await chooseTokenizer(options);
+  const sizes = { context, width, layers, heads, tokenizer };
   return {
-    model: textModel({ context, width, layers, heads, tokenizer }),
+    model: partShare ? pathModel({ ...sizes, partShare }) : textModel(sizes),
     tied: [],
     batch,
     ...(costs && { costs }),

@@ -18,6 +18,12 @@ import {
 import { type StrangersOptions, withStrangersOptions } from './strangers-options.ts';
 import { trainOption, withModelFileOptions } from './training-options.ts';
 
+function partShare(text: string): number {
+  const share = text.endsWith('%') ? Number(text.slice(0, -1)) / 100 : Number(text);
+  if (share >= 0.05 && share <= 0.95) return share;
+  throw new InvalidArgumentError('Expected a share from 5% to 95%, such as 60%.');
+}
+
 export interface InitOptions
   extends Omit<ModelOptions, 'isGiven' | 'frozenBits'>,
     StrangersOptions,
@@ -174,6 +180,11 @@ const withModel = (command: Command): Command =>
       .option('--width <count>', 'hidden size', wholeNumber(8, 16_384), 128)
       .option('--layers <count>', 'number of layers', wholeNumber(1, 256), 4)
       .option('--heads <count>', 'number of attention heads', wholeNumber(1, 256), 4)
+      .option(
+        '--parts <share>',
+        "share of a peer's parameters, such as 60%, that are its own part for its language or field; only the trunk is shared",
+        partShare,
+      )
       .option(
         '--vocabulary <count>',
         'train a tokenizer with this many tokens on --texts, balanced across their languages (default: ' +

@@ -74,7 +74,7 @@ const idleOptions: readonly {
   idle(options: InitOptions): boolean;
 }[] = [
   {
-    names: ['width', 'layers', 'heads', 'vocabulary', 'texts'],
+    names: ['width', 'layers', 'heads', 'parts', 'vocabulary', 'texts'],
     needs: 'a transformer trained from scratch, not --model',
     idle: ({ model }) => model !== undefined,
   },

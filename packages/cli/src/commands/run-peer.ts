@@ -205,9 +205,10 @@ async function tellLink(
   // Its keeper starts later, and has the addresses for the model's link.
   if (isPart) await opened;
   const link = await currentLink(store);
-  /** Only from `murmur train`: the link that other peers join with. */
+  /** Only from `murmur train` and `murmur part found`: the link that other peers join with. */
   if (json) console.log(JSON.stringify({ kind: 'link', link: formatRunWord(link) }));
   const modelLink = isPart && (await partOperations()).modelLinkIn(store);
+  /** Only from `murmur part found`: the link with which others use the model and add parts. */
   if (json && modelLink) console.log(JSON.stringify({ kind: 'model-link', link: modelLink }));
   if (modelLink) {
     view?.tell('others can use the model and add parts with this link:');

@@ -54,9 +54,10 @@ function answerTeller(): (answer: Answered) => void {
 
 /** What other machines are told is noted, and may be forbidden. */
 async function openBook(store: string): Promise<OpenedBook> {
-  const { checkWay } = await import('@murmuration/peer');
+  const { checkLocalPartMayLeave, checkWay } = await import('@murmuration/peer');
   const { openSentBook } = await import('@murmuration/store');
   checkWay(store, 'serve');
+  await checkLocalPartMayLeave(store);
   return openSentBook(store);
 }
 

@@ -16,7 +16,7 @@ const listed: Readonly<Record<string, string>> = {
 /** The trunk decides these. */
 const without = [
   ...['model', 'name', 'train', 'samples', 'loss', 'tokens', 'targets', 'mode', 'tying'],
-  ...['width', 'layers', 'heads', 'vocabulary', 'texts', 'classes', 'classWeights'],
+  ...['width', 'layers', 'heads', 'parts', 'vocabulary', 'texts', 'classes', 'classWeights'],
 ];
 
 function partName(text: string): string {
@@ -56,12 +56,18 @@ export function addFound(part: Command): void {
 Examples:
   murmur part found HuggingFaceTB/SmolLM2-135M-Instruct --name wolof -d texts/
   murmur part found murmur1… --name breton --data skridou/
+  murmur part found --from trunk-run --name hindi --data lekh/ --store hindi
 
 The part stays among its peers until you run \`murmur part offer\`. Most options
 of \`murmur train\` also work here.
 
 ${savedOptionsNote}`,
     );
+  const from = new Option(
+    '--from <directory>',
+    "begin with the part that this peer of `murmur train --parts` has trained; without a link, that run's trunk is frozen for a new model",
+  ).conflicts(['size', 'tokenizer']);
+  command.addOption(from.helpGroup(runGroup));
   const size = new Option(
     '--size <parameters>',
     "with a new trunk: size of each of its parts, such as 25M (default: 2% of the trunk's)",
@@ -73,7 +79,7 @@ ${savedOptionsNote}`,
       const { foundPart } = await import('./found-part.ts');
       await foundPart(model, options, {
         command,
-        settings: [...(options.size ? [size] : []), ...typedSettings()],
+        settings: [...(options.from ? [from] : []), ...(options.size ? [size] : []), ...typedSettings()],
       });
     },
   );

@@ -23,41 +23,54 @@ import { planPart } from './plan-part.ts';
 export interface FoundPartOptions extends Omit<TrainOptions, 'name'> {
   readonly name?: string;
   readonly size?: number;
+  readonly from?: string;
+}
+
+interface Following {
+  readonly signal: AbortSignal;
+  onProgress(share: number): void;
 }
 
 const badOption = (message: string): CliError => new CliError(message, { code: 'bad-option' });
 
 const isLink = (text: string): boolean => /^\W*murmur(1|ation:)/i.test(text) && !existsSync(text);
 
-async function newTrunk(model: string, typed: FoundPartOptions): Promise<Trunk> {
-  const { foundTrunk, hasParts } = await partOperations();
-  const { store: directory, size, frozenBits, tokenizer } = await resolveModelOptions(typed);
-  if (await hasParts(directory))
+async function newTrunk(model: string | undefined, typed: FoundPartOptions): Promise<Trunk> {
+  const { foundTrunk, freezeTrunk } = await partOperations();
+  const { store: directory, from = '', size, frozenBits, tokenizer } = await resolveModelOptions(typed);
+  const chosen = { directory, frozenBits: frozenBits && frozenBitsOf[frozenBits] };
+  const storing = (store: (following: Following) => Promise<Trunk>): Promise<Trunk> =>
+    withProgressBar('storing the trunk', (onProgress) => orExit((signal) => store({ signal, onProgress })));
+  if (model === undefined) return storing((following) => freezeTrunk(from, { ...chosen, ...following }));
+  if (from)
     throw badOption(
-      `${directory} has a model with parts already. Omit ${model} to add a part to that model, or pass another --store for a new one.`,
+      `Cannot combine --from and ${model}: a part fits only the trunk that it was trained with. Omit one of them.`,
     );
   const train = { kind: 'pattern', patterns: [`${partPrefix}*`] } as const;
   const { path: file, name } = await resolveModel(model, trainingUse({ ...typed, train }));
   sizeOf(file);
-  const chosen = { partParameters: size, frozenBits: frozenBits && frozenBitsOf[frozenBits], tokenizer };
-  return withProgressBar('storing the trunk', (onProgress) =>
-    orExit((signal) =>
-      foundTrunk({ ...chosen, directory, file, name: name.slice(0, 64), signal, onProgress }),
-    ),
+  return storing((following) =>
+    foundTrunk({ ...chosen, ...following, file, name: name.slice(0, 64), partParameters: size, tokenizer }),
   );
 }
 
 async function trunkOf(model: string | undefined, options: FoundPartOptions, name: string): Promise<Trunk> {
-  if (model !== undefined && !isLink(model)) return newTrunk(model, options);
-  const { store: directory, mdns, size, frozenBits, tokenizer } = options;
+  const { store: directory, from, mdns, size, frozenBits, tokenizer } = options;
+  const { trunkForPart, hasParts } = await partOperations();
+  const isKnown = await hasParts(directory);
+  const isFile = model !== undefined && !isLink(model);
+  if (isFile && isKnown)
+    throw badOption(
+      `${directory} has a model with parts already. Omit ${model} to add a part to that model, or pass another --store for a new one.`,
+    );
+  if (isFile || (from !== undefined && model === undefined && !isKnown)) return newTrunk(model, options);
   const [stray] =
     Object.entries({ '--size': size, '--frozen-bits': frozenBits, '--tokenizer': tokenizer }).find(
       ([, value]) => value,
     ) ?? [];
   if (stray)
     throw badOption(`Cannot use ${stray} here: the model's first part has chosen it for all. Omit it.`);
-  const { trunkForPart, hasParts } = await partOperations();
-  if (model === undefined && !(await hasParts(directory)))
+  if (model === undefined && !isKnown)
     throw badOption(
       `There is no part to resume in ${directory}. To create one, pass a model's link, or an open model as the trunk: ` +
         commandLine([

@@ -23,18 +23,22 @@ function tokenizerOf({ tokenizer: file }: RunModel, { run }: Trunk): Tokenizer {
   return openTokenizer({ file, ...marks });
 }
 
-function sizeOf({ graph }: RunModel, { run }: Trunk): ModelSize {
+function sizeOf({ graph }: RunModel, { run }: Trunk, isTrained: boolean): ModelSize {
   const shapes = [...frozenOf(graph), ...parametersOf(graph)].map(({ shape }) => shape);
   const width = Math.min(...(shapes[0] ?? []));
-  return { shapes, width, contextMax: contextIn(graph) as number, part: sizesOfRun(run) };
+  return { shapes, width, contextMax: contextIn(graph) as number, part: { ...sizesOfRun(run), isTrained } };
 }
 
-export async function planPart(trunk: Trunk, typed: TrainOptions, command: Command): Promise<void> {
-  const { modelOfTrunk } = await partOperations();
+export async function planPart(
+  trunk: Trunk,
+  typed: TrainOptions & { readonly from?: string },
+  command: Command,
+): Promise<void> {
+  const { localPartOf, modelOfTrunk } = await partOperations();
   const sizes = sizesOfRun(trunk.run);
   await checkMachine(sizes, typed);
   const shared = await modelOfTrunk(typed.store, trunk);
-  const size = sizeOf(shared, trunk);
+  const size = sizeOf(shared, trunk, typed.from !== undefined);
   const { frozenBits: _, ...given } = givenOf(typed, command);
   if ((given.context ?? 0) > size.contextMax)
     throw new CliError(
@@ -57,7 +61,8 @@ export async function planPart(trunk: Trunk, typed: TrainOptions, command: Comma
     isGiven,
   );
   const options = withSizeOptions(checked, sizes, isGiven);
-  const model = { ...shared, data: { ...shared.data, context: options.context } };
+  const begun = typed.from !== undefined && { parameters: await localPartOf(typed.from, trunk) };
+  const model = { ...shared, ...begun, data: { ...shared.data, context: options.context } };
   const { run } = await foundWith(options, model, (found) => ({ ...tuned(found), trunk }));
   printPlan({ run, plan, data, json: options.json, trunk: trunk.run.name });
 }

@@ -22,15 +22,18 @@ export function guestInWords(
 const placeOf = (store: string): readonly string[] => (store === defaultStore ? [] : ['--store', store]);
 
 /** The commands that use the model. */
-export function modelCommands({ data, partOf }: RunConfig, store: string): readonly string[] {
+export function modelCommands({ data, delta, partOf }: RunConfig, store: string): readonly string[] {
   const chats = tokenizerFileOf(data)?.chat !== undefined;
   const uses =
     data.kind === 'text'
       ? [chats ? ['chat'] : ['generate', '--prompt', 'The'], ['export', 'our-model']]
       : [['export', textColumnOf(data) ? 'our-model' : 'our-model.onnx']];
-  return [...uses, ...(partOf ? [['part', 'offer']] : [])].map((words) =>
-    commandLine([...words, ...placeOf(store)]),
-  );
+  const commands = [...uses, ...(partOf ? [['part', 'offer']] : [])].map((words) => [
+    ...words,
+    ...placeOf(store),
+  ]);
+  const found = ['part', 'found', '--from', store, '--name', 'NAME', '--data', 'PATH', '--store', 'NAME'];
+  return [...commands, ...(delta.localFrom ? [found] : [])].map((words) => commandLine(words));
 }
 
 /** For a peer that its owner has stopped before the end of training. */

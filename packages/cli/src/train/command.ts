@@ -13,6 +13,8 @@ const listed: Readonly<Record<string, string>> = {
   width: 'without a model: hidden size of the transformer',
   layers: 'without a model: number of its layers',
   heads: 'without a model: number of its attention heads',
+  parts:
+    "without a model: share of a peer's parameters, such as 60%, that are its own part; only the trunk is shared",
   context: 'context length: maximum tokens per sample',
   batch: 'samples per step',
   learningRate: 'peak learning rate',
@@ -45,6 +47,8 @@ Examples:
 
   # a small language model, from scratch
   murmur train --data texts/
+  # the same with a shared trunk, and a part for each peer's language
+  murmur train --data texts/ --parts 60%
   # a table: classifier or regression
   murmur train --data cohort.csv --label outcome
   # a coordinator without data, which waits for three sites

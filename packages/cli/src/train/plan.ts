@@ -13,7 +13,7 @@ export interface ModelSize {
   readonly width: number;
   readonly contextMax: number;
   /** Where the run trains a part on a trunk that is stored already. */
-  readonly part?: Pick<RunSizes, 'parameters' | 'frozenBytes'>;
+  readonly part?: Pick<RunSizes, 'parameters' | 'frozenBytes'> & { readonly isTrained: boolean };
 }
 
 export interface PlanInit {
@@ -59,10 +59,11 @@ function trainedCount({ shapes, width, part }: ModelSize, train: Plan['settings'
 
 function rateFor({ width, part }: ModelSize, train: Plan['settings']['train'], epochSteps: number): number {
   const rate = defaults.learningRate;
+  const ofPart = part && (part.isTrained ? rate.shareOfTrainedParts : rate.shareOfParts);
   const shares = [
     Math.min(1, rate.width / width),
     between(rate.shareMin, (rate.epochSteps / epochSteps) ** 0.25, 1),
-    train.kind === 'lora' ? 1 : part ? rate.shareOfParts : rate.shareOfAllWeights,
+    train.kind === 'lora' ? 1 : (ofPart ?? rate.shareOfAllWeights),
   ];
   return Number(shares.reduce<number>((product, share) => product * share, rate.adapters).toPrecision(2));
 }

@@ -24,7 +24,7 @@ export interface Typed {
 }
 
 const nameLengthMax = 64;
-const transformerOptions: readonly string[] = ['width', 'layers', 'heads', 'vocabulary', 'texts'];
+const transformerOptions: readonly string[] = ['width', 'layers', 'heads', 'parts', 'vocabulary', 'texts'];
 
 const nameOfRun = (model: string, { name }: TrainOptions, { command }: Typed): string =>
   command.getOptionValueSource('name') === 'cli' ? name : modelNameOf(model).slice(0, nameLengthMax);

@@ -105,6 +105,13 @@ export function restoreHeadAlone({ state, arrays }: LoadedCheckpoint, head: Head
   restoreHead(head, facts, arrays);
 }
 
+/** Steps in the newest checkpoint of which no delta was made yet; `undefined` where there is none. */
+export function checkpointSteps(directory: string, runId: Cid): number | undefined {
+  const found = readCheckpoint(directory, runId);
+  found?.close();
+  return (found?.state as SavedState | undefined)?.counters.stepsSinceEncode;
+}
+
 /** The block that the newest checkpoint in an engine's folder stands at; `undefined` where there is none. */
 export function checkpointPosition(directory: string, runId: Cid): BlockPosition | undefined {
   const found = readCheckpoint(directory, runId);

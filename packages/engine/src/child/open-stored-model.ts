@@ -9,7 +9,7 @@ import { restoreHeadAlone } from './engine-checkpoint.ts';
  */
 export async function openStoredModel(init: StoredModelInit): Promise<StoredModel> {
   const { run, runId, directory } = init;
-  return createStoredModel(init, (length, heightMax, isCertified) => {
+  const stored = createStoredModel(init, (length, heightMax, isCertified) => {
     const found = readCheckpoint(directory, runId);
     if (!found) return undefined;
     const head = createObserverHead(new Float32Array(length), run.initial.tensors, errorFeedbackOf(run));
@@ -22,4 +22,23 @@ export async function openStoredModel(init: StoredModelInit): Promise<StoredMode
       if (position.height > heightMax || !isCertified(position)) undoBlock(head, position.block);
     return { height: head.position.height, parameters: head.parameters };
   });
+  function withLocalPart(parameters: Float32Array): Float32Array {
+    const { localFrom } = run.delta;
+    const found = localFrom === undefined ? undefined : readCheckpoint(directory, runId);
+    if (!found) return parameters;
+    const head = createObserverHead(
+      new Float32Array(parameters.length),
+      run.initial.tensors,
+      errorFeedbackOf(run),
+    );
+    const local = new Float32Array(parameters.length);
+    try {
+      restoreHeadAlone(found, { ...head, local });
+    } finally {
+      found.close();
+    }
+    local.set(parameters.subarray(0, localFrom));
+    return local;
+  }
+  return { ...stored, withLocalPart };
 }

@@ -111,6 +111,22 @@ async function readPart(
   }
 }
 
+/** A part's peer has all that the model's keepers have of the trunk: also its settings, and the weights of an untrained part. */
+async function haveTrunk(
+  run: RunConfig,
+  trunk: Cid,
+  components: FetchComponents,
+  signal: AbortSignal,
+): Promise<void> {
+  const settings = await readPart(
+    { part: 'run settings', cid: trunk, bytes: runConfigBytesMax },
+    components,
+    signal,
+  );
+  const { tensors: cid } = decodeRunConfig(settings).initial;
+  await havePart({ part: 'first weights', cid, bytes: 4 * run.initial.parameters }, components, signal);
+}
+
 function checkRoom(what: RunPart, bytes: number, directory: string): void {
   const { freeBytes } = diskOf(directory);
   if (bytes > freeBytes)
@@ -151,8 +167,7 @@ export async function fetchRun(
   const files = filesOf(run);
   for (const { part, bytes, bytesMax } of files) checkSize(part, bytes, bytesMax);
   components.onSettings?.(run);
-  if (run.partOf)
-    await readPart({ part: 'run settings', cid: run.partOf, bytes: runConfigBytesMax }, components, signal);
+  if (run.partOf) await haveTrunk(run, run.partOf, components, signal);
   const graph = await readPart(
     { part: 'model graph', cid: run.model.graph, bytes: run.model.bytes },
     components,

@@ -10,6 +10,8 @@ export interface RunModel {
   readonly parameters?: Float32Array;
   /** Whether `parameters` are a random initialization. Such a run has format 6. */
   readonly isRandom?: boolean;
+  /** The parameters from this index on are each peer's own part. */
+  readonly localFrom?: number;
   /** The weights that never train: how many values, and their blob. */
   readonly frozen?: { readonly values: number; readonly blob: Uint8Array };
   /** In the place of `parameters` and `frozen`: the same values, read from a file while the run is founded. */

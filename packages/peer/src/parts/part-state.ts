@@ -42,7 +42,7 @@ export function partState(store: Store, run: RunConfig, wanted: string): Offered
   const catalog = run.partOf || !store.runId ? Catalog.open(store.directory) : undefined;
   if (!catalog) throw noParts(store.directory);
   try {
-    const { tensors } = run.initial;
+    const { tensors } = catalog.trunk.run.initial;
     const genesis: Cid = genesisBlockId(catalog.trunk.runId);
     const part = wanted === trunkName ? undefined : findPart(catalog, wanted);
     const path = part ? catalog.weightsPath(part.state) : store.blobPath(tensors);

@@ -1,5 +1,5 @@
 /** Refuses what a policy forbids, with the line that does. */
-import type { Cid, RunConfig } from '@murmuration/base';
+import { type Cid, hasGivenWeights, type RunConfig } from '@murmuration/base';
 import { licenceOf } from '@murmuration/checkpoints';
 import { allNodes, readModel } from '@murmuration/onnx';
 import { guaranteeInWords, isAtLeast } from '@murmuration/privacy';
@@ -53,8 +53,7 @@ export function checkRun(policy: Policy, run: RunConfig, graph: Uint8Array): voi
   if (operator)
     throw forbidden(policy, 'operators', `the run's model uses the operator ${operator.operator}`);
   // What begins with random numbers is nobody's work.
-  const hasWeights = run.initial.seed === undefined || run.model.frozen !== undefined;
-  if (!licences || !hasWeights) return;
+  if (!licences || !hasGivenWeights(run)) return;
   const licence = licenceOf(model)?.toLowerCase();
   if (licence === undefined || !licences.includes(licence))
     throw forbidden(

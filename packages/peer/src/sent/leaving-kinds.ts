@@ -87,7 +87,8 @@ export const leavingKinds = {
     hasLines: true,
     fields: { unprotected: 'bytes' },
     notes: {
-      bytes: "random values, or the founder's pretrained model, which reflects the data it was trained on",
+      bytes:
+        "random values, or the founder's pretrained model, which reflects the data it was trained on; with part found --from, its local part",
     },
   },
   vocabulary: {
@@ -154,7 +155,7 @@ export const leavingKinds = {
         within('inner.optimizer', 'kind beta1 beta2 epsilon momentum nesterov iterations rateOfVectors'),
         within('inner.schedule', 'kind floor floorRound decayRounds'),
         within('round', 'steps overlapSteps graceMs durationMaxMs viewTimeoutMs'),
-        within('delta', 'chunk k kMin bits feedback ahead fragments blobBytesMax'),
+        within('delta', 'chunk k kMin bits feedback ahead fragments localFrom blobBytesMax'),
         within('delta', 'shift.gain shift.decay moments.values moments.every'),
         within('delta.statistics', 'mean variance channels'),
         within('aggregation', 'rule kappa guestShare contributionsMax before liars weights'),

@@ -58,9 +58,9 @@ export function signOffer(
 }
 
 const modelBytesOf = ({ model, initial, data }: RunConfig): Uint8Array =>
-  encodeCbor([model, initial, data.kind, tokenizerFileOf(data) ?? null]);
+  encodeCbor([model, initial.parameters, data.kind, tokenizerFileOf(data) ?? null]);
 
-/** Whether a run names the trunk, and has its graph, frozen weights, θ₀ and tokenizer. */
+/** Whether a run names the trunk, and has its graph, frozen weights and tokenizer. */
 export const isPartOf = (run: RunConfig, trunk: Trunk): boolean =>
   run.partOf === trunk.runId && equals(modelBytesOf(run), modelBytesOf(trunk.run));
 

@@ -6,9 +6,9 @@ import { folderBytes, openSentBook } from '@murmuration/store';
 export function noteFile(
   directory: string,
   kind: 'export' | 'backup',
-  { path, round }: { readonly path: string; readonly round?: number },
+  { path, round, ...known }: { readonly path: string; readonly round?: number; readonly bytes?: number },
 ): void {
-  const bytes = statSync(path).isDirectory() ? folderBytes(path) : statSync(path).size;
+  const { bytes = statSync(path).isDirectory() ? folderBytes(path) : statSync(path).size } = known;
   const book = openSentBook(directory);
   try {
     book.noteSent({ kind, name: `${basename(path)} ${Date.now()}`, bytes, to: null, round });

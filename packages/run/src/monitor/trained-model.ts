@@ -24,7 +24,7 @@ function modelOfSettings(run: RunConfig): TrainedModel {
   const isDrawn = initial.seed !== undefined;
   const isPretrained = hasGivenWeights(run);
   return {
-    ...(isPretrained && name !== unnamedRun && { name }),
+    ...(isPretrained && name !== unnamedRun && !run.partOf && { name }),
     // What is drawn from a seed beside frozen weights is adapters.
     parameters: frozen && isDrawn ? frozen.values : (frozen?.values ?? 0) + initial.parameters,
     trainedParameters: initial.parameters,

@@ -1,13 +1,7 @@
 /** A trunk is an open model with room for parts. Its settings have the form of a run's, in which nobody trains. */
 import type { FrozenBits } from '@murmuration/autodiff';
 import { tokenizerFileOf } from '@murmuration/base';
-import {
-  contextOf,
-  parametersPerNeuron,
-  partPrefix,
-  readModelHeader,
-  weightShapes,
-} from '@murmuration/checkpoints';
+import { contextOf, neuronsFor, partPrefix, readModelHeader, weightShapes } from '@murmuration/checkpoints';
 import { countOf, readModel } from '@murmuration/onnx';
 import { Catalog } from '@murmuration/parts';
 import { checkRunIn, draftRun, freshNonce, type RunModel } from '@murmuration/peer';
@@ -23,6 +17,8 @@ export interface FoundTrunkOptions {
   /** A Hugging Face folder or a GGUF file. */
   readonly file: string;
   readonly name: string;
+  /** That of the run that trained the trunk, if it was trained with parts. */
+  readonly nonce?: string;
   /** Of each part, about; 2 % of the trunk's unless given. */
   readonly partParameters?: number | undefined;
   readonly frozenBits?: FrozenBits | undefined;
@@ -32,16 +28,13 @@ export interface FoundTrunkOptions {
   readonly onProgress?: ((share: number) => void) | undefined;
 }
 
-/** GGUF quantizes rows in blocks of so many values. */
-const neuronUnit = 32;
-
 /** A part is downloaded into memory as one blob. Unless asked for, it stays small enough for a laptop to train. */
 const partSize = { share: 0.02, usualMax: 64e6, max: 500e6 } as const;
 
 /** A directory without a part of its own evaluates in windows of so many tokens. */
 const contextMax = 512;
 
-function neuronsFor({ file, partParameters }: FoundTrunkOptions): number {
+function partNeuronsOf({ file, partParameters }: FoundTrunkOptions): number {
   const header = readModelHeader(file);
   const trunk = weightShapes(header).reduce((sum, shape) => sum + countOf(shape), 0);
   const wanted = partParameters ?? Math.min(partSize.usualMax, partSize.share * trunk);
@@ -52,17 +45,26 @@ function neuronsFor({ file, partParameters }: FoundTrunkOptions): number {
         code: 'bad-option',
       },
     );
-  return neuronUnit * Math.max(1, Math.round(wanted / parametersPerNeuron(header) / neuronUnit));
+  return neuronsFor(header, wanted);
 }
 
 /** Stores the trunk in the directory, with an empty catalog. Throws as `modelFromFile` and `found`. */
 export async function foundTrunk(options: FoundTrunkOptions): Promise<Trunk> {
-  const { directory, file, name, frozenBits = 'auto', tokenizer = file, signal, onProgress } = options;
+  const {
+    directory,
+    file,
+    name,
+    nonce = freshNonce(),
+    frozenBits = 'auto',
+    tokenizer = file,
+    signal,
+    onProgress,
+  } = options;
   const { model } = await modelFromFile({
     file,
     tokenizer,
     frozenBits,
-    partNeurons: neuronsFor(options),
+    partNeurons: partNeuronsOf(options),
     trains: { kind: 'pattern', patterns: [`${partPrefix}*`] },
     loss: { kind: 'cross-entropy' },
     text: {},
@@ -73,7 +75,7 @@ export async function foundTrunk(options: FoundTrunkOptions): Promise<Trunk> {
   });
   const store = openStore({ directory });
   try {
-    const draft = draftRun({ name, model, batch: 1, nonce: freshNonce(), founders: [store.identity.peer] });
+    const draft = draftRun({ name, model, batch: 1, nonce, founders: [store.identity.peer] });
     await checkRun(draft.run, draft.blobs);
     checkRunIn(directory, draft.run, draft.blobs.get(draft.run.model.graph) as Uint8Array);
     const { blobs, ...trunk } = await draft.storeWeights(store, {

@@ -1,7 +1,7 @@
 /** Which part fits some text: the one with the lowest loss on a sample of it. */
 import { KiB, type TextSettings } from '@murmuration/base';
 import { editionOf, PartsError, trunkName } from '@murmuration/parts';
-import { toKept } from '@murmuration/peer';
+import { type KeptState, keptState, toKept } from '@murmuration/peer';
 import { withOffline } from '../use/use-model.ts';
 import type { PartsAccess } from './parts-access.ts';
 
@@ -31,12 +31,11 @@ export async function measureParts(access: PartsAccess, options: MeasureOptions)
   return withOffline(
     { directory, isReader: true, ...(threads && { threads }) },
     async ({ engine, run, store }) => {
-      async function measure(name: string, parameters: 'common' | 'initial' = 'common'): Promise<void> {
+      async function measure(name: string): Promise<void> {
         onPart?.(name);
         const settings = {
           ...(field && { field }),
           ...(speaker && { speaker }),
-          parameters,
           bytesMax: sampleBytes,
         };
         const measured: number[] = [];
@@ -44,10 +43,11 @@ export async function measureParts(access: PartsAccess, options: MeasureOptions)
           measured.push((await engine.evaluate({ ...settings, data: [path] })).bitsPerByte as number);
         losses.set(name, measured);
       }
-      await measure(trunkName, 'initial');
       const { parts } = editionOf(access.catalog);
       const own = parts.find(({ runId }) => runId === store.runId);
       if (run.partOf) await measure(own?.name ?? run.name);
+      await toKept(engine, keptState(store, run, { modelPart: trunkName }) as KeptState);
+      await measure(trunkName);
       for (const part of parts.filter((each) => each !== own && access.isAvailable(each))) {
         const path = await access.havePart(part).catch((error: unknown) => {
           if (!(error instanceof PartsError)) throw error;

@@ -4,6 +4,7 @@ export { modelLinkIn } from './edition-in.ts';
 export { foundTrunk, modelOfTrunk } from './found-trunk.ts';
 export { keepParts } from './keep-parts.ts';
 export { listParts } from './list-parts.ts';
+export { freezeTrunk, localPartOf } from './local-part.ts';
 export { offerPart } from './offer-part.ts';
 export { openRoutedModel } from './routed-model.ts';
 export { trunkForPart } from './trunk-for-part.ts';

@@ -82,8 +82,7 @@ class RoutedModel implements NewestModel {
 
   async #stateOf(name: string): Promise<CertifiedModel> {
     const { access, common } = this.#components;
-    if (name === trunkName) return common.base();
-    if (name === this.#own) return common.newest();
+    if (name === trunkName || name === this.#own) return common.newest({ modelPart: name });
     const part = findPart(access.catalog, name);
     await access.havePart(part);
     return common.newest({ modelPart: part.runId });

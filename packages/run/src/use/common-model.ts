@@ -100,10 +100,9 @@ export async function readCommonModel(
       directory: join(directory, 'engine'),
     });
     const tokenizer = await sourceOf(run, store);
-    const modelAt = (state: CommonState, offered?: KeptState['offered']): CertifiedModel => ({
+    const modelOf = (state: CommonState, stateRoot: string | null): CertifiedModel => ({
       ...state,
-      ...(offered && { offered }),
-      stateRoot: typeof offered === 'object' ? offered.state.stateRoot : rootOf(state, store, runId),
+      stateRoot,
       checkpoint({ adapters }) {
         const { plain, merged, adapters: beside } = stored.weightsAt(state);
         const weights = new Map(
@@ -120,8 +119,14 @@ export async function readCommonModel(
       },
       onnx: () => stored.exportAt(state),
     });
+    function modelAt(state: CommonState, offered?: KeptState['offered']): CertifiedModel {
+      if (offered)
+        return { ...modelOf(state, offered === 'trunk' ? null : offered.state.stateRoot), offered };
+      const parameters = (state.height > 0 && stored.withLocalPart?.(state.parameters)) || state.parameters;
+      return modelOf({ ...state, parameters }, rootOf(state, store, runId));
+    }
     const states = new CertifiedStates({ run, runId }, store, stored);
-    let newest: CertifiedModel | undefined;
+    let newest: { readonly of: Float32Array; readonly model: CertifiedModel } | undefined;
     return {
       run,
       runId,
@@ -131,8 +136,8 @@ export async function readCommonModel(
         const kept = keptState(store, run, modelPart === undefined ? choice : { modelPart });
         if (kept) return modelAt(stored.stateIn({ ...kept, height: kept.round }), kept.offered);
         const state = states.newest();
-        if (newest?.parameters !== state.parameters) newest = modelAt(state);
-        return newest;
+        if (newest?.of !== state.parameters) newest = { of: state.parameters, model: modelAt(state) };
+        return newest.model;
       },
       base: () => modelAt(stored.initialState()),
       close: () => store.close(),

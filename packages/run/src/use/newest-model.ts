@@ -201,7 +201,7 @@ class FollowedModel implements NewestModel {
       this.#adaptable.adapt(checkpoint);
       return this.#ready.writer;
     }
-    const stays = checkpoint.adapters !== undefined || hasPart(checkpoint);
+    const stays = checkpoint.adapters !== undefined || (hasPart(checkpoint) && !run.delta.localFrom);
     const model = await createRememberingModel(checkpoint, {
       threads: this.#how.threads,
       ...storageFor(checkpoint, stays && !this.#how.exact),

@@ -16,6 +16,7 @@ import {
   readModel,
   type ValueInfo,
 } from '@murmuration/onnx';
+import type { CoordinateRange } from '@murmuration/parameters';
 import { factorCount, type MomentTensor, momentTensors } from '../optimizers/factored-moments.ts';
 import { type AverageRange, parameterRanges } from '../optimizers/ranges.ts';
 import { statisticsLayersOf } from './statistics-layers.ts';
@@ -27,9 +28,11 @@ export interface RunModel {
   readonly layout: ParameterLayout;
   /** Running statistics, which the optimizer and the top-k leave out. */
   readonly averages: readonly AverageRange[];
+  /** Those, and a part that each peer trains for itself: what no delta's sparse values have. They rise. */
+  readonly kept: readonly CoordinateRange[];
   /** Whether the graph only reads them: then they have no gradient. */
   readonly hasFrozenStatistics?: boolean;
-  /** What the run's optimizer has second moments of. */
+  /** What peers share second moments of. */
   readonly moments: readonly MomentTensor[];
   /** Weights that are inputs and never train. */
   readonly frozen: ParameterLayout;
@@ -38,6 +41,15 @@ export interface RunModel {
 }
 
 type Bad = (problem: string) => EngineError;
+
+/** The parameters before a run's `delta.localFrom`. */
+export function sharedOf(
+  declarations: readonly ParameterDeclaration[],
+  localFrom: number | undefined,
+): readonly ParameterDeclaration[] {
+  const { slots, length } = createLayout(declarations);
+  return declarations.filter((_, index) => (slots[index]?.offset ?? 0) < (localFrom ?? length));
+}
 
 function readParts(graph: Uint8Array, run: RunConfig, bad: Bad): RunModel {
   const model = readModel(graph);
@@ -58,13 +70,18 @@ function readParts(graph: Uint8Array, run: RunConfig, bad: Bad): RunModel {
   const [wanted, { bytes }] = [run.model.frozen ? frozenBytes(run.model.frozen) : 0, storedLayout(still)];
   if (bytes !== wanted) throw bad(`expected frozen weights of ${wanted} bytes, got a list of ${bytes}`);
   const { averages } = parameterRanges(declarations, layout);
-  const moments = momentTensors(declarations, layout, run.inner.optimizer.kind);
+  const { localFrom } = run.delta;
+  const shared = sharedOf(declarations, localFrom);
+  const kept = [...averages, ...(localFrom ? [{ start: localFrom, end: layout.length }] : [])];
+  if (localFrom && (averages.length > 0 || createLayout(shared).length !== localFrom))
+    throw bad('delta.localFrom needs a model without running statistics, and must be where a weight begins');
+  const moments = momentTensors(shared, createLayout(shared), run.inner.optimizer.kind);
   const said = run.delta.moments?.values;
   if (said !== undefined && said !== factorCount(moments))
     throw bad(`expected ${said} second-moment factors, got ${factorCount(moments)}`);
   if (run.delta.statistics && !isDeepStrictEqual(run.delta.statistics, statisticsLayersOf(model)))
     throw bad('its running statistics are not those of the setting delta.statistics');
-  return { model, declarations, layout, averages, moments, frozen, inputs };
+  return { model, declarations, layout, averages, kept, moments, frozen, inputs };
 }
 
 /**

@@ -137,7 +137,11 @@ function momentsOf(file: string, { init, runModel }: OpenTrainerInit): TrainerMo
   const { delta, inner } = init.run;
   if (init.privacy || !delta.moments || inner.optimizer.kind === 'sgd') return undefined;
   const slots = momentSlots(runModel.declarations, runModel.layout, inner.optimizer.kind);
-  return new TrainerMoments({ file, slots, tensors: runModel.moments });
+  return new TrainerMoments({
+    file,
+    slots: slots.slice(0, runModel.moments.length),
+    tensors: runModel.moments,
+  });
 }
 
 /** Throws `TrainerError`, `EngineError`. */

@@ -53,6 +53,17 @@ function planRows(run: RunConfig, options: TrainOptions, textBytes: number | und
         ...(hasBytes ? ['one token per byte'] : []),
       ],
     },
+    ...(delta.localFrom
+      ? [
+          {
+            name: 'parts',
+            parts: [
+              `a shared trunk of ${formatCount(delta.localFrom)}`,
+              `each peer's own part of ${formatCount(initial.parameters - delta.localFrom)}`,
+            ],
+          },
+        ]
+      : []),
     {
       name: 'data',
       parts: [textBytes === undefined ? 'none: only other peers train' : `${formatBytes(textBytes)} of text`],
@@ -84,7 +95,13 @@ export async function foundFresh(typed: TrainOptions, command: Command): Promise
   const data =
     typed.data && (await measureTexts({ ...dataSettingsIn(typed), paths: settledDataPaths(typed.data) }));
   const isPrivate = Boolean(typed.privacy || typed.askPrivacy);
-  const chosen = { ...terms, ...freshOptions(typed), ...(isPrivate && privateLot), ...given };
+  const chosen = {
+    ...terms,
+    ...freshOptions(typed),
+    ...(isPrivate && privateLot),
+    ...(isPrivate && typed.parts && { overlap: 0 }),
+    ...given,
+  };
   const options = await resolveModelOptions({ ...typed, ...chosen });
   const { founded } = await foundRun(
     options,

@@ -91,7 +91,7 @@ export async function exportModel({
   modelPart,
   ...options
 }: ExportModelOptions): Promise<ExportedFiles> {
-  const { checkBestMayLeave, checkWay } = await import('@murmuration/peer');
+  const { checkBestMayLeave, checkLocalPartMayLeave, checkWay } = await import('@murmuration/peer');
   const { stateEvaluation } = await import('../../audit/evaluations-of.ts');
   checkWay(directory, 'export');
   if (best) checkBestMayLeave(directory);
@@ -99,6 +99,7 @@ export async function exportModel({
   const { settingsOf } = await import('../../run-of.ts');
   // Opening the engine has the better message for a folder without a run.
   const run = await settingsOf(directory).catch(() => undefined);
+  if (run) await checkLocalPartMayLeave(directory);
   if (run) checkOnnxFileFits(file, run, options.merge === true);
   const startedMs = Date.now();
   const exported = await withOffline({ directory, best, release, modelPart }, async (offline) => {

@@ -168,8 +168,9 @@ export async function saveModel(options: SaveModelOptions): Promise<SavedModel> 
       'Cannot export q8_0 to a folder: only .gguf files support it. Choose float32, bfloat16 or float16.',
       { code: 'bad-option' },
     );
-  const { checkBestMayLeave, checkWay } = await import('@murmuration/peer');
+  const { checkBestMayLeave, checkLocalPartMayLeave, checkWay } = await import('@murmuration/peer');
   checkWay(directory, 'export');
+  await checkLocalPartMayLeave(directory);
   if (options.best) checkBestMayLeave(directory);
   const { checkStateFits, checkWeightsFit } = await import('./export-room.ts');
   const common = await openCommonModel(directory, options);

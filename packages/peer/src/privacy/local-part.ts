@@ -1,0 +1,43 @@
+/**
+ * A local part has had every noised step, but the budget is charged only when a delta is made of them. So with differential
+ * privacy it may leave only while no step is uncharged.
+ */
+import { join } from 'node:path';
+import { decodeRunConfig } from '@murmuration/base';
+import { checkpointSteps } from '@murmuration/engine';
+import { openStore, processUsing } from '@murmuration/store';
+import { PeerError } from '../errors.ts';
+import { hasHadPrivacy } from './protected-data.ts';
+
+/** The run's id, if the directory trains a local part with differential privacy. */
+async function privateRunIn(directory: string) {
+  const store = openStore({ directory, readOnly: true });
+  try {
+    const { runId } = store;
+    const settings = runId && (await store.getBlob(runId));
+    return settings && decodeRunConfig(settings).delta.localFrom && hasHadPrivacy(store) ? runId : undefined;
+  } finally {
+    store.close();
+  }
+}
+
+/** For the ways on which a model leaves at any moment. Throws `PeerError` `data-protected`. */
+export async function checkLocalPartMayLeave(directory: string): Promise<void> {
+  if (await privateRunIn(directory))
+    throw new PeerError(
+      `Cannot pass on the model of ${directory}: it trains with --privacy, and its part may contain steps that the privacy ` +
+        'budget has not been charged for. Found a part from it (`murmur part found --from`), and use that.',
+      { code: 'data-protected', directory },
+    );
+}
+
+/** For a part that begins with the local one. Throws `PeerError` `data-protected`. */
+export async function checkLocalPartIsCharged(directory: string): Promise<void> {
+  const runId = await privateRunIn(directory);
+  if (runId && (processUsing(directory) !== undefined || checkpointSteps(join(directory, 'engine'), runId)))
+    throw new PeerError(
+      `Cannot use the part in ${directory} yet: it trains with --privacy, and may contain steps that the privacy budget has ` +
+        'not been charged for. Let its peer finish the run, and stop it.',
+      { code: 'data-protected', directory },
+    );
+}
