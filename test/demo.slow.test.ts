@@ -63,6 +63,25 @@ describe('murmur demo', () => {
   });
   after(() => rmSync(directory, { recursive: true, force: true }));
 
+  test('with --parts builds a model of four times a peer, and leaves no process', {
+    timeout: 600_000,
+  }, async () => {
+    const { code, stdout, stderr } = await run([
+      'demo',
+      '--parts',
+      '--steps',
+      '60',
+      '--directory',
+      folder,
+      '--json',
+    ]);
+    assert.equal(code, 0, stderr);
+    const { edition, languages, chosen, isRecovered, isWithdrawalExact } = JSON.parse(stdout);
+    assert.ok(edition.sizes.whole.parameters > 4 * edition.sizes.path.parameters);
+    assert.deepEqual([chosen, isRecovered, isWithdrawalExact], [languages, true, true]);
+    assert.deepEqual(processesOf(folder), []);
+  });
+
   test('in short ends with equal roots, a table and exit code 0', { timeout: 480_000 }, async () => {
     const short = ['--steps', '20', '--solo', 'none', '--directory', folder, '--json'];
     const { code, stdout, stderr } = await run(['demo', ...short]);

@@ -1,6 +1,7 @@
 import { type Command, Option } from 'commander';
 import { languages } from '../demo/defaults.ts';
-import { createDemoView } from '../demo/demo-view.ts';
+import type { DemoOptions } from '../demo/demo.ts';
+import { createDemoView, type DemoView } from '../demo/demo-view.ts';
 import { describeResult, resultOf } from '../demo/result.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { stopOnSignals } from '../terminal/signals.ts';
@@ -11,6 +12,7 @@ interface DemoCommandOptions {
   readonly steps?: number;
   readonly solo: 'one' | 'all' | 'none';
   readonly directory: string;
+  readonly parts?: boolean;
 }
 
 export function addDemo(program: Command): void {
@@ -30,6 +32,12 @@ export function addDemo(program: Command): void {
         .choices(['one', 'all', 'none'])
         .default('one'),
     )
+    .addOption(
+      new Option(
+        '--parts',
+        'instead, six peers build one model from a trunk and a part for each language',
+      ).conflicts('solo'),
+    )
     .option(
       '--directory <directory>',
       'directory for the texts, the data directories and the model',
@@ -38,8 +46,9 @@ export function addDemo(program: Command): void {
     .addHelpText(
       'after',
       `
-Example:
+Examples:
   murmur demo --solo all
+  murmur demo --parts
 
 Four processes find each other through one bootstrap address and the DHT, train,
 exchange compressed deltas and certify every round. One is killed and restarted,
@@ -53,9 +62,44 @@ function soloLanguages(solo: DemoCommandOptions['solo']): readonly string[] {
   return solo === 'all' ? [...languages.founders, languages.late] : [];
 }
 
+/** What a demo found, as data and in words, and whether all was as it should be. */
+interface Outcome {
+  readonly result: object;
+  readonly text: string;
+  readonly isGood: boolean;
+}
+
+async function playRun(options: DemoOptions, view: DemoView, solo: readonly string[]): Promise<Outcome> {
+  const [{ Demo }, { measure }] = await Promise.all([
+    import('../demo/demo.ts'),
+    import('../demo/measure.ts'),
+  ]);
+  const run = await new Demo(options, view).run();
+  const measured = await measure(run, {
+    directory: options.directory,
+    solo,
+    languages: [...languages.founders, languages.late],
+    onProgress: (text) => view.onProgress(text),
+  });
+  const result = resultOf(run, measured);
+  return { result, text: describeResult(result, solo), isGood: result.equal };
+}
+
+async function playParts(options: DemoOptions, view: DemoView): Promise<Outcome> {
+  const [{ PartsDemo }, { describePartsResult }] = await Promise.all([
+    import('../demo/parts-demo.ts'),
+    import('../demo/parts-result.ts'),
+  ]);
+  const result = await new PartsDemo(options, view).run();
+  return {
+    result,
+    text: describePartsResult(result),
+    isGood: result.isRecovered && result.isWithdrawalExact,
+  };
+}
+
 async function runDemo(options: DemoCommandOptions): Promise<void> {
-  const solo = soloLanguages(options.solo);
-  const { directory, steps, json } = options;
+  const { directory, steps, json, parts, solo } = options;
   const view = createDemoView({ quiet: json });
   const abort = new AbortController();
   const stopped = Promise.withResolvers<void>();
@@ -67,24 +111,14 @@ async function runDemo(options: DemoCommandOptions): Promise<void> {
     json ? undefined : view.onEvent,
   );
   try {
-    const [{ Demo }, { measure }, { loadRuntime }] = await Promise.all([
-      import('../demo/demo.ts'),
-      import('../demo/measure.ts'),
-      import('@murmuration/training'),
-    ]);
-    await loadRuntime();
-    const run = await new Demo({ directory, steps, signal: abort.signal }, view).run();
-    const all = [...languages.founders, languages.late];
-    const measured = await measure(run, {
-      directory,
-      solo,
-      languages: all,
-      onProgress: (text) => view.onProgress(text),
-    });
-    const result = resultOf(run, measured);
+    await (await import('@murmuration/training')).loadRuntime();
+    const demo = { directory, steps, signal: abort.signal };
+    const { result, text, isGood } = await (parts
+      ? playParts(demo, view)
+      : playRun(demo, view, soloLanguages(solo)));
     view.close();
-    console.log(json ? JSON.stringify(result) : `\n${describeResult(result, solo)}`);
-    process.exitCode = result.equal ? exitCodes.success : exitCodes.failure;
+    console.log(json ? JSON.stringify(result) : `\n${text}`);
+    process.exitCode = isGood ? exitCodes.success : exitCodes.failure;
   } finally {
     view.close();
     stopped.resolve();

@@ -12,6 +12,7 @@ const names: Readonly<Record<string, string>> = {
   ar: 'Arabic',
   ru: 'Russian',
   es: 'Spanish',
+  zh: 'Chinese',
 };
 
 export const languageName = (language: string): string => names[language] ?? language;
@@ -56,3 +57,19 @@ export const stderrLinesMax = 20;
 export const lastStatusMs: number = 1.5 * second;
 /** The killed peer stays away at least this long, so that its absence can be seen. */
 export const absenceMinMs: number = 3 * second;
+
+/** `murmur demo --parts`. Peers and newcomer read different files of a language. */
+export const partsStory = {
+  languages: ['fr', 'hi', 'ar', 'ru', 'es', 'zh'],
+  files: { peer: 'docs.txt', newcomer: 'frequent_questions.txt' },
+  /** A peer holds 160,000 parameters, and the model has four times as many. Six peers on few cores need longer rounds. */
+  trunk: {
+    options: ['--parts', '60%', '--width', '64', '--layers', '2', '--heads', '2', '--name', 'demo'],
+    steps: 480,
+    stepsPerRound: 12,
+  },
+  partRounds: 8,
+  killed: 'hi',
+  withdrawn: 'ru',
+  sentenceLength: 60,
+} as const;

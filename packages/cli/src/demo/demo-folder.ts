@@ -29,7 +29,7 @@ export function prepareFolder(directory: string): DemoFolder {
   const storeOf = (language: string): string => join(stores, language);
   if (existsSync(directory) && !existsSync(join(directory, marker)))
     refuse(directory, 'the directory exists and was not created by a demo');
-  for (const language of [...languages.founders, languages.late]) {
+  for (const language of [...languages.founders, languages.late, 'trunk-fr']) {
     const pid = processUsing(storeOf(language));
     if (pid !== undefined) refuse(directory, `another demo is running there (process ${pid})`);
   }
