@@ -29,10 +29,15 @@ const calls = (nodes: readonly Node[], callee: RegExp): CallExpression[] =>
     .filter(isCallExpression)
     .filter(({ expression }) => isPropertyAccessExpression(expression) && callee.test(expression.getText()));
 
-/** The words of the command that an expression builds: `model.command('show')` is `model show`, as is a helper's `add('show')`. */
+/**
+ * The words of the command that an expression builds: `model.command('show')` is `model show`, as is a helper's `add('show')`.
+ * A parameter other than `program` is the group that it is named after.
+ */
 function commandOf(checker: Checker, builder: Node): string[] {
   if (isIdentifier(builder)) {
     const declaration = checker.getSymbolAtLocation(builder)?.valueDeclaration?.resolve();
+    if (declaration && isParameterDeclaration(declaration))
+      return builder.text === 'program' ? [] : [builder.text];
     const value = declaration && isVariableDeclaration(declaration) ? declaration.initializer : undefined;
     return value ? commandOf(checker, value) : [];
   }

@@ -40,9 +40,8 @@ export class TypeLines {
   readonly #checker: Checker;
   readonly #inferred: Sources['inferred'];
   readonly #isJson: boolean;
-  /** Named types that were mentioned, and whether as an input. */
-  readonly #named = new Map<Declared, boolean>();
-  readonly #waiting: Declared[] = [];
+  /** Named types that were mentioned. One can be both: what programs supply, and what they get and call. */
+  readonly #mentioned: { readonly symbol: Declared; readonly isInput: boolean }[] = [];
   #lines: string[] = [];
 
   constructor({ checker, inferred }: Sources, form: 'typescript' | 'json') {
@@ -59,21 +58,21 @@ export class TypeLines {
   }
 
   mention(symbol: Declared, isInput = false): void {
-    const known = this.#named.get(symbol);
-    if (known === true || known === isInput) return;
-    this.#named.set(symbol, isInput);
-    this.#waiting.push(symbol);
+    if (!this.#mentioned.some((known) => known.symbol === symbol && known.isInput === isInput))
+      this.#mentioned.push({ symbol, isInput });
   }
 
   /** The lines of all named types that were mentioned, and of those that they mention. */
   ofNamedTypes(): string[] {
     const lines = new Map<Declared, string[]>();
-    for (const symbol of this.#waiting) {
+    for (const { symbol, isInput } of this.#mentioned) {
       this.#lines = [];
       const type = this.#checker.getDeclaredTypeOfSymbol(symbol);
-      const place = { path: symbol.name, isInput: this.#named.get(symbol) === true, within: [] };
+      const place = { path: symbol.name, isInput, within: [] };
       const text = this.#nameOf(type) === symbol ? this.#structure(type, place) : this.#text(type, place);
-      lines.set(symbol, [...this.#lines, `${symbol.name}: ${text}`]);
+      const known = lines.get(symbol) ?? [];
+      const found = [...this.#lines, `${symbol.name}: ${text}`];
+      lines.set(symbol, [...known, ...found.filter((line) => !known.includes(line))]);
     }
     return [...lines.values()].flat();
   }

@@ -73,7 +73,7 @@ export {
   type Rest,
 } from './limits/peer-limits.ts';
 export { knownNicknames } from './nicknames/stored-nicknames.ts';
-export { type OfflineRun, openOffline, toKept } from './offline.ts';
+export { type OfflineRun, openOffline } from './offline.ts';
 export { trunkFilesOf } from './parts/model-blobs.ts';
 export { ModelNode, savedKeepers, saveLinkAddresses } from './parts/model-node.ts';
 export { mayEnterUnasked } from './parts/own-keeper.ts';

@@ -25,6 +25,8 @@ export interface OfflineRun {
   readonly genesis: Cid;
   /** The round that the engine's parameters stand at. */
   readonly round: number;
+  /** Puts the engine at another state. Only for a reader. */
+  install(state: KeptState): Promise<number>;
   close(): Promise<void>;
 }
 
@@ -107,7 +109,7 @@ async function toSnapshot(engine: Engine, store: Store, runId: Cid, round: numbe
 }
 
 /** A state that is kept beside the checkpoint. */
-export async function toKept(engine: Engine, { path, block, round, tensors }: KeptState): Promise<number> {
+async function toKept(engine: Engine, { path, block, round, tensors }: KeptState): Promise<number> {
   await engine.install({ path, block, height: round, tensors, own: [] });
   return round;
 }
@@ -158,7 +160,7 @@ export async function openOffline(options: OfflineOptions): Promise<OfflineRun> 
         : await toSnapshot(engine, store, runId, await toCertified(engine, state, store, runId));
       const later = kept ? [] : blocksAfter(store, { run, runId }, stored);
       const round = await applyBlocks(engine, store, stored, later);
-      return { run, store, engine, genesis, round, close };
+      return { run, store, engine, genesis, round, install: (other) => toKept(engine, other), close };
     } catch (error) {
       await engine.close().catch(() => undefined);
       throw error;

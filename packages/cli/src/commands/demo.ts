@@ -62,14 +62,17 @@ function soloLanguages(solo: DemoCommandOptions['solo']): readonly string[] {
   return solo === 'all' ? [...languages.founders, languages.late] : [];
 }
 
-/** What a demo found, as data and in words, and whether all was as it should be. */
-interface Outcome {
-  readonly result: object;
-  readonly text: string;
-  readonly isGood: boolean;
+interface Show {
+  readonly view: DemoView;
+  readonly json: boolean;
 }
 
-async function playRun(options: DemoOptions, view: DemoView, solo: readonly string[]): Promise<Outcome> {
+/** Prints the result, and returns whether all was as it should be, as does `playParts`. */
+async function playRun(
+  options: DemoOptions,
+  { view, json }: Show,
+  solo: readonly string[],
+): Promise<boolean> {
   const [{ Demo }, { measure }] = await Promise.all([
     import('../demo/demo.ts'),
     import('../demo/measure.ts'),
@@ -82,20 +85,20 @@ async function playRun(options: DemoOptions, view: DemoView, solo: readonly stri
     onProgress: (text) => view.onProgress(text),
   });
   const result = resultOf(run, measured);
-  return { result, text: describeResult(result, solo), isGood: result.equal };
+  view.close();
+  console.log(json ? JSON.stringify(result) : `\n${describeResult(result, solo)}`);
+  return result.equal;
 }
 
-async function playParts(options: DemoOptions, view: DemoView): Promise<Outcome> {
+async function playParts(options: DemoOptions, { view, json }: Show): Promise<boolean> {
   const [{ PartsDemo }, { describePartsResult }] = await Promise.all([
     import('../demo/parts-demo.ts'),
     import('../demo/parts-result.ts'),
   ]);
   const result = await new PartsDemo(options, view).run();
-  return {
-    result,
-    text: describePartsResult(result),
-    isGood: result.isRecovered && result.isWithdrawalExact,
-  };
+  view.close();
+  console.log(json ? JSON.stringify(result) : `\n${describePartsResult(result)}`);
+  return result.isRecovered && result.isWithdrawalExact;
 }
 
 async function runDemo(options: DemoCommandOptions): Promise<void> {
@@ -113,11 +116,8 @@ async function runDemo(options: DemoCommandOptions): Promise<void> {
   try {
     await (await import('@murmuration/training')).loadRuntime();
     const demo = { directory, steps, signal: abort.signal };
-    const { result, text, isGood } = await (parts
-      ? playParts(demo, view)
-      : playRun(demo, view, soloLanguages(solo)));
-    view.close();
-    console.log(json ? JSON.stringify(result) : `\n${text}`);
+    const show = { view, json };
+    const isGood = await (parts ? playParts(demo, show) : playRun(demo, show, soloLanguages(solo)));
     process.exitCode = isGood ? exitCodes.success : exitCodes.failure;
   } finally {
     view.close();

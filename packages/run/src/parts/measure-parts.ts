@@ -1,7 +1,7 @@
 /** Which part fits some text: the one with the lowest loss on a sample of it. */
 import { KiB, type TextSettings } from '@murmuration/base';
 import { editionOf, PartsError, trunkName } from '@murmuration/parts';
-import { type KeptState, keptState, toKept } from '@murmuration/peer';
+import { type KeptState, keptState } from '@murmuration/peer';
 import { withOffline } from '../use/use-model.ts';
 import type { PartsAccess } from './parts-access.ts';
 
@@ -30,7 +30,7 @@ export async function measureParts(access: PartsAccess, options: MeasureOptions)
   const losses = new Map<string, readonly number[]>();
   return withOffline(
     { directory, isReader: true, ...(threads && { threads }) },
-    async ({ engine, run, store }) => {
+    async ({ engine, run, store, install }) => {
       async function measure(name: string): Promise<void> {
         onPart?.(name);
         const settings = {
@@ -46,14 +46,14 @@ export async function measureParts(access: PartsAccess, options: MeasureOptions)
       const { parts } = editionOf(access.catalog);
       const own = parts.find(({ runId }) => runId === store.runId);
       if (run.partOf) await measure(own?.name ?? run.name);
-      await toKept(engine, keptState(store, run, { modelPart: trunkName }) as KeptState);
+      await install(keptState(store, run, { modelPart: trunkName }) as KeptState);
       await measure(trunkName);
       for (const part of parts.filter((each) => each !== own && access.isAvailable(each))) {
         const path = await access.havePart(part).catch((error: unknown) => {
           if (!(error instanceof PartsError)) throw error;
         });
         if (path === undefined) continue;
-        await toKept(engine, { ...part.state, path });
+        await install({ ...part.state, path });
         await measure(part.name);
       }
       return losses;
