@@ -39,6 +39,7 @@ const questions: Readonly<Record<string, () => Promise<Question>>> = {
   strangers: () => import('./bench/strangers/index.ts'),
   trainer: () => import('./bench/trainer/index.ts'),
   large: () => import('./bench/large/index.ts'),
+  parts: () => import('./bench/parts/index.ts'),
 };
 
 const [question = '', ...flags] = process.argv.slice(2);

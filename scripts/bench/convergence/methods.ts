@@ -11,7 +11,7 @@ import { type LedgerState, weightContext } from '../../../packages/protocol/src/
 import { executionOf } from '../../../packages/protocol/src/weights.ts';
 import { announcementBytes } from '../wire-size/announcement.ts';
 import { bend, isLiar } from './liars.ts';
-import { type Method, peerOf, roundsOf, type TrainingPlan } from './plan.ts';
+import { peerOf, roundsOf, type TrainingPlan } from './plan.ts';
 import { createScorer, type Scorer } from './scorer.ts';
 import { blockAt, type Trainee, type World } from './world.ts';
 
@@ -26,7 +26,7 @@ export interface Standing {
   readonly models: readonly Float32Array[];
 }
 
-type Observe = (standing: Standing) => Promise<void>;
+export type Observe = (standing: Standing) => Promise<void>;
 
 const floatBytes = Float32Array.BYTES_PER_ELEMENT;
 /** Of the others' pace, what the slow peer does. */
@@ -53,7 +53,7 @@ function* roundsAndSteps(plan: TrainingPlan): Generator<{ round: number; steps: 
 }
 
 /** One optimizer that averages a micro-batch of every peer; a peer sends its gradient in every step. */
-async function trainInParallel(world: World, observe: Observe): Promise<void> {
+export async function trainInParallel(world: World, observe: Observe): Promise<void> {
   const { plan } = world;
   const trainee = await world.createTrainee(0, allOf(plan.peers));
   const { local } = trainee.head;
@@ -68,7 +68,7 @@ async function trainInParallel(world: World, observe: Observe): Promise<void> {
  * DiLoCo (Douillard et al. 2023): the mean of θ − θ_local in float32, Nesterov's momentum outside. A peer sends its
  * difference in every round.
  */
-async function trainDiLoCo(world: World, observe: Observe): Promise<void> {
+export async function trainDiLoCo(world: World, observe: Observe): Promise<void> {
   const { plan, setting } = world;
   const trainees = await createPeers(world);
   const theta = setting.theta.slice();
@@ -90,7 +90,7 @@ async function trainDiLoCo(world: World, observe: Observe): Promise<void> {
   }
 }
 
-async function trainAlone(world: World, observe: Observe): Promise<void> {
+export async function trainAlone(world: World, observe: Observe): Promise<void> {
   const { plan } = world;
   const trainees = await createPeers(world);
   const models = trainees.map(({ head }) => head.local);
@@ -220,7 +220,17 @@ function scorersOf(world: World, trainees: readonly Trainee[]): readonly Scorer[
   );
 }
 
-async function trainOurs(world: World, observe: Observe): Promise<void> {
+/** The common model, or where parts are local, the common trunk with each peer's part. */
+function modelsOf({ delta: { localFrom } }: RunConfig, trainees: readonly Trainee[]): Float32Array[] {
+  if (!localFrom) return trainees.slice(0, 1).map(({ head }) => head.parameters);
+  return trainees.map(({ head }) => {
+    const path = head.local.slice();
+    path.set(head.parameters.subarray(0, localFrom));
+    return path;
+  });
+}
+
+export async function trainOurs(world: World, observe: Observe): Promise<void> {
   const { plan, setting } = world;
   const { lateHeights } = setting.run;
   const trainees = await createPeers(world);
@@ -264,18 +274,6 @@ async function trainOurs(world: World, observe: Observe): Promise<void> {
     for (const { trainee, delta } of offers)
       if (delta.baseHeight <= height - lateHeights) expire(trainee.head, delta.blob);
     offers = offers.filter(({ delta }) => delta.baseHeight > height - lateHeights);
-    const [first] = trainees as [Trainee];
-    await observe({ steps: done, tokens, bytes, models: [first.head.parameters] });
+    await observe({ steps: done, tokens, bytes, models: modelsOf(setting.run, trainees) });
   }
 }
-
-const methods: Readonly<Record<Method, (world: World, observe: Observe) => Promise<void>>> = {
-  'data-parallel': trainInParallel,
-  diloco: trainDiLoCo,
-  ours: trainOurs,
-  alone: trainAlone,
-};
-
-/** Trains by the plan's method, and shows where it stands after every round. */
-export const trainBy = (world: World, observe: Observe): Promise<void> =>
-  methods[world.plan.method](world, observe);

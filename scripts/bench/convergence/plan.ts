@@ -16,11 +16,13 @@ import {
   parametersOf,
   writeModel,
 } from '@murmuration/onnx';
+import { pathModel } from '@murmuration/peer';
+import { sharedOf } from '@murmuration/training';
 import type { AttackName } from '../../../packages/simulator/src/attacks/attacks.ts';
 import { momentCount } from '../../../packages/training/src/optimizers/factored-moments.ts';
 
-/** `alone` is each peer by itself, its loss the mean over the peers. */
-export type Method = 'data-parallel' | 'diloco' | 'ours' | 'alone';
+/** `alone` is each peer by itself, its loss the mean over the peers. The last two need `partShare`. */
+export type Method = 'data-parallel' | 'diloco' | 'ours' | 'alone' | 'trunk-and-parts' | 'frozen-trunk';
 
 /** What befalls some peers of ours. */
 export type Disturbance =
@@ -54,6 +56,8 @@ export interface TrainingPlan {
   readonly width: number;
   readonly layers: number;
   readonly heads: number;
+  /** Makes the model a Llama with a trunk and a part; methods without parts train it as the dense model that it is. */
+  readonly partShare?: number;
   readonly optimizer: RunConfig['inner']['optimizer'];
   /** Peak of the inner learning rate; a line up to it over the first 50th of the steps, half a cosine down to 2 %. */
   readonly learningRate: number;
@@ -109,25 +113,36 @@ export interface Setting {
 /** Rounds of the plan: its learning rate runs over them. */
 export const roundsOf = ({ steps, roundSteps }: TrainingPlan): number => Math.ceil(steps / roundSteps);
 
+function modelOf({ method, width, layers, heads, context, partShare }: TrainingPlan, seed: string) {
+  const sizes = { vocabulary: 260, context, width, layers, heads };
+  if (!partShare) {
+    const model = gpt(sizes);
+    return { model, theta: initializeParameters(parametersOf(model), seed), localFrom: undefined };
+  }
+  const { graph: model, parameters, localFrom } = pathModel({ ...sizes, partShare, seed });
+  const hasParts = method === 'trunk-and-parts' || method === 'frozen-trunk';
+  return { model, theta: parameters as Float32Array, localFrom: hasParts ? localFrom : undefined };
+}
+
 export function settingOf(plan: TrainingPlan): Setting {
-  const { width, layers, heads, context } = plan;
-  const model = gpt({ vocabulary: 260, context, width, layers, heads });
+  const { context } = plan;
+  const seed = `seed ${plan.seed}`;
+  const { model, theta, localFrom } = modelOf(plan, seed);
   const declarations: readonly ParameterDeclaration[] = parametersOf(model);
   const graph = writeModel(model);
-  const seed = `seed ${plan.seed}`;
-  const theta = initializeParameters(declarations, seed);
   const rounds = roundsOf(plan);
-  const moments = momentCount(declarations, plan.optimizer.kind);
+  const moments = momentCount(sharedOf(declarations, localFrom), plan.optimizer.kind);
+  const local = localFrom ? { localFrom } : {};
   const run = parseRunConfig({
     ...exampleRun,
     name: 'convergence',
-    protocol: formatFor({ aggregation: plan.aggregation ?? {}, scores: plan.scores }),
+    protocol: formatFor({ delta: local, aggregation: plan.aggregation ?? {}, scores: plan.scores }),
     ...(plan.scores && { scores: plan.scores }),
     model: { graph: nameBlob(graph).cid, bytes: graph.length },
     data: { kind: 'text', tokenizer: 'bytes', context },
     batch: plan.batch,
     initial: {
-      seed,
+      ...(!plan.partShare && { seed }),
       tensors: nameBlob(new Uint8Array(theta.buffer, theta.byteOffset, theta.byteLength)).cid,
       parameters: theta.length,
     },
@@ -152,6 +167,7 @@ export function settingOf(plan: TrainingPlan): Setting {
         ahead: plan.ahead,
       },
       ...(plan.shift ? { shift: plan.shift } : {}),
+      ...local,
       ...(plan.fragments ? { fragments: plan.fragments } : {}),
       ...(plan.momentsEvery > 0 ? { moments: { values: moments, every: plan.momentsEvery } } : {}),
       blobBytesMax: theta.byteLength + moments + 1_024,

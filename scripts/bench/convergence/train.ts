@@ -4,9 +4,17 @@
  */
 import { renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Standing, trainBy } from './methods.ts';
-import { nameOf, roundsOf, type TrainingPlan } from './plan.ts';
-import { createWorld } from './world.ts';
+import {
+  type Observe,
+  type Standing,
+  trainAlone,
+  trainDiLoCo,
+  trainInParallel,
+  trainOurs,
+} from './methods.ts';
+import { trainPartsOnFrozenTrunk } from './parts.ts';
+import { type Method, nameOf, roundsOf, type TrainingPlan } from './plan.ts';
+import { createWorld, type World } from './world.ts';
 
 /** A point of a curve. */
 export interface Point {
@@ -37,6 +45,16 @@ export interface Assignment {
   readonly points: number;
 }
 
+/** Each shows where it stands after some rounds, and after the last. */
+const methods: Readonly<Record<Method, (world: World, observe: Observe) => Promise<void>>> = {
+  'data-parallel': trainInParallel,
+  diloco: trainDiLoCo,
+  ours: trainOurs,
+  alone: trainAlone,
+  'trunk-and-parts': trainOurs,
+  'frozen-trunk': trainPartsOnFrozenTrunk,
+};
+
 const meanOf = (values: readonly number[]): number =>
   values.reduce((sum, value) => sum + value, 0) / values.length;
 
@@ -60,7 +78,7 @@ export async function trainPlan(
     curve.push(point);
     onPoint(point);
   };
-  await trainBy(world, measure);
+  await methods[plan.method](world, measure);
   const seconds = (performance.now() - startedMs) / 1_000;
   return { plan, parameters: world.setting.theta.length, seconds, curve };
 }

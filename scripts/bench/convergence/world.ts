@@ -100,7 +100,7 @@ function createTraineeOf(
   data: readonly RunData[],
 ) {
   const { run, theta } = setting;
-  const { declarations, layout, inputs, averages } = runModel;
+  const { declarations, layout, inputs, kept } = runModel;
   const sizes = sizeInputs(inputs, run.batch, data[0]?.sampleShapes ?? {});
   const digest = runDigest(runIdOf(run));
   return async (
@@ -158,7 +158,7 @@ function createTraineeOf(
           run,
           runDigest: digest,
           self: peerOf(index),
-          kept: averages,
+          kept,
           k: plan.k,
           moments,
         }),

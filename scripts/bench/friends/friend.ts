@@ -72,8 +72,12 @@ export class Friend {
     return (await promisify(execFile)(program, [...first, ...words], this.#options)).stdout;
   }
 
-  async stop(): Promise<void> {
-    if (this.#child && this.#signal('SIGINT')) await once(this.#child, 'exit');
+  get pid(): number | undefined {
+    return this.#child?.pid;
+  }
+
+  async stop(signal: NodeJS.Signals = 'SIGINT'): Promise<void> {
+    if (this.#child && this.#signal(signal)) await once(this.#child, 'exit');
   }
 
   /** To all of its processes, as a terminal does. Returns whether they still run. */

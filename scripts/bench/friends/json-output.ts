@@ -5,7 +5,7 @@ import type { Friend } from './friend.ts';
 type EventOf<Kind> = PeerEvent & { readonly kind: Kind };
 
 /** The last line is incomplete or empty. */
-const jsonLines = <Line>(output: string): Line[] =>
+export const jsonLines = <Line>(output: string): Line[] =>
   output
     .split('\n')
     .slice(0, -1)

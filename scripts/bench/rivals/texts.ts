@@ -13,8 +13,11 @@ export interface Texts {
 /** Of every 1,000 lines the last 30 are test text: some 30 kB per language. */
 const isTest = (line: number): boolean => line % 1_000 >= 970;
 
-export async function writeTexts(directory: string): Promise<Texts> {
-  const corpus = await prepareCorpus(join(directory, 'corpus'), languages.founders);
+export async function writeTexts(
+  directory: string,
+  chosen: readonly string[] = languages.founders,
+): Promise<Texts> {
+  const corpus = await prepareCorpus(join(directory, 'corpus'), chosen);
   const write = (part: keyof Texts): string[] =>
     corpus.map(({ language, folder }) => {
       const files = readdirSync(folder).sort();
