@@ -1,6 +1,6 @@
 /** Real peers train one trunk, each beside a part of its own. */
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { createPeer, pathModel } from '@murmuration/peer';
@@ -46,4 +46,10 @@ test('deltas carry the trunk alone, and each peer uses it with its own part', as
     (await evaluate({ directory: tiny.store(index), data: [other], part: 'all' }))[0].loss;
   assert.notDeepEqual(paths[0].subarray(localFrom), paths[1].subarray(localFrom));
   assert.ok((await lossAt(1)) < (await lossAt(0)));
+
+  rmSync(join(tiny.store(0), 'engine'), { recursive: true });
+  await assert.rejects(lossAt(0), /own part is in its checkpoint/);
+  const lost = await openCommonModel(tiny.store(0));
+  t.after(() => lost.close());
+  assert.throws(() => lost.newest(), /own part is in its checkpoint/);
 });

@@ -107,6 +107,7 @@ test('founders offer their parts, and a keeper stores them', async () => {
   const keeper = start('keeper', 'part', 'keep', links.model, ...local, '--nickname', 'Library');
   const kept = keeper(({ parts }) => parts.filter(({ isHere }) => isHere).length === 2);
   await refused('friend', /Only a founder of birds/, 'part', 'offer');
+  await refused('birds', /Nothing to withdraw/, 'part', 'withdraw');
   for (const name of ['birds', 'trees']) assert.equal((await json(name, 'part', 'offer'))[0].state.round, 30);
   links.keeper = (await kept).link;
   await until("the part's other peer has it", () => weightsIn('friend', 'birds') !== undefined);
@@ -190,6 +191,10 @@ test('a path exports as the same dense model everywhere, also after a byte was c
   const lossOf = async (...model: string[]) =>
     (await json('new', 'eval', '--data', at('birds-test.txt'), ...model))[0].loss;
   assert.ok(Math.abs((await lossOf('--model', at('ours'))) / (await lossOf('--part', 'birds')) - 1) < 0.01);
+  await murmur('new', 'export', at('trunk'), '--part', 'trunk');
+  const [{ trunkId }] = await json('new', 'part', 'list', '--no-mdns');
+  for (const file of ['ours', 'trunk'].flatMap((name) => [`${name}/README.md`, `${name}/murmuration.json`]))
+    assert.ok(!readFileSync(at(file), 'utf8').includes(trunkId), `${file} admits its readers to the model`);
   await refused('new', /Pass --part/, 'export', at('all'));
   await refused(
     'new',
@@ -215,7 +220,7 @@ test('wrong links, names and policies are refused, and leave nothing behind', as
   const data = ['--data', at('trees-more.txt'), '--no-mdns'];
   await refused('x', /link of a model with parts/, 'join', links.model, ...data);
   await refused('x', /link of a run or of one part/, 'part', 'found', links.birds, '--name', 'x', ...data);
-  await refused('x', /already has a part birds/, 'part', 'found', links.keeper, '--name', 'birds', ...data);
+  await refused('x', /has or had a part birds/, 'part', 'found', links.keeper, '--name', 'birds', ...data);
   await refused('x', /does not have a model with parts/, 'part', 'list');
   assert.equal(existsSync(at('x')), false);
   writeFileSync(at('birds/policy.toml'), 'ways = ["train"]\n');

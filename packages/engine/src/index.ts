@@ -86,7 +86,7 @@ export {
 } from '@murmuration/training';
 export { createEngine } from './child/create-engine.ts';
 export { checkpointPosition, checkpointSteps } from './child/engine-checkpoint.ts';
-export { openStoredModel } from './child/open-stored-model.ts';
+export { noLocalPart, openStoredModel } from './child/open-stored-model.ts';
 export { copyCheckpoint, copyLastDelta } from './disk/checkpoint.ts';
 export type { SavingProgress } from './disk/checkpoint-file.ts';
 export type { CheckpointPlan, Engine, EngineInit, EngineState } from './engine.ts';

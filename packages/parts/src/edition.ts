@@ -19,15 +19,18 @@ export interface Edition {
   readonly parts: readonly EditionPart[];
 }
 
-/** Anybody can found a part of any name. Where two have the same, both get a suffix, which no name can imitate. */
+/**
+ * Anybody can found a part of any name. Where two have the same, both get a suffix, which no name can imitate. Withdrawn
+ * parts count, or a stranger's part would answer in their place.
+ */
 export function editionOf(catalog: Pick<Catalog, 'trunk' | 'parts'>): Edition {
-  const offered = catalog.parts().filter((part): part is EditionPart => part.state !== undefined);
-  const parts = [...Map.groupBy(offered, ({ name }) => name).values()]
+  const parts = [...Map.groupBy(catalog.parts(), ({ name }) => name).values()]
     .flatMap((alike) =>
       alike.length === 1
         ? alike
         : alike.map((part) => ({ ...part, name: `${part.name}+${part.runId.slice(-suffixLength)}` })),
     )
+    .filter((part): part is EditionPart => part.state !== undefined)
     .sort((a, b) => (a.name < b.name ? -1 : 1));
   const states = parts.map(({ runId, state }) => [runId, state.tensors] as const);
   return { id: editionIdOf(catalog.trunk.runId, states), parts };
@@ -40,7 +43,7 @@ export function findPart(catalog: Pick<Catalog, 'trunk' | 'parts'>, wanted: stri
   if (found) return found;
   const known = catalog.parts().filter(({ name, runId }) => name === wanted || runId === wanted);
   const problem = known.some(({ state }) => state)
-    ? `Several parts are called ${wanted}.`
+    ? `Several parts are or were called ${wanted}.`
     : known.length > 0
       ? `The part ${wanted} was withdrawn.`
       : `No part ${JSON.stringify(wanted)} is offered.`;

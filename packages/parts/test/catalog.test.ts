@@ -54,8 +54,10 @@ test('a second part of one name does not take the place of the first', async (t)
   const { catalog, add } = await catalogOf(t);
   const both = [offerOf(trunk, 'wolof'), offerOf(trunk, 'wolof', { changes: { nonce: 'f'.repeat(32) } })];
   for (const offer of both) await add(offer);
-  assert.throws(() => findPart(catalog, 'wolof'), /Several parts are called wolof/);
+  assert.throws(() => findPart(catalog, 'wolof'), /Several parts are or were called wolof/);
   for (const { runId } of both) assert.equal(findPart(catalog, `wolof+${runId.slice(-8)}`).runId, runId);
+  await add(offerOf(trunk, 'wolof', { number: 2, withdraws: true }));
+  assert.throws(() => findPart(catalog, 'wolof'), /Choose from: wolof\+\w{8}, trunk/);
 });
 
 test('catalogs of one directory see the changes of each other, and refuse another trunk', async (t) => {

@@ -6,7 +6,13 @@ import {
   type EngineError,
   type RunConfig,
 } from '@murmuration/base';
-import { checkpointPosition, createEngine, type Engine, type EngineState } from '@murmuration/engine';
+import {
+  checkpointPosition,
+  createEngine,
+  type Engine,
+  type EngineState,
+  noLocalPart,
+} from '@murmuration/engine';
 import { type Block, genesisBlockId, readLedgerEntry } from '@murmuration/protocol';
 import { openStore, type Store, StoreError } from '@murmuration/store';
 import { engineInitOf } from './engine-init.ts';
@@ -139,6 +145,8 @@ export async function openOffline(options: OfflineOptions): Promise<OfflineRun> 
       niceness: computeDefaults.niceness,
     };
     const init = engineInitOf({ run, runId, graph }, store, config);
+    if (run.delta.localFrom && store.lastHeight() && !checkpointPosition(init.directory, runId))
+      throw noLocalPart(init.directory);
     const { isReader, best, release, modelPart } = options;
     const isOtherState = isReader || best || release || modelPart !== undefined || !store.runId;
     const engine = await createEngine({

@@ -151,9 +151,9 @@ function kindOf(
   return adapter ? 'peft' : 'transformers';
 }
 
-const savedInWords = ({ path, name, trunk, round, rounds, evaluation }: SavedModel): readonly string[] => [
-  trunk
-    ? `wrote ${path}: a dense model of ${name === 'trunk' ? 'the trunk alone' : `the trunk and the part ${name} after round ${round}`}`
+const savedInWords = ({ path, name, holds, round, rounds, evaluation }: SavedModel): readonly string[] => [
+  holds
+    ? `wrote ${path}: a dense model of ${holds === 'trunk' ? 'the trunk alone' : `the trunk and the part ${name} after round ${round}`}`
     : `wrote ${path}: the model after round ${round} of ${rounds}`,
   ...(evaluation ? [releaseInWords(evaluation)] : []),
 ];

@@ -54,8 +54,8 @@ export function addWithdraw(part: Command): void {
   withPartsOptions(part.command('withdraw'))
     .summary('remove your part from the model')
     .description(
-      "As a part's founder, remove it from the model. Keepers delete its weights, and nothing else in the model was " +
-        'computed from its data. Copies that others have made cannot be recalled.',
+      "As a part's founder, remove it from the model. Keepers delete its weights. Copies that others have made " +
+        'cannot be recalled, nor can what its peer taught the trunk in `murmur train --parts`.',
     )
     .addHelpText('after', '\nExample:\n  murmur part withdraw --store wolof')
     .action(sign(true));

@@ -1,7 +1,15 @@
+import { EngineError } from '@murmuration/base';
 import { createStoredModel, type StoredModel, type StoredModelInit } from '@murmuration/evaluator';
 import { createObserverHead, errorFeedbackOf, undoBlock } from '@murmuration/parameters';
 import { readCheckpoint } from '../disk/checkpoint.ts';
 import { restoreHeadAlone } from './engine-checkpoint.ts';
+
+export const noLocalPart = (directory: string): EngineError =>
+  new EngineError(
+    `This peer's own part is in its checkpoint, and ${directory} has none. If the peer is new, stop it or wait for its ` +
+      'first checkpoint; otherwise restore a backup.',
+    { code: 'missing-weights' },
+  );
 
 /**
  * The common model in the folder of an engine, which may be running: it is only read, and no process is started. Throws
@@ -24,8 +32,9 @@ export async function openStoredModel(init: StoredModelInit): Promise<StoredMode
   });
   function withLocalPart(parameters: Float32Array): Float32Array {
     const { localFrom } = run.delta;
-    const found = localFrom === undefined ? undefined : readCheckpoint(directory, runId);
-    if (!found) return parameters;
+    if (localFrom === undefined) return parameters;
+    const found = readCheckpoint(directory, runId);
+    if (!found) throw noLocalPart(directory);
     const head = createObserverHead(
       new Float32Array(parameters.length),
       run.initial.tensors,

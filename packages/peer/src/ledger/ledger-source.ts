@@ -46,10 +46,13 @@ export async function openStoredLedger(directory: string): Promise<LedgerSource>
     const { runId } = store;
     const settings = runId && (await store.getBlob(runId));
     if (!runId || !settings)
-      throw new PeerError(`${directory} does not belong to a run yet.`, {
-        code: 'no-run',
-        directory,
-      });
+      throw new PeerError(
+        `${directory} does not belong to a run yet. For a model with parts, use \`murmur part list\`.`,
+        {
+          code: 'no-run',
+          directory,
+        },
+      );
     const run = decodeRunConfig(settings);
     const base = store.getSetting(baseSetting);
     const below = base ? baseOf({ run, runId }, base, hashBytes).height : 0;

@@ -26,12 +26,20 @@ export async function runOrTrunkOf(store: Store): Promise<Trunk | undefined> {
   return catalog?.trunk;
 }
 
-export const noParts = (directory: string): PartsError =>
-  new PartsError(
+function noPartsInWords(directory: string, run: RunConfig | undefined): string {
+  if (run?.partOf)
+    return `${directory} has the part ${run.name}, but no list of the model's other parts. Start its peer once, or pass the model's link to \`murmur part\`.`;
+  if (run?.delta.localFrom)
+    return `The run in ${directory} still trains the trunk, and uses this peer's own part. Make a model with parts from it with \`murmur part found --from\`.`;
+  return (
     `${directory} does not have a model with parts. Pass the model's link to \`murmur part list\`, or create a model ` +
-      'with `murmur part found`.',
-    { code: 'no-parts', directory },
+    'with `murmur part found`.'
   );
+}
+
+/** `run`: that of the directory, if it has one. */
+export const noParts = (directory: string, run: RunConfig | undefined): PartsError =>
+  new PartsError(noPartsInWords(directory, run), { code: 'no-parts', directory });
 
 /**
  * The offered state of a part that the directory has the weights of, or θ₀ for the trunk alone. Nothing for the
@@ -40,7 +48,7 @@ export const noParts = (directory: string): PartsError =>
 export function partState(store: Store, run: RunConfig, wanted: string): OfferedState | undefined {
   if (run.partOf && (wanted === run.name || wanted === store.runId)) return undefined;
   const catalog = run.partOf || !store.runId ? Catalog.open(store.directory) : undefined;
-  if (!catalog) throw noParts(store.directory);
+  if (!catalog) throw noParts(store.directory, run);
   try {
     const { tensors } = catalog.trunk.run.initial;
     const genesis: Cid = genesisBlockId(catalog.trunk.runId);

@@ -16,7 +16,10 @@ export async function linkOf(store: Store, options: LinkAddressOptions = {}): Pr
   const { linkAddresses } = await import('@murmuration/peer');
   const { runId, directory, runSecret: secret } = store;
   if (!runId)
-    throw new RunError(`${directory} does not belong to a run yet.`, { code: 'no-store', directory });
+    throw new RunError(
+      `${directory} does not belong to a run yet. For a model with parts, use \`murmur part list\`.`,
+      { code: 'no-store', directory },
+    );
   const { addresses, reach } = linkAddresses(store, options);
   return { runId, peers: addresses, ...(secret && { secret }), reach };
 }

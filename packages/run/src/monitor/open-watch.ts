@@ -20,7 +20,10 @@ export async function watchRun(directory: string): Promise<RunWatch> {
 
 function runIdIn({ runId }: Store, directory: string): Cid {
   if (runId) return runId;
-  throw new RunError(`${directory} does not belong to a run yet.`, { code: 'no-store', directory });
+  throw new RunError(
+    `${directory} does not belong to a run yet. For a model with parts, use \`murmur part list\`.`,
+    { code: 'no-store', directory },
+  );
 }
 
 /** One look at the run of a data directory, whose peer may be running. Throws as `watchRun`. */

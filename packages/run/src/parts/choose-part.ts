@@ -14,8 +14,8 @@ export async function hasParts(directory: string): Promise<boolean> {
 
 /** Downloads what `modelPart` needs, unless it is here. Throws `PartsError`, and as `PartsAccess.open`. */
 export async function downloadPart(place: PartsPlace, name: string): Promise<void> {
-  if (!(await hasParts(place.directory))) throw noParts(place.directory);
   const own = await settingsOf(place.directory).catch(() => undefined);
+  if (!(await hasParts(place.directory))) throw noParts(place.directory, own);
   if (own && [own.name, trunkName].includes(name)) return;
   await withParts(place, { isAsked: false }, async (access) => {
     const part = name === trunkName ? undefined : findPart(access.catalog, name);

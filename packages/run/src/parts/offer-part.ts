@@ -1,7 +1,7 @@
 import { type RunConfig, second, vectorBytes } from '@murmuration/base';
-import type { KnownKeeper, ListedPart } from '@murmuration/parts';
+import type { Catalog, KnownKeeper, ListedPart } from '@murmuration/parts';
 import { checkWay, hasHadPrivacy, measuredRounds } from '@murmuration/peer';
-import { signOffer } from '@murmuration/protocol';
+import { partsMax, signOffer } from '@murmuration/protocol';
 import { openSentBook, openStore, type Store } from '@murmuration/store';
 import { proveUpTo } from '../audit/prove-share.ts';
 import { RunError } from '../errors.ts';
@@ -36,6 +36,24 @@ function checkFounder({ partOf, founders, name }: RunConfig, { identity, directo
   if (!founders.includes(identity.peer))
     throw new RunError(
       `Only a founder of ${name} can offer or withdraw it, and ${directory} belongs to a peer that joined. Ask the founder.`,
+      { code: 'bad-option' },
+    );
+}
+
+/** A withdrawal would publish a part that nobody knows of, and a full catalog would drop an offer. */
+function checkListing(
+  catalog: Catalog,
+  { run, last, withdraw }: { run: RunConfig; last: ListedPart | undefined; withdraw: boolean | undefined },
+): void {
+  if (last) return;
+  if (withdraw)
+    throw new RunError(
+      `Nothing to withdraw: neither this directory nor a keeper that is online has an offer of ${run.name}.`,
+      { code: 'bad-option' },
+    );
+  if (catalog.parts().length >= partsMax)
+    throw new RunError(
+      `Cannot offer ${run.name}: the model has reached its limit of ${partsMax} parts, withdrawn ones included. Create another model.`,
       { code: 'bad-option' },
     );
 }
@@ -101,6 +119,7 @@ export async function offerPart(options: OfferOptions): Promise<Offered> {
     return await withParts(options, { isAsked: true }, async (access) => {
       const { catalog } = access;
       const last = catalog.parts().find((part) => part.runId === runId);
+      checkListing(catalog, { run, last, withdraw });
       const number = Math.max(Date.now(), (last?.number ?? 0) + 1);
       const { identity } = store;
       const bytes = signOffer({ run, founder: identity.peer, number, ...said }, (message) =>

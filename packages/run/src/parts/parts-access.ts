@@ -19,7 +19,7 @@ import {
 import { openStore, type Store, StoreError, verifyBlob } from '@murmuration/store';
 import { RunError } from '../errors.ts';
 import type { RunLink } from '../join/run-link.ts';
-import { runOf } from '../run-of.ts';
+import { runOf, settingsOf } from '../run-of.ts';
 
 export interface PartsPlace {
   readonly directory: string;
@@ -125,7 +125,7 @@ export class PartsAccess {
     const saved = (await trunkOfRun(directory)) === undefined ? {} : await reading(directory, savedConfig);
     const mdns = place.mdns ?? saved.mdns;
     const catalog = link ? await catalogOfLink(directory, link, mdns ?? true) : await catalogIn(directory);
-    if (!catalog) throw noParts(directory);
+    if (!catalog) throw noParts(directory, await settingsOf(directory).catch(() => undefined));
     const access = new PartsAccess(place, catalog);
     try {
       if (isAsked) checkPolicy(directory, catalog.trunk.runId);

@@ -1,4 +1,3 @@
-import { editionOf } from '@murmuration/parts';
 import type { Trunk } from '@murmuration/protocol';
 import { RunError } from '../errors.ts';
 import { type PartsPlace, withParts } from './parts-access.ts';
@@ -7,9 +6,9 @@ import { type PartsPlace, withParts } from './parts-access.ts';
 export const trunkForPart = (place: PartsPlace, name: string): Promise<Trunk> =>
   withParts(place, { isAsked: true }, async (access) => {
     const { catalog } = access;
-    if (editionOf(catalog).parts.some((part) => part.name.split('+')[0] === name))
+    if (catalog.parts().some((part) => part.name === name))
       throw new RunError(
-        `${catalog.trunk.run.name} already has a part ${name}. Choose another --name, or ask that part's founder for its link and join it.`,
+        `${catalog.trunk.run.name} has or had a part ${name}. Choose another --name, or ask that part's founder for its link and join it.`,
         { code: 'bad-option' },
       );
     await access.haveTrunk();

@@ -196,16 +196,20 @@ ${shown}    # on a peer, prints root ${stateRoot.slice(0, 16)}
 Every peer that exports this round gets byte-identical weights.`;
 }
 
-const trainedText = ({ peers }: RunFacts): string =>
-  peers > 0
-    ? `trained by ${counted(peers, 'peer', 'peers')} with Murmuration (peer-to-peer federated ` +
-      'training). Each peer kept its data local'
-    : 'to be trained with Murmuration (peer-to-peer federated training)';
+const trainedText = ({ peers, holds }: RunFacts): string =>
+  holds === 'trunk'
+    ? 'that is the shared trunk of a Murmuration model, without any of its parts'
+    : peers > 0
+      ? `trained by ${counted(peers, 'peer', 'peers')} with Murmuration (peer-to-peer federated ` +
+        'training). Each peer kept its data local'
+      : 'to be trained with Murmuration (peer-to-peer federated training)';
 
 /** A README.md with the head that Hugging Face reads. Texts of people, such as the run's name, stay texts. */
 export function modelCard(init: CardInit): string {
   const { facts } = init;
   const trained = trainedText(facts);
+  const training =
+    facts.holds === 'trunk' ? '' : `## Training\n\n${trainingTable(init)}\n\n${proofText(init)}\n`;
   return `---
 ${headOf(init).join('\n')}
 ---
@@ -216,12 +220,7 @@ A ${init.isClassifier ? 'text classifier' : 'language model'} ${trained}.${origi
 
 ${usageOf(init)}
 
-${metricsSection(facts.metrics)}${evaluationText(init)}## Training
-
-${trainingTable(init)}
-
-${proofText(init)}
-`;
+${metricsSection(facts.metrics)}${evaluationText(init)}${training}`;
 }
 
 /** The card of an ONNX file that is no language model. */

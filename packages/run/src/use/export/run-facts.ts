@@ -1,6 +1,6 @@
 import { type Cid, classNamesOf, type RunConfig, unitOf } from '@murmuration/base';
 import type { MeasuredRound } from '@murmuration/peer';
-import { type AskedPrivacy, meanLoss } from '@murmuration/protocol';
+import { type AskedPrivacy, editionIdOf, meanLoss } from '@murmuration/protocol';
 import { openStore } from '@murmuration/store';
 import type { StateEvaluation } from '../../audit/evaluations-of.ts';
 import { readLog } from '../../audit/read-log.ts';
@@ -11,8 +11,8 @@ import type { MeasuredMetrics } from './card-metrics.ts';
 export interface RunFacts {
   readonly name: string;
   readonly runId: Cid;
-  /** Of a part: the id of its trunk. */
-  readonly trunk?: Cid;
+  /** In a model with parts: the trunk alone, which no run of its own has trained, or with a part. */
+  readonly holds?: 'trunk' | 'path';
   /** The round after which the model was read, and how many there are in all. */
   readonly round: number;
   readonly rounds: number;
@@ -71,13 +71,14 @@ function offeredFacts(
     unit: 'tokens',
     loss: undefined,
     heldOut: undefined,
-    trunk: run.partOf ?? runId,
   } as const;
   if (offered === 'trunk')
     return {
       ...known,
       name: offered,
-      runId: known.trunk,
+      // Whoever knows the trunk's own id can download all parts.
+      runId: editionIdOf(run.partOf ?? runId, []),
+      holds: 'trunk',
       round: 0,
       rounds: 0,
       stateRoot: null,
@@ -88,6 +89,7 @@ function offeredFacts(
   return {
     ...known,
     name: offered.name,
+    holds: 'path',
     runId: offered.runId,
     round,
     rounds: round,
@@ -121,7 +123,7 @@ export async function runFactsOf(
   return {
     name: run.name,
     runId,
-    ...(run.partOf && { trunk: run.partOf }),
+    ...(run.partOf && { holds: 'path' as const }),
     round: height,
     stateRoot,
     from: from ?? 1,

@@ -103,7 +103,8 @@ type Saving = Pick<SaveModelOptions, 'path' | 'storage' | 'signal'> & {
 
 function ggufOptionsOf({ storage, signal, facts }: Saving): SaveGgufOptions {
   const { name, runId, round, stateRoot } = facts;
-  const description = `Round ${round} of the Murmuration run ${runId}${stateRoot === null ? '' : `, state root ${stateRoot}`}`;
+  const trained = `Round ${round} of the Murmuration run ${runId}${stateRoot === null ? '' : `, state root ${stateRoot}`}`;
+  const description = facts.holds === 'trunk' ? 'The trunk of a Murmuration model with parts' : trained;
   return { storage, name, description, signal };
 }
 
