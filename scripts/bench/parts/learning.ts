@@ -83,16 +83,14 @@ export async function measureLearning(keep: string, workers: number): Promise<Le
   const dense = await measure('dense', await tuned({ ...base, method: 'ours' }));
   const alone = await measure('alone', await tuned({ ...base, method: 'alone' }));
   const slowPlan = await tuned({ ...base, method: 'alone', peers: 1, steps: base.steps / 10 });
-  const [slowAlone = Number.NaN] = await measure('the slow peer alone', slowPlan, [1]);
+  const [slowAlone = Number.NaN] = await measure('the slow peer alone', slowPlan);
 
   const plan = await tuned({ ...base, method: 'trunk-and-parts' });
   const losses = await measure('trunk and parts', plan);
-  const [[, ...usual] = []] = await lossesOf([plan]);
-  const [slow = Number.NaN, ...others] = await measure(
-    'the same, one slow peer',
-    { ...plan, disturbance: 'slow' },
-    [1],
-  );
+  const [slow = Number.NaN, ...others] = await measure('the same, one slow peer', {
+    ...plan,
+    disturbance: 'slow',
+  });
   const frozen = await measure(
     'parts on a frozen trunk',
     await tuned({ ...base, method: 'frozen-trunk' }),
@@ -106,7 +104,7 @@ export async function measureLearning(keep: string, workers: number): Promise<Le
       ...losses.map((loss, index) => percentAbove(loss, dense[index] as number)),
     ),
     slowPeerPercent: percentAbove(slow, slowAlone),
-    slowPeerOthersPercent: percentAbove(mean(others), mean(usual)),
+    slowPeerOthersPercent: percentAbove(mean(others), mean(losses.slice(1))),
     frozenTrunkBelowDensePercent: -percentAbove(mean(frozen), mean(dense)),
   };
 }
