@@ -31,7 +31,7 @@ export const loraScale = 8;
 /**
  * Of adapters on a model of this width; a wider one gets less in proportion. The rate is high, for a run of some dozen steps:
  * beyond so many steps in an epoch it falls with their fourth root, to a share at least. All weights get a share of it.
- * A part has no alpha, and gets a multiple, unless it was trained with its trunk already.
+ * A new part has no alpha, and gets that factor in its rate instead; one that was trained with its trunk gets a share.
  */
 export const learningRate = {
   adapters: 2e-3,
@@ -39,7 +39,7 @@ export const learningRate = {
   epochSteps: 8,
   shareMin: 1 / 8,
   shareOfAllWeights: 1 / 20,
-  shareOfParts: 3,
+  shareOfParts: loraScale,
   shareOfTrainedParts: 1 / 2,
 } as const;
 

@@ -83,3 +83,13 @@ test('planRun makes usable settings of any data', () => {
     }),
   );
 });
+
+test('planRun gives a new part the rate of adapters times their scale, and a trained part a low one', () => {
+  const partOf = (isTrained) => ({ ...small, part: { parameters: 3e6, frozenBytes: 135e6, isTrained } });
+  const rateOf = (model, given = {}) => plan(chats(32, 50), given, model).settings.learningRate;
+  const all = { train: { kind: 'all' } };
+  assert.deepEqual(
+    [rateOf(small), rateOf(partOf(false), all), rateOf(partOf(true), all)],
+    [0.002, 0.016, 0.001],
+  );
+});
