@@ -10,6 +10,8 @@ import type { PeerProcess } from './peer-process.ts';
 export interface DemoView extends DemoWatcher {
   /** One line of progress after the run, in place of the rows. */
   onProgress(text: string): void;
+  /** Removes the table or the progress line. */
+  clear(): void;
   close(): void;
 }
 
@@ -17,6 +19,7 @@ const silent: DemoView = {
   onEvent: () => undefined,
   onPeers: () => undefined,
   onProgress: () => undefined,
+  clear: () => undefined,
   close: () => undefined,
 };
 
@@ -29,6 +32,7 @@ export function createDemoView({ quiet }: { readonly quiet: boolean }): DemoView
     onEvent: (text) => view.tell(`${elapsed().padStart(11)}  ${text}`),
     onPeers: (peers, rounds) => view.show(rowsOf(peers, rounds, elapsed())),
     onProgress: (text) => view.show([`${elapsed().padStart(11)}  ${text}`]),
+    clear: () => view.show([]),
     close: () => view.close(),
   };
 }

@@ -88,7 +88,7 @@ export class PartsDemo {
     await this.#trainTrunk();
     const link = await this.#foundParts(parts);
     this.#isTraining = false;
-    this.#view.onProgress('training is done');
+    this.#view.clear();
     const place = { link: parseRunLink(link), mdns: false };
     const keeper = await parts.keepParts({
       ...place,
