@@ -12,6 +12,12 @@ export const topicPrefix = '/murmuration/run/1/';
 /** Bytes of the secret of a closed run. */
 export const secretLength = 32;
 
+/** For the exchange of nonces that opens a connection of a closed run, where libp2p sets no deadline. */
+export const protectTimeoutMs: number = 1 * second;
+
+/** Such a connection ends after so many bytes in one direction, half of its keystream, and the peers dial again. */
+export const protectedBytesMax: number = 128 * 1_024 * MiB;
+
 /** The largest gossip message; anything larger is a blob. */
 export const gossipBytesMax: number = 16 * KiB;
 
