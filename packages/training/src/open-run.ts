@@ -54,6 +54,8 @@ export async function openRun(
       directory: init.directory,
       ignored: classesOf(runModel.model)?.ignore,
       modelContext: contextIn(read.model),
+      // A part is chosen by its loss on the prompt.
+      learnsPrompts: run.partOf !== undefined,
       onReading,
       onMissing: (files) => tell({ kind: 'files-missing', count: files.length, first: files[0] ?? '' }),
       unit,

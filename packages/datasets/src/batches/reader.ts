@@ -28,6 +28,8 @@ export interface SampleFiles extends DataSettings {
   readonly ignored: number | undefined;
   /** Of a pretrained model: the longest context that it has positions for. */
   readonly modelContext?: number | undefined;
+  /** Training and validation cover a conversation's prompts too. An evaluation of whole files still covers the answers alone. */
+  readonly learnsPrompts?: boolean | undefined;
   /** Only so much text is read, for a look at its beginning. */
   readonly bytesMax?: number | undefined;
   /** Hears how far text is read. */

@@ -17,6 +17,7 @@ import type { SampleReader } from '../reader.ts';
 import type { EvaluationBatch, EvaluationRequest, RunData } from '../samples.ts';
 import { largestGroupOf } from '../unit-samples.ts';
 import { readCorpus, readCorpusOnce, recallText, removeOnceRead, type TextFiles } from './corpus.ts';
+import { withLearnedPrompts } from './learned-prompts.ts';
 import { shareFiles } from './shared-files.ts';
 import { evaluationBatches } from './text-evaluation.ts';
 import { type PlannedText, planText } from './text-report.ts';
@@ -61,6 +62,8 @@ export interface TextDataInit extends Omit<TextFiles, 'seed' | 'learnsAll' | 'ha
   readonly ignored: number | undefined;
   /** Of a pretrained model: the longest context that it has positions for. */
   readonly modelContext?: number | undefined;
+  /** As in `SampleFiles`. */
+  readonly learnsPrompts?: boolean | undefined;
   /** Hears of files that were read earlier and are gone. */
   readonly onMissing?: ((files: readonly string[]) => void) | undefined;
 }
@@ -86,7 +89,11 @@ export const readingOf = ({
 export async function readTextData(init: TextDataInit): Promise<RunData> {
   const { paths, directory, tokenizer, context, batch, ignored } = init;
   const { unit, modelContext } = init;
-  const reading = { ...readingOf(init), tokenizer, unit };
+  const reading = {
+    ...readingOf(init),
+    tokenizer: init.learnsPrompts ? withLearnedPrompts(tokenizer) : tokenizer,
+    unit,
+  };
   const own = { ...reading, ...dataSettingsOf(init) };
   const texts = join(directory, 'texts');
   removeOnceRead(directory);
@@ -132,7 +139,7 @@ export async function readTextData(init: TextDataInit): Promise<RunData> {
       return { stream: heldOut, close };
     }
     const beginning = bytesMax && bytesMax + beyondTokenBytes * request.batch * context;
-    const all = { ...files, unit: undefined, bytesMax: beginning };
+    const all = { ...files, tokenizer, unit: undefined, bytesMax: beginning };
     const { training, close } = await readCorpusOnce(directory, all, 0);
     return { stream: training, close };
   }

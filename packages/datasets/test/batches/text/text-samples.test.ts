@@ -211,3 +211,31 @@ test('readTextData evaluates other files with the text settings of the request a
   assert.equal(isLoud(await measured(data, { data: other })), false);
   assert.equal(isLoud(await measured(data, { data: other, field: 'loud' })), true);
 });
+
+test('readTextData learns prompts where asked, but not beside a masked answer, and evaluates the answers alone', async (t) => {
+  const path = fileOf(t, [short]);
+  const turns = [
+    ['user', 'Hm?'],
+    ['assistant', 'Bad.', 0],
+    ['user', 'No?'],
+    ['assistant', 'Good.'],
+  ];
+  const messages = turns.map(([role, content, weight]) => ({ role, content, weight }));
+  writeFileSync(path, `\n${JSON.stringify({ messages })}`, { flag: 'a' });
+  const masking = {
+    ...tokenizer,
+    applyChatTemplate: (all) =>
+      all.flatMap(({ role, content, isMasked }) => [
+        part(content, role === 'assistant' && !isMasked),
+        part('|', false),
+      ]),
+  };
+  const data = await read(t, [path], { tokenizer: masking, learnsPrompts: true });
+  const source = data.source({ seed: 'peer', position: 0 });
+  const learned = [0, 1]
+    .flatMap(() => source.sequences?.() ?? [])
+    .map((tokens) => byteTokenizer.decode(tokens.filter((id) => id < unlearned)));
+  assert.deepEqual(learned.sort(), ['Good.', short]);
+  const predicted = (await measured(data, { batch: 1 })).map((inputs) => textsOf(inputs)[1]);
+  assert.deepEqual(predicted.sort(), ['Ada.', 'Good.']);
+});
