@@ -29,6 +29,9 @@ const help = [
   'Ctrl-C stops an answer. Press it twice to end the chat.',
 ];
 
+const partHelp =
+  '/part NAME lets that part answer. /part alone returns to the first choice: by default, the part that fits.';
+
 export const modelInWords = (name: string, { part, round }: Pick<ReadyModel, 'part' | 'round'>): string =>
   part !== undefined
     ? `${name}, ${partInWords({ part, round })}`
@@ -43,6 +46,8 @@ export async function chat({ model, turns, system, temperature, output, note }: 
   let talk = createTalk(now, system);
   /** What the user has written in this conversation, by which a model with parts chooses one. */
   let asked = '';
+  /** The part that `/part` has named. */
+  let named: string | undefined;
 
   /** Returns what was written unless it was stopped. */
   async function write(
@@ -62,7 +67,7 @@ export async function chat({ model, turns, system, temperature, output, note }: 
   async function answer(text: string, signal: AbortSignal): Promise<void> {
     const [before, isFirst] = [now, asked === ''];
     asked = `${asked}\n${text}`.trim();
-    now = await model.newest({ text: asked });
+    now = await model.newest({ part: named, text: asked });
     const { part, round } = now;
     const isOther = round !== before.round || part !== before.part;
     if (part !== undefined && (isFirst || isOther)) note(partInWords({ part, round }));
@@ -85,6 +90,11 @@ export async function chat({ model, turns, system, temperature, output, note }: 
     }
   }
 
+  function namePart(parts: readonly string[], name: string | undefined): void {
+    if (name === undefined || parts.includes(name)) named = name;
+    else note(`Unknown part ${name}. Choose from: ${parts.join(', ')}.`);
+  }
+
   const commands = new Map([
     [
       '/new',
@@ -95,7 +105,7 @@ export async function chat({ model, turns, system, temperature, output, note }: 
       },
     ],
     ['/round', () => note(modelInWords(model.name, now))],
-    ['/help', () => help.forEach(note)],
+    ['/help', () => [...(model.parts ? [partHelp] : []), ...help].forEach(note)],
   ]);
 
   if (!talk.hasTurns)
@@ -105,7 +115,9 @@ export async function chat({ model, turns, system, temperature, output, note }: 
     const word = text?.trim() ?? '/exit';
     if (text === undefined || word === '/exit') return;
     const command = commands.get(word);
+    const partCommand = /^\/part(?:\s+(\S+))?$/.exec(word);
     if (command) command();
+    else if (partCommand && model.parts) namePart(model.parts(), partCommand[1]);
     else if (turns.areTyped && /^\/\w*$/.test(word))
       note(`Unknown command ${word}. Use /new, /round, /help or /exit.`);
     else if (word !== '' || !talk.hasTurns)

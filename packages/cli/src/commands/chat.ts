@@ -23,7 +23,7 @@ async function talk({ system, temperature, once, ...options }: ChatOptions): Pro
   const { createTypedTurns } = await import('../chat/typed-turns.ts');
   const model = await openModel(options);
   const isTyped = once === undefined && process.stdin.isTTY && process.stdout.isTTY;
-  const parts = model.parts && `${model.name}, with the parts ${model.parts().join(', ')}`;
+  const parts = model.parts && `${model.name}. /part NAME chooses who answers: ${model.parts().join(', ')}`;
   if (isTyped)
     note(
       `${parts ?? modelInWords(model.name, await model.newest())}. Ctrl-C stops an answer; /help lists the commands.`,

@@ -1,5 +1,5 @@
 /** What a peer's owner can type next: as a guest, and when training is done. */
-import { type RunConfig, textColumnOf, tokenizerFileOf } from '@murmuration/base';
+import { type PeerId, type RunConfig, textColumnOf, tokenizerFileOf } from '@murmuration/base';
 import type { Peer, PeerStatus } from '@murmuration/peer';
 import { settingsOf } from '@murmuration/run';
 import { defaultStore } from '../default-store.ts';
@@ -22,13 +22,19 @@ export function guestInWords(
 const placeOf = (store: string): readonly string[] => (store === defaultStore ? [] : ['--store', store]);
 
 /** The commands that use the model. */
-export function modelCommands({ data, delta, partOf }: RunConfig, store: string): readonly string[] {
+function modelCommands(
+  { data, delta, partOf, name, founders }: RunConfig,
+  store: string,
+  peer: PeerId,
+): readonly string[] {
   const chats = tokenizerFileOf(data)?.chat !== undefined;
   const uses =
     data.kind === 'text'
       ? [chats ? ['chat'] : ['generate', '--prompt', 'The'], ['export', 'our-model']]
       : [['export', textColumnOf(data) ? 'our-model' : 'our-model.onnx']];
-  const commands = [...uses, ...(partOf ? [['part', 'offer']] : [])].map((words) => [
+  const [use = [], ...others] = uses;
+  const offer = founders.includes(peer) ? [['part', 'offer']] : [];
+  const commands = (partOf ? [[...use, '--part', name], ...others, ...offer] : uses).map((words) => [
     ...words,
     ...placeOf(store),
   ]);
@@ -38,14 +44,15 @@ export function modelCommands({ data, delta, partOf }: RunConfig, store: string)
 
 /** For a peer that its owner has stopped before the end of training. */
 export async function tellStopped(
-  { round, phase, trusted }: PeerStatus,
+  { round, phase, trusted, peer }: PeerStatus,
   view: PeerView,
   store: string,
 ): Promise<void> {
   if (round === 0 || phase === 'ended' || trusted?.converged) return;
   view.tell(`stopped after round ${round}. To resume, or to use the model as it is:`);
   const resume = commandLine(['start', ...placeOf(store)]);
-  for (const command of [resume, ...modelCommands(await settingsOf(store), store)]) view.give(`  ${command}`);
+  for (const command of [resume, ...modelCommands(await settingsOf(store), store, peer)])
+    view.give(`  ${command}`);
 }
 
 /** `serves`: whether the peer goes on after training. */
@@ -63,7 +70,7 @@ export function tellNextSteps(
   });
   peer.on(async ({ kind }) => {
     if (kind !== 'ended' && kind !== 'converged') return;
-    const commands = modelCommands(await settingsOf(store), store);
+    const commands = modelCommands(await settingsOf(store), store, peer.id);
     if (serves)
       view.tell(
         'this peer serves the model to peers that were offline or join late, until you stop it (Ctrl-C)',

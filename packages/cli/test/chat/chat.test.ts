@@ -33,6 +33,7 @@ async function have(
     context = 64,
     areTyped = false,
     system = undefined as string | undefined,
+    parts = undefined as string[] | undefined,
   } = {},
 ): Promise<Told> {
   const told: Told = { prompts: [], options: [], notes: [], text: '' };
@@ -53,7 +54,8 @@ async function have(
   };
   const model: NewestModel = {
     name: 'common model',
-    newest: async () => ({ writer, tokenizer, round }),
+    newest: async ({ part = parts?.[0] } = {}) => ({ writer, tokenizer, ...(parts ? { part } : { round }) }),
+    ...(parts && { parts: () => parts }),
     close: async () => undefined,
   };
   const left = [...said];
@@ -84,6 +86,19 @@ describe('a chat', () => {
     ]);
     assert.equal(text, 'yes\nyes\nyes\n');
     assert.deepEqual(notes, ['round 7', 'new conversation']);
+  });
+
+  test('lets the part answer that /part names, until /part alone', async () => {
+    const { notes, prompts } = await have(['a', '/part wolof', 'b', '/part tamil', 'c', '/part', 'd'], {
+      parts: ['trunk', 'wolof'],
+    });
+    assert.deepEqual(notes, [
+      'the trunk alone',
+      'part wolof',
+      'Unknown part tamil. Choose from: trunk, wolof.',
+      'the trunk alone',
+    ]);
+    assert.equal(prompts.length, 4);
   });
 
   test('forgets its first turns when there is no room for them', async () => {
