@@ -74,6 +74,7 @@ export {
 } from './limits/peer-limits.ts';
 export { knownNicknames } from './nicknames/stored-nicknames.ts';
 export { type OfflineRun, openOffline } from './offline.ts';
+export { rememberKeeperOptions, savedKeeperOptions } from './parts/keeper-options.ts';
 export { trunkFilesOf } from './parts/model-blobs.ts';
 export { ModelNode, savedKeepers, saveLinkAddresses } from './parts/model-node.ts';
 export { mayEnterUnasked } from './parts/own-keeper.ts';

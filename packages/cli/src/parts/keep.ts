@@ -68,12 +68,12 @@ export function addKeep(part: Command): void {
     .summary('store and serve the parts for others')
     .description(
       "Store the trunk and the offered parts, and serve them while the parts' own peers are offline. A keeper " +
-        'trains nothing, follows new offers, and deletes withdrawn parts.',
+        'trains nothing, follows new offers, and deletes withdrawn parts. Its network options and its nickname are saved for the next start.',
     )
     .option('--part <name>', 'keep only this part; repeatable (default: all, also future ones)', collect)
     .option(
       '--listen <address>',
-      'TCP port or multiaddr to listen on; repeatable (default: the previous port, at first any free one)',
+      'TCP port or multiaddr to listen on; repeatable (default: any free port, and later the same one)',
       collectListening,
     )
     .option(

@@ -1,5 +1,5 @@
 import { findPart } from '@murmuration/parts';
-import { limitsOfPolicy, ModelNode, readPolicy } from '@murmuration/peer';
+import { limitsOfPolicy, ModelNode, readPolicy, rememberKeeperOptions } from '@murmuration/peer';
 import { lockFolder } from '@murmuration/store';
 import { type EditionReport, reportOf } from './edition-report.ts';
 import { catalogIn, type PartsPlace, withParts } from './parts-access.ts';
@@ -7,7 +7,7 @@ import { catalogIn, type PartsPlace, withParts } from './parts-access.ts';
 export interface KeepOptions extends PartsPlace {
   /** Names of offered parts; unless given all, also those that are offered later. */
   readonly parts?: readonly string[] | undefined;
-  /** As a peer's. */
+  /** As a peer's, and saved for later starts, as `mdns` is. */
   readonly listen?: readonly string[] | undefined;
   readonly announce?: readonly string[] | undefined;
   readonly nickname?: string | undefined;
@@ -25,7 +25,7 @@ export interface RunningKeeper {
  * `StoreError` `locked` in the directory of a running peer, and as `PartsAccess.open`.
  */
 export async function keepParts(options: KeepOptions): Promise<RunningKeeper> {
-  const { directory, parts, listen = ['0'], announce, nickname, mdns = true } = options;
+  const { directory, parts } = options;
   const kept = await withParts(options, { isAsked: true }, async (access) => {
     const chosen = parts?.map((name) => findPart(access.catalog, name).runId);
     await access.haveTrunk();
@@ -39,12 +39,16 @@ export async function keepParts(options: KeepOptions): Promise<RunningKeeper> {
   };
   const { promise: finished, resolve, reject } = Promise.withResolvers<void>();
   finished.catch(() => undefined);
-  const node = await ModelNode.start({
-    ...{ directory, catalog, listen, announce, nickname, mdns },
-    keeps: ({ runId }) => kept?.includes(runId) ?? true,
-    stays: true,
-    onFailure: reject,
-  }).catch((error: unknown) => {
+  async function start(): Promise<ModelNode> {
+    const { listen = ['0'], announce, nickname, mdns = true } = await rememberKeeperOptions(catalog, options);
+    return ModelNode.start({
+      ...{ directory, catalog, listen, announce, nickname, mdns },
+      keeps: ({ runId }) => kept?.includes(runId) ?? true,
+      stays: true,
+      onFailure: reject,
+    });
+  }
+  const node = await start().catch((error: unknown) => {
     release();
     throw error;
   });

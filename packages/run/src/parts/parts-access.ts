@@ -13,6 +13,7 @@ import {
   PeerError,
   type PeerEvent,
   savedConfig,
+  savedKeeperOptions,
   saveLinkAddresses,
   trunkFilesOf,
 } from '@murmuration/peer';
@@ -72,6 +73,15 @@ export const catalogIn = async (directory: string): Promise<Catalog | undefined>
 const checkPolicy = (directory: string, runId: RunLink['runId']): void =>
   checkPeerIn(directory, { runId, config: { data: [], role: 'observer', privacy: null } });
 
+function explainUnreachable(error: unknown): never {
+  if (!(error instanceof PeerError) || error.code !== 'unreachable') throw error;
+  throw new PeerError(
+    'Cannot reach the model: no peer or keeper in the link responded. They may be offline, or behind a firewall. Ask for the link of a running keeper, which `murmur part keep` prints.',
+    error.facts,
+    { cause: error },
+  );
+}
+
 async function catalogOfLink(directory: string, link: RunLink, mdns: boolean): Promise<Catalog> {
   if (!isModelLink(link))
     throw new RunError(
@@ -91,7 +101,7 @@ async function catalogOfLink(directory: string, link: RunLink, mdns: boolean): P
   const known = Catalog.open(directory);
   known?.close();
   const isKnown = known?.trunk.runId === link.runId;
-  const source = isKnown ? undefined : await openRemoteLedger({ ...link, mdns });
+  const source = isKnown ? undefined : await openRemoteLedger({ ...link, mdns }).catch(explainUnreachable);
   await source?.close();
   if (own === undefined && !known) openStore({ directory }).close();
   const catalog = await Catalog.create(directory, {
@@ -130,7 +140,10 @@ export class PartsAccess {
     try {
       if (isAsked) checkPolicy(directory, catalog.trunk.runId);
       if (isAsked || mayEnterUnasked({ directory, allow: saved.allow }))
-        await access.#connect(mdns ?? isAsked, isAsked ? patienceMs.asked : patienceMs.unasked);
+        await access.#connect(
+          mdns ?? savedKeeperOptions(catalog).mdns ?? isAsked,
+          isAsked ? patienceMs.asked : patienceMs.unasked,
+        );
       return access;
     } catch (error) {
       await access.close();

@@ -1,0 +1,27 @@
+import type { Catalog } from '@murmuration/parts';
+import { getJson, putJson } from '../json-settings.ts';
+import type { ModelNodeInit } from './model-node.ts';
+
+type KeeperOptions = Pick<ModelNodeInit, 'listen' | 'announce' | 'nickname'> & {
+  readonly mdns?: boolean | undefined;
+};
+
+const setting = 'keeper-options';
+
+/** Saves the options that are given, and returns them with those of earlier starts. */
+export function rememberKeeperOptions(catalog: Catalog, given: KeeperOptions): Promise<KeeperOptions> {
+  return catalog.change((store) => {
+    const saved = savedKeeperOptions(catalog);
+    const {
+      listen = saved.listen,
+      announce = saved.announce,
+      nickname = saved.nickname,
+      mdns = saved.mdns,
+    } = given;
+    const options = { listen, announce, nickname, mdns };
+    putJson(store, setting, options);
+    return options;
+  });
+}
+
+export const savedKeeperOptions = ({ store }: Catalog): KeeperOptions => getJson(store, setting) ?? {};
