@@ -1,6 +1,6 @@
 /** The whole life of a model with parts, by the command line. Each test builds on those before it. */
 import assert from 'node:assert/strict';
-import type { ChildProcess } from 'node:child_process';
+import { type ChildProcess, execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -227,12 +227,49 @@ test('wrong links, names and policies are refused, and leave nothing behind', as
   await refused('birds', /"export" is not allowed/, 'part', 'offer');
 });
 
+test('a keeper listens where it was told to at an earlier start', async () => {
+  await kill('keeper', 'SIGTERM');
+  await start('keeper', 'part', 'keep', '--json')('edition');
+  const sockets = execFileSync('ss', ['-Htlnp'], { encoding: 'utf8' })
+    .split('\n')
+    .filter((line) => line.includes(`pid=${running.get('keeper').pid},`));
+  assert.deepEqual(
+    sockets.map((line) => line.split(/\s+/)[3].replace(/:\d+$/, '')),
+    ['127.0.0.1'],
+  );
+});
+
+test('a part that was trained on conversations is chosen by a question, and can offer its best round', async () => {
+  const [random, list] = [createRandom('chats'), words.birds.split(' ')];
+  const unpredictable = () => Array.from({ length: 8 }, () => list[random.below(list.length)]).join(' ');
+  const chatOf = () => [
+    { role: 'user', content: words.trees },
+    { role: 'assistant', content: unpredictable() },
+  ];
+  writeFileSync(
+    at('chats.jsonl'),
+    Array.from({ length: 24 }, () => JSON.stringify({ messages: chatOf() })).join('\n'),
+  );
+  const found = ['part', 'found', links.keeper, '--name', 'talk', '--data', at('chats.jsonl')];
+  await start('talk', ...found, '--rounds', '300', ...peer)('ended');
+  const { stderr } = await murmur('talk', 'chat', '--once', words.trees);
+  assert.match(stderr, /part talk/);
+  const [newest] = await json('talk', 'part', 'offer');
+  const [chosen] = await json('talk', 'part', 'offer', '--best');
+  const [{ best }] = await json('talk', 'best');
+  assert.deepEqual([newest.state.round, newest.better.round], [300, best.round]);
+  assert.deepEqual([chosen.state.round, chosen.better], [best.round, undefined]);
+  await murmur('talk', 'part', 'withdraw');
+  await kill('talk');
+});
+
 test('a part with differential privacy offers no validation loss', async () => {
   const privacy = ['--privacy', 'epsilon=8,delta=1e-5', '--rounds', '2', '--context', '16'];
   const rows = readFileSync(at('trees-more.txt'), 'utf8').split('\n');
   writeFileSync(at('records.jsonl'), rows.map((text) => JSON.stringify({ text })).join('\n'));
   const found = ['part', 'found', links.keeper, '--name', 'private', '--data', at('records.jsonl')];
   await start('private', ...found, ...privacy, ...peer)('ended');
+  await refused('private', /Cannot use the best round/, 'part', 'offer', '--best');
   const [{ state }] = await json('private', 'part', 'offer');
   assert.deepEqual([state.round, state.bitsPerByte], [2, undefined]);
   assert.ok((await json('new', 'part', 'list', '--no-mdns'))[0].parts[0].bitsPerByte > 0);

@@ -7,7 +7,7 @@ import { counted } from '../words/format.ts';
 import { type PartsOptions, placeOf, withPartsOptions } from './part-options.ts';
 
 function offerInWords(
-  { name, state, informed, keepers, isServed }: Offered,
+  { name, state, informed, keepers, isServed, better }: Offered,
   store: string,
 ): readonly string[] {
   const start = `\`${commandLine(['start', '--store', store, '--no-until-end'])}\``;
@@ -26,15 +26,27 @@ function offerInWords(
     ? 'Only this machine has the weights, so keep its peer running, or ask somebody to run `murmur part keep`.'
     : `Only this machine has the weights, and its peer is not running. Run ${start}, so that others can download them.`;
   const copies = keepers.length > 0 ? `It is stored on ${counted(keepers.length, 'other keeper')}.` : alone;
-  return [`offered ${name} as of round ${state.round}`, informed > 0 || isServed ? copies : untold];
+  const best = `\`${commandLine(['part', 'offer', '--best', '--store', store])}\``;
+  const overfit = better
+    ? [
+        `Round ${better.round} had a lower loss on your validation data, ${better.bitsPerByte.toFixed(3)} bits per byte against ${state.bitsPerByte?.toFixed(3)}. To offer it instead, run ${best}.`,
+      ]
+    : [];
+  return [
+    `offered ${name} as of round ${state.round}`,
+    informed > 0 || isServed ? copies : untold,
+    ...overfit,
+  ];
 }
 
 const sign =
   (withdraw: boolean) =>
-  async (words: readonly string[], options: PartsOptions): Promise<void> => {
+  async (words: readonly string[], options: PartsOptions & { readonly best?: boolean }): Promise<void> => {
     const place = placeOf(words, options);
     const { offerPart } = await partOperations();
-    const offered = await whileSaying('informing the keepers', () => offerPart({ ...place, withdraw }));
+    const offered = await whileSaying('informing the keepers', () =>
+      offerPart({ ...place, withdraw, best: options.best }),
+    );
     if (options.json) console.log(JSON.stringify(offered));
     else for (const line of offerInWords(offered, options.store)) sayWrapped(line, 0);
   };
@@ -46,6 +58,7 @@ export function addOffer(part: Command): void {
       "As a part's founder, add its latest certified round to the model, in place of any earlier one. Everybody with " +
         "the model's link can then download its weights, which can reveal the training data unless the peers train with --privacy.",
     )
+    .option('--best', 'offer the round with the lowest validation loss instead of the latest')
     .addHelpText('after', '\nExample:\n  murmur part offer --store wolof  # works while the peer is running')
     .action(sign(false));
 }

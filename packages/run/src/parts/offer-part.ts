@@ -1,6 +1,6 @@
 import { type RunConfig, second, vectorBytes } from '@murmuration/base';
 import type { Catalog, KnownKeeper, ListedPart } from '@murmuration/parts';
-import { checkWay, hasHadPrivacy, measuredRounds } from '@murmuration/peer';
+import { bestOf, checkBestMayLeave, checkWay, hasHadPrivacy, measuredRounds } from '@murmuration/peer';
 import { partsMax, signOffer } from '@murmuration/protocol';
 import { openSentBook, openStore, type Store } from '@murmuration/store';
 import { proveUpTo } from '../audit/prove-share.ts';
@@ -12,6 +12,8 @@ import { type PartsAccess, type PartsPlace, waitFor, withParts } from './parts-a
 export interface OfferOptions extends PartsPlace {
   /** Takes the part out of the model. */
   readonly withdraw?: boolean | undefined;
+  /** The round with the lowest validation loss instead of the newest. */
+  readonly best?: boolean | undefined;
 }
 
 export interface Offered extends ListedPart {
@@ -20,7 +22,12 @@ export interface Offered extends ListedPart {
   readonly keepers: readonly Pick<KnownKeeper, 'peer' | 'nickname'>[];
   /** Whether this directory's peer is running, and so serves the part. */
   readonly isServed: boolean;
+  /** An earlier round whose validation loss is clearly lower than that of the offered one. */
+  readonly better?: { readonly round: number; readonly bitsPerByte: number } | undefined;
 }
+
+/** A round is clearly better from this share of the first validation loss on, as in early stopping. */
+const betterShare = 0.02;
 
 /** Keepers get so long to take the statement, and the weights after it, or after the last bytes that they downloaded. */
 const patienceMs = { statement: 10 * second, weights: 3 * second };
@@ -58,19 +65,28 @@ function checkListing(
     );
 }
 
-/** The newest certified weights, with the proof and the loss that go with them. */
-async function newestOf(
+function betterThan(store: Store, round: number): Offered['better'] {
+  const rounds = measuredRounds(store).filter((each) => each.round <= round);
+  const [first, last, best] = [rounds[0], rounds.at(-1), bestOf(rounds)];
+  if (!first || !last || !best || last.loss - best.loss < betterShare * first.loss || hasHadPrivacy(store))
+    return undefined;
+  return { round: best.round, bitsPerByte: best.loss / Math.LN2 };
+}
+
+/** The newest or the best certified weights, with the proof and the loss that go with them. */
+async function stateOf(
   store: Store,
+  best: boolean | undefined,
 ): Promise<{ proof: Uint8Array; loss: number | null; weights: Uint8Array }> {
   const { directory } = store;
-  const common = await openCommonModel(directory);
+  const common = await openCommonModel(directory, { best });
   try {
     const { height, parameters } = common.newest();
     if (height === 0)
       throw new RunError(
         `Nothing to offer yet: ${common.run.name} has no certified round. Let its peer train first.`,
         {
-          code: 'no-store',
+          code: 'bad-option',
         },
       );
     const measured = hasHadPrivacy(store)
@@ -107,15 +123,16 @@ async function spread(access: PartsAccess, part: ListedPart): Promise<Offered> {
  * else, `PeerError` `forbidden` by the directory's policy, and as `PartsAccess.open`.
  */
 export async function offerPart(options: OfferOptions): Promise<Offered> {
-  const { directory, withdraw } = options;
+  const { directory, withdraw, best } = options;
   const store = openStore({ directory, readOnly: true });
   try {
     const { run, runId } = await runOf(store);
     checkFounder(run, store);
     if (!withdraw) checkWay(directory, 'export');
+    if (best) checkBestMayLeave(directory);
     const { weights, ...said } = withdraw
       ? { proof: null, loss: null, weights: undefined }
-      : await newestOf(store);
+      : await stateOf(store, best);
     return await withParts(options, { isAsked: true }, async (access) => {
       const { catalog } = access;
       const last = catalog.parts().find((part) => part.runId === runId);
@@ -130,7 +147,10 @@ export async function offerPart(options: OfferOptions): Promise<Offered> {
       book.noteSent({ kind: 'offer', name: part.offer, bytes: bytes.length, round: part.state?.round });
       book.close();
       await catalog.add([[part, bytes]], weights);
-      return spread(access, part);
+      return {
+        ...(await spread(access, part)),
+        better: part.state ? betterThan(store, part.state.round) : undefined,
+      };
     });
   } finally {
     store.close();
