@@ -11,6 +11,7 @@ import { Processes } from './harness/namespaces.ts';
 import { type ClusterNode, createTwoNodes, downloadForNodes } from './harness/two-nodes.ts';
 import { blocksIn } from './installed/user.ts';
 import { torchPython } from './torch-python.ts';
+import { until } from './until.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'murmur-nodes-'));
 const processes = new Processes();
@@ -85,6 +86,10 @@ test('two nodes pass the self-test and train', { skip, timeout: 1_200_000 }, asy
     certified,
   ])
     assert.match(first.output, line, transcript);
-  assert.match(type(node1, 'murmur status --store my-peer'), /PyTorch .*4 × CPU/);
+  const status = () => type(node1, 'murmur status --store my-peer');
+  await until(
+    () => `the status names four ranks:\n${status()}`,
+    () => /PyTorch .*4 × CPU/.test(status()),
+  );
   console.log(transcript);
 });
