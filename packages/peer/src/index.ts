@@ -115,6 +115,7 @@ export {
 } from './session/measured-metrics.ts';
 export {
   bestOf,
+  betterThanLast,
   type HeldOutStatus,
   type MeasuredCurve,
   type MeasuredRound,

@@ -15,8 +15,23 @@ const listed: Readonly<Record<string, string>> = {
 
 /** The trunk decides these. */
 const without = [
-  ...['model', 'name', 'train', 'samples', 'loss', 'tokens', 'targets', 'mode', 'tying'],
-  ...['width', 'layers', 'heads', 'parts', 'vocabulary', 'texts', 'classes', 'classWeights'],
+  'model',
+  'name',
+  'train',
+  'samples',
+  'loss',
+  'tokens',
+  'targets',
+  'mode',
+  'tying',
+  'width',
+  'layers',
+  'heads',
+  'parts',
+  'vocabulary',
+  'texts',
+  'classes',
+  'classWeights',
 ];
 
 function partName(text: string): string {

@@ -1,5 +1,6 @@
 /** How the common model did, round by round, as a peer's folder remembers it. */
 import type { Store } from '@murmuration/store';
+import { improvementShareMin } from '../defaults.ts';
 import type { MetricsReport } from './measured-metrics.ts';
 
 /** The loss of a round on samples that nobody trains on: of text nats per byte, as in training. */
@@ -75,3 +76,11 @@ export const bestOf = (rounds: readonly MeasuredRound[]): MeasuredRound | undefi
     (best, round) => (best === undefined || round.loss < best.loss ? round : best),
     undefined,
   );
+
+/** The best round, if it is better than the last by what early stopping counts as an improvement. */
+export function betterThanLast(rounds: readonly MeasuredRound[]): MeasuredRound | undefined {
+  const [first, last, best] = [rounds[0], rounds.at(-1), bestOf(rounds)];
+  return first && last && best && last.loss - best.loss >= improvementShareMin * first.loss
+    ? best
+    : undefined;
+}

@@ -42,7 +42,12 @@ export async function keepParts(options: KeepOptions): Promise<RunningKeeper> {
   async function start(): Promise<ModelNode> {
     const { listen = ['0'], announce, nickname, mdns = true } = await rememberKeeperOptions(catalog, options);
     return ModelNode.start({
-      ...{ directory, catalog, listen, announce, nickname, mdns },
+      directory,
+      catalog,
+      listen,
+      announce,
+      nickname,
+      mdns,
       keeps: ({ runId }) => kept?.includes(runId) ?? true,
       stays: true,
       onFailure: reject,

@@ -1,6 +1,12 @@
 import { type RunConfig, second, vectorBytes } from '@murmuration/base';
 import type { Catalog, KnownKeeper, ListedPart } from '@murmuration/parts';
-import { bestOf, checkBestMayLeave, checkWay, hasHadPrivacy, measuredRounds } from '@murmuration/peer';
+import {
+  betterThanLast,
+  checkBestMayLeave,
+  checkWay,
+  hasHadPrivacy,
+  measuredRounds,
+} from '@murmuration/peer';
 import { partsMax, signOffer } from '@murmuration/protocol';
 import { openSentBook, openStore, type Store } from '@murmuration/store';
 import { proveUpTo } from '../audit/prove-share.ts';
@@ -25,9 +31,6 @@ export interface Offered extends ListedPart {
   /** An earlier round whose validation loss is clearly lower than that of the offered one. */
   readonly better?: { readonly round: number; readonly bitsPerByte: number } | undefined;
 }
-
-/** A round is clearly better from this share of the first validation loss on, as in early stopping. */
-const betterShare = 0.02;
 
 /** Keepers get so long to take the statement, and the weights after it, or after the last bytes that they downloaded. */
 const patienceMs = { statement: 10 * second, weights: 3 * second };
@@ -66,11 +69,9 @@ function checkListing(
 }
 
 function betterThan(store: Store, round: number): Offered['better'] {
-  const rounds = measuredRounds(store).filter((each) => each.round <= round);
-  const [first, last, best] = [rounds[0], rounds.at(-1), bestOf(rounds)];
-  if (!first || !last || !best || last.loss - best.loss < betterShare * first.loss || hasHadPrivacy(store))
-    return undefined;
-  return { round: best.round, bitsPerByte: best.loss / Math.LN2 };
+  if (hasHadPrivacy(store)) return undefined;
+  const better = betterThanLast(measuredRounds(store).filter((each) => each.round <= round));
+  return better && { round: better.round, bitsPerByte: better.loss / Math.LN2 };
 }
 
 /** The newest or the best certified weights, with the proof and the loss that go with them. */
