@@ -254,6 +254,8 @@ test('a part that was trained on conversations is chosen by a question, and can 
   await start('talk', ...found, '--rounds', '300', ...peer)('ended');
   const { stderr } = await murmur('talk', 'chat', '--once', words.trees);
   assert.match(stderr, /part talk/);
+  const { stdout: shown } = await murmur('talk', 'data', 'show', at('chats.jsonl'));
+  assert.match(shown, /»[^«]*oak/, 'the question is marked as learned');
   const [newest] = await json('talk', 'part', 'offer');
   const [chosen] = await json('talk', 'part', 'offer', '--best');
   const [{ best }] = await json('talk', 'best');

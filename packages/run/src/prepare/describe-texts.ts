@@ -47,14 +47,18 @@ async function readerOf(directory: string): Promise<Reader> {
         code: 'not-text',
         kind: data.kind,
       });
-    const { openRunTokenizer } = await import('@murmuration/datasets');
+    const { openRunTokenizer, withLearnedPrompts } = await import('@murmuration/datasets');
     const { savedConfig } = await import('@murmuration/peer');
     const tokenizer = openRunTokenizer(
       data,
       data.tokenizer === 'bytes' ? undefined : store.blobPath(data.tokenizer.file),
     );
     const graph = await store.getBlob(run.model.graph);
-    return { tokenizer, run: { runId, data, graph }, unit: savedConfig(store).privacy?.unit };
+    return {
+      tokenizer: run.partOf ? withLearnedPrompts(tokenizer) : tokenizer,
+      run: { runId, data, graph },
+      unit: savedConfig(store).privacy?.unit,
+    };
   } finally {
     store.close();
   }
