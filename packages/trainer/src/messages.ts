@@ -61,6 +61,15 @@ export interface RunMessage {
     readonly shape: readonly number[];
   }[];
   readonly text?: TextPlace;
+  /** Present where the loss is a sum divided by the total weight of the targets, or by `min` if that is more. */
+  readonly divisor?: {
+    readonly min: number;
+    /** Names of inputs. */
+    readonly targets: string;
+    readonly mask?: string;
+    readonly ignored?: number;
+    readonly classWeights?: readonly number[];
+  };
   /** Present where the peer trains with differential privacy: then there is no `text`, and all orders are `clip`. */
   readonly private?: { readonly ignored?: number };
   /** The run is the test model of `murmur doctor`. */

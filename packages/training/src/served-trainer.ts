@@ -20,6 +20,7 @@ import type { Schedule } from './schedule/schedule.ts';
 import { TrainingQueue } from './schedule/training-queue.ts';
 import type { CommonMoments } from './steps/common-moments.ts';
 import type { Learner, SharedVectors } from './steps/learner.ts';
+import { lossDivisorOf } from './steps/loss-divisor.ts';
 import { partedRun, partedSource, type StepParts } from './steps/step-parts.ts';
 import { createTraining, type Training } from './steps/training.ts';
 import type { TrainingContext, TrainingCounters } from './steps/training-context.ts';
@@ -161,7 +162,9 @@ export class ServedTrainer {
     const ignored = run.data.kind === 'text' && !protection ? classesOf(runModel.model)?.ignore : undefined;
     // An order that waited behind another was planned without its steps.
     const mayStep = protection && (() => counters.stepsSinceEncode < protection.budget.stepsLeft);
-    const training = createTraining({ ...context, learner, source: parted, ignored, mayStep });
+    // DP-SGD adds up clipped gradients: a weight would change their sensitivity.
+    const divisor = protection ? undefined : lossDivisorOf(runModel);
+    const training = createTraining({ ...context, learner, source: parted, ignored, divisor, mayStep });
     return trainer ? trainer.waits.around(training, () => learner.discard()) : training;
   }
 

@@ -85,6 +85,17 @@ class Text:
 
 
 @dataclass(frozen=True)
+class Divisor:
+    """Of a loss that is a weighted mean: the total weight of the targets, or `least` if that is more."""
+
+    ignored: int | None
+    targets: str = "targets"
+    mask: str | None = None
+    class_weights: tuple[float, ...] = ()
+    least: float = 1
+
+
+@dataclass(frozen=True)
 class AdamW:
     """Settings of AdamW."""
 
@@ -146,6 +157,8 @@ class Run:
     """The target that does not count in the loss."""
     is_self_test: bool = False
     """Whether it is the test model of `murmur doctor`."""
+    divisor: Divisor | None = None
+    """None where all samples count alike."""
 
     @property
     def normalizes_batches(self) -> bool:
@@ -187,6 +200,19 @@ def _text(fields: Fields) -> Text:
     parts = tuple(TextPart(part.integer("start"), part.integer("tokens")) for part in fields.objects("parts"))
     ignored = fields.integer("ignored") if fields.has("ignored") else None
     return Text(_path(fields, "file"), bits, parts, ignored, is_given=fields.has("samples"))
+
+
+def _divisor(run: Fields, text: Text | None) -> Divisor | None:
+    if not run.has("divisor"):
+        return Divisor(text.ignored) if text and text.ignored is not None else None
+    fields = run.object("divisor")
+    return Divisor(
+        ignored=fields.integer("ignored") if fields.has("ignored") else None,
+        targets=fields.text("targets"),
+        mask=fields.text("mask") if fields.has("mask") else None,
+        class_weights=fields.numbers("classWeights") if fields.has("classWeights") else (),
+        least=fields.number("min"),
+    )
 
 
 def _adamw(fields: Fields) -> AdamW:
@@ -247,4 +273,5 @@ def parse_run(message: object) -> Run:
         is_private=private is not None,
         ignored=text.ignored if text else ignored,
         is_self_test=fields.flag("selfTest"),
+        divisor=_divisor(fields, text),
     )

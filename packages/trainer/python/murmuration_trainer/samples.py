@@ -102,7 +102,7 @@ class Distributor:
 
     def __init__(self, run: Run, ranks: Ranks, size: int) -> None:
         self._inputs = run.inputs
-        self._ignored = run.text.ignored if run.text else None
+        self._divisor = run.divisor
         self._ranks = ranks
         self._size = size
         self._keeps_micro_batches = run.normalizes_batches
@@ -146,22 +146,31 @@ class Distributor:
         facts = torch.zeros(3, dtype=torch.float64)
         if batch:
             inputs = {entry.name: torch.from_numpy(batch.inputs[entry.name]) for entry in self._inputs}
-            facts[:] = torch.tensor([_samples_in(inputs), self._weight_of(inputs), batch.position])
+            facts = facts.new_tensor([_samples_in(inputs), self._weight_of(inputs), batch.position])
         self._ranks.broadcast(facts)
         samples, weight, position = facts.tolist()
         return int(samples), weight, int(position)
 
     def _weight_of(self, inputs: Mapping[str, Tensor]) -> float:
-        """Tokens to predict, where some are not; else samples."""
-        if self._ignored is None:
+        """What the loss of these samples is divided by; 0 if no target counts."""
+        divisor = self._divisor
+        if divisor is None:
             return _samples_in(inputs)
-        return int((inputs["targets"] != self._ignored).sum())
+        targets = inputs[divisor.targets]
+        weights = inputs[divisor.mask] if divisor.mask else torch.ones(targets.shape)
+        if divisor.ignored is not None:
+            counts = targets != divisor.ignored
+            targets, weights = targets[counts], weights[counts]
+        if divisor.class_weights:
+            weights = weights * torch.tensor(divisor.class_weights)[targets.long()]
+        total = float(weights.sum(dtype=torch.float64))
+        return max(total, divisor.least) if total else 0
 
     def _micro_batch(self, inputs: Mapping[str, Tensor], weight: float) -> MicroBatch:
         """Of a process without a sample left: zeros that do not count."""
         if _samples_in(inputs) == 0:
             return MicroBatch(zeros(self._inputs, 1), 0)
-        return MicroBatch(inputs, self._weight_of(inputs) / max(weight, 1))
+        return MicroBatch(inputs, self._weight_of(inputs) / (weight or 1))
 
     def _rows_of(self, entry: Input, batch: Batch | None, samples: int) -> Tensor:
         """As many rows travel to each process; those that have one less leave out the last."""

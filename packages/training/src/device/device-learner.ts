@@ -8,7 +8,7 @@ import type { ParameterDeclaration } from '@murmuration/onnx';
 import type { Tensor } from 'onnxruntime-node';
 import { freshOptimizerSteps } from '../defaults.ts';
 import { type TrainingGraph, wantedBy } from '../graph/training-graph.ts';
-import type { Optimizer } from '../optimizers/optimizer.ts';
+import { type Blend, type Optimizer, plainSum } from '../optimizers/optimizer.ts';
 import { createTensor } from '../runtime/load-runtime.ts';
 import type { Learner } from '../steps/learner.ts';
 import {
@@ -84,7 +84,7 @@ class DeviceLearner implements Learner {
     return this.#init.optimizer.collected;
   }
 
-  async collect(counter: number): Promise<number> {
+  async collect(counter: number, { kept, added }: Blend = plainSum): Promise<number> {
     const { graph, optimizer } = this.#init;
     graph.drawMasks(counter);
     const wanted = graph.model.graph.inputs.map(({ name }) => name);
@@ -101,6 +101,8 @@ class DeviceLearner implements Learner {
       const sums = await this.#sessions.sum.run({
         ...prefixed('sum:', await this.#collected.tensors()),
         ...prefixed('gradient:', gradient),
+        kept: scalar(kept),
+        added: scalar(added),
       });
       disposeTensors(gradient);
       this.#collected.replace(outputsOf('next:sum:', sums));

@@ -217,13 +217,14 @@ export function createUpdateGraph(
   };
 }
 
-/** Adds gradients up: inputs `sum:P` and `gradient:P`, outputs `next:sum:P`. */
+/** Adds gradients up: inputs `sum:P` and `gradient:P` with their factors `kept` and `added`, outputs `next:sum:P`. */
 export function createSumGraph(layout: ParameterLayout): Model {
   const graph = createGraphBuilder('sum');
+  const [kept, added] = [graph.input('kept', 'float32', []), graph.input('added', 'float32', [])];
   for (const { name, shape } of layout.slots) {
     const inputs = [
-      graph.input(`sum:${name}`, 'float32', shape),
-      graph.input(`gradient:${name}`, 'float32', shape),
+      graph.node('Mul', [graph.input(`sum:${name}`, 'float32', shape), kept]),
+      graph.node('Mul', [graph.input(`gradient:${name}`, 'float32', shape), added]),
     ];
     graph.output(graph.node('Add', inputs, {}, `next:sum:${name}`), 'float32', shape);
   }

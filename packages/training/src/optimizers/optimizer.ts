@@ -37,12 +37,20 @@ export const withoutState = (): OptimizerMemory => ({
   collected: 0,
 });
 
+/** How a micro-batch after the first enters a step: sum ← kept·sum + added·gradient. */
+export interface Blend {
+  readonly kept: number;
+  readonly added: number;
+}
+
+export const plainSum: Blend = { kept: 1, added: 1 };
+
 /** The vectors of a step, and what moves them. */
 export interface Optimizer extends OptimizerMemory {
   /** Of a micro-batch: N values that never move. */
   readonly gradient: Float32Array;
   /** Takes the gradient of one more micro-batch in. */
-  collect(): void;
+  collect(blend?: Blend): void;
   /** Forgets what was collected. */
   discard(): void;
   /** Euclidean norm of the mean gradient before clipping, without running statistics. Not finite when it is not. */
@@ -128,8 +136,15 @@ export function createOptimizer(init: OptimizerInit): Optimizer {
     sum: accumulate > 1 ? sum.values : undefined,
     step: 0,
     collected: 0,
-    collect() {
+    collect(blend) {
       if (accumulate > 1 && optimizer.collected === 0) sum.values.set(gradient.values);
+      else if (accumulate > 1 && blend)
+        memory.run(
+          'descend',
+          layout.length,
+          { parameters: whole.sum, direction: whole.gradient },
+          { keep: blend.kept, rate: -blend.added },
+        );
       else if (accumulate > 1) memory.run('accumulate', layout.length, whole, {});
       optimizer.collected++;
     },

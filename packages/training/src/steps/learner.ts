@@ -5,7 +5,7 @@
 
 import type { Inputs } from '@murmuration/datasets';
 import type { TrainingProgram } from '../graph/program.ts';
-import type { Optimizer } from '../optimizers/optimizer.ts';
+import type { Blend, Optimizer } from '../optimizers/optimizer.ts';
 
 /** Vectors that the host has, and whoever makes the steps, too. */
 export interface SharedVectors {
@@ -26,7 +26,7 @@ export interface Learner extends SharedVectors {
   /** Micro-batches since the last step. */
   readonly collected: number;
   /** Takes one more micro-batch into the gradient; resolves to its loss. Dropout's masks come from the counter. */
-  collect(counter: number): Promise<number>;
+  collect(counter: number, blend?: Blend): Promise<number>;
   /**
    * The gradient of what `inputs` hold, which no step is made of; used until the next call only. Absent where gradients
    * do not come to the host.
@@ -48,9 +48,9 @@ export const createHostLearner = (
   get collected() {
     return optimizer.collected;
   },
-  async collect(counter) {
+  async collect(counter, blend) {
     const loss = await program.run(counter);
-    optimizer.collect();
+    optimizer.collect(blend);
     onCollected?.();
     return loss;
   },

@@ -2,7 +2,6 @@
  * How a step of the run is made where memory is short. The run says how many samples a step takes, and its peers need
  * not know in how many parts their gradients were computed: the mean over all parts is the same.
  */
-import { classesOf } from '@murmuration/autodiff';
 import type { RunConfig } from '@murmuration/base';
 import { createInput, type Inputs, type InputValues, type SampleSource } from '@murmuration/datasets';
 import type { RunModel } from '../graph/run-model.ts';
@@ -14,13 +13,10 @@ export interface StepParts {
   readonly checkpointActivations: boolean;
 }
 
-/**
- * Whether the mean over equal parts is the mean over all: not where statistics are taken over a batch, or samples count
- * differently, and a graph may be made for one size only.
- */
-function canBeParted({ model, averages, inputs }: RunModel): boolean {
+/** Not where statistics are taken over a batch, or the graph is made for one size only. */
+function canBeParted({ averages, inputs }: RunModel): boolean {
   const isFixed = inputs.some(({ shape }) => typeof shape?.[0] === 'number');
-  return averages.length === 0 && !isFixed && classesOf(model)?.ignore === undefined;
+  return averages.length === 0 && !isFixed;
 }
 
 /**

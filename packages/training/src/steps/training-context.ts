@@ -7,8 +7,9 @@ import type { TrainingTrouble } from '../trouble.ts';
 export interface TrainingCounters extends DeltaCounters {
   /** Inner steps since the engine's life began. */
   step: number;
-  /** Sum of the losses in the step that is under way. */
+  /** Of the step that is under way: its mean loss times its micro-batches, and the weight of its targets. */
   stepLossSum: number;
+  stepWeight?: number;
   /** Micro-batches since the engine's life began: what dropout's masks depend on. */
   microBatches: number;
   /** Steps that were not taken since they were not finite: of this life, and in a row. */

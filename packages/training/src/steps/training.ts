@@ -9,9 +9,11 @@ import { learningRateAt } from '@murmuration/parameters';
 import { progressMs, rateRise, skippedStepsMax } from '../defaults.ts';
 import { sequencesIn } from '../graph/passes.ts';
 import type { TrainProgress } from '../local-trainer.ts';
+import { type Blend, plainSum } from '../optimizers/optimizer.ts';
 import type { Job } from '../schedule/schedule.ts';
 import { giveUp } from './give-up.ts';
 import type { Learner } from './learner.ts';
+import { type LossDivisor, weightOf } from './loss-divisor.ts';
 import { createLossWatch } from './loss-watch.ts';
 import type { TrainingContext, TrainingCounters } from './training-context.ts';
 
@@ -33,6 +35,8 @@ interface TrainingInit extends TrainingContext {
   readonly source: SampleSource;
   /** The target of padding, in a run on text that has one. */
   readonly ignored?: number | undefined;
+  /** Absent where all micro-batches count alike. */
+  readonly divisor?: LossDivisor | undefined;
   /** Asked before each micro-batch; always unless given. */
   readonly mayStep?: (() => boolean) | undefined;
 }
@@ -56,12 +60,29 @@ function skip(init: TrainingInit): Outcome {
   return counters.skippedInRow < skippedStepsMax ? 'skipped' : giveUp(init);
 }
 
+/** Counts the targets of the next micro-batch. The blend keeps a sum at the weighted mean times the micro-batches. */
+function weigh({ run, learner, divisor, counters }: TrainingInit): Blend | undefined {
+  if (!divisor || run.inner.accumulate === 1) return undefined;
+  const { collected, inputs } = learner;
+  const weight = weightOf(inputs, divisor);
+  // Checkpoints up to version 0.6.0 have no weight.
+  const before = collected === 0 ? 0 : (counters.stepWeight ?? collected * weight);
+  const all = before + weight;
+  counters.stepWeight = all;
+  if (collected === 0 || all === 0) return undefined;
+  const factorOf = (part: number): number =>
+    ((collected + 1) * Math.max(part, divisor.min)) / Math.max(all, divisor.min);
+  return { kept: factorOf(before) / collected, added: factorOf(weight) };
+}
+
 async function advance(init: TrainingInit, learningRate: number): Promise<Outcome> {
   const { run, learner, source, tokensPerByte = 1, counters, tell } = init;
   await source.fill(learner.inputs);
-  const loss = tokensPerByte * (await learner.collect(counters.microBatches));
+  const blend = weigh(init);
+  const loss = tokensPerByte * (await learner.collect(counters.microBatches, blend));
   counters.microBatches++;
-  counters.stepLossSum += loss;
+  const { kept, added } = blend ?? plainSum;
+  counters.stepLossSum = kept * counters.stepLossSum + added * loss;
   const isWhole = source.isStepWhole ?? learner.collected >= run.inner.accumulate;
   if (!isWhole && Number.isFinite(counters.stepLossSum)) return 'collecting';
   const mean = counters.stepLossSum / learner.collected;

@@ -24,6 +24,7 @@ import type { RunModel } from '../graph/run-model.ts';
 import { type OptimizerMemory, withoutState } from '../optimizers/optimizer.ts';
 import { momentSlots } from '../optimizers/ranges.ts';
 import { privateModelOf } from '../private/private-model.ts';
+import { lossDivisorOf } from '../steps/loss-divisor.ts';
 import type { TrainingInit } from '../training-init.ts';
 import type { TrainingTrouble } from '../trouble.ts';
 import { createGivenSamples, type GivenSamples } from './given-samples.ts';
@@ -66,14 +67,16 @@ export interface OpenedTrainer {
 const bytesPerValue = Float32Array.BYTES_PER_ELEMENT;
 
 /** With differential privacy a trainer gets the samples of each lot, and no file of all text. */
-function dataOf({ init, data, runModel }: OpenTrainerInit): Pick<RunMessage, 'text' | 'private'> {
+function dataOf({ init, data, runModel }: OpenTrainerInit): Pick<RunMessage, 'text' | 'private' | 'divisor'> {
   const ignored = classesOf(runModel.model)?.ignore;
   const targets = ignored === undefined ? {} : { ignored };
   if (init.privacy) return { private: targets };
   const file = data.tokenFile?.();
-  if (!file) return {};
+  const divisor = lossDivisorOf(runModel);
+  const loss = divisor ? { divisor } : {};
+  if (!file) return loss;
   const { path, ...place } = file;
-  return { text: { file: path, ...place, ...targets } };
+  return { ...loss, text: { file: path, ...place, ...targets } };
 }
 
 function problemOf({ name, clips, samples }: Trainer, message: RunMessage, kind: string): string | undefined {

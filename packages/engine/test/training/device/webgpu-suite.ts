@@ -133,7 +133,7 @@ for (const [name, model, shapes, changes] of sampleOf(trained, trained.length))
       for (let step = 0; step < 6; step++) {
         do {
           fill(learner, counter, 3);
-          await learner.collect(counter++);
+          await learner.collect(counter++, step % 2 ? { kept: 0.5, added: 1.5 } : undefined);
         } while (learner.collected < ((changes as Partial<Inner>).accumulate ?? 1));
         await learner.update(0.02, await learner.gradientNorm());
         if (step === 2) {

@@ -1,0 +1,51 @@
+"""Micro-batches and ranks together have the loss of the whole batch."""
+
+import numpy as np
+import pytest
+import torch
+from torch.nn.functional import cross_entropy
+
+from murmuration_trainer.ranks import Ranks
+from murmuration_trainer.run import parse_run
+from murmuration_trainer.samples import Batch, Distributor
+
+from .peer import CONTEXT, Peer
+from .tiny_text import VOCABULARY
+
+TOKENS = np.random.default_rng(2).integers(0, VOCABULARY, (4, CONTEXT))
+TARGETS = np.where(np.arange(CONTEXT) < np.array([[1], [2], [8], [5]]), TOKENS, -100)
+IGNORING = {"targets": "targets", "ignored": -100, "min": 0}
+
+
+def test_micro_batches_count_by_the_class_weights_of_their_targets(peer: Peer) -> None:
+    weights = torch.linspace(0.1, 9, VOCABULARY)
+    run = parse_run({**peer.run, "text": None, "divisor": {**IGNORING, "classWeights": weights.tolist()}})
+
+    def loss(targets: torch.Tensor) -> float:
+        return float(cross_entropy(weights.expand(targets.numel(), -1), targets.flatten(), weights))
+
+    step = Distributor(run, Ranks("cpu"), 1).share(Batch({"tokens": TOKENS, "targets": TARGETS}))
+    total = sum(each.share * loss(each.inputs["targets"]) for each in step.micro_batches)
+    assert total == pytest.approx(loss(torch.from_numpy(TARGETS)))
+
+
+def test_micro_batches_count_by_their_mask(peer: Peer) -> None:
+    inputs = [{"name": name, "type": "float32", "shape": []} for name in ("targets", "mask")]
+    divisor = {"targets": "targets", "mask": "mask", "min": 1}
+    run = parse_run({**peer.run, "text": None, "inputs": inputs, "divisor": divisor})
+    batch = Batch({"targets": np.zeros(3), "mask": np.array([0, 0.5, 3.5])})
+    step = Distributor(run, Ranks("cpu"), 1).share(batch)
+    assert [each.share for each in step.micro_batches] == [0, 1 / 4, 3.5 / 4]
+
+
+@pytest.mark.slow
+def test_two_processes_take_the_step_of_one_on_unequal_answers(peer: Peer) -> None:
+    peer.run.update(text=None, divisor=IGNORING)
+    results = []
+    for processes, size in [(1, 4), (2, 1)]:
+        peer.start(f"--micro-batch={size}", processes=processes)
+        samples = peer.give({"tokens": TOKENS[None, None], "targets": TARGETS[None, None]})
+        loss = peer.train(steps=1, changed=True, fresh=True, samples=samples)["loss"]
+        results.append(np.append(peer.trained, loss))
+        peer.close()
+    np.testing.assert_allclose(results[1], results[0], atol=1e-5)
