@@ -4,13 +4,12 @@
  */
 import { availableParallelism } from 'node:os';
 import { setTimeout } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
 import { startEngine } from '../timed-models/engine-run.ts';
 import { median, pauseMs } from '../timed-models/measure.ts';
 import { childPids, peakMB } from '../timed-models/peak-memory.ts';
 import { PyTorch } from '../timed-models/pytorch.ts';
 import { type StepCase, stepCases } from '../timed-models/step-cases.ts';
-
-const sizes: ReadonlySet<string> = new Set(['27M', '124M']);
 
 /** Without checkpointing, and with it. `timeRatio` is the median over neighbouring turns. */
 export interface CheckpointingFigures {
@@ -52,7 +51,12 @@ async function compare(step: StepCase, threads: number): Promise<CheckpointingFi
 }
 
 /** Answers the question `checkpointing`: prints a table, returns its figures. */
-export async function bench(): Promise<object> {
+export async function bench(options: readonly string[]): Promise<object> {
+  const { values } = parseArgs({
+    args: [...options],
+    options: { quick: { type: 'boolean', default: false } },
+  });
+  const sizes = new Set(values.quick ? ['0.9M'] : ['27M', '124M']);
   const threads = availableParallelism();
   console.log(`activation checkpointing, ${threads} threads, medians of neighbouring turns`);
   console.log('model     ms   checkpointed ms   ratio     MB   checkpointed MB');

@@ -18,8 +18,9 @@ import {
   type WeightedDelta,
 } from '../../../packages/delta/src/index.ts';
 import { nameVector } from '../../../packages/files/src/named-vectors.ts';
+import { resultsFolder } from '../kept-results.ts';
 import { announcementBytes } from '../wire-size/announcement.ts';
-import { language, realDelta, rounds, stepsPerRound } from './real-delta.ts';
+import { language, realDelta, stepsPerRound } from './real-delta.ts';
 import { dense, type Point, sparseLoCo, squares } from './rivals.ts';
 
 export interface CodecFigures {
@@ -202,13 +203,17 @@ function measureLarge(vector: Float32Array): { readonly seconds: number; readonl
 
 /**
  * Prints the tables; returns the figures of k = 64 and 1 bit. `--keep FOLDER` keeps the text, the engine's checkpoint
- * and the delta there, so that the next time nothing is trained.
+ * and the delta there, so that the same code trains nothing the next time.
  */
 export async function bench(options: readonly string[] = []): Promise<CodecFigures> {
-  const { values } = parseArgs({ args: [...options], options: { keep: { type: 'string' } } });
+  const { values } = parseArgs({
+    args: [...options],
+    options: { keep: { type: 'string' }, quick: { type: 'boolean', default: false } },
+  });
+  const rounds = values.quick ? 2 : 16;
   const folder = values.keep ?? mkdtempSync(join(tmpdir(), 'murmuration-codec-'));
   try {
-    const vector = await realDelta(folder);
+    const vector = await realDelta(resultsFolder(folder, 'codec'), rounds);
     const size = (vector.length / million).toFixed(1);
     console.log(
       `delta of ${size} M parameters after ${rounds} rounds of ${stepsPerRound} steps (${language})\n`,

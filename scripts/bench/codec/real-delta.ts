@@ -3,7 +3,7 @@
  * engine has it after some rounds on French text. The engine encodes, applies its own block and goes on, so that the
  * residual holds what earlier deltas left out; u is then put together from the engine's checkpoint.
  */
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import {
@@ -27,7 +27,6 @@ import { restoreHead } from '../../../packages/parameters/src/parameters-checkpo
 import { add } from '../../../packages/parameters/src/vectors/sparse-vector.ts';
 
 const model = gpt({ vocabulary: 260, context: 128, width: 384, layers: 6, heads: 6 });
-export const rounds = 16;
 export const stepsPerRound = 5;
 export const language = 'fr';
 
@@ -55,7 +54,7 @@ function createSettings(): { readonly run: RunConfig; readonly graph: Uint8Array
 }
 
 /** Trains and encodes round after round; every delta but the last becomes a block. */
-async function playRounds(engine: Engine, onRound: (text: string) => void): Promise<void> {
+async function playRounds(engine: Engine, rounds: number, onRound: (text: string) => void): Promise<void> {
   await engine.open(block(0));
   for (let round = 0; ; round++) {
     await engine.train({ steps: stepsPerRound, round });
@@ -97,6 +96,7 @@ function newestMessage(directory: string, run: RunConfig): Float32Array {
 /** Trains in `folder`, some minutes on two cores; a folder that holds the result already is only read. */
 export async function realDelta(
   folder: string,
+  rounds: number,
   onRound: (text: string) => void = console.error,
 ): Promise<Float32Array> {
   const path = join(folder, `u-${language}-${rounds}x${stepsPerRound}.f32`);
@@ -106,6 +106,8 @@ export async function realDelta(
   if (!text) throw new Error(`expected text in ${language}`);
   const { run, graph } = createSettings();
   const directory = join(folder, 'engine');
+  // An interrupted training would resume with another residual.
+  rmSync(directory, { recursive: true, force: true });
   const engine = await createEngine({
     run,
     runId: runIdOf(run),
@@ -117,7 +119,7 @@ export async function realDelta(
     threads: availableParallelism(),
   });
   try {
-    await playRounds(engine, onRound);
+    await playRounds(engine, rounds, onRound);
   } finally {
     await engine.close();
   }

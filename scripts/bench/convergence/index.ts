@@ -8,8 +8,9 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { prepareCorpus } from '../../../packages/cli/src/demo/corpus.ts';
 import { formatTable } from '../../../packages/cli/src/terminal/table.ts';
+import { keepDefault } from '../kept-results.ts';
 import { drawChart } from './chart.ts';
-import { outcomesOf } from './results.ts';
+import { outcomesOf, type Trainings } from './results.ts';
 import { languages, studies, type Trial } from './studies.ts';
 import type { Outcome, Point } from './train.ts';
 
@@ -30,7 +31,6 @@ export interface ConvergenceFigures {
 /** Of each language's held-out text. */
 const heldOutBytes = 24_000;
 const points = 40;
-const kept = fileURLToPath(new URL('../../../node_modules/.cache/murmuration-convergence', import.meta.url));
 
 interface Done {
   readonly trial: Trial;
@@ -128,13 +128,13 @@ function figuresOf(done: readonly Done[]): ConvergenceFigures {
 }
 
 /** The trials of a study, those trained that `keep` does not hold. */
-async function play(trials: readonly Trial[], keep: string, workers: number): Promise<Done[]> {
-  const texts = (await prepareCorpus(join(keep, 'texts'), languages)).map(({ folder }) => folder);
-  const settings = { results: join(keep, 'results'), texts, heldOutBytes, points };
+async function play(trials: readonly Trial[], trainings: Trainings): Promise<Done[]> {
+  const texts = (await prepareCorpus(join(trainings.keep, 'texts'), languages)).map(({ folder }) => folder);
+  const settings = { texts, heldOutBytes, points };
   const outcomes = await outcomesOf(
     trials.map(({ plan }) => plan),
     settings,
-    workers,
+    trainings,
   );
   return trials.map((trial, index) => ({ trial, outcome: outcomes[index] as Outcome }));
 }
@@ -143,10 +143,10 @@ async function play(trials: readonly Trial[], keep: string, workers: number): Pr
  * By how many percent the held-out loss is higher after the same tokens when peers train 12 of 40 steps on top of what
  * is being certified, as they do over a slow link, than when they wait.
  */
-export async function lossCostOfOverlap(): Promise<number> {
+export async function lossCostOfOverlap(quick: boolean): Promise<number> {
   const [waits, overlaps] = ['overlap 0', 'overlap 12'];
   const trials = studies.overlap?.filter(({ label }) => label === waits || label === overlaps) ?? [];
-  const groups = grouped(await play(trials, kept, 2));
+  const groups = grouped(await play(trials, { keep: keepDefault, workers: 2, quick }));
   return 100 * (lossOf(groups, overlaps) / lossOf(groups, waits) - 1);
 }
 
@@ -156,28 +156,29 @@ function readOptions(options: readonly string[]) {
     args: [...options],
     options: {
       study: { type: 'string', default: 'final' },
-      keep: { type: 'string', default: kept },
+      keep: { type: 'string', default: keepDefault },
+      quick: { type: 'boolean', default: false },
       charts: { type: 'string', default: join(dirname(fileURLToPath(import.meta.url)), 'curves') },
       workers: { type: 'string', default: '2' },
     },
   });
-  const { study, keep, charts } = values;
+  const { study, keep, charts, quick } = values;
   const workers = Number(values.workers);
   if (!Number.isInteger(workers) || workers < 1)
     throw new Error(`--workers: expected a whole number of at least 1, got ${values.workers}`);
   const names = study === 'all' ? Object.keys(studies) : [study];
   if (!names.every((name) => Object.hasOwn(studies, name)))
     throw new Error(`--study: expected all or one of ${Object.keys(studies).join(', ')}, got ${study}`);
-  return { names, keep, charts, workers };
+  return { names, charts, trainings: { keep, workers, quick } };
 }
 
 /** The figures of `final` where it is among the studies, otherwise the losses of each one's trainings. */
 export async function bench(options: readonly string[]): Promise<object> {
-  const { names, keep, charts, workers } = readOptions(options);
+  const { names, charts, trainings } = readOptions(options);
   let figures: ConvergenceFigures | undefined;
   const losses: Record<string, Record<string, number>> = {};
   for (const name of names) {
-    const done = await play(studies[name] ?? [], keep, workers);
+    const done = await play(studies[name] ?? [], trainings);
     console.log(`\n${name}\n\n${tableOf(done)}`);
     const groups = grouped(done);
     losses[name] = Object.fromEntries([...groups.keys()].map((label) => [label, lossOf(groups, label)]));

@@ -1,8 +1,9 @@
 /** Trainings that are done lie in a folder, a file each; what is missing is trained, some at a time. */
 import { spawn } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { resultsFolder } from '../kept-results.ts';
 import { nameOf, type TrainingPlan } from './plan.ts';
 import type { Assignment, Outcome } from './train.ts';
 
@@ -27,15 +28,26 @@ function train(assignment: Assignment): Promise<void> {
   });
 }
 
-/**
- * The outcomes of the plans, in their order. A plan whose result file is in the folder is not trained again, whatever
- * has changed in the code since; the others are trained in processes of their own, `workers` at a time.
- */
+export interface Trainings {
+  /** Texts and finished trainings stay here. */
+  readonly keep: string;
+  /** Trainings at a time. */
+  readonly workers: number;
+  /** Two rounds of each, to see that a benchmark works. */
+  readonly quick: boolean;
+}
+
+export const shortened = (plan: TrainingPlan): TrainingPlan => ({ ...plan, steps: 2 * plan.roundSteps });
+
+/** The outcomes of the plans, in their order. Those that this code has not trained yet get a process each. */
 export async function outcomesOf(
-  plans: readonly TrainingPlan[],
-  settings: Omit<Assignment, 'plan'>,
-  workers: number,
+  wanted: readonly TrainingPlan[],
+  data: Omit<Assignment, 'plan' | 'results'>,
+  { keep, workers, quick }: Trainings,
 ): Promise<Outcome[]> {
+  const plans = quick ? wanted.map(shortened) : wanted;
+  const inputs = quick ? { ...data, heldOutBytes: 500, points: 1 } : data;
+  const settings = { ...inputs, results: resultsFolder(keep, inputs) };
   mkdirSync(settings.results, { recursive: true });
   const pathOf = (plan: TrainingPlan): string => join(settings.results, `${nameOf(plan)}.json`);
   for (const path of new Set(plans.map(pathOf)).values())
@@ -45,7 +57,13 @@ export async function outcomesOf(
   );
   const waiting = [...missing.values()];
   const work = async (): Promise<void> => {
-    for (let plan = waiting.shift(); plan; plan = waiting.shift()) await train({ ...settings, plan });
+    for (let plan = waiting.shift(); plan; plan = waiting.shift()) {
+      await train({ ...settings, plan });
+      // Each process loads the source anew.
+      if (resultsFolder(keep, inputs) === settings.results) continue;
+      rmSync(pathOf(plan));
+      throw new Error('The code changed during the benchmark. Undo the change to resume, or start again.');
+    }
   };
   await Promise.all(Array.from({ length: workers }, work));
   return plans.map((plan) => JSON.parse(readFileSync(pathOf(plan), 'utf8')) as Outcome);

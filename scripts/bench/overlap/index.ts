@@ -87,6 +87,8 @@ interface Plan {
   readonly isShort: boolean;
   /** Without the trainings that show what overlapping does to the loss. */
   readonly withoutLoss: boolean;
+  /** Shortens those trainings. */
+  readonly isQuick: boolean;
 }
 
 function readPlan(options: readonly string[]): Plan {
@@ -97,6 +99,7 @@ function readPlan(options: readonly string[]): Plan {
       steps: { type: 'string', default: String(defaults.steps) },
       overlap: { type: 'string', default: String(defaults.overlapSteps) },
       short: { type: 'boolean', default: false },
+      quick: { type: 'boolean', default: false },
       'no-loss': { type: 'boolean', default: false },
     },
   });
@@ -113,6 +116,7 @@ function readPlan(options: readonly string[]): Plan {
     overlapSteps: count('overlap', 1),
     isShort: values.short,
     withoutLoss: values['no-loss'],
+    isQuick: values.quick,
   };
 }
 
@@ -152,7 +156,7 @@ export async function bench(options: readonly string[] = []): Promise<Figures> {
     console.log(describe(rows));
     const utilisationPercent = 100 * (rows[0]?.row.utilisation.mean ?? Number.NaN);
     if (plan.withoutLoss) return { utilisationPercent };
-    const lossCostPercent = await lossCostOfOverlap();
+    const lossCostPercent = await lossCostOfOverlap(plan.isQuick);
     console.log(
       `Held-out loss after the same tokens: ${lossCostPercent.toFixed(1)} % above that without overlap`,
     );

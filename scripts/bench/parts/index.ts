@@ -2,10 +2,10 @@
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { removeTree } from '@murmuration/files';
 import { installInto, packInto } from '../../install-package.ts';
+import { keepDefault } from '../kept-results.ts';
 import { measureKeeperTraffic } from './keepers.ts';
 import { measureLearning } from './learning.ts';
 import { compareWithLora } from './open-model.ts';
@@ -15,10 +15,8 @@ const studies = ['learning', 'peers', 'lora'] as const;
 
 const flags = {
   study: { type: 'string', default: studies.join() },
-  keep: {
-    type: 'string',
-    default: fileURLToPath(new URL('../../../node_modules/.cache/murmuration-convergence', import.meta.url)),
-  },
+  keep: { type: 'string', default: keepDefault },
+  quick: { type: 'boolean', default: false },
   murmur: { type: 'string' },
 } as const;
 
@@ -51,9 +49,11 @@ export async function bench(options: readonly string[]): Promise<object> {
 
   try {
     const figures = {
-      ...(wanted.includes('learning') && (await measureLearning(values.keep, workers))),
+      ...(wanted.includes('learning') && (await measureLearning({ ...values, workers }))),
       ...(wanted.includes('peers') && (await withPeers())),
-      ...(wanted.includes('lora') && { lora: await compareWithLora(murmur(), at('lora')) }),
+      ...(wanted.includes('lora') && {
+        lora: await compareWithLora(murmur(), at('lora'), values.quick ? 2 : 24),
+      }),
     };
     console.log(figures);
     return figures;

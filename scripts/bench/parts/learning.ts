@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { prepareCorpus } from '../../../packages/cli/src/demo/corpus.ts';
 import { formatTable } from '../../../packages/cli/src/terminal/table.ts';
 import type { TrainingPlan } from '../convergence/plan.ts';
-import { outcomesOf } from '../convergence/results.ts';
+import { outcomesOf, type Trainings } from '../convergence/results.ts';
 import { languages as allLanguages, brief } from '../convergence/studies.ts';
 
 const languages = allLanguages.slice(0, 6);
@@ -39,14 +39,14 @@ const mean = (values: readonly number[]): number =>
   values.reduce((sum, value) => sum + value, 0) / values.length;
 const percentAbove = (value: number, reference: number): number => 100 * (value / reference - 1);
 
-export async function measureLearning(keep: string, workers: number): Promise<Learning> {
-  const texts = (await prepareCorpus(join(keep, 'texts'), languages)).map(({ folder }) => folder);
-  const settings = { results: join(keep, 'results'), texts, heldOutBytes, points: 1 };
+export async function measureLearning(trainings: Trainings): Promise<Learning> {
+  const texts = (await prepareCorpus(join(trainings.keep, 'texts'), languages)).map(({ folder }) => folder);
+  const settings = { texts, heldOutBytes, points: 1 };
   const rows: string[][] = [];
 
   /** Where each peer has a model of its own, a language is measured on its peer's. */
   async function lossesOf(plans: readonly TrainingPlan[]): Promise<readonly Losses[]> {
-    return (await outcomesOf(plans, settings, workers)).map(({ curve }) => {
+    return (await outcomesOf(plans, settings, trainings)).map(({ curve }) => {
       const byModel = curve.at(-1)?.losses ?? [];
       return (byModel[0] ?? []).map((loss, index) => (byModel[index]?.[index] ?? loss) / Math.LN2);
     });
@@ -57,6 +57,7 @@ export async function measureLearning(keep: string, workers: number): Promise<Le
     const losses = (await lossesOf(rates.map((learningRate) => ({ ...plan, learningRate })))).map(mean);
     const best = losses.indexOf(Math.min(...losses));
     const learningRate = rates[best] as number;
+    if (trainings.quick) return { ...plan, learningRate };
     if (best === 0) return tuned(plan, [learningRate / 2, ...rates]);
     return best === rates.length - 1 ? tuned(plan, [...rates, 2 * learningRate]) : { ...plan, learningRate };
   }

@@ -12,12 +12,15 @@ export interface LoraComparison {
 }
 
 const model = 'HuggingFaceTB/SmolLM2-135M-Instruct';
-const rounds = 24;
 /** 3.36 million parameters, against the 3.32 million of a default part; alpha is that of `murmur train`. */
 const lora = 'lora:r=11,alpha=88';
 const lines = { training: 600, test: 60 };
 
-export async function compareWithLora(murmur: string, directory: string): Promise<LoraComparison> {
+export async function compareWithLora(
+  murmur: string,
+  directory: string,
+  rounds: number,
+): Promise<LoraComparison> {
   const texts = await writeTexts(directory, ['tr']);
   const [training = '', test = ''] = (['training', 'test'] as const).map((use) => {
     const [file = ''] = texts[use];

@@ -1,23 +1,22 @@
 /** A small model that knows English, made once: the demo's, taught the documentation in npm's @intlayer/docs. */
 import { existsSync, mkdirSync, mkdtempSync, renameSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import { removeTree } from '@murmuration/files';
 import { createRun } from '@murmuration/peer';
 import { prepareCorpus } from '../../../packages/cli/src/demo/corpus.ts';
 import { demoRun } from '../../../packages/cli/src/demo/found-run.ts';
 import { peerOf } from '../convergence/plan.ts';
+import { keepDefault, resultsFolder } from '../kept-results.ts';
 import { trainTogether } from '../leaks/train-together.ts';
 import { base } from './defaults.ts';
-
-const cache = fileURLToPath(new URL('../../../node_modules/.cache/murmuration-privacy', import.meta.url));
 
 /** The path of an ONNX file with its weights. */
 export async function baseModel(): Promise<string> {
   const { rounds, batch, k, bits } = base;
+  const cache = resultsFolder(keepDefault, 'privacy');
   const path = join(cache, `english-${rounds}.onnx`);
   if (existsSync(path)) return path;
-  mkdirSync(dirname(path), { recursive: true });
+  mkdirSync(cache, { recursive: true });
   const directory = mkdtempSync(join(cache, 'base-'));
   try {
     const texts = await prepareCorpus(join(directory, 'texts'), ['en']);

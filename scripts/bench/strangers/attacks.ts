@@ -2,21 +2,17 @@
  * How much worse a common language model gets when a quarter of all peers lie, attack by attack. The peers, texts and
  * trainings are those of the question `convergence`; liars see what the honest ones say before they speak.
  */
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { AggregationRuleName, Preparation } from '@murmuration/base';
 import { prepareCorpus } from '../../../packages/cli/src/demo/corpus.ts';
 import type { AttackName } from '../../../packages/simulator/src/attacks/attacks.ts';
 import { flipLetters, plantBackdoor } from '../../../packages/simulator/src/attacks/spoiled-data.ts';
 import type { PlannedAttack, TrainingPlan } from '../convergence/plan.ts';
-import { outcomesOf } from '../convergence/results.ts';
+import { outcomesOf, type Trainings } from '../convergence/results.ts';
 import { brief, languages } from '../convergence/studies.ts';
 
-export interface AttackOptions {
-  /** Folder of texts and results; what is there is not trained again. */
-  readonly keep: string;
-  /** Trainings at a time. */
-  readonly workers: number;
+export interface AttackOptions extends Trainings {
   readonly steps?: number;
   /** Peers with a language each, and how many lie beside them, each with a text of its own. */
   readonly honest?: number;
@@ -77,17 +73,16 @@ const spoilt: Readonly<Record<string, (text: string) => string>> = {
 
 /** A folder with the files of another, changed. */
 function spoil(from: string, to: string, change: (text: string) => string): string {
-  if (existsSync(to)) return to;
-  mkdirSync(`${to}.part`, { recursive: true });
+  rmSync(to, { recursive: true, force: true });
+  mkdirSync(to, { recursive: true });
   for (const name of readdirSync(from))
-    writeFileSync(join(`${to}.part`, name), change(readFileSync(join(from, name), 'utf8')));
-  renameSync(`${to}.part`, to);
+    writeFileSync(join(to, name), change(readFileSync(join(from, name), 'utf8')));
   return to;
 }
 
 /** Trains with and without liars, and compares the losses on the honest peers' held-out texts. */
 export async function measureAttacks(options: AttackOptions): Promise<AttackFigures> {
-  const { keep, workers, steps = 400, honest = 3, liars = 1 } = options;
+  const { keep, steps = 400, honest = 3, liars = 1 } = options;
   const { aggregation: choice = { rule: 'mean', before: ['copies', 'opposites'] } } = options;
   const texts = (await prepareCorpus(join(keep, 'texts'), languages)).map(({ folder }) => folder);
   const { before, ...rule } = choice;
@@ -100,20 +95,16 @@ export async function measureAttacks(options: AttackOptions): Promise<AttackFigu
     scores: { weigh: true },
     ...change,
   });
-  const lossesOf = async (
-    plans: readonly TrainingPlan[],
-    results: string,
-    folders: readonly string[],
-  ): Promise<number[]> => {
-    const settings = { results: join(keep, results), texts: folders, heldOutBytes, points: 1 };
-    const outcomes = await outcomesOf(plans, settings, workers);
+  const lossesOf = async (plans: readonly TrainingPlan[], folders: readonly string[]): Promise<number[]> => {
+    const settings = { texts: folders, heldOutBytes, points: 1 };
+    const outcomes = await outcomesOf(plans, settings, options);
     return outcomes.map(({ curve }) => curve.at(-1)?.loss ?? Number.NaN);
   };
 
   const attacked = said.map((attack) => planOf({ peers: honest + liars, attack: { ...attack, liars } }));
   const { scores: _, ...unscored } = planOf({ aggregation: { rule: 'mean' } });
   const calm = [unscored, planOf({})];
-  const [mean, alone, ...losses] = await lossesOf([...calm, ...attacked], 'attacks', texts);
+  const [mean, alone, ...losses] = await lossesOf([...calm, ...attacked], texts);
   const above = (loss: number, than: number | undefined): number => 100 * (loss / (than ?? Number.NaN) - 1);
   const percents = said.map((attack, index): [string, number] => [
     labelOf(attack),
@@ -125,12 +116,12 @@ export async function measureAttacks(options: AttackOptions): Promise<AttackFigu
       .slice(0, liars)
       .map((folder, index) => spoil(folder, join(keep, 'spoilt', `${name} ${index}`), change));
     const plan = planOf({ peers: honest + liars, attack: { liars } });
-    const [loss] = await lossesOf([plan], `attacks ${name}`, [...folders, ...bad]);
+    const [loss] = await lossesOf([plan], [...folders, ...bad]);
     percents.push([name, above(loss as number, alone)]);
   }
   const twins = [...texts.slice(0, honest), ...texts.slice(0, liars)];
   const opposed = planOf({ peers: honest + liars, attack: { liars, name: 'sign-flip' } });
-  const [opposedLoss] = await lossesOf([opposed], 'attacks on a text', twins);
+  const [opposedLoss] = await lossesOf([opposed], twins);
   return {
     attackedLossPercent: Math.max(...percents.map(([, percent]) => percent)),
     opposedLossPercent: above(opposedLoss as number, alone),

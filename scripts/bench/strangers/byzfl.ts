@@ -48,7 +48,7 @@ const cellsOf = (liars: number, similarity: number, said: readonly Lie[], steps:
   said.map((lie) => ({ liars, similarity, lie, steps, seed: 0 }));
 
 /** Those of byzfl.md: some ten minutes. */
-const someCells: readonly Cell[] = [
+export const someCells: readonly Cell[] = [
   ...cellsOf(4, 1, ['sign-flip'], 200),
   ...cellsOf(4, 0.33, ['sign-flip'], 200),
   ...cellsOf(1, 0, ['sign-flip'], 200),
@@ -190,10 +190,10 @@ export interface ByzflFigures {
 export async function measureByzfl(options: {
   readonly folder: string;
   readonly results: string;
-  readonly cells?: readonly Cell[] | undefined;
+  readonly cells: readonly Cell[];
   readonly report?: (line: string) => void;
 }): Promise<ByzflFigures> {
-  const { folder, results, cells = someCells, report = () => undefined } = options;
+  const { folder, results, cells, report = () => undefined } = options;
   mkdirSync(results, { recursive: true });
   const pictures = { train: readPictures(folder, 'train'), test: readPictures(folder, 't10k') };
   const measured: MeasuredCell[] = [];

@@ -1,18 +1,16 @@
 /** Question `strangers`: what do unequal peers and liars do to the others? See README.md. */
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { unpackPackage } from '../../debian-package.ts';
+import type { Trainings } from '../convergence/results.ts';
+import { keepDefault, resultsFolder } from '../kept-results.ts';
 import { measureAttacks } from './attacks.ts';
-import { allCells, measureByzfl } from './byzfl.ts';
+import { allCells, measureByzfl, someCells } from './byzfl.ts';
 import { measureScores } from './scores.ts';
 import { measureWeights } from './weights.ts';
 
-interface Settings {
-  /** Texts and finished trainings stay here. */
-  readonly keep: string;
-  readonly workers: number;
+interface Settings extends Trainings {
   /** Folder of Fashion-MNIST; fetched unless given. */
   readonly pictures: string | undefined;
   /** Whether all cells of ByzFL's grid are trained. */
@@ -37,13 +35,14 @@ function fetchPictures(keep: string): string {
 const parts: Readonly<Record<string, (settings: Settings) => Promise<object>>> = {
   weights: measureWeights,
   attacks: measureAttacks,
-  scores: () => measureScores(),
-  async byzfl({ keep, grid, pictures = fetchPictures(keep) }) {
-    const results = join(keep, 'byzfl');
+  scores: measureScores,
+  async byzfl({ keep, grid, quick, pictures = fetchPictures(keep) }) {
+    const results = resultsFolder(keep, pictures);
+    const wanted = grid ? allCells : someCells;
     const { cells, worst } = await measureByzfl({
       folder: pictures,
       results,
-      cells: grid ? allCells : undefined,
+      cells: quick ? wanted.map((cell) => ({ ...cell, steps: 2 })) : wanted,
       report: console.log,
     });
     return { byzflCells: cells, byzflWorst: worst };
@@ -56,18 +55,14 @@ export async function bench(options: readonly string[]): Promise<object> {
     args: [...options],
     options: {
       part: { type: 'string', multiple: true, default: Object.keys(parts) },
-      keep: {
-        type: 'string',
-        default: fileURLToPath(
-          new URL('../../../node_modules/.cache/murmuration-convergence', import.meta.url),
-        ),
-      },
+      keep: { type: 'string', default: keepDefault },
+      quick: { type: 'boolean', default: false },
       pictures: { type: 'string' },
       grid: { type: 'boolean', default: false },
       workers: { type: 'string', default: '2' },
     },
   });
-  const { keep, pictures, grid } = values;
+  const { keep, pictures, grid, quick } = values;
   const workers = Number(values.workers);
   if (!Number.isInteger(workers) || workers < 1)
     throw new Error(`--workers: expected a whole number of at least 1, got ${values.workers}`);
@@ -75,7 +70,7 @@ export async function bench(options: readonly string[]): Promise<object> {
   for (const name of values.part) {
     const measure = Object.hasOwn(parts, name) ? parts[name] : undefined;
     if (!measure) throw new Error(`--part: expected some of ${Object.keys(parts).join(', ')}, got ${name}`);
-    const found = await measure({ keep, workers, pictures, grid });
+    const found = await measure({ keep, workers, pictures, grid, quick });
     console.log(name, found);
     Object.assign(figures, found);
   }

@@ -2,7 +2,7 @@
  * Do scores find those that norms do not, and leave alone whoever has data that nobody else has? Up to eleven members
  * train one model together: five honest ones, one with a language and script of its own, and five that bring nothing good.
  */
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import {
   type Cid,
   createRandom,
@@ -24,6 +24,7 @@ import type { Standing } from '../../../packages/protocol/src/ledger/standings.t
 import { attacks } from '../../../packages/simulator/src/attacks/attacks.ts';
 import { decide, makeBlock, type Offer } from '../convergence/methods.ts';
 import { peerOf, roundsOf, type TrainingPlan } from '../convergence/plan.ts';
+import { shortened, type Trainings } from '../convergence/results.ts';
 import { createScorer, type Scorer } from '../convergence/scorer.ts';
 import { createWorld, type World } from '../convergence/world.ts';
 
@@ -173,15 +174,16 @@ const trains = (plays: Part): boolean => ['honest', 'rare', 'wrong labels', 'bac
 /** Trains as a run does that weighs by scores, and looks at the weights that are left. */
 export async function playCast(
   cast: Cast,
-  plan: TrainingPlan = planOf(cast),
+  { keep, quick }: Trainings,
   onStandings?: (height: number, standings: readonly Standing[]) => void,
 ): Promise<readonly Left[]> {
+  const plan = quick ? shortened(planOf(cast)) : planOf(cast);
   const partOf = (peer: PeerId): Part => cast.find((_, index) => peerOf(index) === peer)?.plays as Part;
   /** Whoever teaches wrong labels speaks against all that train, and for those that do not. */
   const lie = (deltas: readonly ScoredDelta[]): number[] =>
     deltas.map(({ author }) => (trains(partOf(author)) ? -100 : 100));
   const texts = await prepareCorpus(
-    fileURLToPath(new URL('../../../node_modules/.cache/murmuration-convergence/texts', import.meta.url)),
+    join(keep, 'texts'),
     cast.map(({ language }) => language),
   );
   const world = await createWorld(
@@ -233,10 +235,10 @@ export async function playCast(
   });
 }
 
-export async function measureScores(): Promise<ScoresFigures> {
+export async function measureScores(trainings: Trainings): Promise<ScoresFigures> {
   const factors: ScoresFigures['factors'][number][] = [];
   for (const [run, cast] of Object.entries(casts))
-    factors.push(...(await playCast(cast)).map((left) => ({ run, ...left })));
+    factors.push(...(await playCast(cast, trainings)).map((left) => ({ run, ...left })));
   const isFound = (among: ScoresFigures['factors'], ...parts: readonly Part[]): boolean =>
     among.every(({ plays, mean }) => !parts.includes(plays) || mean < 0.5);
   const isPunished = (part: Part): boolean => factors.some(({ plays, least }) => plays === part && least < 1);

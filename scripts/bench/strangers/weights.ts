@@ -5,18 +5,9 @@
 import { join } from 'node:path';
 import { prepareCorpus } from '../../../packages/cli/src/demo/corpus.ts';
 import type { TrainingPlan } from '../convergence/plan.ts';
-import { outcomesOf } from '../convergence/results.ts';
+import { outcomesOf, type Trainings } from '../convergence/results.ts';
 import { brief, languages } from '../convergence/studies.ts';
 import type { Outcome, Point } from '../convergence/train.ts';
-
-export interface WeightsOptions {
-  /** Texts and finished trainings stay here. */
-  readonly keep: string;
-  /** Trainings at a time. */
-  readonly workers: number;
-  /** Inner steps of each peer; those of the study `disturbed` by default. */
-  readonly steps?: number;
-}
 
 /** By how many percent a loss is above another: held-out text, nats per byte. */
 export interface WeightsFigures {
@@ -72,15 +63,11 @@ function lossOn(outcome: Outcome, language: number): number {
 const percentAbove = (loss: number, reference: number): number => 100 * (loss / reference - 1);
 
 /** Trains what `keep` does not hold, and compares. */
-export async function measureWeights({
-  keep,
-  workers,
-  steps = brief.steps,
-}: WeightsOptions): Promise<WeightsFigures> {
-  const plans = plansOf(steps);
-  const texts = (await prepareCorpus(join(keep, 'texts'), languages)).map(({ folder }) => folder);
-  const settings = { results: join(keep, 'results'), texts, heldOutBytes, points };
-  const outcomes = await outcomesOf(Object.values(plans), settings, workers);
+export async function measureWeights(trainings: Trainings): Promise<WeightsFigures> {
+  const plans = plansOf(brief.steps);
+  const texts = (await prepareCorpus(join(trainings.keep, 'texts'), languages)).map(({ folder }) => folder);
+  const settings = { texts, heldOutBytes, points };
+  const outcomes = await outcomesOf(Object.values(plans), settings, trainings);
   const done = Object.fromEntries(Object.keys(plans).map((name, index) => [name, outcomes[index]])) as Record<
     keyof typeof plans,
     Outcome
