@@ -5,30 +5,45 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: '17 2 * * *'
   workflow_dispatch:
 
 permissions:
   contents: read
 
 concurrency:
-  group: ${{ github.workflow }}-${{ github.ref }}
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: true
 
 jobs:
   linux:
+    strategy:
+      fail-fast: false
+      matrix:
+        # Every change gets the quick checks. The long suites run nightly, and on request.
+        suite: ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request') && '["quick"]' || '["all", "simulator"]') }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 45
+    timeout-minutes: ${{ matrix.suite == 'quick' && 45 || 360 }}
     # .ci/run installs Debian packages and makes network namespaces, so it needs Debian and root.
     container:
       image: node:24-bookworm
-      options: --privileged
+      # Tests wait for orphaned processes to vanish, and trainers exchange parameters in /dev/shm.
+      options: --privileged --init --shm-size 4g
     steps:
       - uses: actions/checkout@v4
-      - run: apt-get update && apt-get install --yes --no-install-recommends iproute2 python3-pip python3-venv
+      - run: apt-get update && apt-get install --yes --no-install-recommends iproute2 python3-pip python3-venv systemd
       - run: git config --global --add safe.directory "$PWD"
-      - run: .ci/run
+      # The slow tests install llama.cpp, Ollama and TensorBoard from conda-forge.
+      - if: matrix.suite == 'all'
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: .ci/run ${{ matrix.suite }}
 
   other:
+    if: github.event_name != 'schedule'
     strategy:
       fail-fast: false
       matrix:
