@@ -51,6 +51,15 @@ export function noteProtected(ledger: string, data: readonly string[], guarantee
  * there are several. Throws `BudgetError` `disk`.
  */
 export function protectedPathIn(ledger: string, data: readonly string[]): ProtectedPath | undefined {
+  return findByBytes(ledger, data, () => true);
+}
+
+/** The same, where `countsPhrases` decides whether common phrases show that a file is a copy of a path. */
+export function findByBytes(
+  ledger: string,
+  data: readonly string[],
+  countsPhrases: (path: string, file: string) => boolean,
+): ProtectedPath | undefined {
   const lines = linesIn(ledger).read().toReversed();
   if (lines.length === 0) return undefined;
   const overlaps = overlapWith(data);
@@ -62,10 +71,20 @@ export function protectedPathIn(ledger: string, data: readonly string[]): Protec
   const phrases = phrasesIn(data);
   for (const { path, privacy, phrases: sample = [] } of lines) {
     const edited = fileSharing(sample, phrases);
-    if (edited) return { path, privacy, copy: edited };
+    if (edited && countsPhrases(path, edited)) return { path, privacy, copy: edited };
   }
   return undefined;
 }
+
+/** Each path once, with its last guarantee. */
+export const protectedPaths = (ledger: string): readonly ProtectedPath[] =>
+  [
+    ...new Map(
+      linesIn(ledger)
+        .read()
+        .map(({ path, privacy }) => [path, { path, privacy }]),
+    ).values(),
+  ].reverse();
 
 /** Paths that 0.5.0 protected: it did not record which collection came from them. */
 export const unlinkedPaths = (ledger: string): readonly string[] =>

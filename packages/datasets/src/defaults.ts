@@ -199,6 +199,44 @@ export const sentenceBytesMax = 256;
 /** Share of the segments, or rows, that is held out of training. */
 export const heldOutShare = 0.1;
 
+/** What a sketch reads of some data, which bounds its time and size, and what it hashes. */
+export const sketchSizes = {
+  filesMax: 2_000,
+  /** Large files share the following maxima, but no more than so many do. */
+  sharesMax: 16,
+  textBytesMax: 2_000_000,
+  cellsMax: 200_000,
+  pixelValuesMax: 400_000_000,
+  arrayValuesMax: 8_000_000,
+  arrayRowsMax: 50_000,
+  /** A larger JSON file is read as text only, since its table would be parsed as a whole. */
+  jsonBytesMax: 8_000_000,
+  /** A narrower array is compared as a table. */
+  arrayColumnsMax: 64,
+  /** Fewer different values in a column or an image may be equal by chance; so may shorter documents and lines. */
+  valuesMin: 16,
+  documentBytesMin: 1_024,
+  lineWordsMin: 3,
+  phraseWords: 8,
+  /** With a hash of every phrase, a reader of the ledger could guess the text word by word. */
+  phrasesPerHash: 4,
+  /** So many rows in sequence, of which so many differ, identify even a table of yes and no. */
+  sequenceRows: 24,
+  sequenceVarietyMin: 4,
+} as const;
+
+/** How much two sketches must share. */
+export const sketchMatch = {
+  hashesMin: 8,
+  /** A file with so many hashes is also compared alone, so that other files do not hide it. */
+  fileHashesMin: 32,
+  /** Unrelated data may share a placeholder or a license. */
+  samplesMin: 3,
+  samplesShare: 0.01,
+  /** Standard deviations above the matches by chance. */
+  deviations: 3,
+} as const;
+
 /** A held-out segment of which more than this share, in bytes, stands in training line for line measures memory. */
 export const knownShareMax = 0.5;
 

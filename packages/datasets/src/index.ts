@@ -144,6 +144,8 @@ export {
   type TokenStream,
   unlearned,
 } from './sampling/token-stream.ts';
+export type { Sketch } from './sketch/sketch.ts';
+export { sketchData } from './sketch/sketch-data.ts';
 export { countUnits, type UnitCount } from './split/count-units.ts';
 export { risingOnce } from './split/rising-once.ts';
 export { risingOrder } from './split/rising-order.ts';

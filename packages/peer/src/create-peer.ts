@@ -61,6 +61,7 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
       { config, waives: init.config.privacy === null, newCohort, spent, onEvent: components.onEvent },
       store,
     );
+    await protectedData.check();
     const peer = new RunningPeer({
       runId,
       config,
@@ -80,7 +81,7 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
         if (tls) save({ tls });
         if (mdns === false) save({ mdns });
       },
-      checkData: () => protectedData.checkAgain(),
+      checkData: () => protectedData.check(),
       promise: () => save({ privacy: config.privacy }),
       withdraw: () => save({ privacy: saved.privacy, privacyUnits: saved.privacyUnits }),
       remember() {

@@ -69,7 +69,7 @@ interface RunningPeerInit {
   /** Called once the peer listens: a folder whose peer could not even do that is nobody's. */
   enter(): void;
   /** Called before the data are read again; throws if they must not be trained on. */
-  checkData(): void;
+  checkData(): Promise<void>;
   /** Called before anything is learned by a new promise: a peer that is killed then has not forgotten it. */
   promise(): void;
   /** Called once the settings have proved to work. */

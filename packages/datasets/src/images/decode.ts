@@ -80,6 +80,16 @@ export async function decodePicture(picture: string | GreyPicture, frame: Frame)
   return channels === 1 ? greyOf(values) : values;
 }
 
+/** All RGB values as they are stored. Throws as `decodePicture`. */
+export async function pixelsOf(picture: string | GreyPicture): Promise<Uint8Array> {
+  if (typeof picture !== 'string') return spread(picture, 3);
+  loading ??= loadSharp();
+  const opaque = open(await loading, picture)
+    .toColourspace('srgb')
+    .flatten({ background: 'white' });
+  return await opaque.raw({ depth: 'uchar' }).toBuffer();
+}
+
 /** Reads as much of a file as says what it is. Throws `ImagesError` `no-decoder`, and what the decoder says of it. */
 export async function checkPicture(path: string): Promise<void> {
   loading ??= loadSharp();

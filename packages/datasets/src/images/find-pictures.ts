@@ -4,7 +4,7 @@ import { folderDepthMax, picturesMax } from '../defaults.ts';
 import { ImagesError } from '../errors.ts';
 
 /** BMP and most HEIC files cannot be decoded; who has them learns it when they are read. */
-const pictureName = /\.(jpe?g|jpe|jfif|png|webp|gif|tiff?|avif|hei[cf]|bmp)$/i;
+export const pictureName: RegExp = /\.(jpe?g|jpe|jfif|png|webp|gif|tiff?|avif|hei[cf]|bmp)$/i;
 const hidden = /^(\.|__MACOSX$)/;
 
 export const isFolder = (path: string): boolean =>

@@ -157,10 +157,10 @@ async function readFile(path: string | Buffer, wanted: WantedColumns, takerOf: T
     const lacking: TableHeader[] = [];
     for (const sheet of await sheetsOf(await unpack(source, file.size), wanted)) {
       const header = await readSheet(sheet, name, wanted, takerOf);
-      if (!header) return;
-      lacking.push(header);
+      if (header) lacking.push(header);
+      else if (!wanted.everySheet) return;
     }
-    throw missingColumns(name, lacking, wanted);
+    if (!wanted.everySheet) throw missingColumns(name, lacking, wanted);
   } catch (error) {
     if (error instanceof EngineError) throw error;
     throw badTable(name, error instanceof WithoutUnit ? error.message : `${reasonOf(error)}.`, error);
@@ -170,7 +170,7 @@ async function readFile(path: string | Buffer, wanted: WantedColumns, takerOf: T
 }
 
 /** Spreadsheets that cannot be read are among them, so that they are refused and not overlooked. */
-const tableName = /\.(csv|tsv|tab|parquet|pq|xls[xmb]?|ods)(\.(gz|zst))?$/i;
+export const tableName: RegExp = /\.(csv|tsv|tab|parquet|pq|xls[xmb]?|ods)(\.(gz|zst))?$/i;
 
 /** The files that `paths` name, and those with a table's extension in their folders. */
 export function tableFilesIn(paths: readonly string[]): readonly (string | Buffer)[] {

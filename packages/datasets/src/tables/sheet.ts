@@ -22,6 +22,8 @@ export interface WantedColumns {
   readonly names: readonly string[];
   /** Whether the other columns are needed, too. */
   readonly needsAll?: boolean;
+  /** Whether a workbook is read beyond the first sheet that has the columns. */
+  readonly everySheet?: boolean;
   /** The column of the privacy unit. With it, no row changes how another one is read. */
   readonly unit?: string | undefined;
 }

@@ -66,10 +66,13 @@ function withCounts(targets: Column, names: readonly string[]): Column {
   return { ...targets, classes };
 }
 
+export const markOfKeys = (keys: readonly string[]): bigint =>
+  hash('sha256', keys.toSorted().join('\n'), 'buffer').readBigUInt64LE();
+
 /** Of all cells but a row number, so that a record keeps its privacy budget in another format or under another schema. */
 function markOfRow(cells: Cells, isIndex: readonly boolean[]): bigint {
   const keys = cells.filter((cell, index) => !isIndex[index] && !isMissing(cell)).map(categoryKeyOf);
-  return hash('sha256', keys.sort().join('\n'), 'buffer').readBigUInt64LE();
+  return markOfKeys(keys);
 }
 
 /** Reads all rows. Throws `EngineError` `bad-data-path`, `bad-samples`, `bad-privacy`. */

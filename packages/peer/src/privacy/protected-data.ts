@@ -3,6 +3,7 @@
  * data are not trained on without noise, and that a restored peer does not spend its budget again.
  */
 import { join, resolve } from 'node:path';
+import { dataSettingsOf } from '@murmuration/base';
 import {
   clearRestored,
   collectionIds,
@@ -13,7 +14,6 @@ import {
   isMarkedRestored,
   markRestored,
   noteProtected,
-  protectedPathIn,
   registerPeer,
   unregisterPeer,
 } from '@murmuration/budget';
@@ -24,6 +24,7 @@ import type { PeerEvent } from '../events/peer-event.ts';
 import { getJson, putJson } from '../json-settings.ts';
 import { type PeerConfig, savedConfig, trainsWith } from '../peer-config.ts';
 import { privacyLedger } from './ledger-folder.ts';
+import { findProtected, noteContents } from './protected-copies.ts';
 
 const setting = 'privacy';
 /** As large as a promise can be. */
@@ -80,12 +81,12 @@ export class ProtectedData {
   readonly #store: Store;
   readonly #own: string;
 
-  /** Throws `PeerError` `data-protected`, `spending-unknown`, `bad-settings`, `BudgetError` `disk`. */
+  /** Throws `PeerError` `spending-unknown`, `bad-settings`, `BudgetError` `disk`. */
   constructor(init: ProtectedDataInit, store: Store) {
     this.#init = init;
     this.#store = store;
     this.#own = ownFolder(store.directory);
-    const { config, waives, newCohort, spent } = init;
+    const { config, newCohort, spent } = init;
     const guarantee = trainsWith(config) ? config.privacy : null;
     if (!guarantee && (newCohort || spent !== undefined))
       throw new PeerError(
@@ -99,17 +100,18 @@ export class ProtectedData {
       });
     if (store.isRestored && isInUse(this.#own)) markRestored(this.#own);
     if (guarantee) this.#protect(guarantee);
-    else if (trainsWith(config) && !waives) this.#expectUnprotected();
-    if (process.env.MURMUR_PRIVACY_LEDGER && !guarantee && rememberedIn(store).registration === undefined)
-      this.#change({ ledger: privacyLedger() });
   }
 
-  /** For files that have changed since the start. Throws `PeerError` `data-protected`, `BudgetError` `disk`. */
-  checkAgain(): void {
+  /** At the start, and whenever files have changed. Throws `PeerError` `data-protected`, `BudgetError` `disk`. */
+  async check(): Promise<void> {
     const { config, waives } = this.#init;
-    if (!trainsWith(config)) return;
-    if (config.privacy) this.#noteProtected(config.privacy);
-    else if (!waives) this.#expectUnprotected();
+    if (trainsWith(config) && config.privacy) {
+      this.#noteProtected(config.privacy);
+      return await noteContents(ledgerOf(this.#store), config.data, dataSettingsOf(config));
+    }
+    if (trainsWith(config) && !waives) await this.#expectUnprotected();
+    if (process.env.MURMUR_PRIVACY_LEDGER && rememberedIn(this.#store).registration === undefined)
+      this.#change({ ledger: privacyLedger() });
   }
 
   #noteProtected(guarantee: Guarantee): void {
@@ -128,19 +130,18 @@ export class ProtectedData {
     putJson(this.#store, setting, { ...rememberedIn(this.#store), ...change });
   }
 
-  #expectUnprotected(): void {
+  async #expectUnprotected(): Promise<void> {
     const { waived = [], ledger } = rememberedIn(this.#store);
     const data = this.#init.config.data.filter((path) => !waived.includes(resolve(path)));
-    for (const folder of new Set([privacyLedger(), ledger ?? this.#own, this.#own])) {
-      const found = protectedPathIn(folder, data);
-      if (!found) continue;
-      const copy = found.copy === undefined ? '' : ` (${found.copy} has the contents of one of its files)`;
-      throw new PeerError(
-        `${found.path} is protected by differential privacy${copy}, and this peer would train on it without ` +
-          `noise. Add --privacy ${found.privacy}, or --privacy none to train without protection.`,
-        { code: 'data-protected', path: found.path },
-      );
-    }
+    const ledgers = new Set([privacyLedger(), ledger ?? this.#own, this.#own]);
+    const found = await findProtected(ledgers, data, dataSettingsOf(this.#init.config));
+    if (!found) return;
+    const copy = found.copy === undefined ? '' : ` (${found.copy} has the contents of one of its files)`;
+    throw new PeerError(
+      `${found.path} is protected by differential privacy${copy}, and this peer would train on it without ` +
+        `noise. Add --privacy ${found.privacy}, or --privacy none to train without protection.`,
+      { code: 'data-protected', path: found.path },
+    );
   }
 
   #protect(guarantee: Guarantee): void {

@@ -1,6 +1,8 @@
-import { protectedPathIn } from '@murmuration/budget';
+import type { DataSettings } from '@murmuration/base';
+import { type ProtectedPath, protectedPathIn } from '@murmuration/budget';
 import { readPolicy } from '../policy/policy.ts';
 import { privacyLedger } from './ledger-folder.ts';
+import { findProtected } from './protected-copies.ts';
 
 /** Why a new peer in `directory` may disclose nothing of its own data without noise, if its policy is the reason. */
 export function whyPolicyProtects(directory: string): string | undefined {
@@ -10,8 +12,18 @@ export function whyPolicyProtects(directory: string): string | undefined {
   return ways && !ways.includes('train') ? `${policy?.path} does not allow training` : undefined;
 }
 
+const inWords = (found: ProtectedPath | undefined): string | undefined =>
+  found && `${found.copy ?? found.path} is protected by differential privacy`;
+
 /** The same for files that some peer on this machine has trained on with differential privacy. */
 export function whyBudgetProtects(paths: readonly string[]): string | undefined {
-  const found = protectedPathIn(privacyLedger(), paths);
-  return found && `${found.copy ?? found.path} is protected by differential privacy`;
+  return inWords(protectedPathIn(privacyLedger(), paths));
+}
+
+/** As `whyBudgetProtects`, and also for such data in another format or layout. */
+export async function whyDataAreProtected(
+  paths: readonly string[],
+  settings?: DataSettings,
+): Promise<string | undefined> {
+  return inWords(await findProtected([privacyLedger()], paths, settings));
 }

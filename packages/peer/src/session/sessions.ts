@@ -36,7 +36,7 @@ export interface SessionsInit {
   /** Whether the owner names evaluation sets at this start. */
   readonly hasNewSets: boolean;
   /** Called before the data are read again; throws if they must not be trained on. */
-  checkData(): void;
+  checkData(): Promise<void>;
 }
 
 export interface SessionsComponents {

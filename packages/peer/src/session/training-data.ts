@@ -12,7 +12,7 @@ export interface TrainingDataInit {
   readonly paths: readonly string[];
   readonly run: Pick<RunConfig, 'data'>;
   /** Repeats what a start checks of the data, and throws if they must not be trained on. */
-  check(): void;
+  check(): Promise<void>;
 }
 
 export interface TrainingDataComponents {
@@ -80,7 +80,7 @@ export class TrainingData {
     if (this.#state === 'first') await this.#watch.accept();
     await eraseRemoved(join(directory, 'engine', 'texts'));
     await eraseInBaseline(join(directory, 'alone'));
-    if (this.#state !== 'first' && this.isUsable) this.#init.check();
+    if (this.#state !== 'first' && this.isUsable) await this.#init.check();
   }
 
   /** Text files that cannot be read are skipped, and the others are trained on. */

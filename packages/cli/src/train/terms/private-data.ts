@@ -1,6 +1,7 @@
 /** All peers see a run's settings without noise, so none may be derived from private data. */
-import { whyBudgetProtects, whyPolicyProtects } from '@murmuration/peer';
+import { whyDataAreProtected, whyPolicyProtects } from '@murmuration/peer';
 import { settledDataPaths } from '../../commands/data-paths.ts';
+import { dataSettingsIn } from '../../commands/options.ts';
 import type { TrainOptions } from './train-options.ts';
 
 /** Whether an example table is among the data, under whatever name: a file is listed once. */
@@ -17,7 +18,7 @@ export async function whyPrivate(options: TrainOptions, example?: string): Promi
     return 'the run trains on it with differential privacy';
   const byPolicy = isOwn ? whyPolicyProtects(options.store) : undefined;
   if (byPolicy !== undefined || options.privacy === false) return byPolicy;
-  return whyBudgetProtects(example === undefined ? data : [example]);
+  return await whyDataAreProtected(example === undefined ? data : [example], dataSettingsIn(options));
 }
 
 /** The path of `--schema`, if that is an example table and no declared schema. */

@@ -1,0 +1,49 @@
+/** Recognizes protected data by their path, their bytes, or their decoded contents in any format. */
+import type { DataSettings } from '@murmuration/base';
+import { ProtectedContents, type ProtectedPath } from '@murmuration/budget';
+import { type Sketch, sketchData } from '@murmuration/datasets';
+
+async function originalOf(sketch: Sketch, contents: ProtectedContents): Promise<ProtectedPath | undefined> {
+  const [found] = contents.originals((known) => sketch.fileSharing(known));
+  if (found) return found;
+  for (const original of contents.unsketched) {
+    const copy = sketch.fileSharing((await sketchData([original.path])).stored);
+    if (copy !== undefined) return { ...original, copy };
+  }
+  return undefined;
+}
+
+/** Reads no data unless a ledger protects some. Throws `BudgetError` `disk`. */
+export async function findProtected(
+  ledgers: Iterable<string>,
+  data: readonly string[],
+  settings?: DataSettings,
+): Promise<ProtectedPath | undefined> {
+  let sketch: Sketch | undefined;
+  for (const ledger of ledgers) {
+    const contents = new ProtectedContents(ledger);
+    if (contents.paths.length === 0 || data.length === 0) continue;
+    const same = contents.findByBytes(data);
+    if (same) return same;
+    sketch ??= await sketchData(data, settings);
+    const original = await originalOf(sketch, contents);
+    if (original) return original;
+  }
+  return undefined;
+}
+
+/** Records the contents of protected data. A copy of others draws on their budget. Throws `BudgetError` `disk`. */
+export async function noteContents(
+  ledger: string,
+  data: readonly string[],
+  settings?: DataSettings,
+): Promise<void> {
+  const sketch = await sketchData(data, settings);
+  const contents = new ProtectedContents(ledger);
+  contents.keep(data, sketch.stored);
+  // A budget compares marks by itself.
+  const originals = contents.originals((known) =>
+    known instanceof BigUint64Array ? undefined : sketch.fileSharing(known),
+  );
+  for (const { path } of originals) contents.shareBudget(path, data);
+}
