@@ -46,7 +46,7 @@ export function openOutputLog(path: string): OutputLog {
     size += Buffer.byteLength(text);
   }
 
-  return {
+  const log: OutputLog = {
     path,
     take(text) {
       tail = (tail + text).slice(-tailBytes);
@@ -69,4 +69,7 @@ export function openOutputLog(path: string): OutputLog {
       return [`one of its processes was killed by ${signal}`, meaningOf(signal)].filter(Boolean).join(': ');
     },
   };
+  // Errors name this file, even if the program prints nothing.
+  log.take('');
+  return log;
 }
