@@ -13,6 +13,7 @@ import { block, createSetting, genesis, peer } from '../../../test/run-setting.t
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { isThorough } from '../../../test/thorough.ts';
 import { until } from '../../../test/until.ts';
+import { readCheckpoint } from '../src/disk/checkpoint.ts';
 import type { Engine } from '../src/engine.ts';
 import { executionOf, isAlive, startEngine, startEngineHere } from './setting.ts';
 
@@ -171,16 +172,21 @@ test('Engine killed at any moment reopens in a state of its ledger and catches u
   const [lives, blocks] = isThorough ? [8, 8] : [3, 2];
   for (let life = 0; life < lives || ledger.blocks.length <= blocks; life++) {
     const engine = await startEngine(t, setting, { directory });
-    const { head, tensors, sent } = await engine.open(genesis);
+    const { head, tensors, sent, step } = await engine.open(genesis);
+    const checkpoint = readCheckpoint(directory, setting.runId);
+    checkpoint?.close();
+    // R366: a delta that is newer than the checkpoint makes the engine disown all its deltas.
+    const isOutdated = step > (checkpoint?.state.counters.step ?? 0);
     const [waiting] = sent;
     const expected =
       head.height === 0 ? setting.run.initial.tensors : ledger.blocks[head.height - 1]?.tensors;
     assert.equal(tensors, expected, `life ${life}, height ${head.height}`);
-    assert.ok(head.height >= ledger.blocks.length - 1);
-    assert.ok(sent.length <= 1);
+    assert.ok(step >= 2 * ledger.blocks.length, 'every delta that left is remembered');
+    assert.ok(isOutdated || head.height >= ledger.blocks.length - 1);
+    assert.ok(sent.length <= (isOutdated ? 0 : 1));
     if (waiting) assert.equal(nameBlob(waiting.bytes).cid, waiting.blob);
     for (const { name, execution, blobs } of ledger.blocks.slice(head.height)) {
-      assert.equal(execution.inputs[0]?.blob, waiting?.blob);
+      if (!isOutdated) assert.equal(execution.inputs[0]?.blob, waiting?.blob);
       await engine.apply(name, execution, blobs, [...blobs.keys()]);
     }
     if (waiting && ledger.blocks.every(({ blobs }) => !blobs.has(waiting.blob)))
