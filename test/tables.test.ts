@@ -17,10 +17,11 @@ import { temporaryFolder } from './temporary-folder.ts';
 /** Named like values inside the graph. */
 const columns: SettingsOf<'table'>['columns'] = [
   { name: 'features', type: 'number', center: 60, scale: 20 },
-  { name: 'logits', type: 'category', categories: ['Nord', 'Süd', '3'] },
+  { name: 'logits', type: 'category', categories: ['Nord', 'Süd', '3', '38.9', '0410.70', 'TRUE', '0'] },
 ];
-const ages = [70.5, Number.NaN, 900, -900, 60];
-const wards = ['Süd', 'nord', '', 'SÜD', '3.0'];
+const wards = ['Süd', 'nord', '', 'SÜD', '3.0', '3.00', '038.90', '38,9', '410.7', '1', 'False', 'Su\u0308d'];
+const ages = wards.map((_, row) => [70.5, Number.NaN, 900, -900][row] ?? 60);
+const width = 9;
 
 function saved(t: TestContext, content: string, name = 'site.csv'): string {
   const path = join(temporaryFolder(t), name);
@@ -41,14 +42,14 @@ async function bothWays(
   const schema = { kind: 'table', columns, label } as const;
   const path = saved(
     t,
-    `features,logits,value\n${ages.map((age, row) => `${age},${wards[row]},1\n`).join('')}`,
+    `features,logits,value\n${ages.map((age, row) => `${age},"${wards[row]}",1\n`).join('')}`,
   );
   const column = (await encodeTable([path], schema)).columns.find(({ input }) => input === 'features');
-  const { data } = createInput('float32', [ages.length, 5]);
-  for (const row of ages.keys()) await column?.read(row, data, 5 * row);
+  const { data } = createInput('float32', [ages.length, width]);
+  for (const row of ages.keys()) await column?.read(row, data, width * row);
   const model = tableMlp(schema, createRandom('table'));
   const [own] = Object.values(
-    await run(model, { features: new Tensor(data as Float32Array, [ages.length, 5]) }),
+    await run(model, { features: new Tensor(data as Float32Array, [ages.length, width]) }),
   );
   const raw = { features: new Tensor('float32', ages), logits: new Tensor('string', wards) };
   return {

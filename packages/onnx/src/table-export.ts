@@ -17,15 +17,36 @@ const asFloat = (graph: GraphBuilder, value: string): string =>
 const asColumn = (graph: GraphBuilder, value: string): string =>
   graph.node('Unsqueeze', [value, graph.int64s([1])]);
 
+const paddings = ['', '0', '00', '000', '0000'] as const;
+const booleans: readonly string[] = ['false', 'true'];
+
+/** What training reads as the same number: `38.9`, `038.90` and `38,9`, or `1` and `true`. */
+function numeralsOf(name: string): readonly string[] {
+  const truth = booleans.indexOf(name.toLowerCase());
+  const [, sign, whole, fraction = ''] =
+    /^\+?(-?)0*(\d+)(?:[.,](\d*?)0*)?$/.exec(truth < 0 ? name : `${truth}`) ?? [];
+  if (whole === undefined) return [];
+  const ends = paddings.flatMap((zeros) => [`.${fraction}${zeros}`, `,${fraction}${zeros}`]);
+  return [
+    ...paddings.flatMap((zeros) =>
+      (fraction ? ends : ['', ...ends]).map((end) => `${sign}${zeros}${whole}${end}`),
+    ),
+    ...booleans.filter((_, value) => value === Number(`${sign}${whole}.${fraction}`)),
+  ];
+}
+
+function casesOf(name: string): readonly string[] {
+  const lower = name.toLowerCase();
+  return [name, lower, name.toUpperCase(), lower.replace(/^./u, (first) => first.toUpperCase())];
+}
+
 /** LabelEncoder compares bytes, so the usual spellings of each category are listed. Its own spelling wins. */
 function spellingsOf(categories: readonly string[]): ReadonlyMap<string, number> {
-  const others = categories.flatMap((name, index) => {
-    const lower = name.toLowerCase();
-    const title = lower.replace(/^./u, (first) => first.toUpperCase());
-    return [lower, name.toUpperCase(), title, ...(/^-?\d+$/.test(name) ? [`${name}.0`] : [])].map(
-      (spelling) => [spelling, index] as const,
-    );
-  });
+  const others = categories.flatMap((name, index) =>
+    [name, name.normalize('NFD'), ...numeralsOf(name)]
+      .flatMap(casesOf)
+      .map((spelling) => [spelling, index] as const),
+  );
   return new Map([...others, ...categories.map((name, index) => [name, index] as const)]);
 }
 

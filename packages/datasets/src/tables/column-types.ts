@@ -47,14 +47,14 @@ export class ColumnProfile {
   }
 
   /**
-   * Numbers in their order, then names in theirs, so that the order of the rows does not show. Codes keep their leading
-   * zeros, since an export compares text.
+   * Numbers in their order, then names in theirs, so that the order of the rows does not show. Codes such as `038.90`
+   * keep their spelling, since an export compares and returns text.
    */
   get names(): string[] {
+    const isQuantity = (cell: Cell): boolean => typeof cell === 'number' || /^(?!0\d)[-+\d.,]+$/.test(cell);
+    const areQuantities = this.distinct.values().every(isQuantity);
     const names = Array.from(this.distinct, ([key, cell]) =>
-      typeof cell === 'number' || /^(?!0\d+$)[-+\d.,]+$/.test(cell)
-        ? key
-        : cell.normalize('NFC').replace(/\s+/g, ' '),
+      typeof cell === 'number' || areQuantities ? key : cell.normalize('NFC').replace(/\s+/g, ' '),
     );
     return names.sort(
       (one, other) => Number(one) - Number(other) || (foldName(one) < foldName(other) ? -1 : 1),
