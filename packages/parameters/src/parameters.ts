@@ -161,14 +161,17 @@ export function expire(head: Head, blob: Cid): void {
 
 /**
  * Gives up what was trained and not sent, with the residual: θ_local is θ − ΣΔ̂ again, and with `all` θ itself. Then the
- * next delta takes back what a block still takes of ours.
+ * next delta takes back what a block still takes of ours. The ranges `kept`, which rise, stay as they are.
  */
-export function giveUpTrained(head: TrainingHead, all: boolean): void {
+export function giveUpTrained(head: TrainingHead, all: boolean, kept: readonly CoordinateRange[] = []): void {
   const { parameters, local, residual } = head;
   head.borrower?.recall();
   if (all) head.sent = head.sent.map(({ delta }) => ({ delta, decoded: [] }));
   const shift = all ? head.shift : undefined;
-  runPass(head.runner, 'giveUp', { parameters, residual, local, shift }, (shard) => sentIn(head, shard));
+  runPass(head.runner, 'giveUp', { parameters, residual, local, shift }, (shard) => ({
+    sent: sentIn(head, shard),
+    ranges: outside(kept, shard),
+  }));
 }
 
 /** The step of a block without contributions. */

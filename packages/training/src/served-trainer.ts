@@ -23,7 +23,7 @@ import type { Learner, SharedVectors } from './steps/learner.ts';
 import { lossDivisorOf } from './steps/loss-divisor.ts';
 import { partedRun, partedSource, type StepParts } from './steps/step-parts.ts';
 import { createTraining, type Training } from './steps/training.ts';
-import type { TrainingContext, TrainingCounters } from './steps/training-context.ts';
+import { type TrainingContext, type TrainingCounters, unchargedStepsOf } from './steps/training-context.ts';
 import type { OpenedTrainer } from './trainer/open-trainer.ts';
 import { createOrderedTraining } from './trainer/ordered-training.ts';
 import type { TrainingInit } from './training-init.ts';
@@ -170,18 +170,24 @@ export class ServedTrainer {
 
   /**
    * Unsent work of other terms is given up, with all that remembers it: it would leave under a promise that it was not
-   * made for, or unpaid.
+   * made for, or unpaid. A local part stays if the privacy budget can account for all its steps.
    */
   #startUnder(terms = ''): void {
     const { head, counters } = this.#state;
-    if ((counters.terms ?? '') === terms && !counters.isProtected) return;
+    const { init, runModel, protection, tell } = this.#parts;
+    const earlier = counters.terms ?? '';
+    if (earlier === terms && !counters.isProtected && !counters.unchargedSteps) return;
+    const hasPart = init.run.delta.localFrom !== undefined && counters.step > 0;
+    const keepsPart = hasPart && protection?.adopt(earlier, unchargedStepsOf(counters));
+    if (hasPart && !keepsPart) tell({ kind: 'local-part-reset', count: counters.step });
     head.sent = [];
     head.newest = undefined;
-    this.#reset(true);
+    this.#reset(true, keepsPart ? runModel.kept : []);
     const fresh = {
       terms,
       isProtected: false,
       stepsSinceEncode: 0,
+      unchargedSteps: 0,
       lossSum: 0,
       stepLossSum: 0,
       moreTokens: 0,
@@ -190,9 +196,9 @@ export class ServedTrainer {
   }
 
   /** Back to the certified parameters, with a fresh optimizer. */
-  #reset(all: boolean): void {
+  #reset(all: boolean, kept: RunModel['kept'] = []): void {
     const { head, optimizer } = this.#state;
-    if (isTrainingHead(head)) giveUpTrained(head, all);
+    if (isTrainingHead(head)) giveUpTrained(head, all, kept);
     this.vectors?.discard();
     optimizer.step = 0;
     for (const state of Object.values(optimizer.states)) state.fill(0);

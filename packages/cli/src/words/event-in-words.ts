@@ -150,6 +150,8 @@ export function eventInWords(event: PeerEvent): string | undefined {
       return `skipped ${event.count === 1 ? '' : `${event.count} changed files, including `}${event.path}: ${event.reason}`;
     case 'units-miscounted':
       return `the DP-SGD sampling rate is set for ${event.planned} privacy units, but the training data has ${event.count}. The privacy guarantee holds, but training suffers: pass a round number that may be public as --privacy-units`;
+    case 'local-part-reset':
+      return `this peer's local part starts anew after ${event.count} steps: the checkpoint has none that was trained under the present privacy settings. To get it back, restore a backup and start with the earlier settings`;
     case 'steps-skipped':
       return `${event.count === 1 ? 'a training step was' : `${event.count} training steps were`} skipped: loss or gradient was NaN or infinite`;
     case 'loss-risen':

@@ -49,6 +49,7 @@ export function levelOf(event: PeerEvent): Level {
     case 'files-skipped':
     case 'data-unusable':
     case 'units-miscounted':
+    case 'local-part-reset':
     case 'steps-skipped':
     case 'trainer-stopped':
     case 'loss-risen':

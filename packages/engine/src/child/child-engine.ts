@@ -24,7 +24,7 @@ import type { CheckpointReport, ChildInit, EngineCall, EngineCalls } from '../pr
 import { fillFirstParameters } from '../shards/first-parameters.ts';
 import type { VectorPlace } from '../shards/place-vectors.ts';
 import { CheckpointSaver } from './checkpoint-saver.ts';
-import { type Bookmarks, describeEngine, hasOptimizerState, restoreEngine } from './engine-checkpoint.ts';
+import { type Bookmarks, describeEngine, hasTrainingState, restoreEngine } from './engine-checkpoint.ts';
 import { continueAfter, isAfter, type LastDelta } from './last-delta.ts';
 
 type Work = EngineCall | 'saveIfDue';
@@ -93,7 +93,7 @@ function restore(parts: Parts, genesis: Cid): TrainingState & Bookmarks & { read
     const common = createObserverHead(allocate(), genesis, errorFeedbackOf(init.run), runner);
     if (!loaded) fillFirstParameters(common, init, runModel);
     const { optimizer, moments, local, borrower } = parts.memoryFor(
-      loaded !== undefined && hasOptimizerState(loaded),
+      loaded !== undefined && hasTrainingState(loaded, runModel),
     );
     const head = local ? withTraining({ ...common, borrower }, local, allocate) : common;
     const state = { head, optimizer, moments, counters: freshCounters() };
@@ -111,8 +111,9 @@ function open(parts: Parts, genesis: Cid): Opened {
   found?.close();
   const last = found?.state as LastDelta | undefined;
   const isOutdated = last !== undefined && isAfter(last, state.counters);
-  if (isOutdated) continueAfter(last, state);
+  if (isOutdated) continueAfter(last, state, parts.runModel);
   const disowned = isOutdated ? last.blobs : state.disowned;
+  const stepsLeft = parts.protection?.budget.stepsLeft;
   const trainer = new ServedTrainer(parts, state, (isOutdated ? last : state).samplerPosition);
   const saver = new CheckpointSaver(
     { dailyWrites: init.dailyWrites, isBesideTrainer: parts.trainer !== undefined && !init.privacy },
@@ -123,7 +124,10 @@ function open(parts: Parts, genesis: Cid): Opened {
       now: () => performance.now(),
     },
   );
-  if (!state.isSaved) saver.noteChange();
+  // A charge for the local part is saved at once, or the next start would repeat it.
+  const wasCharged = parts.protection?.budget.stepsLeft !== stepsLeft;
+  if (!state.isSaved || wasCharged) saver.noteChange();
+  if (wasCharged) saver.save();
   return { ...state, trainer, saver, disowned, blobs: last?.blobs ?? [] };
 }
 

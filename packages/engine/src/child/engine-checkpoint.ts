@@ -11,7 +11,12 @@ import {
   describeHead,
   restoreHead,
 } from '@murmuration/parameters';
-import type { TrainingCounters, TrainingState } from '@murmuration/training';
+import {
+  type RunModel,
+  type TrainingCounters,
+  type TrainingState,
+  unchargedStepsOf,
+} from '@murmuration/training';
 import { type LoadedCheckpoint, readCheckpoint } from '../disk/checkpoint.ts';
 
 /** What the checkpoint holds beside the arrays. */
@@ -91,10 +96,10 @@ export function restoreEngine({ state, arrays }: LoadedCheckpoint, parts: Traini
   return { samplerPosition: saved.samplerPosition, disowned: saved.disowned ?? [] };
 }
 
-/** Whether an optimizer has taken a gradient in; a fresh one need not be kept. */
-export function hasOptimizerState({ state }: LoadedCheckpoint): boolean {
-  const { step, collected } = (state as SavedState).optimizer;
-  return step > 0 || collected > 0;
+/** Whether an engine without data must keep more than θ: a used optimizer, or trained values that no delta carries. */
+export function hasTrainingState({ state }: LoadedCheckpoint, { kept }: RunModel): boolean {
+  const { optimizer, counters } = state as SavedState;
+  return optimizer.step > 0 || optimizer.collected > 0 || (kept.length > 0 && counters.step > 0);
 }
 
 /** The head alone, for whoever only reads: the vectors of the optimizer stay where they are. */
@@ -109,7 +114,7 @@ export function restoreHeadAlone({ state, arrays }: LoadedCheckpoint, head: Head
 export function checkpointSteps(directory: string, runId: Cid): number | undefined {
   const found = readCheckpoint(directory, runId);
   found?.close();
-  return (found?.state as SavedState | undefined)?.counters.stepsSinceEncode;
+  return found && unchargedStepsOf((found.state as SavedState).counters);
 }
 
 /** The block that the newest checkpoint in an engine's folder stands at; `undefined` where there is none. */

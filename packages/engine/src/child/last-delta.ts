@@ -4,10 +4,16 @@
  * They show whether deltas have left since the checkpoint. If so, its θ_local and residual hold work that those deltas
  * have sent, and lack the deltas themselves. So the engine drops both, and takes its earlier deltas for those of another
  * peer: blocks move θ_local along with θ. Nothing counts twice, and the step count and the position in the data continue.
+ * What deltas do not carry, a local part or running statistics, stays as the checkpoint has it.
  */
 import type { Cid } from '@murmuration/base';
 import { giveUpTrained, isTrainingHead } from '@murmuration/parameters';
-import type { TrainingCounters, TrainingState } from '@murmuration/training';
+import {
+  type RunModel,
+  type TrainingCounters,
+  type TrainingState,
+  unchargedStepsOf,
+} from '@murmuration/training';
 
 export interface LastDelta {
   /** Right after the delta. */
@@ -22,11 +28,15 @@ export const isAfter = ({ counters }: LastDelta, { step, stepsSinceEncode }: Tra
   counters.step > step - stepsSinceEncode;
 
 /** Makes the state of an older checkpoint one from which training can continue after the delta. */
-export function continueAfter(last: LastDelta, { head, optimizer, counters }: TrainingState): void {
+export function continueAfter(
+  last: LastDelta,
+  { head, optimizer, counters }: TrainingState,
+  { kept }: RunModel,
+): void {
   head.sent = [];
   head.newest = undefined;
   head.applied = head.applied.map((block) => ({ ...block, own: [], mean: undefined }));
-  if (isTrainingHead(head)) giveUpTrained(head, false);
+  if (isTrainingHead(head)) giveUpTrained(head, false, kept);
   optimizer.collected = 0;
   // The moments may stem from private steps that were never paid for.
   if (counters.terms) {
@@ -34,6 +44,9 @@ export function continueAfter(last: LastDelta, { head, optimizer, counters }: Tr
     for (const state of Object.values(optimizer.states)) state.fill(0);
   }
   // The optimizer is the checkpoint's, and so are the privacy terms under which it was trained.
-  const { terms: _, isProtected: __, ...progress } = last.counters;
+  const { terms, isProtected: _, unchargedSteps: __, ...progress } = last.counters;
+  // The next delta was charged for the checkpoint's unsent steps, unless they had been discarded by then.
+  if (counters.terms && (terms !== counters.terms || progress.resets !== counters.resets))
+    counters.unchargedSteps = unchargedStepsOf(counters);
   Object.assign(counters, progress, { stepLossSum: 0 });
 }

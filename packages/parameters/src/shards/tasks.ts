@@ -170,9 +170,12 @@ export const tasks = {
 
   giveUp: task(
     ['residual', 'local', 'shift'],
-    (vectors: Views<'parameters' | 'residual' | 'local', 'shift'>, sent: readonly Piece[]) => {
+    (
+      vectors: Views<'parameters' | 'residual' | 'local', 'shift'>,
+      { sent, ranges }: { readonly sent: readonly Piece[]; readonly ranges: readonly CoordinateRange[] },
+    ) => {
       const { parameters, residual, local, shift } = vectors;
-      local.set(parameters);
+      for (const { start, end } of ranges) local.set(parameters.subarray(start, end), start);
       residual.fill(0);
       shift?.fill(0);
       for (const decoded of decodeAll(sent, local)) add(local, decoded, -1);

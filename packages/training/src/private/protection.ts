@@ -45,6 +45,11 @@ export interface Protection {
   stepsAfter(waiting: number): number;
   /** Durable when it returns; gives ε of all so far. Throws `EngineError` `budget-spent`, `disk`. */
   pay(steps: number): number;
+  /**
+   * Takes over weights that were trained under earlier terms, and pays for their uncharged steps. False if this budget
+   * cannot account for them. Throws as `pay`.
+   */
+  adopt(terms: string, unchargedSteps: number): boolean;
 }
 
 /** The budget's errors by the engine's words. */
@@ -103,14 +108,23 @@ export function openProtection(init: {
         throw engineError(error);
       }
     };
+    const mechanism = ` ${rate} ${noise} `;
     return {
       budget,
       rate,
       units,
       lotSize,
-      terms: `${guaranteeInWords(guarantee)} ${rate} ${noise} ${data} ${init.dataRevision ?? ''}`,
+      terms: `${guaranteeInWords(guarantee)}${mechanism}${data} ${init.dataRevision ?? ''}`,
       randomness,
       pay,
+      adopt(terms, steps) {
+        // An unused budget is that of a new cohort, and covers nothing that was trained before.
+        if (terms === '' || budget.spent === 0) return false;
+        if (steps === 0) return true;
+        if (!terms.includes(mechanism) || steps > budget.stepsLeft) return false;
+        pay(steps);
+        return true;
+      },
       stepsAfter(waiting) {
         const left = budget.stepsLeft - waiting;
         // Paying for more than is left says how much was spent of what.

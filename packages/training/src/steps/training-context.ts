@@ -24,7 +24,13 @@ export interface TrainingCounters extends DeltaCounters {
   terms?: string;
   /** Checkpoints of version 0.5.0 have this in the place of `terms`. */
   isProtected?: boolean;
+  /** Private steps that a crash has discarded, except from a local part, and that no delta was charged for. */
+  unchargedSteps?: number;
 }
+
+/** The steps in a private local part that the privacy budget has not been charged for. */
+export const unchargedStepsOf = ({ stepsSinceEncode, unchargedSteps = 0 }: TrainingCounters): number =>
+  stepsSinceEncode + unchargedSteps;
 
 /** Counters at the beginning. */
 export const freshCounters = (): TrainingCounters => ({
