@@ -7,6 +7,7 @@ import type { LanguageModel } from './language-model.ts';
 import { penalized } from './penalties.ts';
 import { promptLogits } from './prompt-logits.ts';
 import { ReadingWindow } from './reading-window.ts';
+import { ReasonedText } from './reasoned-text.ts';
 import { TokenScorer } from './token-scorer.ts';
 import type { LogprobOptions, Prompt, WriteOptions, Writer, Written } from './writer.ts';
 import { WrittenText } from './written-text.ts';
@@ -53,6 +54,7 @@ function scoreFor(tokenizer: Tokenizer, logprobs: LogprobOptions, prompt: number
 interface Line {
   readonly prompt: Prompt;
   readonly written: WrittenText;
+  readonly reasoned: ReasonedText | undefined;
   readonly mayDraw: (token: number) => boolean;
   readonly random: { unit(): number };
   readonly tokens: number[];
@@ -83,7 +85,9 @@ function extend(line: Line, logits: Float32Array, options: WriteOptions, most: M
     if (line.written.isStopped) line.ending = 'stop';
     else if (line.tokens.length >= most.tokens || line.written.bytes >= most.bytes) line.ending = 'length';
   }
-  if (line.ending !== undefined) line.written.end();
+  if (line.ending === undefined) return;
+  line.written.end();
+  line.reasoned?.end(isEnd);
 }
 
 /** Lets a language model continue texts in the tokens of its tokenizer. */
@@ -107,7 +111,7 @@ export function createWriter(model: LanguageModel, tokenizer: Tokenizer): Writer
   }
 
   async function write(prompts: readonly Prompt[], options: WriteOptions): Promise<readonly Written[]> {
-    const { seed, stop = [], signal, onText, logprobs, slides = false } = options;
+    const { seed, stop = [], signal, onText, onReasoning, logprobs, slides = false } = options;
     const longest = Math.max(...prompts.map(({ tokens }) => tokens.length));
     const room = slides ? Number.POSITIVE_INFINITY : context - longest;
     if (room < (options.tokensMax === 0 ? 0 : 1) || (logprobs?.ofPrompt && longest > context))
@@ -122,9 +126,17 @@ export function createWriter(model: LanguageModel, tokenizer: Tokenizer): Writer
     };
     const lines = prompts.map((prompt, index): Line => {
       const ends = new Set(prompt.ends);
+      const tell = (piece: string): void => onText?.(piece, index);
+      const reasoned =
+        onReasoning &&
+        new ReasonedText(tokenizer.decode(prompt.tokens), {
+          onText: tell,
+          onReasoning: (piece) => onReasoning(piece, index),
+        });
       return {
         prompt,
-        written: new WrittenText(tokenizer, stop, (piece) => onText?.(piece, index)),
+        reasoned,
+        written: new WrittenText(tokenizer, stop, reasoned ? (piece) => reasoned.add(piece) : tell),
         mayDraw: (token) => tokenizer.isText(token) || ends.has(token),
         random: createRandom(`${seed}${index === 0 ? '' : `/${index}`}`),
         tokens: [],
@@ -141,8 +153,9 @@ export function createWriter(model: LanguageModel, tokenizer: Tokenizer): Writer
       for (const [index, line] of lines.entries())
         if (line.ending === undefined) extend(line, logits[index] as Float32Array, options, most);
     }
-    return lines.map(({ written, tokens, ending = 'length' }) => ({
-      text: written.text,
+    return lines.map(({ written, reasoned, tokens, ending = 'length' }) => ({
+      text: (reasoned ?? written).text,
+      ...(reasoned?.reasoning && { reasoning: reasoned.reasoning }),
       tokens: tokens.length,
       ending,
     }));

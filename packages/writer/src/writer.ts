@@ -54,11 +54,15 @@ export interface WriteOptions {
   readonly signal?: AbortSignal | undefined;
   /** Hears the text as it is written, in pieces of whole characters; together they are the result's `text`. */
   onText?(piece: string, prompt: number): void;
+  /** If given, a leading `<think>` block is no part of the text: this gets it in pieces, without its tags. */
+  readonly onReasoning?: ((piece: string, prompt: number) => void) | undefined;
 }
 
 /** What the model wrote for one prompt. */
 export interface Written {
   readonly text: string;
+  /** All that `onReasoning` got, if anything. */
+  readonly reasoning?: string;
   /** Tokens that were drawn, the one that ends it included. */
   readonly tokens: number;
   /** `end`: the model ended it; `stop`: by one of the texts; `length`: there was no room for more. */

@@ -17,7 +17,7 @@ export interface ChatInit {
   readonly temperature: number;
   /** Where answers go. */
   readonly output: LiveOutput;
-  /** Says something that is not the model's. */
+  /** Prints what is no answer: notices, and the model's reasoning. */
   note(line: string): void;
 }
 
@@ -55,12 +55,30 @@ export async function chat({ model, turns, system, temperature, output, note }: 
     signal: AbortSignal,
     onText: (piece: string) => void,
   ): Promise<Written | undefined> {
+    let unfinished = '';
+    function onReasoning(piece: string): void {
+      const lines = (unfinished + piece).split('\n');
+      unfinished = lines.pop() ?? '';
+      for (const line of lines) if (line.trim() !== '') note(`thinking: ${line}`);
+    }
     try {
-      const how = { ...talk.limits, temperature, seed: randomUUID(), signal, onText };
+      const how = {
+        ...talk.limits,
+        ...(talk.hasTurns && { onReasoning }),
+        temperature,
+        seed: randomUUID(),
+        signal,
+        onText(piece: string): void {
+          onReasoning('\n');
+          onText(piece);
+        },
+      };
       return (await now.writer.write([prompt], how))[0];
     } catch (error) {
       if (signal.aborted) return undefined;
       throw error;
+    } finally {
+      onReasoning('\n');
     }
   }
 

@@ -30,6 +30,7 @@ async function have(
   {
     tokenizer = conversing,
     answer = 'yes',
+    reasoning = '',
     context = 64,
     areTyped = false,
     system = undefined as string | undefined,
@@ -46,6 +47,7 @@ async function have(
       told.prompts.push(tokenizer.decode(tokens));
       told.options.push(options);
       round = 7;
+      for (const letter of reasoning) options.onReasoning?.(letter, 0);
       options.onText?.(answer, 0);
       options.signal?.throwIfAborted();
       return [{ text: answer, tokens: answer.length, ending: 'end' }];
@@ -75,6 +77,11 @@ async function have(
 }
 
 describe('a chat', () => {
+  test('prints reasoning beside the answers', async () => {
+    const { notes, text } = await have(['a'], { reasoning: 'Well.\n\nSo.' });
+    assert.deepEqual([notes, text], [['thinking: Well.', 'thinking: So.'], 'yes\n']);
+  });
+
   test('remembers what was said, and tells when the model has learned', async () => {
     const { prompts, notes, text } = await have(['a', '', 'b', '/new', 'constructor', '/exit', 'd'], {
       system: 'be kind',

@@ -26,6 +26,7 @@ export const chatForm: AnswerForm = {
     message: {
       role: 'assistant',
       content: whole.text,
+      ...(whole.reasoning && { reasoning_content: whole.reasoning }),
       refusal: null,
       ...(whole.calls.length > 0 && { content: whole.text || null, tool_calls: whole.calls }),
     },
@@ -36,6 +37,7 @@ export const chatForm: AnswerForm = {
   delta: (piece) => ({
     delta: {
       content: piece.text,
+      ...(piece.reasoning && { reasoning_content: piece.reasoning }),
       ...(piece.calls.length > 0 && { tool_calls: piece.calls.map((call, index) => ({ index, ...call })) }),
     },
     logprobs: chatLogprobs(piece),

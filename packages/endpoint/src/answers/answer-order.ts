@@ -44,6 +44,7 @@ export const answerOrder = (
       writer: now.writer,
       signal,
       onText: reply.addText,
+      onReasoning: order.separatesReasoning && reply.addReasoning,
       onToken(token, choice) {
         if (token.logprob !== undefined) logprobs += 1 + token.top.length;
         reply.addToken(token, choice);
@@ -56,6 +57,9 @@ export const answerOrder = (
       total_tokens: order.promptTokens + completion,
     };
     reply.end(written, usage);
-    const bytes = written.reduce((sum, { text }) => sum + Buffer.byteLength(text), 8 * logprobs);
+    const bytes = written.reduce(
+      (sum, { text, reasoning = '' }) => sum + Buffer.byteLength(reasoning + text),
+      8 * logprobs,
+    );
     return { model: head.model, bytes, ...usage };
   }, signal);

@@ -10,6 +10,7 @@ export interface PlacedToken extends ScoredToken {
 /** A choice, or a part of one. */
 export interface Piece {
   readonly text: string;
+  readonly reasoning?: string | undefined;
   /** Absent unless log probabilities were asked for. */
   readonly tokens: readonly PlacedToken[] | undefined;
   readonly calls: readonly Call[];

@@ -21,6 +21,7 @@ export interface Reply {
   begin(head: AnswerHead): void;
   /** A piece of text for one of the choices. */
   addText(text: string, choice: number): void;
+  addReasoning(text: string, choice: number): void;
   /** Only where log probabilities were asked for. */
   addToken(token: ScoredToken, choice: number): void;
   end(written: readonly Written[], usage: Usage): void;

@@ -26,6 +26,8 @@ export function createStreamedReply(stream: EventStream, form: AnswerForm, order
       choices[index]?.addText(text);
       sendText(index);
     },
+    addReasoning: (reasoning, index) =>
+      send([{ index, ...form.delta({ text: '', reasoning, tokens: undefined, calls: [] }) }]),
     addToken: (token, index) => choices[index]?.addToken(token),
     end(written, usage) {
       for (const [index, each] of written.entries()) {

@@ -13,12 +13,13 @@ export function createWholeReply(response: ServerResponse, form: AnswerForm, ord
       head = given;
     },
     addText: () => undefined,
+    addReasoning: () => undefined,
     addToken: (token, index) => choices[index]?.addToken(token),
     end(written, usage) {
       const finished = written.map((each, index) => {
         const choice = choices[index] as Choice;
         choice.addText(each.text);
-        const whole = choice.takeRest();
+        const whole = { ...choice.takeRest(), reasoning: each.reasoning };
         return { index, ...form.choice(whole, endingOf(each, whole)) };
       });
       sendJson(response, 200, { ...head, object: form.object, choices: finished, usage });

@@ -6,13 +6,14 @@ interface WriteInit {
   readonly writer: Writer;
   readonly signal: AbortSignal;
   onText(text: string, choice: number): void;
+  readonly onReasoning: ((text: string, choice: number) => void) | undefined;
   onToken(token: ScoredToken, choice: number): void;
 }
 
 /** Writes all choices of an order, a few at once. */
 export async function writeChoices(
   { prompts, seed, tokensMax, temperature, topP, frequencyPenalty, presencePenalty, logprobs, stop }: Order,
-  { writer, signal, onText, onToken }: WriteInit,
+  { writer, signal, onText, onReasoning, onToken }: WriteInit,
 ): Promise<readonly Written[]> {
   const written: Written[] = [];
   while (written.length < prompts.length) {
@@ -28,6 +29,7 @@ export async function writeChoices(
       seed: `${seed}/${first}`,
       signal,
       onText: (text, prompt) => onText(text, first + prompt),
+      onReasoning: onReasoning && ((text, prompt) => onReasoning(text, first + prompt)),
     });
     written.push(...together);
   }

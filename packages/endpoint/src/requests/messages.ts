@@ -30,6 +30,7 @@ export const message = z
       tool_calls: z.array(call, calls).nullish(),
       tool_call_id: label,
       name: label,
+      reasoning_content: label,
     },
     { error: 'expected an object with "role" and "content"' },
   )
@@ -55,9 +56,17 @@ function toolCallOf({ id, function: { name, arguments: given } }: z.infer<typeof
 }
 
 /** Templates know the developer by the older name. Throws `Refusal`. */
-export const turnOf = ({ role, content, tool_calls, tool_call_id, name }: z.infer<typeof message>): Turn => ({
+export const turnOf = ({
+  role,
+  content,
+  tool_calls,
+  tool_call_id,
+  name,
+  reasoning_content,
+}: z.infer<typeof message>): Turn => ({
   role: role === 'developer' ? 'system' : role,
   content: typeof content === 'string' ? content : (content ?? []).map(({ text }) => text).join('\n'),
+  ...(role === 'assistant' && reasoning_content && { reasoning: reasoning_content }),
   ...(role === 'assistant' && tool_calls?.[0] && { toolCalls: tool_calls.map(toolCallOf) }),
   ...(role === 'tool' && tool_call_id && { toolCallId: tool_call_id }),
   ...(role === 'tool' && name && { name }),
