@@ -26,3 +26,9 @@ export const keptWeightsBytesMax: number = 64 * MiB;
 
 /** Standard deviation of a new classification head's weights: BERT's `initializer_range`. */
 export const headDeviation = 0.02;
+
+/**
+ * A token is untrained if another row of the head is this near to its own, as a share of its norm. Measured for
+ * `<|im_end|>`: 0.014 in SmolLM2-135M, and 0.136 in its Instruct model.
+ */
+export const untrainedDistanceMax = 0.05;

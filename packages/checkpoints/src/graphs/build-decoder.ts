@@ -20,7 +20,11 @@ import { createWeights, type Weights } from './weights.ts';
 import { wholeTexts } from './whole-texts.ts';
 
 /** The names of the embedding and the head, as this file has them. */
-function bordersOf({ architecture, isTied }: Decoder, weights: Weights, { config }: Checkpoint) {
+export function bordersOf(
+  { architecture, isTied }: Decoder,
+  weights: Pick<Weights, 'has'>,
+  { config }: Checkpoint,
+): Readonly<Record<'root' | 'table' | 'head', string>> {
   const { roots, embedding, heads } = architecture.weights;
   const root = roots.find((each) => weights.has(`${each}${embedding}.weight`)) ?? roots[0] ?? '';
   const table = `${root}${embedding}.weight`;

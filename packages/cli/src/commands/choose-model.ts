@@ -10,6 +10,7 @@ import {
 } from '@murmuration/run';
 import { readTokenizer } from '@murmuration/training';
 import { CliError } from '../errors.ts';
+import { printError } from '../print-error.ts';
 import { withProgressBar } from '../terminal/progress-bar.ts';
 import { settledDataPaths } from './data-paths.ts';
 import { strayOption, type TrainingOptions, trainingRequest } from './training-options.ts';
@@ -32,6 +33,7 @@ export interface ModelOptions extends TrainingOptions {
   /** Bits of the matrices that do not train; by the file unless given. */
   readonly frozenBits?: FrozenBits;
   readonly classes?: readonly string[];
+  readonly thinking?: 'on' | 'off';
   /** Whether the command line says it, or it is a default. */
   isGiven(option: 'batch' | 'context' | 'accumulate'): boolean;
 }
@@ -92,6 +94,7 @@ export async function chooseModel(options: ModelOptions): Promise<ChosenModel> {
         file,
         samples: options.samples,
         tokenizer: options.tokenizer,
+        thinking: options.thinking && options.thinking === 'on',
         classes: options.classes,
         ...trainingRequest(options),
         frozenBits: options.frozenBits ?? (isOpen ? 'auto' : 32),
@@ -99,6 +102,10 @@ export async function chooseModel(options: ModelOptions): Promise<ChosenModel> {
         context: isGiven('context') ? context : undefined,
       }),
     ).catch(nameFlag);
+    if (chosen.replacesStop)
+      printError(
+        "Note: this base model was not trained on its chat template's end-of-turn token, so turns end with its EOS token. Its Instruct version needs less data to chat.",
+      );
     return { ...chosen, accumulate: step.accumulate };
   }
   const stray = strayOption(options) ?? (options.classes && 'classes');

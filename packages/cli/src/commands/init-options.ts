@@ -210,6 +210,12 @@ const withModel = (command: Command): Command =>
       )
       .addOption(
         new Option(
+          '--thinking <mode>',
+          'whether a reasoning model thinks before it answers (default: as in its chat template)',
+        ).choices(['on', 'off']),
+      )
+      .addOption(
+        new Option(
           '--frozen-bits <count>',
           'quantization of the frozen matrices in bits per weight, on disk and in memory (default: 8; 4 for ' +
             'a GGUF file of at most 4 bits; 32 for ONNX)',

@@ -84,6 +84,11 @@ const idleOptions: readonly {
     idle: ({ model, train }) => model === undefined || (train ?? { kind: 'all' }).kind === 'all',
   },
   {
+    names: ['thinking'],
+    needs: 'a pretrained language model',
+    idle: ({ model, samples }) => model === undefined || samples !== 'text',
+  },
+  {
     names: ['context'],
     needs: '--samples text',
     idle: ({ model, samples }) => model !== undefined && samples !== 'text',

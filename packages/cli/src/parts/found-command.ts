@@ -24,6 +24,7 @@ const without = [
   'targets',
   'mode',
   'tying',
+  'thinking',
   'width',
   'layers',
   'heads',

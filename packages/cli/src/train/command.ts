@@ -10,6 +10,7 @@ const listed: Readonly<Record<string, string>> = {
   classes: 'class names of a classifier, such as benign,malignant',
   classWeights: 'loss weights for rare classes: by name, such as sick=9, or balanced',
   train: 'parameters to train: lora, lora:r=16,targets=PATTERN,…, names:PATTERN,… or all',
+  thinking: 'whether a reasoning model thinks before it answers',
   width: 'without a model: hidden size of the transformer',
   layers: 'without a model: number of its layers',
   heads: 'without a model: number of its attention heads',

@@ -2,8 +2,10 @@
 import { contextOf, isCheckpoint, readModelHeader, weightShapes } from '@murmuration/checkpoints';
 import { machineCores } from '@murmuration/machine';
 import { type FoundOptions, measureTexts } from '@murmuration/run';
-import type { Tokenizer } from '@murmuration/tokenizer';
+import { type Tokenizer, withThinking } from '@murmuration/tokenizer';
+import { readTokenizer } from '@murmuration/training';
 import type { Command } from 'commander';
+import { nameFlag } from '../commands/choose-model.ts';
 import { settledDataPaths } from '../commands/data-paths.ts';
 import { foundRun } from '../commands/init.ts';
 import { roleIn } from '../commands/machine-check.ts';
@@ -65,18 +67,31 @@ export async function planFor(
   tokenizer: Tokenizer | string,
 ): Promise<PlannedRun> {
   const paths = options.data && settledDataPaths(options.data);
-  const data = paths && (await measureTexts({ ...dataSettingsIn(options), paths, tokenizer }));
+  // All peers see the settings, so with differential privacy they must not follow from the data.
+  const followsData = paths !== undefined && !(await whyPrivate(options));
+  const isOff =
+    !followsData && typeof tokenizer === 'string' && withThinking(readTokenizer(tokenizer), false);
+  const mode = given.thinking ?? (isOff ? 'off' : undefined);
+  const fixed = mode && mode === 'on';
+  const data =
+    paths &&
+    (await measureTexts({ ...dataSettingsIn(options), paths, tokenizer, thinking: fixed }).catch(nameFlag));
+  const thinking = fixed ?? data?.thinking;
   const isPrivate = options.privacy || (!data && options.askPrivacy);
   const plan = planRun({
     model,
     role: roleIn(options),
-    // All peers see the settings, so with differential privacy they must not follow from the data.
-    data: data && !(await whyPrivate(options)) ? data : unknownData,
+    data: data && followsData ? data : unknownData,
     threads: options.threads ?? Math.max(1, Math.floor(machineCores() / 2)),
     given: { ...(isPrivate && privateLot), ...given },
   });
   const terms = termsOf(options, given);
-  const chosen = { ...terms.options, ...plan.settings, ...given };
+  const chosen: PlannedRun['chosen'] = {
+    ...terms.options,
+    ...plan.settings,
+    ...(thinking !== undefined && { thinking: thinking ? 'on' : 'off' }),
+    ...given,
+  };
   return { plan, data, chosen, tuned: (found) => tuned(found, terms.trusted) };
 }
 
@@ -100,5 +115,5 @@ export async function foundPlanned(model: string, typed: TrainOptions, command: 
     (option) => option in chosen,
     tuned,
   );
-  printPlan({ run: founded.run, plan, data, json: options.json });
+  printPlan({ run: founded.run, plan, data, thinking: chosen.thinking, json: options.json });
 }

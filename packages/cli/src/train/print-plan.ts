@@ -16,6 +16,7 @@ export interface FoundedPlan {
   readonly data?: DataSize | undefined;
   /** The model's name, where the run is a part. */
   readonly trunk?: string;
+  readonly thinking?: 'on' | 'off' | undefined;
 }
 
 const secondsOf = ({ run, plan }: FoundedPlan): number =>
@@ -28,7 +29,7 @@ const dataParts = ({ conversations, conversationTokens, textTokens }: DataSize):
 ];
 
 export function planRows(founded: FoundedPlan): readonly StatusRow[] {
-  const { run, plan, data, trunk } = founded;
+  const { run, plan, data, trunk, thinking } = founded;
   const { train, context, batch, accumulate, steps, learningRate, k } = plan.settings;
   const { parameters } = run.initial;
   const [length, ...peers] = termsRows(run);
@@ -49,6 +50,7 @@ export function planRows(founded: FoundedPlan): readonly StatusRow[] {
         method,
         `${formatCount(parameters)} trainable parameters`,
         ...(plan.settings.frozenBits ? ['frozen weights at 4 bits, to fit in memory'] : []),
+        ...(thinking ? [`thinking ${thinking}`] : []),
       ],
     },
     {

@@ -59,6 +59,8 @@ export interface Corpus<Report> {
   readonly heldOut: TokenStream;
   /** What decided the sides; absent of units, where nothing but the seed does. */
   readonly split?: Split;
+  /** Answers whose reasoning the chat template omits or turns off. */
+  readonly lostReasoning?: number;
   /** What `read` gave. */
   readonly report: Report;
   /** Files of earlier readings that are gone now; told once. */

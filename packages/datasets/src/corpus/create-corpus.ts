@@ -6,6 +6,7 @@ import { thresholdOf } from '../split/split.ts';
 import { splitColumns } from './column.ts';
 import type { Corpus, CorpusInit, ReadInto } from './corpus.ts';
 import type { CorpusTaker } from './corpus-taker.ts';
+import { lostReasoningIn } from './file-writer.ts';
 import { followProgress } from './follow-progress.ts';
 import { measuredName, noteMissing, noteReading, type Reading, sameReading } from './last-reading.ts';
 import { readKnown } from './read-known.ts';
@@ -16,7 +17,7 @@ import { type Split, type SplitMaking, takeSplit } from './take-split.ts';
 import { extentsOf, type StoredFile, TokenStore } from './token-store.ts';
 import { withoutStale } from './without-stale.ts';
 
-type Streams = Pick<Corpus<unknown>, 'training' | 'trainingFile' | 'heldOut' | 'close'>;
+type Streams = Pick<Corpus<unknown>, 'training' | 'trainingFile' | 'heldOut' | 'lostReasoning' | 'close'>;
 
 function openStreams(
   directory: string,
@@ -42,6 +43,7 @@ function openStreams(
     training: { ...training, spans: () => spansOf(join(directory, 'spans'), files, tokenizer) },
     trainingFile: () => training.file(),
     heldOut: { ...heldOut, spans: () => reading.spans },
+    lostReasoning: lostReasoningIn(files),
     close,
   };
 }

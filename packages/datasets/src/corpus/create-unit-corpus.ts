@@ -7,6 +7,7 @@ import { countUnits, type UnitCount } from '../split/count-units.ts';
 import { createDraw } from '../split/split.ts';
 import { type ChosenUnits, chooseUnits } from './choose-units.ts';
 import type { ReadInto, UnitCorpus, UnitCorpusInit } from './corpus.ts';
+import { lostReasoningIn } from './file-writer.ts';
 import { followProgress } from './follow-progress.ts';
 import { noteMissing } from './last-reading.ts';
 import { readKnown } from './read-known.ts';
@@ -60,7 +61,7 @@ function openUnits(
   { directory, columns }: UnitStore,
   files: readonly StoredFile<UnitColumn>[],
   { tokenizer, seed, heldOut: share = heldOutShare }: UnitCorpusInit,
-): Pick<UnitCorpus<unknown>, 'training' | 'trainingFile' | 'heldOut' | 'units' | 'unitCount' | 'close'> {
+): Omit<UnitCorpus<unknown>, 'report' | 'missing'> {
   const drawOf = createDraw(seed);
   const texts = { columns, files, tokenBytes: tokenBytesOf(tokenizer.vocabulary) };
   const unitCount = countOf(texts);
@@ -89,7 +90,15 @@ function openUnits(
     training.close();
     heldOut.close();
   };
-  return { training, trainingFile: () => training.file(), heldOut, units, unitCount, close };
+  return {
+    training,
+    trainingFile: () => training.file(),
+    heldOut,
+    units,
+    unitCount,
+    lostReasoning: lostReasoningIn(files),
+    close,
+  };
 }
 
 /**

@@ -2,12 +2,14 @@ import type { ConversationPart, TokenIds, Tokenizer, Turn } from '@murmuration/t
 import { encodePrompt } from '@murmuration/tokenizer';
 import { learnedLength } from '../sampling/sample-plan.ts';
 import { unlearned } from '../sampling/token-stream.ts';
+import { countReasoning, type ReasoningCount } from './count-reasoning.ts';
 
 /** Tokens of a text, and how much of it they predict. */
 export interface Encoded {
   readonly tokens: TokenIds;
   readonly bytes: number;
   readonly textTokens: number;
+  readonly reasoning?: ReasoningCount;
 }
 
 export function encodeText(text: Uint8Array, tokenizer: Tokenizer): Encoded {
@@ -48,14 +50,20 @@ export function encodeConversation(
   const shown = learnsAll ? beforeMasked(turns) : turns;
   const parts = (shown.length > 0 && partsOf(shown, tokenizer)) || [];
   const tokens = new Uint32Array(parts.reduce((sum, part) => sum + part.tokens.length, 0));
-  let [at, bytes, textTokens] = [0, 0, 0];
+  let [at, text, textTokens] = [0, '', 0];
   for (const part of parts) {
     tokens.set(part.tokens, at);
     if (learnsAll || part.isLearned) {
-      bytes += Buffer.byteLength(tokenizer.decode(part.tokens));
+      text += tokenizer.decode(part.tokens);
       for (const token of part.tokens) if (tokenizer.isText(token)) textTokens++;
     } else for (let i = at; i < at + part.tokens.length; i++) tokens[i] = (tokens[i] as number) + unlearned;
     at += part.tokens.length;
   }
-  return { tokens: tokens.subarray(0, learnedLength(tokens)), bytes, textTokens };
+  const reasoning = countReasoning(shown, text, tokenizer);
+  return {
+    tokens: tokens.subarray(0, learnedLength(tokens)),
+    bytes: Buffer.byteLength(text),
+    textTokens,
+    ...(reasoning && { reasoning }),
+  };
 }

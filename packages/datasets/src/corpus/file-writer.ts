@@ -18,7 +18,12 @@ export interface TextCounts {
   readonly heldOutBytes: number;
   /** Of text by units: as in `UnitCount`. */
   readonly hasLongNumbers?: boolean;
+  /** Answers, as in `ReasoningCount`. */
+  readonly lostReasoning?: number;
 }
+
+export const lostReasoningIn = (files: readonly TextCounts[]): number =>
+  files.reduce((sum, { lostReasoning = 0 }) => sum + lostReasoning, 0);
 
 export const noText: TextCounts = {
   segments: 0,

@@ -193,6 +193,8 @@ export class TextWriter implements FileWriter {
       this.#endText();
       return;
     }
+    if (encoded.reasoning)
+      this.#counts.lostReasoning = (this.#counts.lostReasoning ?? 0) + encoded.reasoning.lost;
     if (encoded.tokens.length === 0) {
       // It counts for a later process, which passes over as many.
       this.#counts.segments++;

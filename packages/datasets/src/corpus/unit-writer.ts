@@ -64,7 +64,8 @@ export class UnitWriter implements FileWriter {
       at === 0 ? token | unlearned : token,
     );
     this.#tokens.write({ ...conversation, tokens });
-    this.#counts = { ...this.#counts, conversations: this.#counts.conversations + 1 };
+    const lostReasoning = (this.#counts.lostReasoning ?? 0) + (conversation.reasoning?.lost ?? 0);
+    this.#counts = { ...this.#counts, conversations: this.#counts.conversations + 1, lostReasoning };
   }
 
   #endText(digests: TextDigests): void {

@@ -1,10 +1,12 @@
 import { type DataSettings, dataSettingsOf, FactError, MiB } from '@murmuration/base';
 import type { CheckedRun, ReadingProgress, TextsReport, TextTaker } from '@murmuration/datasets';
 import { openStore } from '@murmuration/store';
-import { byteTokenizer, type Tokenizer } from '@murmuration/tokenizer';
+import { type Tokenizer, withThinking } from '@murmuration/tokenizer';
 import { RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
 import { FirstConversation } from './first-conversation.ts';
+import { measureTexts } from './measure-texts.ts';
+import { sourceAt, tokenizerOf } from './tokenizer-at.ts';
 
 export interface TextsOptions extends DataSettings {
   /** Files and folders, or patterns such as `texts/*.md`. */
@@ -64,12 +66,12 @@ async function readerOf(directory: string): Promise<Reader> {
   }
 }
 
-/** That of a `tokenizer.json`, or of the folder that has it; bytes without a path. */
-export async function tokenizerAt(path: string | undefined): Promise<Tokenizer> {
-  const { readTokenizer } = await import('@murmuration/training');
-  const { openTokenizer } = await import('@murmuration/tokenizer');
-  const source = readTokenizer(path);
-  return source ? openTokenizer(source) : byteTokenizer;
+/** With thinking as `murmur train` would choose it. */
+async function tokenizerFor(options: TextsOptions): Promise<Tokenizer> {
+  const source = await sourceAt(options.tokenizer);
+  // The reading that follows reports what is wrong with the files.
+  const measure = withThinking(source, true) && (await measureTexts(options).catch(() => undefined));
+  return tokenizerOf(source, measure?.thinking);
 }
 
 async function check(
@@ -136,7 +138,7 @@ async function read(options: TextsOptions, { tokenizer, unit }: Reader): Promise
 export async function describeTexts(options: TextsOptions): Promise<DescribedTexts> {
   const { directory } = options;
   const found: Reader =
-    directory === undefined ? { tokenizer: await tokenizerAt(options.tokenizer) } : await readerOf(directory);
+    directory === undefined ? { tokenizer: await tokenizerFor(options) } : await readerOf(directory);
   const reader = { ...found, unit: options.unit ?? found.unit };
   try {
     const report = await read(options, reader);

@@ -1,9 +1,9 @@
 /** How much there is to train on, before a run exists: quick for data of any size, since it is estimated from a sample. */
 import { type DataSettings, dataSettingsOf, KiB, MiB } from '@murmuration/base';
 import type { TextPiece, TextTaker } from '@murmuration/datasets';
-import type { Tokenizer } from '@murmuration/tokenizer';
-import { type TextsOptions, tokenizerAt } from './describe-texts.ts';
+import { type Tokenizer, withThinking } from '@murmuration/tokenizer';
 import { SampledTexts } from './sampled-texts.ts';
+import { sourceAt, tokenizerOf } from './tokenizer-at.ts';
 
 /** Of the files, only so much is read: about a second. The rest is taken to be alike. */
 const readBytesMax: number = 32 * MiB;
@@ -11,9 +11,13 @@ const readBytesMax: number = 32 * MiB;
 /** Of each kind of text, so much is tokenized: a thousand short conversations, in about a second. */
 const sampledBytesMax: number = 256 * KiB;
 
-export interface MeasureTextsOptions extends DataSettings, Pick<TextsOptions, 'paths'> {
+export interface MeasureTextsOptions extends DataSettings {
+  /** Files and folders, or patterns such as `texts/*.md`. */
+  readonly paths: readonly string[];
   /** A tokenizer, or the path of a `tokenizer.json` or of its folder. Bytes are the tokens unless given. */
   readonly tokenizer?: Tokenizer | string | undefined;
+  /** For the chat template at that path; chosen by the data unless given. */
+  readonly thinking?: boolean | undefined;
 }
 
 /** Before the validation split. Without a chat template, conversations count as plain text. */
@@ -28,6 +32,8 @@ export interface TextMeasure {
   readonly textTokens: number;
   /** Whether everything was counted. Otherwise a conversation may be longer than all of `lengths`. */
   readonly isExact: boolean;
+  /** Whether the conversations have reasoning to learn. Present if the template has a switch that was not given. */
+  readonly thinking?: boolean;
 }
 
 const sum = (values: readonly number[]): number => values.reduce((all, value) => all + value, 0);
@@ -71,7 +77,9 @@ async function sampleInto(
 export async function measureTexts(options: MeasureTextsOptions): Promise<TextMeasure> {
   const { encodeConversation, unlearned } = await import('@murmuration/datasets');
   const given = options.tokenizer;
-  const tokenizer = typeof given === 'object' ? given : await tokenizerAt(given);
+  const source = typeof given === 'object' ? undefined : await sourceAt(given);
+  const tried = options.thinking === undefined ? withThinking(source, true) : undefined;
+  let tokenizer = typeof given === 'object' ? given : tokenizerOf(tried ?? source, options.thinking);
   const [chats, plain] = [new SampledTexts(sampledBytesMax), new SampledTexts(sampledBytesMax)];
   const share = await sampleInto(
     ({ turns }) => (turns && tokenizer.arrange ? chats : plain),
@@ -79,8 +87,13 @@ export async function measureTexts(options: MeasureTextsOptions): Promise<TextMe
     options,
   );
 
+  const encode = ({ turns = [] }: TextPiece): ReturnType<typeof encodeConversation> =>
+    encodeConversation(turns, { tokenizer, learnsAll: false });
+  const thinking =
+    tried && chats.count > 0 ? chats.pieces.some((piece) => encode(piece)?.reasoning?.learned) : undefined;
+  if (thinking === false) tokenizer = tokenizerOf(source, false);
   const sequences = chats.pieces
-    .map(({ turns = [] }) => encodeConversation(turns, { tokenizer, learnsAll: false })?.tokens ?? [])
+    .map((piece) => encode(piece)?.tokens ?? [])
     .filter(({ length }) => length > 0);
   const lengths = sequences.map(({ length }) => length - 1).sort((left, right) => left - right);
   const learned = sum(sequences.map((tokens) => [...tokens].filter((token) => token < unlearned).length));
@@ -95,5 +108,6 @@ export async function measureTexts(options: MeasureTextsOptions): Promise<TextMe
     learnedTokens: ofAllChats(learned),
     textTokens: Math.round((sampledTokens * plain.bytes) / Math.max(1, sampledBytes) / share),
     isExact: share === 1 && [chats, plain].every(({ count, pieces }) => count === pieces.length),
+    ...(thinking !== undefined && { thinking }),
   };
 }

@@ -1,11 +1,12 @@
 /** A run around an ONNX file: its graph made ready to train, and the sizes of a step that go with it. */
 import type { LossSettings, Tie, TrainingRequest } from '@murmuration/autodiff';
 import { createLayout, runDefaults, type SampleKind, sampleKinds } from '@murmuration/base';
-import { isCheckpoint, readModelHeader } from '@murmuration/checkpoints';
+import { isCheckpoint, openCheckpoint, readModelHeader, withTrainedStop } from '@murmuration/checkpoints';
 import type { RunModel } from '@murmuration/peer';
 import { checkTextSizes } from './check-text-sizes.ts';
 import { classNamesFor } from './file-classes.ts';
 import { checkModelSize } from './model-size.ts';
+import { switchThinking } from './tokenizer-at.ts';
 
 /** How the model trains. */
 export interface FileModelOptions extends Partial<TrainingRequest> {
@@ -14,6 +15,8 @@ export interface FileModelOptions extends Partial<TrainingRequest> {
   readonly samples?: SampleKind | undefined;
   /** Of text: `bytes`, or the path of the model's `tokenizer.json` or of its folder. A foreign vocabulary needs it. */
   readonly tokenizer?: string | undefined;
+  /** The default of `enable_thinking` in the chat template; absent: the template's own. */
+  readonly thinking?: boolean | undefined;
   /**
    * Samples per micro-batch, and tokens per sample of text; absent: what the file has fixed, or the defaults of runs.
    */
@@ -38,6 +41,8 @@ export interface FileModel {
   readonly tied: readonly Tie[];
   /** Of a classifier of images or arrays. */
   readonly classCount?: number;
+  /** Present if turns end with the EOS token, because the chat template's own token is untrained. */
+  readonly replacesStop?: true;
 }
 
 /** Tokens per sample of text. */
@@ -61,6 +66,7 @@ export async function modelFromFile({
   trains = { kind: 'all' },
   samples,
   tokenizer,
+  thinking,
   classes,
   replacesHead,
   partNeurons,
@@ -79,12 +85,13 @@ export async function modelFromFile({
       frozenBits: request.frozenBits ?? 32,
     });
   const { specialTokensMetadata } = await import('@murmuration/tokenizer');
-  const { model: forward, tokenizer: source } = readModelWithTokenizer(
+  const { model: forward, tokenizer: own } = readModelWithTokenizer(
     file,
     request.text ? tokenizer : undefined,
     onProgress,
     partNeurons,
   );
+  const source = switchThinking(own, thinking);
   const { parametersOf, replaceHead } = await import('@murmuration/onnx');
   const resized = classes && replacesHead && trains.kind !== 'lora' && replaceHead(forward, classes.length);
   const prepared = prepareTraining(resized || forward, {
@@ -103,9 +110,13 @@ export async function modelFromFile({
   };
   if (request.text) await checkTextSizes(prepared.model, sizes);
   const weights = frozenOf(prepared.model);
+  const stopping =
+    source?.chat && trains.kind !== 'all' && isCheckpoint(file)
+      ? withTrainedStop(openCheckpoint(file), source)
+      : undefined;
   const data = sampleKinds[samples ?? (request.text ? 'text' : 'arrays')].choose({
     ...sizes,
-    ...(source && { tokenizer: nameTokenizer(source) }),
+    ...(source && { tokenizer: nameTokenizer(stopping ?? source) }),
   });
   const classCount =
     data.kind === 'arrays' && loss.kind === 'cross-entropy' ? classesOf(prepared.model)?.count : undefined;
@@ -124,5 +135,11 @@ export async function modelFromFile({
     data: names ? { kind: 'arrays', classes: names } : data,
     ...(source && { tokenizer: source.file }),
   };
-  return { model, batch: sizes.batch, tied: prepared.tied, ...(classCount && { classCount }) };
+  return {
+    model,
+    batch: sizes.batch,
+    tied: prepared.tied,
+    ...(classCount && { classCount }),
+    ...(stopping && { replacesStop: true }),
+  };
 }

@@ -29,6 +29,11 @@ const noLossMask =
   'Conversations are trained on as plain text, prompts included: the loss of this model has no ignore index. ' +
   'To train on each conversation separately, and only on its answers, fine-tune a pretrained model (--model).';
 
+const reasoningLost = (count: number): string =>
+  `The reasoning of ${count} ${count === 1 ? 'answer' : 'answers'} is lost: the chat template omits it, or thinking is off. ` +
+  'To keep it, create the run with --thinking on and a model such as Qwen3, and put one exchange in each conversation. ' +
+  'Many other templates keep <think>…</think> inside the answer.';
+
 const isEmpty = ({ starts, text }: SamplePlan): boolean => starts.length === 0 && text.length < 2;
 
 export interface PlannedText {
@@ -38,7 +43,7 @@ export interface PlannedText {
 
 /** Throws `EngineError` `too-little-text` where there is no sample to train on. */
 export function planText(
-  { training, heldOut }: Pick<TextCorpus, 'training' | 'heldOut'>,
+  { training, heldOut, lostReasoning }: Pick<TextCorpus, 'training' | 'heldOut' | 'lostReasoning'>,
   options: {
     readonly paths: readonly string[];
     readonly context: number;
@@ -64,6 +69,7 @@ export function planText(
     );
   const hasValidation = !isEmpty(validation);
   if (!hasValidation) warnings.push(noValidation);
+  if (lostReasoning) warnings.push(reasoningLost(lostReasoning));
   const [span] = training.spans?.() ?? [];
   if (span && ignored === undefined) warnings.push(noLossMask);
   const { windows: samples, tokens } = createSampler(training, { ...options, plan, batch: 1, seed: '' });
