@@ -2,8 +2,8 @@ import { sketchSizes } from '../defaults.ts';
 import { categoryKeyOf, isMissing } from '../tables/cells.ts';
 import { isIndexName } from '../tables/column-types.ts';
 import { readRows } from '../tables/read-rows.ts';
+import { markOfKeys } from '../tables/row-hashes.ts';
 import type { Cells } from '../tables/sheet.ts';
-import { markOfKeys } from '../tables/table-samples.ts';
 import { hashOf, type Sketch, sumOf } from './sketch.ts';
 
 export interface Table {

@@ -1,21 +1,20 @@
 /** A table as a run's samples: its columns are found by name, encoded by the run's schema, and kept in memory. */
-import { hash } from 'node:crypto';
 import { classNamesOf, type DataSettings, EngineError, type SettingsOf } from '@murmuration/base';
 import type { SampleReader } from '../batches/reader.ts';
 import type { Column } from '../batches/rows/column.ts';
-import { markOwners, type RowMarks } from '../batches/rows/row-marks.ts';
+import type { RowMarks } from '../batches/rows/row-marks.ts';
 import { readRowData } from '../batches/rows/row-samples.ts';
 import type { SkippedSamples } from '../batches/samples.ts';
 import { unitFieldOf } from '../batches/unit-samples.ts';
 import { tableCellsMax } from '../defaults.ts';
 import { noUnitInWords, readUnit } from '../split/unit-value.ts';
-import { type Cell, categoryKeyOf, isMissing } from './cells.ts';
+import { type Cell, isMissing } from './cells.ts';
 import { isIndexName, namesTotals } from './column-types.ts';
 import { type EncodingContext, encodingOf, type InputPart } from './encodings.ts';
 import { labelEncodingOf } from './label-encoding.ts';
 import { type Notation, type RowTaker, readRows, type TableHeader } from './read-rows.ts';
+import { RowHashes } from './row-hashes.ts';
 import { RowProblems } from './row-problems.ts';
-import type { Cells } from './sheet.ts';
 
 export interface TableOptions extends DataSettings, EncodingContext {
   /** The privacy unit. With it, any number of rows may be invalid. */
@@ -66,15 +65,6 @@ function withCounts(targets: Column, names: readonly string[]): Column {
   return { ...targets, classes };
 }
 
-export const markOfKeys = (keys: readonly string[]): bigint =>
-  hash('sha256', keys.toSorted().join('\n'), 'buffer').readBigUInt64LE();
-
-/** Of all cells but a row number, so that a record keeps its privacy budget in another format or under another schema. */
-function markOfRow(cells: Cells, isIndex: readonly boolean[]): bigint {
-  const keys = cells.filter((cell, index) => !isIndex[index] && !isMissing(cell)).map(categoryKeyOf);
-  return markOfKeys(keys);
-}
-
 /** Reads all rows. Throws `EngineError` `bad-data-path`, `bad-samples`, `bad-privacy`. */
 export async function encodeTable(
   paths: readonly string[],
@@ -93,7 +83,8 @@ export async function encodeTable(
   ];
   const classes = classNamesOf(schema);
   const problems = new RowProblems();
-  const [contents, owners]: [bigint[], Cell[]] = [[], []];
+  const hashes = new RowHashes();
+  const owners: Cell[] = [];
   let [rows, hasOwners] = [0, false];
 
   function takerOf({ source, notations, ...header }: TableHeader): RowTaker {
@@ -123,7 +114,10 @@ export async function encodeTable(
           if (typeof owner !== 'string' && !(field.isOptional && owner.problem === 'empty'))
             return problems.malformed({ source, row }, `it has ${noUnitInWords(owner, field.field)}`);
           owners.push(cell);
-          contents.push(markOfRow(cells, isIndex));
+          hashes.add(
+            cells.filter((_, at) => !isIndex[at]),
+            field.isOptional ? [cell, ...positions.map((at) => cells[at] ?? '')] : undefined,
+          );
         }
         if (++rows * names.length > tableCellsMax)
           throw new EngineError(
@@ -142,7 +136,6 @@ export async function encodeTable(
       code: 'too-little-data',
       rows,
     });
-  const marks = BigUint64Array.from(contents);
   const parts = encodings.flatMap((encoding) => encoding.parts);
   return {
     rows,
@@ -150,7 +143,7 @@ export async function encodeTable(
       classes && column.input === 'targets' ? withCounts(column, classes) : column,
     ),
     skipped,
-    marks: field && (hasOwners ? markOwners(field, owners, marks) : { marks, bad: [], areRows: true }),
+    marks: field && hashes.marksBy(field, hasOwners ? owners : undefined),
   };
 }
 

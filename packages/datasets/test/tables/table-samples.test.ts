@@ -4,9 +4,11 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
-import type { SettingsOf } from '@murmuration/base';
+import { createRandom, type SettingsOf } from '@murmuration/base';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';
 import { createInput } from '../../src/batches/inputs.ts';
+import { markOfCopy } from '../../src/batches/rows/row-marks.ts';
+import { splitByUnits } from '../../src/batches/rows/row-units.ts';
 import { type EncodedTable, encodeTable, type TableOptions } from '../../src/tables/table-samples.ts';
 
 const schema: SettingsOf<'table'> = {
@@ -177,3 +179,33 @@ test("encodeTable scales a regression's label, and skips a row of totals", async
     [0.5, -1, -0.25],
   );
 });
+
+for (const width of [3, 5, 16])
+  test(`the private split of ${width} yes/no columns is even, keeps the marks, and one row moves no other`, async (t) => {
+    const random = createRandom('answers');
+    const classes = ['yes', 'no'];
+    const [label, ...names] = Array.from({ length: width }, (_, at) => `q${at}`);
+    const columns = names.map((name) => ({ name, type: 'category', categories: classes }));
+    const lines = Array.from({ length: 600 }, () =>
+      [label, ...names].map(() => classes[random.below(2)]).join(),
+    );
+    const path = join(temporaryFolder(t), 'answers.csv');
+    async function splitOf(rows: string[]) {
+      writeFileSync(path, [[label, ...names], ...rows].join('\n'));
+      const { marks } = await encodeTable(
+        [path],
+        { kind: 'table', columns, label: { name: label, classes } },
+        { unit: 'row' },
+      );
+      const split = splitByUnits(marks, { seed: 'run', bad: new Set() });
+      const groups = Map.groupBy(marks.marks, (mark) => mark);
+      const stored = new Set([...groups.values()].flatMap((equal) => equal.map(markOfCopy)));
+      assert.ok(split.marks.every((mark) => stored.has(mark)));
+      return Array.from({ length: split.heldOut }, (_, index) => rows[split.rowOf(index)]);
+    }
+    const heldOut = await splitOf(lines);
+    assert.ok(heldOut.length > 30 && heldOut.length < 90, `${heldOut.length}`);
+    assert.ok(new Set(heldOut.map(({ length }) => length)).size > 3);
+    const others = (rows: string[]): string[] => rows.filter((row) => row !== lines[0]).sort();
+    assert.deepEqual(others(await splitOf(lines.slice(1))), others(heldOut));
+  });

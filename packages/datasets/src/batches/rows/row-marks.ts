@@ -8,6 +8,7 @@ import { dirname } from 'node:path';
 import { diskError, writeWholeFile } from '@murmuration/files';
 import { scanPieceBytes } from '../../defaults.ts';
 import { countUnits, type UnitCount } from '../../split/count-units.ts';
+import { risingOrder } from '../../split/rising-order.ts';
 import { isLongNumber, noUnitInWords, readUnit } from '../../split/unit-value.ts';
 import type { UnitField } from '../unit-samples.ts';
 import type { BadRow, Column } from './column.ts';
@@ -17,6 +18,8 @@ export interface RowMarks {
   readonly marks: BigUint64Array;
   /** 8 bytes of each row's content, where that does not make its unit. */
   readonly contents?: BigUint64Array | undefined;
+  /** What decides each row's side of the validation split, where that is not its mark. */
+  readonly splitKeys?: BigUint64Array | undefined;
   /** Rows that are nobody's. */
   readonly bad: readonly BadRow[];
   /** Whether each row is a unit by itself, also if others have the same mark. */
@@ -33,6 +36,25 @@ const markOf = (content: string | Uint8Array): Buffer => hash('sha256', content,
 /** The mark of one of several equal rows: the first one has that of the content. */
 export const markOfCopy = (mark: bigint, copy: number): bigint =>
   copy === 0 ? mark : markOf(`${mark} ${copy}`).readBigUInt64LE();
+
+/**
+ * Split keys for rows that are units, so that a common row is not held out with all its copies. Only rows of one
+ * `identity` are numbered together: they are interchangeable, so one more of them moves no other row.
+ */
+export function splitKeysOf(
+  identities: BigUint64Array,
+  keysOfFirst: BigUint64Array = identities,
+): BigUint64Array {
+  const keys = keysOfFirst.slice();
+  let [last, copy]: [bigint | undefined, number] = [undefined, 0];
+  for (const row of risingOrder(identities)) {
+    const identity = identities[row] as bigint;
+    copy = identity === last ? copy + 1 : 0;
+    last = identity;
+    if (copy > 0) keys[row] = markOfCopy(identity, copy);
+  }
+  return keys;
+}
 
 /** What was kept of these very files. */
 function keptMarks(path: string, source: string, rows: number): BigUint64Array | undefined {
@@ -90,12 +112,14 @@ export async function markRows(columns: readonly Column[], kept: string | undefi
   return { marks, bad: [], areRows: true };
 }
 
-/** By what a field says of each row. `contents` are the marks of `markRows`. */
+/** By what a field says of each row. `contents` are the marks of `markRows`; `rowKeys` split the rows without an owner. */
 export function markOwners(
   { field, isOptional }: UnitField,
   owners: Iterable<unknown>,
   contents: BigUint64Array,
+  rowKeys?: BigUint64Array,
 ): RowMarks {
+  const splitKeys = rowKeys?.slice();
   const marks = new BigUint64Array(contents.length);
   const bad: BadRow[] = [];
   const copies = new Map<bigint, number>();
@@ -104,6 +128,7 @@ export function markOwners(
     const owner = readUnit(said);
     if (typeof owner === 'string') {
       marks[row] = markOf(`${field}=${owner}`).readBigUInt64LE();
+      if (splitKeys) splitKeys[row] = marks[row] as bigint;
       hasLongNumbers ||= isLongNumber(owner);
     } else if (isOptional && owner.problem === 'empty') {
       const content = contents[row] as bigint;
@@ -113,7 +138,7 @@ export function markOwners(
     } else bad.push({ row, problem: `row ${row} has ${noUnitInWords(owner, field)}` });
     row++;
   }
-  return { marks, contents, bad, areRows: false, hasLongNumbers };
+  return { marks, contents, splitKeys, bad, areRows: false, hasLongNumbers };
 }
 
 export function countOf({ marks, bad, areRows, hasLongNumbers = false }: RowMarks): UnitCount {

@@ -58,13 +58,13 @@ function groupRows(rows: Uint32Array, marks: BigUint64Array): Grouped {
 const marksOf = (rows: Uint32Array, marks: BigUint64Array): BigUint64Array =>
   new BigUint64Array(rows.length).map((_, index) => marks[rows[index] as number] as bigint);
 
-/** Decides for each unit by its mark and the seed alone whether it is held out. Rows that are `bad` are on no side. */
+/** Decides for each unit by its key and the seed alone whether it is held out. Rows that are `bad` are on no side. */
 export function splitByUnits(
-  { marks, contents, areRows }: RowMarks,
+  { marks, contents, areRows, splitKeys = marks }: RowMarks,
   { seed, bad }: { readonly seed: string; readonly bad: ReadonlySet<number> },
 ): RowUnits {
   const drawOf = createDraw(seed);
-  const bytes = new Uint8Array(marks.buffer, marks.byteOffset, marks.byteLength);
+  const bytes = new Uint8Array(splitKeys.buffer, splitKeys.byteOffset, splitKeys.byteLength);
   const isHeldOut = (row: number): boolean => drawOf(bytes, 8 * row, 8 * row + 8) < heldOutShare;
   const side = (isWanted: (row: number) => boolean): Grouped => {
     const rows = new Uint32Array(marks.length)
