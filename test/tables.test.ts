@@ -114,6 +114,36 @@ test('a schema is never inferred from data that --privacy, a policy or a budget 
   assert.match(JSON.stringify(await schemaWith({ schema: example })), /public1/);
 });
 
+test('an example table must not share records or people with private data', async (t) => {
+  const rowsOf = (seed: string, length: number): (string | number)[][] => {
+    const random = createRandom(seed);
+    return Array.from({ length }, (_, row) => [
+      row + 1,
+      `P${random.uint32()}`,
+      random.below(90),
+      random.below(9_000) / 100,
+      row % 2,
+    ]);
+  };
+  const names = ['serial', 'patient', 'age', 'dose', 'outcome'];
+  const tableOf = (rows: unknown[][], from = 0): string =>
+    saved(t, [names, ...rows].map((row) => row.slice(from)).join('\n'));
+  const [own, others] = [rowsOf('own', 300), rowsOf('others', 60)];
+  const options = { store: temporaryFolder(t), data: [tableOf(own)], label: 'outcome' };
+  const schemaWith = (schema: string, unit: string) =>
+    schemaOf({ ...options, schema, privacy: { ...privacy, unit } } as TrainOptions);
+  const examples = {
+    copy: tableOf(own),
+    'three rows': tableOf(own.slice(70, 73)),
+    'an excerpt without ids': tableOf(own.slice(200, 240), 2),
+    'some rows among others': tableOf([...others, ...own.slice(100, 110)]),
+    'other visits': tableOf(others.map((row, at) => row.with(1, own[at][1]))),
+  };
+  for (const [name, example] of Object.entries(examples))
+    await assert.rejects(schemaWith(example, 'patient'), /has records or people of --data/, name);
+  for (const unit of ['patient', 'serial', 'row']) await schemaWith(tableOf(others), unit);
+});
+
 test('murmur data show prints a schema, by which murmur train refuses other data before it creates a run', async (t) => {
   const shown = await runMurmur('data', 'show', saved(t, cohortOf('a')), '--label', 'outcome');
   assert.match(shown.stdout, /^# 30 rows: 0 \(15\), 1 \(15\)$/m);

@@ -235,6 +235,8 @@ export const sketchMatch = {
   samplesShare: 0.01,
   /** Standard deviations above the matches by chance. */
   deviations: 3,
+  /** An example table is private with so many matching rows for each match by chance, or one known person in so many. */
+  exampleOdds: 4,
 } as const;
 
 /** A held-out segment of which more than this share, in bytes, stands in training line for line measures memory. */

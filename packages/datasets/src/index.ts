@@ -144,6 +144,7 @@ export {
   type TokenStream,
   unlearned,
 } from './sampling/token-stream.ts';
+export { sharesRecords } from './sketch/shares-records.ts';
 export type { Sketch } from './sketch/sketch.ts';
 export { sketchData } from './sketch/sketch-data.ts';
 export { countUnits, type UnitCount } from './split/count-units.ts';

@@ -3,7 +3,7 @@ import { countClasses, type RunModel } from '@murmuration/run';
 import { type NamedWeights, weightedClassesOf, weightsRefusal } from '../../commands/class-weights.ts';
 import { settledDataPaths } from '../../commands/data-paths.ts';
 import { dataSettingsIn } from '../../commands/options.ts';
-import { exampleTableOf, whyPrivate } from '../terms/private-data.ts';
+import { exampleTableOf, whyExampleIsPrivate, whyPrivate } from '../terms/private-data.ts';
 import type { TrainOptions } from '../terms/train-options.ts';
 
 /** All peers see the weights, so they do not give the exact counts away. */
@@ -18,7 +18,7 @@ async function countedPaths(options: TrainOptions): Promise<readonly string[]> {
   const ofData = data && (await whyPrivate(options));
   if (data && !ofData) return settledDataPaths(data);
   const example = await exampleTableOf(options);
-  const reason = example === undefined ? ofData : await whyPrivate(options, example);
+  const reason = example === undefined ? ofData : await whyExampleIsPrivate([example], options);
   if (example !== undefined && !reason) return [example];
   throw weightsRefusal(
     reason

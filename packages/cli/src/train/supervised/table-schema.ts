@@ -4,7 +4,7 @@ import type { TableSchema } from '@murmuration/datasets';
 import { settledDataPaths } from '../../commands/data-paths.ts';
 import { dataSettingsIn } from '../../commands/options.ts';
 import type { StatusRow } from '../../words/status-rows.ts';
-import { exampleTableOf, whyPrivate } from '../terms/private-data.ts';
+import { exampleTableOf, whyExampleIsPrivate, whyPrivate } from '../terms/private-data.ts';
 import type { TrainOptions } from '../terms/train-options.ts';
 import { refusal } from './refusal.ts';
 
@@ -26,8 +26,10 @@ export async function schemaOf(options: TrainOptions): Promise<TableSchema & { r
   if (file === undefined && !options.data)
     throw refusal(`The run needs a schema, and there is no --data to infer it from. ${remedy}`);
   const example = await exampleTableOf(options);
-  const isDeclared = file !== undefined && example === undefined;
-  const reason = isDeclared ? undefined : await whyPrivate(options, example);
+  const reason =
+    file === undefined
+      ? await whyPrivate(options)
+      : example && (await whyExampleIsPrivate([example], options));
   if (reason !== undefined)
     throw refusal(
       `Cannot infer the schema from ${file ?? '--data'}: ${reason}, and all peers would see its categories and scaling without noise. ${remedy}`,
