@@ -7,7 +7,13 @@ import { linksOf } from './cohorts.ts';
 import { collectionIds, readCollections } from './collections.ts';
 import { namesOf } from './data-paths.ts';
 import { BudgetError, diskError } from './errors.ts';
-import { findByBytes, type ProtectedPath, protectedPaths, unlinkedPaths } from './protected-paths.ts';
+import {
+  findByBytes,
+  guaranteesIn,
+  type ProtectedPath,
+  protectedPaths,
+  unlinkedPaths,
+} from './protected-paths.ts';
 
 /** Of each path, at up to a few MB each. The records of older versions are still known by their marks. */
 const versionsMax = 8;
@@ -42,6 +48,11 @@ export class ProtectedContents {
   constructor(ledger: string) {
     this.#ledger = ledger;
     this.paths = protectedPaths(ledger);
+  }
+
+  /** All that were ever given, in words. */
+  get guarantees(): readonly string[] {
+    return guaranteesIn(this.#ledger);
   }
 
   /** Paths that were protected before ledgers had sketches. */

@@ -86,6 +86,11 @@ export const protectedPaths = (ledger: string): readonly ProtectedPath[] =>
     ).values(),
   ].reverse();
 
+export const guaranteesIn = (ledger: string): readonly string[] =>
+  linesIn(ledger)
+    .read()
+    .map(({ privacy }) => privacy);
+
 /** Paths that 0.5.0 protected: it did not record which collection came from them. */
 export const unlinkedPaths = (ledger: string): readonly string[] =>
   linesIn(ledger)

@@ -93,6 +93,7 @@ export {
   ways,
 } from './policy/policy-keys.ts';
 export { checkBestMayLeave } from './privacy/best-round.ts';
+export { inheritStepsWithoutNoise, whyLocalPartIsUncovered } from './privacy/inherited-steps.ts';
 export { checkLocalPartIsCharged, checkLocalPartMayLeave } from './privacy/local-part.ts';
 export type { PrivacyStatus } from './privacy/privacy-watch.ts';
 export { checkLedgerIsRemembered, hasHadPrivacy, noteRestored } from './privacy/protected-data.ts';

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { partPrefix } from '@murmuration/checkpoints';
 import { removeTree } from '@murmuration/files';
-import { checkCertificate } from '@murmuration/peer';
+import { checkCertificate, inheritStepsWithoutNoise, whyLocalPartIsUncovered } from '@murmuration/peer';
 import type { Trunk } from '@murmuration/protocol';
 import { parseRunLink, partOperations, type RunConfig, settingsOf } from '@murmuration/run';
 import { frozenBitsOf } from '../commands/init-options.ts';
@@ -15,6 +15,7 @@ import { withDownloads } from '../terminal/download-bars.ts';
 import { withProgressBar } from '../terminal/progress-bar.ts';
 import { orExit } from '../terminal/signals.ts';
 import { checkHasData, sizeOf } from '../train/found-planned.ts';
+import { whyPrivate } from '../train/terms/private-data.ts';
 import type { TrainOptions } from '../train/terms/train-options.ts';
 import { type Typed, warnOfIgnored } from '../train/train.ts';
 import { commandLine } from '../words/command-line.ts';
@@ -95,12 +96,22 @@ function checkResumed(run: RunConfig, { store, name = run.name }: FoundPartOptio
     );
 }
 
+/** The first weights of a part are public, and its card and offer claim the run's guarantee. */
+async function checkCovered(from: string, options: FoundPartOptions): Promise<void> {
+  const reason = (await whyPrivate(options)) && whyLocalPartIsUncovered(from, options.askPrivacy?.asked);
+  if (reason)
+    throw badOption(
+      `Cannot begin a private part with the part in ${from}: ${reason}, and all peers would get its weights. ` +
+        'Train it in a new run of `murmur train --parts` with the --privacy that you need, or pass a model instead of --from.',
+    );
+}
+
 export async function foundPart(
   model: string | undefined,
   options: FoundPartOptions,
   typed: Typed,
 ): Promise<void> {
-  const { store, name } = options;
+  const { store, name, from } = options;
   if (options.tensorboard) checkTensorboardFolder(options.tensorboard);
   const existing = await settingsOf(store).catch((error: { readonly code?: string }) => {
     if (error.code !== 'missing' && error.code !== 'no-store') throw error;
@@ -114,10 +125,12 @@ export async function foundPart(
     throw badOption('The part needs a name. Pass --name with its language or field, such as --name wolof.');
   checkHasData(options);
   checkCertificate({ ...options, tls: tlsOf(options) });
+  if (from !== undefined) await checkCovered(from, options);
   const hadDirectory = existsSync(store);
   let isFounded = false;
   try {
     await planPart(await trunkOf(model, options, name), { ...options, name }, typed.command);
+    if (from !== undefined) inheritStepsWithoutNoise(from, store);
     isFounded = true;
     await runPeer(options, undefined, { isNew: true });
   } catch (error) {

@@ -19,7 +19,7 @@ export const spentInBrief = ({ spent, guarantee }: PrivacyStatus): string =>
 /** What no promise covers. */
 export const openStepsInWords = (steps: number): string =>
   `${steps} ${steps === 1 ? 'step' : 'steps'} trained earlier without differential privacy. Other peers may get ` +
-  'those deltas; a newly created run does not contain them';
+  'those deltas; a newly created run does not contain them, unless it begins with these weights';
 
 /** The same with all that is known. */
 export function privacyInWords(status: PrivacyStatus): string {

@@ -117,6 +117,15 @@ export function checkpointSteps(directory: string, runId: Cid): number | undefin
   return found && unchargedStepsOf((found.state as SavedState).counters);
 }
 
+/** Steps up to the newest checkpoint that were trained without differential privacy, sent or not. */
+export function checkpointStepsWithoutNoise(directory: string, runId: Cid): number {
+  const found = readCheckpoint(directory, runId);
+  found?.close();
+  if (!found) return 0;
+  const { terms, stepsWithoutNoise, stepsSinceEncode } = (found.state as SavedState).counters;
+  return stepsWithoutNoise + (terms ? 0 : stepsSinceEncode);
+}
+
 /** The block that the newest checkpoint in an engine's folder stands at; `undefined` where there is none. */
 export function checkpointPosition(directory: string, runId: Cid): BlockPosition | undefined {
   const found = readCheckpoint(directory, runId);

@@ -31,10 +31,11 @@ export class PrivacyWatch {
   constructor(
     run: Pick<RunConfig, 'privacy' | 'round'>,
     { privacy, step }: Pick<EngineState, 'privacy' | 'step'>,
+    inheritedSteps = 0,
   ) {
     this.#run = run;
     this.#guarantee = privacy?.guarantee;
-    this.#stepsWithoutNoise = privacy?.stepsWithoutNoise ?? 0;
+    this.#stepsWithoutNoise = inheritedSteps + (privacy?.stepsWithoutNoise ?? 0);
     this.#spent = privacy?.spent ?? 0;
     this.#step = step;
     this.#lastStep = step - (privacy?.unpaidSteps ?? 0) + (privacy?.stepsLeft ?? 0);

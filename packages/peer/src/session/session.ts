@@ -36,6 +36,7 @@ import { eventOfReport } from '../events/event-of-report.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
 import type { TrainerStatus } from '../events/peer-status.ts';
 import { type PeerConfig, trainsWith } from '../peer-config.ts';
+import { inheritedStepsIn } from '../privacy/inherited-steps.ts';
 import { PrivacyWatch } from '../privacy/privacy-watch.ts';
 import { noteDataRead } from './data-read.ts';
 import { DeltaScores } from './delta-scores.ts';
@@ -206,7 +207,7 @@ export class Session {
     this.#stepParts = state.stepParts;
     this.#trainerStatus = state.trainer === undefined ? undefined : { name: state.trainer };
     const { store, network } = components;
-    this.#privacy = new PrivacyWatch(init.run, state);
+    this.#privacy = new PrivacyWatch(init.run, state, inheritedStepsIn(store));
     this.#testimony = new TestimonyNotes(init.run, state);
     this.#scores = new DeltaScores(
       { run: init.run, self: store.identity.peer, config: init.config },

@@ -140,6 +140,11 @@ function trainingTable({ facts, storage }: Pick<CardInit, 'facts' | 'storage'>):
       privacy &&
         `ε ≤ ${privacy.epsilon}, δ ≤ ${privacy.delta.toExponential()} per ${privacy.unit === undefined ? 'privacy unit' : inMarkdown(privacy.unit)} in a peer's data, as declared by the peers`,
     ],
+    [
+      'not covered by ε',
+      privacy &&
+        "any data behind the run's initial weights (base model, trunk, local part), tokenizer and settings",
+    ],
     ['state root', stateRoot === null ? undefined : `\`${stateRoot}\``],
     ['weights', storage],
   ];
