@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { exportModel, prepareTraining } from '@murmuration/autodiff';
 import { nameBlob, type PeerId, vectorBytes } from '@murmuration/base';
-import { createSampler, evaluationWindows } from '@murmuration/datasets';
-import { generateFromFile } from '@murmuration/evaluator';
+import { byteTokenizer, createSampler, evaluationWindows } from '@murmuration/data';
+import { generateFromFile } from '@murmuration/engine';
 import {
   createGraphBuilder,
   float32Tensor,
@@ -29,7 +29,6 @@ import {
   summarize,
   tasksOf,
 } from '@murmuration/simulator';
-import { byteTokenizer } from '@murmuration/tokenizer';
 
 test('generateFromFile continues a prompt with an exported file', async (context) => {
   const directory = mkdtempSync(join(tmpdir(), 'murmuration-released-'));
