@@ -12,6 +12,8 @@ export interface BudgetData {
   readonly marks: BigUint64Array;
   /** The same of each record's content, by which data are known whatever counts as a unit; `marks` unless given. */
   readonly contents?: BigUint64Array;
+  /** For each of `marks`, the mark that 0.6.0 and earlier gave the unit, which they read without a part of its prompt. */
+  readonly aliases?: BigUint64Array | undefined;
   /** Where the data were read from. Spending on earlier data of these paths or of `own` counts, unless `declare` says otherwise. */
   readonly paths?: readonly string[] | undefined;
 }

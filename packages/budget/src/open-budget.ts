@@ -45,6 +45,17 @@ function bring(from: string, to: string, collections: readonly Collection[]): vo
   }
 }
 
+/** The marks of the units that a collection has, too. */
+function unitsIn(collection: Collection, { marks, aliases }: BudgetData): BigUint64Array {
+  const same = shared(marks, collection.marks);
+  if (!aliases) return same;
+  const known = new Set(shared(aliases.toSorted(), collection.marks));
+  return union(
+    same,
+    marks.filter((_, at) => known.has(aliases[at] as bigint)),
+  );
+}
+
 /** Equal steps together. */
 class Phases {
   readonly #phases = new Map<string, NoisySteps>();
@@ -99,7 +110,7 @@ class DataBudget implements Budget {
     const declared = declarationIn(own);
     const { known, links } = this.#find(declared.newCohort);
     const others = known.filter(({ id }) => !this.#logs.has(id));
-    this.leftOut = others.map((each) => shared(marks, each.marks)).reduce(union, new BigUint64Array());
+    this.leftOut = others.map((each) => unitsIn(each, init)).reduce(union, new BigUint64Array());
     this.#expectOneUnit();
     this.count = 'plan' in init ? this.#countUnits() : undefined;
     const { rate, steps } = 'plan' in init ? init.plan(this.count as number) : init;

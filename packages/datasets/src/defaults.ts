@@ -86,6 +86,17 @@ export const nestedFieldsMax = 3;
 export const textLettersMin = 20;
 /** That field has so many times the letters of any other one. An abstract has 8 to 15 times those of its title. */
 export const textLeadMin = 4;
+/** To see whether a field is learned, so much of so many of its texts is looked for: the time stays linear. */
+export const comparedCharacters = 100;
+export const comparedTextsMax = 16;
+/** Fields that are reported as not learned. Keys of JSON may be ids, of which there is no end. */
+export const unreadFieldsMax = 32;
+
+/** A chat log has two exchanges or more, and a time on one line in ten, since messages may have several lines. */
+export const chatMessagesMin = 4;
+export const chatLineShareMin = 0.1;
+/** People ask questions, and programs that write logs hardly ever do. */
+export const chatQuestionShareMin = 0.03;
 /** Spellings of names and flags that are remembered; a data set has some dozens. */
 export const knownNamesMax = 10_000;
 /** Rows among which the names of a table's columns are looked for. */
@@ -245,7 +256,7 @@ export const knownShareMax = 0.5;
 // corpus/
 
 /** Raised when what is in the files changes: those of another version are read again. */
-export const formatVersion = 2;
+export const formatVersion = 3;
 
 /** The same for text by units alone. */
 export const unitFormatVersion = 3;

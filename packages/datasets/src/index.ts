@@ -40,6 +40,7 @@ export type {
 } from './batches/samples.ts';
 export { type CheckedRun, checkTexts } from './batches/text/check-texts.ts';
 export { readCorpusOnce } from './batches/text/corpus.ts';
+export { trainedFilesIn } from './batches/text/inherited-data.ts';
 export { withLearnedPrompts } from './batches/text/learned-prompts.ts';
 export { openRunTokenizer } from './batches/text/run-tokenizer.ts';
 export { shareFiles } from './batches/text/shared-files.ts';

@@ -6,6 +6,7 @@ import { checkTrainer } from './check-trainer.ts';
 import { isPort } from './connecting/listen-addresses.ts';
 import { PeerError } from './errors.ts';
 import { pinCheckpoint } from './fetching/fetch-checkpoint.ts';
+import { keepInheritedPaths } from './inherited-data.ts';
 import { putJson } from './json-settings.ts';
 import type { Peer, PeerComponents, PeerInit } from './peer.ts';
 import {
@@ -85,6 +86,7 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
       promise: () => save({ privacy: config.privacy }),
       withdraw: () => save({ privacy: saved.privacy, privacyUnits: saved.privacyUnits }),
       remember() {
+        keepInheritedPaths(store, config);
         putJson(store, configSetting, settled);
         protectedData.remember();
       },

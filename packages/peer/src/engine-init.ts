@@ -2,6 +2,7 @@ import { computeSettingsOf, dataSettingsOf } from '@murmuration/base';
 import type { EngineInit } from '@murmuration/engine';
 import type { Store } from '@murmuration/store';
 import { trainerCommand } from '@murmuration/trainer';
+import { inheritedPaths } from './inherited-data.ts';
 import { type PeerConfig, type PeerConfigInput, trainsWith } from './peer-config.ts';
 import { ledgerOf } from './privacy/protected-data.ts';
 import { runFiles } from './session/run-files.ts';
@@ -24,6 +25,7 @@ export function engineInitOf(
     ...runFiles(run, store),
     directory: `${store.directory}/engine`,
     data,
+    inherited: inheritedPaths(store, config),
     ...dataSettingsOf(config),
     ...computeSettingsOf(config),
     threads: config.threads,

@@ -46,6 +46,7 @@ export async function openRun(
       paths: init.data,
       ...dataSettingsOf(init),
       trainedOn: init.trainedOn,
+      inherited: init.inherited,
       splitSeed: runId,
       batch: run.batch,
       inputs: runModel.inputs,

@@ -145,7 +145,7 @@ export function eventInWords(event: PeerEvent): string | undefined {
     case 'data-changed':
       return 'the data files have changed: reloading them';
     case 'data-unusable':
-      return `cannot train on the changed data; this peer still votes: ${event.reason}`;
+      return `cannot train on the data; this peer still votes: ${event.reason}`;
     case 'files-skipped':
       return `skipped ${event.count === 1 ? '' : `${event.count} changed files, including `}${event.path}: ${event.reason}`;
     case 'units-miscounted':

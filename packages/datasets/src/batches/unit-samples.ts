@@ -16,6 +16,7 @@ export interface UnitData {
   /** The same of each text or row that they have, whatever counts as a unit; `marks` where each is one. */
   readonly contents: BigUint64Array;
   /** As in `BudgetData`. */
+  readonly aliases?: BigUint64Array | undefined;
   readonly largestGroup?: number | undefined;
   /**
    * Writes one random sample of a unit into a place of the inputs; `random` gives uniform numbers in [0, 1). Throws

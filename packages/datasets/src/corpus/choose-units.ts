@@ -10,6 +10,8 @@ export interface Units {
   readonly marks: BigUint64Array;
   /** The same of each text that they have, whatever counts as a unit; `marks` where each text is one. */
   readonly contents: BigUint64Array;
+  /** As in `BudgetData`. */
+  readonly aliases?: BigUint64Array;
   /** Where each begins in the stream; after them its length. */
   readonly begins: Float64Array;
 }
@@ -28,13 +30,18 @@ export interface UnitChoice {
   isChosen(draw: number): boolean;
   /** Whether each text is a unit by itself, which saves memory. Such a text is there once, however often it occurs. */
   readonly areTexts: boolean;
+  /** Whether each text is a unit by itself, though the mark of its content may be another. */
+  readonly hasAliases?: boolean;
 }
 
 /**
  * Takes 24 bytes in memory for each text, or where units have several the same and 16 for each unit; three times as much
  * while it works.
  */
-export function chooseUnits(store: UnitStore, { drawOf, isChosen, areTexts }: UnitChoice): ChosenUnits {
+export function chooseUnits(
+  store: UnitStore,
+  { drawOf, isChosen, areTexts, hasAliases }: UnitChoice,
+): ChosenUnits {
   let count = 0;
   forEachText(store, (_, __, marks, at) => {
     if (isChosen(drawOf(marks, at, at + 8))) count++;
@@ -57,15 +64,17 @@ export function chooseUnits(store: UnitStore, { drawOf, isChosen, areTexts }: Un
 
   const parts = { starts: new Float64Array(count), begins: new Float64Array(count + 1) };
   const marks = new BigUint64Array(count);
+  const aliases = new BigUint64Array(hasAliases ? count : 0);
   const begins = areTexts ? parts.begins : new Float64Array(count + 1);
   let [unitCount, textCount, length, bytes, textTokens] = [0, 0, 0, 0, 0];
   for (const index of risingOrder(all)) {
     const mark = all[index] as bigint;
     if (unitCount === 0 || marks[unitCount - 1] !== mark) {
       marks[unitCount] = mark;
+      if (hasAliases) aliases[unitCount] = contents[index] as bigint;
       begins[unitCount] = length;
       unitCount++;
-    } else if (areTexts || contents[index] === mark) continue;
+    } else if (areTexts || hasAliases || contents[index] === mark) continue;
     parts.starts[textCount] = starts[index] as number;
     parts.begins[textCount] = length;
     textCount++;
@@ -81,7 +90,7 @@ export function chooseUnits(store: UnitStore, { drawOf, isChosen, areTexts }: Un
     ? { marks: own, contents: own, begins: begins.subarray(0, unitCount + 1) }
     : { marks: own, contents: risingOnce(contents), begins: begins.slice(0, unitCount + 1) };
   return {
-    units,
+    units: hasAliases ? { ...units, aliases: aliases.slice(0, unitCount) } : units,
     parts: { starts: parts.starts.subarray(0, textCount), begins: parts.begins.subarray(0, textCount + 1) },
     bytes,
     textTokens,

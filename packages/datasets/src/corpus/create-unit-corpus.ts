@@ -43,17 +43,18 @@ function* conversationsIn(stream: TokenStream, begins: Float64Array): Generator<
   }
 }
 
-function countOf(texts: StoredTexts): UnitCount {
+function countOf(texts: StoredTexts): UnitCount & { readonly areTexts: boolean } {
   const all = new BigUint64Array(texts.files.reduce((sum, { segments }) => sum + segments, 0));
   const bytes = new Uint8Array(all.buffer);
-  let [records, isByField] = [0, false];
+  let [records, areTexts] = [0, true];
   forEachText(texts, (_, __, marks, at) => {
     const unit = marks.subarray(at, at + 8);
     bytes.set(unit, 8 * records++);
-    isByField ||= unit.some((byte, index) => byte !== marks[at + 8 + index]);
+    areTexts &&= unit.every((byte, index) => byte === marks[at + 8 + index]);
   });
   const hasLongNumbers = texts.files.some((file) => file.hasLongNumbers);
-  return { ...countUnits(all.subarray(0, records)), isByField, hasLongNumbers };
+  const isByField = texts.files.some((file) => file.isByField);
+  return { ...countUnits(all.subarray(0, records)), areTexts, isByField, hasLongNumbers };
 }
 
 /** Each unit is on the side that its own mark draws, whatever others there are. */
@@ -64,9 +65,9 @@ function openUnits(
 ): Omit<UnitCorpus<unknown>, 'report' | 'missing'> {
   const drawOf = createDraw(seed);
   const texts = { columns, files, tokenBytes: tokenBytesOf(tokenizer.vocabulary) };
-  const unitCount = countOf(texts);
+  const { areTexts, ...unitCount } = countOf(texts);
   const choose = (isChosen: (draw: number) => boolean): ChosenUnits =>
-    chooseUnits(texts, { drawOf, isChosen, areTexts: !unitCount.isByField });
+    chooseUnits(texts, { drawOf, isChosen, areTexts, hasAliases: !areTexts && !unitCount.isByField });
 
   let heldOutBytes = 0;
   forEachText(texts, ({ bytes }, _, marks, at) => {

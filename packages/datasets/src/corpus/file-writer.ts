@@ -18,6 +18,8 @@ export interface TextCounts {
   readonly heldOutBytes: number;
   /** Of text by units: as in `UnitCount`. */
   readonly hasLongNumbers?: boolean;
+  /** Whether a field names the unit of some text. */
+  readonly isByField?: boolean;
   /** Answers, as in `ReasoningCount`. */
   readonly lostReasoning?: number;
 }

@@ -52,6 +52,7 @@ export class UnitWriter implements FileWriter {
     else if (this.#tokens.counts.tokens < unitTokensMax) this.#tokens.add(bytes);
     const digests = this.#marker.take(piece);
     if (!digests) return;
+    if (unit !== undefined) this.#counts = { ...this.#counts, isByField: true };
     if (isLongNumber(unit ?? '')) this.#counts = { ...this.#counts, hasLongNumbers: true };
     this.#tokens.end();
     if (!conversation) this.#tokens.mark(tokenizer.end);

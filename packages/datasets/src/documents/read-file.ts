@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
-import { beginningCharacters, packedRatioMax, unpackedBytesMaxOf } from '../defaults.ts';
+import { beginningCharacters, packedRatioMax, probeBytes, unpackedBytesMaxOf } from '../defaults.ts';
 import { LeftOut, TakerFailed, WithoutUnit } from '../errors.ts';
+import { isChatLog, isChatMarkup, otherChat } from './chats/other-chats.ts';
 import { slackIn } from './chats/slack.ts';
 import { reasonUnread } from './encodings/unread.ts';
 import { slack, textsOfChats } from './formats/chat-exports.ts';
@@ -19,9 +20,18 @@ async function formatOf(file: SourceFile, options: FormatOptions): Promise<Forma
 }
 
 async function* textsIn(file: SourceFile, format: Format, options: FormatOptions): AsyncGenerator<Texts> {
+  if (isChatMarkup(file.text?.beginning ?? '')) throw new LeftOut(otherChat);
   const read = format.read(file, options);
-  if (typeof read === 'object' && Symbol.asyncIterator in read) yield* read;
-  else yield { bytes: Buffer.from(await read) };
+  const all: AsyncIterable<Texts> | Iterable<Texts> =
+    typeof read === 'object' && Symbol.asyncIterator in read ? read : [{ bytes: Buffer.from(await read) }];
+  let probed = 0;
+  for await (const texts of all) {
+    const { bytes, ends } = texts;
+    if (!ends && probed < probeBytes && isChatLog(bytes.toString('utf8', 0, probeBytes), file.name))
+      throw new LeftOut(otherChat);
+    probed += bytes.length;
+    yield texts;
+  }
 }
 
 const beginningOf = ({ bytes, ends }: Texts): string =>
@@ -110,7 +120,7 @@ async function takeTexts(
   await handOn(cutter.end(), taker);
   if (bytes === 0) throw new LeftOut('contains no text');
   const skipped = options.rows.end();
-  const { dropped } = options.rows;
+  const { dropped, unread, keptField } = options.rows;
   return {
     ...mark,
     documents,
@@ -118,6 +128,8 @@ async function takeTexts(
     ...(speakers && { speakers }),
     ...(skipped && { skipped }),
     ...(dropped.length > 0 && { dropped }),
+    ...(unread.size > 0 && { unread: [...unread] }),
+    ...(keptField !== undefined && { keptField }),
     beginning,
     digest: digest.digest('hex'),
   };

@@ -19,14 +19,14 @@ async function recallOrRead(
   file: DiskFile | SlackFolder,
   name: string,
   taker: TextTaker,
-  { units, signal, ...settings }: ReadingOptions,
+  { units, signal, inherits, ...settings }: ReadingOptions,
 ): Promise<ReadFile> {
   const badRowsMax = units ? 1 : settings.badRowsMax;
   const text = textSettingsOf(settings);
   const mark: FileMark = { path: name, size: file.size, modifiedMs: file.modifiedMs, ...text };
   const recalled = taker.recall(mark);
   if (recalled && !(recalled.skipped && isTooMany(recalled.skipped, badRowsMax))) return recalled;
-  const options = { ...text, units, signal, rows: new RowCheck(badRowsMax) };
+  const options = { ...text, units, signal, isInherited: inherits?.(name), rows: new RowCheck(badRowsMax) };
   if (!(file instanceof DiskFile)) return await readFolder(file, mark, taker, options);
   const source = await sourceOf({
     name: basename(name),

@@ -27,6 +27,6 @@ export function noText(paths: readonly string[], left: readonly LeftFile[]): Doc
     hasRemedy
       ? `Cannot use ${paths.join(', ')}: ${found?.replace(/\.$/, '')}.`
       : `No text found in ${paths.join(', ')} (${found ?? 'no files'}). Supported formats: ${names}.`,
-    { code: 'no-documents', paths },
+    { code: 'no-documents', paths, skippedFiles: left.length },
   );
 }

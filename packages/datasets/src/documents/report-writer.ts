@@ -1,3 +1,4 @@
+import { unreadFieldsMax } from '../defaults.ts';
 import { droppedInWords, skippedInWords } from './formats/row-check.ts';
 import type { Amount, DocumentsReport, LeftFile } from './report.ts';
 import type { ChatSpeakers, ReadFile } from './text-taker.ts';
@@ -11,12 +12,31 @@ const sum = (amount: Amount, { documents, bytes }: ReadFile, tokens: number): Am
   tokens: amount.tokens + tokens,
 });
 
+/** One for all files with the same fields. */
+function fieldWarnings(files: readonly ReadFile[]): readonly string[] {
+  const groups = Map.groupBy(files, ({ unread = [], keptField }) => {
+    const fields = `text fields that are not trained on: ${unread.map((name) => JSON.stringify(name)).join(', ')}`;
+    return keptField === undefined
+      ? `${fields}. To train on one, merge it into the text, or beside a prompt name it "context" or "reasoning".`
+      : `this peer keeps training on ${JSON.stringify(keptField)}, as before the upgrade${unread.length > 0 ? `; ${fields}` : ''}. ` +
+          'Choose with --field, or name a pair "prompt" and "completion".';
+  });
+  const all = Array.from(
+    groups,
+    ([text, same]) => `${same[0]?.path}${same.length > 1 ? ` and ${same.length - 1} more` : ''}: ${text}`,
+  );
+  return all.length > unreadFieldsMax
+    ? [...all.slice(0, unreadFieldsMax), 'More files have text fields that are not trained on.']
+    : all;
+}
+
 /** Writes down what becomes of each file. */
 export class ReportWriter {
   readonly #left: LeftFile[];
   readonly #guesses: { readonly path: string; readonly guess: string }[] = [];
   readonly #speakers: (ChatSpeakers & { readonly path: string })[] = [];
   readonly #formats = new Map<string, Amount>();
+  readonly #partlyRead: ReadFile[] = [];
   #total = nothing;
   #beginning = '';
 
@@ -30,6 +50,7 @@ export class ReportWriter {
     this.#formats.set(file.format, sum(this.#formats.get(file.format) ?? nothing, file, tokens));
     if (file.skipped) this.leave(file.path, skippedInWords(file.skipped));
     for (const dropped of file.dropped ?? []) this.leave(file.path, droppedInWords(dropped));
+    if (file.unread ?? file.keptField) this.#partlyRead.push(file);
     if (file.speakers) this.#speakers.push({ path: file.path, ...file.speakers });
     if (file.guess !== undefined) this.#guesses.push({ path: file.path, guess: file.guess });
   }
@@ -45,6 +66,7 @@ export class ReportWriter {
       left: this.#left,
       guesses: this.#guesses,
       ...(this.#speakers.length > 0 && { speakers: this.#speakers }),
+      ...(this.#partlyRead.length > 0 && { warnings: fieldWarnings(this.#partlyRead) }),
       beginning: this.#beginning,
     };
   }

@@ -24,6 +24,8 @@ export interface DocumentsReport extends Amount {
   readonly guesses: readonly { readonly path: string; readonly guess: string }[];
   /** For each chat export; absent where there is none. */
   readonly speakers?: readonly (ChatSpeakers & { readonly path: string })[];
+  /** Text fields that are not learned, in words; absent where all are. */
+  readonly warnings?: readonly string[];
   /** How the first text begins. */
   readonly beginning: string;
 }

@@ -12,6 +12,8 @@ export interface TextPiece {
   readonly turns?: readonly Turn[];
   /** By what privacy budgets recognize a conversation, where that is not `bytes`. */
   readonly identity?: string;
+  /** `identity` lacks a part of the prompt, so another person's record may have the same. */
+  readonly sharesIdentity?: boolean;
   /** Whose it is, where people named a field for that: texts with the same value belong together. */
   readonly unit?: string;
 }
@@ -62,6 +64,10 @@ export interface ReadFile extends FileMark {
   readonly guess?: string;
   readonly skipped?: SkippedRows;
   readonly dropped?: readonly DroppedRows[];
+  /** Text fields of its records that are not learned. */
+  readonly unread?: readonly string[];
+  /** The field that is learned only because it was before an upgrade. */
+  readonly keptField?: string;
   readonly speakers?: ChatSpeakers;
   /** How its first text begins. */
   readonly beginning: string;

@@ -17,6 +17,7 @@ import {
   waysToStepMax,
 } from '../defaults.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
+import { inheritedPaths } from '../inherited-data.ts';
 import type { LimitsWatch } from '../limits/limits-watch.ts';
 import type { PeerConfig } from '../peer-config.ts';
 import { sleep } from '../sleep.ts';
@@ -103,7 +104,13 @@ export class Sessions {
   async open(run: SessionsRun): Promise<void> {
     const { config, checkData } = this.#init;
     this.#run = run;
-    this.#data = new TrainingData({ paths: config.data, run: run.run, check: checkData }, this.#components);
+    const isInherited = inheritedPaths(this.#components.store, config).some((path) =>
+      config.data.includes(path),
+    );
+    this.#data = new TrainingData(
+      { paths: config.data, isInherited, run: run.run, check: checkData },
+      this.#components,
+    );
     await this.#openNext(run);
   }
 

@@ -10,6 +10,8 @@ import { DataWatch } from './data-watch.ts';
 
 export interface TrainingDataInit {
   readonly paths: readonly string[];
+  /** Whether the peer used them before an upgrade: if all their files are skipped, it still votes. */
+  readonly isInherited?: boolean;
   readonly run: Pick<RunConfig, 'data'>;
   /** Repeats what a start checks of the data, and throws if they must not be trained on. */
   check(): Promise<void>;
@@ -100,18 +102,19 @@ export class TrainingData {
     this.#components.limits.note({ reason: 'data' }, false);
   }
 
-  /** Whether a change of the files explains the error that would end the peer. Then the next session can open. */
+  /** Whether a change of the files, or an upgrade, explains the error that would end the peer. Then the next session can open. */
   async excuses(error: unknown): Promise<boolean> {
     const { limits, signal, onEvent } = this.#components;
-    if (signal.aborted || this.#state === 'first' || !this.isUsable) return false;
     const isOfEngine = error instanceof EngineError;
+    const isOfUpgrade = this.#init.isInherited && isOfEngine && Number(error.facts.skippedFiles) > 0;
+    if (signal.aborted || (this.#state === 'first' && !isOfUpgrade) || !this.isUsable) return false;
     // Arrays and images are read in place, so the engine may meet a change before the watch does.
     if (isOfEngine && this.#state !== 'changed' && (await this.#watch.accept())) {
       this.#noteChange();
       return true;
     }
     const isOfSamples = this.#state === 'reloaded' && isOfEngine && sampleErrors.includes(error.code);
-    if (this.#state !== 'changed' && !isOfSamples) return false;
+    if (this.#state !== 'changed' && !isOfSamples && !isOfUpgrade) return false;
     this.#state = 'unusable';
     onEvent({ kind: 'data-unusable', reason: (error as Error).message });
     limits.note({ reason: 'data' }, true);

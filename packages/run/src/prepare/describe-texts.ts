@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import { type DataSettings, dataSettingsOf, FactError, MiB } from '@murmuration/base';
 import type { CheckedRun, ReadingProgress, TextsReport, TextTaker } from '@murmuration/datasets';
 import { openStore } from '@murmuration/store';
@@ -35,11 +36,12 @@ const checkedBytesMax: number = 16 * MiB;
 interface Reader {
   readonly tokenizer: Tokenizer;
   readonly run?: CheckedRun;
+  readonly inherits?: ((path: string) => boolean) | undefined;
   /** Of a peer that trains with differential privacy. */
   readonly unit?: string | undefined;
 }
 
-async function readerOf(directory: string): Promise<Reader> {
+async function readerOf(directory: string, { paths, field }: TextsOptions): Promise<Reader> {
   const store = openStore({ directory, readOnly: true });
   try {
     const { run, runId } = await runOf(store);
@@ -49,14 +51,19 @@ async function readerOf(directory: string): Promise<Reader> {
         code: 'not-text',
         kind: data.kind,
       });
-    const { openRunTokenizer, withLearnedPrompts } = await import('@murmuration/datasets');
-    const { savedConfig } = await import('@murmuration/peer');
+    const { openRunTokenizer, trainedFilesIn, withLearnedPrompts } = await import('@murmuration/datasets');
+    const { engineInitOf, savedConfig } = await import('@murmuration/peer');
     const tokenizer = openRunTokenizer(
       data,
       data.tokenizer === 'bytes' ? undefined : store.blobPath(data.tokenizer.file),
     );
     const graph = await store.getBlob(run.model.graph);
+    const config = { data: [...paths], field, threads: 1, niceness: 0 };
+    const isInherited =
+      graph &&
+      engineInitOf({ run, runId, graph }, store, config).inherited?.some((path) => paths.includes(path));
     return {
+      inherits: isInherited ? trainedFilesIn(join(directory, 'engine', 'texts')) : undefined,
       tokenizer: run.partOf ? withLearnedPrompts(tokenizer) : tokenizer,
       run: { runId, data, graph },
       unit: savedConfig(store).privacy?.unit,
@@ -76,7 +83,7 @@ async function tokenizerFor(options: TextsOptions): Promise<Tokenizer> {
 
 async function check(
   options: TextsOptions,
-  { tokenizer, run, unit }: Reader,
+  { tokenizer, run, unit, inherits }: Reader,
   bytes: number,
 ): Promise<Pick<DescribedTexts, 'training' | 'warnings' | 'refusal'>> {
   const { checkTexts } = await import('@murmuration/datasets');
@@ -85,7 +92,7 @@ async function check(
   const ofPart = (text: string): string =>
     isWhole ? text : `In the first ${checkedBytesMax / MiB} MiB: ${text}`;
   try {
-    const files = { ...dataSettingsOf(options), paths: options.paths, tokenizer, unit, bytesMax };
+    const files = { ...dataSettingsOf(options), paths: options.paths, tokenizer, unit, bytesMax, inherits };
     const training = await checkTexts(files, run);
     return { ...(run && isWhole && { training }), warnings: training.warnings.map(ofPart) };
   } catch (error) {
@@ -95,7 +102,7 @@ async function check(
   }
 }
 
-async function read(options: TextsOptions, { tokenizer, unit }: Reader): Promise<TextsReport> {
+async function read(options: TextsOptions, { tokenizer, unit, inherits }: Reader): Promise<TextsReport> {
   const { countTokens, createPace, readTexts, UnitCounter, unitFieldOf } = await import(
     '@murmuration/datasets'
   );
@@ -121,6 +128,7 @@ async function read(options: TextsOptions, { tokenizer, unit }: Reader): Promise
   };
   const report = await readTexts(options.paths, taker, {
     ...dataSettingsOf(options),
+    inherits,
     units: unit === undefined ? undefined : unitFieldOf(unit),
     onProgress: (done) => options.onProgress?.({ ...done, secondsLeft: secondsLeft(done) }),
   });
@@ -138,13 +146,15 @@ async function read(options: TextsOptions, { tokenizer, unit }: Reader): Promise
 export async function describeTexts(options: TextsOptions): Promise<DescribedTexts> {
   const { directory } = options;
   const found: Reader =
-    directory === undefined ? { tokenizer: await tokenizerFor(options) } : await readerOf(directory);
+    directory === undefined ? { tokenizer: await tokenizerFor(options) } : await readerOf(directory, options);
   const reader = { ...found, unit: options.unit ?? found.unit };
   try {
     const report = await read(options, reader);
+    const checked = report.documents > 0 ? await check(options, reader, report.bytes) : { warnings: [] };
     return {
       ...report,
-      ...(report.documents > 0 ? await check(options, reader, report.bytes) : { warnings: [] }),
+      ...checked,
+      warnings: [...new Set([...checked.warnings, ...(report.warnings ?? [])])],
     };
   } catch (error) {
     if (!(error instanceof FactError) || error.code !== 'no-unit') throw error;

@@ -95,6 +95,7 @@ export function openProtection(init: {
       largestGroup: units.largestGroup,
       marks: units.marks,
       contents: units.contents,
+      aliases: units.aliases,
       paths: init.privacy.paths,
       ...(declaredUnits === undefined ? { plan } : plan(declaredUnits)),
     });

@@ -33,7 +33,13 @@ export async function checkTexts(
   const corpus = await readCorpusOnce(tmpdir(), { ...files, ...reading });
   try {
     const context = run?.data.context ?? Number.MAX_SAFE_INTEGER;
-    return planText(corpus, { paths: files.paths, context, ignored }).report;
+    return planText(corpus, {
+      paths: files.paths,
+      context,
+      ignored,
+      unit: files.unit,
+      isInherited: files.inherits !== undefined,
+    }).report;
   } finally {
     corpus.close();
   }

@@ -8,6 +8,7 @@ import type { Units } from '../../corpus/choose-units.ts';
 import type { Corpus, CorpusInit, ReadInto } from '../../corpus/corpus.ts';
 import { createCorpus, recallCorpus } from '../../corpus/create-corpus.ts';
 import { createUnitCorpus, recallUnitCorpus } from '../../corpus/create-unit-corpus.ts';
+import type { ReadingOptions } from '../../documents/formats/reading.ts';
 import { readTexts } from '../../documents/read-texts.ts';
 import { noText } from '../../documents/reasons.ts';
 import type { DocumentsReport } from '../../documents/report.ts';
@@ -23,7 +24,7 @@ export interface TextCorpus extends Corpus<DocumentsReport | undefined> {
   readonly unitCount?: UnitCount;
 }
 
-export interface TextFiles extends DataSettings {
+export interface TextFiles extends DataSettings, Pick<ReadingOptions, 'inherits'> {
   readonly paths: readonly string[];
   /** What counts as one where training is private: as in a guarantee of `@murmuration/privacy`. */
   readonly unit?: string | undefined;
@@ -51,9 +52,13 @@ function engineError(error: unknown, paths: readonly string[]): unknown {
 }
 
 const readerOf =
-  ({ paths, unit, bytesMax, ...files }: TextFiles): ReadInto<DocumentsReport | undefined> =>
+  ({ paths, unit, bytesMax, inherits, ...files }: TextFiles): ReadInto<DocumentsReport | undefined> =>
   async (taker, options) => {
-    const how = { ...dataSettingsOf(files), units: unit === undefined ? undefined : unitFieldOf(unit) };
+    const how = {
+      ...dataSettingsOf(files),
+      inherits,
+      units: unit === undefined ? undefined : unitFieldOf(unit),
+    };
     const report = await (bytesMax === undefined
       ? readTexts(paths, taker, { ...options, ...how })
       : readBeginning(paths, taker, { ...how, bytesMax }));

@@ -3,8 +3,10 @@
 import { EngineError } from '@murmuration/base';
 import { type ConversationFit, planSamples, type SamplePlan } from '../../sampling/sample-plan.ts';
 import { createSampler } from '../../sampling/sampler.ts';
+import type { TokenStream } from '../../sampling/token-stream.ts';
 import type { TextSamplesReport } from '../reports.ts';
 import type { TextCorpus } from './corpus.ts';
+import { withLongInWindows } from './inherited-data.ts';
 
 const some = (count: number, of: number, verb: string): string =>
   `${count} of ${of} ${of === 1 ? 'conversation' : 'conversations'} ${count === 1 ? 'is' : 'are'} ${verb}`;
@@ -34,23 +36,34 @@ const reasoningLost = (count: number): string =>
   'To keep it, create the run with --thinking on and a model such as Qwen3, and put one exchange in each conversation. ' +
   'Many other templates keep <think>…</think> inside the answer.';
 
+const inWindows = (context: number): string =>
+  `Conversations whose first answer ends beyond the context of ${context} tokens are cut into windows, because this ` +
+  'peer used them before the upgrade. Answers may lack their prompts. Shorten them, or create a run with a larger --context.';
+
 const isEmpty = ({ starts, text }: SamplePlan): boolean => starts.length === 0 && text.length < 2;
 
 export interface PlannedText {
+  /** The stream that `plan` is of. */
+  readonly training: TokenStream;
   readonly plan: SamplePlan;
   readonly report: TextSamplesReport;
 }
 
 /** Throws `EngineError` `too-little-text` where there is no sample to train on. */
 export function planText(
-  { training, heldOut, lostReasoning }: Pick<TextCorpus, 'training' | 'heldOut' | 'lostReasoning'>,
+  { lostReasoning, ...corpus }: Pick<TextCorpus, 'training' | 'heldOut' | 'report' | 'lostReasoning'>,
   options: {
     readonly paths: readonly string[];
     readonly context: number;
     readonly ignored: number | undefined;
+    readonly unit?: string | undefined;
+    readonly isInherited?: boolean;
   },
 ): PlannedText {
   const { paths, context, ignored } = options;
+  const fitted = (stream: TokenStream): TokenStream =>
+    options.isInherited ? withLongInWindows(stream, options) : stream;
+  const [training, heldOut] = [fitted(corpus.training), fitted(corpus.heldOut)];
   const [plan, validation] = [planSamples(training, options), planSamples(heldOut, options)];
   const [own, other] = [plan.conversations, validation.conversations];
   const conversations: ConversationFit = {
@@ -67,11 +80,13 @@ export function planText(
       `Nothing to train on in ${paths.join(', ')}: ${warnings[0] ?? 'it contains no text and no assistant answer to train on. Add some.'}`,
       { code: 'too-little-text', paths, ...conversations },
     );
+  if (training !== corpus.training) warnings.push(inWindows(context));
+  warnings.push(...(corpus.report?.warnings ?? []));
   const hasValidation = !isEmpty(validation);
   if (!hasValidation) warnings.push(noValidation);
   if (lostReasoning) warnings.push(reasoningLost(lostReasoning));
   const [span] = training.spans?.() ?? [];
   if (span && ignored === undefined) warnings.push(noLossMask);
   const { windows: samples, tokens } = createSampler(training, { ...options, plan, batch: 1, seed: '' });
-  return { plan, report: { samples, tokens, conversations, hasValidation, warnings } };
+  return { training, plan, report: { samples, tokens, conversations, hasValidation, warnings } };
 }

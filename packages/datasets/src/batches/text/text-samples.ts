@@ -17,6 +17,7 @@ import type { SampleReader } from '../reader.ts';
 import type { EvaluationBatch, EvaluationRequest, RunData } from '../samples.ts';
 import { largestGroupOf } from '../unit-samples.ts';
 import { readCorpus, readCorpusOnce, recallText, removeOnceRead, type TextFiles } from './corpus.ts';
+import { trainedFilesIn, withLongInWindows } from './inherited-data.ts';
 import { withLearnedPrompts } from './learned-prompts.ts';
 import { shareFiles } from './shared-files.ts';
 import { evaluationBatches } from './text-evaluation.ts';
@@ -56,6 +57,8 @@ export interface TextDataInit extends Omit<TextFiles, 'seed' | 'learnsAll' | 'ha
   readonly splitSeed: string;
   /** What the peer trains on, where this engine has no `paths`. */
   readonly trainedOn?: readonly string[] | undefined;
+  /** Paths that the peer used before an upgrade: rules that would refuse them only warn. */
+  readonly inherited?: readonly string[] | undefined;
   readonly context: number;
   readonly batch: number;
   /** Target of a token that is read and never predicted; unless given, all are predicted. */
@@ -94,8 +97,12 @@ export async function readTextData(init: TextDataInit): Promise<RunData> {
     tokenizer: init.learnsPrompts ? withLearnedPrompts(tokenizer) : tokenizer,
     unit,
   };
-  const own = { ...reading, ...dataSettingsOf(init) };
   const texts = join(directory, 'texts');
+  const { trainedOn = paths, inherited = [] } = init;
+  const isInherited = (some: readonly string[]): boolean =>
+    inherited.length > 0 && shareFiles(some, inherited);
+  const inherits = isInherited(trainedOn) ? trainedFilesIn(texts) : undefined;
+  const own = { ...reading, ...dataSettingsOf(init), inherits };
   removeOnceRead(directory);
   const corpus =
     paths.length > 0
@@ -103,7 +110,7 @@ export async function readTextData(init: TextDataInit): Promise<RunData> {
       : undefined;
   let planned: PlannedText | undefined;
   try {
-    planned = corpus && planText(corpus, init);
+    planned = corpus && planText(corpus, { ...init, isInherited: inherits !== undefined });
   } catch (error) {
     corpus?.close();
     throw error;
@@ -113,7 +120,6 @@ export async function readTextData(init: TextDataInit): Promise<RunData> {
 
   /** All of a small data set decides its split: some of its files alone would hold out what the peer trains on. */
   async function splitFor(from: readonly string[]): Promise<TextFiles['split']> {
-    const { trainedOn = paths } = init;
     if (unit !== undefined || !shareFiles(from, trainedOn)) return undefined;
     if (corpus) return corpus.split;
     if (isDeepStrictEqual(from, trainedOn)) return undefined;
@@ -131,7 +137,12 @@ export async function readTextData(init: TextDataInit): Promise<RunData> {
       throw new EngineError('Cannot evaluate: this peer has no data.', { code: 'no-data' });
     if (corpus && !data && part === 'held-out') return { stream: corpus.heldOut };
     const settings = dataSettingsOf({ ...init, ...noTextSettings, ...textSettingsOf(request) });
-    const files = { ...reading, ...settings, paths: from };
+    const files = {
+      ...reading,
+      ...settings,
+      paths: from,
+      inherits: shareFiles(from, trainedOn) ? inherits : () => isInherited(from),
+    };
     if (part === 'held-out') {
       const { heldOut, close } =
         (await recallText(texts, files)) ??
@@ -146,7 +157,7 @@ export async function readTextData(init: TextDataInit): Promise<RunData> {
 
   const counted = unit !== undefined && corpus?.unitCount && { unitCount: { unit, ...corpus.unitCount } };
   const units = corpus?.units && {
-    ...textUnits(corpus.training, corpus.units, { context, ignored }),
+    ...textUnits(planned?.training ?? corpus.training, corpus.units, { context, ignored }),
     largestGroup: largestGroupOf(unit, corpus.unitCount),
   };
 
@@ -180,7 +191,11 @@ export async function readTextData(init: TextDataInit): Promise<RunData> {
       const isWhole = request.part === 'all' && !request.isPadded;
       const longest = isWhole ? Math.min(modelContext ?? 0, evaluationContextMax) : 0;
       const conversationContext = Math.max(context, longest);
-      return batchesOf(await measured(request), { ...request, context, conversationContext, ignored });
+      const text = await measured(request);
+      const stream = isInherited(request.data ?? paths)
+        ? withLongInWindows(text.stream, { context: conversationContext, ignored, unit })
+        : text.stream;
+      return batchesOf({ ...text, stream }, { ...request, context, conversationContext, ignored });
     },
     report: corpus?.report && planned && { ...corpus.report, training: planned.report, ...counted },
     close: () => corpus?.close(),

@@ -48,7 +48,7 @@ function createStretches(stream: TokenStream): (start: number, end: number) => S
  */
 export function textUnits(
   stream: TokenStream,
-  { marks, contents, begins }: Units,
+  { marks, contents, aliases, begins }: Units,
   { context, ignored = fillerTarget }: { readonly context: number; readonly ignored: number | undefined },
 ): UnitData {
   const spare = new BigInt64Array(context);
@@ -67,6 +67,7 @@ export function textUnits(
     count: marks.length,
     marks,
     contents,
+    aliases,
     fill(unit, inputs, place, random) {
       const stretches = stretchesOf(begins[unit] as number, begins[unit + 1] as number);
       const [tokens, targets] = [inputs.tokens, inputs.targets].map((input) =>

@@ -37,7 +37,14 @@ export interface Stamp {
   readonly isLikeLog: boolean;
 }
 
-export function stampOf(line: string): Stamp | undefined {
+/** Canadian French has `14 h 05 min 30 s`, and Vietnamese has the time first. */
+const inUsualForm = (line: string): string =>
+  line
+    .replace(/^(\W{0,3}[\d./-]{6,10},?\s\d\d?)\sh\s(\d\d)(?:\smin\s\d\d\ss)?/, '$1:$2')
+    .replace(/^(\W{0,3})(\d\d?:\d\d(?::\d\d)?(?:\s[a-z.]{2,4})?),?\s(\d+[./-]\d+[./-]\d+)/i, '$1$3, $2');
+
+export function stampOf(written: string): Stamp | undefined {
+  const line = inUsualForm(written);
   const ofIos = ios.exec(line);
   const found = ofIos ?? android.exec(line);
   if (!found) return undefined;

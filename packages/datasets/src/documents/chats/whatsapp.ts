@@ -44,7 +44,7 @@ function typedIn(message: string): string {
 const nameOf = (sender: string): string =>
   sender.replace(directionMarks, '').replace(/^~/, '').replace(/\s+/g, ' ').trim();
 
-const levels = /\b(TRACE|DEBUG|INFO|NOTICE|WARN|WARNING|ERROR|FATAL|CRITICAL)\b/i;
+export const logLevels: RegExp = /\b(TRACE|DEBUG|INFO|NOTICE|WARN|WARNING|ERROR|FATAL|CRITICAL)\b/i;
 
 /** By the beginning of a text, and the name of its file. */
 export function isWhatsApp(beginning: string, name: string): boolean {
@@ -57,7 +57,7 @@ export function isWhatsApp(beginning: string, name: string): boolean {
     2 * senders.length > stamps.length &&
     new Set(senders).size > 1 &&
     !stamps.some(({ isLikeLog }) => isLikeLog) &&
-    2 * senders.filter((sender) => levels.test(sender)).length < senders.length
+    2 * senders.filter((sender) => logLevels.test(sender)).length < senders.length
   );
 }
 

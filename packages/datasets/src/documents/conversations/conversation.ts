@@ -1,4 +1,5 @@
 /** The conversation in a record, in any of the shapes that data sets for fine-tuning have. */
+import { isSentMessage, otherChat } from '../chats/other-chats.ts';
 import { type Fields, givenIn, isFields, snakeCase, UnknownShape, unquoted, wordsOf } from './fields.ts';
 import { isLossFlag, isMarkedBad, truthOf } from './marks.ts';
 import {
@@ -14,6 +15,7 @@ import {
   toolsIn,
 } from './messages.ts';
 import { hasRejected, isPreferenceField, type Preference, preferenceIn } from './preferences.ts';
+import { withReasoning, withWholePrompt } from './side-fields.ts';
 import { type Conversation, conversationOf, type Dropped } from './turns.ts';
 
 const turnLists = wordsOf('messages conversations conversation dialogue dialog turns');
@@ -51,9 +53,11 @@ export const isConversationField = (name: string): boolean =>
 
 export const isTaskField = (name: string): boolean => taskNames.includes(snakeCase(name));
 
+export const isAnswerField = (name: string): boolean => answerNames.includes(snakeCase(name));
+
 /** Whether the text in this field of a record is an answer, which the record's labels then judge. */
 export const isAnswerIn = (record: Fields, field = ''): boolean =>
-  answerNames.includes(snakeCase(field)) ||
+  isAnswerField(field) ||
   Object.keys(record).some((name) => name !== field && isTaskField(name)) ||
   isKnownRole(String(record.role));
 
@@ -181,7 +185,10 @@ function foundInPreference(
   const marks = Object.entries(record).filter(
     ([name]) => !isPreferenceField(name) && snakeCase(name) !== 'labels',
   );
-  return [said.length > 0 ? said : saidInTranscript(answer), Object.fromEntries(marks)];
+  return [
+    said.length > 0 ? withWholePrompt(said, given) : saidInTranscript(answer),
+    Object.fromEntries(marks),
+  ];
 }
 
 function saidInPairs(record: Fields): Said[] {
@@ -193,14 +200,15 @@ function saidInPairs(record: Fields): Said[] {
   return [];
 }
 
-/** Flat records have the reasoning beside the answer. */
-function withReasoning(said: readonly Said[], given: ReadonlyMap<string, unknown>): readonly Said[] {
-  const reasoning = given.get('reasoning_content') ?? given.get('reasoning') ?? given.get('thinking');
-  const last = said.at(-1);
-  return typeof reasoning === 'string' && last?.role === 'assistant'
-    ? said.with(-1, { reasoning, ...last })
-    : said;
-}
+/** Roles in a data set, which name nobody. */
+const anonymous =
+  /^(agent|customer|client|support|operator|doctor|patient|teacher|tutor|student|(speaker|user)?[ _]?(\d\d?|[a-z]))$/i;
+
+const namesSender = (message: unknown): boolean =>
+  saidInMessage(message).some(
+    ({ role }) =>
+      role !== undefined && !isKnownRole(role) && !anonymous.test(role) && isSentMessage(message, role),
+  );
 
 function foundIn(record: Fields, given: ReadonlyMap<string, unknown>, hasText: boolean): Found {
   const inTree = [...saidInTree(record), ...saidInReplies(record)];
@@ -208,12 +216,15 @@ function foundIn(record: Fields, given: ReadonlyMap<string, unknown>, hasText: b
   const listed = messagesIn(record);
   const [marks, messages] = listed ? withFlagsOnMessages(record, listed) : [record, []];
   const inList = saidInMessages(messages);
-  if (inList.some(({ role }) => role !== 'user' && role !== 'system')) return [inList, marks];
+  if (inList.some(({ role }) => !isKnownRole(role)) && messages.some(namesSender))
+    throw new UnknownShape(otherChat);
+  if (inList.some(({ role }) => role !== 'user' && role !== 'system'))
+    return [withReasoning(inList, given), marks];
   const inPair = listed ? [] : saidInPairs(record);
-  if (inPair.length > 0) return [withReasoning(inPair, given), record];
+  if (inPair.length > 0) return [withReasoning(withWholePrompt(inPair, given), given), record];
   const answer = hasText ? undefined : answerNames.map((name) => given.get(name)).find(Boolean);
   const said = answer === undefined ? [] : answered(questionIn(record, given, taskNames), answer);
-  return [said.length > 0 ? withReasoning(said, given) : inList, record];
+  return [said.length > 0 ? withReasoning(withWholePrompt(said, given), given) : inList, record];
 }
 
 /** In classification the label is the answer itself. */

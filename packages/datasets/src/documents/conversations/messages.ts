@@ -11,7 +11,7 @@ export interface Said extends Omit<Turn, 'role' | 'isMasked'> {
   readonly isBad?: boolean;
   /** An answer within the prompt of a completion: TRL computes no loss on it, though it is not bad. */
   readonly isPrompt?: boolean;
-  /** Of an answer with calls: its part of `Conversation.identity`. */
+  /** Of an answer with calls, or a prompt that other fields have joined: its part of `Conversation.identity`. */
   readonly identity?: string;
 }
 

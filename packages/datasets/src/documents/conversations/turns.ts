@@ -8,6 +8,8 @@ export interface Conversation {
   readonly turns?: readonly Turn[];
   /** As in `TextPiece`: all messages, bad ones too, without the tools and the reasoning. */
   readonly identity?: string | undefined;
+  /** As in `TextPiece`. */
+  readonly sharesIdentity?: boolean;
   /** Whether it has a bad answer, which is masked or cut off. */
   readonly hasBadAnswer?: boolean;
 }
@@ -58,9 +60,12 @@ export function conversationOf(all: readonly Said[], tools: readonly unknown[] =
   if (tools.length > 0) paragraphs.unshift(`tools: ${JSON.stringify(tools)}`);
   const text = `${paragraphs.join('\n\n')}\n`;
   const isPlain =
-    !hasBadAnswer && tools.length === 0 && !all.some((each) => each.reasoning ?? each.toolCalls);
+    !hasBadAnswer &&
+    tools.length === 0 &&
+    !all.some((each) => each.reasoning ?? each.toolCalls ?? each.identity);
   const identity = isPlain ? undefined : identityOf(all);
   if (isAmongPeople || said.some(({ role }) => role === undefined)) return { text, hasBadAnswer };
   const turns = said.map((each, at) => turnOf(at === 0 && tools.length > 0 ? { ...each, tools } : each));
-  return { text, turns, identity, hasBadAnswer };
+  const sharesIdentity = all.some((each) => each.role === 'user' && each.identity !== undefined);
+  return { text, turns, identity, hasBadAnswer, ...(sharesIdentity && { sharesIdentity }) };
 }

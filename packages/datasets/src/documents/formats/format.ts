@@ -7,6 +7,8 @@ import type { Texts } from './texts.ts';
 /** How texts are looked for in tables and records. */
 export interface FormatOptions extends TextSettings {
   readonly units?: UnitOptions | undefined;
+  /** Whether the peer trained on the file before an upgrade. */
+  readonly isInherited?: boolean | undefined;
   /** Is told of broken rows. */
   readonly rows: RowCheck;
 }

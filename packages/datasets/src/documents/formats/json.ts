@@ -4,7 +4,7 @@ import { parseJson } from '../../parse-json.ts';
 import { conversationIn, isTaskField } from '../conversations/conversation.ts';
 import { isFields, UnknownShape } from '../conversations/fields.ts';
 import type { TextContent } from '../source/source-file.ts';
-import { type Format, namedFields } from './format.ts';
+import { type Format, type FormatOptions, namedFields } from './format.ts';
 import { elementsIn } from './json-list.ts';
 import {
   asRecord,
@@ -16,6 +16,7 @@ import {
   valueIn,
 } from './records.ts';
 import { RowCheck } from './row-check.ts';
+import { unreadFieldsIn } from './unread-fields.ts';
 
 const recordsOfList = (values: readonly unknown[]): readonly FileRecord[] =>
   values.map((value) => asRecord(value, 'value'));
@@ -34,7 +35,8 @@ function isConversation(record: FileRecord): boolean {
 }
 
 /** An object is one text, one conversation, or has a list of them in one of its fields, or one in each. */
-function recordsOfObject(record: FileRecord, field: string | undefined): readonly FileRecord[] {
+function recordsOfObject(record: FileRecord, options: FormatOptions): readonly FileRecord[] {
+  const { field, rows } = options;
   const hasField = field !== undefined && valueIn(record, field) !== undefined;
   if (hasField || hasText(record) || isConversation(record)) return [record];
   const values = Object.values(record);
@@ -42,9 +44,11 @@ function recordsOfObject(record: FileRecord, field: string | undefined): readonl
     .filter((value) => Array.isArray(value))
     .sort((left, right) => right.length - left.length);
   const [only] = values;
-  if (values.length === 1 && isFields(only)) return recordsOfObject(only, field);
+  if (values.length === 1 && isFields(only)) return recordsOfObject(only, options);
   if (values.every(isFields)) return values;
-  return longest.length === 0 && hasText(flattened(record)) ? [record] : recordsOfList(longest);
+  if (longest.length === 0 && hasText(flattened(record))) return [record];
+  rows.noteUnread(unreadFieldsIn(record, '').filter((name) => record[name] !== longest));
+  return recordsOfList(longest);
 }
 
 async function wholeText(text: TextContent): Promise<Buffer> {
@@ -116,9 +120,6 @@ export const json: Format = {
       return;
     }
     const value = await parsed(text);
-    yield* textsOfList(
-      isFields(value) ? recordsOfObject(value, options.field) : recordsOfList([value]),
-      options,
-    );
+    yield* textsOfList(isFields(value) ? recordsOfObject(value, options) : recordsOfList([value]), options);
   },
 };

@@ -5,6 +5,7 @@ import { LeftOut, WithoutUnit } from '../../errors.ts';
 import { isConversationField, isTaskField } from '../conversations/conversation.ts';
 import { isMarkField } from '../conversations/marks.ts';
 import { isPreferenceField } from '../conversations/preferences.ts';
+import { isSideField } from '../conversations/side-fields.ts';
 import type { Parts, SourceFile } from '../source/source-file.ts';
 import type { Format } from './format.ts';
 import type { ParquetFile } from './parquet-rows.ts';
@@ -20,6 +21,7 @@ import {
 } from './records.ts';
 import type { RowCheck } from './row-check.ts';
 import type { Texts } from './texts.ts';
+import { unreadFieldsIn } from './unread-fields.ts';
 
 const limit = (length: number): { readonly maxOutputLength: number } => ({
   maxOutputLength: Math.max(length, 1),
@@ -60,6 +62,9 @@ export async function openParquet(file: SourceFile): Promise<ParquetFile> {
 /** Texts, and lists that may be conversations; numbers and pictures are never unpacked. */
 const mayHaveText = ({ element, children }: SchemaTree): boolean =>
   children.length > 0 ? isConversationField(element.name) : element.type === 'BYTE_ARRAY';
+
+const hasStrings = ({ element, children }: SchemaTree): boolean =>
+  element.converted_type === 'UTF8' || element.logical_type?.type === 'STRING' || children.some(hasStrings);
 
 /** From here on a float32 skips integers. */
 const float32IntegerMax = 2 ** 24;
@@ -121,15 +126,20 @@ export const parquet: Format = {
     const required = requiredFieldOf(units);
     if (required !== undefined && !owner) throw new WithoutUnit(missing(required));
     const marks = children.filter(({ element: { name } }) => isMarkField(name) || name === 'role');
-    const textsIn = (columns: readonly SchemaTree[]): AsyncGenerator<Texts> =>
-      textsOfRecords(
-        counted(
-          recordsOf(file, [...new Set([...columns, ...marks, ...(owner ? [owner] : [])])]),
-          rows,
-          owner,
-        ),
-        options,
-      );
+    /** Of the other columns, those that `first` lacks are judged by their type. */
+    function textsIn(
+      columns: readonly SchemaTree[],
+      first: readonly FileRecord[] = [],
+    ): AsyncGenerator<Texts> {
+      const read = new Set([...columns, ...marks, ...(owner ? [owner] : [])]);
+      for (const column of children.filter((each) => !read.has(each))) {
+        const { name } = column.element;
+        const values = first.map((record) => record[name]).filter(Boolean);
+        if (values.length > 0) rows.noteUnread(unreadFieldsIn({ [name]: values }, ''));
+        else if (hasStrings(column)) rows.noteUnread([name]);
+      }
+      return textsOfRecords(counted(recordsOf(file, [...read]), rows, owner), options);
+    }
     if (field !== undefined) {
       const column = columnOf(field);
       if (!column) throw new LeftOut(missing(field));
@@ -140,14 +150,16 @@ export const parquet: Format = {
     }
     const candidates = children.filter(mayHaveText);
     if (candidates.length === 0) throw new LeftOut('no text columns');
-    const found = textFieldsOf(await firstOf(recordsOf(file, candidates)));
+    const first = await firstOf(recordsOf(file, candidates));
+    const found = textFieldsOf(first);
     const columns = children.filter(
       ({ element: { name } }) =>
         found.includes(name) ||
         isConversationField(name) ||
+        (isSideField(name) && names.some(isTaskField)) ||
         (units && isTextName(name) && candidates.some((each) => each.element.name === name)),
     );
     if (columns.length === 0) throw new LeftOut(withoutText);
-    yield* textsIn(columns);
+    yield* textsIn(columns, first);
   },
 };

@@ -26,6 +26,7 @@ import { requiredFieldOf } from './reading.ts';
 import { nameLike, RecordOwners } from './record-owners.ts';
 import { nothingLeftInWords } from './row-check.ts';
 import { TextBatch, type Texts } from './texts.ts';
+import { unreadFieldsIn, words } from './unread-fields.ts';
 
 export type FileRecord = Readonly<Record<string, unknown>>;
 
@@ -43,9 +44,6 @@ export const isTextName = (name: string): boolean => rankOf(name) >= 0;
 
 const lettersIn = (value: unknown): number =>
   typeof value === 'string' ? (value.slice(0, 10_000).match(/\p{L}/gu)?.length ?? 0) : 0;
-
-/** Codes and addresses have letters, but no words. Some scripts have no spaces. */
-const words = /[\p{L}\p{M}\p{P}]\s+\p{L}|[\u0e00-\u0eff\u1000-\u109f\u1780-\u17ff\u3040-\u9fff]{4}/u;
 
 const namesIn = (records: readonly FileRecord[]): readonly string[] => [
   ...new Set(records.flatMap((record) => Object.keys(record))),
@@ -174,7 +172,7 @@ function ownText(record: FileRecord): Found {
 }
 
 /** Finds out by the first records where the text is. Throws `LeftOut` where that is not clear. */
-function chooseText(first: readonly FileRecord[], field: string | undefined): TextOf {
+function chooseText(first: readonly FileRecord[], { field, isInherited, rows }: FormatOptions): TextOf {
   const names = namesIn(first);
   if (field !== undefined) {
     if (field.split('.').some((name) => isRejectedField(name) && /reject|preferred/i.test(name)))
@@ -197,12 +195,17 @@ function chooseText(first: readonly FileRecord[], field: string | undefined): Te
   // Among conversations, the longest field of another record is a prompt or an answer that lacks its other half.
   if (first.some((record) => orUnknown(conversation, record) !== undefined))
     return (record) => conversation(record) ?? namedOrUnanswered(record);
+  const lacksAnswers = found !== undefined && names.length > 1 && isQuestions(first, found);
+  if (isInherited && (fields.length > 1 || lacksAnswers)) {
+    rows.keptField = found;
+    return text;
+  }
   if (fields.length > 1)
     throw new LeftOut(
       `several text fields: ${fields.join(', ').slice(0, shownNamesMax)}. ` +
         'Choose one with `--field`, or name a pair "prompt" and "completion"',
     );
-  if (found !== undefined && names.length > 1 && isQuestions(first, found))
+  if (lacksAnswers)
     throw new LeftOut(
       `the field "${found}" contains questions, but no answer field was recognized. ` +
         'Name the fields "question" and "answer", or choose one with `--field`',
@@ -240,8 +243,9 @@ const droppedInWords: Readonly<Record<Dropped['dropped'], string>> = {
  */
 export async function* textsOfRecords(
   records: AsyncIterable<Iterable<FileRecord>>,
-  { field, units, rows }: FormatOptions,
+  options: FormatOptions,
 ): AsyncGenerator<Texts> {
+  const { field, units, rows, isInherited } = options;
   const owners = new RecordOwners(units, rows);
   const batch = new TextBatch();
   const first: FileRecord[] = [];
@@ -255,17 +259,19 @@ export async function* textsOfRecords(
     const found = textOf && orUnknown(textOf, record, units !== undefined);
     const text = found && 'text' in found ? found.text : undefined;
     const owner = owners.of(unitIn(record, units?.field), { number: count, text });
+    if (owner && (!found || text !== undefined))
+      rows.noteUnread(unreadFieldsIn(record, text ?? '').filter((name) => name !== units?.field));
     if (!owner || !found) return;
     if (found instanceof UnknownShape) {
       // The first records show what the file is, unless each one counts for itself.
-      if (!units && count <= sampledRecords)
+      if (!units && !isInherited && count <= sampledRecords)
         throw new LeftOut(`unsupported record format: record ${count} has ${found.message}`);
       rows.drop('records in an unsupported format');
     } else if ('dropped' in found) rows.drop(droppedInWords[found.dropped]);
     else if (found.turns && hasLowGrade(record)) rows.drop('answers with a low rating');
     else {
       if (found.hasBadAnswer) rows.drop('bad answers in otherwise usable conversations');
-      batch.add(found.text, { ...owner, turns: found.turns, identity: found.identity });
+      batch.add(found.text, { ...found, ...owner });
     }
   };
   /** Why the file is left out, if no record turns out to have a text. */
@@ -281,7 +287,7 @@ export async function* textsOfRecords(
     const isOwn = units !== undefined && field === undefined;
     const maybeText = isOwn ? textFieldOf(first) : undefined;
     if (maybeText !== undefined) whyEmpty = textMaybeIn(maybeText);
-    textOf = isOwn ? ownText : chooseText(first, field);
+    textOf = isOwn ? ownText : chooseText(first, options);
     // With differential privacy no record may decide about another: each shows its own scale.
     hasLowGrade = units ? (record) => lowGradeAmong([record])(record) : lowGradeAmong(first);
     for (const record of first.splice(0)) add(record);

@@ -1,4 +1,5 @@
 import { dataDefaults } from '@murmuration/base';
+import { shownNamesMax, unreadFieldsMax } from '../../defaults.ts';
 import { LeftOut } from '../../errors.ts';
 import type { DroppedRows, SkippedRows } from '../text-taker.ts';
 
@@ -21,6 +22,9 @@ export const isTooMany = ({ count, of }: SkippedRows, shareMax: number = dataDef
 
 /** Counts the rows of a file, and the broken ones among them, which are skipped. */
 export class RowCheck {
+  /** As in `ReadFile`. */
+  readonly unread: Set<string> = new Set();
+  keptField: string | undefined;
   #good = 0;
   #bad = 0;
   #first = '';
@@ -38,6 +42,13 @@ export class RowCheck {
   /** Counts good rows that are not learned, or not wholly. `what` is a plural, such as `records without an answer`. */
   drop(what: string, count = 1): void {
     if (count > 0) this.#dropped.set(what, (this.#dropped.get(what) ?? 0) + count);
+  }
+
+  noteUnread(fields: Iterable<string>): void {
+    for (const field of fields) {
+      if (this.unread.size === unreadFieldsMax) return;
+      this.unread.add(field.slice(0, shownNamesMax));
+    }
   }
 
   get dropped(): readonly DroppedRows[] {

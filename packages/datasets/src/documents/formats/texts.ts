@@ -2,7 +2,7 @@ import type { Turn } from '@murmuration/tokenizer';
 import { batchBytes } from '../../defaults.ts';
 import type { ChatSpeakers, TextPiece } from '../text-taker.ts';
 
-type Conversed = Pick<TextPiece, 'turns' | 'identity'>;
+type Conversed = Pick<TextPiece, 'turns' | 'identity' | 'sharesIdentity'>;
 
 /** Texts of a file, one after another in one piece of memory. */
 export interface Texts {
@@ -40,10 +40,12 @@ export class TextBatch {
     {
       turns,
       identity,
+      sharesIdentity,
       unit,
     }: {
       readonly turns?: readonly Turn[] | undefined;
       readonly identity?: string | undefined;
+      readonly sharesIdentity?: boolean;
       readonly unit?: string;
     } = {},
   ): void {
@@ -53,7 +55,11 @@ export class TextBatch {
     this.#reserve(start + unitBytesMax * normal.length);
     if (start > 0) this.#bytes[this.#size] = lineFeed;
     this.#size = start + this.#bytes.write(normal, start);
-    if (turns) this.#turns.set(this.#ends.length, identity === undefined ? { turns } : { turns, identity });
+    if (turns)
+      this.#turns.set(
+        this.#ends.length,
+        identity === undefined ? { turns } : { turns, identity, ...(sharesIdentity && { sharesIdentity }) },
+      );
     if (unit !== undefined) this.#units[this.#ends.length] = unit;
     this.#ends.push(this.#size);
   }

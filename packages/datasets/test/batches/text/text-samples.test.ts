@@ -239,3 +239,22 @@ test('readTextData learns prompts where asked, but not beside a masked answer, a
   const predicted = (await measured(data, { batch: 1 })).map((inputs) => textsOf(inputs)[1]);
   assert.deepEqual(predicted.sort(), ['Ada.', 'Good.']);
 });
+
+test('readTextData cuts inherited conversations that exceed the context into windows, also within privacy units', async (t) => {
+  const paths = [
+    fileOf(
+      t,
+      Array.from({ length: 30 }, (_, n) => `Why ${n}?|${`Because of ${n}. `.repeat(4)}`),
+    ),
+  ];
+  for (const unit of [undefined, 'row']) {
+    await assert.rejects(read(t, paths, { unit }), /Nothing to train on/);
+    const data = await read(t, paths, { unit, inherited: paths });
+    assert.match(String(data.report?.training?.warnings), /cut into windows/);
+    const inputs = emptyInputs(1);
+    await (unit
+      ? data.units().fill(0, inputs, 0, () => 0.5)
+      : data.source({ seed: '', position: 0 }).fill(inputs));
+    assert.match(textsOf(inputs)[1], /Bec|of/);
+  }
+});
