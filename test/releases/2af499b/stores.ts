@@ -1,9 +1,6 @@
 /** Copies of the data directories that release 2af499b left, with what that release reported of them. */
-import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { TestContext } from 'node:test';
+import { unpack as unpackArchive } from '../unpack.ts';
 
 export const strangers = {
   round: 60,
@@ -19,15 +16,5 @@ export const privateRun = {
 
 export const backupFile: string = join(import.meta.dirname, 'backup.murmur');
 
-/** Unpacks an archive for the length of a test, with a privacy ledger inside the copy. Returns paths in that copy. */
-export function unpack(
-  t: TestContext,
-  archive: 'strangers-two' | 'private',
-  ledger = 'privacy-ledger',
-): (name: string) => string {
-  const folder = mkdtempSync(join(tmpdir(), 'murmuration-release-'));
-  execFileSync('tar', ['-xzf', join(import.meta.dirname, `${archive}.tar.gz`), '-C', folder]);
-  process.env.MURMUR_PRIVACY_LEDGER = join(folder, ledger);
-  t.after(() => rmSync(folder, { recursive: true, force: true }));
-  return (name) => join(folder, name);
-}
+export const unpack: typeof unpackArchive = (t, archive, ledger) =>
+  unpackArchive(t, `2af499b/${archive}`, ledger);

@@ -1,0 +1,55 @@
+/** A peer that ran before an upgrade runs after it, on data that a new peer is refused for. */
+import assert from 'node:assert/strict';
+import { cpSync, writeFileSync } from 'node:fs';
+import { test } from 'node:test';
+import type { PeerEvent } from '@murmuration/peer';
+import { describeTexts, evaluate } from '@murmuration/run';
+import { jsonLinesOf } from '../packages/datasets/test/documents/setting.ts';
+import { resume } from './releases/resume.ts';
+import { unpack } from './releases/unpack.ts';
+
+const bounded = { timeout: 240_000 };
+
+const readIn = (events: readonly PeerEvent[]) => events.find(({ kind }) => kind === 'documents');
+
+test(
+  'a peer of 0.5.0 keeps its column of two and warns at every start, but guesses in no other file',
+  bounded,
+  async (t) => {
+    const at = unpack(t, '2af499b/two-columns');
+    const warning = /keeps training on "english".*not trained on: "german".*--field/;
+    assert.match(readIn(await resume(at)).training.warnings.join(), warning);
+    cpSync(at('data/pairs.csv'), at('data/more.csv'));
+    const { training, left } = readIn(await resume(at));
+    assert.match(training.warnings.join(), warning);
+    assert.match(left[0].reason, /^several text fields/);
+    assert.match(
+      (await describeTexts({ directory: at('peer'), paths: [at('data')] })).warnings.join(),
+      warning,
+    );
+    await evaluate({ directory: at('peer'), data: [at('data')] });
+    cpSync(at('data'), at('other'), { recursive: true });
+    for (const _ of [1, 2]) await assert.rejects(resume(at, { data: 'other' }), /several text fields/);
+  },
+);
+
+const recordsWith = (fields: object): string =>
+  jsonLinesOf(
+    Array.from({ length: 60 }, (_, n) => ({ question: `Say ${n}`, answer: `It is ${n}.`, ...fields })),
+  );
+
+test('a peer whose conversations all exceed the context trains on windows, and warns', bounded, async (t) => {
+  const at = unpack(t, 'd680f812/chat-lora');
+  for (const name of ['data/chats.jsonl', 'other.jsonl'])
+    writeFileSync(at(name), recordsWith({ context: 'evening and wind '.repeat(200) }));
+  assert.match(readIn(await resume(at)).training.warnings.join(), /cut into windows/);
+  await evaluate({ directory: at('peer'), data: [at('data')] });
+  await assert.rejects(resume(at, { data: 'other.jsonl' }), /Nothing to train on/);
+});
+
+test('a peer whose files must all be skipped still follows the run, and warns', bounded, async (t) => {
+  const at = unpack(t, 'd680f812/chat-lora');
+  writeFileSync(at('data/chats.jsonl'), recordsWith({ label: false }));
+  const events = await resume(at, { until: 'opened' });
+  assert.match(events.find(({ kind }) => kind === 'data-unusable').reason, /marked as bad/);
+});
