@@ -124,6 +124,8 @@ export const peerRecordMs: number = 7 * 24 * hour;
 export const searchTimeoutMs: number = 10 * second;
 /** How often the list of peers is compared with what gossip believes. */
 export const watchMs: number = 2 * second;
+/** The same while our gossip stream to a subscriber opens, for which gossipsub has no event. */
+export const streamPollMs = 20;
 /** A peer connected this long without a gossip stream is disconnected, so that the next dial starts afresh. */
 export const muteMs: number = 8 * second;
 

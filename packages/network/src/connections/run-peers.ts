@@ -2,6 +2,9 @@
  * Who of the connected peers takes part in this run: those that subscribe to its topic. Gossip forgets a peer when
  * its one stream breaks, even if a second connection to it is open, and never asks again; so the list is compared
  * with what gossip believes now and then, and a peer that stays mute is disconnected, to be dialled afresh.
+ *
+ * Each direction has its own stream. A subscription may arrive before ours is open, and gossipsub drops what is
+ * published in between. So a peer counts as connected only once both are there.
  */
 import type { Address, Libp2pEvents } from '@libp2p/interface';
 import { peerIdFromString } from '@libp2p/peer-id';
@@ -9,7 +12,7 @@ import { isPrivate } from '@libp2p/utils';
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr';
 import type { PeerId, Release } from '@murmuration/base';
 import { isWebSocket } from '../addresses/websocket-endpoint.ts';
-import { knownAddressesPerPeer, knownPeersMax } from '../defaults.ts';
+import { knownAddressesPerPeer, knownPeersMax, streamPollMs } from '../defaults.ts';
 import { createLog, shortName } from '../log.ts';
 import { parseAgent } from '../node/agent.ts';
 import type { Node } from '../node/node.ts';
@@ -17,6 +20,11 @@ import type { Node } from '../node/node.ts';
 const log = createLog('network:peers');
 
 const gossipStream = '/meshsub/';
+
+/** What libp2p's interface of gossipsub leaves out. */
+interface GossipStreams {
+  readonly streamsOutbound: ReadonlyMap<string, unknown>;
+}
 
 export interface RunPeersInit {
   readonly topic: string;
@@ -55,6 +63,9 @@ export class RunPeers {
   readonly #muteSinceMs = new Map<string, number>();
   /** Of connected peers, also before they are known to take part in the run. */
   readonly #releases = new Map<string, Release>();
+  /** Subscribers to which our gossip stream is not open yet. */
+  #opening: readonly PeerId[] = [];
+  #poll: NodeJS.Timeout | undefined;
   #timer: NodeJS.Timeout | undefined;
 
   constructor(node: Node, init: RunPeersInit) {
@@ -77,6 +88,7 @@ export class RunPeers {
 
   stop(): void {
     clearInterval(this.#timer);
+    clearTimeout(this.#poll);
     this.#node.services.gossip.removeEventListener('subscription-change', this.#compare);
     this.#node.removeEventListener('peer:disconnect', this.#onDisconnect);
     this.#node.removeEventListener('peer:update', this.#onUpdate);
@@ -122,8 +134,13 @@ export class RunPeers {
     const subscribed = new Set(
       this.#node.services.gossip.getSubscribers(this.#init.topic).map((peer) => peer.toString() as PeerId),
     );
-    for (const peer of subscribed)
-      if (!this.#connected.has(peer) && this.#isConnected(peer)) {
+    const { streamsOutbound } = this.#node.services.gossip as unknown as GossipStreams;
+    const arrivals = [...subscribed].filter((peer) => !this.#connected.has(peer) && this.#isConnected(peer));
+    this.#opening = arrivals.filter((peer) => !streamsOutbound.has(peer));
+    clearTimeout(this.#poll);
+    if (this.#opening.length > 0) this.#poll = setTimeout(this.#compare, streamPollMs).unref();
+    for (const peer of arrivals)
+      if (streamsOutbound.has(peer)) {
         this.#connected.add(peer);
         log(() => `${shortName(peer)} is in this run`);
         void this.#remember(peer);
@@ -196,7 +213,7 @@ export class RunPeers {
         )
       )
         speaking.add(connection.remotePeer.toString());
-    for (const peer of this.#connected) {
+    for (const peer of [...this.#connected, ...this.#opening]) {
       if (speaking.has(peer)) this.#muteSinceMs.delete(peer);
       else if (!this.#muteSinceMs.has(peer)) this.#muteSinceMs.set(peer, now);
       else if (now - (this.#muteSinceMs.get(peer) ?? now) > this.#init.muteMs) {

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { once } from 'node:events';
+import { type TestContext, test } from 'node:test';
 import { peerIdFromString } from '@libp2p/peer-id';
 import { multiaddr } from '@multiformats/multiaddr';
-import { second } from '@murmuration/base';
+import { hour, second } from '@murmuration/base';
 import { RunPeers } from '../../src/connections/run-peers.ts';
 import { topicOf } from '../../src/node/gossip-options.ts';
 import { runId, startPeer, startRogue, until } from '../peers.ts';
@@ -53,4 +54,45 @@ test('RunPeers keeps a peer of which one of two connections closes', async (t) =
     return first.messages.length > 0;
   });
   assert.equal(first.events.length, events);
+});
+
+/** A watcher that has received another peer's subscription, and opens its own gossip stream only after `open`. */
+async function halfOpen(t: TestContext, times: { watchMs: number; muteMs: number }) {
+  const { node } = await startRogue(t, 1, []);
+  const { gossip } = node.services;
+  const topic = topicOf(runId);
+  const { promise: opened, resolve: open } = Promise.withResolvers<void>();
+  node.addEventListener('connection:open', ({ detail: connection }) => {
+    const newStream = connection.newStream.bind(connection);
+    connection.newStream = async (protocols, options) => {
+      if (String(protocols).includes('/meshsub/')) await opened;
+      return newStream(protocols, options);
+    };
+  });
+  const peers = new RunPeers(node, {
+    topic,
+    ...times,
+    onConnect: () => void gossip.publish(topic, Uint8Array.of(1)),
+    onDisconnect: () => undefined,
+    onRelease: () => undefined,
+  });
+  peers.start();
+  t.after(() => peers.stop());
+  const subscribed = once(gossip, 'subscription-change');
+  const other = await startPeer(t, 2, { bootstrap: node.getMultiaddrs().map(String) });
+  await subscribed;
+  return { node, other, open };
+}
+
+test('RunPeers reports a peer only when a message published at once reaches it', async (t) => {
+  const { node, other, open } = await halfOpen(t, { watchMs: hour, muteMs: hour });
+  await node.services.ping.ping(peerIdFromString(other.network.peer));
+  open();
+  await until('the message arrives', () => other.messages.length === 1);
+});
+
+test('RunPeers disconnects a subscriber to which no gossip stream opens', async (t) => {
+  const { node } = await halfOpen(t, { watchMs: 20, muteMs: 50 });
+  const [connection] = node.getConnections();
+  await until('it is disconnected', () => connection?.status !== 'open');
 });
