@@ -40,6 +40,11 @@ const words: Readonly<Record<Bounded, string>> = {
 const floods: ReadonlySet<string> = new Set(['phantoms', 'spam', 'replay', 'accuse']);
 const floodChecks = 256 + 16 * (checksWindowMs / 1_000);
 
+/** R361: `life` and a ring of 32 contributions, which fills by one a round, are never pruned. */
+const permanentRecords = (rounds: number): number => 1 + Math.min(32, rounds);
+/** R360: a proposal, a block and two votes for each of four undecided views. One lost finalize vote leaves two. */
+const undecidedRecords = 4 * 4;
+
 /**
  * Up to twice the most that was seen: a replay takes two effects per block and asks for the deltas of four blocks
  * ahead, a recovery keeps its blocks, and every peer costs some 30 checks in 10 s of the shortest rounds.
@@ -50,7 +55,10 @@ function boundsOf({ members, guests, rounds, liars, settings }: Scenario): Reado
   return {
     effects: 100 + 2 * rounds + 4 * peers,
     fetches: 100 + 6 * peers,
-    records: 40 + (settings.membership?.stallMs ? 2 * rounds : 0),
+    records: Math.max(
+      40 + (settings.membership?.stallMs ? 2 * rounds : 0),
+      permanentRecords(rounds) + undecidedRecords,
+    ),
     checks: 100 + 48 * peers + floodChecks * flooding,
   };
 }
