@@ -25,8 +25,6 @@ export const coordinators: readonly Plan[] = [
     about: 'a founder without data waits for three sites, which reach only that founder; one site leaves',
     scenario: {
       ...consortium,
-      // In a star nothing repairs a lost proposal. The site lags until the next presence, and loses its seat meanwhile.
-      loss: 0,
       gossip: { degree: 8 },
       traits: { 0: { ...observes, isHub: true } },
       faults: [{ kind: 'away', peer: 1, fromMs: 88_000 }],

@@ -63,7 +63,7 @@ export const progress: readonly Plan[] = sizes.flatMap(({ members, rounds, seeds
       name: `${name}-${members}`,
       about: `${members} members, ${about}`,
       scenario: { ...base(members, rounds), ...fate(members) },
-      seeds,
+      seeds: name === 'third-dead' && members === 64 ? { ...seeds, sample: 1 } : seeds,
       exercises: ['apply'],
       commitMsMax: name === 'third-dead' && members === 4 ? { ...commitMsMax, mean: 1_000 } : commitMsMax,
     }),

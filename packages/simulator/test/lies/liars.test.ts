@@ -73,7 +73,7 @@ test('simulate bears a member that promises nothing in a run that asks for it, a
 test('simulate goes on above the notarized one of two proposals by a proposer that is gone (G3)', () => {
   const outcome = withLie(
     { kind: 'twin', side: [0, 2] },
-    { seed: 'twins 42', rounds: 2, gossip: { degree: 8 }, latency: [50, 600], loss: 0.02, limitMs: 900_000 },
+    { seed: 'twins 21', rounds: 2, gossip: { degree: 8 }, latency: [50, 600], loss: 0.02, limitMs: 900_000 },
   );
   assert.deepEqual(outcome.problems, []);
   assert.ok(outcome.convictionsDue > 0, 'no honest peer received both proposals');

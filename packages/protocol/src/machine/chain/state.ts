@@ -62,6 +62,8 @@ export interface Chain {
     | {
         readonly askedAt: number;
         readonly from: readonly PeerId[];
+        /** Asked too, although it has not claimed the height. */
+        readonly neighbor: PeerId | undefined;
         /** A member or several peers claim that there is more. */
         readonly isLikely: boolean;
       }

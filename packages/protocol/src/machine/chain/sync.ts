@@ -11,7 +11,15 @@ import { parentOf } from '../../ledger/opened-record.ts';
 import { checkFinality } from '../../statements/certificate.ts';
 import { epochOf, isStopped, type Machine, tipOf } from '../machine.ts';
 import { classOf } from '../peers/lottery.ts';
-import { aheadOf, markEmpty, mayHave, noteServed, passOver, witnessedFinal } from '../peers/peer-activity.ts';
+import {
+  aheadOf,
+  markEmpty,
+  mayHave,
+  neighborFor,
+  noteServed,
+  passOver,
+  witnessedFinal,
+} from '../peers/peer-activity.ts';
 import { noticeConflict, noticeFork } from '../peers/rival-blocks.ts';
 import { noticeOwnIn } from '../votes/forgotten-votes.ts';
 import { descends } from '../votes/views.ts';
@@ -68,6 +76,7 @@ export function considerSync(machine: Machine): number | undefined {
     const givesWay = !syncing.isLikely && likely >= next;
     if (machine.now < until && !givesWay) return until;
     if (machine.now >= until) markEmpty(machine, syncing.from.slice(0, 1));
+    if (machine.now >= until && syncing.neighbor) passOver(machine, [syncing.neighbor]);
     writable(machine).syncing = undefined;
     if (machine.now >= until) return considerSync(machine);
   }
@@ -81,11 +90,18 @@ export function considerSync(machine: Machine): number | undefined {
   if (machine.now < at) return at;
   const from = aheadOf(machine, next);
   assert(from.length > 0, 'G7: who is behind asks somebody');
-  writable(machine).syncing = { askedAt: machine.now, from, isLikely: likely >= next };
+  const neighbor = neighborFor(machine, from);
+  writable(machine).syncing = { askedAt: machine.now, from, neighbor, isLikely: likely >= next };
   writable(machine).behindSince = undefined;
   const fromHeight = machine.chain.astray ? Math.max(1, next - machine.rules.run.lateHeights) : next;
-  machine.out.rest.push({ kind: 'sync', fromHeight, from });
+  machine.out.rest.push({ kind: 'sync', fromHeight, from: inTurn(machine, from, neighbor) });
   return machine.now + syncTimeoutMs;
+}
+
+/** The neighbor comes first, since a failing dial takes seconds; last once it has failed, so that it cannot stall us. */
+function inTurn(machine: Machine, ahead: readonly PeerId[], neighbor: PeerId | undefined): readonly PeerId[] {
+  if (!neighbor) return ahead;
+  return machine.peers.standings.get(neighbor)?.failures ? [...ahead, neighbor] : [neighbor, ...ahead];
 }
 
 /** Whether a peer that knows that it is behind has asked, or has a time at which it asks next. */

@@ -82,6 +82,24 @@ export function isOutrun(machine: Machine, { peer, life, count, opening }: Prese
   return known !== undefined && (life < known.life || (life === known.life && count <= known.count));
 }
 
+/** R230: Whether an outrun presence has holdings that still count. Its successors omit them. */
+export function addsHoldings(machine: Machine, { peer, life, block, holds, opening }: Presence): boolean {
+  const known = machine.peers.standings.get(peer);
+  return (
+    opening === openingOf(machine) &&
+    known?.life === life &&
+    known.block === block &&
+    known.holds.length < presencesCounted &&
+    holds.some((holding) => !saysItHolds(known, holding))
+  );
+}
+
+/** Takes in the holdings of a checked, outrun presence, and nothing else of it. */
+export function noteHoldings(machine: Machine, { peer, holds }: Presence): void {
+  const known = machine.peers.standings.get(peer);
+  if (known) writable(machine).standings.set(peer, { ...known, holds: [holdingsIn(holds), ...known.holds] });
+}
+
 /** Whether a checked presence says nothing that its sender has not said a short while ago. */
 export function isRepeated(machine: Machine, presence: Presence): boolean {
   const { peer, life, epoch, view, head, block, holds, opening } = presence;
@@ -152,6 +170,20 @@ export function aheadOf(machine: Machine, height: number): PeerId[] {
     .filter(([, standing]) => standing.final >= height && mayHave(machine, standing))
     .sort(([a, left], [b, right]) => rank(b) - rank(a) || right.final - left.final)
     .map(([peer]) => peer);
+}
+
+/**
+ * R320: A connected peer to ask if none of those ahead is connected. Their claims were forwarded, and in a star only the
+ * hub can be reached.
+ */
+export function neighborFor(machine: Machine, ahead: readonly PeerId[]): PeerId | undefined {
+  const { connected, standings } = machine.peers;
+  if (ahead.some((peer) => connected.has(peer))) return undefined;
+  const [best] = [...standings]
+    .filter(([peer]) => connected.has(peer) && classOf(machine, peer) !== 'stranger')
+    .filter(([, standing]) => mayHave(machine, standing))
+    .sort(([, a], [, b]) => a.failures - b.failures || b.final - a.final);
+  return best?.[0];
 }
 
 /** These peers are not asked again until they claim a higher height or a while has passed, longer each time. */

@@ -10,6 +10,8 @@ export interface Judgement {
 }
 
 export const accept: Judgement = { verdict: 'accept', reason: '' };
+/** Forwarded, but no sign that its signer is alive: it may be a replay. */
+export const acceptOutrun: Judgement = { ...accept };
 export const ignore = (rule: Rule, reason: string): Judgement => ({
   verdict: 'ignore',
   reason: `${reason} (${rule})`,

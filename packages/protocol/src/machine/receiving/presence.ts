@@ -1,10 +1,17 @@
 import type { Statement } from '../../statements/statement.ts';
 import { type Machine, openingOf, tipOf } from '../machine.ts';
 import { isReadyToTrain } from '../peers/first-peers.ts';
-import { isOutrun, isRepeated, notePresence, noteRepeated } from '../peers/peer-activity.ts';
+import {
+  addsHoldings,
+  isOutrun,
+  isRepeated,
+  noteHoldings,
+  notePresence,
+  noteRepeated,
+} from '../peers/peer-activity.ts';
 import { answer } from '../publishing/answers.ts';
 import { publishPresence } from '../publishing/presences.ts';
-import { accept, ignore, type Judgement, reject } from './judgement.ts';
+import { accept, acceptOutrun, ignore, type Judgement, reject } from './judgement.ts';
 import { isVerified, problemOfSignature } from './signatures.ts';
 
 /** R20 to R25. */
@@ -19,9 +26,15 @@ export function judgePresence(
   if (presence.final > presence.head) return reject('R21', 'presence at impossible heights');
   if (presence.offers && !machine.rules.run.trusted)
     return reject('R21', 'presence with an offer outside a trusted run');
-  if (isVerified(machine, statement) || isOutrun(machine, presence)) return ignore('R22', 'known presence');
+  const outrun = isOutrun(machine, presence);
+  if (isVerified(machine, statement) || (outrun && !addsHoldings(machine, presence)))
+    return ignore('R22', 'known presence');
   const problem = problemOfSignature(machine, statement, 'R23', 'R24');
   if (problem) return problem;
+  if (outrun) {
+    noteHoldings(machine, presence);
+    return acceptOutrun;
+  }
   const repeated = isRepeated(machine, presence);
   const known = machine.peers.standings.get(presence.peer);
   const isNewTrainer =

@@ -15,7 +15,7 @@ import { judgeInvitation, judgeRequest } from './change.ts';
 import { judgeContribution } from './contribution.ts';
 import { judgeEnding } from './ending.ts';
 import { judgeEvidence } from './evidence.ts';
-import { ignore, type Judgement, type Rule, reject } from './judgement.ts';
+import { acceptOutrun, ignore, type Judgement, type Rule, reject } from './judgement.ts';
 import { judgeOpening } from './opening.ts';
 import { judgePresence } from './presence.ts';
 import { judgeProposal } from './proposal.ts';
@@ -87,6 +87,7 @@ function parseMessage(machine: Machine, bytes: Uint8Array): readonly Statement[]
 export function receiveStatement(machine: Machine, statement: Statement): Judgement {
   const judge = judges[statement.kind] as (machine: Machine, statement: Statement) => Judgement;
   const judgement = judge(machine, statement);
-  if (judgement.verdict === 'accept' && 'signer' in statement) noteWord(machine, statement.signer);
+  if (judgement.verdict === 'accept' && judgement !== acceptOutrun && 'signer' in statement)
+    noteWord(machine, statement.signer);
   return judgement;
 }

@@ -233,3 +233,12 @@ test('askInstall asks again while a stranger alone claims that there are more en
   assert.deepEqual(askedIn(claim(liar, 900, late - 500)), [[liar.peer]]);
   assert.ok(claim(first.key, 24, late + 500).some(isInstall));
 });
+
+test('considerSync asks the hub of a star for what others claim: first, and last once it has failed (R320)', () => {
+  const { replica, claim, first: hub, second: site } = withClaims(3);
+  replica.handle({ kind: 'connected', peer: hub.key.peer }, 500);
+  claim(hub.key, 0, 500);
+  assert.deepEqual(askedIn(claim(site.key, 2, 1_000)), [[hub.key.peer, site.key.peer]]);
+  replica.handle({ kind: 'timer', name: 'sync' }, 11_000);
+  assert.deepEqual(askedIn(claim(site.key, 3, 12_000)), [[site.key.peer, hub.key.peer]]);
+});

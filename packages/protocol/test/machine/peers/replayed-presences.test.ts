@@ -7,7 +7,7 @@ import type { Machine } from '../../../src/machine/machine.ts';
 import { votersThere } from '../../../src/recovery/collect-survivors.ts';
 import { createRegular, replicaOf } from '../../../src/replica.ts';
 import { decodeMessage, decodeStatement } from '../../../src/statements/read-statement.ts';
-import type { Presence } from '../../../src/statements/statement.ts';
+import { encodeSigned, type Presence, presenceBody } from '../../../src/statements/statement.ts';
 import { type Bus, type BusPeer, createBus } from '../../harness.ts';
 import { createWorld, type WorldPeer } from '../../recovery/recovery-world.ts';
 import { createStranger, presence, send } from '../../strangers.ts';
@@ -188,4 +188,45 @@ test('receivePresence passes on nothing again of a stranger that others have pus
   assert.deepEqual(new Set(tell()), new Set<Verdict>(['accept']));
   for (let round = 0; round < 3; round++) assert.deepEqual(new Set(tell()), new Set<Verdict>(['ignore']));
   assert.equal(peer.checks - before, said.length);
+});
+
+test('judgePresence takes the holdings of an overtaken presence, and no sign of life (R230)', () => {
+  const bus = createBus({ members: 4 });
+  const [{ key }, { key: speaker }] = bus.peers as [BusPeer, BusPeer];
+  const init = { run: bus.run, runId: bus.runId, self: key.peer, role: 'member', wallMs: 0 } as const;
+  const machine = createRegular(init, key.components);
+  const replica = replicaOf(machine);
+  replica.handle({ kind: 'start', records: [], ledger: [], applied: undefined }, 0);
+  const { peer } = speaker;
+  const at = {
+    peer,
+    life: 2,
+    epoch: 0,
+    view: 0,
+    head: 0,
+    final: 0,
+    block: replica.view.final.block,
+    opening: null,
+  };
+  const holding = (count: number): string => String(count).repeat(16);
+  const hear = (count: number, other: Partial<Presence> = {}): unknown => {
+    const body = presenceBody(machine.rules.runDigest, { ...at, count, holds: [holding(count)], ...other });
+    const bytes = encodeCbor([encodeSigned('presence', body, speaker.components.sign)]);
+    const [judged] = replica.handle({ kind: 'message', from: peer, bytes }, machine.now + 100);
+    return judged?.kind === 'verdict' && judged.verdict;
+  };
+  assert.deepEqual([hear(9), hear(8), hear(8)], ['accept', 'accept', 'ignore']);
+  for (const other of [
+    { life: 1 },
+    { block: cidOf(encodeCbor('other'), 'dag-cbor') },
+    { holds: [holding(9)] },
+  ])
+    assert.equal(hear(7, other), 'ignore');
+  assert.deepEqual([hear(3), hear(2), hear(1)], ['accept', 'accept', 'ignore']);
+  const standing = machine.peers.standings.get(peer);
+  assert.deepEqual(
+    standing?.holds.flatMap((holds) => [...holds]),
+    [2, 3, 8, 9].map(holding),
+  );
+  assert.deepEqual([standing?.count, standing?.heardAt, machine.peers.spokeAt.get(peer)], [9, 100, 100]);
 });
