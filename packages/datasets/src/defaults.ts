@@ -217,6 +217,8 @@ export const sketchSizes = {
   sharesMax: 16,
   textBytesMax: 2_000_000,
   cellsMax: 200_000,
+  /** A text counts as one more cell for so many characters. */
+  cellLength: 16,
   pixelValuesMax: 400_000_000,
   arrayValuesMax: 8_000_000,
   arrayRowsMax: 50_000,

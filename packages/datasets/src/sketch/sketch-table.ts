@@ -15,15 +15,23 @@ export interface Table {
 export async function tablesIn(file: string, cellsMax: number): Promise<readonly Table[]> {
   const tables: Table[] = [];
   let cells = 0;
+  function count(more: number): void {
+    cells += more;
+    if (cells >= cellsMax) throw new RangeError('enough rows');
+  }
   await readRows([file], { names: [], needsAll: true, everySheet: true }, ({ names }) => {
     const rows: Cells[] = [];
     tables.push({ names, rows });
     return {
-      malformed() {},
+      malformed: () => count(names.length),
       row(row) {
         rows.push(row);
-        cells += names.length;
-        if (cells >= cellsMax) throw new RangeError('enough rows');
+        count(
+          row.reduce<number>(
+            (sum, cell) => sum + Math.floor(String(cell).length / sketchSizes.cellLength),
+            names.length,
+          ),
+        );
       },
     };
   }).catch(() => {});

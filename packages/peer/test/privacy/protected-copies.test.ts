@@ -8,7 +8,9 @@ import { noteProtected, openBudget } from '@murmuration/budget';
 import { encodeTable, risingOnce } from '@murmuration/datasets';
 import { parquetWriteBuffer } from 'hyparquet-writer';
 import sharp from 'sharp';
+import { npyFile } from '../../../../test/npy-files.ts';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';
+import { tablesIn } from '../../../datasets/src/sketch/sketch-table.ts';
 import { jsonLinesOf, zipOf } from '../../../datasets/test/documents/setting.ts';
 import { findProtected, noteContents } from '../../src/privacy/protected-copies.ts';
 
@@ -65,10 +67,8 @@ function workbookOf(...sheets: Rows[]): Uint8Array {
 }
 
 function npyOf(rows: number[][], type: 'f4' | 'f8'): Buffer {
-  const header = `{'descr': '<${type}', 'fortran_order': False, 'shape': (${rows.length}, ${rows[0].length})}\n`;
   const values = (type === 'f4' ? Float32Array : Float64Array).from(rows.flat());
-  const start = Buffer.from(`\x93NUMPY\x01\0${String.fromCharCode(header.length)}\0${header}`, 'latin1');
-  return Buffer.concat([start, Buffer.from(values.buffer)]);
+  return npyFile(`<${type}`, [rows.length, rows[0].length], new Uint8Array(values.buffer));
 }
 
 const cohortOf = (seed: string): Rows =>
@@ -210,4 +210,10 @@ test('noteContents gives a copy with other marks no new budget', async (t) => {
     budget.charge(1);
   }
   assert.deepEqual(spent, [false, true, false]);
+});
+
+test('a sketch holds few rows of long texts', async (t) => {
+  const folder = saved(t, { 'a.csv': csvOf(Array(100).fill([1, 'word '.repeat(400)])) });
+  const [{ rows }] = await tablesIn(join(folder, 'a.csv'), 1_000);
+  assert.ok(rows.length < 10, `${rows.length}`);
 });
