@@ -1,8 +1,10 @@
 /** Downloads from a mock hub that only a proxy on loopback can reach by its names. */
+
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
+import { createServer as createSecureServer } from 'node:https';
 import { type AddressInfo, connect } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -30,7 +32,7 @@ test('downloadModel goes through HTTPS_PROXY, and gives each secret only to its 
   ]);
   hub.cdn = 'https://cdn.test';
   const authority = createAuthority(folder, 'authority');
-  const { cert, key } = issue(folder, 'hub', 'DNS:hub.test,DNS:cdn.test', authority);
+  const { cert, key } = issue(folder, 'hub', 'DNS:hub.test,DNS:cdn.test,IP:127.0.0.1', authority);
 
   const tunnels = new Set<string>();
   const proxy = createServer().on('connect', ({ url = '', headers }, socket) => {
@@ -84,4 +86,17 @@ test('downloadModel goes through HTTPS_PROXY, and gives each secret only to its 
   assert.deepEqual([...tunnels], [...servers.keys()]);
   for (const { isCdn, authorization } of hub.requests)
     assert.equal(authorization, isCdn ? undefined : 'Bearer secret');
+
+  const direct = createSecureServer({ cert: readFileSync(cert), key: readFileSync(key) }, (_, response) =>
+    response.writeHead(404).end(),
+  );
+  await once(direct.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => direct.close());
+  delete process.env.HTTPS_PROXY;
+  const endpoint = `https://127.0.0.1:${(direct.address() as AddressInfo).port}`;
+  await assert.rejects(
+    downloadModel({ repository: 'us/none' }, { settings: { endpoint, cache: folder, timeoutMs: 30_000 } }),
+    { code: 'not-found' },
+    'the same authorities are trusted without a proxy',
+  );
 });

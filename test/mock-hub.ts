@@ -29,6 +29,8 @@ export interface MockHub {
   readonly requests: MockRequest[];
   /** Requests for whole files of weights, or for their rest. */
   downloads(): readonly MockRequest[];
+  /** May take over a request: then it returns something truthy. */
+  disturb?(request: MockRequest, response: ServerResponse): unknown;
   isSilent: boolean;
   ignoresRanges: boolean;
   /** Sends the body of such a download. */
@@ -81,7 +83,7 @@ export async function startMockHub(
     ({ url = '', headers: { range, authorization } }: IncomingMessage, response: ServerResponse): unknown => {
       const request = { path: url, range, authorization, isCdn };
       hub.requests.push(request);
-      if (hub.isSilent) return;
+      if (hub.isSilent || hub.disturb?.(request, response)) return;
       const refuse = (status: number, code?: string): unknown =>
         response.writeHead(status, code ? { 'x-error-code': code } : {}).end();
       const [, name = '', route, revision, path = ''] =

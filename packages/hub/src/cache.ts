@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import {
   copyFileSync,
   existsSync,
+  linkSync,
   mkdirSync,
   readdirSync,
   readFileSync,
@@ -20,6 +21,14 @@ function withFolder(path: string): string {
   mkdirSync(dirname(path), { recursive: true });
   return path;
 }
+
+type Linker = (blob: string, link: string, folder: string) => void;
+
+/** Windows allows symbolic links only in developer mode, and exFAT has no links at all. */
+const linkers: readonly Linker[] = [
+  (blob, link, folder) => symlinkSync(relative(folder, blob), link, 'file'),
+  (blob, link) => linkSync(blob, link),
+];
 
 export class RepositoryCache {
   readonly #folder: string;
@@ -72,15 +81,23 @@ export class RepositoryCache {
     });
   }
 
-  /** Puts a blob into its snapshot: as a link, or as a copy where links are not allowed, as on Windows. */
-  link(file: RemoteFile): void {
-    const [blob, path] = [this.blobOf(file), withFolder(this.pathOf(file))];
-    const temporary = `${blob}.${randomUUID()}.tmp`;
-    try {
-      symlinkSync(relative(dirname(path), blob), temporary, 'file');
-    } catch {
-      copyFileSync(blob, temporary);
+  /** Puts blobs into their snapshot, in order, without taking more room: as links, or else by moving them. */
+  link(files: readonly RemoteFile[], ways: readonly Linker[] = linkers): void {
+    for (const [index, file] of files.entries()) {
+      const [blob, path] = [this.blobOf(file), withFolder(this.pathOf(file))];
+      if (existsSync(path)) continue;
+      const temporary = `${blob}.${randomUUID()}.tmp`;
+      const isLinked = ways.some((way) => {
+        try {
+          way(blob, temporary, dirname(path));
+          return true;
+        } catch {
+          return false;
+        }
+      });
+      const isCopied = !isLinked && files.findLastIndex(({ hash }) => hash === file.hash) > index;
+      if (isCopied) copyFileSync(blob, temporary);
+      whenFreeSync(() => renameSync(isLinked || isCopied ? temporary : blob, path), process.platform);
     }
-    whenFreeSync(() => renameSync(temporary, path), process.platform);
   }
 }

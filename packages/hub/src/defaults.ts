@@ -1,4 +1,4 @@
-import { KiB, second } from '@murmuration/base';
+import { KiB, minute, second } from '@murmuration/base';
 
 /** Silence after which a request fails. Python waits 10 s, which mirrors that first fetch a file often exceed. */
 export const timeoutMs: number = 30 * second;
@@ -6,8 +6,11 @@ export const timeoutMs: number = 30 * second;
 /** The same where the cache has a usable copy, so that a dead network costs little. */
 export const cachedTimeoutMs: number = 2 * second;
 
-/** Tries of a download in a row that bring no new byte. */
-export const triesMax = 4;
+/** Tries of a request in a row that bring no new byte: a minute of pauses. */
+export const triesMax = 8;
+
+/** All their pauses together, where the hub asks for longer ones: two of its rate limits' windows. */
+export const pausesMaxMs: number = 10 * minute;
 
 /** Pause before the next try; it doubles each time. */
 export const retryMs: number = 0.5 * second;

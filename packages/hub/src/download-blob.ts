@@ -4,10 +4,9 @@
  */
 import { createHash, randomUUID } from 'node:crypto';
 import { createReadStream, existsSync, readdirSync, renameSync, statSync } from 'node:fs';
-import { open, rename } from 'node:fs/promises';
+import { open } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { isRunning, removeFile } from '@murmuration/files';
-import { retryMs } from './defaults.ts';
+import { fileSystem, isRunning, removeFile, whenFree } from '@murmuration/files';
 import { HubError } from './errors.ts';
 import type { Remote, RemoteFile } from './remote.ts';
 
@@ -45,18 +44,12 @@ export interface BlobDownload {
   readonly remote: Remote;
   readonly file: RemoteFile;
   readonly blob: string;
-  /** Tries in a row that may bring nothing. */
-  readonly tries: number;
-  readonly signal: AbortSignal;
   /** Gets the bytes of this file that are on disk. */
   onBytes(bytes: number): void;
 }
 
 /** Completes the partial file, and returns its hash. */
-async function complete(
-  part: string,
-  { remote, file, tries, signal, onBytes }: BlobDownload,
-): Promise<string> {
+async function complete(part: string, { remote, file, onBytes }: BlobDownload): Promise<string> {
   const hash =
     file.hash.length === 64 ? createHash('sha256') : createHash('sha1').update(`blob ${file.size}\0`);
   const handle = await open(part, 'a');
@@ -66,20 +59,11 @@ async function complete(
       hash.update(chunk);
       bytes += chunk.length;
     }
-    for (let failures = 0; bytes < file.size; ) {
-      try {
-        for await (const chunk of remote.read(file, bytes, file.size)) {
-          await handle.appendFile(chunk);
-          hash.update(chunk);
-          bytes += chunk.length;
-          failures = 0;
-          onBytes(bytes);
-        }
-      } catch (error) {
-        const mayPass = error instanceof HubError && error.code === 'unreachable' && !signal.aborted;
-        if (!mayPass || ++failures >= tries) throw error;
-        await new Promise((resolve) => setTimeout(resolve, retryMs * 2 ** (failures - 1)));
-      }
+    for await (const chunk of remote.read(file, bytes, file.size)) {
+      await handle.appendFile(chunk);
+      hash.update(chunk);
+      bytes += chunk.length;
+      onBytes(bytes);
     }
     await handle.sync();
     return hash.digest('hex');
@@ -100,7 +84,8 @@ export async function downloadBlob(download: BlobDownload): Promise<void> {
     const hash = await complete(part, download);
     // A process in another container cannot see that this one is alive, and may have taken the file.
     const isKept = sizeOf(part) === file.size;
-    if (hash === file.hash && isKept && !existsSync(blob)) return await rename(part, blob);
+    if (hash === file.hash && isKept && !existsSync(blob))
+      return await whenFree(() => fileSystem.rename(part, blob));
     removeFile(part);
     if (isResumed || hash === file.hash) return await downloadBlob(download);
     throw new HubError(

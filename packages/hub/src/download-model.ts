@@ -2,6 +2,7 @@
  * A model that is complete in the cache needs no request. Otherwise the steps go from cheap to costly, and each can
  * refuse: the list of files, config.json, the headers of the weights, the disk's room, and only then the weights.
  */
+
 import { existsSync, statfsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { REGEX_COMMIT_HASH } from '@huggingface/hub';
@@ -16,7 +17,7 @@ import {
   weightShapes,
 } from '@murmuration/checkpoints';
 import { RepositoryCache } from './cache.ts';
-import { cachedTimeoutMs, parallelFiles, triesMax } from './defaults.ts';
+import { cachedTimeoutMs, parallelFiles } from './defaults.ts';
 import { downloadBlob, presentBytes } from './download-blob.ts';
 import { HubError } from './errors.ts';
 import type { HubName } from './hub-name.ts';
@@ -32,6 +33,7 @@ import {
 } from './model-files.ts';
 import { openRemote, type Remote, type RemoteFile } from './remote.ts';
 import { parseRemote } from './remote-header.ts';
+import { type OnRetry, Retries } from './retries.ts';
 import { type HubSettings, hubSettings } from './settings.ts';
 
 /** Of all files that the cache lacked; `bytes` begins with what earlier tries left. */
@@ -50,14 +52,13 @@ export interface DownloadInit {
   /** May throw to refuse a model before its weights are downloaded. */
   check?(header: ModelHeader): void | Promise<void>;
   onProgress?(progress: DownloadProgress): void;
+  readonly onRetry?: OnRetry;
 }
 
 interface Job extends DownloadInit {
   readonly name: HubName;
   readonly cache: RepositoryCache;
   readonly remote: Remote;
-  readonly tries: number;
-  readonly signal: AbortSignal;
 }
 
 /** A model in the cache. Python leaves out small files that it does not need: then it is not complete. */
@@ -110,7 +111,7 @@ async function fetchFiles(
   files: readonly RemoteFile[],
   onProgress?: Job['onProgress'],
 ): Promise<void> {
-  const { cache, remote, tries, signal } = job;
+  const { cache, remote } = job;
   const missing = files
     .filter((file) => !existsSync(cache.pathOf(file)))
     .map((file) => ({ file, blob: cache.blobOf(file), bytes: presentBytes(cache.blobOf(file)) }));
@@ -124,10 +125,10 @@ async function fetchFiles(
       each.bytes = bytes;
       onProgress?.(progress());
     };
-    return downloadBlob({ remote, file: each.file, blob: each.blob, tries, signal, onBytes });
+    return downloadBlob({ remote, file: each.file, blob: each.blob, onBytes });
   });
   // In order, with the weights last: whoever finds them finds the rest.
-  for (const { file } of missing) cache.link(file);
+  cache.link(missing.map(({ file }) => file));
 }
 
 /** The files of weights, after their headers have passed all checks. */
@@ -215,10 +216,11 @@ export async function downloadModel(name: HubName, init: DownloadInit = {}): Pro
     );
   const controller = new AbortController();
   const { signal } = controller;
+  const retries = new Retries(signal, init.onRetry);
   const jobOf = (hasCopy: boolean): Job => {
     const timeoutMs = hasCopy ? Math.min(cachedTimeoutMs, settings.timeoutMs) : settings.timeoutMs;
-    const remote = openRemote(name, { ...settings, timeoutMs }, signal);
-    return { ...init, name, cache, remote, signal, tries: hasCopy ? 1 : triesMax };
+    const remote = openRemote(name, { ...settings, timeoutMs }, signal, hasCopy ? undefined : retries);
+    return { ...init, name, cache, remote };
   };
   let commit = isPinned ? revision : asksForNewest ? undefined : cached?.commit;
   try {

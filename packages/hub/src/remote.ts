@@ -3,11 +3,13 @@
  * of mirrors, and errors with a remedy. Its `downloadFileToCacheDir` is not used: it neither resumes nor verifies, has
  * no progress, prints to stdout, and names snapshots otherwise than Python does.
  */
+
 import { downloadFile, listFiles, modelInfo, REGEX_COMMIT_HASH } from '@huggingface/hub';
 import { filesMax } from './defaults.ts';
 import { HubError } from './errors.ts';
 import type { HubName } from './hub-name.ts';
 import { refusalOf, unreachable } from './refusal.ts';
+import type { Retries } from './retries.ts';
 import type { HubSettings } from './settings.ts';
 
 /** A file of one commit. */
@@ -39,17 +41,9 @@ interface Call {
   end(): void;
 }
 
-/** The library sends only GET requests here. The network package is loaded only for a proxy. */
-async function get(
-  url: string,
-  init: { readonly headers: Headers; readonly signal: AbortSignal },
-): Promise<Response> {
-  if (!process.env.https_proxy && !process.env.HTTPS_PROXY) return fetch(url, init);
+async function beginCall(name: HubName, settings: HubSettings, signal: AbortSignal): Promise<Call> {
+  // A cached model does not load the network package. The library sends only GET requests here.
   const { proxiedGet } = await import('@murmuration/network');
-  return proxiedGet(url, init);
-}
-
-function beginCall(name: HubName, settings: HubSettings, signal: AbortSignal): Call {
   const { endpoint, token, timeoutMs } = settings;
   const controller = new AbortController();
   const timer = setTimeout(
@@ -64,7 +58,7 @@ function beginCall(name: HubName, settings: HubSettings, signal: AbortSignal): C
       const headers = new Headers(init?.headers);
       if (token && String(url).startsWith(`${endpoint}/`)) headers.set('authorization', `Bearer ${token}`);
       try {
-        const response = await get(String(url), {
+        const response = await proxiedGet(String(url), {
           headers,
           signal: AbortSignal.any([controller.signal, signal]),
         });
@@ -87,8 +81,13 @@ function beginCall(name: HubName, settings: HubSettings, signal: AbortSignal): C
   };
 }
 
-/** `signal` ends all requests. */
-export function openRemote(name: HubName, settings: HubSettings, signal: AbortSignal): Remote {
+/** `signal` ends all requests. Without `retries`, each is tried once. */
+export function openRemote(
+  name: HubName,
+  settings: HubSettings,
+  signal: AbortSignal,
+  retries: Retries | undefined,
+): Remote {
   const { endpoint: hubUrl } = settings;
   const repo = { type: 'model', name: name.repository } as const;
   const badAnswer = (what: string): HubError =>
@@ -97,9 +96,43 @@ export function openRemote(name: HubName, settings: HubSettings, signal: AbortSi
     });
 
   async function calling<Result>(use: (call: Call) => Promise<Result>): Promise<Result> {
-    const call = beginCall(name, settings, signal);
+    for (const pausesMs: number[] = []; ; ) {
+      const call = await beginCall(name, settings, signal);
+      try {
+        const result = await use(call).finally(call.end);
+        if (retries) retries.isReached = true;
+        return result;
+      } catch (error) {
+        if (!retries) throw call.explain(error);
+        await retries.after(call.explain(error), pausesMs);
+      }
+    }
+  }
+
+  async function* readOnce(
+    { name: path, commit, size, hash }: RemoteFile,
+    from: number,
+    to: number,
+  ): AsyncGenerator<Uint8Array> {
+    const call = await beginCall(name, settings, signal);
     try {
-      return await use(call);
+      const url = `${hubUrl}/${repo.name}/resolve/${commit}/${encodeURIComponent(path)}`;
+      const blob = await downloadFile({
+        repo,
+        path,
+        downloadInfo: { url, size, etag: hash },
+        fetch: call.fetch,
+      });
+      let at: number | undefined;
+      for await (const chunk of blob?.slice(from, to).stream() ?? []) {
+        call.touch();
+        at ??= call.isPartial() ? from : 0;
+        const wanted = chunk.subarray(Math.max(0, from - at), to - at);
+        at += chunk.length;
+        if (wanted.length > 0) yield wanted;
+        if (at >= to) return;
+      }
+      throw new Error(`${path} ended early`);
     } catch (error) {
       throw call.explain(error);
     } finally {
@@ -136,32 +169,19 @@ export function openRemote(name: HubName, settings: HubSettings, signal: AbortSi
         }
         return files;
       }),
-    async *read({ name: path, commit, size, hash }, from, to) {
-      if (from >= to) return;
-      const call = beginCall(name, settings, signal);
-      try {
-        const url = `${hubUrl}/${repo.name}/resolve/${commit}/${encodeURIComponent(path)}`;
-        const blob = await downloadFile({
-          repo,
-          path,
-          downloadInfo: { url, size, etag: hash },
-          fetch: call.fetch,
-        });
-        let at: number | undefined;
-        for await (const chunk of blob?.slice(from, to).stream() ?? []) {
-          call.touch();
-          at ??= call.isPartial() ? from : 0;
-          const wanted = chunk.subarray(Math.max(0, from - at), to - at);
-          at += chunk.length;
-          if (wanted.length > 0) yield wanted;
-          if (at >= to) return;
+    async *read(file, from, to) {
+      const pausesMs: number[] = [];
+      for (let at = from; at < to; )
+        try {
+          for await (const chunk of readOnce(file, at, to)) {
+            at += chunk.length;
+            pausesMs.length = 0;
+            yield chunk;
+          }
+        } catch (error) {
+          if (!retries || !(error instanceof HubError)) throw error;
+          await retries.after(error, pausesMs);
         }
-        throw new Error(`${path} ended early`);
-      } catch (error) {
-        throw call.explain(error);
-      } finally {
-        call.end();
-      }
     },
   };
 }

@@ -1,10 +1,21 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, realpathSync, renameSync, rmSync } from 'node:fs';
+import {
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { fileSystem } from '@murmuration/files';
 import { commitOf, llamaHeader, type MockFile, startMockHub } from '../../../test/mock-hub.ts';
+import { temporaryFolder } from '../../../test/temporary-folder.ts';
+import { RepositoryCache } from '../src/cache.ts';
 import {
   type DownloadInit,
   type DownloadProgress,
@@ -142,6 +153,64 @@ test('downloadModel resumes by itself after a connection that breaks or stalls',
   };
   assertWeights(await download('us/tiny', { timeoutMs: 3_000 }));
   assert.match(hub.downloads().at(-1)?.range ?? '', /^bytes=[1-9]/);
+});
+
+test('downloadModel repeats every kind of request after a 429 or a reset', async (t) => {
+  const faults = [(response) => response.writeHead(429).end(), (response) => response.destroy()];
+  const cases = ['/revision/', '/tree/', 'config.json', 'model.safetensors'].flatMap((route) =>
+    faults.map(async (fault) => {
+      const { hub, download } = await setUp(t);
+      let count = 0;
+      hub.disturb = ({ path }, response) => path.includes(route) && count++ === 0 && fault(response);
+      assertWeights(await download());
+      assert.ok(count > 1);
+    }),
+  );
+  await Promise.all(cases);
+});
+
+test('downloadModel pauses as long as the hub asks, unless that is too long', async (t) => {
+  const { hub, download } = await setUp(t);
+  const onRetry = (reason: string, pauseMs: number) => assert.fail(`${pauseMs} ms: ${reason}`);
+  const ratelimit = '"api";r=0;t=290';
+  for (const [status, headers, message] of [
+    [429, { 'retry-after': '8' }, /^8000 ms.*HF_TOKEN/],
+    [429, { ratelimit }, /^290000 ms/],
+    [
+      503,
+      { date: new Date(1e12).toUTCString(), 'retry-after': new Date(1e12 + 9_000).toUTCString() },
+      /^9000 ms/,
+    ],
+    [503, { ratelimit, 'retry-after': 'soon' }, /^500 ms/],
+    [429, { 'retry-after': '3600' }, /Try again in 60 minutes; set HF_TOKEN/],
+  ]) {
+    hub.disturb = (_, response) => response.writeHead(status, headers).end();
+    await assert.rejects(download('us/tiny', { onRetry }), { message });
+  }
+});
+
+test('downloadModel waits for a virus scanner that holds a finished file', async (t) => {
+  const { download } = await setUp(t);
+  const real = { ...fileSystem };
+  t.after(() => Object.assign(fileSystem, real));
+  let tries = 0;
+  function rename(from: string, to: string): void {
+    if (from.endsWith('.incomplete') && tries++ === 0)
+      throw Object.assign(new Error('held'), { code: 'EBUSY' });
+    real.rename(from, to);
+  }
+  Object.assign(fileSystem, { platform: 'win32', rename });
+  assertWeights(await download());
+  assert.ok(tries > 1);
+});
+
+test('RepositoryCache keeps no second copy on a disk without links', (t) => {
+  const cache = new RepositoryCache(temporaryFolder(t), 'us/tiny');
+  const files = ['one', 'same'].map((name) => ({ name, commit: 'c', size: 1, hash: 'a'.repeat(64) }));
+  writeFileSync(cache.blobOf(files[0]), 'x');
+  cache.link(files, []);
+  for (const file of files) assert.equal(readFileSync(cache.pathOf(file), 'utf8'), 'x');
+  assert.deepEqual(readdirSync(join(cache.blobOf(files[0]), '..')), []);
 });
 
 test('downloadModel keeps no file with a wrong hash', async (t) => {

@@ -30,6 +30,7 @@ async function download(text: string, use: ModelUse | 'tokenizer'): Promise<stri
   const view = createDownloadView(name.repository.replace(/.*\//, ''));
   return downloadModel(name, {
     onProgress: view.show,
+    onRetry: view.showRetry,
     ...(use === 'tokenizer'
       ? { isTokenizer: true }
       : {

@@ -13,6 +13,7 @@ const settledMs = 3 * second;
 /** A download's progress: one steady line in a terminal, plain lines elsewhere. */
 export interface DownloadView {
   show(progress: DownloadProgress): void;
+  showRetry(reason: string, pauseMs: number): void;
   close(): void;
 }
 
@@ -25,6 +26,7 @@ export function createDownloadView(
   const tell = (line: string): void => void (view ? view.tell(line) : output.write(`${line}\n`));
   let first: { readonly bytes: number; readonly timeMs: number } | undefined;
   let shownMs = Number.NEGATIVE_INFINITY;
+  let pausedUntilMs = Number.NEGATIVE_INFINITY;
   let result: string | undefined;
   return {
     show({ bytes, totalBytes }) {
@@ -45,6 +47,12 @@ export function createDownloadView(
       if (view)
         view.show([fitWidth(title, Math.max(0, (output.columns || 80) - 1 - numbers.length)) + numbers]);
       else tell(title + numbers);
+    },
+    showRetry(reason, pauseMs) {
+      // Parallel requests fail together.
+      if (now() + pauseMs < pausedUntilMs + second) return;
+      pausedUntilMs = now() + pauseMs;
+      tell(`downloading ${name}: trying again in ${formatDuration(pauseMs)} (${reason})`);
     },
     close() {
       view?.show([]);

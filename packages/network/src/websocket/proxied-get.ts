@@ -1,7 +1,6 @@
-/** HTTP downloads by the proxy settings and authorities of peers' connections. Node's `fetch` ignores `HTTPS_PROXY`. */
+/** HTTP downloads by the proxy settings and authorities of peers' connections. Node's `fetch` ignores `HTTPS_PROXY` and the system's store. */
 import { type IncomingMessage, request } from 'node:http';
 import { withSocket } from './connect.ts';
-import { proxyFor } from './proxy-settings.ts';
 
 export interface GetInit {
   readonly headers: Headers;
@@ -16,8 +15,7 @@ const withoutBody: readonly number[] = [204, 205, 304];
 async function getOnce(url: URL, { headers, signal }: GetInit): Promise<Response> {
   const host = url.hostname.replace(/^\[|\]$/g, '');
   const endpoint = { host, port: Number(url.port || 443), isSecure: true, path: url.pathname + url.search };
-  if (url.protocol !== 'https:' || !proxyFor(endpoint, process.env))
-    return fetch(url, { headers, signal, redirect: 'manual' });
+  if (url.protocol !== 'https:') return fetch(url, { headers, signal, redirect: 'manual' });
   const sent = {
     'user-agent': 'node',
     ...Object.fromEntries(headers),
