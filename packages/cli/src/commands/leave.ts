@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import { second } from '@murmuration/base';
 import { leaveWaitMs, removeFolder, stopPeer } from '@murmuration/run';
 import { openStore } from '@murmuration/store';
@@ -55,6 +56,8 @@ rejoins as a guest, and so does an installed service: remove that with
         throw new CliError('Canceled. Nothing was changed.', { code: 'not-confirmed' });
       await stopPeer(store).catch(advise('not-stopped', ' Nothing was changed.'));
       if (!now && (await wasMember(store)) && !(await sayFarewell(store, wait * second))) return;
+      // A killed peer leaves its trainer's arrays in shared memory.
+      (await import('@murmuration/training')).cleanUpTrainer(join(store, 'engine'));
       if (deletes) removeFolder(store);
       else if (yes) printError(`Warning: the peer's key remains in ${store}. Pass --delete to delete it.`);
       console.log(
