@@ -158,7 +158,7 @@ export type PeerEvent =
     }
   /**
    * This peer produced a delta of `bytes` bytes from `steps` inner steps. `loss` is absent under differential
-   * privacy.
+   * privacy. The event can repeat after a restart, so a sum over events can count a delta twice.
    */
   | {
       readonly kind: 'contributed';
@@ -170,7 +170,7 @@ export type PeerEvent =
     }
   /**
    * A round is final. `authors` lists the peers whose contributions it contains; `own` is true if this peer is one
-   * of them.
+   * of them. The event can repeat after a restart: count each `round` once.
    */
   | {
       readonly kind: 'certified';
