@@ -20,6 +20,7 @@ import { PeerError } from './errors.ts';
 import { blocksAfter, isCertified } from './ledger/blocks-after.ts';
 import { runOrTrunkOf } from './parts/part-state.ts';
 import { savedConfig } from './peer-config.ts';
+import { bestReplay } from './releases/best-replay.ts';
 import { type KeptState, keptState, type StateChoice } from './releases/kept-state.ts';
 
 /** A peer's folder opened without a network: to evaluate, generate, export. */
@@ -47,13 +48,13 @@ interface OfflineOptions extends StateChoice {
   readonly classMap?: ClassMap | undefined;
 }
 
-/** Opens a store as its only owner, or to read it beside the peer or the other reader that has it. */
+/** Opens a store as its only owner, or to read it: on a full disk, or beside the peer or the other reader that has it. */
 function openFolder(directory: string): { readonly store: Store; readonly isLocked: boolean } {
   openStore({ directory, readOnly: true }).close();
   try {
     return { store: openStore({ directory }), isLocked: false };
   } catch (error) {
-    if (!(error instanceof StoreError) || error.code !== 'locked') throw error;
+    if (!(error instanceof StoreError) || !['locked', 'disk-full'].includes(error.code)) throw error;
     return { store: openStore({ directory, readOnly: true }), isLocked: true };
   }
 }
@@ -162,12 +163,14 @@ export async function openOffline(options: OfflineOptions): Promise<OfflineRun> 
     try {
       const state = await engine.open(genesis);
       // Chosen last: while its peer runs a better one may take its place.
-      const kept = keptState(store, run, options);
+      const replay = best && !release && modelPart === undefined ? bestReplay(store, run) : undefined;
+      const kept = replay?.from ?? keptState(store, run, options);
       const stored = kept
         ? await toKept(engine, kept)
         : await toSnapshot(engine, store, runId, await toCertified(engine, state, store, runId));
-      const later = kept ? [] : blocksAfter(store, { run, runId }, stored);
+      const later = kept ? (replay?.blocks ?? []) : blocksAfter(store, { run, runId }, stored);
       const round = await applyBlocks(engine, store, stored, later);
+      replay?.check(round);
       return { run, store, engine, genesis, round, install: (other) => toKept(engine, other), close };
     } catch (error) {
       await engine.close().catch(() => undefined);

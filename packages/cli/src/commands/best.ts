@@ -2,6 +2,7 @@ import { type BestRound, bestRound } from '@murmuration/run';
 import type { Command } from 'commander';
 import { formatTable } from '../terminal/table.ts';
 import { lossInWords } from '../words/loss-in-words.ts';
+import { missedBestInWords } from './missed-best.ts';
 import { withJson, withStore } from './options.ts';
 
 /** Lines of the table: of more rounds some are left out, evenly. */
@@ -16,7 +17,7 @@ function spread({ rounds, best }: BestRound): BestRound['rounds'] {
 }
 
 function print(found: BestRound): void {
-  const { best, rounds, state, unit } = found;
+  const { best, rounds, available, unit } = found;
   const shown = spread(found);
   const rows = shown.map(({ round, loss }) => [
     String(round),
@@ -25,7 +26,10 @@ function print(found: BestRound): void {
   ]);
   console.log(formatTable(['round', 'validation loss', ''], rows, ['right', 'right', 'left']));
   if (shown.length < rounds.length) console.log(`${shown.length} of ${rounds.length} evaluated rounds`);
-  if (state?.round !== best.round) console.log('the parameters of the best round are no longer on disk');
+  const missed = available
+    ? missedBestInWords(found)
+    : 'the parameters of the best round are no longer on disk';
+  if (missed) console.log(missed);
 }
 
 export function addBest(program: Command): void {
@@ -41,7 +45,7 @@ Examples:
 
 A training peer periodically evaluates the shared model on its validation split,
 which takes about 1 % of its time. The parameters of the best round are kept on
-disk. The results stay on this machine.`,
+disk, or replayed. The results stay on this machine.`,
     )
     .action(async ({ store, json }: { readonly store: string; readonly json: boolean }) => {
       const found = await bestRound(store);

@@ -15,6 +15,7 @@ import { defaultStore } from '../default-store.ts';
 import { amountOfBytes, type LimitOptions, limitReaders } from '../words/limits-from-words.ts';
 import { programFromWords } from '../words/program-from-words.ts';
 import { type Listening, parseListening } from './listening.ts';
+import { warnOfMissedBest } from './missed-best.ts';
 
 /** As the engine names them, which is loaded only when it is needed. */
 const devices = ['auto', 'cpu', 'cuda', 'webgpu', 'dml', 'coreml'] as const satisfies readonly DeviceWish[];
@@ -110,7 +111,7 @@ export const withLimitOptions = (command: Command): Command =>
     .option('--when-idle', 'train only while the machine is otherwise idle (Linux)')
     .option('--no-when-idle', 'train alongside other programs, at a lower priority (default)')
     .option('--on-battery', 'train on battery power, too')
-    .option('--no-on-battery', 'pause training on battery power (default)');
+    .option('--no-on-battery', 'pause training on battery power (default; Linux only)');
 
 export const withStore = (command: Command): Command =>
   command.option(
@@ -395,8 +396,10 @@ export interface PeerOptions extends LimitOptions, DataOptions, ComputeSettings 
 
 /** Lets a command take the best round so far. */
 export const withBest = (command: Command): Command =>
-  command.option(
-    '--best',
-    'use the round with the lowest validation loss instead of the latest (see `murmur best`)',
-    false,
-  );
+  command
+    .hook('preAction', warnOfMissedBest)
+    .option(
+      '--best',
+      'use the round with the lowest validation loss instead of the latest (see `murmur best`)',
+      false,
+    );

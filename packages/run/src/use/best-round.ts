@@ -12,7 +12,9 @@ export interface BestRound {
   readonly best: MeasuredRound;
   /** Every round that was measured, the oldest first. */
   readonly rounds: readonly MeasuredRound[];
-  /** θ of the best round, if its file is there. */
+  /** The round that the option `best` gives: the best one that is saved or can be replayed. */
+  readonly available?: MeasuredRound | undefined;
+  /** θ of the best round that was saved, if its file is there. */
   readonly state: BestState | undefined;
 }
 
@@ -21,7 +23,7 @@ export interface BestRound {
  * none was measured.
  */
 export async function bestRound(directory: string): Promise<BestRound> {
-  const { bestOf, measuredRounds } = await import('@murmuration/peer');
+  const { bestOf, bestReplay, measuredRounds } = await import('@murmuration/peer');
   const store = openStore({ directory, readOnly: true });
   try {
     const { run } = await runOf(store);
@@ -33,7 +35,10 @@ export async function bestRound(directory: string): Promise<BestRound> {
           'starting after a few rounds, unless its dataset is too small for a validation split.',
         { code: 'no-best', directory },
       );
-    return { run, unit: unitOf(run), best, rounds, state: store.bestState() };
+    const state = store.bestState();
+    const found = bestReplay(store, run) ?? state;
+    const available = found && { round: found.round, loss: found.loss };
+    return { run, unit: unitOf(run), best, rounds, state, available };
   } finally {
     store.close();
   }

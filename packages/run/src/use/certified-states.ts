@@ -8,7 +8,7 @@ import { type Cid, EngineError, nameBlob, type RunConfig } from '@murmuration/ba
 import { deltaRules, execute, readDelta, statisticsIn } from '@murmuration/delta';
 import { checkpointPosition } from '@murmuration/engine';
 import type { CommonState, StoredModel } from '@murmuration/evaluator';
-import { isCertified, LedgerFollower } from '@murmuration/peer';
+import { bestOf, bestReplay, isCertified, LedgerFollower, measuredRounds } from '@murmuration/peer';
 import type { Block } from '@murmuration/protocol';
 import { hashBytes, type Store } from '@murmuration/store';
 
@@ -24,6 +24,7 @@ export class CertifiedStates {
   readonly #stored: StoredModel;
   readonly #ledger: LedgerFollower;
   #last: CommonState | undefined;
+  #best: { readonly round: number | undefined; readonly state: CommonState | undefined } | undefined;
 
   constructor(run: { readonly run: RunConfig; readonly runId: Cid }, store: Store, stored: StoredModel) {
     this.#run = run;
@@ -44,6 +45,20 @@ export class CertifiedStates {
     return state;
   }
 
+  /** The best round that can be replayed, if it is better than the saved best state. Throws `PeerError` `no-best`. */
+  best(): CommonState | undefined {
+    const round = bestOf(measuredRounds(this.#store))?.round;
+    if (this.#best && this.#best.round === round) return this.#best.state;
+    const isSettled = (round ?? 0) <= (this.#store.lastHeight() ?? 0);
+    const replay = bestReplay(this.#store, this.#run.run);
+    const state =
+      replay &&
+      this.#replayed(this.#stored.stateIn({ ...replay.from, height: replay.from.round }), replay.blocks);
+    if (state) replay.check(state.height);
+    this.#best = isSettled ? { round, state } : undefined;
+    return state;
+  }
+
   #saved(): CommonState {
     const [store, { runId }] = [this.#store, this.#run];
     const snapshot = store.newestSnapshot?.();
@@ -60,9 +75,12 @@ export class CertifiedStates {
     return this.#stored.stateAt(store.lastHeight() ?? 0, (position) => isCertified(store, runId, position));
   }
 
-  #replayed(state: CommonState): CommonState {
+  #replayed(
+    state: CommonState,
+    blocks: Iterable<Block> = this.#ledger.blocksAfter(state.height),
+  ): CommonState {
     let { height } = state;
-    for (const block of this.#ledger.blocksAfter(height)) {
+    for (const block of blocks) {
       if (!this.#apply(block, state.parameters)) break;
       height = block.height;
     }

@@ -133,9 +133,11 @@ export async function readCommonModel(
       stored,
       tokenizer: stored.tokenizer,
       newest({ modelPart } = {}) {
-        const kept = keptState(store, run, modelPart === undefined ? choice : { modelPart });
+        const isBest = choice.best && !choice.release && (modelPart ?? choice.modelPart) === undefined;
+        const replayed = isBest ? states.best() : undefined;
+        const kept = !replayed && keptState(store, run, modelPart === undefined ? choice : { modelPart });
         if (kept) return modelAt(stored.stateIn({ ...kept, height: kept.round }), kept.offered);
-        const state = states.newest();
+        const state = replayed ?? states.newest();
         if (newest?.of !== state.parameters) newest = { of: state.parameters, model: modelAt(state) };
         return newest.model;
       },
