@@ -13,6 +13,7 @@ import { removeFile } from '@murmuration/files';
 import type { Database, Row } from './database.ts';
 import { DigestLists } from './digest-lists.ts';
 import { temporarySuffix } from './durable-file.ts';
+import { storeErrorOf } from './errors.ts';
 
 /** A file that the index knows: a blob, or a state that was adopted as a snapshot. */
 export interface IndexedFile {
@@ -104,7 +105,11 @@ export function createBlobIndex(database: Database, directory: string): BlobInde
   return {
     place(cid, kind) {
       const path = pathOf(cid, kind);
-      mkdirSync(dirname(path), { recursive: true, mode: ownerOnly });
+      try {
+        mkdirSync(dirname(path), { recursive: true, mode: ownerOnly });
+      } catch (error) {
+        throw storeErrorOf(error, path);
+      }
       return path;
     },
     find,

@@ -1,6 +1,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { DatabaseSync, type SQLInputValue, type SQLOutputValue, type StatementSync } from 'node:sqlite';
+import { pathToFileURL } from 'node:url';
 import { storeFormat } from '@murmuration/base';
 import { busyTimeoutMs, checkedBytesMax, checkpointPages, walBytesKept } from './defaults.ts';
 import { StoreError, storeErrorOf } from './errors.ts';
@@ -62,18 +63,49 @@ const digestListsSchema = `
 const retainedSchema =
   'CREATE TABLE IF NOT EXISTS retained (cid TEXT PRIMARY KEY, height INTEGER NOT NULL) STRICT, WITHOUT ROWID';
 
+/** Readers that keep the log's index in memory. SQLite shares it within a process, so no writer can open beside them. */
+const fullDiskReaders = new Set<{ readonly path: string; readonly error: StoreError }>();
+
 /**
  * Opens (and unless `readOnly` makes) the ledger. Write-ahead log with a flush at each commit: a reader never waits
  * for the writer, and a commit is on disk when `run` returns. Throws `StoreError` `corrupt`, `unknown-version`,
  * `missing`, `disk-full`.
  */
 export function openDatabase(path: string, readOnly: boolean): Database {
+  for (const reader of fullDiskReaders) if (!readOnly && reader.path === path) throw reader.error;
+  try {
+    return openAt(path, path, readOnly);
+  } catch (error) {
+    if (!readOnly || !(error instanceof StoreError) || error.code !== 'disk-full') throw error;
+    return readOnFullDisk(path, error);
+  }
+}
+
+/** Even a reader writes the file `-shm`, unless it is told not to. */
+function readOnFullDisk(path: string, error: StoreError): Database {
+  try {
+    const database = openAt(`${pathToFileURL(path)}?readonly_shm=1`, path, true);
+    const reader = { path, error };
+    fullDiskReaders.add(reader);
+    return {
+      ...database,
+      close() {
+        fullDiskReaders.delete(reader);
+        database.close();
+      },
+    };
+  } catch {
+    throw error;
+  }
+}
+
+function openAt(location: string, path: string, readOnly: boolean): Database {
   const connections: DatabaseSync[] = [];
   const closeAll = (): void => {
     for (const connection of connections.splice(0)) connection.close();
   };
   const connect = (synchronous: 'FULL' | 'NORMAL'): DatabaseSync => {
-    const connection = new DatabaseSync(path, { readOnly });
+    const connection = new DatabaseSync(location, { readOnly });
     connections.push(connection);
     connection.exec(`PRAGMA busy_timeout = ${busyTimeoutMs}; PRAGMA trusted_schema = OFF;`);
     if (!readOnly)

@@ -45,7 +45,7 @@ const codesOfSystem: Readonly<Record<string, StoreErrorCode>> = {
   EROFS: 'no-access',
 };
 
-/** SQLite's primary result codes (https://sqlite.org/rescode.html). */
+/** SQLite's result codes (https://sqlite.org/rescode.html). */
 const codesOfSqlite: Readonly<Record<number, StoreErrorCode>> = {
   3: 'no-access',
   8: 'read-only',
@@ -53,6 +53,8 @@ const codesOfSqlite: Readonly<Record<number, StoreErrorCode>> = {
   13: 'disk-full',
   14: 'no-access',
   26: 'corrupt',
+  // SQLITE_IOERR_SHMSIZE: the index of the write-ahead log cannot grow.
+  4874: 'disk-full',
 };
 
 const advice: Partial<Record<StoreErrorCode, string>> = {
@@ -69,7 +71,7 @@ export function storeErrorOf(cause: unknown, path: string): StoreError {
   const { code, errcode, message } = cause as { code?: string; errcode?: number; message?: string };
   const meaning =
     errcode !== undefined
-      ? (codesOfSqlite[errcode & 0xff] ?? 'io')
+      ? (codesOfSqlite[errcode] ?? codesOfSqlite[errcode & 0xff] ?? 'io')
       : code === 'ERR_INVALID_STATE'
         ? 'closed'
         : (codesOfSystem[code ?? ''] ?? 'io');
