@@ -1,12 +1,14 @@
 /** The whole life of a model with parts, by the command line. Each test builds on those before it. */
+
 import assert from 'node:assert/strict';
 import { type ChildProcess, execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { createRandom } from '@murmuration/base';
 import { Catalog, findPart } from '@murmuration/parts';
+import { savedKeeperOptions } from '@murmuration/peer';
 import { exitOf, isKind, lineOf, runMurmur, startMurmur } from '../packages/cli/test/murmur-process.ts';
 import { writeTinyChatModel } from './tiny-chat-model.ts';
 import { until } from './until.ts';
@@ -207,8 +209,11 @@ test('a path exports as the same dense model everywhere, also after a byte was c
   );
 });
 
-test('a withdrawal deletes the part everywhere, and leaves the other path the same to the bit', async () => {
-  const [{ informed }] = await json('trees', 'part', 'withdraw');
+test('a withdrawal by key and link deletes the part everywhere, and leaves the other path the same to the bit', async () => {
+  await refused('new', /Nothing to withdraw/, 'part', 'withdraw', '--no-mdns');
+  await murmur('trees', 'backup', at('key.murmur'), '--key-only');
+  await murmur('key', 'restore', at('key.murmur'));
+  const [{ informed }] = await json('key', 'part', 'withdraw', links.keeper, '--no-mdns');
   assert.equal(informed, 1);
   await until('the keeper has deleted it', () => weightsIn('keeper', 'trees') === undefined);
   await refused('new', /The part trees was withdrawn/, 'export', at('gone'), '--part', 'trees');
@@ -239,6 +244,33 @@ test('a keeper listens where it was told to at an earlier start', async () => {
   );
 });
 
+test('a keeper remembers its parts and its disk limit, skips a withdrawn name, and has a status', async () => {
+  const keep = (...args: string[]) => start('small', 'part', 'keep', links.keeper, ...local, ...args);
+  const hasBirds = ({ parts }) => parts.some(({ isHere }) => isHere);
+  await keep('--part', 'trees', '--disk', '200MB')('edition');
+  await murmur('small', 'status', '--alive');
+  await kill('small');
+  await refused('small', /^$/, 'status', '--alive');
+  await keep()('edition');
+  await kill('small');
+  const catalog = Catalog.open(at('small'));
+  assert.equal(savedKeeperOptions(catalog).kept.length, 1);
+  catalog.close();
+
+  writeFileSync(at('small/filler'), '');
+  truncateSync(at('small/filler'), 200e6);
+  const kept = keep('--all')(hasBirds);
+  let warnings = '';
+  running.get('small').stderr.on('data', (text) => {
+    warnings += text;
+  });
+  await until('it is full', () => warnings.includes('no room'));
+  assert.equal(weightsIn('small', 'birds'), undefined);
+  await murmur('small', 'limits', '--disk', '1GB');
+  await kept;
+  await kill('small');
+});
+
 test('a part that was trained on conversations is chosen by a question, and can offer its best round', async () => {
   const [random, list] = [createRandom('chats'), words.birds.split(' ')];
   const unpredictable = () => Array.from({ length: 8 }, () => list[random.below(list.length)]).join(' ');
@@ -261,6 +293,7 @@ test('a part that was trained on conversations is chosen by a question, and can 
   const [{ best }] = await json('talk', 'best');
   assert.deepEqual([newest.state.round, newest.better.round], [300, best.round]);
   assert.deepEqual([chosen.state.round, chosen.better], [best.round, undefined]);
+  assert.deepEqual([newest.isFirst, chosen.isFirst], [true, false]);
   await murmur('talk', 'part', 'withdraw');
   await kill('talk');
 });

@@ -2,6 +2,7 @@
  * The offers and weights of a model's parts that a data directory has. They lie in a store of their own, in its folder
  * `parts`, which several processes use at once: each reads it all the time, and takes the lock for a change.
  */
+import { rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { type Cid, decodeRunConfig, encodeRunConfig, nameBlob, type PeerId } from '@murmuration/base';
 import { type AskedPrivacy, checkOffer, type Offer, partsMax, type Trunk } from '@murmuration/protocol';
@@ -160,10 +161,32 @@ export class Catalog {
   }
 
   /** Stores the offers that are newer than those here, and deletes the weights that they replace or withdraw. `weights` go with a single offer, and are stored first. */
-  add(
+  async add(
     offers: readonly (readonly [part: ListedPart, bytes: Uint8Array])[],
     weights?: Uint8Array,
   ): Promise<void> {
+    try {
+      await this.#add(offers, weights);
+    } catch (error) {
+      if (!(error instanceof StoreError) || error.code !== 'disk-full') throw error;
+      // Deleting needs no room, and makes some for the withdrawals.
+      const withdrawals = offers.filter(([part]) => !part.state);
+      const before = this.parts();
+      const staying = blobsOf(
+        before.filter(
+          (known) => !withdrawals.some(([part]) => part.runId === known.runId && isNewer(part, known)),
+        ),
+      );
+      for (const { state } of before) {
+        const path = state && !staying.has(state.tensors) && this.weightsPath(state);
+        if (path) rmSync(path, { force: true });
+      }
+      if (withdrawals.length > 0) await this.#add(withdrawals);
+      if (withdrawals.length < offers.length) throw error;
+    }
+  }
+
+  #add(offers: Parameters<Catalog['add']>[0], weights?: Uint8Array): Promise<void> {
     return this.change(async (store) => {
       const before = partsIn(store);
       const parts = new Map(before.map((part) => [part.runId, part]));

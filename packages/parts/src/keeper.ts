@@ -3,6 +3,7 @@
  * the offers that it lacks, checks them, and only then lists them itself; it also downloads the weights of the parts that it
  * keeps. Other processes change the same catalog, so `look` compares it with what was sent last.
  */
+
 import type { Cid, PeerId } from '@murmuration/base';
 import { type DownloadProgress, type Network, NetworkError, type Notices } from '@murmuration/network';
 import { offerBytesMax, ProtocolError } from '@murmuration/protocol';
@@ -11,8 +12,9 @@ import { fanout, offersAtOnce, offerTimeoutMs, passedOffersMax, repairEveryMs, r
 import { type EditionPart, editionOf } from './edition.ts';
 import { PartsError } from './errors.ts';
 import { encodeInventory, type Inventory, readInventory } from './inventory.ts';
+import { Room, type RoomInit } from './room.ts';
 
-export interface KeeperInit {
+export interface KeeperInit extends RoomInit {
   /** Whether to download a part's weights, and each newer offer's. */
   keeps(part: EditionPart): boolean;
   /** False for a command that only visits: others do not count it as a keeper. */
@@ -44,8 +46,11 @@ export class Keeper {
   readonly #catalog: Catalog;
   readonly #network: KeeperComponents['network'];
   readonly #inventories = new Map<PeerId, Inventory>();
-  /** Offers that were downloaded, whether or not they were listed. */
-  readonly #passed = new Set<Cid>();
+  readonly #room: Room;
+  /** Offers that were downloaded, whether or not they were listed; with their bytes if they wait for room. */
+  readonly #passed = new Map<Cid, number | undefined>();
+  /** Parts whose weights are or were here. Their newer offers have the first claim to room. */
+  readonly #held = new Set<Cid>();
   /** When each download that failed is due again. */
   readonly #retryMs = new Map<Cid, number>();
   #sent = { offers: '', holds: '' };
@@ -57,6 +62,11 @@ export class Keeper {
     this.#init = init;
     this.#catalog = catalog;
     this.#network = network;
+    this.#room = new Room(init);
+  }
+
+  get #partBytes(): number {
+    return Float32Array.BYTES_PER_ELEMENT * this.#catalog.trunk.run.initial.parameters;
   }
 
   /** For the network to exchange. */
@@ -98,7 +108,7 @@ export class Keeper {
     await this.#announce();
   }
 
-  /** Downloads the weights of the parts that it keeps, as far as a neighbour has them. Rejects with `StoreError`. */
+  /** Downloads the weights of the parts that it keeps, as far as a neighbour has them and they fit. Rejects with `StoreError`. */
   fill(): Promise<void> {
     this.#weights ??= this.#fetchKept().finally(() => {
       this.#weights = undefined;
@@ -116,9 +126,8 @@ export class Keeper {
   /** Downloads a part's weights into the catalog. Throws `PartsError` `part-unavailable`. */
   async fetchWeights(part: EditionPart, onProgress?: (progress: DownloadProgress) => void): Promise<void> {
     const from = this.holdersOf(part);
-    const bytesMax = Float32Array.BYTES_PER_ELEMENT * this.#catalog.trunk.run.initial.parameters;
     const { tensors } = part.state;
-    const options = { bytesMax, from, ...(onProgress && { onProgress }) };
+    const options = { bytesMax: this.#partBytes, from, ...(onProgress && { onProgress }) };
     const bytes = from.length > 0 ? await this.#fetch(tensors, options) : undefined;
     if (bytes) return this.#catalog.addWeights(tensors, bytes).then(() => this.#announce());
     throw new PartsError(
@@ -171,13 +180,22 @@ export class Keeper {
     return true;
   }
 
+  #retryLater(blob: Cid): void {
+    if (this.#retryMs.size >= passedOffersMax) this.#retryMs.clear();
+    this.#retryMs.set(blob, performance.now() + retryMs);
+  }
+
+  #isPassed(offer: Cid): boolean {
+    const bytes = this.#passed.get(offer);
+    return bytes === undefined ? this.#passed.has(offer) : !this.#room.fits(bytes);
+  }
+
   async #fetch(blob: Cid, options: Parameters<Network['fetchBlob']>[1]): Promise<Uint8Array | undefined> {
     try {
       return await this.#network()?.fetchBlob(blob, options);
     } catch (error) {
       if (!(error instanceof NetworkError)) throw error;
-      if (this.#retryMs.size >= passedOffersMax) this.#retryMs.clear();
-      this.#retryMs.set(blob, performance.now() + retryMs);
+      this.#retryLater(blob);
       return undefined;
     }
   }
@@ -189,7 +207,7 @@ export class Keeper {
       offers.map((offer) => [offer, peer] as const),
     );
     return [...new Map(listed)].filter(
-      ([offer]) => !known.has(offer) && !this.#passed.has(offer) && this.#isDue(offer),
+      ([offer]) => !known.has(offer) && !this.#isPassed(offer) && this.#isDue(offer),
     );
   }
 
@@ -199,7 +217,32 @@ export class Keeper {
       const offers: (readonly [ListedPart, Uint8Array])[] = [];
       for (const [offer, peer] of unseen.slice(from, from + offersAtOnce))
         offers.push(...(await this.#fetchOffer(offer, peer)));
-      if (offers.length > 0) await this.#catalog.add(offers);
+      if (offers.length > 0) await this.#list(offers);
+    }
+  }
+
+  /** Without room, it takes only the offers that withdraw a listed part, or replace weights that are here. */
+  async #list(offers: readonly (readonly [ListedPart, Uint8Array])[]): Promise<void> {
+    const known = new Map(this.#catalog.parts().map((part) => [part.runId, part.state]));
+    let takenBytes = 0;
+    const taken = offers.filter(([{ runId, offer, state }, { length }]) => {
+      const before = known.get(runId);
+      if (before && this.#catalog.weightsPath(before)) this.#held.add(runId);
+      const isTaken = (state ? this.#held : known).has(runId) || this.#room.fits(takenBytes + length);
+      if (isTaken) takenBytes += length;
+      else this.#passed.set(offer, length);
+      return isTaken;
+    });
+    try {
+      if (taken.length > 0) await this.#catalog.add(taken);
+    } catch (error) {
+      for (const [{ offer }] of taken) {
+        this.#passed.delete(offer);
+        this.#retryLater(offer);
+      }
+      throw error;
+    } finally {
+      this.#room.noteStored('offers');
     }
   }
 
@@ -209,7 +252,7 @@ export class Keeper {
     const signal = AbortSignal.timeout(offerTimeoutMs);
     const bytes = await this.#fetch(offer, { bytesMax: offerBytesMax, from: [peer], signal });
     if (this.#passed.size >= passedOffersMax) this.#passed.clear();
-    if (bytes) this.#passed.add(offer);
+    if (bytes) this.#passed.set(offer, undefined);
     try {
       if (bytes) return [[this.#catalog.check(bytes), bytes]];
     } catch (error) {
@@ -220,13 +263,21 @@ export class Keeper {
   }
 
   async #fetchKept(): Promise<void> {
-    for (const part of editionOf(this.#catalog).parts) {
-      const { state } = part;
-      if (!this.#init.keeps(part) || this.#catalog.weightsPath(state) || !this.#isDue(state.tensors))
-        continue;
-      await this.fetchWeights(part).catch((error: unknown) => {
-        if (!(error instanceof PartsError)) throw error;
-      });
+    const missing = editionOf(this.#catalog).parts.filter(
+      (part) => this.#init.keeps(part) && !this.#catalog.weightsPath(part.state),
+    );
+    const claims = missing.filter(({ runId }) => this.#held.has(runId)).length;
+    for (const part of missing) {
+      const bytes = this.#partBytes * (this.#held.has(part.runId) ? 1 : 1 + claims);
+      if (!this.#isDue(part.state.tensors) || !this.#room.fits(bytes)) continue;
+      try {
+        await this.fetchWeights(part);
+        this.#room.noteStored('weights');
+      } catch (error) {
+        if (error instanceof PartsError) continue;
+        this.#retryLater(part.state.tensors);
+        throw error;
+      }
     }
   }
 }

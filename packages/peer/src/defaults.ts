@@ -214,6 +214,9 @@ export const plannedRoundMs: number = 10 * second;
 /** A newcomer replays up to so many rounds after the snapshot, and every peer keeps their deltas. */
 export const snapshotEveryMax = 256;
 
+/** Lines of its egress log that a keeper holds in memory while the disk is full. */
+export const unwrittenLinesMax = 16_384;
+
 /** How often a keeper compares its catalog with its neighbours', and a command that waits for them. */
 export const keeperLookMs: number = second;
 export const visitorLookMs = 200;

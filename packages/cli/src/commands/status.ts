@@ -5,13 +5,16 @@ import {
   formatRunWord,
   type PeerStatus,
   parseRunLink,
+  partOperations,
   pictureOf,
+  RunError,
   type RunStatus,
   type Stall,
   stallOf,
 } from '@murmuration/run';
 import type { Command } from 'commander';
 import { exitCodes } from '../exit-codes.ts';
+import { copiesInWords, editionRows } from '../parts/edition-in-words.ts';
 import { sayWrapped } from '../terminal/say-wrapped.ts';
 import { printable } from '../terminal/text-width.ts';
 import { advise } from '../words/advice.ts';
@@ -138,6 +141,28 @@ interface StatusOptions {
 /** A running peer notes its status every few seconds, whatever it does. */
 const silentMaxMs = 2 * minute;
 
+const isAlive = (pid: number | null, timeMs = 0): boolean =>
+  pid !== null && Date.now() - timeMs < silentMaxMs;
+
+async function isKeeperAlive(directory: string): Promise<boolean> {
+  const keeper = (await partOperations()).keeperStatusIn(directory);
+  return keeper !== undefined && isAlive(keeper.pid, keeper.timeMs);
+}
+
+/** A keeper's directory has no run. For any other, the error stands. */
+async function showKeeper(error: unknown, directory: string, json: boolean): Promise<undefined> {
+  const hasNoRun = error instanceof RunError && error.code === 'no-store';
+  const keeper = hasNoRun && (await partOperations()).keeperStatusIn(directory);
+  if (!keeper) throw error;
+  const rows = [
+    { name: 'keeper', parts: [keeper.pid === null ? 'not running' : `running as process ${keeper.pid}`] },
+    ...editionRows(keeper.edition),
+    ...keeper.edition.parts.map((part) => ({ name: 'part', parts: [part.name, copiesInWords(part)] })),
+  ];
+  if (json) console.log(JSON.stringify(keeper));
+  else for (const { name, parts } of rows) sayWrapped(printable(`${name.padEnd(12)}${parts.join(', ')}`));
+}
+
 export function addStatus(program: Command): void {
   withJson(withStore(program.command('status')))
     .summary('show the state of the run and of this peer')
@@ -153,7 +178,7 @@ export function addStatus(program: Command): void {
     )
     .option(
       '--alive',
-      'health check: exit with code 1 unless the peer is running and has saved its status in the last 2 ' +
+      'health check: exit with code 1 unless the peer or keeper is running and has saved its status in the last 2 ' +
         'minutes',
       false,
     )
@@ -172,7 +197,13 @@ Example:
         console.log(json ? JSON.stringify({ runId: parts.runId, link }) : formatRunWord(parts));
         return;
       }
-      const { summary: found, findings, warnings, run } = await pictureOf(directory);
+      const picture = await pictureOf(directory).catch((error: unknown) =>
+        showKeeper(error, directory, json),
+      );
+      const isPeerAlive = picture && isAlive(picture.summary.pid, picture.summary.status?.timeMs);
+      if (alive && !isPeerAlive && !(await isKeeperAlive(directory))) process.exitCode = exitCodes.failure;
+      if (!picture) return;
+      const { summary: found, findings, warnings, run } = picture;
       const missing = missingIn(findings);
       const stall = stallOf(findings);
       if (json)
@@ -186,8 +217,6 @@ Example:
           ...warningsInWords(warnings, run.unit).map((text) => ['warning', text]),
         ])
           sayWrapped(printable(`${name.padEnd(12)}${value}`));
-      const isAlive = found.pid !== null && Date.now() - (found.status?.timeMs ?? 0) < silentMaxMs;
-      if (alive && !isAlive) process.exitCode = exitCodes.failure;
     });
 }
 

@@ -5,7 +5,12 @@ import type { StatusRow } from '../words/status-rows.ts';
 const sizeInWords = ({ parameters, bytes }: EditionReport['sizes']['whole']): string =>
   `${formatCount(parameters)} parameters (${formatBytes(bytes)})`;
 
-export const editionRows = ({ name, edition, sizes, parts }: EditionReport): readonly StatusRow[] => [
+export const editionRows = ({
+  name,
+  edition,
+  sizes,
+  parts,
+}: Omit<EditionReport, 'link'>): readonly StatusRow[] => [
   { name: 'model', parts: [name, counted(parts.length, 'part'), sizeInWords(sizes.whole)] },
   { name: 'trunk', parts: [sizeInWords(sizes.trunk), 'frozen'] },
   { name: 'each part', parts: [sizeInWords(sizes.part)] },

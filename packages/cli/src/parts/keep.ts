@@ -1,14 +1,17 @@
 import { second } from '@murmuration/base';
 import { type EditionReport, partOperations } from '@murmuration/run';
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { collect, collectAddresses, collectListening, nicknameOf } from '../commands/options.ts';
 import { exitCodes } from '../exit-codes.ts';
+import { printError } from '../print-error.ts';
 import { withDownloads } from '../terminal/download-bars.ts';
 import { stopOnSignals } from '../terminal/signals.ts';
 import { printable } from '../terminal/text-width.ts';
+import { type LimitOptions, limitReaders, limitsChangeOf } from '../words/limits-from-words.ts';
 import { type PartsOptions, placeOf, withPartsOptions } from './part-options.ts';
 
-interface KeepOptions extends PartsOptions {
+interface KeepOptions extends PartsOptions, Pick<LimitOptions, 'disk'> {
+  readonly all?: boolean;
   readonly part?: string[];
   readonly listen?: string[];
   readonly announce?: string[];
@@ -30,12 +33,21 @@ function newsOf(before: EditionReport | undefined, now: EditionReport): readonly
   ];
 }
 
+const onFull = (): void =>
+  printError(
+    'Warning: no room for more parts: the disk is nearly full, or the size limit is reached. Stored parts are still served. Free some space, or raise `murmur limits --disk`.',
+  );
+
+const onWithdrawn = (name: string): void => printError(`Warning: skipping ${name}, which was withdrawn.`);
+
 async function keep(words: readonly string[], options: KeepOptions): Promise<void> {
-  const { part: parts, listen, announce, nickname, json } = options;
+  const { listen, announce, nickname, json } = options;
+  const parts = options.all ? null : options.part;
+  const { diskBytesMax } = limitsChangeOf(options);
   const place = placeOf(words, options);
   const { keepParts } = await partOperations();
   const keeper = await withDownloads((onDownload) =>
-    keepParts({ ...place, parts, listen, announce, nickname, onDownload }),
+    keepParts({ ...place, parts, listen, announce, nickname, diskBytesMax, onDownload, onFull, onWithdrawn }),
   );
   const signals = stopOnSignals(keeper.stop);
   let before: EditionReport | undefined;
@@ -68,9 +80,11 @@ export function addKeep(part: Command): void {
     .summary('store and serve the parts for others')
     .description(
       "Store the trunk and the offered parts, and serve them while the parts' own peers are offline. A keeper " +
-        'trains nothing, follows new offers, and deletes withdrawn parts. Its network options and its nickname are saved for the next start.',
+        'trains nothing, follows new offers, and deletes withdrawn parts. Its options are saved for the next start.',
     )
     .option('--part <name>', 'keep only this part; repeatable (default: all, also future ones)', collect)
+    .addOption(new Option('--all', 'keep all parts again, after an earlier --part').conflicts('part'))
+    .option('--disk <size>', 'size limit of the data directory, such as 20GB, or none', limitReaders.disk)
     .option(
       '--listen <address>',
       'TCP port or multiaddr to listen on; repeatable (default: any free port, and later the same one)',
@@ -82,6 +96,6 @@ export function addKeep(part: Command): void {
       collectAddresses,
     )
     .option('--nickname <name>', "name that others see beside this keeper's id", nicknameOf)
-    .addHelpText('after', '\nExample:\n  murmur part keep murmur1… --store library --listen 4151')
+    .addHelpText('after', '\nExample:\n  murmur part keep murmur1… --store library --listen 4151 --disk 20GB')
     .action(keep);
 }

@@ -1,5 +1,6 @@
 import { type Offered, partOperations } from '@murmuration/run';
 import type { Command } from 'commander';
+import { warnOfMissedBest } from '../commands/missed-best.ts';
 import { sayWrapped } from '../terminal/say-wrapped.ts';
 import { whileSaying } from '../terminal/timed-line.ts';
 import { commandLine } from '../words/command-line.ts';
@@ -7,7 +8,7 @@ import { counted } from '../words/format.ts';
 import { type PartsOptions, placeOf, withPartsOptions } from './part-options.ts';
 
 function offerInWords(
-  { name, state, informed, keepers, isServed, better }: Offered,
+  { name, state, informed, keepers, isServed, isFirst, better }: Offered,
   store: string,
 ): readonly string[] {
   const start = `\`${commandLine(['start', '--store', store, '--no-until-end'])}\``;
@@ -32,10 +33,16 @@ function offerInWords(
         `Round ${better.round} had a lower loss on your validation data, ${better.bitsPerByte.toFixed(3)} bits per byte against ${state.bitsPerByte?.toFixed(3)}. To offer it instead, run ${best}.`,
       ]
     : [];
+  const backup = `\`${commandLine(['backup', `${name}-key.murmur`, '--key-only', '--store', store])}\``;
   return [
     `offered ${name} as of round ${state.round}`,
     informed > 0 || isServed ? copies : untold,
     ...overfit,
+    ...(isFirst
+      ? [
+          `Only this peer's key can update or withdraw the part. Run ${backup}, and keep the file on another machine.`,
+        ]
+      : []),
   ];
 }
 
@@ -60,6 +67,7 @@ export function addOffer(part: Command): void {
     )
     .option('--best', 'offer the round with the lowest validation loss instead of the latest')
     .addHelpText('after', '\nExample:\n  murmur part offer --store wolof  # works while the peer is running')
+    .hook('preAction', warnOfMissedBest)
     .action(sign(false));
 }
 
@@ -70,6 +78,9 @@ export function addWithdraw(part: Command): void {
       "As a part's founder, remove it from the model. Keepers delete its weights. Copies that others have made " +
         'cannot be recalled, nor can what its peer taught the trunk in `murmur train --parts`.',
     )
-    .addHelpText('after', '\nExample:\n  murmur part withdraw --store wolof')
+    .addHelpText(
+      'after',
+      '\nExample:\n  murmur part withdraw --store wolof\n\nIf the data directory is lost, restore a backup of its key, and pass the link.',
+    )
     .action(sign(true));
 }

@@ -4,6 +4,8 @@ import type { ModelNodeInit } from './model-node.ts';
 
 type KeeperOptions = Pick<ModelNodeInit, 'listen' | 'announce' | 'nickname'> & {
   readonly mdns?: boolean | undefined;
+  /** Run ids of the parts to keep; `null`: all. */
+  readonly kept?: readonly string[] | null | undefined;
 };
 
 const setting = 'keeper-options';
@@ -17,8 +19,9 @@ export function rememberKeeperOptions(catalog: Catalog, given: KeeperOptions): P
       announce = saved.announce,
       nickname = saved.nickname,
       mdns = saved.mdns,
+      kept = saved.kept,
     } = given;
-    const options = { listen, announce, nickname, mdns };
+    const options = { listen, announce, nickname, mdns, kept };
     putJson(store, setting, options);
     return options;
   });

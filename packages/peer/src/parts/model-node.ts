@@ -1,4 +1,5 @@
 /** A keeper with its own libp2p node in the model's network. It remembers addresses, and logs what it sends. */
+
 import type { Cid } from '@murmuration/base';
 import { createNetwork, type Network } from '@murmuration/network';
 import { type Catalog, Keeper, type KeeperInit, type KnownKeeper, modelSecretOf } from '@murmuration/parts';
@@ -7,8 +8,10 @@ import { openAtUsualPort } from '../connecting/listen-addresses.ts';
 import { knownAddresses, saveAddresses, savedAddresses, savePort } from '../connecting/saved-addresses.ts';
 import { keeperLookMs, modelAddressesMax, visitorLookMs } from '../defaults.ts';
 import { getJson, putJson } from '../json-settings.ts';
+import type { PeerLimits } from '../limits/peer-limits.ts';
 import { configSetting, savedConfig } from '../peer-config.ts';
 import { SentNotes } from '../sent/note-sent.ts';
+import { bufferedBook, isDiskFull, keeperRoom } from './keeper-disk.ts';
 import { modelBlobs } from './model-blobs.ts';
 
 export interface ModelNodeInit extends KeeperInit {
@@ -18,6 +21,8 @@ export interface ModelNodeInit extends KeeperInit {
   readonly listen?: readonly string[] | undefined;
   readonly announce?: readonly string[] | undefined;
   readonly mdns: boolean;
+  /** With them, the node keeps to the disk limit and leaves a reserve. */
+  readonly limits?: (() => PeerLimits) | undefined;
   onFailure(error: unknown): void;
 }
 
@@ -48,17 +53,19 @@ export class ModelNode {
   #saved = '';
 
   private constructor(init: ModelNodeInit) {
-    const { directory, catalog } = init;
+    const { directory, catalog, limits } = init;
     this.#init = init;
     this.#store = openStore({ directory, readOnly: true });
-    this.#book = openSentBook(directory);
+    // Where a run's own weights may leave, nothing does before it is logged.
+    this.#book = this.#store.runId ? openSentBook(directory) : bufferedBook(openSentBook(directory));
     this.#blobs = modelBlobs(catalog, this.#store);
     const { runId, run } = catalog.trunk;
     const { identity } = catalog.store;
     const { wholeOf } = this.#blobs;
     this.#sent = new SentNotes({ ...this.#book, identity, runId, wholeOf, sentThing: () => undefined });
     this.#sent.open(runId, run);
-    this.keeper = new Keeper(init, { catalog, network: () => this.#network });
+    const roomBytes = limits && ((): number => keeperRoom(directory, limits()));
+    this.keeper = new Keeper({ roomBytes, ...init }, { catalog, network: () => this.#network });
   }
 
   /** Throws `NetworkError`, as `createNetwork`. */
@@ -113,17 +120,18 @@ export class ModelNode {
   }
 
   #look(): void {
-    this.#sent.noteTraffic(this.network.traffic());
     const work = this.#follow()
-      .catch(this.#init.onFailure)
+      .catch((error: unknown) => {
+        if (!isDiskFull(error) || !this.#init.stays || this.#store.runId) this.#init.onFailure(error);
+      })
       .finally(() => this.#work.delete(work));
     this.#work.add(work);
   }
 
   async #follow(): Promise<void> {
+    this.#sent.noteTraffic(this.network.traffic());
     await this.keeper.look();
-    await this.#save();
-    await this.keeper.fill();
+    await this.#save().finally(() => this.keeper.fill());
   }
 
   async #save(): Promise<void> {
@@ -135,11 +143,16 @@ export class ModelNode {
     const now = JSON.stringify([addresses.own, addresses.known.toSorted(), stays && keepers]);
     if (now === this.#saved) return;
     this.#saved = now;
-    await catalog.change((store) => {
-      saveAddresses(store, { ...addresses, connected: network.connected() });
-      if (stays) putJson(store, keepersSetting, keepers);
-      if (stays && network.port !== undefined) savePort(store, network.port);
-    });
+    await catalog
+      .change((store) => {
+        saveAddresses(store, { ...addresses, connected: network.connected() });
+        if (stays) putJson(store, keepersSetting, keepers);
+        if (stays && network.port !== undefined) savePort(store, network.port);
+      })
+      .catch((error: unknown) => {
+        this.#saved = '';
+        throw error;
+      });
   }
 
   /** The catalog stays open. */
@@ -148,8 +161,11 @@ export class ModelNode {
     const network = this.#network;
     await network?.stop();
     await Promise.all(this.#work);
-    if (network) this.#sent.noteTraffic(network.traffic());
-    this.#book.close();
-    this.#store.close();
+    try {
+      if (network) this.#sent.noteTraffic(network.traffic());
+    } finally {
+      this.#book.close();
+      this.#store.close();
+    }
   }
 }

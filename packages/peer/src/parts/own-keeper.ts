@@ -54,6 +54,7 @@ export class OwnKeeper {
   readonly #config: PeerConfig;
   readonly #components: OwnKeeperComponents;
   readonly #heard = new Set<string>();
+  #limits: PeerLimits = {};
   #opening: Promise<void> | undefined;
   #catalog: Catalog | undefined;
   #node: ModelNode | undefined;
@@ -98,7 +99,7 @@ export class OwnKeeper {
     this.#catalog = catalog;
     if (!mayEnterUnasked(this.#config)) return;
     const keeps = ({ runId }: { readonly runId: string }): boolean => runId === store.runId;
-    const own = { listen: besides(listen), mdns, nickname };
+    const own = { listen: besides(listen), mdns, nickname, limits: (): PeerLimits => this.#limits };
     this.#node = await ModelNode.start({ ...own, directory, catalog, keeps, stays: true, onFailure });
     this.limitRates(limits);
     this.#node.network.dialKnown?.([...this.#heard]);
@@ -110,6 +111,7 @@ export class OwnKeeper {
   }
 
   limitRates(limits: PeerLimits): void {
+    this.#limits = limits;
     this.#node?.network.limitRates(limits);
   }
 

@@ -6,17 +6,23 @@ import { editionOf, findPart } from '@murmuration/parts';
 import { openStore } from '@murmuration/store';
 import { offerOf, trunkOf } from '../../../../test/offered-parts.ts';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';
+import { slowTest } from '../../../../test/thorough.ts';
 import { until } from '../../../../test/until.ts';
 import { startKeeper } from './model-nodes.ts';
 
 /** Its weights are several chunks. */
 const trunk = trunkOf('model', 200_000);
 
-async function keeperOf(t: TestContext, keepsAll: boolean, known?: Awaited<ReturnType<typeof startKeeper>>) {
+async function keeperOf(
+  t: TestContext,
+  keepsAll: boolean,
+  known?: Awaited<ReturnType<typeof startKeeper>>,
+  more = {},
+) {
   let stop = async () => {};
   t.after(() => stop());
   const directory = temporaryFolder(t);
-  const keeper = await startKeeper(directory, trunk, () => keepsAll, known?.node);
+  const keeper = await startKeeper(directory, trunk, () => keepsAll, known?.node, more);
   stop = keeper.stop;
   return { ...keeper, directory };
 }
@@ -72,3 +78,33 @@ test("a keeper does not serve the deltas and states of its directory's own run",
   assert.ok(await network.fetchBlob(trunk.runId, { bytesMax: 100_000 }));
   await assert.rejects(network.fetchBlob(nameBlob(delta).cid, { bytesMax: 100 }), { code: 'unavailable' });
 });
+
+slowTest(
+  'a keeper with room for one part follows its offers, and takes another after its withdrawal',
+  async (t) => {
+    const founder = await keeperOf(t, false);
+    let isFull = false;
+    const keeper = await keeperOf(t, true, founder, {
+      roomBytes: () =>
+        1_200_000 - 800_000 * keeper.catalog.parts().filter(({ state }) => state && has(state)).length,
+      onFull: () => {
+        isFull = true;
+      },
+    });
+    const has = (state) => keeper.catalog.weightsPath(state) !== undefined;
+    const [wolof, akan, newer] = [
+      offerOf(trunk, 'wolof'),
+      offerOf(trunk, 'akan'),
+      offerOf(trunk, 'wolof', { number: 2 }),
+    ];
+    await founder.offer(wolof);
+    await until('it has the first', () => has(wolof));
+    await founder.offer(akan);
+    await until('it has decided', () => isFull || has(akan));
+    await founder.offer(newer);
+    await until('it has used the room', () => has(newer) || has(akan));
+    assert.equal(has(akan), false);
+    await founder.offer(offerOf(trunk, 'wolof', { number: 3, withdraws: true }));
+    await until('it has the second', () => has(akan));
+  },
+);

@@ -9,6 +9,7 @@ export async function startKeeper(
   trunk: Trunk,
   keeps: KeeperInit['keeps'],
   known?: ModelNode,
+  more: Partial<Parameters<typeof ModelNode.start>[0]> = {},
 ) {
   openStore({ directory }).close();
   const catalog = await Catalog.create(directory, trunk);
@@ -25,6 +26,7 @@ export async function startKeeper(
     listen,
     mdns: false,
     onFailure,
+    ...more,
   });
   return {
     node,

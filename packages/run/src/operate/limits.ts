@@ -54,14 +54,15 @@ export async function limitsOf(
   change: LimitsChange = {},
   paused?: boolean,
 ): Promise<LimitsReport> {
-  const { changedLimits, checkLimitsIn, lastStatus, readWish, writeCommand } = await import(
+  const { changedLimits, checkLimitsIn, lastStatus, readWish, runOrTrunkOf, writeCommand } = await import(
     '@murmuration/peer'
   );
   const { costsOf } = await import('./limit-costs.ts');
   checkLimitsIn(directory, change);
   const store = openStore({ directory, readOnly: true });
   try {
-    const { run, runId } = await runOf(store);
+    // A keeper has limits, but no training to pause.
+    const { run, runId } = (paused === undefined && (await runOrTrunkOf(store))) || (await runOf(store));
     const changed = (stored: OwnersWish): OwnersWish => ({
       limits: changedLimits(stored.limits, change),
       paused: paused ?? stored.paused,
@@ -75,7 +76,7 @@ export async function limitsOf(
       ...wish,
       isRunning,
       rests: (isRunning && !isNew && status?.rests) || null,
-      costs: costsOf(wish.limits, run, paceOf(store, runId), status, wish.paused),
+      costs: store.runId ? costsOf(wish.limits, run, paceOf(store, runId), status, wish.paused) : [],
     };
   } finally {
     store.close();

@@ -1,4 +1,6 @@
-import { type RunConfig, second, vectorBytes } from '@murmuration/base';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { type RunConfig, runIdOf, second, vectorBytes } from '@murmuration/base';
 import type { Catalog, KnownKeeper, ListedPart } from '@murmuration/parts';
 import {
   betterThanLast,
@@ -13,10 +15,11 @@ import { proveUpTo } from '../audit/prove-share.ts';
 import { RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
 import { openCommonModel } from '../use/open-model.ts';
+import { foundedPart } from './founded-part.ts';
 import { type PartsAccess, type PartsPlace, waitFor, withParts } from './parts-access.ts';
 
 export interface OfferOptions extends PartsPlace {
-  /** Takes the part out of the model. */
+  /** Takes the part out of the model. The founder's key and `link` are enough. */
   readonly withdraw?: boolean | undefined;
   /** The round with the lowest validation loss instead of the newest. */
   readonly best?: boolean | undefined;
@@ -28,6 +31,8 @@ export interface Offered extends ListedPart {
   readonly keepers: readonly Pick<KnownKeeper, 'peer' | 'nickname'>[];
   /** Whether this directory's peer is running, and so serves the part. */
   readonly isServed: boolean;
+  /** Whether the part had not been offered before. */
+  readonly isFirst?: boolean | undefined;
   /** An earlier round whose validation loss is clearly lower than that of the offered one. */
   readonly better?: { readonly round: number; readonly bitsPerByte: number } | undefined;
 }
@@ -125,10 +130,14 @@ async function spread(access: PartsAccess, part: ListedPart): Promise<Offered> {
  */
 export async function offerPart(options: OfferOptions): Promise<Offered> {
   const { directory, withdraw, best } = options;
+  // A restored backup of the key has no ledger yet.
+  if (withdraw && existsSync(join(directory, 'key')) && !existsSync(join(directory, 'ledger.sqlite')))
+    openStore({ directory }).close();
   const store = openStore({ directory, readOnly: true });
   try {
-    const { run, runId } = await runOf(store);
-    checkFounder(run, store);
+    const hasSettings = store.runId !== undefined && store.hasBlob(store.runId);
+    const own = withdraw && !hasSettings ? undefined : (await runOf(store)).run;
+    if (own) checkFounder(own, store);
     if (!withdraw) checkWay(directory, 'export');
     if (best) checkBestMayLeave(directory);
     const { weights, ...said } = withdraw
@@ -136,6 +145,8 @@ export async function offerPart(options: OfferOptions): Promise<Offered> {
       : await stateOf(store, best);
     return await withParts(options, { isAsked: true }, async (access) => {
       const { catalog } = access;
+      const run = own ?? (await foundedPart(catalog, store));
+      const runId = runIdOf(run);
       const last = catalog.parts().find((part) => part.runId === runId);
       checkListing(catalog, { run, last, withdraw });
       const number = Math.max(Date.now(), (last?.number ?? 0) + 1);
@@ -150,6 +161,7 @@ export async function offerPart(options: OfferOptions): Promise<Offered> {
       await catalog.add([[part, bytes]], weights);
       return {
         ...(await spread(access, part)),
+        isFirst: !last,
         better: part.state ? betterThan(store, part.state.round) : undefined,
       };
     });

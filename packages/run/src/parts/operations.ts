@@ -3,6 +3,7 @@ export { chooseParts, downloadPart, hasParts } from './choose-part.ts';
 export { modelLinkIn } from './edition-in.ts';
 export { foundTrunk, modelOfTrunk } from './found-trunk.ts';
 export { keepParts } from './keep-parts.ts';
+export { keeperStatusIn } from './keeper-status.ts';
 export { listParts } from './list-parts.ts';
 export { freezeTrunk, localPartOf } from './local-part.ts';
 export { offerPart } from './offer-part.ts';

@@ -12,6 +12,7 @@ import {
   openRemoteLedger,
   PeerError,
   type PeerEvent,
+  type PeerLimits,
   savedConfig,
   savedKeeperOptions,
   saveLinkAddresses,
@@ -30,6 +31,12 @@ export interface PartsPlace {
   readonly mdns?: boolean | undefined;
   /** Gets the progress of a long download, from 0 to 1. */
   readonly onDownload?: ((what: string, share: number) => void) | undefined;
+}
+
+interface Visit {
+  readonly isAsked: boolean;
+  /** Offers beyond the disk limit are left out. */
+  readonly limits?: (() => PeerLimits) | undefined;
 }
 
 /** How long a command waits for the first keeper, and after each one for another. */
@@ -57,14 +64,14 @@ async function reading<Result>(
   }
 }
 
-/** The trunk that the directory's run is a part of: `null` for another run, nothing where there is no run. */
+/** The trunk that the directory's run is a part of: `null` for another run, nothing without a run's settings. */
 const trunkOfRun = (directory: string): Promise<string | null | undefined> =>
-  reading(directory, async (store) => store.runId && ((await runOf(store)).run.partOf ?? null)).catch(
-    (error: unknown) => {
-      if (error instanceof StoreError && error.code === 'missing') return undefined;
-      throw error;
-    },
-  );
+  reading(directory, async (store) =>
+    store.runId && store.hasBlob(store.runId) ? ((await runOf(store)).run.partOf ?? null) : undefined,
+  ).catch((error: unknown) => {
+    if (error instanceof StoreError && error.code === 'missing') return undefined;
+    throw error;
+  });
 
 /** The catalog of the directory's model, if that has parts. */
 export const catalogIn = async (directory: string): Promise<Catalog | undefined> =>
@@ -130,7 +137,7 @@ export class PartsAccess {
    * other commands stay offline in a directory with an allowlist or a policy. Throws `PartsError` `no-parts`, `RunError`
    * `bad-link`, `other-run`, and `PeerError` `unreachable`, `forbidden`.
    */
-  static async open(place: PartsPlace, { isAsked }: { readonly isAsked: boolean }): Promise<PartsAccess> {
+  static async open(place: PartsPlace, { isAsked, limits }: Visit): Promise<PartsAccess> {
     const { directory, link } = place;
     const saved = (await trunkOfRun(directory)) === undefined ? {} : await reading(directory, savedConfig);
     const mdns = place.mdns ?? saved.mdns;
@@ -143,6 +150,7 @@ export class PartsAccess {
         await access.#connect(
           mdns ?? savedKeeperOptions(catalog).mdns ?? isAsked,
           isAsked ? patienceMs.asked : patienceMs.unasked,
+          limits,
         );
       return access;
     } catch (error) {
@@ -151,7 +159,7 @@ export class PartsAccess {
     }
   }
 
-  async #connect(mdns: boolean, waitMs: number): Promise<void> {
+  async #connect(mdns: boolean, waitMs: number, limits: Visit['limits']): Promise<void> {
     const { catalog } = this;
     const onFailure = (error: unknown): void => {
       this.#failure ??= error;
@@ -163,6 +171,7 @@ export class PartsAccess {
       mdns,
       keeps: () => false,
       stays: false,
+      limits,
       onFailure,
     });
     this.#node = node;
@@ -293,7 +302,7 @@ export class PartsAccess {
 /** Opens the access for some work with it. */
 export async function withParts<Result>(
   place: PartsPlace,
-  how: { readonly isAsked: boolean },
+  how: Visit,
   work: (access: PartsAccess) => Promise<Result>,
 ): Promise<Result> {
   const access = await PartsAccess.open(place, how);
