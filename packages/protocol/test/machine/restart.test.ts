@@ -190,3 +190,16 @@ test('skipToSnapshot knows all own work in the blocks before the state, however 
   assert.equal(install?.height, 32);
   assert.deepEqual(new Set(install.own.map(({ blob }) => blob)), new Set([early.blob, late.blob]));
 });
+
+for (const members of [1, 3])
+  test(`R365: pending contributions of ${members} crashed peers are certified after a long replay`, () => {
+    const bus = createBus({ members, run: { rounds: 60 } });
+    for (let round = 0; round < 20; round++) bus.round();
+    for (const peer of bus.peers) peer.contribute();
+    const applied = { block: readLedgerEntry(bus.peers[0].ledger[0].bytes, bus.runId).id, height: 1 };
+    for (const peer of bus.peers) peer.restart({ applied });
+    bus.flow();
+    bus.wait(60_000);
+    for (const { replica } of bus.peers)
+      assert.deepEqual([replica.view.final.height, replica.view.mayContribute], [21, true]);
+  });

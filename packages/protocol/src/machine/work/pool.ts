@@ -264,13 +264,17 @@ export function selectForBlock(machine: Machine): PoolEntry[] {
 
 /** Drops what can no longer enter a block. */
 export function sweepPool(machine: Machine): void {
-  for (const [cid, { contribution }] of machine.work.pool)
+  for (const [cid, { contribution }] of machine.work.pool) {
+    // R365: A replay is still on its way to the base, and nobody would send us our own contribution again.
+    const isOwn = machine.work.own.get(contribution.sequence)?.contribution.cid === cid;
+    if (isOwn && contribution.baseHeight > headOf(machine).block.height) continue;
     if (
       whyOutOfReach(machine, contribution) ||
       whyBarred(machine, contribution) ||
       isInvalid(machine, contribution)
     )
       writable(machine).pool.delete(cid);
+  }
 }
 
 /**
