@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { withThinking } from '@murmuration/tokenizer';
 import { endToken, plainTemplate, type ServedLogits, serveLogits } from './serve-logits.ts';
 
 const saying = (t: TestContext, text: string, template = plainTemplate): Promise<ServedLogits> =>
@@ -21,7 +22,10 @@ for (const [name, opening, text, reasoning, content] of cases)
     const { client, answered } = await saying(
       t,
       text,
-      plainTemplate.replace('assistant:', `assistant:${opening}`),
+      withThinking({ chat: `{# enable_thinking #}${plainTemplate}` }, true).chat.replace(
+        'assistant:',
+        `assistant:${opening}`,
+      ),
     );
     const { message } = (await client.chat.completions.create(request)).choices[0];
     assert.deepEqual([message.reasoning_content, message.content], [reasoning || undefined, content]);
@@ -30,6 +34,12 @@ for (const [name, opening, text, reasoning, content] of cases)
     assert.deepEqual([joined('reasoning_content'), joined('content')], [reasoning, content]);
     assert.equal(answered[0]?.bytes, reasoning.length + content.length);
   });
+
+test('a run without a setting for thinking answers as released versions do', async (t) => {
+  const { client } = await saying(t, '<think>So.</think>Yes.');
+  const { message } = (await client.chat.completions.create(request)).choices[0];
+  assert.deepEqual([message.reasoning_content, message.content], [undefined, '<think>So.</think>Yes.']);
+});
 
 test('a text completion keeps its think block', async (t) => {
   const { client } = await saying(t, '<think></think>');

@@ -1,4 +1,5 @@
 import { type Arranger, createArranger, withoutMarks } from './conversations/arrange.ts';
+import { hasThinkingDefault } from './conversations/thinking.ts';
 import { readDecoder } from './decoders.ts';
 import { anySpecial, createEncoder } from './encoder.ts';
 import { TokenizerError } from './errors.ts';
@@ -73,6 +74,7 @@ function createTokenizer(json: TokenizerJson, { begin, end, chat }: TokenizerIni
     },
     isText: (token) => texts[token] !== undefined && !special.has(token),
     ...arranger,
+    ...(chat && hasThinkingDefault(chat) && { separatesReasoning: true }),
     arrange: arranger && ((turns) => withoutMarks(arranger.applyChatTemplate(turns), { begin, end })),
   };
 }

@@ -28,6 +28,8 @@ export interface Tokenizer {
   readonly applyChatTemplate?: ((turns: readonly Turn[]) => readonly ConversationPart[]) | undefined;
   /** The tokens of `apply_chat_template` with `add_generation_prompt`: the model continues them with its answer. */
   readonly generationPrompt?: ((turns: readonly Turn[]) => TokenIds) | undefined;
+  /** Whether a run has switched thinking on or off. Clients of any other model expect reasoning inside the answer. */
+  readonly separatesReasoning?: true | undefined;
 }
 
 /** What one speaker says. */

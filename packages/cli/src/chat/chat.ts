@@ -64,7 +64,7 @@ export async function chat({ model, turns, system, temperature, output, note }: 
     try {
       const how = {
         ...talk.limits,
-        ...(talk.hasTurns && { onReasoning }),
+        ...(now.tokenizer.separatesReasoning && { onReasoning }),
         temperature,
         seed: randomUUID(),
         signal,

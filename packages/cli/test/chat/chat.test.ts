@@ -78,7 +78,10 @@ async function have(
 
 describe('a chat', () => {
   test('prints reasoning beside the answers', async () => {
-    const { notes, text } = await have(['a'], { reasoning: 'Well.\n\nSo.' });
+    const { notes, text } = await have(['a'], {
+      tokenizer: { ...conversing, separatesReasoning: true },
+      reasoning: 'Well.\n\nSo.',
+    });
     assert.deepEqual([notes, text], [['thinking: Well.', 'thinking: So.'], 'yes\n']);
   });
 

@@ -68,7 +68,7 @@ export function readChatRequest(request: unknown, tokenizer: Tokenizer, context:
     text: turns.flatMap(({ role, content }) => (role === 'user' ? [content] : [])).join('\n'),
     ...choicesOf([{ prompt, echo: '' }], fields.n ?? 1),
     tokensMax: fields.max_completion_tokens ?? fields.max_tokens ?? undefined,
-    separatesReasoning: true,
+    separatesReasoning: tokenizer.separatesReasoning,
     logprobs: logprobsOf(fields),
     tools: offers ? { names, isParallel: fields.parallel_tool_calls ?? true } : undefined,
   };

@@ -26,7 +26,7 @@ export interface Order {
   readonly presencePenalty: number;
   readonly logprobs: Omit<LogprobOptions, 'onToken'> | undefined;
   readonly tools: OfferedTools | undefined;
-  readonly separatesReasoning?: true;
+  readonly separatesReasoning?: true | undefined;
   readonly stop: readonly string[];
   readonly seed: string;
   /** Piece by piece, and whether the last piece counts the tokens. */

@@ -4,6 +4,9 @@ import type { TokenizerSource } from '../files/tokenizer-source.ts';
 const defaultLine = (isOn: boolean): string =>
   `{% if enable_thinking is not defined %}{% set enable_thinking = ${isOn} %}{% endif %}\n`;
 
+export const hasThinkingDefault = (chat: string): boolean =>
+  [true, false].some((isOn) => chat.includes(defaultLine(isOn)));
+
 /**
  * Writes a default for `enable_thinking` into the chat template, where every peer and every export has it. Returns
  * `undefined` if the template has no such switch.
