@@ -1,7 +1,7 @@
 /** Commands that do something else than in 0.1.0, where a script would not notice: each warns on stderr. */
 
 import assert from 'node:assert/strict';
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
@@ -49,6 +49,7 @@ test('leave --yes warns that the key stays, unless --delete', async () => {
   const left = await runMurmur('leave', '--store', store, '--yes', '--now');
   assert.equal(left.code, 0, left.stderr);
   assert.match(left.stderr, /^Warning: the peer's key remains in .*--delete[^\n]*\n$/);
+  mkdirSync(join(store, 'parts'));
   const arrays = makeArrayFolder(join(store, 'engine/trainer'), 1);
   const deleted = await runMurmur('leave', '--store', store, '--yes', '--now', '--delete');
   assert.equal(existsSync(arrays), false, 'what a killed trainer left in shared memory');

@@ -5,7 +5,7 @@ import { openStore, processUsing } from '@murmuration/store';
 import { RunError } from '../errors.ts';
 
 const isOurs =
-  /^(key|vote-key|secret|exclusions|releases|ending|limits|page|mark|lock|ledger\.sqlite)(-.*)?$|^(blobs|snapshots|downloads|engine|alone|(best|evaluated)-\d+)$/;
+  /^(key|vote-key|secret|exclusions|releases|ending|limits|page|mark|lock|ledger\.sqlite)(-.*)?$|^(blobs|snapshots|downloads|engine|alone|parts|(best|evaluated)-\d+)$/;
 
 /**
  * Deletes what a peer's store and engine put into its folder, the key included; a folder that holds something else as
