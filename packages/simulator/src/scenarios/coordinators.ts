@@ -22,7 +22,7 @@ const consortium: Scenario = {
 export const coordinators: readonly Plan[] = [
   {
     name: 'consortium',
-    about: 'a founder without data waits for three sites, which reach only that founder; one site leaves',
+    about: 'three sites reach only a founder without data, which waits; one leaves',
     scenario: {
       ...consortium,
       gossip: { degree: 8 },
@@ -35,7 +35,7 @@ export const coordinators: readonly Plan[] = [
   },
   {
     name: 'coordinator-away',
-    about: 'a founder without data restarts before the run begins, later loses its seat, and gets it back',
+    about: 'a founder without data restarts early, loses its seat, and gets it back',
     scenario: {
       ...consortium,
       rounds: 40,
