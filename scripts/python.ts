@@ -16,10 +16,25 @@ const python = join(folder, 'bin/python3');
 /** PyTorch alone and first: without this very version pip takes the newest, with some GB of CUDA. */
 const packages = [
   ['torch==2.13.0'],
-  ['numpy', 'onnx', 'transformers', 'safetensors', 'pytest', 'ruff', 'mypy'],
+  [
+    'numpy',
+    'onnx',
+    'onnxruntime',
+    'pandas',
+    'pillow',
+    'transformers',
+    'safetensors',
+    'pytest',
+    'ruff',
+    'mypy',
+  ],
 ];
 
-/** Modules are compiled when they are first imported: most never are. */
+/** Only the modules that these import are compiled: most are never used, and tests do not write bytecode. */
+const warmUp =
+  'import sys; sys.dont_write_bytecode = False; import onnx, pandas, pytest; ' +
+  'from transformers import AutoTokenizer, LlamaForCausalLM, pipeline';
+
 const run = (program: string, ...words: readonly string[]): void => {
   execFileSync(program, words, { timeout: timeoutMs, stdio: ['ignore', 'ignore', 'pipe'] });
 };
@@ -29,6 +44,7 @@ try {
   if (!existsSync(python)) run('python3', '-m', 'venv', folder);
   for (const names of packages)
     run(python, '-m', 'pip', 'install', '--quiet', '--no-compile', '--disable-pip-version-check', ...names);
+  run(python, '-c', warmUp);
   console.log(`PyTorch is in ${folder}`);
 } catch (error) {
   const { stderr, message } = error as Error & { readonly stderr?: Buffer };

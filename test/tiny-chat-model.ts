@@ -11,7 +11,15 @@ const chat =
 function tokenizerOf(text: string) {
   const words = [...special, ...new Set(text.match(/\w+|[^\w\s]/g))];
   const json = {
-    added_tokens: special.map((content, id) => ({ id, content, special: true, normalized: false })),
+    added_tokens: special.map((content, id) => ({
+      id,
+      content,
+      special: true,
+      normalized: false,
+      single_word: false,
+      lstrip: false,
+      rstrip: false,
+    })),
     pre_tokenizer: { type: 'BertPreTokenizer' },
     model: {
       type: 'WordLevel',

@@ -20,7 +20,6 @@ export { collectionIds } from './collections.ts';
 export { type Declaration, declare } from './declaration.ts';
 export { BudgetError, type BudgetErrorCode } from './errors.ts';
 export { openBudget } from './open-budget.ts';
-export { ProtectedContents } from './protected-contents.ts';
 export { noteProtected, type ProtectedPath, protectedPathIn } from './protected-paths.ts';
 export {
   clearRestored,

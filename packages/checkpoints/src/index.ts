@@ -69,4 +69,3 @@ export { type SaveAdaptersOptions, saveAdapters } from './saving/save-adapters.t
 export { type SaveFolderOptions, saveClassifier, saveFolder } from './saving/save-folder.ts';
 export { tokenizerFiles } from './saving/tokenizer-files.ts';
 export { withSpecialTokens } from './special-tokens.ts';
-export { withTrainedStop } from './trained-stop.ts';

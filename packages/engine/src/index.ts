@@ -85,11 +85,7 @@ export {
   vocabularyOf,
 } from '@murmuration/training';
 export { createEngine } from './child/create-engine.ts';
-export {
-  checkpointPosition,
-  checkpointSteps,
-  checkpointStepsWithoutNoise,
-} from './child/engine-checkpoint.ts';
+export { checkpointPosition, checkpointSteps } from './child/engine-checkpoint.ts';
 export { noLocalPart, openStoredModel } from './child/open-stored-model.ts';
 export { copyCheckpoint, copyLastDelta } from './disk/checkpoint.ts';
 export type { SavingProgress } from './disk/checkpoint-file.ts';

@@ -93,16 +93,10 @@ export {
   ways,
 } from './policy/policy-keys.ts';
 export { checkBestMayLeave } from './privacy/best-round.ts';
-export { inheritStepsWithoutNoise, whyLocalPartIsUncovered } from './privacy/inherited-steps.ts';
 export { checkLocalPartIsCharged, checkLocalPartMayLeave } from './privacy/local-part.ts';
 export type { PrivacyStatus } from './privacy/privacy-watch.ts';
 export { checkLedgerIsRemembered, hasHadPrivacy, noteRestored } from './privacy/protected-data.ts';
-export {
-  whyBudgetProtects,
-  whyDataAreProtected,
-  whyPolicyProtects,
-} from './privacy/why-protected.ts';
-export { bestReplay } from './releases/best-replay.ts';
+export { whyBudgetProtects, whyPolicyProtects } from './privacy/why-protected.ts';
 export { type KeptState, keptState, type StateChoice } from './releases/kept-state.ts';
 export { type KnownResults, knownResults, ownResults } from './releases/known-results.ts';
 export { loadReleases, releasesIn } from './releases/stored-releases.ts';

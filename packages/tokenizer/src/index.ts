@@ -1,7 +1,6 @@
 /** Tokenizers from files and new ones, and conversations as tokens. */
 export { letterOfByte } from './byte-letters.ts';
 export { writeByteLevelFile } from './byte-level-file.ts';
-export { withThinking } from './conversations/thinking.ts';
 export { TokenizerError, type TokenizerErrorCode } from './errors.ts';
 export { filesOfTokenizer } from './files/files-of-tokenizer.ts';
 export type { ModelFiles } from './files/model-files.ts';

@@ -1,0 +1,71 @@
+"""`outside.py READER`: the loss of the export in the working directory, by other libraries."""
+
+import json
+import pathlib
+import re
+import shutil
+import sys
+
+import numpy
+
+
+def language_model():
+    import transformers
+
+    return transformers.AutoModelForCausalLM.from_pretrained("out"), transformers.AutoTokenizer.from_pretrained("out")
+
+
+def token_chances(model, tokens, first):
+    import torch
+
+    chances = model(torch.tensor([tokens])).logits[0].softmax(-1)
+    return [chances[at - 1, tokens[at]].item() for at in range(first, len(tokens))]
+
+
+def answers():
+    model, tokenizer = language_model()
+    for line in pathlib.Path("test/test.jsonl").read_text().splitlines():
+        messages = json.loads(line)["messages"]
+        prompt = tokenizer.apply_chat_template(messages[:1], add_generation_prompt=True, return_dict=False)
+        yield from token_chances(model, tokenizer.apply_chat_template(messages, return_dict=False), len(prompt))
+
+
+def text():
+    model, tokenizer = language_model()
+    tokens = tokenizer(pathlib.Path("test/test.txt").read_text(), add_special_tokens=False).input_ids
+    return token_chances(model, [tokenizer.bos_token_id, *tokens, tokenizer.eos_token_id], 1)
+
+
+def notes():
+    import pandas
+    import transformers
+
+    classify = transformers.pipeline("text-classification", "out")
+    for row in pandas.read_csv("test/test.csv").itertuples():
+        yield next(each["score"] for each in classify(row.note, top_k=None) if each["label"] == row.outcome)
+
+
+def table():
+    """Runs the example of the manual, as written."""
+    guide = (pathlib.Path(__file__).parents[2] / "docs/guides/tables.md").read_text()
+    shutil.copy("test/test.csv", ".")
+    example = {}
+    exec(re.search("```python(.*?)```", guide, re.DOTALL)[1], example)
+    schema = json.loads(example["session"].get_modelmeta().custom_metadata_map["murmuration.table"])
+    for chances, label in zip(example["probabilities"], example["frame"].outcome, strict=True):
+        yield chances[schema["label"]["classes"].index(label)]
+
+
+def images():
+    import onnxruntime
+    from PIL import Image
+
+    session = onnxruntime.InferenceSession("model.onnx")
+    classes = json.loads(session.get_modelmeta().custom_metadata_map["murmuration.class_names"])
+    for path in pathlib.Path("mislabeled").glob("*/*.png"):
+        pixels = numpy.asarray(Image.open(path), "float32").transpose(2, 0, 1)[None] / 255
+        odds = numpy.exp(session.run(None, {session.get_inputs()[0].name: pixels})[0][0].astype("float64"))
+        yield odds[classes.index(path.parent.name)] / odds.sum()
+
+
+print(-numpy.log(list(globals()[sys.argv[1]]())).mean())

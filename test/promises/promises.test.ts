@@ -1,0 +1,139 @@
+/** What every kind of run promises, with and without differential privacy: nothing is lost, misread or leaked. */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { readdirSync, readFileSync, utimesSync } from 'node:fs';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { openOffline } from '@murmuration/peer';
+import { settingsOf } from '@murmuration/run';
+import { recipes } from '../../packages/cli/src/train/supervised/recipes.ts';
+import { writeFiles } from '../image-files.ts';
+import { slowTest } from '../thorough.ts';
+import { torchPython } from '../torch-python.ts';
+import { secret } from './datasets.ts';
+import { kinds } from './kinds.ts';
+import { createSite } from './site.ts';
+
+/** The rows that `npm test` runs. */
+const quickRows = ['plain local-part', 'private table'];
+/** A peer trains a few more rounds before a signal stops it, so the loss may rise by this share of what it has gained. */
+const drift = 0.1;
+
+test('every kind of run has a row', () => {
+  const kindsByFounder = {
+    'found-planned.ts': ['fine-tune'],
+    'found-fresh.ts': ['pretrain', 'local-part'],
+    'found-part.ts': ['part'],
+    'found-supervised.ts': Object.keys(recipes),
+  };
+  const source = join(import.meta.dirname, '../../packages/cli/src');
+  const founded = ['train', 'parts']
+    .flatMap((folder) => readdirSync(join(source, folder), { recursive: true, withFileTypes: true }))
+    .filter(({ name }) => /^found-(?!command)/.test(name))
+    .flatMap(({ name }) => kindsByFounder[name] ?? name);
+  assert.deepEqual(Object.keys(kinds).sort(), founded.sort());
+});
+
+async function initialLoss(folder: string): Promise<number> {
+  const { engine, close } = await openOffline({ directory: join(folder, 'peer') });
+  const measuring = engine.evaluate({ data: [join(folder, 'test')], part: 'all', parameters: 'initial' });
+  return (await measuring.finally(close)).loss;
+}
+
+async function checkPromises(t: TestContext, name: string, isPrivate: boolean): Promise<void> {
+  const kind = kinds[name];
+  const { folder, startPeer, run } = createSite(t);
+  const files = await kind.data();
+  await writeFiles(folder, files);
+  await kind.writeModel?.(folder);
+  const privacy = isPrivate
+    ? `--ask-privacy epsilon=30,delta=1e-6 --privacy epsilon=30,unit=${kind.privately}`
+    : '';
+  // As with a large model, the write budget allows no checkpoint but that of a stop.
+  const founder = startPeer(
+    `${kind.command} --store peer --data train --rounds 2000 --daily-writes 1MB ${privacy}`,
+  );
+  await founder.train(40);
+  await founder.stop();
+
+  const lossOf = async (store: string, data = 'test') =>
+    (await run(`eval --store ${store} --data ${data}`)).loss;
+  const [initial, saved] = [await initialLoss(folder), await lossOf('peer')];
+  assert.ok(saved < 0.8 * initial, `the loss went only from ${initial} to ${saved}`);
+  async function assertAsGood(store: string) {
+    const loss = await lossOf(store);
+    assert.ok(
+      loss <= saved + drift * (initial - saved),
+      `${initial} at first, ${saved} when saved, ${loss} now`,
+    );
+  }
+  async function resume(options: string) {
+    const peer = startPeer(`start ${options}`);
+    await peer.train(1);
+    await peer.stop();
+  }
+
+  await t.test(
+    'another program gets the loss of eval from the export, whose card claims only what holds',
+    async () => {
+      const [path, reader, data] = kind.exported;
+      const exporting = run(`export ${path} --store peer`);
+      if (name === 'local-part' && isPrivate)
+        return assert.rejects(exporting, /privacy budget has not been charged/);
+      await exporting;
+      const program = [join(import.meta.dirname, 'outside.py'), reader];
+      const outside = Number(execFileSync(torchPython.path, program, { cwd: folder, stdio: 'pipe' }));
+      const own = data ? await lossOf('peer', data) : saved;
+      assert.ok(Math.abs(outside - own) < 1e-3 * own, `eval has ${own}, the export ${outside}`);
+      const card = readFileSync(join(folder, path === 'out' ? 'out/README.md' : 'model.card.md'), 'utf8');
+      assert.equal(card.includes('ε ≤'), isPrivate);
+      if (isPrivate) assert.doesNotMatch(card, /^After round \d+, on/m);
+    },
+  );
+
+  await t.test('the model survives kill -9', async () => {
+    const peer = startPeer('start --store peer');
+    await peer.train(2);
+    await run('backup peer.murmur --store peer');
+    peer.signal('SIGKILL');
+    await peer.exit;
+    await assertAsGood('peer');
+    await resume('--store peer');
+    await assertAsGood('peer');
+  });
+
+  await t.test('the model survives a reload of the data', async () => {
+    const peer = startPeer('start --store peer');
+    await peer.train(1);
+    utimesSync(join(folder, Object.keys(files)[0]), 0, 0);
+    await peer.next('data-changed');
+    await peer.next('opened');
+    await peer.train(1);
+    await peer.stop();
+    await assertAsGood('peer');
+  });
+
+  await t.test('the backup of a running peer restores the model', async () => {
+    await run('restore peer.murmur --store restored');
+    await resume(`--store restored ${isPrivate ? '--privacy-spent 1' : ''}`);
+    await assertAsGood('restored');
+  });
+
+  if (!isPrivate) return;
+  await t.test('settings and contributions show nothing of the data', async () => {
+    assert.ok(!JSON.stringify(await settingsOf(join(folder, 'peer'))).includes(secret));
+    assert.doesNotMatch((await founder.exit).stdout, /"contributed".*"loss"/);
+  });
+  for (const copy of readdirSync(join(folder, 'again')))
+    await t.test(`the data do not train without noise when saved again: ${copy}`, async () => {
+      const peer = startPeer(`${kind.command} --store ${copy} --data again/${copy}`);
+      await assert.rejects(peer.next('contributed'), /protected|differential privacy/);
+    });
+}
+
+for (const name of Object.keys(kinds))
+  for (const isPrivate of [false, true]) {
+    const row = `${isPrivate ? 'private' : 'plain'} ${name}`;
+    const options = { skip: torchPython.skip, timeout: 600_000 };
+    (quickRows.includes(row) ? test : slowTest)(row, options, (t) => checkPromises(t, name, isPrivate));
+  }
