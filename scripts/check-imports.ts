@@ -51,6 +51,7 @@ const rules: Readonly<Record<string, Rule>> = {
       'node:crypto',
       'node:os',
       'node:stream',
+      'node:timers',
       'node:worker_threads',
     ],
   },
@@ -331,7 +332,8 @@ function checkTools(sources: readonly Source[], tools: ReadonlySet<string>, name
       if (target.startsWith(own)) {
         const short = target.slice(own.length);
         const layer = rules[name ?? '']?.layer ?? Number.POSITIVE_INFINITY;
-        if (short !== name)
+        // Released programs import the former entry points.
+        if (short !== name && file !== 'test/released-programs.test.ts')
           for (const problem of problemOfLayers(name ?? file, short, (rule) => rule.layer < layer))
             complain(problem);
       } else if (!target.startsWith('node:') && !tools.has(target))

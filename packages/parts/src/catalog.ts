@@ -2,9 +2,10 @@
  * The offers and weights of a model's parts that a data directory has. They lie in a store of their own, in its folder
  * `parts`, which several processes use at once: each reads it all the time, and takes the lock for a change.
  */
-import { rmSync } from 'node:fs';
+
 import { join, resolve } from 'node:path';
 import { type Cid, decodeRunConfig, encodeRunConfig, nameBlob, type PeerId } from '@murmuration/base';
+import { removeFile } from '@murmuration/files';
 import { type AskedPrivacy, checkOffer, type Offer, partsMax, type Trunk } from '@murmuration/protocol';
 import { hashBytes, openStore, type Store, StoreError, verifySignature } from '@murmuration/store';
 import { fromString } from 'uint8arrays/from-string';
@@ -179,7 +180,7 @@ export class Catalog {
       );
       for (const { state } of before) {
         const path = state && !staying.has(state.tensors) && this.weightsPath(state);
-        if (path) rmSync(path, { force: true });
+        if (path) removeFile(path);
       }
       if (withdrawals.length > 0) await this.#add(withdrawals);
       if (withdrawals.length < offers.length) throw error;

@@ -72,6 +72,15 @@ export {
   type PeerLimits,
   type Rest,
 } from './limits/peer-limits.ts';
+export {
+  bestOf,
+  betterThanLast,
+  type HeldOutStatus,
+  type MeasuredCurve,
+  type MeasuredRound,
+  measuredCurve,
+  measuredRounds,
+} from './measured-rounds.ts';
 export { knownNicknames } from './nicknames/stored-nicknames.ts';
 export { type OfflineRun, openOffline } from './offline.ts';
 export { rememberKeeperOptions, savedKeeperOptions } from './parts/keeper-options.ts';
@@ -113,15 +122,6 @@ export {
   type RoundReport,
   reportOf,
 } from './session/measured-metrics.ts';
-export {
-  bestOf,
-  betterThanLast,
-  type HeldOutStatus,
-  type MeasuredCurve,
-  type MeasuredRound,
-  measuredCurve,
-  measuredRounds,
-} from './session/measured-rounds.ts';
 export { type RoundMetrics, roundMetrics, untimedRounds } from './session/round-metrics.ts';
 export { type KnownEnd, knownEnd, type WantedEnd } from './session/run-end.ts';
 export { runFiles } from './session/run-files.ts';

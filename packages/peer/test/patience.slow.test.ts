@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { openStore } from '@murmuration/store';
 import { patienceRounds } from '../src/defaults.ts';
 import { writeWantedEnd } from '../src/index.ts';
-import { bestOf, measuredRounds } from '../src/session/measured-rounds.ts';
+import { bestOf, measuredRounds } from '../src/measured-rounds.ts';
 import { createStage } from './stage.ts';
 
 test('a founder that sees no progress lets the run end, and may let it go on', async (t) => {

@@ -287,7 +287,7 @@ export async function foundRun(
   const known = given.model === undefined ? given : await knownOf(given.model, given);
   const options = checkedOptions(withAdapterOptions(known, isGiven), command, isGiven);
   if (options.texts) {
-    const { checkVocabularyTexts } = await import('../train/terms/private-data.ts');
+    const { checkVocabularyTexts } = await import('./private-data.ts');
     await checkVocabularyTexts(options);
   }
   const { chooseModel } = await import('./choose-model.ts');

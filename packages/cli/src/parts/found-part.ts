@@ -6,6 +6,7 @@ import { checkCertificate, inheritStepsWithoutNoise, whyLocalPartIsUncovered } f
 import type { Trunk } from '@murmuration/protocol';
 import { parseRunLink, partOperations, type RunConfig, settingsOf } from '@murmuration/run';
 import { frozenBitsOf } from '../commands/init-options.ts';
+import { whyPrivate } from '../commands/private-data.ts';
 import { resolveModel, resolveModelOptions, trainingUse } from '../commands/resolve-model.ts';
 import { runPeer } from '../commands/run-peer.ts';
 import { tlsOf } from '../commands/tls-options.ts';
@@ -15,7 +16,6 @@ import { withDownloads } from '../terminal/download-bars.ts';
 import { withProgressBar } from '../terminal/progress-bar.ts';
 import { orExit } from '../terminal/signals.ts';
 import { checkHasData, sizeOf } from '../train/found-planned.ts';
-import { whyPrivate } from '../train/terms/private-data.ts';
 import type { TrainOptions } from '../train/terms/train-options.ts';
 import { type Typed, warnOfIgnored } from '../train/train.ts';
 import { commandLine } from '../words/command-line.ts';

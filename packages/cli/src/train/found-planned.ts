@@ -10,12 +10,12 @@ import { settledDataPaths } from '../commands/data-paths.ts';
 import { foundRun } from '../commands/init.ts';
 import { roleIn } from '../commands/machine-check.ts';
 import { dataSettingsIn } from '../commands/options.ts';
+import { whyPrivate } from '../commands/private-data.ts';
 import { resolveModel, resolveModelOptions, trainingUse } from '../commands/resolve-model.ts';
 import { CliError } from '../errors.ts';
 import { adamw, type DataSize, errorFeedback, rank, unknownData, warmupRounds } from './defaults.ts';
 import { type ModelSize, type Plan, planRun } from './plan.ts';
 import { printPlan } from './print-plan.ts';
-import { whyPrivate } from './terms/private-data.ts';
 import { privateLot, type Terms, termsOf } from './terms/terms.ts';
 import { givenOf, type TrainOptions } from './terms/train-options.ts';
 

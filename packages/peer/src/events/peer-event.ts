@@ -12,8 +12,8 @@ import type { FasterTrainer } from '@murmuration/trainer';
 import type { DeviceChoice, TrainingTrouble } from '@murmuration/training';
 import type { StartedCopy } from '../connecting/copies.ts';
 import type { PeerLimits, Rest } from '../limits/peer-limits.ts';
+import type { MeasuredRound } from '../measured-rounds.ts';
 import type { MetricsReport } from '../session/measured-metrics.ts';
-import type { MeasuredRound } from '../session/measured-rounds.ts';
 import type { PeerStatus } from './peer-status.ts';
 
 /** What the replica reports, with rounds for heights, and digests as hex. */

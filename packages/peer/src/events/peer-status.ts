@@ -4,9 +4,9 @@ import type { Role } from '@murmuration/protocol';
 import type { DeviceChoice, StepParts, TimeUse } from '@murmuration/training';
 import type { StartedCopy } from '../connecting/copies.ts';
 import type { PeerLimits, Rest } from '../limits/peer-limits.ts';
+import type { HeldOutStatus } from '../measured-rounds.ts';
 import type { PrivacyStatus } from '../privacy/privacy-watch.ts';
 import type { SetStatus } from '../session/evaluation-sets.ts';
-import type { HeldOutStatus } from '../session/measured-rounds.ts';
 import type { RoundWait } from './round-wait.ts';
 
 /** A program that makes a peer's steps. */

@@ -4,7 +4,7 @@ import type { Block } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 import { PeerError } from '../errors.ts';
 import { LedgerFollower } from '../ledger/blocks-after.ts';
-import { measuredCurve } from '../session/measured-rounds.ts';
+import { measuredCurve } from '../measured-rounds.ts';
 import type { KeptState } from './kept-state.ts';
 
 interface Replay {

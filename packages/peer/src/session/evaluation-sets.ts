@@ -3,9 +3,9 @@ import { type TextSettings, textSettingsOf } from '@murmuration/base';
 import type { Engine } from '@murmuration/engine';
 import type { Store } from '@murmuration/store';
 import { PeerError } from '../errors.ts';
+import { type MeasuredRound, measuredCurve } from '../measured-rounds.ts';
 import type { PeerConfig } from '../peer-config.ts';
 import { keptReports, type MetricsReport } from './measured-metrics.ts';
-import { type MeasuredRound, measuredCurve } from './measured-rounds.ts';
 
 export interface EvaluationSet {
   /** The last part of its path, or more of it where another set ends alike. */

@@ -29,11 +29,6 @@ import {
 } from '../defaults.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
 import { getJson, putJson } from '../json-settings.ts';
-import { type PeerConfig, trainsWith } from '../peer-config.ts';
-import type { EarlyStopping } from './early-stopping.ts';
-import { type EvaluationSet, evaluationSets, type SetStatus, setStatuses } from './evaluation-sets.ts';
-import { type MeasuredLoss, measureLoss } from './measure-loss.ts';
-import { keptReports, putReport } from './measured-metrics.ts';
 import {
   bestOf,
   type HeldOutStatus,
@@ -41,7 +36,12 @@ import {
   measuredRounds,
   putMeasured,
   startSample,
-} from './measured-rounds.ts';
+} from '../measured-rounds.ts';
+import { type PeerConfig, trainsWith } from '../peer-config.ts';
+import type { EarlyStopping } from './early-stopping.ts';
+import { type EvaluationSet, evaluationSets, type SetStatus, setStatuses } from './evaluation-sets.ts';
+import { type MeasuredLoss, measureLoss } from './measure-loss.ts';
+import { keptReports, putReport } from './measured-metrics.ts';
 import { validationBytes } from './validation-size.ts';
 
 const sizeSetting = 'held-out-bytes';

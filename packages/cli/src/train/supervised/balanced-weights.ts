@@ -3,7 +3,7 @@ import { countClasses, type RunModel } from '@murmuration/run';
 import { type NamedWeights, weightedClassesOf, weightsRefusal } from '../../commands/class-weights.ts';
 import { settledDataPaths } from '../../commands/data-paths.ts';
 import { dataSettingsIn } from '../../commands/options.ts';
-import { exampleTableOf, whyExampleIsPrivate, whyPrivate } from '../terms/private-data.ts';
+import { exampleTableOf, whyExampleIsPrivate, whyPrivate } from '../../commands/private-data.ts';
 import type { TrainOptions } from '../terms/train-options.ts';
 
 /** All peers see the weights, so they do not give the exact counts away. */

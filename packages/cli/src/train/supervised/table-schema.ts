@@ -3,8 +3,8 @@ import { namesInWords, type TableLabel } from '@murmuration/base';
 import type { TableSchema } from '@murmuration/datasets';
 import { settledDataPaths } from '../../commands/data-paths.ts';
 import { dataSettingsIn } from '../../commands/options.ts';
+import { exampleTableOf, whyExampleIsPrivate, whyPrivate } from '../../commands/private-data.ts';
 import type { StatusRow } from '../../words/status-rows.ts';
-import { exampleTableOf, whyExampleIsPrivate, whyPrivate } from '../terms/private-data.ts';
 import type { TrainOptions } from '../terms/train-options.ts';
 import { refusal } from './refusal.ts';
 

@@ -1,5 +1,5 @@
 /** The conversation in a record, in any of the shapes that data sets for fine-tuning have. */
-import { isSentMessage, otherChat } from '../chats/other-chats.ts';
+import { isSentMessage, otherChat } from '../other-chats.ts';
 import { type Fields, givenIn, isFields, snakeCase, UnknownShape, unquoted, wordsOf } from './fields.ts';
 import { isLossFlag, isMarkedBad, truthOf } from './marks.ts';
 import {

@@ -1,7 +1,7 @@
 /** Recognizes exports and logs of messengers that no reader understands. As text they would teach who wrote what. */
-import { chatLineShareMin, chatMessagesMin, chatQuestionShareMin } from '../../defaults.ts';
-import { isFields } from '../conversations/fields.ts';
-import { logLevels } from './whatsapp.ts';
+import { chatLineShareMin, chatMessagesMin, chatQuestionShareMin } from '../defaults.ts';
+import { logLevels } from './chats/whatsapp.ts';
+import { isFields } from './conversations/fields.ts';
 
 export const otherChat: string =
   'a chat export in an unsupported format: the model would learn the names and phone numbers of its senders. ' +

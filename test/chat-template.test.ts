@@ -7,10 +7,10 @@ import { createRandom } from '@murmuration/base';
 import { saveFolder, saveOllama } from '@murmuration/checkpoints';
 import { describeTexts, modelFromFile } from '@murmuration/run';
 import { openTokenizer, readTokenizerFiles, type TokenizerSource } from '@murmuration/tokenizer';
-import { temporaryFolder } from '../../../../test/temporary-folder.ts';
-import { readFixture } from '../../../../test/tiny-checkpoints.ts';
-import { chatSource, shownParts } from '../../../tokenizer/test/chat-tokenizer.ts';
-import { planFor, sizeOf } from '../../src/train/found-planned.ts';
+import { planFor, sizeOf } from '../packages/cli/src/train/found-planned.ts';
+import { chatSource, shownParts } from '../packages/tokenizer/test/chat-tokenizer.ts';
+import { temporaryFolder } from './temporary-folder.ts';
+import { readFixture } from './tiny-checkpoints.ts';
 
 const templateOf = (answer: string, prompt = ''): string =>
   `{% for m in messages %}<|im_start|>{% if m.role == 'user' %}{{ m.content }}{% else %}${answer}{% endif %}` +

@@ -8,11 +8,11 @@ import { noteProtected, openBudget } from '@murmuration/budget';
 import { encodeTable, risingOnce } from '@murmuration/datasets';
 import { parquetWriteBuffer } from 'hyparquet-writer';
 import sharp from 'sharp';
-import { npyFile } from '../../../../test/npy-files.ts';
-import { temporaryFolder } from '../../../../test/temporary-folder.ts';
-import { tablesIn } from '../../../datasets/src/sketch/sketch-table.ts';
-import { jsonLinesOf, zipOf } from '../../../datasets/test/documents/setting.ts';
-import { findProtected, noteContents } from '../../src/privacy/protected-copies.ts';
+import { tablesIn } from '../packages/datasets/src/sketch/sketch-table.ts';
+import { jsonLinesOf, zipOf } from '../packages/datasets/test/documents/setting.ts';
+import { findProtected, noteContents } from '../packages/peer/src/privacy/protected-copies.ts';
+import { npyFile } from './npy-files.ts';
+import { temporaryFolder } from './temporary-folder.ts';
 
 type Files = Record<string, string | Uint8Array>;
 type Rows = (string | number)[][];

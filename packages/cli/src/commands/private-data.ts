@@ -1,9 +1,9 @@
 /** All peers see a run's settings without noise, so none may be derived from private data. */
 import { whyDataAreProtected, whyPolicyProtects } from '@murmuration/peer';
-import { settledDataPaths } from '../../commands/data-paths.ts';
-import { dataSettingsIn } from '../../commands/options.ts';
-import { CliError } from '../../errors.ts';
-import type { TrainOptions } from './train-options.ts';
+import { CliError } from '../errors.ts';
+import type { TrainOptions } from '../train/terms/train-options.ts';
+import { settledDataPaths } from './data-paths.ts';
+import { dataSettingsIn } from './options.ts';
 
 type Options = Partial<TrainOptions> & Pick<TrainOptions, 'store'>;
 

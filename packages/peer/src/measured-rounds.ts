@@ -1,7 +1,7 @@
 /** How the common model did, round by round, as a peer's folder remembers it. */
 import type { Store } from '@murmuration/store';
-import { improvementShareMin } from '../defaults.ts';
-import type { MetricsReport } from './measured-metrics.ts';
+import { improvementShareMin } from './defaults.ts';
+import type { MetricsReport } from './session/measured-metrics.ts';
 
 /** The loss of a round on samples that nobody trains on: of text nats per byte, as in training. */
 export interface MeasuredRound {

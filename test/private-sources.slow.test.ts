@@ -6,12 +6,12 @@ import { type TestContext, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { noteProtected } from '@murmuration/budget';
 import { createPeer, pathModel } from '@murmuration/peer';
-import { temporaryFolder } from '../../../../test/temporary-folder.ts';
-import { jsonLinesOf } from '../../../datasets/test/documents/setting.ts';
-import { lineOf } from '../../../datasets/test/texts.ts';
-import { privacyLedger } from '../../../peer/src/privacy/ledger-folder.ts';
-import { collectEvents, createTinyRun, loopback } from '../../../peer/test/tiny-run.ts';
-import { runMurmur } from '../murmur-process.ts';
+import { runMurmur } from '../packages/cli/test/murmur-process.ts';
+import { jsonLinesOf } from '../packages/datasets/test/documents/setting.ts';
+import { lineOf } from '../packages/datasets/test/texts.ts';
+import { privacyLedger } from '../packages/peer/src/privacy/ledger-folder.ts';
+import { collectEvents, createTinyRun, loopback } from '../packages/peer/test/tiny-run.ts';
+import { temporaryFolder } from './temporary-folder.ts';
 
 const privacy = { epsilon: 8, delta: 1e-6, unit: 'document' };
 /** With this address a command that is not refused creates its run and ends. */

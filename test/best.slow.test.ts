@@ -6,10 +6,10 @@ import { createPeer, textModel } from '@murmuration/peer';
 import { readLedgerEntry } from '@murmuration/protocol';
 import { exportModel, found, openCommonModel } from '@murmuration/run';
 import { openStore } from '@murmuration/store';
-import { temporaryFolder } from '../../../test/temporary-folder.ts';
-import { until } from '../../../test/until.ts';
-import { putMeasured } from '../../peer/src/session/measured-rounds.ts';
-import { runMurmur } from './murmur-process.ts';
+import { runMurmur } from '../packages/cli/test/murmur-process.ts';
+import { putMeasured } from '../packages/peer/src/measured-rounds.ts';
+import { temporaryFolder } from './temporary-folder.ts';
+import { until } from './until.ts';
 
 test('--best replays a best round that was not saved, and warns where it cannot', async (t) => {
   const folder = temporaryFolder(t);
