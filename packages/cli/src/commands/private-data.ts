@@ -1,5 +1,6 @@
 /** All peers see a run's settings without noise, so none may be derived from private data. */
-import { whyDataAreProtected, whyPolicyProtects } from '@murmuration/peer';
+import { whyPolicyProtects } from '@murmuration/peer';
+import { whyDataAreProtected } from '@murmuration/peer/internal';
 import { CliError } from '../errors.ts';
 import type { TrainOptions } from '../train/terms/train-options.ts';
 import { settledDataPaths } from './data-paths.ts';

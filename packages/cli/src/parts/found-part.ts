@@ -2,7 +2,8 @@
 import { existsSync } from 'node:fs';
 import { partPrefix } from '@murmuration/checkpoints';
 import { removeTree } from '@murmuration/files';
-import { checkCertificate, inheritStepsWithoutNoise, whyLocalPartIsUncovered } from '@murmuration/peer';
+import { checkCertificate } from '@murmuration/peer';
+import { inheritStepsWithoutNoise, whyLocalPartIsUncovered } from '@murmuration/peer/internal';
 import type { Trunk } from '@murmuration/protocol';
 import { parseRunLink, partOperations, type RunConfig, settingsOf } from '@murmuration/run';
 import { frozenBitsOf } from '../commands/init-options.ts';

@@ -42,12 +42,23 @@ const onWithdrawn = (name: string): void => printError(`Warning: skipping ${name
 
 async function keep(words: readonly string[], options: KeepOptions): Promise<void> {
   const { listen, announce, nickname, json } = options;
-  const parts = options.all ? null : options.part;
+  const { part: parts, all } = options;
   const { diskBytesMax } = limitsChangeOf(options);
   const place = placeOf(words, options);
   const { keepParts } = await partOperations();
   const keeper = await withDownloads((onDownload) =>
-    keepParts({ ...place, parts, listen, announce, nickname, diskBytesMax, onDownload, onFull, onWithdrawn }),
+    keepParts({
+      ...place,
+      parts,
+      all,
+      listen,
+      announce,
+      nickname,
+      diskBytesMax,
+      onDownload,
+      onFull,
+      onWithdrawn,
+    }),
   );
   const signals = stopOnSignals(keeper.stop);
   let before: EditionReport | undefined;

@@ -2,7 +2,8 @@
 import { contextOf, isCheckpoint, readModelHeader, weightShapes } from '@murmuration/checkpoints';
 import { machineCores } from '@murmuration/machine';
 import { type FoundOptions, measureTexts } from '@murmuration/run';
-import { type Tokenizer, withThinking } from '@murmuration/tokenizer';
+import type { Tokenizer } from '@murmuration/tokenizer';
+import { withThinking } from '@murmuration/tokenizer/internal';
 import { readTokenizer } from '@murmuration/training';
 import type { Command } from 'commander';
 import { nameFlag } from '../commands/choose-model.ts';

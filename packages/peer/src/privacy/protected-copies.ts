@@ -1,6 +1,7 @@
 /** Recognizes protected data by their path, their bytes, or their decoded contents in any format. */
 import type { DataSettings } from '@murmuration/base';
-import { ProtectedContents, type ProtectedPath } from '@murmuration/budget';
+import type { ProtectedPath } from '@murmuration/budget';
+import { ProtectedContents } from '@murmuration/budget/internal';
 import { type Sketch, sketchData } from '@murmuration/datasets';
 
 async function originalOf(sketch: Sketch, contents: ProtectedContents): Promise<ProtectedPath | undefined> {

@@ -19,8 +19,10 @@ import { noteAlive } from './keeper-status.ts';
 import { catalogIn, type PartsPlace, withParts } from './parts-access.ts';
 
 export interface KeepOptions extends PartsPlace {
-  /** Names of parts, saved for later starts. At first, and with `null`, all: also those that are offered later. */
-  readonly parts?: readonly string[] | null | undefined;
+  /** Names of parts, saved for later starts. At first all: also those that are offered later. */
+  readonly parts?: readonly string[] | undefined;
+  /** Forgets the saved `parts`. */
+  readonly all?: boolean | undefined;
   /** Size limit of the directory, saved as by `limitsOf`; `null` removes it. */
   readonly diskBytesMax?: number | null | undefined;
   /** Called when a part does not fit within the limit or the disk's reserve. The keeper continues. */
@@ -88,8 +90,7 @@ export async function keepParts(options: KeepOptions): Promise<RunningKeeper> {
     options,
     { isAsked: true, limits: parts ? undefined : asked },
     async (access) => {
-      const runIds =
-        parts === null ? null : parts?.flatMap((name) => runIdsOf(access.catalog, name, options));
+      const runIds = options.all ? null : parts?.flatMap((name) => runIdsOf(access.catalog, name, options));
       if (diskBytesMax) checkLimit(access.catalog, diskBytesMax);
       await access.haveTrunk();
       return runIds;

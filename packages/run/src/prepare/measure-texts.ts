@@ -1,7 +1,8 @@
 /** How much there is to train on, before a run exists: quick for data of any size, since it is estimated from a sample. */
 import { type DataSettings, dataSettingsOf, KiB, MiB } from '@murmuration/base';
 import type { TextPiece, TextTaker } from '@murmuration/datasets';
-import { type Tokenizer, withThinking } from '@murmuration/tokenizer';
+import type { Tokenizer } from '@murmuration/tokenizer';
+import { withThinking } from '@murmuration/tokenizer/internal';
 import { SampledTexts } from './sampled-texts.ts';
 import { sourceAt, tokenizerOf } from './tokenizer-at.ts';
 

@@ -1,10 +1,5 @@
-import {
-  byteTokenizer,
-  openTokenizer,
-  type Tokenizer,
-  type TokenizerSource,
-  withThinking,
-} from '@murmuration/tokenizer';
+import { byteTokenizer, openTokenizer, type Tokenizer, type TokenizerSource } from '@murmuration/tokenizer';
+import { withThinking } from '@murmuration/tokenizer/internal';
 import { RunError } from '../errors.ts';
 
 /** Throws `RunError` `bad-option` where `thinking` is given and the chat template has no switch. */

@@ -23,7 +23,8 @@ export interface BestRound {
  * none was measured.
  */
 export async function bestRound(directory: string): Promise<BestRound> {
-  const { bestOf, bestReplay, measuredRounds } = await import('@murmuration/peer');
+  const { bestOf, measuredRounds } = await import('@murmuration/peer');
+  const { bestReplay } = await import('@murmuration/peer/internal');
   const store = openStore({ directory, readOnly: true });
   try {
     const { run } = await runOf(store);

@@ -8,7 +8,8 @@ import { type Cid, EngineError, nameBlob, type RunConfig } from '@murmuration/ba
 import { deltaRules, execute, readDelta, statisticsIn } from '@murmuration/delta';
 import { checkpointPosition } from '@murmuration/engine';
 import type { CommonState, StoredModel } from '@murmuration/evaluator';
-import { bestOf, bestReplay, isCertified, LedgerFollower, measuredRounds } from '@murmuration/peer';
+import { bestOf, isCertified, LedgerFollower, measuredRounds } from '@murmuration/peer';
+import { bestReplay } from '@murmuration/peer/internal';
 import type { Block } from '@murmuration/protocol';
 import { hashBytes, type Store } from '@murmuration/store';
 

@@ -1,0 +1,4 @@
+/** For our other packages only: any release may change these. */
+export { inheritStepsWithoutNoise, whyLocalPartIsUncovered } from './privacy/inherited-steps.ts';
+export { whyDataAreProtected } from './privacy/why-protected.ts';
+export { bestReplay } from './releases/best-replay.ts';
