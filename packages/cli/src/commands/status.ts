@@ -14,11 +14,11 @@ import {
 } from '@murmuration/run';
 import type { Command } from 'commander';
 import { exitCodes } from '../exit-codes.ts';
-import { copiesInWords, editionRows } from '../parts/edition-in-words.ts';
 import { sayWrapped } from '../terminal/say-wrapped.ts';
 import { printable } from '../terminal/text-width.ts';
 import { advise } from '../words/advice.ts';
 import { reachableInWords } from '../words/dial-in-words.ts';
+import { copiesInWords, editionRows } from '../words/edition-in-words.ts';
 import { evaluationRows } from '../words/evaluations-in-words.ts';
 import { formatBytes, formatCount, formatDuration, formatShare } from '../words/format.ts';
 import { restReason } from '../words/limits-in-words.ts';

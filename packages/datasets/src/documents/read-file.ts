@@ -1,14 +1,15 @@
 import { createHash } from 'node:crypto';
 import { beginningCharacters, packedRatioMax, probeBytes, unpackedBytesMaxOf } from '../defaults.ts';
 import { LeftOut, TakerFailed, WithoutUnit } from '../errors.ts';
+import { isChatLog, isChatMarkup } from './chats/other-chats.ts';
 import { slackIn } from './chats/slack.ts';
+import { otherChat } from './conversations/senders.ts';
 import { reasonUnread } from './encodings/unread.ts';
 import { slack, textsOfChats } from './formats/chat-exports.ts';
 import type { Format, FormatOptions } from './formats/format.ts';
 import { formats } from './formats/formats.ts';
 import { type ReadingOptions, requiredFieldOf } from './formats/reading.ts';
 import type { Texts } from './formats/texts.ts';
-import { isChatLog, isChatMarkup, otherChat } from './other-chats.ts';
 import { readSlackFolder, type SlackFolder } from './source/slack-folder.ts';
 import type { SourceFile } from './source/source-file.ts';
 import type { FileMark, ReadFile, TextPiece, TextTaker } from './text-taker.ts';

@@ -1,5 +1,5 @@
 /** The conversation in a record, in any of the shapes that data sets for fine-tuning have. */
-import { isSentMessage, otherChat } from '../other-chats.ts';
+
 import { type Fields, givenIn, isFields, snakeCase, UnknownShape, unquoted, wordsOf } from './fields.ts';
 import { isLossFlag, isMarkedBad, truthOf } from './marks.ts';
 import {
@@ -15,6 +15,7 @@ import {
   toolsIn,
 } from './messages.ts';
 import { hasRejected, isPreferenceField, type Preference, preferenceIn } from './preferences.ts';
+import { namesSender, otherChat } from './senders.ts';
 import { withReasoning, withWholePrompt } from './side-fields.ts';
 import { type Conversation, conversationOf, type Dropped } from './turns.ts';
 
@@ -199,16 +200,6 @@ function saidInPairs(record: Fields): Said[] {
   }
   return [];
 }
-
-/** Roles in a data set, which name nobody. */
-const anonymous =
-  /^(agent|customer|client|support|operator|doctor|patient|teacher|tutor|student|(speaker|user)?[ _]?(\d\d?|[a-z]))$/i;
-
-const namesSender = (message: unknown): boolean =>
-  saidInMessage(message).some(
-    ({ role }) =>
-      role !== undefined && !isKnownRole(role) && !anonymous.test(role) && isSentMessage(message, role),
-  );
 
 function foundIn(record: Fields, given: ReadonlyMap<string, unknown>, hasText: boolean): Found {
   const inTree = [...saidInTree(record), ...saidInReplies(record)];

@@ -1,12 +1,7 @@
 /** Recognizes exports and logs of messengers that no reader understands. As text they would teach who wrote what. */
-import { chatLineShareMin, chatMessagesMin, chatQuestionShareMin } from '../defaults.ts';
-import { logLevels } from './chats/whatsapp.ts';
-import { isFields } from './conversations/fields.ts';
-
-export const otherChat: string =
-  'a chat export in an unsupported format: the model would learn the names and phone numbers of its senders. ' +
-  'Export it as JSON (Telegram, Discord), or convert it to JSON Lines: "messages" with the roles "user" and ' +
-  '"assistant", or "text" to train on it as it is';
+import { chatLineShareMin, chatMessagesMin, chatQuestionShareMin } from '../../defaults.ts';
+import { phone } from '../conversations/senders.ts';
+import { logLevels } from './whatsapp.ts';
 
 /** Telegram, DiscordChatExporter, Messenger, Google Voice, Element; SMS Backup & Restore, Adium, MSN. */
 const markup =
@@ -14,7 +9,6 @@ const markup =
 
 export const isChatMarkup = (beginning: string): boolean => /^\s*</.test(beginning) && markup.test(beginning);
 
-const phone = /^\+?\(?\d[\d ()‑-]{6,20}\d$/;
 /** `14.05` is a time only after a date or a bracket. */
 const clock = String.raw`(?<![\p{Nd}:.])\p{Nd}{1,2}(?::| ?h ?|(?<=(?:\[|\b20\d\d\D{1,6}|\d[./]\d+[./]\d\d\D{1,6})\d\d?)\.)\p{Nd}{2}(?:[:.]\p{Nd}{2}(?:[.,]\d+)?)?(?![.:]?\p{Nd})`;
 const time = String.raw`${clock}(?: ?[AaPp]\.? ?[Mm]\b\.?| Uhr|Z| UTC| ?[+-]\d\d:?\d\d\b)?(?:,? \p{Nd}+[./-]\p{Nd}+[./-]\p{Nd}+)?`;
@@ -88,13 +82,3 @@ export function isChatLog(beginning: string, file: string): boolean {
     )
   );
 }
-
-/** A message of JSON with a date or a phone number, as messengers write them and plays do not. */
-export const isSentMessage = (message: unknown, speaker: string): boolean =>
-  phone.test(speaker) ||
-  (isFields(message) &&
-    Object.entries(message).some(
-      ([name, value]) =>
-        /date|time|^ts$|^created|^sent/i.test(name) &&
-        /^\d{10}|\d[./-]\d+[./-]\d|\b20\d\d /.test(String(value)),
-    ));

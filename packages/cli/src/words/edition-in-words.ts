@@ -1,6 +1,6 @@
 import type { EditionReport, PartReport } from '@murmuration/run';
-import { counted, formatBytes, formatCount } from '../words/format.ts';
-import type { StatusRow } from '../words/status-rows.ts';
+import { counted, formatBytes, formatCount } from './format.ts';
+import type { StatusRow } from './status-rows.ts';
 
 const sizeInWords = ({ parameters, bytes }: EditionReport['sizes']['whole']): string =>
   `${formatCount(parameters)} parameters (${formatBytes(bytes)})`;
