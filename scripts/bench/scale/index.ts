@@ -1,7 +1,7 @@
 /** Question `scale`: what does gossip cost a peer in a round, and how does that grow with the number of peers? */
 import { calm, type Outcome, type Scenario, simulate } from '../../../packages/simulator/src/index.ts';
 
-const sizes = [4, 8, 16, 32, 64, 128, 256, 500];
+const sizes = [4, 8, 16, 32, 64, 128];
 /**
  * Connections get made, and members admitted, in the first rounds; the last one is left out, because nobody goes on.
  */
