@@ -2,7 +2,7 @@
 export const seeds: Readonly<Record<string, number>> = {
   'quorum off by one': 0,
   'sums in float32, unsorted': 0,
-  'undo not to the bit': 1,
+  'undo not to the bit': 2,
   'state installed unchecked': 12,
   'skips never sent': 0,
   'nothing said twice': 8,
