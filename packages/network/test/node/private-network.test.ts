@@ -15,6 +15,7 @@ test('createNetwork with a secret connects to those who share it, and to nobody 
   const stranger = await startPeer(t, 3, { limits, bootstrap });
   const other = await startPeer(t, 4, { limits, bootstrap, secret: secretOf(2) });
   await until('the friend is connected', () => friend.network.connected().length === 1);
+  await until('the host is connected', () => host.network.connected().includes(friend.network.peer));
   await until(
     'the dials of both others have ended',
     () => stranger.dials.length > 0 && other.dials.length > 0,
