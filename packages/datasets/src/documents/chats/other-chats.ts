@@ -65,6 +65,9 @@ export function isChatLog(beginning: string, file: string): boolean {
       (recur && (isTalk || 2 * names.filter(isPerson).length > names.length))
     );
   };
+  // Where nobody asks anything, one word is a label, as in minutes and changelogs: `Decision`, `Fixed`.
+  const isSender = (name: string): boolean =>
+    isName(name) && (name.includes(' ') || /[?？؟]/.test(beginning));
   const inLines = messageLines.map((pattern) =>
     stamped.map(({ line }) => pattern.exec(line)?.slice(1).find(Boolean)),
   );
@@ -75,7 +78,7 @@ export function isChatLog(beginning: string, file: string): boolean {
   ];
   return (
     inLines.some((names) =>
-      arePeople(names, (name) => isName(name) || phone.test(name) || beginning.includes(`${name}> `)),
+      arePeople(names, (name) => isSender(name) || phone.test(name) || beginning.includes(`${name}> `)),
     ) ||
     inHeadings.some((names) =>
       arePeople(names, (name) => /^(From: |\p{Lu}\p{Ll}+ \p{Lu}\p{Ll}*$)/u.test(name)),

@@ -1,7 +1,8 @@
 /** Exports of messengers, from which the replies of one speaker are learned. */
 
 import { posix } from 'node:path';
-import { jsonBytesMax, probeBytes } from '../../defaults.ts';
+import { minute } from '@murmuration/base';
+import { chatPauseMs, jsonBytesMax, probeBytes } from '../../defaults.ts';
 import { LeftOut, TooLong } from '../../errors.ts';
 import { parseJson } from '../../parse-json.ts';
 import type { ChatExport } from '../chats/chat.ts';
@@ -56,7 +57,7 @@ export function* textsOfChats(read: ChatExport, { speaker, units, rows }: Format
   }
   if (learned === 0)
     throw new LeftOut(
-      `no replies by "${speakers.learned}": choose another \`--speaker\` from ${speakersInWords(speakers)}`,
+      `no replies by "${speakers.learned}" within ${chatPauseMs / (60 * minute)} hours of a message: choose another \`--speaker\` from ${speakersInWords(speakers)}, or convert the chat to JSON Lines`,
     );
   rows.good(written);
   rows.drop('messages by the speaker that are not replies', written - learned);

@@ -53,11 +53,13 @@ test('chat exports that no reader understands are skipped with the remedy', asyn
     }
 });
 
-test('logs, subtitles, plays, verses and price lists are no chat exports', async (t) => {
+test('logs, minutes, subtitles, plays, verses and price lists are no chat exports', async (t) => {
   for (const line of [
     (_, __, m) => `2026-10-23 14:${m}:00 ${m % 2 ? 'INFO' : 'ERROR'}: wheel ${m}`,
     (_, __, m) => `Oct 23 14:${m}:00 mill ${m % 2 ? 'kernel' : 'cron'}: wheel ${m}`,
     (name, text, m) => `${m}\n00:${m}:00,000 --> 00:${m}:02,000\n${name}: ${text}\n`,
+    (_, __, m) => `10:${m} ${m % 2 ? 'Decision' : 'Action'}: Ben repairs wheel ${m}.`,
+    (_, __, m) => `2026-10-${m} 12:00 ${m % 2 ? 'Fixed' : 'Added'}: wheel ${m}`,
     (name, text) => `${name}: ${text}`,
     (name, text, m) => `3:${m} And ${name} spoke ${'long '.repeat(m - 10)}and said, ${text}`,
     (name, _, m) => `${name} paid 3.${m} for flour.`,
