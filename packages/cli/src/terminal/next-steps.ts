@@ -1,5 +1,5 @@
 /** What a peer's owner can type next: as a guest, and when training is done. */
-import { type PeerId, type RunConfig, textColumnOf, tokenizerFileOf } from '@murmuration/base';
+import { type RunConfig, textColumnOf, tokenizerFileOf } from '@murmuration/base';
 import type { Peer, PeerStatus } from '@murmuration/peer';
 import { settingsOf } from '@murmuration/run';
 import { defaultStore } from '../default-store.ts';
@@ -25,7 +25,7 @@ const placeOf = (store: string): readonly string[] => (store === defaultStore ? 
 function modelCommands(
   { data, delta, partOf, name, founders }: RunConfig,
   store: string,
-  peer: PeerId,
+  { peer, privacy }: PeerStatus,
 ): readonly string[] {
   const chats = tokenizerFileOf(data)?.chat !== undefined;
   const uses =
@@ -39,19 +39,18 @@ function modelCommands(
     ...placeOf(store),
   ]);
   const found = ['part', 'found', '--from', store, '--name', 'NAME', '--data', 'PATH', '--store', 'NAME'];
-  return [...commands, ...(delta.localFrom ? [found] : [])].map((words) => commandLine(words));
+  // A private local part leaves only through `part found`.
+  const allowed = delta.localFrom && privacy ? commands.filter(([verb]) => verb !== 'export') : commands;
+  return [...allowed, ...(delta.localFrom ? [found] : [])].map((words) => commandLine(words));
 }
 
 /** For a peer that its owner has stopped before the end of training. */
-export async function tellStopped(
-  { round, phase, trusted, peer }: PeerStatus,
-  view: PeerView,
-  store: string,
-): Promise<void> {
+export async function tellStopped(status: PeerStatus, view: PeerView, store: string): Promise<void> {
+  const { round, phase, trusted } = status;
   if (round === 0 || phase === 'ended' || trusted?.converged) return;
   view.tell(`stopped after round ${round}. To resume, or to use the model as it is:`);
   const resume = commandLine(['start', ...placeOf(store)]);
-  for (const command of [resume, ...modelCommands(await settingsOf(store), store, peer)])
+  for (const command of [resume, ...modelCommands(await settingsOf(store), store, status)])
     view.give(`  ${command}`);
 }
 
@@ -70,7 +69,7 @@ export function tellNextSteps(
   });
   peer.on(async ({ kind }) => {
     if (kind !== 'ended' && kind !== 'converged') return;
-    const commands = modelCommands(await settingsOf(store), store, peer.id);
+    const commands = modelCommands(await settingsOf(store), store, peer.status());
     if (serves)
       view.tell(
         'this peer serves the model to peers that were offline or join late, until you stop it (Ctrl-C)',
