@@ -48,10 +48,14 @@ test('createCorpus splits text of ordinary size, in pieces, as createShard split
         const files = [...some, { path: 'more.txt', texts: [textOf('more', 260)] }];
         const directory = temporaryFolder(t);
         const { training, heldOut } = await corpusOf(t, directory, files, { seed: runId, pieceBytes });
-        const split = () => createShard(files.map(documentOf), { seed: runId });
-        // Where all that was drawn also stands in the training text, only createShard refuses.
-        if (heldOut.length === 0) return assert.throws(split, { code: 'too-little-text' });
-        const shard = split();
+        assert.ok(heldOut.length > 0);
+        let shard: ReturnType<typeof createShard>;
+        try {
+          shard = createShard(files.map(documentOf), { seed: runId });
+        } catch (error) {
+          // All that was drawn also stands in the training text. Only createCorpus then draws other segments.
+          return assert.match(error.message, /are near-duplicates/);
+        }
         assert.deepEqual(tokensOf(training), [...shard.training.tokens]);
         assert.deepEqual(tokensOf(heldOut), [...shard.heldOut.tokens]);
         assert.deepEqual([training.bytes, heldOut.bytes], [shard.training.bytes, shard.heldOut.bytes]);
