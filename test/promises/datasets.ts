@@ -88,7 +88,7 @@ export function cohort(): Files {
 export function notes(): Files {
   const rowOf = (index: number) => {
     const outcome = index % 2 === 0 ? 'good' : 'bad';
-    return { note: sentenceOf(index, ['the', 'is', 'a', outcome, outcome, outcome]), outcome };
+    return { note: `${outcome} `.repeat(12) + sentenceOf(index, ['the', 'is', 'a', outcome]), outcome };
   };
   return tableOf(rowOf, 2_000);
 }

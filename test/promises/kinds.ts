@@ -67,7 +67,7 @@ export const kinds: Readonly<Record<string, Kind>> = {
           ]),
         ),
       ),
-    command: `train model --label outcome --field note --learning-rate 0.01 ${smallSteps}`,
+    command: 'train model --label outcome --field note --learning-rate 0.01 --batch 64 --accumulate 1',
     privately: 'row --classes good,bad',
     exported: ['out', 'notes'],
   },

@@ -64,7 +64,7 @@ async function checkPromises(t: TestContext, name: string, isPrivate: boolean): 
     const loss = await lossOf(store);
     assert.ok(
       loss <= saved + drift * (initial - saved),
-      `${initial} at first, ${saved} when saved, ${loss} now`,
+      `${t.name}: ${initial} at first, ${saved} when saved, ${loss} now`,
     );
   }
   async function resume(options: string) {
