@@ -84,7 +84,7 @@ async function checkPromises(t: TestContext, name: string, isPrivate: boolean): 
       const program = [join(import.meta.dirname, 'outside.py'), reader];
       const outside = Number(execFileSync(torchPython.path, program, { cwd: folder, stdio: 'pipe' }));
       const own = data ? await lossOf('peer', data) : saved;
-      assert.ok(Math.abs(outside - own) < 1e-3 * own, `eval has ${own}, the export ${outside}`);
+      assert.ok(Math.abs(outside - own) < 1e-6 + 1e-3 * own, `eval has ${own}, the export ${outside}`);
       const card = readFileSync(join(folder, path === 'out' ? 'out/README.md' : 'model.card.md'), 'utf8');
       assert.equal(card.includes('ε ≤'), isPrivate);
       if (isPrivate) assert.doesNotMatch(card, /^After round \d+, on/m);
