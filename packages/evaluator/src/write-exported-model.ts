@@ -1,5 +1,6 @@
 import { exportModel, type FrozenValues } from '@murmuration/autodiff';
 import { classNamesKey, classNamesOf, EngineError, FactError, type RunConfig } from '@murmuration/base';
+import { taskTraitsOf } from '@murmuration/base/internal';
 import { saveLargeOnnx } from '@murmuration/checkpoints';
 import { readerOf } from '@murmuration/datasets';
 import { diskError, saveFile } from '@murmuration/files';
@@ -38,7 +39,7 @@ export async function writeExportedModel(
     const classes = classNamesOf(run.data);
     const trained = exportModel(runModel.model, { parameters, frozen, merge });
     const { data } = run;
-    const takesColumns = data.kind === 'table' && data.columns.every(({ type }) => type !== 'text');
+    const takesColumns = data.kind === 'table' && taskTraitsOf(data).exportsRawColumns;
     const model = takesColumns ? withRawColumns(trained, data) : trained;
     const metadata = {
       ...model.metadata,

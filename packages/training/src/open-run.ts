@@ -1,5 +1,6 @@
 import { classesOf } from '@murmuration/autodiff';
 import { classNamesOf, dataSettingsOf, EngineError, problemOfClassMap } from '@murmuration/base';
+import { taskTraitsOf } from '@murmuration/base/internal';
 import { contextIn } from '@murmuration/checkpoints';
 import {
   openRunTokenizer,
@@ -39,7 +40,7 @@ export async function openRun(
   const problem = problemOfClassMap(classNamesOf(run.data), init.classMap);
   if (problem) throw new EngineError(problem, { code: 'bad-data-path' });
   const read = readRunModel(init.graph, run);
-  const runModel = unit !== undefined && run.data.kind === 'text' ? withCountableTargets(read) : read;
+  const runModel = unit !== undefined && taskTraitsOf(run.data).generates ? withCountableTargets(read) : read;
   const tokenizer = openRunTokenizer(run.data, init.tokenizer);
   const data = await readerOf(run.data).read(
     {

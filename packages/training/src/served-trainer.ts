@@ -1,5 +1,6 @@
 import { classesOf } from '@murmuration/autodiff';
 import { EngineError, runDigest } from '@murmuration/base';
+import { taskTraitsOf } from '@murmuration/base/internal';
 import type { RunData, SampleSource } from '@murmuration/datasets';
 import {
   adoptStatistics,
@@ -159,7 +160,8 @@ export class ServedTrainer {
       return trainer && createOrderedTraining({ ...context, trainer, source, moments: this.#state.moments });
     const parted = stepParts && !lots ? partedSource(source, learner.inputs, stepParts) : source;
     // With differential privacy the number of tokens that leaves must not depend on the data.
-    const ignored = run.data.kind === 'text' && !protection ? classesOf(runModel.model)?.ignore : undefined;
+    const ignored =
+      taskTraitsOf(run.data).generates && !protection ? classesOf(runModel.model)?.ignore : undefined;
     // An order that waited behind another was planned without its steps.
     const mayStep = protection && (() => counters.stepsSinceEncode < protection.budget.stepsLeft);
     // DP-SGD adds up clipped gradients: a weight would change their sensitivity.

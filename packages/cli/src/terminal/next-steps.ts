@@ -1,5 +1,6 @@
 /** What a peer's owner can type next: as a guest, and when training is done. */
-import { type RunConfig, textColumnOf, tokenizerFileOf } from '@murmuration/base';
+import { type RunConfig, tokenizerFileOf } from '@murmuration/base';
+import { taskTraitsOf } from '@murmuration/base/internal';
 import type { Peer, PeerStatus } from '@murmuration/peer';
 import { settingsOf } from '@murmuration/run';
 import { defaultStore } from '../default-store.ts';
@@ -28,10 +29,9 @@ function modelCommands(
   { peer, privacy }: PeerStatus,
 ): readonly string[] {
   const chats = tokenizerFileOf(data)?.chat !== undefined;
-  const uses =
-    data.kind === 'text'
-      ? [chats ? ['chat'] : ['generate', '--prompt', 'The'], ['export', 'our-model']]
-      : [['export', textColumnOf(data) ? 'our-model' : 'our-model.onnx']];
+  const task = taskTraitsOf(data);
+  const save = ['export', task.exports.includes('transformers') ? 'our-model' : 'our-model.onnx'];
+  const uses = task.generates ? [chats ? ['chat'] : ['generate', '--prompt', 'The'], save] : [save];
   const [use = [], ...others] = uses;
   const offer = founders.includes(peer) ? [['part', 'offer']] : [];
   const commands = (partOf ? [[...use, '--part', name], ...others, ...offer] : uses).map((words) => [

@@ -1,4 +1,5 @@
 import type { RunConfig } from '@murmuration/base';
+import { type TaskTraits, taskTraitsOf } from '@murmuration/base/internal';
 import { createForwardPass, type ForwardProgram, type OpenedRun } from '@murmuration/training';
 import { createMetricsTally, type MetricsTally } from './metrics-tally.ts';
 import { predictionHeadOf } from './prediction-head.ts';
@@ -9,12 +10,17 @@ export interface MeasuringPass {
   begin(): ForwardProgram & Pick<MetricsTally, 'metrics'>;
 }
 
+const headFinders: Readonly<Record<TaskTraits['metrics'], typeof predictionHeadOf>> = {
+  none: () => undefined,
+  predictions: predictionHeadOf,
+};
+
 /** `undefined` unless the model is a classifier or a regression. */
 export async function createMeasuringPass(
   init: Pick<OpenedRun, 'runModel' | 'frozen'> & { readonly run: RunConfig; readonly threads: number },
 ): Promise<MeasuringPass | undefined> {
   const { run, runModel } = init;
-  const head = run.data.kind === 'text' ? undefined : predictionHeadOf(runModel.model, runModel.inputs);
+  const head = headFinders[taskTraitsOf(run.data).metrics](runModel.model, runModel.inputs);
   if (!head) return undefined;
   const pass = await createForwardPass(init, ['loss', head.predictions]);
   return {

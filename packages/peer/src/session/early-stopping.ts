@@ -4,6 +4,7 @@
  * loss of an epoch is below that share, the data have nothing left to teach, and nobody waits for another epoch.
  */
 import { hasGivenWeights, type RunConfig } from '@murmuration/base';
+import { taskTraitsOf } from '@murmuration/base/internal';
 import type { EngineState } from '@murmuration/engine';
 import type { Store } from '@murmuration/store';
 import {
@@ -173,7 +174,7 @@ export function earlyStoppingOf(
     {
       data,
       epochSteps: count / stepSamples,
-      stepRows: samples && stepSamples,
+      stepRows: { text: undefined, rows: samples && stepSamples }[taskTraitsOf(run.data).patience],
       isFromScratch: !hasGivenWeights(run),
     },
     store,

@@ -1,5 +1,6 @@
 /** How much data one validation reads. The first evaluation prepares the model, so it is not timed. */
-import { type SampleSettings, textColumnOf } from '@murmuration/base';
+import type { SampleSettings } from '@murmuration/base';
+import { type TaskTraits, taskTraitsOf } from '@murmuration/base/internal';
 import { heldOutBatchesMax, heldOutRows } from '../defaults.ts';
 
 /** What an evaluation of at most `bytesMax` bytes read, and how long it took. */
@@ -25,14 +26,17 @@ async function rowBytesWithin(timeMs: number, evaluate: TimedEvaluation): Promis
   }
 }
 
+const sizings: Readonly<Record<TaskTraits['validation'], typeof textBytesWithin>> = {
+  'timed-batches': textBytesWithin,
+  'timed-rows': rowBytesWithin,
+  'fixed-rows': async (_timeMs, evaluate) => heldOutRows.max * (await evaluate(1)).bytes,
+};
+
 /** How many bytes a validation of a run's samples reads. Without `data` they are text. */
 export async function validationBytes(
   data: SampleSettings | undefined,
   timeMs: number,
   evaluate: TimedEvaluation,
 ): Promise<number> {
-  if (!data || data.kind === 'text') return textBytesWithin(timeMs, evaluate);
-  if (data.kind === 'arrays' || textColumnOf(data)) return rowBytesWithin(timeMs, evaluate);
-  // The MLP of a table is fast on any machine, however busy that is at this moment.
-  return heldOutRows.max * (await evaluate(1)).bytes;
+  return sizings[data ? taskTraitsOf(data).validation : 'timed-batches'](timeMs, evaluate);
 }

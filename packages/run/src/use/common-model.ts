@@ -1,6 +1,7 @@
 /** The common model of a folder, whose peer may be running: it is read, and nothing of the peer is disturbed. */
 import { join } from 'node:path';
-import { type Cid, nameVector, type RunConfig, textColumnOf, tokenizerFileOf } from '@murmuration/base';
+import { type Cid, nameVector, type RunConfig, tokenizerFileOf } from '@murmuration/base';
+import { taskTraitsOf } from '@murmuration/base/internal';
 import { type Checkpoint, checkpointIn, mergePart } from '@murmuration/checkpoints';
 import { openStoredModel } from '@murmuration/engine';
 import type { CommonState, StoredModel } from '@murmuration/evaluator';
@@ -88,7 +89,8 @@ export async function readCommonModel(
         `${directory} does not contain the run's model yet. Start the peer to download it.`,
         { code: 'no-store', path: directory },
       );
-    if (run.data.kind !== 'text' && !(takesClassifier && textColumnOf(run.data)))
+    const task = taskTraitsOf(run.data);
+    if (!task.generates && !(takesClassifier && task.exports.length > 0))
       throw new RunError(`This needs a text model, but the run trains on ${run.data.kind}.`, {
         code: 'not-text',
       });

@@ -2,7 +2,7 @@
 
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { textColumnOf } from '@murmuration/base';
+import { taskTraitsOf } from '@murmuration/base/internal';
 import { openStore } from '@murmuration/store';
 import { runOf } from '../../run-of.ts';
 import type { SaveModelOptions } from './save-model.ts';
@@ -18,8 +18,9 @@ export async function exportKindsOf(
   const store = openStore({ directory, readOnly: true });
   try {
     const { run } = await runOf(store);
-    if (textColumnOf(run.data)) return ['transformers'];
-    if (run.data.kind !== 'text') return [];
+    const task = taskTraitsOf(run.data);
+    const kinds = task.exports.filter((kind) => kind !== 'onnx');
+    if (!task.generates) return kinds;
     const graph = await store.getBlob(run.model.graph);
     if (!graph) return undefined;
     const { adaptersOf } = await import('@murmuration/autodiff');
@@ -30,12 +31,14 @@ export async function exportKindsOf(
     if (type === undefined) return [];
     const hasAdapters = adaptersOf(model).length > 0;
     const hasGguf = hasGgufForm(type);
-    return [
-      'transformers',
-      ...(hasGguf ? (['gguf', 'ollama'] as const) : []),
-      ...(hasAdapters ? (['peft'] as const) : []),
-      ...(hasAdapters && hasGguf ? (['gguf-adapter'] as const) : []),
-    ];
+    const fits = {
+      transformers: true,
+      gguf: hasGguf,
+      ollama: hasGguf,
+      peft: hasAdapters,
+      'gguf-adapter': hasAdapters && hasGguf,
+    };
+    return kinds.filter((kind) => fits[kind]);
   } finally {
     store.close();
   }

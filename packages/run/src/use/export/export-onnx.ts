@@ -2,6 +2,7 @@
 import { mkdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { textColumnOf, tokenizerFileOf } from '@murmuration/base';
+import { taskTraitsOf } from '@murmuration/base/internal';
 import type { ExportOptions } from '@murmuration/evaluator';
 import { writeWholeFile } from '@murmuration/files';
 import type { OfflineRun, StateChoice } from '@murmuration/peer';
@@ -71,7 +72,7 @@ async function exportCard(
 ): Promise<Pick<ExportedFiles, 'card' | 'keptCard'>> {
   const { run, store, round } = offline;
   const { runId } = store;
-  if (run.data.kind === 'text' || !runId) return {};
+  if (taskTraitsOf(run.data).metrics === 'none' || !runId) return {};
   const [entry] = round === 0 ? [] : store.entries(round, 1);
   const stateRoot = entry ? textOf(readLedgerEntry(entry.bytes, runId).stateRoot, 'base16') : null;
   const facts = await runFactsOf(store.directory, { run, runId }, { height: round, stateRoot });

@@ -3,6 +3,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { textColumnOf } from '@murmuration/base';
+import { taskKindOf, taskTraitsOf } from '@murmuration/base/internal';
 import type { Checkpoint, SaveGgufOptions } from '@murmuration/checkpoints';
 import type { StateChoice } from '@murmuration/peer';
 import { noteFile } from '../../audit/note-file.ts';
@@ -64,10 +65,10 @@ async function checkpointOf(
   kind: SaveModelOptions['kind'],
 ): Promise<Checkpoint> {
   const { byteTokenizerSource, hasPart, withSpecialTokens } = await import('@murmuration/checkpoints');
-  if (textColumnOf(run.data) && kind !== 'transformers')
+  if (!taskTraitsOf(run.data).exports.includes(kind))
     throw refused(
-      'Cannot export a text classifier in this format. Export a folder for transformers (without --adapter, ' +
-        '--onnx or --ollama), or an ONNX file such as model.onnx',
+      `Cannot export a ${taskKindOf(run.data).replaceAll('-', ' ')} in this format. Export a folder for ` +
+        'transformers (without --adapter, --onnx or --ollama), or an ONNX file such as model.onnx',
     );
   const beside = state.checkpoint({ adapters: 'beside' });
   if (!beside)
@@ -149,7 +150,7 @@ async function newestOf(
   common: CommonModel,
   { directory, best, release }: SaveModelOptions,
 ): Promise<{ readonly state: CertifiedModel; readonly measured?: CardMetrics }> {
-  if (!textColumnOf(common.run.data)) return { state: common.newest() };
+  if (taskTraitsOf(common.run.data).metrics === 'none') return { state: common.newest() };
   return withOffline({ directory, best, release }, async (offline) => {
     const state = common.newest();
     return state.height === offline.round ? { state, measured: await cardMetrics(offline) } : { state };

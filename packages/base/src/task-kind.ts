@@ -1,0 +1,86 @@
+/**
+ * What a run's model does, while `sample-kinds.ts` describes how its data are stored. The kind is derived from the
+ * settings and never stored, so it is no part of a run's id.
+ */
+import { type SampleSettings, textColumnOf } from './sample-kinds.ts';
+
+export type TaskKind =
+  | 'language-model'
+  | 'text-classifier'
+  | 'table-classifier'
+  | 'table-regression'
+  | 'array-model';
+
+/** What differs between kinds of task. */
+export interface TaskTraits {
+  /** Whether the model predicts the next token, and so can generate text. */
+  readonly generates: boolean;
+  /** What is measured beside the loss. `predictions`: classification or regression metrics, as the graph's loss implies. */
+  readonly metrics: 'none' | 'predictions';
+  /** How much a validation reads: the batches or rows that fit its time, or a fixed number of rows. */
+  readonly validation: 'timed-batches' | 'timed-rows' | 'fixed-rows';
+  /** The rule of early stopping: about one epoch for `text`, several for `rows`. */
+  readonly patience: 'text' | 'rows';
+  /** The formats of `saveModel`, where the architecture allows them. Every task also exports to a single ONNX file. */
+  readonly exports: readonly ('transformers' | 'onnx' | 'gguf' | 'ollama' | 'peft' | 'gguf-adapter')[];
+  /** Whether that file takes a table's raw columns, and contains their preprocessing. */
+  readonly exportsRawColumns: boolean;
+}
+
+const tableTraits: TaskTraits = {
+  generates: false,
+  metrics: 'predictions',
+  // The MLP of a table is fast on any machine, however busy that is at this moment.
+  validation: 'fixed-rows',
+  patience: 'rows',
+  exports: [],
+  exportsRawColumns: true,
+};
+
+const taskTraits: Readonly<Record<TaskKind, TaskTraits>> = {
+  'language-model': {
+    generates: true,
+    metrics: 'none',
+    validation: 'timed-batches',
+    patience: 'text',
+    exports: ['transformers', 'onnx', 'gguf', 'ollama', 'peft', 'gguf-adapter'],
+    exportsRawColumns: false,
+  },
+  'text-classifier': {
+    generates: false,
+    metrics: 'predictions',
+    validation: 'timed-rows',
+    patience: 'rows',
+    exports: ['transformers'],
+    exportsRawColumns: false,
+  },
+  'table-classifier': tableTraits,
+  'table-regression': tableTraits,
+  // Images too. The loss is in the graph, so the settings do not tell a classifier from a regression.
+  'array-model': {
+    generates: false,
+    metrics: 'predictions',
+    validation: 'timed-rows',
+    patience: 'rows',
+    exports: [],
+    exportsRawColumns: false,
+  },
+};
+
+/** The task of a run, from its `data`. A new kind of samples or of label does not compile until it is assigned one. */
+export function taskKindOf(data: SampleSettings): TaskKind {
+  switch (data.kind) {
+    case 'text':
+      return 'language-model';
+    case 'arrays':
+      return 'array-model';
+    case 'table':
+      if (textColumnOf(data)) return 'text-classifier';
+      if ('classes' in data.label) return 'table-classifier';
+      if ('scale' in data.label) return 'table-regression';
+      return data.label satisfies never;
+  }
+}
+
+/** The traits of a run's task, from its `data`. */
+export const taskTraitsOf = (data: SampleSettings): TaskTraits => taskTraits[taskKindOf(data)];
