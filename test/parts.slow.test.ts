@@ -11,6 +11,7 @@ import { Catalog, findPart } from '@murmuration/parts';
 import { savedKeeperOptions } from '@murmuration/peer';
 import { exitOf, isKind, lineOf, runMurmur, startMurmur } from '../packages/cli/test/murmur-process.ts';
 import { writeTinyChatModel } from './tiny-chat-model.ts';
+import { askWithoutClosing } from './unclosed-chat.ts';
 import { until } from './until.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'murmuration-parts-'));
@@ -156,6 +157,14 @@ test('a newcomer gets a part from the keeper when all its peers are dead, and th
     '--part',
     'fish',
   );
+});
+
+test('a program that chats downloads the parts that it needs, and exits without closing', async () => {
+  await murmur('program', 'part', 'list', links.keeper, '--no-mdns');
+  const place = { directory: at('program'), threads: 1 };
+  const named = await askWithoutClosing({ ...place, part: 'trunk' }, words.birds, { part: 'trees' });
+  assert.deepEqual([named.part, weightsIn('program', 'birds')], ['trees', undefined]);
+  assert.equal((await askWithoutClosing(place, words.birds)).part, 'birds');
 });
 
 test('serve lists the parts as models, and names the one that answered', async () => {

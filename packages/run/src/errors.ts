@@ -14,6 +14,8 @@ export class RunError extends FactError<
   | 'bad-option'
   /** Unused. */
   | 'bad-tokenizer'
+  /** The chat is closed. */
+  | 'closed'
   /** The model does not fit the export format, or no snapshot exists yet for a link with a trusted block. */
   | 'no-checkpoint'
   /** No round has been evaluated yet. */

@@ -134,6 +134,11 @@ export { limitInWords, resultInWords, valueInWords } from './audit/result-in-wor
 export { type SentSums, sumSent } from './audit/sum-sent.ts';
 export { type LedgerPlace, type Verification, type VerifyOptions, verify } from './audit/verify.ts';
 
+// Chat: a conversation with the model.
+
+export type { AskOptions, Chat, ChatEvent, ChatOptions } from './chat/chat.ts';
+export { openChat } from './chat/open-chat.ts';
+
 // Use: evaluate, generate and export.
 
 export { countClasses } from './prepare/count-classes.ts';

@@ -1,20 +1,14 @@
 /** Question and answer, until there is no question any more. */
-import { randomUUID } from 'node:crypto';
 import { FactError } from '@murmuration/base';
-import type { NewestModel, ReadyModel } from '@murmuration/run';
-import type { Prompt, Written } from '@murmuration/writer';
+import type { Chat, ChatEvent } from '@murmuration/run';
 import { createFlowingText } from '../terminal/flowing-text.ts';
 import type { LiveOutput } from '../terminal/live-view.ts';
 import { partInWords } from '../words/part-in-words.ts';
-import { createTalk } from './talk.ts';
 import type { Turns } from './turns.ts';
 
 export interface ChatInit {
-  readonly model: NewestModel;
+  readonly conversation: Chat;
   readonly turns: Turns;
-  /** What the model is told first. */
-  readonly system?: string | undefined;
-  readonly temperature: number;
   /** Where answers go. */
   readonly output: LiveOutput;
   /** Prints what is no answer: notices, and the model's reasoning. */
@@ -32,7 +26,7 @@ const help = [
 const partHelp =
   '/part NAME lets that part answer. /part alone returns to the first choice: by default, the part that fits.';
 
-export const modelInWords = (name: string, { part, round }: Pick<ReadyModel, 'part' | 'round'>): string =>
+export const modelInWords = ({ name, part, round }: Chat['model']): string =>
   part !== undefined
     ? `${name}, ${partInWords({ part, round })}`
     : round === undefined
@@ -40,71 +34,41 @@ export const modelInWords = (name: string, { part, round }: Pick<ReadyModel, 'pa
       : `${name}, round ${round}`;
 
 /** Throws what the model and its writer throw; where somebody types, an error of one turn is only told. */
-export async function chat({ model, turns, system, temperature, output, note }: ChatInit): Promise<void> {
+export async function chat({ conversation, turns, output, note }: ChatInit): Promise<void> {
   const answers = createFlowingText(output);
-  let now = await model.newest();
-  let talk = createTalk(now, system);
-  /** What the user has written in this conversation, by which a model with parts chooses one. */
-  let asked = '';
+  const { hasTemplate } = conversation.model;
+  const hasParts = conversation.parts().length > 0;
+  let unfinishedReasoning = '';
   /** The part that `/part` has named. */
   let named: string | undefined;
 
-  /** Returns what was written unless it was stopped. */
-  async function write(
-    prompt: Prompt,
-    signal: AbortSignal,
-    onText: (piece: string) => void,
-  ): Promise<Written | undefined> {
-    let unfinished = '';
-    function onReasoning(piece: string): void {
-      const lines = (unfinished + piece).split('\n');
-      unfinished = lines.pop() ?? '';
-      for (const line of lines) if (line.trim() !== '') note(`thinking: ${line}`);
-    }
-    try {
-      const how = {
-        ...talk.limits,
-        ...(now.tokenizer.separatesReasoning && { onReasoning }),
-        temperature,
-        seed: randomUUID(),
-        signal,
-        onText(piece: string): void {
-          onReasoning('\n');
-          onText(piece);
-        },
-      };
-      return (await now.writer.write([prompt], how))[0];
-    } catch (error) {
-      if (signal.aborted) return undefined;
-      throw error;
-    } finally {
-      onReasoning('\n');
+  function showReasoning(piece: string): void {
+    const lines = (unfinishedReasoning + piece).split('\n');
+    unfinishedReasoning = lines.pop() ?? '';
+    for (const line of lines) if (line.trim() !== '') note(`thinking: ${line}`);
+  }
+
+  function show(event: ChatEvent): void {
+    showReasoning(event.kind === 'reasoning' ? event.text : '\n');
+    if (event.kind === 'text') answers.write(event.text);
+    else if (event.kind === 'dropped') note(`the context is full: dropped the first ${event.turns} turns`);
+    else if (event.kind === 'model') {
+      const { part, round } = event;
+      note(part === undefined ? `round ${round}` : partInWords({ part, round }));
+    } else if (event.kind === 'cut-off') {
+      answers.end();
+      note(`cut off after ${event.tokens} tokens`);
     }
   }
 
   async function answer(text: string, signal: AbortSignal): Promise<void> {
-    const [before, isFirst] = [now, asked === ''];
-    asked = `${asked}\n${text}`.trim();
-    now = await model.newest({ part: named, text: asked });
-    const { part, round } = now;
-    const isOther = round !== before.round || part !== before.part;
-    if (part !== undefined && (isFirst || isOther)) note(partInWords({ part, round }));
-    else if (isOther) note(`round ${round}`);
-    const { prompt, forgotten } = talk.ask(text);
-    if (forgotten > 0) note(`the context is full: dropped the first ${forgotten} turns`);
-    let said = '';
     try {
-      const written = await write(prompt, signal, (piece) => {
-        said += piece;
-        answers.write(piece);
-      });
-      if (written?.ending === 'length' && talk.hasTurns) {
-        answers.end();
-        note(`cut off after ${written.tokens} tokens`);
-      }
+      await conversation.ask(text, { part: named, signal, onEvent: show });
+    } catch (error) {
+      if (!signal.aborted) throw error;
     } finally {
+      showReasoning('\n');
       answers.end();
-      talk.keep(said);
     }
   }
 
@@ -117,16 +81,15 @@ export async function chat({ model, turns, system, temperature, output, note }: 
     [
       '/new',
       () => {
-        talk = createTalk(now, system);
-        asked = '';
+        conversation.reset();
         note('new conversation');
       },
     ],
-    ['/round', () => note(modelInWords(model.name, now))],
-    ['/help', () => [...(model.parts ? [partHelp] : []), ...help].forEach(note)],
+    ['/round', () => note(modelInWords(conversation.model))],
+    ['/help', () => [...(hasParts ? [partHelp] : []), ...help].forEach(note)],
   ]);
 
-  if (!talk.hasTurns)
+  if (!hasTemplate)
     note('This model has no chat template, so it continues your text. Enter an empty line to generate more.');
   for (;;) {
     const text = await turns.next();
@@ -135,10 +98,10 @@ export async function chat({ model, turns, system, temperature, output, note }: 
     const command = commands.get(word);
     const partCommand = /^\/part(?:\s+(\S+))?$/.exec(word);
     if (command) command();
-    else if (partCommand && model.parts) namePart(model.parts(), partCommand[1]);
+    else if (partCommand && hasParts) namePart(conversation.parts(), partCommand[1]);
     else if (turns.areTyped && /^\/\w*$/.test(word))
       note(`Unknown command ${word}. Use /new, /round, /help or /exit.`);
-    else if (word !== '' || !talk.hasTurns)
+    else if (word !== '' || !hasTemplate)
       await turns
         .during((signal) => answer(text, signal))
         .catch((error: unknown) => {

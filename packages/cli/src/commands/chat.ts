@@ -1,7 +1,8 @@
+import { openChat } from '@murmuration/run';
 import { type Command, InvalidArgumentError } from 'commander';
 import { printable } from '../terminal/text-width.ts';
 import { wrapLine } from '../terminal/wrap-line.ts';
-import { type NewestModelOptions, openModel, withNewestModel } from './newest-model.ts';
+import { type NewestModelOptions, openWith, withNewestModel } from './newest-model.ts';
 import { decimalNumber } from './options.ts';
 
 interface ChatOptions extends NewestModelOptions {
@@ -21,23 +22,21 @@ async function talk({ system, temperature, once, ...options }: ChatOptions): Pro
   const { chat, modelInWords } = await import('../chat/chat.ts');
   const { createGivenTurns, createPipedTurns } = await import('../chat/turns.ts');
   const { createTypedTurns } = await import('../chat/typed-turns.ts');
-  const model = await openModel(options);
+  const conversation = await openWith(options, (choice) => openChat({ ...choice, system, temperature }));
   const isTyped = once === undefined && process.stdin.isTTY && process.stdout.isTTY;
-  const parts = model.parts && `${model.name}. /part NAME chooses who answers: ${model.parts().join(', ')}`;
-  if (isTyped)
-    note(
-      `${parts ?? modelInWords(model.name, await model.newest())}. Ctrl-C stops an answer; /help lists the commands.`,
-    );
+  const [{ model }, parts] = [conversation, conversation.parts().join(', ')];
+  const title = parts ? `${model.name}. /part NAME chooses who answers: ${parts}` : modelInWords(model);
+  if (isTyped) note(`${title}. Ctrl-C stops an answer; /help lists the commands.`);
   const turns = isTyped
     ? createTypedTurns()
     : once === undefined
       ? createPipedTurns()
       : createGivenTurns([once]);
   try {
-    await chat({ model, turns, system, temperature, output: process.stdout, note });
+    await chat({ conversation, turns, output: process.stdout, note });
   } finally {
     turns.close();
-    await model.close();
+    await conversation.close();
   }
 }
 

@@ -1,5 +1,4 @@
-import { availableParallelism } from 'node:os';
-import type { NewestModel } from '@murmuration/run';
+import type { ChatOptions, NewestModel } from '@murmuration/run';
 import { type Command, Option } from 'commander';
 import { createDownloadBars } from '../terminal/download-bars.ts';
 import { whileSaying } from '../terminal/timed-line.ts';
@@ -42,16 +41,17 @@ export interface NewestModelOptions extends ModelOptions {
 }
 
 /** Large models take a while, in which a terminal shows what is going on. */
+export async function openWith<Opened>(
+  options: NewestModelOptions,
+  open: (choice: ChatOptions) => Promise<Opened>,
+): Promise<Opened> {
+  const { store: directory, ...choice } = await resolveModelOptions(options, { kind: 'generation' });
+  return whileSaying('loading the model', () =>
+    open({ ...choice, directory, staysOnline: true, onDownload: createDownloadBars().show }),
+  );
+}
+
 export async function openModel(options: NewestModelOptions): Promise<NewestModel> {
-  const resolved = await resolveModelOptions(options, { kind: 'generation' });
-  const { store: directory, model, best, exact, part } = resolved;
-  const { threads = Math.max(1, Math.floor(availableParallelism() / 2)) } = resolved;
-  return whileSaying('loading the model', async () => {
-    const { openNewestModel, partOperations } = await import('@murmuration/run');
-    if (model !== undefined) return openNewestModel({ file: model }, { exact, threads });
-    const { hasParts, openRoutedModel } = await partOperations();
-    if (part === undefined && (best || !(await hasParts(directory))))
-      return openNewestModel({ directory }, { best, exact, threads });
-    return openRoutedModel({ directory, part, exact, threads, onDownload: createDownloadBars().show });
-  });
+  const { openChosenModel } = await import('@murmuration/run/internal');
+  return openWith(options, openChosenModel);
 }

@@ -1,21 +1,21 @@
 /** The worker's side of `worker.ts`. It holds one copy of the model, which is the base model or the newest one in turn. */
 import { randomUUID } from 'node:crypto';
-import { availableParallelism } from 'node:os';
 import { FactError } from '@murmuration/base';
 import type { ChatPiece, ChatRequest } from '@murmuration/page';
 import { type NewestModel, openNewestModel, type ReadyModel } from '@murmuration/run';
+import {
+  chatOperations,
+  generationThreads,
+  temperatureDefault as temperature,
+} from '@murmuration/run/internal';
 import { Refusal, type RefusalFacts } from '@murmuration/web';
 import { type Prompt, promptOfText, type WriteOptions } from '@murmuration/writer';
-import { createTalk } from '../chat/talk.ts';
 import { CliError } from '../errors.ts';
 import { stopOnSignals } from '../terminal/signals.ts';
 import { type ExportRequest, saveAsked } from './save-asked.ts';
 import type { FromWorker, Task, ToWorker } from './worker.ts';
 
-const temperature = 0.8;
 const writtenTokensMax = 200;
-/** As in `murmur chat`: the other cores train. */
-const threads = Math.max(1, Math.floor(availableParallelism() / 2));
 
 /** Codes of errors that the request causes. */
 const requestFaults: readonly string[] = ['too-long', 'bad-conversation', 'bad-option'];
@@ -25,7 +25,8 @@ interface Generation extends WriteOptions {
 }
 
 /** As `murmur chat`, but greedy, or with the same seed: the answers of two rounds differ only by training. */
-function generationOf(model: ReadyModel, { messages }: ChatRequest): Generation {
+async function generationOf(model: ReadyModel, { messages }: ChatRequest): Promise<Generation> {
+  const { createTalk } = await chatOperations();
   const system = messages[0]?.role === 'system' ? messages[0].content : undefined;
   const talk = createTalk(model, system, messages.slice(system === undefined ? 0 : 1, -1));
   const text = messages.at(-1)?.content ?? '';
@@ -44,7 +45,7 @@ async function generate(
   const { writer, tokenizer, round = 0 } = ready;
   const { prompt, ...options }: Generation =
     task.kind === 'chat'
-      ? generationOf(ready, task)
+      ? await generationOf(ready, task)
       : {
           prompt: promptOfText(tokenizer, task.prompt),
           tokensMax: writtenTokensMax,
@@ -94,7 +95,7 @@ export async function runTasks(store: string): Promise<void> {
   async function run(id: number, task: Task, signal: AbortSignal): Promise<object> {
     signal.throwIfAborted();
     if (task.kind === 'export') return save(store, task);
-    model ??= await openNewestModel({ directory: store }, { threads });
+    model ??= await openNewestModel({ directory: store }, { threads: generationThreads() });
     return generate(model, task, { signal, onPiece: (piece) => send({ id, piece }) });
   }
 

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { FactError } from '@murmuration/base';
 import type { NewestModel } from '@murmuration/run';
+import { chatOperations } from '@murmuration/run/internal';
 import { byteTokenizer, type Tokenizer } from '@murmuration/tokenizer';
 import type { WriteOptions, Writer } from '@murmuration/writer';
 import { chat } from '../../src/chat/chat.ts';
@@ -39,6 +40,7 @@ async function have(
 ): Promise<Told> {
   const told: Told = { prompts: [], options: [], notes: [], text: '' };
   let round = 6;
+  let stopping = new AbortController();
   const writer: Writer = {
     context,
     async write([prompt], options) {
@@ -49,6 +51,7 @@ async function have(
       round = 7;
       for (const letter of reasoning) options.onReasoning?.(letter, 0);
       options.onText?.(answer, 0);
+      if (said.includes('stop')) stopping.abort();
       options.signal?.throwIfAborted();
       return [{ text: answer, tokens: answer.length, ending: 'end' }];
     },
@@ -64,7 +67,10 @@ async function have(
   const turns: Turns = {
     areTyped,
     next: async () => left.shift(),
-    during: (work) => work(said.includes('stop') ? AbortSignal.abort() : new AbortController().signal),
+    during(work) {
+      stopping = new AbortController();
+      return work(stopping.signal);
+    },
     close: () => undefined,
   };
   const output = {
@@ -72,7 +78,9 @@ async function have(
       told.text += text;
     },
   };
-  await chat({ model, turns, system, temperature: 0.5, output, note: (line) => told.notes.push(line) });
+  const { createChat } = await chatOperations();
+  const conversation = await createChat(model, { system, temperature: 0.5 });
+  await chat({ conversation, turns, output, note: (line) => told.notes.push(line) });
   return told;
 }
 

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { type ModelPlace, openNewestModel } from '@murmuration/run';
+import { type ChatOptions, openChat } from '@murmuration/run';
 import { writeTinyChatModel } from '../../../../test/tiny-chat-model.ts';
 import { chat } from '../../src/chat/chat.ts';
 import { createGivenTurns } from '../../src/chat/turns.ts';
@@ -24,15 +24,15 @@ before(async () => {
 after(() => rmSync(scratch, { recursive: true, force: true }));
 
 /** What `murmur chat --temperature 0` prints. */
-async function terminalAnswers(place: ModelPlace, questions: readonly string[]): Promise<string> {
-  const model = await openNewestModel(place);
+async function terminalAnswers(place: ChatOptions, questions: readonly string[]): Promise<string> {
+  const conversation = await openChat({ ...place, temperature: 0 });
   let printed = '';
   const write = (text: string): void => {
     printed += text;
   };
   const turns = createGivenTurns([...questions]);
-  await chat({ model, turns, temperature: 0, output: { write }, note: () => undefined });
-  await model.close();
+  await chat({ conversation, turns, output: { write }, note: () => undefined });
+  await conversation.close();
   return printed;
 }
 
@@ -65,7 +65,7 @@ for (const method of ['lora --frozen-bits 32', 'all'])
         printed[model] += `${text}\n`;
       }
     assert.notEqual(printed.newest, printed.base);
-    assert.equal(printed.base, await terminalAnswers({ file: original }, questions));
+    assert.equal(printed.base, await terminalAnswers({ model: original }, questions));
     assert.equal(printed.newest, await terminalAnswers({ directory: store }, questions));
     assert.deepEqual(untrained, { text: printed.base.split('\n')[0], round: 0 });
 

@@ -124,6 +124,8 @@ export class PartsAccess {
   readonly #place: PartsPlace;
   /** Absent where the directory must not connect. */
   #node: ModelNode | undefined;
+  /** Set where the directory may connect. */
+  #reconnect: (() => Promise<void>) | undefined;
   #failure: unknown;
   readonly #intact = new Set<string>();
 
@@ -147,11 +149,13 @@ export class PartsAccess {
     try {
       if (isAsked) checkPolicy(directory, catalog.trunk.runId);
       if (isAsked || mayEnterUnasked({ directory, allow: saved.allow }))
-        await access.#connect(
-          mdns ?? savedKeeperOptions(catalog).mdns ?? isAsked,
-          isAsked ? patienceMs.asked : patienceMs.unasked,
-          limits,
-        );
+        access.#reconnect = () =>
+          access.#connect(
+            mdns ?? savedKeeperOptions(catalog).mdns ?? isAsked,
+            isAsked ? patienceMs.asked : patienceMs.unasked,
+            limits,
+          );
+      await access.#reconnect?.();
       return access;
     } catch (error) {
       await access.close();
@@ -242,6 +246,10 @@ export class PartsAccess {
   }
 
   async #download(part: EditionPart): Promise<void> {
+    if (!this.#node && this.#reconnect)
+      return this.#reconnect()
+        .then(() => this.#download(part))
+        .finally(() => this.disconnect());
     if (!this.#node)
       throw new PartsError(
         `Cannot download the part ${part.name}: with an allowlist or a policy, only \`murmur part\` connects to the ` +
@@ -254,7 +262,7 @@ export class PartsAccess {
   }
 
   /** Downloads the trunk's graph, weights and tokenizer unless they are here. Throws `PeerError` `unreachable`, `forbidden`. */
-  async haveTrunk(): Promise<void> {
+  async haveTrunk(signal?: AbortSignal): Promise<void> {
     const { directory, onDownload } = this.#place;
     const { trunk } = this.catalog;
     const files = [trunk.runId, ...trunkFilesOf(trunk)];
@@ -282,7 +290,7 @@ export class PartsAccess {
       const { run, graph } = await fetchRun(
         trunk.runId,
         { store, network, onWait: () => timer.refresh(), onProgress },
-        stalled.signal,
+        signal ? AbortSignal.any([stalled.signal, signal]) : stalled.signal,
       );
       checkRunIn(directory, run, graph);
     } catch (error) {
@@ -293,8 +301,15 @@ export class PartsAccess {
     }
   }
 
+  /** Stops the node, which keeps the process alive. A later download of a part connects for its duration. */
+  async disconnect(): Promise<void> {
+    const node = this.#node;
+    this.#node = undefined;
+    await node?.stop();
+  }
+
   async close(): Promise<void> {
-    await this.#node?.stop();
+    await this.disconnect();
     this.catalog.close();
   }
 }

@@ -113,11 +113,28 @@ class RoutedModel implements NewestModel {
     return best.name;
   }
 
+  /** Downloads the parts that routing compares, and leaves the network. */
+  async goOffline(signal: AbortSignal | undefined): Promise<void> {
+    const { access } = this.#components;
+    for (const part of this.#fixed === undefined ? this.#offered() : []) {
+      signal?.throwIfAborted();
+      await access.havePart(part).catch((error: unknown) => {
+        if (!(error instanceof PartsError)) throw error;
+      });
+    }
+    await access.disconnect();
+  }
+
   async close(): Promise<void> {
     const { access, common } = this.#components;
     await Promise.all([this.#writer.close(), access.close()]);
     common.close();
   }
+}
+
+interface Opening {
+  readonly staysOnline?: boolean | undefined;
+  readonly signal?: AbortSignal | undefined;
 }
 
 export type RouteOptions = PartsPlace &
@@ -128,22 +145,30 @@ export type RouteOptions = PartsPlace &
  * Opens a model in which all offered parts can answer, and downloads them when they are needed. `part` answers unless a
  * request names another; without it, the one that fits the text. Throws as `PartsAccess.open` and `openNewestModel`.
  */
-export async function openRoutedModel(options: RouteOptions): Promise<NewestModel> {
+export const openRoutedModel = (options: RouteOptions): Promise<NewestModel> =>
+  routeModel(options, { staysOnline: true });
+
+export async function routeModel(
+  options: RouteOptions,
+  { staysOnline, signal }: Opening,
+): Promise<NewestModel> {
   const { directory, part, threads = 1, exact = false } = options;
   const access = await PartsAccess.open(options, { isAsked: false });
   let common: CommonModel | undefined;
-  let routed: NewestModel | undefined;
+  let routed: RoutedModel | undefined;
   try {
-    await access.haveTrunk();
+    await access.haveTrunk(signal);
+    signal?.throwIfAborted();
     common = await readCommonModel(directory);
     const trunk = checkpointOf(common.base());
     const model = await createRememberingModel(trunk, { threads, ...storageFor(trunk, !exact) });
     routed = new RoutedModel(part, { access, common, model });
     await routed.newest();
+    if (!staysOnline) await routed.goOffline(signal);
     return routed;
   } catch (error) {
     if (!routed) common?.close();
     await (routed ?? access).close();
-    throw error;
+    throw signal?.reason ?? error;
   }
 }

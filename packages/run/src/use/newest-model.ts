@@ -50,6 +50,11 @@ interface Computing {
   readonly exact: boolean;
 }
 
+export interface Following {
+  /** The folder is looked into this often at most. */
+  readonly lookEveryMs: number;
+}
+
 /** The model as it is now. */
 export interface ReadyModel {
   readonly writer: Writer;
@@ -78,9 +83,6 @@ export interface NewestModel {
 
 /** Matrices that are read for each token and never change are worth 8 bits from so many values on. */
 const bytesFrom = 20_000_000;
-
-/** The folder is looked into this often at most, ms. */
-const lookEveryMs = 500;
 
 /** A graph with more bytes of weights is near protobuf's limit of 2 GiB, and loading it takes four times as much. */
 const inGraphBytesMax = 1.5e9;
@@ -127,7 +129,7 @@ async function openFile(file: string, { threads, exact }: Computing): Promise<Ne
 /** Follows the folder of a peer. */
 class FollowedModel implements NewestModel {
   readonly #common: CommonModel;
-  readonly #how: Computing;
+  readonly #how: Computing & Following;
   #ready: (ReadyModel & { readonly round: number }) | undefined;
   /** Where only adapters change, the model that takes newer ones. */
   #adaptable: RememberingModel | undefined;
@@ -138,7 +140,7 @@ class FollowedModel implements NewestModel {
   #hasBase = false;
   /** Of the newest model at the last look. */
 
-  constructor(common: CommonModel, how: Computing) {
+  constructor(common: CommonModel, how: Computing & Following) {
     this.#common = common;
     this.#how = how;
   }
@@ -169,7 +171,7 @@ class FollowedModel implements NewestModel {
 
   async #look(): Promise<ReadyModel> {
     const now = performance.now();
-    if (this.#ready && now - this.#lookedMs < lookEveryMs) return this.#ready;
+    if (this.#ready && now - this.#lookedMs < this.#how.lookEveryMs) return this.#ready;
     const state = this.#common.newest();
     this.#lookedMs = now;
     return this.#ready?.round === state.height ? this.#ready : this.#load(state, false);
@@ -224,11 +226,16 @@ class FollowedModel implements NewestModel {
 export async function followModel(
   place: ModelPlace,
   { threads = 1, best, exact = false }: NewestModelOptions = {},
+  { lookEveryMs }: Following = { lookEveryMs: 500 },
 ): Promise<NewestModel> {
   // Whoever has none hears that before anything else.
   await loadRuntime();
   if ('file' in place) return openFile(place.file, { threads, exact });
-  const model = new FollowedModel(await readCommonModel(place.directory, { best }), { threads, exact });
+  const model = new FollowedModel(await readCommonModel(place.directory, { best }), {
+    threads,
+    exact,
+    lookEveryMs,
+  });
   try {
     await model.newest();
     return model;

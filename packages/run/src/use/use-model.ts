@@ -37,6 +37,8 @@ export interface EvaluatedData extends Evaluation {
   readonly data: string;
 }
 
+export const temperatureDefault = 0.8;
+
 export type GenerateOptions = ModelPlace & {
   readonly prompt?: string;
   /** How many to write; 200 by default. */
@@ -102,7 +104,7 @@ export async function generateWith(
   model: NewestModel,
   options: Pick<GenerateOptions, 'prompt' | 'bytes' | 'temperature' | 'seed'>,
 ): Promise<{ readonly text: string; readonly part?: string | undefined }> {
-  const { prompt = '', bytes = 200, temperature = 0.8, seed = 'murmuration' } = options;
+  const { prompt = '', bytes = 200, temperature = temperatureDefault, seed = 'murmuration' } = options;
   const { promptOfText } = await import('@murmuration/writer');
   const { writer, tokenizer, part } = await model.newest({ text: prompt });
   const { tokens } = promptOfText(tokenizer, prompt);

@@ -1,8 +1,8 @@
 /** What was said so far, as the model reads it. */
 
-import type { ReadyModel } from '@murmuration/run';
 import type { Turn } from '@murmuration/tokenizer';
 import { type Prompt, promptOfText, promptOfTurns, type WriteOptions } from '@murmuration/writer';
+import type { ReadyModel } from '../use/newest-model.ts';
 
 export interface Talk {
   /** Whether the model answers; else it goes on with the text. */
