@@ -1,0 +1,67 @@
+import type { Cid, RunConfig } from '@murmuration/base';
+import { isAtLeast } from '@murmuration/privacy';
+import { checkInvitation, parseInvitation } from '@murmuration/protocol';
+import { type Store, verifySignature } from '@murmuration/store';
+import { PeerError } from '../errors.ts';
+import type { PeerListener } from '../events/listeners.ts';
+import type { PeerConfig } from '../peer-config.ts';
+import { checkAskedPrivacy } from '../privacy/asked-privacy.ts';
+import { invitationSetting } from '../session/sessions.ts';
+
+export interface EntryInit {
+  readonly runId: Cid;
+  readonly config: PeerConfig;
+  readonly store: Pick<Store, 'identity' | 'getSetting'>;
+  /** What it promised to the people in its data the last time. */
+  readonly privacyBefore: PeerConfig['privacy'];
+  /** Called before anything is learned by a new promise: a peer that is killed then has not forgotten it. */
+  promise(): void;
+}
+
+function tellPrivacy(init: EntryInit, onEvent: PeerListener): void {
+  const { privacy: guarantee } = init.config;
+  const { privacyBefore: before } = init;
+  const isSame =
+    guarantee && before ? isAtLeast(guarantee, before) && isAtLeast(before, guarantee) : guarantee === before;
+  if (isSame) return;
+  if (guarantee) init.promise();
+  onEvent({ kind: 'privacy', guarantee, before });
+}
+
+function checkPatience({ founders }: RunConfig, { config, store }: EntryInit): void {
+  if (config.patience !== null && !founders.includes(store.identity.peer))
+    throw new PeerError(
+      "patience: early stopping needs a founder's peer, because only founders can change the end of a run.",
+      { code: 'bad-settings' },
+    );
+  if (config.patience !== null && config.privacy)
+    throw new PeerError(
+      'patience: early stopping depends on your validation loss, which would leak data that --privacy ' +
+        'protects. Add --no-patience, and end the run with `murmur extend`.',
+      { code: 'bad-settings' },
+    );
+}
+
+function checkOwnInvitation(run: RunConfig, { runId, store }: EntryInit): void {
+  const { peer } = store.identity;
+  const bytes = store.getSetting(invitationSetting);
+  if (!bytes) return;
+  const invitation = parseInvitation(bytes);
+  const problem =
+    invitation.guest === peer
+      ? checkInvitation(invitation, run, runId, verifySignature)
+      : `invitation for ${invitation.guest}`;
+  if (problem)
+    throw new PeerError(
+      `Peer ${peer} cannot use an ${problem}. Ask a founder of this run for a valid invitation.`,
+      { code: 'bad-invitation' },
+    );
+}
+
+/** Throws `PeerError` unless the peer's settings and invitation fit the run. Saves and reports a changed privacy guarantee. */
+export function checkEntry(run: RunConfig, init: EntryInit, onEvent: PeerListener): void {
+  checkPatience(run, init);
+  checkAskedPrivacy(run, init.config);
+  tellPrivacy(init, onEvent);
+  checkOwnInvitation(run, init);
+}

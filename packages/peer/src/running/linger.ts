@@ -1,0 +1,37 @@
+import type { Network } from '@murmuration/network';
+import { lingerMs, newcomerLingerMs, servingBytesMin, servingLingerMs } from '../defaults.ts';
+import type { Session } from '../session/session.ts';
+import type { Sessions } from '../session/sessions.ts';
+import { sleep } from '../sleep.ts';
+
+interface LingeringPeer {
+  readonly sessions: Pick<Sessions, 'current' | 'isReloading'>;
+  readonly signal: AbortSignal;
+  network(): Pick<Network, 'uplink' | 'connected'> | undefined;
+  view(): Session['view'] | undefined;
+  /** Not called if the run resumes. */
+  finish(): void;
+}
+
+/** Stays for those who are behind or still downloading, and in a converged run for a newcomer that is still on its way to its first round. */
+export async function linger(round: number, peer: LingeringPeer, waitedMs: number = lingerMs): Promise<void> {
+  const { sessions, signal } = peer;
+  const servedBytes = (): number => peer.network()?.uplink().servedBytes ?? 0;
+  const servedBefore = servedBytes();
+  await sleep(lingerMs, signal).catch(() => undefined);
+  const isServing = !signal.aborted && servedBytes() - servedBefore >= servingBytesMin;
+  if (isServing && waitedMs < servingLingerMs) return linger(round, peer, waitedMs + lingerMs);
+  const mayResume = sessions.isReloading && peer.view()?.phase !== 'ended';
+  if (mayResume && !signal.aborted) return linger(round, peer, waitedMs);
+  const session = signal.aborted ? undefined : sessions.current;
+  if (!session || session.view.phase === 'ended') return peer.finish();
+  const { head, members, guests = [] } = session.view;
+  if (!session.hasConverged || head.height !== round) return;
+  const known = [...members, ...guests.map((guest) => guest.peer)];
+  const hasNewcomer = peer
+    .network()
+    ?.connected()
+    .some((other) => !known.includes(other));
+  if (hasNewcomer && waitedMs < newcomerLingerMs) return linger(round, peer, waitedMs + lingerMs);
+  peer.finish();
+}

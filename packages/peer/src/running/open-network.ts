@@ -1,0 +1,50 @@
+import type { Cid } from '@murmuration/base';
+import { createNetwork, type Network, type NetworkComponents } from '@murmuration/network';
+import { provisionalEntries } from '@murmuration/protocol';
+import type { Store } from '@murmuration/store';
+import { openAtUsualPort } from '../connecting/listen-addresses.ts';
+import { knownAddresses } from '../connecting/saved-addresses.ts';
+import type { PeerConfig } from '../peer-config.ts';
+
+interface OpenNetworkInit {
+  readonly runId: Cid;
+  readonly config: PeerConfig;
+  readonly secret: Uint8Array | undefined;
+  readonly store: Store;
+}
+
+/** Opens the peer's network node, which serves blobs and the ledger from its store. */
+export function openNetwork(
+  { runId, config, secret, store }: OpenNetworkInit,
+  handlers: Omit<NetworkComponents, 'blobs' | 'ledger'>,
+): Promise<Network> {
+  const { listen, announce, tls, bootstrap, mdns, mapPort, dht } = config;
+  const open = (addresses: readonly string[]): Promise<Network> =>
+    createNetwork(
+      {
+        runId,
+        seed: store.identity.seed,
+        secret,
+        listen: addresses,
+        announce,
+        tls,
+        bootstrap,
+        mdns,
+        mapPort: mapPort ?? mdns,
+        ...(dht === 'auto' ? {} : { dht }),
+        knownAddresses: knownAddresses(store),
+      },
+      {
+        blobs: store,
+        ledger: {
+          entries: (from, countMax, bytesMax, opening) =>
+            opening
+              ? provisionalEntries(store.records(), opening, from, countMax)
+              : store.entries(from, countMax, bytesMax),
+          state: (height) => store.state(height),
+        },
+        ...handlers,
+      },
+    );
+  return openAtUsualPort(listen, store, open);
+}
