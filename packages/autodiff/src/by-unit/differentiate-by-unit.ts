@@ -60,7 +60,8 @@ export function differentiateByUnit(model: Model, request: ByUnitRequest): Model
 
   const whole = { keepdims: int(0) } as const;
   const total = op('ReduceSum', [op('Where', [counts, op('Mul', [weights, losses]), zero])], whole);
-  const count = op('Max', [op('ReduceSum', [weights], whole), graph.float32(1)]);
+  const weight = op('ReduceSum', [weights], whole);
+  const count = op('Where', [op('Greater', [weight, zero]), weight, graph.float32(1)]);
   graph.output(graph.node('Div', [total, count], {}, loss), 'float32', []);
 
   return outputGradients(finish(graph.model()), request, [

@@ -60,3 +60,13 @@ test('a class weight decides for the rare class, also when each gradient is clip
       );
     }
 });
+
+test('the loss of a private step is a mean, also where its class factors add up to less than 1', async (t) => {
+  const setting = settingOf(withClassWeights(biasModel(), [100, 1]), { data: { kind: 'arrays' }, batch: 8 });
+  const privacy = { guarantee: { epsilon: 8, delta: 1e-4, unit: 'row' }, ledger: temporaryFolder(t) };
+  const randomness = { ...secretRandomness, drawLot: () => [...Array(10).keys()] };
+  const engine = await startEngineHere(t, setting, { data: [samples(t, 1)], privacy }, undefined, randomness);
+  await engine.open(genesis);
+  const { loss } = await engine.train({ steps: 1, round: 0 });
+  assert.ok(Math.abs(loss - Math.LN2) < 1e-5, `${loss}`);
+});

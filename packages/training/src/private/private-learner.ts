@@ -54,7 +54,7 @@ export function createPrivateLearner(init: PrivateLearnerInit): Learner {
     const loss = await program.run(counter);
     const count = lots.weights.reduce((sum, weight) => sum + weight, 0);
     if (Number.isFinite(loss)) [lossSum, units] = [lossSum + count * loss, units + count];
-    return lots.isStepWhole ? lossSum / Math.max(1, units) : 0;
+    return lots.isStepWhole && units > 0 ? lossSum / units : 0;
   }
   const learner = createHostLearner({ inputs: program.inputs, run }, optimizer, () => {
     if (lots.isStepWhole) protect(optimizer.sum as Float32Array);
