@@ -3,6 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { parseGuarantee } from '@murmuration/privacy';
+import { secretRandomness } from '@murmuration/training';
 import { block, createSetting, genesis, peer, settingOf } from '../../../test/run-setting.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { classifier, writeSamples } from '../../../test/tiny-classifier.ts';
@@ -143,18 +144,41 @@ test('orders that wait for each other stay within the budget, so that the last d
 });
 
 test('the loss of a private step is that of its units, however many there are', async (test) => {
-  const { init, arrays } = privateArrays(test);
-  const lossOf = async (privacy: EngineInit['privacy']): Promise<number> => {
-    const still = {
-      ...arrays,
-      run: { ...arrays.run, rounds: 100, inner: { ...arrays.run.inner, learningRate: 1e-9 } },
-    };
-    const engine = await startEngineHere(test, still, { data: init.data, privacy });
-    await engine.open(genesis);
-    return (await engine.train({ steps: 1_500, round: 0 })).loss;
+  const { init, arrays } = privateArrays(test, 900);
+  const still = {
+    ...arrays,
+    run: { ...arrays.run, rounds: 100, inner: { ...arrays.run.inner, learningRate: 1e-9 } },
   };
-  const ratio = (await lossOf(init.privacy)) / (await lossOf(undefined));
-  assert.ok(Math.abs(ratio - 1) < 0.1, `${ratio}`);
+  const lots: number[][] = [];
+  const randomness = { ...secretRandomness, drawLot: () => lots.shift() ?? [] };
+  const engine = await startEngineHere(test, still, init, undefined, randomness);
+  const all = [...Array((await engine.open(genesis)).privacy?.units).keys()];
+  const lossOf = async (...given: number[][]): Promise<number> => {
+    lots.push(...given);
+    return (await engine.train({ steps: given.length, round: 0 })).loss;
+  };
+  const assertClose = (found: number, expected: number): void =>
+    assert.ok(Math.abs(found / expected - 1) < 1e-4, `${found} instead of ${expected}`);
+
+  for (const size of [1, 2, 3, 11]) {
+    const lot = all.slice(0, size);
+    assertClose(await lossOf([], lot, []), await lossOf(...lot.map((unit) => [unit])));
+  }
+  const { loss: heldOut } = await engine.evaluate();
+  const { loss } = await engine.evaluate({ data: init.data, part: 'all' });
+  assertClose(await lossOf(all), (900 * loss - (900 - all.length) * heldOut) / all.length);
+});
+
+test('an empty lot takes a step of noise', async (test) => {
+  const { init, arrays } = privateArrays(test, 900);
+  const addNoise = test.mock.fn(secretRandomness.addNoise);
+  const randomness = { ...secretRandomness, addNoise, drawLot: () => [] };
+  const engine = await startEngineHere(test, arrays, init, undefined, randomness);
+  await engine.open(genesis);
+  await engine.train({ steps: 1, round: 0 });
+  const { steps, norm, spent = 0 } = await engine.encode({ base: genesis, baseHeight: 0 });
+  assert.deepEqual([steps, addNoise.mock.callCount()], [1, 1]);
+  assert.ok(norm > 0 && spent > 0);
 });
 
 test('a declared number of units sets the rate, and one that is far off is reported', async (test) => {
