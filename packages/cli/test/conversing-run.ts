@@ -15,15 +15,20 @@ export interface ConversingRun {
   readonly data: string;
 }
 
-export async function foundConversingRun(directory: string): Promise<ConversingRun> {
-  const [store, tokenizer, data] = ['run', 'tokenizer', 'conversations.jsonl'].map((name) =>
-    join(directory, name),
-  ) as [string, string, string];
+/** Returns its folder. */
+export function writeChatTokenizer(directory: string): string {
+  const tokenizer = join(directory, 'tokenizer');
   mkdirSync(tokenizer);
   cpSync(words, tokenizer, { recursive: true, filter: (path) => !/\.gz$|expected/.test(path) });
   const settings = join(tokenizer, 'tokenizer_config.json');
   const read = JSON.parse(readFileSync(settings, 'utf8')) as object;
   writeFileSync(settings, JSON.stringify({ ...read, chat_template: template }));
+  return tokenizer;
+}
+
+export async function foundConversingRun(directory: string): Promise<ConversingRun> {
+  const [store, data] = [join(directory, 'run'), join(directory, 'conversations.jsonl')];
+  const tokenizer = writeChatTokenizer(directory);
   const lines = Array.from({ length: 300 }, (_, line) => ({
     messages: [
       { role: 'user', content: `what comes after ${line}?` },

@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { textModel } from '@murmuration/peer';
-import { found, limitsOf } from '@murmuration/run';
+import { limitsOf } from '@murmuration/run';
+import { foundSeededRun } from '../seeded-run.ts';
 import { openDashboard } from './dashboard-client.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'murmuration-page-chat-'));
@@ -13,11 +14,7 @@ const user = (content: string) => ({ role: 'user', content });
 
 test('/chat continues the last message without a template, and rejects bad bodies', async (t) => {
   const store = join(scratch, 'text');
-  await found({
-    directory: store,
-    name: 'ours',
-    model: textModel({ context: 32, width: 32, layers: 1, heads: 2 }),
-  });
+  await foundSeededRun(store, textModel({ context: 32, width: 32, layers: 1, heads: 2 }));
   const dashboard = await openDashboard(t, store);
   assert.ok((await dashboard.picture()).does.includes('chat'));
   const messages = [user('a text that is longer than the context of the model')];

@@ -27,9 +27,10 @@ test('what a private peer holds out is measured by whoever opens its folder, and
     delete process.env.MURMUR_PRIVACY_LEDGER;
     rmSync(folder, { recursive: true, force: true });
   });
+  // Each patient is held out with probability 0.1, and the test needs one.
   const records = Array.from({ length: 400 }, (_, visit) => ({
-    patient: visit % 80,
-    text: `Visit ${visit}: patient ${visit % 80} was there, and left.`,
+    patient: visit % 200,
+    text: `Visit ${visit}: patient ${visit % 200} was there, and left.`,
   }));
   writeFileSync(visits, records.map((record) => `${JSON.stringify(record)}\n`).join(''));
   const model = textModel({ context: 32, width: 32, layers: 1, heads: 2 });
