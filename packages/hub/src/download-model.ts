@@ -53,6 +53,8 @@ export interface DownloadInit {
   check?(header: ModelHeader): void | Promise<void>;
   onProgress?(progress: DownloadProgress): void;
   readonly onRetry?: OnRetry;
+  /** Rejects the download with its reason. The next download resumes. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 interface Job extends DownloadInit {
@@ -215,7 +217,7 @@ export async function downloadModel(name: HubName, init: DownloadInit = {}): Pro
       { code: 'offline', repository },
     );
   const controller = new AbortController();
-  const { signal } = controller;
+  const signal = AbortSignal.any([controller.signal, ...(init.signal ? [init.signal] : [])]);
   const retries = new Retries(signal, init.onRetry);
   const jobOf = (hasCopy: boolean): Job => {
     const timeoutMs = hasCopy ? Math.min(cachedTimeoutMs, settings.timeoutMs) : settings.timeoutMs;
@@ -228,6 +230,7 @@ export async function downloadModel(name: HubName, init: DownloadInit = {}): Pro
     if (cached?.isComplete && cached.commit === commit) return cached.path;
     return await download(jobOf(cached?.commit === commit), commit);
   } catch (error) {
+    init.signal?.throwIfAborted();
     if (cached && (commit ?? cached.commit) === cached.commit) return cached.path;
     throw withName(error, name);
   } finally {
