@@ -7,7 +7,7 @@ import { createRandom } from '@murmuration/base';
 import { saveFolder, saveOllama } from '@murmuration/checkpoints';
 import { describeTexts, modelFromFile } from '@murmuration/run';
 import { openTokenizer, readTokenizerFiles, type TokenizerSource } from '@murmuration/tokenizer';
-import { planFor, sizeOf } from '../packages/cli/src/train/found-planned.ts';
+import { fineTuningRecipe, sizeOf } from '../packages/run/src/train/recipes/fine-tuning.ts';
 import { chatSource, shownParts } from '../packages/tokenizer/test/chat-tokenizer.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 import { readFixture } from './tiny-checkpoints.ts';
@@ -98,7 +98,7 @@ test('exports keep the stop token and the thinking switch, which a later run can
 test('train chooses thinking by the data, unless it is given or the data are private', async (t) => {
   const model = await modelOf(t, thinking);
   const choice = async (given: object, path = model) =>
-    (await planFor({ store: temporaryFolder(t), ...given }, given, sizeOf(path), path)).chosen.thinking;
+    (await fineTuningRecipe({ directory: temporaryFolder(t), ...given }, sizeOf(path), path)).recipe.thinking;
   const data = dataOf(t, reasoned);
   const privacy = { epsilon: 1, delta: 1e-6, unit: 'document' };
   assert.equal(await choice({ data }), 'on');

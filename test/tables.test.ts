@@ -8,10 +8,9 @@ import { noteProtected } from '@murmuration/budget';
 import { createInput, encodeTable } from '@murmuration/datasets';
 import { type Model, tableMlp, withRawColumns, writeModel } from '@murmuration/onnx';
 import { InferenceSession, Tensor } from 'onnxruntime-node';
-import { schemaOf } from '../packages/cli/src/train/supervised/table-schema.ts';
-import type { TrainOptions } from '../packages/cli/src/train/terms/train-options.ts';
 import { runMurmur } from '../packages/cli/test/murmur-process.ts';
 import { privacyLedger } from '../packages/peer/src/privacy/ledger-folder.ts';
+import { schemaOf } from '../packages/run/src/train/recipes/table-schema.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 
 /** Named like values inside the graph. */
@@ -96,8 +95,8 @@ const privacy = { epsilon: 8, delta: 1e-6, unit: 'row' };
 test('a schema is never inferred from data that --privacy, a policy or a budget protects', async (t) => {
   const [own, example] = [saved(t, cohortOf('secret')), saved(t, cohortOf('public'))];
   const store = temporaryFolder(t);
-  const schemaWith = (options: Partial<TrainOptions>): Promise<unknown> =>
-    schemaOf({ store, data: [own], label: 'outcome', ...options } as TrainOptions);
+  const schemaWith = (options: object): Promise<unknown> =>
+    schemaOf({ directory: store, data: [own], label: 'outcome', ...options });
   assert.match(JSON.stringify(await schemaWith({})), /secret1/);
   await assert.rejects(schemaWith({ privacy }), { message: /differential privacy.*--schema FILE/ });
   await assert.rejects(schemaWith({ privacy, schema: own }), { message: /differential privacy/ });
@@ -106,7 +105,7 @@ test('a schema is never inferred from data that --privacy, a policy or a budget 
   const governed = join(store, 'governed');
   mkdirSync(governed);
   writeFileSync(join(governed, 'policy.toml'), 'privacy = "epsilon=8,unit=row"\n');
-  await assert.rejects(schemaWith({ store: governed }), { message: /policy\.toml requires/ });
+  await assert.rejects(schemaWith({ directory: governed }), { message: /policy\.toml requires/ });
 
   noteProtected(privacyLedger(), [own], privacy);
   await assert.rejects(schemaWith({}), { message: /site\.csv is protected/ });
@@ -129,9 +128,9 @@ test('an example table must not share records or people with private data', asyn
   const tableOf = (rows: unknown[][], from = 0): string =>
     saved(t, [names, ...rows].map((row) => row.slice(from)).join('\n'));
   const [own, others] = [rowsOf('own', 300), rowsOf('others', 60)];
-  const options = { store: temporaryFolder(t), data: [tableOf(own)], label: 'outcome' };
+  const options = { directory: temporaryFolder(t), data: [tableOf(own)], label: 'outcome' };
   const schemaWith = (schema: string, unit: string) =>
-    schemaOf({ ...options, schema, privacy: { ...privacy, unit } } as TrainOptions);
+    schemaOf({ ...options, schema, privacy: { ...privacy, unit } });
   const examples = {
     copy: tableOf(own),
     'three rows': tableOf(own.slice(70, 73)),

@@ -4,14 +4,12 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { openOffline } from '@murmuration/peer';
 import { settingsOf } from '@murmuration/run';
-import { recipes } from '../../packages/cli/src/train/supervised/recipes.ts';
-import { writeFiles } from '../image-files.ts';
+import { flagOf } from '../../packages/run/src/create/settings.ts';
 import { slowTest } from '../thorough.ts';
 import { torchPython } from '../torch-python.ts';
-import { secret } from './datasets.ts';
-import { kinds } from './kinds.ts';
+import { secret } from '../train/datasets.ts';
+import { initialLoss, kinds, writeInputs } from '../train/kinds.ts';
 import { createSite } from './site.ts';
 
 /** The rows that `npm test` runs. */
@@ -19,39 +17,24 @@ const quickRows = ['plain local-part', 'private table'];
 /** A peer trains a few more rounds before a signal stops it, so the loss may rise by this share of what it has gained. */
 const drift = 0.1;
 
-test('every kind of run has a row', () => {
-  const kindsByFounder = {
-    'found-planned.ts': ['fine-tune'],
-    'found-fresh.ts': ['pretrain', 'local-part'],
-    'found-part.ts': ['part'],
-    'found-supervised.ts': Object.keys(recipes),
-  };
-  const source = join(import.meta.dirname, '../../packages/cli/src');
-  const founded = ['train', 'parts']
-    .flatMap((folder) => readdirSync(join(source, folder), { recursive: true, withFileTypes: true }))
-    .filter(({ name }) => /^found-(?!command)/.test(name))
-    .flatMap(({ name }) => kindsByFounder[name] ?? name);
-  assert.deepEqual(Object.keys(kinds).sort(), founded.sort());
-});
-
-async function initialLoss(folder: string): Promise<number> {
-  const { engine, close } = await openOffline({ directory: join(folder, 'peer') });
-  const measuring = engine.evaluate({ data: [join(folder, 'test')], part: 'all', parameters: 'initial' });
-  return (await measuring.finally(close)).loss;
-}
+const commandOf = ({ part, model = '', ...settings }) =>
+  [
+    part ? 'part found' : 'train',
+    model,
+    ...Object.entries(settings).map(([key, value]) => `${flagOf(key)} ${value}`),
+  ].join(' ');
 
 async function checkPromises(t: TestContext, name: string, isPrivate: boolean): Promise<void> {
   const kind = kinds[name];
   const { folder, startPeer, run } = createSite(t);
-  const files = await kind.data();
-  await writeFiles(folder, files);
-  await kind.writeModel?.(folder);
+  const files = await writeInputs(folder, kind);
+  const command = commandOf({ ...kind.job, ...kind.quick, ...(isPrivate && kind.declared) });
   const privacy = isPrivate
-    ? `--ask-privacy epsilon=30,delta=1e-6 --privacy epsilon=30,unit=${kind.privately}`
+    ? `--ask-privacy epsilon=30,delta=1e-6 --privacy epsilon=30,unit=${kind.unit}`
     : '';
   // As with a large model, the write budget allows no checkpoint but that of a stop.
   const founder = startPeer(
-    `${kind.command} --store peer --data train --rounds 2000 --daily-writes 1MB ${privacy}`,
+    `${command} --store peer --data train --rounds 2000 --daily-writes 1MB ${privacy}`,
   );
   await founder.train(40);
   await founder.stop();
@@ -126,7 +109,9 @@ async function checkPromises(t: TestContext, name: string, isPrivate: boolean): 
   });
   for (const copy of readdirSync(join(folder, 'again')))
     await t.test(`the data do not train without noise when saved again: ${copy}`, async () => {
-      const peer = startPeer(`${kind.command} --store ${copy} --data again/${copy}`);
+      const peer = startPeer(
+        `${commandOf({ ...kind.job, ...kind.quick })} --store ${copy} --data again/${copy}`,
+      );
       await assert.rejects(peer.next('contributed'), /protected|differential privacy/);
     });
 }

@@ -45,3 +45,5 @@ export class RunError extends FactError<
   /** The destination is already in use. */
   | 'store-exists'
 > {}
+
+export const badOption = (message: string): RunError => new RunError(message, { code: 'bad-option' });

@@ -1,14 +1,14 @@
 /**
- * What one can do with a run besides training in it: found it, let it go on, ask where it is, link to it, invite and exclude peers,
+ * What one can do with a run: create it, train in it, let it go on, ask where it is, link to it, invite and exclude peers,
  * read and check its ledger, prove a share of the work, use its model, find out what keeps a peer from it, reopen it,
  * leave it. Each function works on the folder of a peer, and prints nothing. What does not come about is a `RunError`,
  * or another `FactError` with a code and facts.
  *
  * @example
- * const { runId } = await found({ directory: 'my-run', name: 'our model', model: textModel(sizes) });
- * const peer = await createPeer({ config: { directory: 'my-run', data: ['texts'] } });
- * const link = formatRunLink({ runId, peers: peer.addresses() });
- * const invited = await invite({ directory: 'my-run', guest: '12D3KooW…', link });
+ * const job = await train({ directory: 'run', model: 'HuggingFaceTB/SmolLM2-135M-Instruct', data: ['chats.jsonl'] });
+ * await job.peer.finished;
+ * const chat = await openChat({ directory: 'run' });
+ * console.log(await chat.ask('Where is our cabin?'));
  */
 export { type Cid, FactError, type PeerId, type RunConfig } from '@murmuration/base';
 export type { DocumentsReport } from '@murmuration/datasets';
@@ -25,6 +25,14 @@ export type {
 export type { Checkpoint, InvitedRole } from '@murmuration/protocol';
 export { RunError } from './errors.ts';
 export { settingsOf } from './run-of.ts';
+
+// Train: what `murmur train`, `murmur part found` and `murmur join` do.
+
+export type { Progress } from './create/progress.ts';
+export type { PeerRequest, TrainRequest } from './create/request.ts';
+export { join, planTraining, train } from './train/open-training.ts';
+export type { TrainingPlan } from './train/plan.ts';
+export type { Job, TrainingJob, TrainOptions } from './train/train.ts';
 
 // Prepare: inspect the data, train a tokenizer, load a base model.
 

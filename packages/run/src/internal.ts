@@ -5,3 +5,11 @@ export { temperatureDefault } from './use/use-model.ts';
 /** They load the runtime. */
 export const chatOperations = (): Promise<typeof import('./chat/model-chat.ts')> =>
   import('./chat/model-chat.ts');
+export { settledDataPaths } from './create/data-paths.ts';
+export { adapterDeltas, adapterOptimizer, adapterOptions, optimizers } from './create/defaults.ts';
+export { type InitializedRun, initRun } from './create/init-run.ts';
+export { isSetting } from './create/request.ts';
+export { resolveModelOptions } from './create/resolve-model.ts';
+export { classWeightRange, type NamedWeights, type RunSettings, settingDefaults } from './create/settings.ts';
+export { knownOf, type TrainingOptions, trainingRequest } from './create/training-request.ts';
+export { startPeer } from './train/open-training.ts';

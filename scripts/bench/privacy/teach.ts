@@ -4,7 +4,7 @@ import type { Engine } from '@murmuration/engine';
 import { createRun } from '@murmuration/peer';
 import type { Guarantee } from '@murmuration/privacy';
 import { modelFromFile } from '@murmuration/run';
-import { adapterDeltas } from '../../../packages/cli/src/commands/training-options.ts';
+import { adapterDeltas } from '@murmuration/run/internal';
 import { demoRun } from '../../../packages/cli/src/demo/found-run.ts';
 import { peerOf } from '../convergence/plan.ts';
 import { writeRecords } from '../leaks/records.ts';

@@ -9,8 +9,8 @@ import { formatTable } from '../terminal/table.ts';
 import { printable } from '../terminal/text-width.ts';
 import { counted, formatBytes, formatCount } from '../words/format.ts';
 import { unitsInWords } from '../words/units-in-words.ts';
+import { downloadModels } from './download-models.ts';
 import { type DataOptions, dataSettingsIn, guaranteeOf, withDataOptions, withJson } from './options.ts';
-import { resolveModelOptions } from './resolve-model.ts';
 
 interface ShowOptions extends DataOptions {
   readonly json: boolean;
@@ -100,7 +100,7 @@ async function showData(
     if (rows.unitCount.records === 0) process.exitCode = exitCodes.failure;
     return;
   }
-  const resolved = await resolveModelOptions(how);
+  const resolved = await downloadModels(how);
   const view = createReadingView();
   const report = await describeTexts({
     ...source,

@@ -18,6 +18,7 @@ import { printable } from '../terminal/text-width.ts';
 import { createTimedLine, type TimedLine } from '../terminal/timed-line.ts';
 import { counted } from '../words/format.ts';
 import { partInWords } from '../words/part-in-words.ts';
+import { downloadModels } from './download-models.ts';
 import {
   collect,
   type DataOptions,
@@ -30,7 +31,6 @@ import {
   withTextOptions,
 } from './options.ts';
 import { partOption } from './part-option.ts';
-import { resolveModel } from './resolve-model.ts';
 import { warnOfStatistics } from './warn-of-statistics.ts';
 
 interface EvalOptions extends TextSettings, Pick<DataOptions, 'mapClass'> {
@@ -116,7 +116,7 @@ async function runEval(options: EvalOptions): Promise<void> {
     throw new CliError('--model requires --data or --evaluation.', { code: 'bad-option' });
   const part: EvaluateOptions['part'] = all ? 'all' : heldOut ? 'held-out' : undefined;
   const place = model
-    ? { file: (await resolveModel(model, { kind: 'evaluation' })).path }
+    ? { file: (await downloadModels({ model })).model }
     : { directory: store, best, modelPart, threads, classMap: dataSettingsIn(how).classMap };
   if (!model) await warnOfStatistics(store);
   const line = createTimedLine('evaluating');

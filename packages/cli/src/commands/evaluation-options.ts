@@ -4,11 +4,6 @@ import type { ChosenSet } from '@murmuration/run';
 import { type Command, InvalidArgumentError } from 'commander';
 import { wholeNumber } from './options.ts';
 
-export interface EvaluationOptions {
-  readonly evaluation?: readonly ChosenSet[];
-  readonly evaluateEvery: number;
-}
-
 /** A set, and behind a colon its limit: `arc.jsonl:40%`, `novel.txt:2.5`. */
 export function collectSets(text: string, earlier: readonly ChosenSet[] = []): readonly ChosenSet[] {
   const [, path = '', limit = ''] = /^(.+):([^\\/]*)$/su.exec(text) ?? [];

@@ -1,10 +1,16 @@
 /** What `murmur init` can be told. */
 import { aggregationRules, classesSchema, type RunConfigInput, runDefaults, second } from '@murmuration/base';
 import { contextDefault } from '@murmuration/run';
+import {
+  classWeightRange,
+  isSetting,
+  type NamedWeights,
+  optimizers,
+  type RunSettings,
+  settingDefaults,
+} from '@murmuration/run/internal';
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import type { ModelOptions } from './choose-model.ts';
-import { type NamedWeights, parseClassWeights } from './class-weights.ts';
-import { type EvaluationOptions, withEvaluationOptions } from './evaluation-options.ts';
+import { withEvaluationOptions } from './evaluation-options.ts';
 import {
   collect,
   collectAddresses,
@@ -15,7 +21,7 @@ import {
   withJson,
   withStore,
 } from './options.ts';
-import { type StrangersOptions, withStrangersOptions } from './strangers-options.ts';
+import { withStrangersOptions } from './strangers-options.ts';
 import { trainOption, withModelFileOptions } from './training-options.ts';
 
 function partShare(text: string): number {
@@ -24,69 +30,28 @@ function partShare(text: string): number {
   throw new InvalidArgumentError('Expected a share from 5% to 95%, such as 60%.');
 }
 
-export interface InitOptions
-  extends Omit<ModelOptions, 'isGiven' | 'frozenBits'>,
-    StrangersOptions,
-    EvaluationOptions {
-  readonly frozenBits?: keyof typeof frozenBitsOf;
-  readonly store: string;
-  readonly json: boolean;
-  readonly name: string;
-  readonly founder?: string[];
-  readonly spare?: string[];
-  readonly address?: string[];
-  readonly closed: boolean;
-  readonly askPrivacy?: NonNullable<RunConfigInput['privacy']>;
-  readonly classWeights?: NamedWeights | 'balanced';
-  readonly rounds: number;
-  readonly steps: number;
-  readonly overlap: number;
-  readonly batch: number;
-  readonly optimizer: keyof typeof optimizers;
-  readonly learningRate: number;
-  readonly weightDecay: number;
-  readonly clip: number;
-  readonly schedule: 'constant' | 'cosine' | 'wsd';
-  readonly decayRounds?: number;
-  readonly accumulate: number;
-  readonly k: number;
-  readonly kMin?: number;
-  readonly bits: keyof typeof bitsOf;
-  readonly fragments?: number;
-  readonly shift?: number;
-  readonly grace: number;
-  readonly viewTimeout: number;
-  readonly earnedAfter?: number;
-  readonly silentAfter?: number;
-  readonly stall?: number;
-  readonly voters: number;
-}
-
 const { earnedAfter, silentAfter, stallMs, votersMax } = runDefaults.membership;
 
-/** The words of --bits. */
-export const bitsOf = { '1': 1, '2': 2, '4': 4, '8': 8 } as const;
+/** The settings of a run that were typed. The library chooses the others: a default here is only for `--help`. */
+export const typedSettings = (command: Command): Partial<RunSettings> =>
+  Object.fromEntries(
+    Object.entries(command.opts())
+      .filter(([key]) => isSetting(key) && command.getOptionValueSource(key) === 'cli')
+      .map(([key, value]) => [key, key === 'bits' || key === 'frozenBits' ? Number(value) : value]),
+  );
 
-/** The words of --frozen-bits. */
-export const frozenBitsOf = { '32': 32, '16': 16, '8': 8, '4': 4 } as const;
-
-export type InnerSettings = RunConfigInput['inner'];
-
-/** What each optimizer gets besides the learning rate; Muon's numbers are those of Jordan et al. (2024). */
-export const optimizers = {
-  adamw: runDefaults.inner.optimizer,
-  sgd: { kind: 'sgd', momentum: 0.9, nesterov: true },
-  muon: {
-    kind: 'muon',
-    momentum: 0.95,
-    nesterov: true,
-    iterations: 5,
-    rateOfVectors: 0.1,
-    beta1: 0.9,
-    beta2: 0.99,
-    epsilon: 1e-8,
-  },
-} as const satisfies Readonly<Record<string, InnerSettings['optimizer']>>;
+export function parseClassWeights(text: string): NamedWeights | 'balanced' {
+  if (text.trim().toLowerCase() === 'balanced') return 'balanced';
+  const { min, max } = classWeightRange;
+  return text.split(',').map((part) => {
+    const [, name, number] = /^(.+)=([^=]+)$/su.exec(part.trim()) ?? [];
+    const weight = Number(number);
+    if (name !== undefined && weight >= min && weight <= max) return [name, weight];
+    throw new InvalidArgumentError(
+      `Expected balanced, or CLASS=WEIGHT,… with weights from ${min} to ${max}, such as sick=9.`,
+    );
+  });
+}
 
 /** A unit that nobody names is any. */
 function askedPrivacy(text: string): NonNullable<RunConfigInput['privacy']> {
@@ -111,8 +76,13 @@ const withCommon = (command: Command): Command =>
           'or an ONNX file (see `murmur model show`)',
       )
       .addOption(trainOption())
-      .option('--name <text>', 'name of the run', shortText(64), 'common model')
-      .option('--rounds <count>', 'length of the run, in rounds', wholeNumber(1, 2 ** 31), 10_000)
+      .option('--name <text>', 'name of the run', shortText(64), settingDefaults.name)
+      .option(
+        '--rounds <count>',
+        'length of the run, in rounds',
+        wholeNumber(1, 2 ** 31),
+        settingDefaults.rounds,
+      )
       .option(
         '--address <multiaddr>',
         'public address of this peer, to put in the link; repeatable',
@@ -177,9 +147,9 @@ const withModel = (command: Command): Command =>
   withModelFileOptions(
     command
       .optionsGroup('Transformer trained from scratch (without --model):')
-      .option('--width <count>', 'hidden size', wholeNumber(8, 16_384), 128)
-      .option('--layers <count>', 'number of layers', wholeNumber(1, 256), 4)
-      .option('--heads <count>', 'number of attention heads', wholeNumber(1, 256), 4)
+      .option('--width <count>', 'hidden size', wholeNumber(8, 16_384), settingDefaults.width)
+      .option('--layers <count>', 'number of layers', wholeNumber(1, 256), settingDefaults.layers)
+      .option('--heads <count>', 'number of attention heads', wholeNumber(1, 256), settingDefaults.heads)
       .option(
         '--parts <share>',
         "share of a peer's parameters, such as 60%, that are its own part for its language or field; only the trunk is shared",
@@ -219,7 +189,7 @@ const withModel = (command: Command): Command =>
           '--frozen-bits <count>',
           'quantization of the frozen matrices in bits per weight, on disk and in memory (default: 8; 4 for ' +
             'a GGUF file of at most 4 bits; 32 for ONNX)',
-        ).choices(Object.keys(frozenBitsOf)),
+        ).choices(['4', '8', '16', '32']),
       ),
   );
 
@@ -254,7 +224,7 @@ const withSteps = (command: Command): Command =>
     .addOption(
       new Option('--optimizer <name>', 'inner optimizer; sgd has Nesterov momentum, muon applies to matrices')
         .choices(Object.keys(optimizers))
-        .default('adamw'),
+        .default(settingDefaults.optimizer),
     )
     .option(
       '--learning-rate <value>',
@@ -277,7 +247,7 @@ const withSteps = (command: Command): Command =>
     .addOption(
       new Option('--schedule <name>', 'learning-rate schedule after the warmup; wsd is warmup-stable-decay')
         .choices(['constant', 'cosine', 'wsd'])
-        .default('cosine'),
+        .default(settingDefaults.schedule),
     )
     .option(
       '--decay-rounds <count>',
@@ -302,7 +272,7 @@ const withRounds = (command: Command): Command =>
     )
     .addOption(
       new Option('--bits <count>', 'quantization: bits per sent value')
-        .choices(Object.keys(bitsOf))
+        .choices(['1', '2', '4', '8'])
         .default(`${runDefaults.bits}`),
     )
     .addOption(

@@ -1,36 +1,24 @@
-import { classNamesOf, frozenBytes, publicKeyOf, sampleKindOf } from '@murmuration/base';
+import { classNamesOf, frozenBytes, sampleKindOf } from '@murmuration/base';
 import { askedInWords } from '@murmuration/protocol';
-import {
-  type FoundedRun,
-  type FoundOptions,
-  formatRunWord,
-  found,
-  limitInWords,
-  parseRunLink,
-  type RunModel,
-  setsToFoundWith,
-  spareIn,
-} from '@murmuration/run';
+import { type FoundedRun, formatRunWord, limitInWords, parseRunLink } from '@murmuration/run';
+import { adapterOptions, type InitializedRun, initRun, type RunSettings } from '@murmuration/run/internal';
 import type { GroupCost } from '@murmuration/tokenizer';
 import type { Command } from 'commander';
-import { CliError } from '../errors.ts';
 import { printError } from '../print-error.ts';
-import { withProgressBar } from '../terminal/progress-bar.ts';
-import { orExit } from '../terminal/signals.ts';
+import { withPreparation } from '../terminal/preparation-view.ts';
 import { printable } from '../terminal/text-width.ts';
 import { advise } from '../words/advice.ts';
 import { commandLine } from '../words/command-line.ts';
 import { formatBytes } from '../words/format.ts';
 import { rulesInWords } from '../words/rules-in-words.ts';
 import { classesInWords } from '../words/samples-in-words.ts';
-import type { ChosenModel } from './choose-model.ts';
-import { withNamedWeights } from './class-weights.ts';
-import { foundOptions, withAdapterOptions, withSizeOptions } from './found-options.ts';
-import { frozenBitsOf, type InitOptions, withInitOptions } from './init-options.ts';
-import { checkMachine } from './machine-check.ts';
-import { resolveModelOptions, trainingUse } from './resolve-model.ts';
-import { withStrangersDefaults } from './strangers-options.ts';
-import { adapterOptions, knownOf, tieText } from './training-options.ts';
+import { typedSettings, withInitOptions } from './init-options.ts';
+import { tieText } from './training-options.ts';
+
+interface InitOptions extends Pick<RunSettings, 'name' | 'closed' | 'address'> {
+  readonly store: string;
+  readonly json: boolean;
+}
 
 const adapterDefaultsText = `--learning-rate ${adapterOptions.learningRate}, --steps ${adapterOptions.steps}, --k ${adapterOptions.k}`;
 
@@ -64,57 +52,7 @@ save memory, unless you pass either.
 
 The settings determine the run id. To change a setting, create a new run.`,
     )
-    .action(initRun);
-}
-
-/** Options that say nothing about what was chosen, each with what it needs. */
-const idleOptions: readonly {
-  readonly names: readonly string[];
-  readonly needs: string;
-  idle(options: InitOptions): boolean;
-}[] = [
-  {
-    names: ['width', 'layers', 'heads', 'parts', 'vocabulary', 'texts'],
-    needs: 'a transformer trained from scratch, not --model',
-    idle: ({ model }) => model !== undefined,
-  },
-  {
-    names: ['frozenBits'],
-    needs: '--model with --train lora or --train names:…, which leave other weights frozen',
-    idle: ({ model, train }) => model === undefined || (train ?? { kind: 'all' }).kind === 'all',
-  },
-  {
-    names: ['thinking'],
-    needs: 'a pretrained language model',
-    idle: ({ model, samples }) => model === undefined || samples !== 'text',
-  },
-  {
-    names: ['context'],
-    needs: '--samples text',
-    idle: ({ model, samples }) => model !== undefined && samples !== 'text',
-  },
-  {
-    names: ['earnedAfter', 'silentAfter', 'stall'],
-    needs: '--quorum crash: with byzantine, every membership change needs a signature',
-    idle: ({ quorum }) => quorum !== 'crash',
-  },
-  {
-    names: ['liars'],
-    needs: '--strangers, --before, --weights text, --scores weigh, or an --aggregation other than mean',
-    idle: ({ aggregation, before, weights, scores }) =>
-      aggregation === 'mean' && !before && weights === 'equal' && scores !== 'weigh',
-  },
-  { names: ['evaluateEvery'], needs: '--evaluation', idle: ({ evaluation }) => evaluation === undefined },
-  { names: ['texts'], needs: '--vocabulary', idle: ({ vocabulary }) => vocabulary === undefined },
-  { names: ['decayRounds'], needs: '--schedule wsd', idle: ({ schedule }) => schedule !== 'wsd' },
-];
-
-function refuseIdleOptions(options: InitOptions, command: Command): void {
-  for (const { names, needs, idle } of idleOptions) {
-    const given = idle(options) && names.find((name) => command.getOptionValueSource(name) === 'cli');
-    const flag = command.options.find((option) => option.attributeName() === given)?.long;
-    if (flag) throw new CliError(`${flag} requires ${needs}.`, { code: 'bad-option' });
-  }
+    .action(init);
 }
 
 /** What the run's own vocabulary makes of a language. */
@@ -162,8 +100,7 @@ const privacyWords = ({ privacy }: FoundedRun['run']): readonly string[] =>
 
 /** Says what was founded, and what comes next. */
 function print(
-  { run, runId, peer, link }: FoundedRun,
-  { tied, costs = [] }: Pick<ChosenModel, 'tied' | 'costs'>,
+  { run, runId, peer, link, tied, costs = [] }: InitializedRun,
   { name, store, json, closed, address = [] }: InitOptions,
 ): void {
   const { parameters } = run.initial;
@@ -208,16 +145,6 @@ function print(
   );
 }
 
-/** All ids begin alike. */
-const idBeginning = '12D3KooW';
-
-/** The id of a spare key that was made elsewhere, or of the one in a file. */
-function spareOf(given: string): string {
-  if (!given.startsWith(idBeginning)) return spareIn(given).peer;
-  publicKeyOf(given);
-  return given;
-}
-
 /** What was typed, for another folder. */
 function typedFor(store: string): readonly string[] {
   const words = process.argv.slice(2);
@@ -243,76 +170,11 @@ function warnOfUnnamedClasses({ data }: FoundedRun['run'], classCount: number | 
   );
 }
 
-type Adjust = (found: FoundOptions) => FoundOptions;
-
-/** Completes the options of a new run, and refuses those that contradict each other. */
-export function checkedOptions(
-  given: InitOptions,
-  command: Command,
-  isGiven: (option: string) => boolean,
-): InitOptions {
-  const options = withStrangersDefaults(given, isGiven);
-  refuseIdleOptions(options, command);
-  for (const founder of options.founder ?? []) publicKeyOf(founder);
-  return options;
-}
-
-/** Founds a run of this model, with options from `checkedOptions`. */
-export async function foundWith(
-  options: InitOptions,
-  model: RunModel,
-  adjust: Adjust = (found) => found,
-): Promise<FoundedRun> {
-  const spare = options.spare?.map(spareOf);
-  const sets = options.evaluation && (await setsToFoundWith(options.evaluation));
-  const weighted = options.classWeights ? await withNamedWeights(model, options.classWeights) : model;
-  const { sizesOfModel } = await import('@murmuration/peer');
-  await checkMachine(sizesOfModel(model), options);
-  const chosen = adjust(foundOptions({ ...options, ...(spare && { spare }) }, weighted, sets));
-  return withProgressBar('storing weights', (onProgress) =>
-    orExit((signal) => found({ ...chosen, signal, onProgress })),
+async function init(options: InitOptions, command: Command): Promise<void> {
+  const founded = await withPreparation((following) =>
+    initRun({ ...typedSettings(command), ...following, directory: options.store }),
   ).catch(advise('store-exists', ' Pass --store with another data directory.'));
-}
-
-/** Founds the run of these options. `isGiven`: whether an option was chosen, and is no default. `adjust` sets what has no option. */
-export async function foundRun(
-  given: InitOptions,
-  command: Command,
-  isGiven: (option: string) => boolean,
-  adjust?: Adjust,
-): Promise<{
-  readonly founded: FoundedRun;
-  readonly chosen: Pick<ChosenModel, 'tied' | 'costs' | 'classCount'>;
-}> {
-  const known = given.model === undefined ? given : await knownOf(given.model, given);
-  const options = checkedOptions(withAdapterOptions(known, isGiven), command, isGiven);
-  if (options.texts) {
-    const { checkVocabularyTexts } = await import('./private-data.ts');
-    await checkVocabularyTexts(options);
-  }
-  const { chooseModel } = await import('./choose-model.ts');
-  const { frozenBits: bits, ...said } = options;
-  const frozenBits = bits && { frozenBits: frozenBitsOf[bits] };
-  const {
-    model,
-    batch,
-    accumulate = options.accumulate,
-    ...chosen
-  } = await chooseModel({
-    ...said,
-    ...frozenBits,
-    isGiven,
-  });
-  const { sizesOfModel } = await import('@murmuration/peer');
-  const sized = withSizeOptions({ ...options, batch, accumulate }, sizesOfModel(model), isGiven);
-  return { founded: await foundWith(sized, model, adjust), chosen };
-}
-
-async function initRun(typed: InitOptions, command: Command): Promise<void> {
-  const options = await resolveModelOptions(typed, trainingUse(typed));
-  const isGiven = (option: string): boolean => command.getOptionValueSource(option) === 'cli';
-  const { founded, chosen } = await foundRun(options, command, isGiven);
-  print(founded, chosen, options);
+  print(founded, options);
   warnOfTwo(founded.run, options.store);
-  warnOfUnnamedClasses(founded.run, chosen.classCount);
+  warnOfUnnamedClasses(founded.run, founded.classCount);
 }

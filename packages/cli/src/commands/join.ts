@@ -1,5 +1,5 @@
+import { join } from '@murmuration/run';
 import type { Command } from 'commander';
-import { CliError } from '../errors.ts';
 import { readLinkArguments } from './link-arguments.ts';
 import { type PeerOptions, savedOptionsNote, withPeerOptions } from './options.ts';
 
@@ -26,14 +26,10 @@ ${savedOptionsNote}`,
     )
     .action(async (words: readonly string[], options: PeerOptions) => {
       const link = readLinkArguments(words);
-      const { isModelLink } = await import('@murmuration/parts');
-      if (isModelLink(link))
-        throw new CliError(
-          'This is the link of a model with parts, and each part is a run with a link of its own. To join a part, ask ' +
-            'its founder for that link. To create one, pass this link to `murmur part found`; to see them, to `murmur part list`.',
-          { code: 'bad-option' },
-        );
       const { runPeer } = await import('./run-peer.ts');
-      await runPeer(options, link);
+      await runPeer(options, (request, onPrepared) => {
+        onPrepared();
+        return join(link, request);
+      });
     });
 }

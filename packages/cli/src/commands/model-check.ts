@@ -1,4 +1,5 @@
 import { FactError, second } from '@murmuration/base';
+import { knownOf, settledDataPaths, trainingRequest } from '@murmuration/run/internal';
 import { CliError } from '../errors.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { createCheckView } from '../terminal/check-progress.ts';
@@ -6,11 +7,9 @@ import { sayWrapped } from '../terminal/say-wrapped.ts';
 import { stopOnSignals } from '../terminal/signals.ts';
 import { formatBytes, formatDuration } from '../words/format.ts';
 import { gradientReport } from '../words/gradient-report.ts';
-import { settledDataPaths } from './data-paths.ts';
+import { downloadModels } from './download-models.ts';
 import { operatorRows } from './model-operators.ts';
 import type { ShowOptions } from './model-show.ts';
-import { resolveModelOptions } from './resolve-model.ts';
-import { knownOf, trainingRequest } from './training-options.ts';
 
 /** Options of `model check`. */
 export interface CheckOptions extends ShowOptions {
@@ -64,10 +63,7 @@ async function inspect(file: string, options: CheckOptions) {
 
 /** Tries a file's training step: gradients, memory, time. */
 export async function checkModel(name: string, typed: CheckOptions): Promise<void> {
-  const { model: file, ...given } = await resolveModelOptions(
-    { ...typed, model: name },
-    { kind: 'evaluation' },
-  );
+  const { model: file, ...given } = await downloadModels({ ...typed, model: name }, { kind: 'evaluation' });
   const options = await knownOf(file, given);
   const { readModelFile } = await import('@murmuration/training');
   const found = await inspect(file, options);

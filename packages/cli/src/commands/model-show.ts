@@ -1,13 +1,14 @@
 import type { Constant, ConstantKind } from '@murmuration/autodiff';
 import { FactError } from '@murmuration/base';
 import type { Dimension, Model, ValueInfo } from '@murmuration/onnx';
+import { knownOf, type TrainingOptions, trainingRequest } from '@murmuration/run/internal';
 import { sayWrapped } from '../terminal/say-wrapped.ts';
 import { formatTable } from '../terminal/table.ts';
 import { printable, printableLines } from '../terminal/text-width.ts';
 import { formatCount } from '../words/format.ts';
+import { downloadModels } from './download-models.ts';
 import { operatorRows } from './model-operators.ts';
-import { resolveModelOptions } from './resolve-model.ts';
-import { knownOf, type TrainingOptions, tieText, trainingRequest } from './training-options.ts';
+import { tieText } from './training-options.ts';
 
 /** Options of `model show`, which `model check` has too. */
 export interface ShowOptions extends TrainingOptions {
@@ -91,10 +92,7 @@ const operatorTable = (operators: Awaited<ReturnType<typeof operatorRows>>): str
 
 /** Inputs, outputs and operators of a file, and what would train. */
 export async function showModel(name: string, typed: ShowOptions): Promise<void> {
-  const { model: file, ...given } = await resolveModelOptions(
-    { ...typed, model: name },
-    { kind: 'evaluation' },
-  );
+  const { model: file, ...given } = await downloadModels({ ...typed, model: name }, { kind: 'evaluation' });
   const options = await knownOf(file, given);
   const { model, parametersOf, ...attempt } = await prepare(file, options);
   const operators = await operatorRows(model);

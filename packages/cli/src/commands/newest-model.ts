@@ -2,9 +2,9 @@ import type { ChatOptions, NewestModel } from '@murmuration/run';
 import { type Command, Option } from 'commander';
 import { createDownloadBars } from '../terminal/download-bars.ts';
 import { whileSaying } from '../terminal/timed-line.ts';
+import { downloadModels } from './download-models.ts';
 import { wholeNumber, withBest, withStore } from './options.ts';
 import { partOption } from './part-option.ts';
-import { resolveModelOptions } from './resolve-model.ts';
 
 /** Which model writes: that of a folder, or of a file. */
 export const withModel = (command: Command): Command =>
@@ -45,7 +45,7 @@ export async function openWith<Opened>(
   options: NewestModelOptions,
   open: (choice: ChatOptions) => Promise<Opened>,
 ): Promise<Opened> {
-  const { store: directory, ...choice } = await resolveModelOptions(options, { kind: 'generation' });
+  const { store: directory, ...choice } = await downloadModels(options, { kind: 'generation' });
   return whileSaying('loading the model', () =>
     open({ ...choice, directory, staysOnline: true, onDownload: createDownloadBars().show }),
   );

@@ -1,17 +1,13 @@
-/** Runs one peer until its run ends or somebody stops it; tells what happens as JSON lines or as text. */
-import { resolve } from 'node:path';
-import { computeSettingsOf, noTextSettings } from '@murmuration/base';
 import type { Page } from '@murmuration/page';
+import type { Peer, PeerEvent, PeerStatus } from '@murmuration/peer';
 import {
-  createPeer,
-  type Peer,
-  type PeerConfigInput,
-  type PeerEvent,
-  type PeerStatus,
-  savedConfig,
-} from '@murmuration/peer';
-import { currentLink, formatRunWord, partOperations, type RunLink, settingsOf } from '@murmuration/run';
-import { openStore, StoreError } from '@murmuration/store';
+  currentLink,
+  formatRunWord,
+  type PeerRequest,
+  partOperations,
+  settingsOf,
+  type TrainingPlan,
+} from '@murmuration/run';
 import { exitCodes } from '../exit-codes.ts';
 import { printError } from '../print-error.ts';
 import { checkTensorboardFolder } from '../tensorboard/check-folder.ts';
@@ -22,123 +18,74 @@ import { tellNextSteps, tellStopped } from '../terminal/next-steps.ts';
 import { createPeerLog } from '../terminal/peer-log.ts';
 import { createPeerScreen } from '../terminal/peer-screen.ts';
 import type { PeerView } from '../terminal/peer-view.ts';
-import { stopOnSignals } from '../terminal/signals.ts';
+import { createPreparationView, withPreparation } from '../terminal/preparation-view.ts';
+import { type SignalWatch, stopOnSignals } from '../terminal/signals.ts';
 import { commandLine } from '../words/command-line.ts';
 import { limitsChangeOf } from '../words/limits-from-words.ts';
 import { excessInWords } from '../words/limits-in-words.ts';
 import { reachInWords } from '../words/reach-in-words.ts';
 import { withSentence } from '../words/remedy.ts';
-import { settledDataPaths } from './data-paths.ts';
-import { dataSettingsIn, type PeerOptions } from './options.ts';
-import { tlsOf } from './tls-options.ts';
+import type { PeerOptions } from './options.ts';
+import { peerRequestOf } from './peer-request.ts';
 
-/** Programs and scripts wait for the end of the command; people see that it goes on. */
-const endsWithRun = ({ untilEnd, json }: PeerOptions): boolean =>
-  untilEnd ?? (json || process.stdout.isTTY !== true);
-
-/** Of `murmur train`, which prints the link with `--json`, too: whether it has just founded the run. */
-interface PeerStart {
-  readonly isNew: boolean;
+interface StartedPeer {
+  readonly peer: Peer;
+  /** Of `murmur train`, which prints the link with `--json`, too. */
+  readonly plan?: TrainingPlan;
 }
 
-/** Runs the peer that the options tell of: in the run of a link, or in that of its folder. */
-export async function runPeer(options: PeerOptions, link?: RunLink, start?: PeerStart): Promise<void> {
+/** Starts a peer with the library. Calls `onPrepared` before it, and before printing anything. */
+type PeerStart = (request: PeerRequest, onPrepared: () => void) => Promise<StartedPeer>;
+
+export async function runPeer(options: PeerOptions, start: PeerStart): Promise<void> {
   if (options.tensorboard) checkTensorboardFolder(options.tensorboard);
-  if (options.data && options.observer === undefined && wasObserver(options.store))
-    printError(
-      'Warning: this peer does not train on --data, because --observer is saved. Pass --no-observer to train.',
-    );
+  const request = peerRequestOf(options);
   const createView = canRedraw(process.stdout, process.env) ? createPeerScreen : createPeerLog;
-  const view = options.json ? undefined : createView();
+  let view: PeerView | undefined;
   let status: PeerStatus | undefined;
   const onEvent = (event: PeerEvent): void => {
     if (event.kind === 'status') status = event.status;
     if (view) view.show(event);
     else process.stdout.write(`${JSON.stringify(event)}\n`);
   };
-  const { peers, ...run } = link ?? {};
-  const opening = createPeer(
-    {
-      ...run,
-      serves: !endsWithRun(options),
-      limits: limitsChangeOf(options),
-      privacyNewCohort: options.privacyNewCohort,
-      privacySpent: options.privacySpent,
-      config: { ...configOf(options), bootstrap: peers && [...peers] },
-    },
-    { onEvent },
-  );
-  // Whoever stops a peer that cannot start hears why it cannot.
-  const stop = (): Promise<void> =>
-    opening.then(
-      (peer) => peer.stop(),
-      () => undefined,
-    );
+  const stopping = new AbortController();
+  const preparation = createPreparationView(stopping);
   let running: Peer | undefined;
-  const signals = stopOnSignals(stop, view?.tell, () => running?.isSaving === true);
-  const peer = await opening;
+  let signals: SignalWatch | undefined;
+  function onPrepared(): void {
+    preparation.close();
+    view = options.json ? undefined : createView();
+    signals = stopOnSignals(
+      () => stopping.abort(),
+      view?.tell,
+      () => running?.isSaving === true,
+    );
+  }
+  const { peer, plan } = await withPreparation(
+    (following) => start({ ...request, ...following, onEvent }, onPrepared),
+    preparation,
+  );
   running = peer;
   const closeTensorboard = openTensorboard(peer, options, view);
   const excess = excessInWords(limitsChangeOf(options));
   if (excess) view?.tell(excess, 'warning');
-  if (view || start) void tellLink(peer, options, view, start?.isNew ?? false);
+  if (view || plan) void tellLink(peer, options, view, plan !== undefined && plan.task !== 'resume');
   if (view) logStalls(peer, options.store, view);
-  if (view) tellNextSteps(peer, view, { store: options.store, serves: !endsWithRun(options) });
+  if (view) tellNextSteps(peer, view, { store: options.store, serves: request.serves === true });
   const page = view && options.page !== false ? showPage(peer, options, view) : undefined;
   if (options.whileStdinOpen) process.stdin.resume().once('end', () => void peer.stop());
   try {
     await peer.finished;
     if (view && status) await tellStopped(status, view, options.store);
   } finally {
-    await peer.stop();
     await closeTensorboard?.();
     await page?.close();
-    signals.dispose();
+    signals?.dispose();
     view?.close();
   }
   // Also after a signal: a peer runs until it is stopped, and has saved everything.
   process.exitCode = exitCodes.success;
 }
-
-/** `createPeer` reports a data directory that cannot be opened. */
-function wasObserver(directory: string): boolean {
-  try {
-    const store = openStore({ directory, readOnly: true });
-    const { role } = savedConfig(store);
-    store.close();
-    return role === 'observer';
-  } catch (error) {
-    if (error instanceof StoreError) return false;
-    throw error;
-  }
-}
-
-/** What the command line does not say is as it was the last time. */
-const configOf = (options: PeerOptions): PeerConfigInput => ({
-  directory: options.store,
-  nickname: options.nickname === false ? null : options.nickname,
-  data: options.data && settledDataPaths(options.data),
-  // The saved text settings describe the saved data, not these.
-  ...(options.data && noTextSettings),
-  ...dataSettingsIn(options),
-  evaluate:
-    options.evaluate === false ? [] : options.evaluate && settledDataPaths(options.evaluate, '--evaluate'),
-  listen: options.listen,
-  announce: options.announce,
-  tls: tlsOf(options),
-  privacy: options.privacy === false ? null : options.privacy,
-  privacyUnits: options.privacyUnits,
-  ...computeSettingsOf(options),
-  trainer: options.trainer === false ? null : options.trainer,
-  // It is said of this trainer, and not of that of the last time.
-  launch: options.launch ?? (options.trainer === undefined ? undefined : null),
-  archive: options.archive,
-  patience: options.patience === false ? null : options.patience,
-  role: options.observer === undefined ? undefined : options.observer ? 'observer' : 'guest',
-  allow: options.allow === false ? null : options.allow && resolve(options.allow),
-  mdns: options.mdns,
-  dht: options.dht,
-});
 
 function openTensorboard(
   peer: Peer,

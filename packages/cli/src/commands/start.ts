@@ -1,3 +1,4 @@
+import { startPeer } from '@murmuration/run/internal';
 import type { Command } from 'commander';
 import { type PeerOptions, savedOptionsNote, wholeNumber, withPeerOptions } from './options.ts';
 
@@ -29,6 +30,9 @@ ${savedOptionsNote}`,
     )
     .action(async (options: PeerOptions) => {
       const { runPeer } = await import('./run-peer.ts');
-      await runPeer(options);
+      await runPeer(options, async (request, onPrepared) => {
+        onPrepared();
+        return { peer: await startPeer(request) };
+      });
     });
 }

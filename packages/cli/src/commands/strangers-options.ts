@@ -1,18 +1,7 @@
 /** What defends a run in which anybody may train along, as `murmur init` takes it. */
-import { type AggregationRuleName, type Preparation, preparations, runDefaults } from '@murmuration/base';
-import type { FoundOptions } from '@murmuration/run';
+import { type Preparation, preparations } from '@murmuration/base';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { decimalNumber } from './options.ts';
-
-export interface StrangersOptions {
-  readonly strangers: boolean;
-  readonly quorum: 'crash' | 'byzantine';
-  readonly aggregation: AggregationRuleName;
-  readonly before?: readonly Preparation[];
-  readonly liars?: number;
-  readonly weights: 'equal' | 'text';
-  readonly scores: 'none' | 'shown' | 'weigh';
-}
 
 function preparationsOf(text: string): readonly Preparation[] {
   const words = text.split(',').map((word) => word.trim());
@@ -61,27 +50,3 @@ export const withStrangersOptions = (command: Command): Command =>
         .choices(['none', 'shown', 'weigh'])
         .default('none'),
     );
-
-/** What --strangers stands for where nothing else was said. */
-export function withStrangersDefaults<Options extends StrangersOptions>(
-  options: Options,
-  isGiven: (option: string) => boolean,
-): Options {
-  if (!options.strangers) return options;
-  const open = Object.entries(runDefaults.strangers).filter(([option]) => !isGiven(option));
-  return { ...options, ...Object.fromEntries(open) };
-}
-
-export const defenceOf = ({
-  before,
-  liars,
-  weights,
-  scores,
-}: StrangersOptions): Pick<FoundOptions, 'defence' | 'scores'> => ({
-  defence: {
-    ...(before && { before: [...before] }),
-    ...(liars !== undefined && { liars }),
-    ...(weights === 'text' && { weights }),
-  },
-  ...(scores !== 'none' && { scores: { weigh: scores === 'weigh' } }),
-});

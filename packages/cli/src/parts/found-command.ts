@@ -3,7 +3,6 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { savedOptionsNote, withAdvancedPeerOptions, withCommonPeerOptions } from '../commands/options.ts';
 import { withPatience } from '../commands/start.ts';
 import { addRunOptions, runGroup } from '../train/run-options.ts';
-import type { FoundPartOptions } from './found-part.ts';
 
 const listed: Readonly<Record<string, string>> = {
   frozenBits: "with a new trunk: bits of the trunk's matrices (default: 8, or 4 if a GGUF file has no more)",
@@ -89,13 +88,13 @@ ${savedOptionsNote}`,
     "with a new trunk: size of each of its parts, such as 25M (default: 2% of the trunk's)",
   ).argParser(parameterCount);
   command.addOption(size.helpGroup(runGroup));
-  const typedSettings = addRunOptions(command, { listed, without });
+  addRunOptions(command, { listed, without });
   withPatience(withAdvancedPeerOptions(command)).action(
-    async (model: string | undefined, options: FoundPartOptions) => {
-      const { foundPart } = await import('./found-part.ts');
-      await foundPart(model, options, {
-        command,
-        settings: [...(options.from ? [from] : []), ...(options.size ? [size] : []), ...typedSettings()],
+    async (model: string | undefined, { from, size }: { readonly from?: string; readonly size?: number }) => {
+      const { runTraining } = await import('../train/train.ts');
+      await runTraining(command, {
+        model,
+        part: { ...(from !== undefined && { from }), ...(size && { size }) },
       });
     },
   );

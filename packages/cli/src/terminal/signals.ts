@@ -93,13 +93,3 @@ export async function untilInterrupted(work: (signal: AbortSignal) => Promise<vo
     signals.dispose();
   }
 }
-
-/** Runs work that Ctrl-C aborts, and then ends the process, once the work has cleaned up. */
-export async function orExit<Result>(work: (signal: AbortSignal) => Promise<Result>): Promise<Result> {
-  let outcome: { readonly result: Result } | undefined;
-  await untilInterrupted(async (signal) => {
-    const result = await work(signal);
-    if (!signal.aborted) outcome = { result };
-  });
-  return outcome ? outcome.result : process.exit();
-}

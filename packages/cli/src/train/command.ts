@@ -2,7 +2,6 @@ import { type Command, Option } from 'commander';
 import { savedOptionsNote, withAdvancedPeerOptions, withCommonPeerOptions } from '../commands/options.ts';
 import { withPatience } from '../commands/start.ts';
 import { addRunOptions, runGroup } from './run-options.ts';
-import type { TrainOptions } from './terms/train-options.ts';
 
 /** Options of `init` that `train` lists, with what it does without them. */
 const listed: Readonly<Record<string, string>> = {
@@ -79,11 +78,9 @@ ${savedOptionsNote}`,
       'columns of the table: a TOML or JSON schema, or an example table that all peers may know (default: inferred from --data)',
     ).helpGroup(runGroup),
   );
-  const typedSettings = addRunOptions(command, { listed, without: ofOtherModels });
-  withPatience(withAdvancedPeerOptions(command)).action(
-    async (model: string | undefined, options: TrainOptions) => {
-      const { train } = await import('./train.ts');
-      await train(model, options, { command, settings: typedSettings() });
-    },
-  );
+  addRunOptions(command, { listed, without: ofOtherModels });
+  withPatience(withAdvancedPeerOptions(command)).action(async (model: string | undefined) => {
+    const { runTraining } = await import('./train.ts');
+    await runTraining(command, { model });
+  });
 }

@@ -12,11 +12,9 @@ export interface RunOptionsInit {
   readonly without: readonly string[];
 }
 
-/** Adds `--min-peers` and the options of `init` that a peer lacks. Returns a function that lists those that were typed. */
-export function addRunOptions(
-  command: Command,
-  { listed, without }: RunOptionsInit,
-): () => readonly Option[] {
+/** Adds `--dry-run`, `--min-peers` and the options of `init` that a peer lacks. */
+export function addRunOptions(command: Command, { listed, without }: RunOptionsInit): void {
+  command.option('--dry-run', 'print the plan and exit without creating a run; the model is downloaded');
   const minPeers = new Option(
     '--min-peers <count>',
     'start training once this many peers with data are online, this one included unless it is an --observer (default: 1)',
@@ -34,6 +32,4 @@ export function addRunOptions(
     // Commander has taken the value, which is `init`'s, and would show it.
     Object.assign(option, { description, defaultValue: undefined });
   }
-  return () =>
-    [minPeers, ...options].filter((option) => command.getOptionValueSource(option.attributeName()) === 'cli');
 }

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import type { Cid, PeerId, RunConfig } from '@murmuration/base';
 import { removeTree } from '@murmuration/files';
-import type { RunOptions } from '@murmuration/peer';
+import type { RunDraft, RunOptions } from '@murmuration/peer';
 import type { Trunk } from '@murmuration/protocol';
 import { openStore } from '@murmuration/store';
 import { RunError } from '../errors.ts';
@@ -36,45 +36,40 @@ export interface FoundedRun {
   readonly link: string;
 }
 
+/** The run that `peer` would found, if its model and the directory's policy allow it. Writes nothing. */
+export async function checkedDraft(options: FoundOptions, peer: PeerId): Promise<RunDraft> {
+  const { directory, trunk, coFounders = [], spares = [], ...chosen } = options;
+  const { checkRunIn, draftPartRun, draftRun, freshNonce } = await import('@murmuration/peer');
+  const { checkRun } = await import('@murmuration/training');
+  const settings = {
+    ...chosen,
+    nonce: freshNonce(),
+    founders: [peer, ...(coFounders as readonly PeerId[])],
+    ...(spares.length > 0 && { spares: spares as readonly PeerId[] }),
+  };
+  const draft = trunk ? draftPartRun(trunk, settings) : draftRun(settings);
+  await checkRun(draft.run, draft.blobs);
+  checkRunIn(directory, draft.run, draft.blobs.get(draft.run.model.graph) ?? new Uint8Array());
+  return draft;
+}
+
 /**
  * Makes a run and puts it into the folder of its first founder, whose peer can be started then. Throws `RunError`
  * `store-exists` for a folder that has a run, `bad-link` for an address that is no multiaddr, and `RunConfigError`
  * that names each bad setting, and `PeerError` `forbidden` by a policy that lies in the folder.
  */
 export async function found(options: FoundOptions): Promise<FoundedRun> {
-  const {
-    directory,
-    trunk,
-    coFounders = [],
-    spares = [],
-    addresses = [],
-    closed = false,
-    signal,
-    onProgress,
-    ...chosen
-  } = options;
+  const { directory, addresses = [], closed = false, signal, onProgress } = options;
   // As `start` prints them, with the peer's own id, or without.
   const places = addresses.map((address) => checkMultiaddr(address).replace(/\/p2p\/[^/]+$/, ''));
-  const { announceAt, checkRunIn, draftPartRun, draftRun, freshNonce, storeRun } = await import(
-    '@murmuration/peer'
-  );
+  const { announceAt, storeRun } = await import('@murmuration/peer');
   const isNew = !existsSync(directory);
-  const { checkRun } = await import('@murmuration/training');
   const store = openStore({ directory });
   try {
     if (store.runId)
       throw new RunError(`${directory} already belongs to run ${store.runId}.`, { code: 'store-exists' });
     const { peer } = store.identity;
-    const founders = [peer, ...(coFounders as readonly PeerId[])];
-    const settings = {
-      ...chosen,
-      nonce: freshNonce(),
-      founders,
-      ...(spares.length > 0 && { spares: spares as readonly PeerId[] }),
-    };
-    const draft = trunk ? draftPartRun(trunk, settings) : draftRun(settings);
-    await checkRun(draft.run, draft.blobs);
-    checkRunIn(directory, draft.run, draft.blobs.get(draft.run.model.graph) ?? new Uint8Array());
+    const draft = await checkedDraft(options, peer);
     const created = await draft.storeWeights(store, {
       signal,
       onProgress: (done, total) => onProgress?.(done / total),

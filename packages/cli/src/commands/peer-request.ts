@@ -1,0 +1,39 @@
+import { computeSettingsOf } from '@murmuration/base';
+import type { PeerRequest } from '@murmuration/run';
+import { limitsChangeOf } from '../words/limits-from-words.ts';
+import { dataSettingsIn, type PeerOptions } from './options.ts';
+import { tlsOf } from './tls-options.ts';
+
+/** Programs and scripts wait for the end of the command; people see that it keeps running. */
+const endsWithRun = ({ untilEnd, json }: PeerOptions): boolean =>
+  untilEnd ?? (json || process.stdout.isTTY !== true);
+
+/** `--no-…` removes a saved value. */
+const orNone = <Value>(value: Value | false): Value | null => (value === false ? null : value);
+
+/** What the command line omits stays as it was saved. */
+export const peerRequestOf = (options: PeerOptions): PeerRequest => ({
+  directory: options.store,
+  serves: !endsWithRun(options),
+  limits: limitsChangeOf(options),
+  nickname: orNone(options.nickname),
+  data: options.data,
+  ...dataSettingsIn(options),
+  evaluate: options.evaluate === false ? [] : options.evaluate,
+  listen: options.listen,
+  announce: options.announce,
+  tls: tlsOf(options),
+  privacy: orNone(options.privacy),
+  privacyUnits: options.privacyUnits,
+  privacyNewCohort: options.privacyNewCohort,
+  privacySpent: options.privacySpent,
+  ...computeSettingsOf(options),
+  trainer: orNone(options.trainer),
+  launch: options.launch,
+  archive: options.archive,
+  patience: orNone(options.patience),
+  role: options.observer === undefined ? undefined : options.observer ? 'observer' : 'guest',
+  allow: orNone(options.allow),
+  mdns: options.mdns,
+  dht: options.dht,
+});

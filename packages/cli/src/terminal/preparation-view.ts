@@ -1,0 +1,64 @@
+/** Shows what the library does before a peer starts: downloads, progress bars and notices, on stderr. */
+import type { Progress } from '@murmuration/run';
+import { printError } from '../print-error.ts';
+import { createDownloadView, type DownloadView } from './download-view.ts';
+import { createProgressBar, type ProgressBar } from './progress-bar.ts';
+import { type SignalWatch, stopOnSignals } from './signals.ts';
+
+export interface Following {
+  readonly signal: AbortSignal;
+  onProgress(progress: Progress): void;
+}
+
+export interface PreparationView {
+  readonly following: Following;
+  close(): void;
+}
+
+/** Ctrl-C ends the process at once, since reading weights blocks the event loop. Once files are written, it aborts instead. */
+export function createPreparationView(stopping: AbortController = new AbortController()): PreparationView {
+  let shown: { readonly title?: string; download?: DownloadView; bar?: ProgressBar } = {};
+  let signals: SignalWatch | undefined;
+  function begin(title: string): void {
+    if (shown.title === title) return;
+    (shown.download ?? shown.bar)?.close();
+    shown = { title };
+  }
+  function onProgress(progress: Progress): void {
+    if (progress.kind === 'storing') signals ??= stopOnSignals(() => stopping.abort());
+    if (progress.kind === 'notice') {
+      begin('');
+      printError(progress.message);
+    } else if ('share' in progress) {
+      const title = `${progress.kind} ${progress.name}`;
+      begin(title);
+      shown.bar ??= createProgressBar(title);
+      shown.bar.show(progress.share);
+    } else {
+      begin(progress.name);
+      shown.download ??= createDownloadView(progress.name);
+      if (progress.kind === 'download') shown.download.show(progress);
+      else shown.download.showRetry(progress.reason, progress.pauseMs);
+    }
+  }
+  return {
+    following: { signal: stopping.signal, onProgress },
+    close() {
+      begin('');
+      signals?.dispose();
+    },
+  };
+}
+
+/** Shows the progress of work. After Ctrl-C it ends the process, once the work has cleaned up. */
+export function withPreparation<Result>(
+  work: (following: Following) => Promise<Result>,
+  { following, close }: PreparationView = createPreparationView(),
+): Promise<Result> {
+  return work(following)
+    .finally(close)
+    .catch((error: unknown) => {
+      if (following.signal.aborted) process.exit();
+      throw error;
+    });
+}

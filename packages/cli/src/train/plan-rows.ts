@@ -1,0 +1,94 @@
+/** The plan of any task as text. A row appears if the plan has something for it. */
+import { classNamesOf, namesInWords, type RunConfig, second } from '@murmuration/base';
+import type { TrainingPlan } from '@murmuration/run';
+import { printable } from '../terminal/text-width.ts';
+import { counted, formatBytes, formatCount, formatDuration } from '../words/format.ts';
+import { classesInWords } from '../words/samples-in-words.ts';
+import type { StatusRow } from '../words/status-rows.ts';
+
+type Absent = undefined | false | 0;
+type Rows = Readonly<Record<string, readonly (string | Absent)[] | Absent>>;
+
+function modelRows({ task, model, train, head, frozenBits, thinking, run }: TrainingPlan): Rows {
+  const { parameters } = run.initial;
+  const { localFrom } = run.delta;
+  const tuning = train?.kind === 'lora' ? `LoRA of rank ${train.rank}` : 'fine-tuning without LoRA';
+  return {
+    [task === 'resume' ? 'resume' : 'model']: [
+      model,
+      `${formatCount(run.model.frozen?.values ?? parameters)} parameters`,
+      'tokenizer' in run.data && run.data.tokenizer === 'bytes' && 'one token per byte',
+      task === 'pretrain' && 'to fine-tune instead, name a model',
+    ],
+    parts: localFrom && [
+      `a shared trunk of ${formatCount(localFrom)}`,
+      `each peer's own part of ${formatCount(parameters - localFrom)}`,
+    ],
+    method: train && [
+      run.partOf ? `the part ${run.name} on the frozen trunk` : tuning,
+      head && (head === 'new' ? 'a new head' : 'its own head'),
+      `${formatCount(parameters)} trainable parameters`,
+      frozenBits && `frozen weights at ${frozenBits} bits, to fit in memory`,
+      thinking && `thinking ${thinking}`,
+    ],
+  };
+}
+
+function schemaRows({ data }: RunConfig): Rows {
+  const classes = classNamesOf(data);
+  if (data.kind !== 'table') return { classes: classes && [classesInWords(classes)] };
+  return {
+    label: [data.label.name, classes ? `${classes.length} classes: ${namesInWords(classes)}` : 'regression'],
+    columns: data.columns.map((column) => {
+      if (column.type === 'text') return `${column.name} (truncated at ${column.context} tokens)`;
+      return column.type === 'category'
+        ? `${column.name} (${column.categories.length} categories)`
+        : column.name;
+    }),
+  };
+}
+
+const dataRows = ({ data, leftOut, classWeights }: TrainingPlan): Rows => ({
+  data:
+    data &&
+    ('bytes' in data
+      ? [`${formatBytes(data.bytes)} of text`]
+      : [
+          data.conversations && counted(data.conversations, 'conversation'),
+          `${formatCount(data.tokens)} tokens`,
+        ]),
+  'left out': leftOut?.map(({ name, reason }) => `${name || 'unnamed'} (${reason})`),
+  weights: classWeights?.map(([name, weight]) => `${name}=${weight}`),
+});
+
+function trainingRows({ run, data, estimate }: TrainingPlan): Rows {
+  const { batch, inner, round, delta, trusted, rounds } = run;
+  return {
+    steps: [
+      `batch ${batch * inner.accumulate}`,
+      'context' in run.data && `context ${run.data.context}`,
+      `learning rate ${inner.learningRate}`,
+    ],
+    rounds: [
+      `${counted(round.steps, 'step')} each`,
+      `top-k ${delta.k} of 4096`,
+      `deltas up to ${formatBytes(delta.blobBytesMax)}`,
+    ],
+    length: [trusted?.earlyStopping ? "until no peer's validation loss improves" : counted(rounds, 'round')],
+    estimate: data &&
+      estimate && [
+        `${formatDuration(Math.ceil(estimate.seconds) * second)} on this machine`,
+        `${formatBytes(estimate.memoryBytes)} of memory`,
+      ],
+    start: trusted?.minPeers && [`once ${counted(trusted.minPeers, 'peer')} with data joined`],
+    peers: trusted && ['anyone with the link has equal weight', 'share it only with peers you trust'],
+  };
+}
+
+export const planRows = (plan: TrainingPlan): readonly StatusRow[] =>
+  Object.entries({ ...modelRows(plan), ...schemaRows(plan.run), ...dataRows(plan), ...trainingRows(plan) })
+    .map(([name, parts]) => ({
+      name,
+      parts: (parts || []).flatMap((part) => (part ? [printable(part)] : [])),
+    }))
+    .filter(({ parts }) => parts.length > 0);

@@ -1,0 +1,32 @@
+import { type RunConfigInput, runDefaults } from '@murmuration/base';
+
+export type InnerSettings = RunConfigInput['inner'];
+
+/** What each optimizer gets besides the learning rate; Muon's numbers are those of Jordan et al. (2024). */
+export const optimizers = {
+  adamw: runDefaults.inner.optimizer,
+  sgd: { kind: 'sgd', momentum: 0.9, nesterov: true },
+  muon: {
+    kind: 'muon',
+    momentum: 0.95,
+    nesterov: true,
+    iterations: 5,
+    rateOfVectors: 0.1,
+    beta1: 0.9,
+    beta2: 0.99,
+    epsilon: 1e-8,
+  },
+} as const satisfies Readonly<Record<string, InnerSettings['optimizer']>>;
+
+/**
+ * What `murmur init` takes for adapters where its founder says nothing; the other defaults suit fresh models. Adapters are
+ * small and learn in few steps, so deltas say much of them, often. Found in trainings of 24 steps beside SmolLM2, on the
+ * texts of the benchmark `finetune`: with a delta after every second step instead of each the common model was 3 % worse.
+ */
+export const adapterOptions = { learningRate: 4e-3, steps: 1, k: 1_024 } as const;
+
+/** The same of what has no option: peers train on in view of all that their deltas have not said, and forget none of it. */
+export const adapterDeltas = { feedback: 1, ahead: 1, momentsEvery: 4 } as const;
+
+/** A shorter memory of gradients than in long runs from random weights: the loss was 1.5 % lower after 24 steps. */
+export const adapterOptimizer = { kind: 'adamw', beta1: 0.9, beta2: 0.99, epsilon: 1e-8 } as const;

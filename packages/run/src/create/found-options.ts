@@ -1,0 +1,131 @@
+/** From settings that are named as flags to a call of `found`. */
+import { publicKeyOf, type RunConfigInput, runDefaults, second, sizesOfRun } from '@murmuration/base';
+import { type RunModel, sizesOfModel } from '@murmuration/peer';
+import type { Trunk } from '@murmuration/protocol';
+import { type FoundedRun, type FoundOptions, found } from '../govern/found.ts';
+import { spareIn } from '../govern/spare-key.ts';
+import { setsToFoundWith } from '../use/use-sets.ts';
+import { withNamedWeights } from './class-weights.ts';
+import { adapterDeltas, adapterOptimizer, type InnerSettings, optimizers } from './defaults.ts';
+import { checkMachine } from './machine-check.ts';
+import { beginStep } from './progress.ts';
+import type { Request } from './request.ts';
+import { type Recipe, type RunSettings, withDefaults } from './settings.ts';
+
+function scheduleOf(options: RunSettings): InnerSettings['schedule'] {
+  const { floor } = runDefaults.inner.schedule;
+  switch (options.schedule) {
+    case 'constant':
+      return { kind: 'constant' };
+    case 'cosine':
+      return { kind: 'cosine', floor };
+    case 'wsd':
+      return {
+        kind: 'wsd',
+        floor,
+        decayRounds: options.decayRounds ?? Math.max(1, Math.round(options.rounds / 5)),
+      };
+  }
+}
+
+function membershipOf({ voters, ...chosen }: RunSettings): Partial<RunConfigInput['membership']> {
+  return {
+    votersMax: voters,
+    ...(chosen.earnedAfter === undefined ? {} : { earnedAfter: chosen.earnedAfter }),
+    ...(chosen.silentAfter === undefined ? {} : { silentAfter: chosen.silentAfter }),
+    ...(chosen.stall === undefined ? {} : { stallMs: Math.round(chosen.stall * second) }),
+  };
+}
+
+const defenceOf = ({
+  before,
+  liars,
+  weights,
+  scores,
+}: RunSettings): Pick<FoundOptions, 'defence' | 'scores'> => ({
+  defence: {
+    ...(before && { before: [...before] }),
+    ...(liars !== undefined && { liars }),
+    ...(weights === 'text' && { weights }),
+  },
+  ...(scores !== 'none' && { scores: { weigh: scores === 'weigh' } }),
+});
+
+function innerOf(options: RunSettings & Recipe, isOpenEnded: boolean): Partial<InnerSettings> {
+  const {
+    adamw = options.train?.kind === 'lora' ? adapterOptimizer : optimizers.adamw,
+    warmupRounds,
+    openEnded = { kind: 'constant' },
+  } = options;
+  return {
+    optimizer: { ...optimizers, adamw }[options.optimizer],
+    learningRate: options.learningRate,
+    weightDecay: options.weightDecay,
+    clipNorm: options.clip,
+    schedule: isOpenEnded ? openEnded : scheduleOf(options),
+    accumulate: options.accumulate,
+    ...(warmupRounds !== undefined && { warmupRounds }),
+  };
+}
+
+/** Writes nothing. Throws `RunError` for a model that this machine cannot hold, and for bad class weights or evaluation sets. */
+export async function foundOptions(
+  chosen: Request & Recipe,
+  model: RunModel,
+  trunk?: Trunk,
+): Promise<FoundOptions> {
+  const sizes = trunk ? sizesOfRun(trunk.run) : sizesOfModel(model);
+  const options = withDefaults(chosen, sizes);
+  for (const founder of options.founder ?? []) publicKeyOf(founder);
+  const sets = options.evaluation && (await setsToFoundWith(options.evaluation));
+  await checkMachine(sizes, options);
+  return {
+    directory: options.directory,
+    ...(trunk && { trunk }),
+    name: options.name,
+    ...(options.founder && { coFounders: options.founder }),
+    ...(options.address && { addresses: options.address }),
+    closed: options.closed,
+    ...(options.trusted && { trusted: options.trusted }),
+    ...(options.askPrivacy && { privacy: options.askPrivacy }),
+    ...(sets && { evaluation: { every: options.evaluateEvery, sets } }),
+    quorum: options.quorum,
+    rounds: options.rounds,
+    steps: options.steps,
+    overlapSteps: options.overlap,
+    batch: options.batch,
+    inner: innerOf(options, options.trusted?.earlyStopping === true && !chosen.schedule),
+    model: options.classWeights ? await withNamedWeights(model, options.classWeights) : model,
+    aggregation: options.aggregation,
+    ...defenceOf(options),
+    k: options.k,
+    ...(options.kMin === undefined ? {} : { kMin: options.kMin }),
+    bits: options.bits,
+    ...(options.train?.kind === 'lora' && adapterDeltas),
+    ...options.delta,
+    ...(options.fragments === undefined ? {} : { fragments: options.fragments }),
+    ...(options.shift === undefined ? {} : { shift: { gain: options.shift, decay: 2 * options.shift } }),
+    graceMs: Math.round(options.grace * second),
+    viewTimeoutMs: Math.round(options.viewTimeout * second),
+    membership: membershipOf(options),
+  };
+}
+
+/** All ids begin alike. */
+const idBeginning = '12D3KooW';
+
+/** The id of a spare key that was made elsewhere, or of the one in a file. */
+function spareOf(given: string): string {
+  if (!given.startsWith(idBeginning)) return spareIn(given).peer;
+  publicKeyOf(given);
+  return given;
+}
+
+/** Creates the run, and the request's spare keys. */
+export const foundWith = (options: FoundOptions, request: Request): Promise<FoundedRun> =>
+  found({
+    ...options,
+    spares: request.spare?.map(spareOf) ?? [],
+    signal: request.signal,
+    onProgress: beginStep(request, 'storing', 'weights'),
+  });

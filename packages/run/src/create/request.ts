@@ -1,0 +1,41 @@
+/** A request has only what its user chose: an absent value means "choose for me", or "as saved" for a peer's options. */
+import { describeIssues, problemOfPartName } from '@murmuration/base';
+import type { PeerComponents, PeerConfigInput, PeerInit } from '@murmuration/peer';
+import { z } from 'zod';
+import { badOption } from '../errors.ts';
+import type { Following } from './progress.ts';
+import { type Defined, settingsSchema } from './settings.ts';
+
+const requestSchema = settingsSchema.extend({
+  /** The column of a table to predict. */
+  label: z.string().optional(),
+  /** A declared schema, or an example table that all peers may know. */
+  schema: z.string().optional(),
+  /** Training starts once so many peers with data are online. */
+  minPeers: z.int().min(1).optional(),
+  /** Trains the part `name`, as `murmur part found` does. `model` is then a new trunk, or the link of a model with parts. */
+  part: z.strictObject({ size: z.number().min(1).optional(), from: z.string().optional() }).optional(),
+});
+
+/** The options of one peer. Aborting `signal` stops it cleanly, or rejects the call if it has not started yet. */
+export interface PeerRequest
+  extends PeerConfigInput,
+    PeerComponents,
+    Following,
+    Pick<PeerInit, 'serves' | 'limits' | 'privacyNewCohort' | 'privacySpent'> {}
+
+/** The settings of a run, and the options of its first peer. */
+export interface TrainRequest extends z.input<typeof requestSchema>, PeerRequest {}
+
+export type Request = Defined<TrainRequest>;
+
+export const isSetting = (key: string): boolean => Object.hasOwn(requestSchema.shape, key);
+
+/** Throws `RunError` `bad-option` that names each bad setting. */
+export function checkedRequest(request: TrainRequest): Request {
+  const { error } = requestSchema.safeParse(request);
+  if (error) throw badOption(`Invalid training request: ${describeIssues(error, request)}`);
+  const problem = request.part && request.name !== undefined && problemOfPartName(request.name);
+  if (problem) throw badOption(`Invalid name of the part: ${problem}.`);
+  return Object.fromEntries(Object.entries(request).filter(([, value]) => value !== undefined)) as Request;
+}

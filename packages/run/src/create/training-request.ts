@@ -1,0 +1,52 @@
+import type { TrainingRequest } from '@murmuration/autodiff';
+import { badOption } from '../errors.ts';
+import type { RunSettings } from './settings.ts';
+
+/** How a model file is trained. */
+export type TrainingOptions = Partial<
+  Pick<RunSettings, 'samples' | 'loss' | 'train' | 'mode' | 'tokenizer' | 'tokens' | 'targets' | 'tying'>
+>;
+
+/**
+ * An open language model on disk says by itself that it reads text, by which tokens, and what its loss is; what was
+ * given counts all the same.
+ */
+export async function knownOf<Options extends TrainingOptions>(
+  file: string,
+  options: Options,
+): Promise<Options> {
+  const { isCheckpoint } = await import('@murmuration/checkpoints');
+  return isCheckpoint(file)
+    ? { samples: 'text', loss: { kind: 'cross-entropy' }, tokenizer: file, ...options }
+    : options;
+}
+
+/** The first of these options that was given. */
+export const strayOption = (options: TrainingOptions): string | undefined =>
+  (['samples', 'loss', 'train', 'mode', 'tokens', 'targets'] as const).find(
+    (option) => options[option] !== undefined,
+  ) ?? (options.tying === false ? 'no-tying' : undefined);
+
+/** What to ask of a file. Throws `RunError` `bad-option` for options that contradict each other. */
+export function trainingRequest(options: TrainingOptions): TrainingRequest {
+  const {
+    samples,
+    loss = { kind: 'output' },
+    train = { kind: 'all' },
+    mode,
+    tokens,
+    targets,
+    tying = true,
+  } = options;
+  const ofText = (['tokens', 'targets', 'tokenizer'] as const).find(
+    (option) => options[option] !== undefined,
+  );
+  if (samples !== 'text' && ofText) throw badOption(`--${ofText} requires --samples text.`);
+  return {
+    loss,
+    trains: train,
+    tying,
+    ...(samples === 'text' && { text: { ...(tokens && { tokens }), ...(targets && { targets }) } }),
+    ...(mode && { mode }),
+  };
+}

@@ -1,0 +1,82 @@
+/**
+ * The planner. Settings are merged here, each overriding those before it: the defaults of `init`, the terms of membership
+ * and length, the task's recipe, the request, and what the model fixes.
+ */
+import { peerIdOf, type RunConfig } from '@murmuration/base';
+import { modelNameOf } from '@murmuration/checkpoints';
+import { foundOptions, foundWith } from '../create/found-options.ts';
+import { refuseIdleSettings } from '../create/idle-settings.ts';
+import { roleIn } from '../create/machine-check.ts';
+import type { Request } from '../create/request.ts';
+import { flagOf, type NamedWeights, withDefaults } from '../create/settings.ts';
+import { badOption } from '../errors.ts';
+import { checkedDraft } from '../govern/found.ts';
+import { rememberBaseModel } from './base-model.ts';
+import { balancedWeights } from './recipes/balanced-weights.ts';
+import type { PlanFacts } from './recipes/plan-facts.ts';
+import { termsOf } from './recipes/terms.ts';
+import { type TaskName, taskNameOf, tasks } from './tasks/tasks.ts';
+
+/** What `train` does with a request. */
+export interface TrainingPlan extends PlanFacts {
+  /** `resume` if the data directory has the run already. */
+  readonly task: TaskName | 'resume';
+  readonly classWeights?: NamedWeights;
+  /** The settings that all peers see. Until the run exists, its nonce, first founder and hashes of weights are placeholders. */
+  readonly run: RunConfig;
+}
+
+interface NewRun {
+  preview(): Promise<TrainingPlan>;
+  create(): Promise<TrainingPlan>;
+}
+
+const nameLengthMax = 64;
+const transformerSettings = ['width', 'layers', 'heads', 'parts', 'vocabulary', 'texts'] as const;
+
+export const runNameOf = (model: string): string => modelNameOf(model).slice(0, nameLengthMax);
+
+function checkBeforeDownload(request: Request, task: TaskName): void {
+  if (!roleIn(request))
+    throw badOption(
+      task === 'pretrain'
+        ? `There is no run to resume in ${request.directory}. To start one, pass --data, and a model to fine-tune it: ` +
+            'murmur train HuggingFaceTB/SmolLM2-135M-Instruct --data my-chats.jsonl'
+        : 'There is no training data. Pass your files with --data, or --observer if only other peers train.',
+    );
+  const stray = task !== 'pretrain' && transformerSettings.find((key) => key in request);
+  if (stray)
+    throw badOption(
+      `Cannot use ${flagOf(stray)} here: it describes a language model that is trained from scratch. Omit it, or pass only text with --data.`,
+    );
+}
+
+export async function planNewRun(request: Request, workspace: string): Promise<NewRun> {
+  const task = taskNameOf(request);
+  checkBeforeDownload(request, task);
+  const terms = { ...termsOf(request), ...(request.model && { name: runNameOf(request.model) }) };
+  const {
+    model,
+    recipe,
+    fixed,
+    facts,
+    trunk,
+    found = foundWith,
+  } = await tasks[task].prepare(request, workspace);
+  const classWeights =
+    request.classWeights === 'balanced' ? await balancedWeights(model, request) : request.classWeights;
+  const weights = classWeights && { classWeights };
+  const chosen = { ...terms, ...recipe, ...request, ...fixed, ...weights };
+  refuseIdleSettings(request, withDefaults(chosen));
+  const options = await foundOptions(chosen, model, trunk);
+  request.signal?.throwIfAborted();
+  const plan = { task, ...facts, ...weights };
+  return {
+    preview: async () => ({ ...plan, run: (await checkedDraft(options, peerIdOf(new Uint8Array(32)))).run }),
+    async create() {
+      const { run } = await found(options, request);
+      if (request.model && chosen.model) rememberBaseModel(request.directory, request.model, chosen.model);
+      return { ...plan, run };
+    },
+  };
+}

@@ -1,0 +1,75 @@
+/** What fine-tuning chooses from. The benchmark `friends` checks these together. */
+import { MiB, minute } from '@murmuration/base';
+import type { TextMeasure } from '../../prepare/measure-texts.ts';
+
+export type DataSize = Pick<TextMeasure, 'conversations' | 'lengths' | 'conversationTokens' | 'textTokens'>;
+
+/** LoRA on all matrices; beyond so many tokens of data with the larger rank. */
+export const rank = { usual: 8, large: 16, largeFromTokens: 2_000_000 } as const;
+
+/**
+ * Friends' conversations are not known yet and may be longer, so the context has room: a short one costs no more in a
+ * long context. Plain text fills each sample, so little of it is cut into short ones.
+ */
+export const context = {
+  conversationsMin: 512,
+  conversationsMax: 4_096,
+  room: 2,
+  textMin: 64,
+  textMax: 512,
+} as const;
+
+/** A step has about so many tokens, in at most so many samples. */
+export const step = { tokens: 1_024, samplesMax: 8 } as const;
+
+/** Where an epoch has many steps, a round has several: exchanging deltas then takes less of the time. */
+export const round = { perEpochMin: 32, stepsMax: 4 } as const;
+
+/** Four times the usual alpha ÷ rank: B begins at zero, and so has an effect after fewer steps. */
+export const loraScale = 8;
+
+/**
+ * Of adapters on a model of this width; a wider one gets less in proportion. The rate is high, for a run of some dozen steps:
+ * beyond so many steps in an epoch it falls with their fourth root, to a share at least. All weights get a share of it.
+ * A new part has no alpha, and gets that factor in its rate instead; one that was trained with its trunk gets a share.
+ */
+export const learningRate = {
+  adapters: 2e-3,
+  width: 576,
+  epochSteps: 8,
+  shareMin: 1 / 8,
+  shareOfAllWeights: 1 / 20,
+  shareOfParts: loraScale,
+  shareOfTrainedParts: 1 / 2,
+} as const;
+
+/** A delta of this size crosses a home uplink in a second. A value in it takes about so many bits with its index. */
+export const delta = { bytes: MiB, bitsPerValue: 5, kMin: 64, kMax: 1_024 } as const;
+
+/** A round waits for a slow peer so many times as long as it takes here, within these limits. */
+export const grace = { slowdown: 10, minMs: minute, maxMs: 24 * 60 * minute } as const;
+
+/** A run whose founder has private data or none is planned for this much text: a context of 256, and one step in a round. */
+export const unknownData: DataSize = {
+  conversations: 0,
+  lengths: [],
+  conversationTokens: 0,
+  textTokens: 256 * 256,
+};
+
+/** Fine-tuning takes about so many epochs until it stops. */
+export const usualEpochs = 3;
+/** And at least so many rounds. */
+export const usualRoundsMin = 16;
+
+/**
+ * Top-k with error feedback delays an update as momentum does, and both together overshoot in a run of some dozen steps. So
+ * both forget quickly. A residual that lasts also lets each peer fit its data by what the common model never gets.
+ */
+export const adamw = { kind: 'adamw', beta1: 0.7, beta2: 0.99, epsilon: 1e-8 } as const;
+export const errorFeedback = { feedback: 0.5, ahead: 1 } as const;
+export const warmupRounds = 1;
+
+/** Assumed for the estimate: n threads are n to this power as fast, and the process beside the engine takes so much. */
+export const threadsGain = 0.75;
+export const peerBytes: number = 250 * MiB;

@@ -1,0 +1,123 @@
+/** The settings of a fine-tuning run, chosen from the sizes of model and data and this machine's threads and memory. */
+import { type FrozenBits, frozenBytesOf } from '@murmuration/autodiff';
+import { type Role, type RunSizes, roleNeeds, second } from '@murmuration/base';
+import { machineMemory, memoryShareMax } from '@murmuration/machine';
+import { estimateTraining, type TrainingEstimate } from '@murmuration/training';
+import type { RunSettings } from '../../create/settings.ts';
+import type { DataSize } from './defaults.ts';
+import * as defaults from './defaults.ts';
+
+export interface ModelSize {
+  /** Of its weights. */
+  readonly shapes: readonly (readonly number[])[];
+  readonly width: number;
+  readonly contextMax: number;
+  /** Where the run trains a part on a trunk that is stored already. */
+  readonly part?: Pick<RunSizes, 'parameters' | 'frozenBytes'> & { readonly isTrained: boolean };
+}
+
+export interface PlanInit {
+  readonly model: ModelSize;
+  readonly data: DataSize;
+  /** Of this machine. */
+  readonly threads: number;
+  readonly machineBytes?: number;
+  /** Of the founder's peer; `training` unless given. */
+  readonly role?: Role | undefined;
+  /** What the founder said. */
+  readonly given: Partial<RunSettings>;
+}
+
+type Planned = 'train' | 'context' | 'batch' | 'accumulate' | 'steps' | 'learningRate' | 'k' | 'grace';
+
+export interface Plan {
+  readonly settings: Required<Pick<RunSettings, Planned>> & Pick<RunSettings, 'frozenBits'>;
+  /** Estimates for this peer. */
+  readonly roundsPerEpoch: number;
+  readonly roundSeconds: number;
+  readonly memoryBytes: number;
+}
+
+const between = (min: number, value: number, max: number): number => Math.min(max, Math.max(min, value));
+const powerOfTwo = (least: number): number => 2 ** Math.ceil(Math.log2(Math.max(1, least)));
+
+function contextFor({ lengths, textTokens }: DataSize): number {
+  const { conversationsMin, conversationsMax, room, textMin, textMax } = defaults.context;
+  const longest = lengths.at(-1);
+  if (longest) return between(conversationsMin, powerOfTwo(room * longest), conversationsMax);
+  return between(textMin, powerOfTwo(Math.sqrt(textTokens)), textMax);
+}
+
+/** About: embeddings have no adapters, and `names` and `targets` choose fewer. */
+function trainedCount({ shapes, width, part }: ModelSize, train: Plan['settings']['train']): number {
+  if (part) return part.parameters;
+  const matrices = shapes.filter((shape) => shape.length === 2);
+  const countOf = ([rows = 0, columns = 0]: readonly number[]): number =>
+    train.kind === 'lora' ? train.rank * Math.min(rows + columns, 10 * width) : rows * columns;
+  return matrices.reduce((sum, shape) => sum + countOf(shape), 0);
+}
+
+function rateFor({ width, part }: ModelSize, train: Plan['settings']['train'], epochSteps: number): number {
+  const rate = defaults.learningRate;
+  const ofPart = part && (part.isTrained ? rate.shareOfTrainedParts : rate.shareOfParts);
+  const shares = [
+    Math.min(1, rate.width / width),
+    between(rate.shareMin, (rate.epochSteps / epochSteps) ** 0.25, 1),
+    train.kind === 'lora' ? 1 : (ofPart ?? rate.shareOfAllWeights),
+  ];
+  return Number(shares.reduce<number>((product, share) => product * share, rate.adapters).toPrecision(2));
+}
+
+/** What is given counts, and the other settings follow from it. */
+export function planRun(init: PlanInit): Plan {
+  const { model, data, threads, given, role = 'training', machineBytes = machineMemory().bytes } = init;
+  const { rank, step, round, delta, grace } = defaults;
+  const tokens = data.conversationTokens + data.textTokens;
+  const loraRank = tokens < rank.largeFromTokens ? rank.usual : rank.large;
+  const { train: asked = { kind: 'lora', rank: loraRank } } = given;
+  const train =
+    asked.kind === 'lora' ? { ...asked, alpha: asked.alpha ?? defaults.loraScale * asked.rank } : asked;
+  const { context = Math.min(model.contextMax, contextFor(data)), accumulate = 1 } = given;
+  const samples = Math.max(1, data.conversations + Math.ceil(data.textTokens / context));
+  const sampleTokens = Math.min(context, tokens / samples);
+  const { batch = between(1, Math.round(step.tokens / sampleTokens), step.samplesMax) } = given;
+  const epochSteps = samples / (batch * accumulate);
+  const { steps = between(1, Math.floor(epochSteps / round.perEpochMin), round.stepsMax) } = given;
+  const trained = trainedCount(model, train);
+  const longest = data.textTokens > 0 ? context : Math.min(context, data.lengths.at(-1) ?? context);
+  function estimateAt(bits: Exclude<FrozenBits, 'auto'>): TrainingEstimate {
+    const frozenBytes =
+      train.kind === 'all' ? 0 : (model.part?.frozenBytes ?? frozenBytesOf(model.shapes, bits));
+    const own = estimateTraining({ ...model, machineBytes, trained, frozenBytes, sampleTokens: longest });
+    const sizes = { parameters: trained, frozenValues: 0, frozenBytes, hasInitialBlob: false, deltaBytes: 0 };
+    const memoryBytes =
+      role === 'training' ? own.memoryBytes + defaults.peerBytes : roleNeeds(sizes, role).memoryBytes;
+    return { ...own, memoryBytes };
+  }
+  const usual = estimateAt(given.frozenBits ?? 8);
+  const isTight = usual.memoryBytes > memoryShareMax * machineBytes;
+  const takesFourBits = isTight && train.kind !== 'all' && !given.frozenBits && !model.part;
+  const { secondsPerToken, memoryBytes } = takesFourBits ? estimateAt(4) : usual;
+  const roundSeconds =
+    (steps * batch * accumulate * sampleTokens * secondsPerToken) / threads ** defaults.threadsGain;
+  const fitting = (4_096 * 8 * delta.bytes) / (delta.bitsPerValue * trained);
+  const settings = {
+    train,
+    context,
+    batch,
+    accumulate,
+    steps,
+    learningRate: given.learningRate ?? rateFor(model, train, epochSteps),
+    k: given.k ?? between(Math.max(delta.kMin, given.kMin ?? 0), Math.round(fitting), delta.kMax),
+    grace:
+      given.grace ??
+      Math.ceil(between(grace.minMs / second, grace.slowdown * roundSeconds, grace.maxMs / second)),
+    ...(takesFourBits && { frozenBits: 4 as const }),
+  };
+  return {
+    settings,
+    roundsPerEpoch: epochSteps / steps,
+    roundSeconds,
+    memoryBytes,
+  };
+}

@@ -1,0 +1,77 @@
+/** The recipe of a pretrained language model, for LoRA and for parts. */
+
+import { dataSettingsOf } from '@murmuration/base';
+import { contextOf, isCheckpoint, readModelHeader, weightShapes } from '@murmuration/checkpoints';
+import { machineCores } from '@murmuration/machine';
+import type { Tokenizer } from '@murmuration/tokenizer';
+import { withThinking } from '@murmuration/tokenizer/internal';
+import { readTokenizer } from '@murmuration/training';
+import { nameFlag } from '../../create/choose-model.ts';
+import { settledDataPaths } from '../../create/data-paths.ts';
+import { roleIn } from '../../create/machine-check.ts';
+import { isPrivateRun, whyPrivate } from '../../create/private-data.ts';
+import type { Request } from '../../create/request.ts';
+import { type Recipe, withDefaults } from '../../create/settings.ts';
+import { badOption } from '../../errors.ts';
+import { measureTexts } from '../../prepare/measure-texts.ts';
+import { adamw, errorFeedback, unknownData, usualEpochs, usualRoundsMin, warmupRounds } from './defaults.ts';
+import { type ModelSize, type Plan, planRun } from './fine-tuning-plan.ts';
+import type { PlanFacts } from './plan-facts.ts';
+import { privateLot, termsOf } from './terms.ts';
+
+export function sizeOf(path: string): ModelSize {
+  if (!isCheckpoint(path))
+    throw badOption(
+      `Cannot fine-tune ${path}: it is not a Hugging Face model folder or a GGUF file. For an ONNX file, use \`murmur init --model\`.`,
+    );
+  const header = readModelHeader(path);
+  const shapes = weightShapes(header);
+  return { shapes, width: Math.min(...(shapes[0] ?? [])), contextMax: contextOf(header) };
+}
+
+function secondsOf({ roundSeconds, roundsPerEpoch }: Plan, request: Request): number {
+  const { trusted, rounds } = withDefaults({ ...termsOf(request), ...request });
+  return (
+    roundSeconds * (trusted?.earlyStopping ? Math.max(usualRoundsMin, roundsPerEpoch * usualEpochs) : rounds)
+  );
+}
+
+/** Measures the data, and chooses the settings. The recipe includes those of the request. */
+export async function fineTuningRecipe(
+  request: Request,
+  model: ModelSize,
+  tokenizer: Tokenizer | string,
+): Promise<{ readonly recipe: Recipe & Plan['settings']; readonly facts: Omit<PlanFacts, 'model'> }> {
+  const paths = request.data && settledDataPaths(request.data);
+  // All peers see the settings, so with differential privacy they must not follow from the data.
+  const followsData = paths !== undefined && !(await whyPrivate(request));
+  const isOff =
+    !followsData && typeof tokenizer === 'string' && withThinking(readTokenizer(tokenizer), false);
+  const mode = request.thinking ?? (isOff ? 'off' : undefined);
+  const fixed = mode && mode === 'on';
+  const data =
+    paths &&
+    (await measureTexts({ ...dataSettingsOf(request), paths, tokenizer, thinking: fixed }).catch(nameFlag));
+  const thinks = fixed ?? data?.thinking;
+  const thinking = thinks !== undefined && ({ thinking: thinks ? 'on' : 'off' } as const);
+  const plan = planRun({
+    model,
+    role: roleIn(request),
+    data: data && followsData ? data : unknownData,
+    threads: request.threads ?? Math.max(1, Math.floor(machineCores() / 2)),
+    given: { ...(isPrivateRun(request) && privateLot), ...request },
+  });
+  const { train, frozenBits } = plan.settings;
+  return {
+    recipe: { ...plan.settings, ...thinking, adamw, delta: errorFeedback, warmupRounds },
+    facts: {
+      train,
+      ...thinking,
+      ...(frozenBits && { frozenBits }),
+      ...(data && {
+        data: { conversations: data.conversations, tokens: data.conversationTokens + data.textTokens },
+      }),
+      estimate: { seconds: secondsOf(plan, request), memoryBytes: plan.memoryBytes },
+    },
+  };
+}

@@ -1,0 +1,54 @@
+/** The classes of a new run on images or arrays. */
+
+import { classesSchema, dataSettingsOf, namesInWords, problemOfClassMap } from '@murmuration/base';
+import { type ImageClasses, listImageClasses } from '@murmuration/datasets';
+import { settledDataPaths } from '../../create/data-paths.ts';
+import { privacyUnitOf, whyPrivate } from '../../create/private-data.ts';
+import { notify } from '../../create/progress.ts';
+import type { Request } from '../../create/request.ts';
+import { badOption } from '../../errors.ts';
+
+/** `undefined` for an observer. */
+export function folderOf({ data = [] }: Request): string | undefined {
+  if (data.length > 1)
+    throw badOption(
+      `Cannot use ${data.join(', ')}: images and arrays are read from a single folder. Pass only one.`,
+    );
+  return settledDataPaths(data)[0];
+}
+
+/** Without a model or classes, a folder counts only if it looks like a dataset of images. */
+export const imagesIn = (path: string, request: Request): ImageClasses | undefined =>
+  listImageClasses(path, {
+    map: request.classMap ?? undefined,
+    unitField: privacyUnitOf(request),
+    isSure: (request.model ?? request.classes) !== undefined,
+  });
+
+/** `declared` names count before `found` ones. Refuses what the founder's own peer would refuse, before there is a run. */
+export async function settleClasses(
+  declared: readonly string[] | undefined,
+  found: readonly string[] | undefined,
+  images: ImageClasses | undefined,
+  request: Request,
+): Promise<readonly string[]> {
+  const remedy = 'List the classes of all peers with --classes, such as --classes benign,malignant.';
+  const reason = !declared && request.data && (await whyPrivate(request));
+  if (reason)
+    throw badOption(
+      `Cannot take class names from private data: ${reason}, and all peers would see them. ${remedy}`,
+    );
+  const names = declared ?? found;
+  if (!names) throw badOption(`Cannot name the classes: there is no --data. ${remedy}`);
+  if (!classesSchema.safeParse(names).success)
+    throw badOption(
+      `Cannot take class names from ${request.data}: a classifier needs 2 to 32,768 names of 1 to 256 characters, ` +
+        `but the data have ${namesInWords(names) || 'none'}. ${remedy}`,
+    );
+  const problem = problemOfClassMap(names, dataSettingsOf(request).classMap);
+  if (problem) throw badOption(problem);
+  images?.check(names);
+  if (!declared)
+    notify(request, `Classes from --data: ${namesInWords(names)}; all peers will see these names.`);
+  return names;
+}

@@ -1,0 +1,20 @@
+import type { FrozenBits, Trainable } from '@murmuration/autodiff';
+
+/** What a task has found and chosen, beyond the settings that its run stores. */
+export interface PlanFacts {
+  /** The base model's name, or a description of a new model. */
+  readonly model: string;
+  /** Which parameters of a base model train. */
+  readonly train?: Trainable;
+  /** Whether a pretrained classifier keeps its output layer. */
+  readonly head?: 'kept' | 'new';
+  /** Present if the frozen weights have fewer bits than usual, to fit in memory. */
+  readonly frozenBits?: FrozenBits;
+  readonly thinking?: 'on' | 'off';
+  /** The amount of this peer's text. */
+  readonly data?: { readonly conversations: number; readonly tokens: number } | { readonly bytes: number };
+  /** Columns that the model does not read. */
+  readonly leftOut?: readonly { readonly name: string; readonly reason: string }[];
+  /** For this machine. */
+  readonly estimate?: { readonly seconds: number; readonly memoryBytes: number };
+}

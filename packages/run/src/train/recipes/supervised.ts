@@ -1,0 +1,32 @@
+/** What the recipes of classifiers and regressions share. None depends on data, which a founder may lack or keep secret. */
+import { isPrivateRun } from '../../create/private-data.ts';
+import type { Request } from '../../create/request.ts';
+import type { Recipe } from '../../create/settings.ts';
+
+export interface SupervisedRecipes {
+  readonly usual: Recipe;
+  /** Replaces usual settings in a run with differential privacy. */
+  readonly private: Recipe;
+}
+
+const shared: Recipe = {
+  // Sites rarely have the same mix of classes, so their gradients differ even at the optimum. Peers therefore exchange a
+  // delta after every step or two, correct their client drift, share second moments, and keep their whole residual.
+  steps: 1,
+  shift: 0.1,
+  delta: { momentsEvery: 4, feedback: 1, ahead: 0 },
+  grace: 60,
+  // Error feedback and drift correction already act as momentum.
+  adamw: { kind: 'adamw', beta1: 0.5, beta2: 0.99, epsilon: 1e-8 },
+  // At a constant rate the model keeps swinging between the sites.
+  openEnded: { kind: 'cosine', floor: 0.1, floorRound: 600 },
+};
+
+/** Without differential privacy, gradients are hardly clipped: a site whose classes the model gets wrong must pull harder. */
+const unclipped: Recipe = { clip: 100 };
+
+export const supervisedRecipe = (recipes: SupervisedRecipes, request: Request): Recipe => ({
+  ...shared,
+  ...recipes.usual,
+  ...(isPrivateRun(request) ? recipes.private : unclipped),
+});

@@ -1,0 +1,39 @@
+import { isPrivateRun } from '../../create/private-data.ts';
+import type { Request } from '../../create/request.ts';
+import type { Recipe } from '../../create/settings.ts';
+import { badOption } from '../../errors.ts';
+
+/** The end of a run with early stopping, which no run of friends comes near. */
+const roundsMax = 1_000_000;
+
+/** The length of a run with differential privacy: noise is calibrated to it, and it must not depend on the data. */
+const privateRounds = 100;
+
+/** A step's noise is the same for any number of units, so lots are large: 64 units. */
+export const privateLot = { batch: 8, accumulate: 8 } as const;
+
+/** Guests get a seat after their first round, and lose it after missing so many. */
+const seats = { earnedAfter: 1, silentAfter: 8 } as const;
+
+/** A step that builds on what all have learned is worth more than the time that a round takes to certify. */
+const overlapSteps = 0;
+
+/** Who takes part and for how long: friends with the link, until the run converges, unless the founder says otherwise. */
+export function termsOf(request: Request): Recipe {
+  const { strangers, quorum, minPeers, rounds } = request;
+  const isTrusted = !strangers && quorum !== 'byzantine';
+  if (minPeers && !isTrusted)
+    throw badOption(
+      'Cannot use --min-peers with --strangers or --quorum byzantine: such a run counts only its members. Name the ' +
+        'peers that must be there with --founder, or omit --min-peers.',
+    );
+  const isPrivate = isPrivateRun(request);
+  const earlyStopping = isTrusted && !isPrivate && rounds === undefined;
+  return {
+    closed: !strangers,
+    overlap: overlapSteps,
+    ...(isTrusted && { ...seats, trusted: { earlyStopping, ...(minPeers && { minPeers }) } }),
+    ...(isPrivate && { rounds: privateRounds }),
+    ...(earlyStopping && { rounds: roundsMax }),
+  };
+}

@@ -1,0 +1,83 @@
+/** A request resumes the run in its data directory only if it asks for the same job. */
+
+import { existsSync } from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
+import { foldName, type RunConfig } from '@murmuration/base';
+import { declaresSchema, readSchema } from '@murmuration/datasets';
+import { notify } from '../create/progress.ts';
+import { isSetting, type Request } from '../create/request.ts';
+import { flagOf } from '../create/settings.ts';
+import { badOption } from '../errors.ts';
+import { settingsOf } from '../run-of.ts';
+import { isBaseModel } from './base-model.ts';
+import { runNameOf, type TrainingPlan } from './plan.ts';
+import { isLink } from './recipes/choose-trunk.ts';
+import { schemaWishOf } from './recipes/table-schema.ts';
+
+function hasModel(run: RunConfig, { directory, model, name, part }: Request): boolean {
+  if (model === undefined || (part && isLink(model))) return true;
+  if (name !== undefined && name !== run.name) return false;
+  return isBaseModel(directory, model) ?? (part !== undefined || (name ?? runNameOf(model)) === run.name);
+}
+
+const hasLabel = ({ data }: RunConfig, label: string | undefined): boolean =>
+  label === undefined || (data.kind === 'table' && foldName(data.label.name) === foldName(label));
+
+/** An example table only needs the same columns: its rows may change, and so may inference between releases. */
+async function hasSchema(run: RunConfig, request: Request): Promise<boolean> {
+  const { schema: file } = request;
+  if (file === undefined || !existsSync(file)) return true;
+  if (run.data.kind !== 'table') return false;
+  const { columns, label } = run.data;
+  const isDeclared = await declaresSchema(file);
+  const given = await readSchema(
+    file,
+    schemaWishOf(isDeclared ? request : { ...request, label: label.name }),
+  );
+  if (!hasLabel(run, given.label?.name)) return false;
+  // An encoder takes only its classes from a schema.
+  const pair = columns.some(({ type }) => type === 'text') ? [] : [columns, given.columns];
+  const [ours, theirs] = pair.map((each) => new Map(each.map((column) => [foldName(column.name), column])));
+  return isDeclared
+    ? isDeepStrictEqual([ours, label], [theirs, given.label ?? label])
+    : isDeepStrictEqual(new Set(ours?.keys()), new Set(theirs?.keys()));
+}
+
+/** What the request asks for that this run is not. */
+async function otherJob(run: RunConfig, request: Request): Promise<string | undefined> {
+  const { part, name = run.name, label } = request;
+  if (part && name !== run.name) return `found ${name}`;
+  if (part && !run.partOf) return 'found a part';
+  if (!hasModel(run, request)) return `train another model, ${request.model},`;
+  if (!hasLabel(run, label)) return `predict ${JSON.stringify(label)}`;
+  return (await hasSchema(run, request)) ? undefined : `use another schema, ${request.schema},`;
+}
+
+/** `undefined` where the directory has no run. Throws `RunError` `bad-option` for another model, label, schema or part. */
+export async function planResumedRun(request: Request): Promise<TrainingPlan | undefined> {
+  const { directory, part } = request;
+  const run = await settingsOf(directory).catch((error: { readonly code?: string }) => {
+    if (error.code !== 'missing' && error.code !== 'no-store') throw error;
+  });
+  if (!run) return undefined;
+  const other = await otherJob(run, request);
+  if (other) {
+    const predicts =
+      run.data.kind === 'table' ? `, which predicts ${JSON.stringify(run.data.label.name)}` : '';
+    throw badOption(
+      `Cannot ${other} in ${directory}: that directory has the ${run.partOf ? 'part' : 'run'} "${run.name}"${predicts}. ` +
+        'Pass another --store for a new run, or only --store to resume this one.',
+    );
+  }
+  const compared = ['model', 'label', 'part', ...(request.name === run.name ? ['name'] : [])];
+  const ignored = [
+    ...Object.keys(part ?? {}),
+    ...Object.keys(request).filter((key) => isSetting(key) && !compared.includes(key)),
+  ];
+  if (ignored.length > 0)
+    notify(
+      request,
+      `Warning: ignoring ${ignored.map(flagOf).join(', ')}: the run in ${directory} keeps the settings it was created with. Pass another --store to create a new run.`,
+    );
+  return { task: 'resume', model: run.name, run };
+}

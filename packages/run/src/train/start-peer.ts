@@ -1,0 +1,76 @@
+import { resolve } from 'node:path';
+import { noTextSettings, textSettingsOf } from '@murmuration/base';
+import { createPeer, type Peer, type PeerInit, parsePeerConfig, savedConfig } from '@murmuration/peer';
+import { openStore, StoreError } from '@murmuration/store';
+import { settledDataPaths } from '../create/data-paths.ts';
+import { notify } from '../create/progress.ts';
+import type { PeerRequest } from '../create/request.ts';
+import type { RunLink } from '../join/run-link.ts';
+
+/** `createPeer` reports a data directory that cannot be opened. */
+function wasObserver(directory: string): boolean {
+  try {
+    const store = openStore({ directory, readOnly: true });
+    const { role } = savedConfig(store);
+    store.close();
+    return role === 'observer';
+  } catch (error) {
+    if (error instanceof StoreError) return false;
+    throw error;
+  }
+}
+
+/** With absolute paths, since the peer saves them. Throws for an unknown or invalid option, and for missing data. */
+export function peerInitOf(request: PeerRequest): PeerInit {
+  const {
+    serves = false,
+    limits = {},
+    privacyNewCohort,
+    privacySpent,
+    signal,
+    onProgress,
+    onEvent,
+    onSend,
+    ...given
+  } = request;
+  parsePeerConfig(given);
+  const { data, evaluate, allow, tls, launch, trainer } = given;
+  const config = {
+    ...given,
+    // The saved text settings describe the saved data, and the saved launcher the saved trainer.
+    ...(data && { data: settledDataPaths(data), ...noTextSettings, ...textSettingsOf(given) }),
+    ...(trainer !== undefined && { launch: launch ?? null }),
+    evaluate: evaluate && settledDataPaths(evaluate, '--evaluate'),
+    allow: allow && resolve(allow),
+    tls: tls && { cert: resolve(tls.cert), ...(tls.key && { key: resolve(tls.key) }) },
+  };
+  return { serves, limits, privacyNewCohort, privacySpent, config };
+}
+
+/** Lets `peer.finished` include more work. Its failure is no unhandled rejection. */
+export function withFinish(peer: Peer, finished: Promise<void>): Peer {
+  finished.catch(() => undefined);
+  return Object.assign(peer, { finished });
+}
+
+/** Starts a peer in the run of a link, or of its directory. It has stopped, and saved everything, when `finished` settles. */
+export async function startPeer(request: PeerRequest, link?: RunLink): Promise<Peer> {
+  const { signal, data, role, directory, bootstrap = [] } = request;
+  const init = peerInitOf(link ? { ...request, bootstrap: [...link.peers, ...bootstrap] } : request);
+  if (data && role === undefined && wasObserver(directory))
+    notify(
+      request,
+      'Warning: this peer does not train on --data, because --observer is saved. Pass --no-observer to train.',
+    );
+  signal?.throwIfAborted();
+  const peer = await createPeer({ ...link, ...init }, request);
+  const aborted = Promise.withResolvers<void>();
+  const onAbort = (): void => aborted.resolve();
+  if (signal?.aborted) onAbort();
+  signal?.addEventListener('abort', onAbort);
+  const finished = Promise.race([peer.finished, aborted.promise]).finally(() => {
+    signal?.removeEventListener('abort', onAbort);
+    return peer.stop();
+  });
+  return withFinish(peer, finished);
+}

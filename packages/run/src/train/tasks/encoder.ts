@@ -1,0 +1,101 @@
+import { dataSettingsOf } from '@murmuration/base';
+import { encodeTable, findTextColumn } from '@murmuration/datasets';
+import { settledDataPaths } from '../../create/data-paths.ts';
+import { exampleTableOf, isPrivateRun, privacyUnitOf, whyPrivate } from '../../create/private-data.ts';
+import type { Request } from '../../create/request.ts';
+import { resolveModel, trainingUse } from '../../create/resolve-model.ts';
+import { badOption } from '../../errors.ts';
+import { classifierFromEncoder } from '../../prepare/classifier-from-encoder.ts';
+import { type SupervisedRecipes, supervisedRecipe } from '../recipes/supervised.ts';
+import { schemaOf } from '../recipes/table-schema.ts';
+import type { PreparedTask, Task } from './task.ts';
+
+const recipes: SupervisedRecipes = {
+  usual: { batch: 32, learningRate: 1e-3, k: 1_024, bits: 4 },
+  private: { batch: 8, accumulate: 8, learningRate: 2e-3 },
+};
+
+const encoderDefaults = {
+  train: { kind: 'lora', rank: 8 },
+  /** The name of the text column in a run that is created without data. */
+  column: 'text',
+  context: 256,
+  /** With differential privacy every row is computed at full length. */
+  privateContext: 128,
+  /** For pretrained weights themselves: the largest rate that Devlin et al. (2019) recommend for BERT. */
+  fullLearningRate: 5e-5,
+} as const;
+
+async function classesOf(request: Request): Promise<readonly string[]> {
+  if (request.classes) return request.classes;
+  const remedy = 'Name the classes with --classes A,B.';
+  if (request.schema === undefined && !request.data)
+    throw badOption(`The run needs class names, and there is no --data to read them from. ${remedy}`);
+  const reason = request.schema === undefined && (await whyPrivate(request));
+  if (reason)
+    throw badOption(
+      `Cannot read the class names from --data: ${reason}, and all peers would see them without noise. ${remedy}`,
+    );
+  const { label } = await schemaOf(request);
+  if ('classes' in label) return label.classes;
+  throw badOption(
+    `Cannot predict ${JSON.stringify(label.name)}: it contains measurements, and an encoder predicts classes. Choose another --label, or name the classes with --classes A,B.`,
+  );
+}
+
+/** Checks the founder's table before the model is downloaded, since the remedy may be other settings. */
+async function textColumnOf(request: Request, label: { name: string; classes: string[] }): Promise<string> {
+  const settings = dataSettingsOf(request);
+  const example = await exampleTableOf(request);
+  const table = request.data ?? (example && [example]);
+  if (!table) return settings.field ?? encoderDefaults.column;
+  const [paths, unit] = [settledDataPaths(table), privacyUnitOf(request)];
+  const name = await findTextColumn(paths, { label: label.name, field: settings.field, unit });
+  if (request.data) await encodeTable(paths, { kind: 'table', columns: [], label }, { ...settings, unit });
+  return name;
+}
+
+async function prepare(request: Request & { readonly model: string }): Promise<PreparedTask> {
+  const { model, label: name, frozenBits = 'auto', train = encoderDefaults.train } = request;
+  if (name === undefined)
+    throw badOption(
+      `Cannot fine-tune ${model} as a classifier: name the column to predict with --label COLUMN.`,
+    );
+  if (/\.(onnx|gguf)$/i.test(model))
+    throw badOption(
+      `Cannot use --label with ${model}: a text classifier starts from the Hugging Face name or folder of an encoder. ` +
+        'For a table of numbers and categories, omit the model.',
+    );
+  const label = { name, classes: [...(await classesOf(request))] };
+  const text = await textColumnOf(request, label);
+  const use = { ...trainingUse({ ...request, train }), isEncoder: true };
+  const { path, name: modelName } = await resolveModel(model, use, request);
+  const usual = isPrivateRun(request) ? encoderDefaults.privateContext : encoderDefaults.context;
+  const made = await classifierFromEncoder({
+    path,
+    text,
+    label: name,
+    classes: label.classes,
+    trains: train,
+    frozenBits,
+    context: request.context ?? usual,
+  });
+  if (made.context < (request.context ?? 0))
+    throw badOption(
+      `Cannot use --context ${request.context}: ${modelName} reads at most ${made.context} tokens. Pass that or less.`,
+    );
+  const rate = train.kind !== 'lora' && { learningRate: encoderDefaults.fullLearningRate };
+  return {
+    model: made.model,
+    recipe: { ...supervisedRecipe(recipes, request), ...rate, train },
+    fixed: { model: path, samples: 'text' },
+    facts: { model: modelName, train, head: made.keepsOutput ? 'kept' : 'new' },
+  };
+}
+
+/** A pretrained text encoder, fine-tuned as a classifier on a table of text and label. */
+export const encoder: Task = {
+  matches: ({ model, label, classes, schema }) =>
+    model !== undefined && (/\.onnx$/i.test(model) ? label : (label ?? classes ?? schema)) !== undefined,
+  prepare,
+};

@@ -1,0 +1,26 @@
+import { modelNameOf } from '@murmuration/checkpoints';
+import { chooseModel } from '../../create/choose-model.ts';
+import type { Request } from '../../create/request.ts';
+import { resolveModelOptions, trainingUse } from '../../create/resolve-model.ts';
+import { knownOf } from '../../create/training-request.ts';
+import { rank } from '../recipes/defaults.ts';
+import { fineTuningRecipe, sizeOf } from '../recipes/fine-tuning.ts';
+import type { PreparedTask, Task } from './task.ts';
+
+async function prepare(request: Request & { readonly model: string }): Promise<PreparedTask> {
+  // The plan falls back to 4 bits where 8 do not fit.
+  const use = trainingUse({ train: { kind: 'lora', rank: rank.usual }, frozenBits: 4, ...request });
+  const resolved = await resolveModelOptions(request, use, request);
+  const { model: path, tokenizer = path } = resolved;
+  const { recipe, facts } = await fineTuningRecipe(request, sizeOf(path), tokenizer);
+  const { model } = await chooseModel(await knownOf(path, { ...resolved, ...recipe }));
+  return {
+    model,
+    recipe,
+    fixed: { model: path, samples: 'text' },
+    facts: { model: modelNameOf(path), ...facts },
+  };
+}
+
+/** A pretrained language model, fine-tuned with LoRA on conversations or documents. */
+export const fineTune: Task = { matches: ({ model }) => model !== undefined, prepare };

@@ -1,0 +1,42 @@
+import { prepareTraining } from '@murmuration/autodiff';
+import { createRandom } from '@murmuration/base';
+import { cnn } from '@murmuration/onnx';
+import { freshNonce } from '@murmuration/peer';
+import type { Request } from '../../create/request.ts';
+import { badOption } from '../../errors.ts';
+import { folderOf, imagesIn, settleClasses } from '../recipes/image-classes.ts';
+import { type SupervisedRecipes, supervisedRecipe } from '../recipes/supervised.ts';
+import type { PreparedTask, Task } from './task.ts';
+
+const recipes: SupervisedRecipes = {
+  usual: { name: 'image classifier', batch: 64, learningRate: 3e-3, k: 512, bits: 2 },
+  private: { accumulate: 4, learningRate: 6e-3, rounds: 200 },
+};
+
+function matches(request: Request): boolean {
+  const [path] = request.data ?? [];
+  return (request.classes ?? (path && imagesIn(path, request))) !== undefined;
+}
+
+async function prepare(request: Request): Promise<PreparedTask> {
+  const path = folderOf(request);
+  const found = path === undefined ? undefined : imagesIn(path, request);
+  if (path !== undefined && !found)
+    throw badOption(
+      `Cannot train a classifier on ${path}: it has no images. ` +
+        'Pass a folder of images, name the label column of a table with --label, or name an ONNX model for arrays.',
+    );
+  const classes = [...(await settleClasses(request.classes, found?.names, found, request))];
+  const { model: graph, parameters } = prepareTraining(cnn(classes.length, createRandom(freshNonce())), {
+    loss: { kind: 'cross-entropy' },
+    trains: { kind: 'all' },
+  });
+  return {
+    model: { graph, parameters, isRandom: true, data: { kind: 'arrays', classes } },
+    recipe: supervisedRecipe(recipes, request),
+    facts: { model: 'CNN on 32 × 32 pixels' },
+  };
+}
+
+/** The built-in CNN, trained from scratch on a folder of images. */
+export const images: Task = { matches, prepare };

@@ -1,0 +1,58 @@
+import { prepareTraining } from '@murmuration/autodiff';
+import { createRandom, dataSettingsOf, type SettingsOf } from '@murmuration/base';
+import { encodeTable } from '@murmuration/datasets';
+import { tableHiddenWidths, tableMlp } from '@murmuration/onnx';
+import { freshNonce } from '@murmuration/peer';
+import { settledDataPaths } from '../../create/data-paths.ts';
+import { privacyUnitOf } from '../../create/private-data.ts';
+import { notify } from '../../create/progress.ts';
+import type { Request } from '../../create/request.ts';
+import { badOption } from '../../errors.ts';
+import { type SupervisedRecipes, supervisedRecipe } from '../recipes/supervised.ts';
+import { schemaOf } from '../recipes/table-schema.ts';
+import type { PreparedTask, Task } from './task.ts';
+
+const recipes: SupervisedRecipes = {
+  usual: { batch: 128, learningRate: 1e-2, weightDecay: 0.3, k: 1_024, bits: 4 },
+  // A unit is clipped to 1 % of `clip`. At the usual 0.01 all gradients have one length, which miscalibrates probabilities.
+  private: { accumulate: 2, learningRate: 2e-2, clip: 400 },
+};
+
+async function prepare(request: Request): Promise<PreparedTask> {
+  const { columns, label, leftOut } = await schemaOf(request);
+  const left = leftOut.map(({ name, reason }) => `${name || 'unnamed'} (${reason})`);
+  if (columns.length === 0)
+    throw badOption(
+      `Cannot train on this table: it has no column of numbers or categories beside the label. ` +
+        (left.length > 0 ? `Left out: ${left.join(', ')}. ` : '') +
+        'Declare the columns with --schema, or name an encoder for text: murmur train MODEL --data FILE --label COLUMN.',
+    );
+  const data: SettingsOf<'table'> = { kind: 'table', columns: [...columns], label };
+  if (request.data) {
+    // Before the run exists, since the remedy may be another schema.
+    const unit = privacyUnitOf(request);
+    await encodeTable(settledDataPaths(request.data), data, { ...dataSettingsOf(request), unit });
+  }
+  if (request.schema === undefined)
+    notify(
+      request,
+      'The schema comes from your data: column names, categories and coarsely rounded scaling become known to ' +
+        'all peers. To avoid that, create the run with --schema FILE.',
+    );
+  const { model: graph, parameters } = prepareTraining(tableMlp(data, createRandom(freshNonce())), {
+    loss: { kind: 'classes' in label ? 'cross-entropy' : 'mse' },
+    trains: { kind: 'all' },
+  });
+  const name = `${label.name.slice(0, 48)} ${'classes' in label ? 'classifier' : 'regression'}`;
+  return {
+    model: { graph, parameters, isRandom: true, data },
+    recipe: { name, ...supervisedRecipe(recipes, request) },
+    facts: { model: `linear model plus an MLP of ${tableHiddenWidths.join(' and ')} units`, leftOut },
+  };
+}
+
+/** An MLP on the numbers and categories of a table, trained from scratch. */
+export const table: Task = {
+  matches: ({ model, label, schema }) => model === undefined && (label ?? schema) !== undefined,
+  prepare,
+};

@@ -1,0 +1,79 @@
+import { existsSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { removeTree } from '@murmuration/files';
+import { checkCertificate, freshNonce, type Peer } from '@murmuration/peer';
+import {
+  checkedRequest,
+  isSetting,
+  type PeerRequest,
+  type Request,
+  type TrainRequest,
+} from '../create/request.ts';
+import { currentLink } from '../join/current-link.ts';
+import { formatRunWord } from '../join/link-word.ts';
+import { planNewRun, type TrainingPlan } from './plan.ts';
+import { planResumedRun } from './resume.ts';
+import { peerInitOf, startPeer, withFinish } from './start-peer.ts';
+
+export interface Job {
+  /** Others join with this link. It contains the run's secret. */
+  readonly link: string;
+  /** It stops by itself: when `finished` settles, everything is saved. */
+  readonly peer: Peer;
+}
+
+export interface TrainingJob extends Job {
+  readonly plan: TrainingPlan;
+}
+
+export interface TrainOptions extends TrainRequest {
+  /** Called once the run exists, before its peer starts. */
+  readonly onPlan?: ((plan: TrainingPlan) => void) | undefined;
+}
+
+const peerRequestOf = (request: Request): PeerRequest => ({
+  directory: request.directory,
+  ...Object.fromEntries(Object.entries(request).filter(([key]) => !isSetting(key))),
+});
+
+/** Checks what needs no download, and returns the plan of a run that exists. */
+async function resumed(request: Request): Promise<TrainingPlan | undefined> {
+  request.signal?.throwIfAborted();
+  const { config } = peerInitOf(peerRequestOf(request));
+  const plan = await planResumedRun(request);
+  if (!plan) checkCertificate({ ...request, tls: config.tls });
+  return plan;
+}
+
+export async function planTraining({ onPlan: _, ...given }: TrainOptions): Promise<TrainingPlan> {
+  const request = checkedRequest(given);
+  const workspace = join(tmpdir(), `murmur-plan-${freshNonce()}`);
+  try {
+    return (await resumed(request)) ?? (await (await planNewRun(request, workspace)).preview());
+  } finally {
+    removeTree(workspace);
+  }
+}
+
+export async function train({ onPlan, ...given }: TrainOptions): Promise<TrainingJob> {
+  const request = checkedRequest(given);
+  const { directory } = request;
+  let plan = await resumed(request);
+  const hadDirectory = existsSync(directory);
+  /** The remedy is a run with other data or settings, and this one has trained nothing. */
+  function fail(error: unknown): never {
+    const isUseless = plan
+      ? (error as { code?: string })?.code === 'too-little-text'
+      : request.part !== undefined;
+    if (!hadDirectory && isUseless) removeTree(directory);
+    throw error;
+  }
+  plan ??= await planNewRun(request, directory)
+    .then((run) => run.create())
+    .catch(fail);
+  onPlan?.(plan);
+  const peer = await startPeer(peerRequestOf(request)).catch(fail);
+  const link = formatRunWord(await currentLink(directory));
+  return { plan, link, peer: withFinish(peer, peer.finished.catch(fail)) };
+}

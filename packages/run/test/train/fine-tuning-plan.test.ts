@@ -1,0 +1,101 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { fc } from '../../../../test/properties.ts';
+import { planRun } from '../../src/train/recipes/fine-tuning-plan.ts';
+
+const modelOf = (width: number, layers: number, contextMax = 8_192) => ({
+  width,
+  contextMax,
+  shapes: [[49_152, width], ...Array.from({ length: 7 * layers }, () => [2 * width, width])],
+});
+const small = modelOf(576, 30);
+const chats = (conversations: number, length: number) => ({
+  conversations,
+  lengths: [length],
+  conversationTokens: conversations * length,
+  textTokens: 0,
+});
+const plan = (data: ReturnType<typeof chats>, given = {}, model = small) =>
+  planRun({ model, data, given, threads: 1 });
+
+test('planRun gives conversations a context that they fit, with room for those of friends', () => {
+  assert.equal(plan(chats(32, 50)).settings.context, 512);
+  const long = plan(chats(32, 728)).settings;
+  assert.deepEqual([long.context, long.batch], [2_048, 1]);
+  assert.equal(plan(chats(32, 728), {}, modelOf(768, 6, 1_024)).settings.context, 1_024);
+});
+
+test('planRun gives a hundred times the data longer rounds, a lower rate and a longer epoch', () => {
+  const [few, many] = [plan(chats(32, 50)), plan(chats(3_200, 50))];
+  assert.ok(many.settings.steps > few.settings.steps);
+  assert.ok(many.settings.learningRate < few.settings.learningRate);
+  assert.ok(
+    Math.abs((many.roundsPerEpoch * many.roundSeconds) / (few.roundsPerEpoch * few.roundSeconds) - 100) < 1,
+  );
+});
+
+test('planRun gives a large model sparser deltas and more time for a slow peer', () => {
+  const [{ settings: usual }, { settings: large }] = [
+    plan(chats(32, 50)),
+    plan(chats(32, 50), {}, modelOf(2_048, 28)),
+  ];
+  assert.ok(large.k < usual.k && large.grace > usual.grace && large.learningRate < usual.learningRate);
+});
+
+test('planRun takes 4 bits only where 8 do not fit and nobody chose', () => {
+  const init = { model: modelOf(4_096, 32), data: chats(32, 50), given: {}, threads: 1 };
+  const roomy = planRun({ ...init, machineBytes: 32e9 });
+  const tight = { ...init, machineBytes: roomy.memoryBytes };
+  const chosen = planRun(tight);
+  assert.deepEqual([roomy.settings.frozenBits, chosen.settings.frozenBits], [undefined, 4]);
+  assert.ok(chosen.memoryBytes < roomy.memoryBytes - 3e9);
+  assert.equal(planRun({ ...tight, given: { frozenBits: 8 } }).settings.frozenBits, undefined);
+  assert.equal(planRun({ ...tight, role: 'observer' }).settings.frozenBits, undefined);
+});
+
+test('planRun keeps what is given', () => {
+  const given = {
+    train: { kind: 'all' },
+    context: 99,
+    batch: 3,
+    steps: 7,
+    learningRate: 0.5,
+    k: 5,
+    grace: 1,
+  };
+  assert.deepEqual(plan(chats(32, 50), given).settings, { ...given, accumulate: 1 });
+});
+
+test('planRun gives LoRA the same scale whether or not it is named, unless alpha is given', () => {
+  const alphaOf = (train) => plan(chats(32, 50), { train }).settings.train.alpha;
+  const named = [{ rank: 8 }, { rank: 16 }, { rank: 8, alpha: 3 }].map((lora) => ({ kind: 'lora', ...lora }));
+  assert.deepEqual([undefined, ...named].map(alphaOf), [64, 64, 128, 3]);
+});
+
+test('planRun makes usable settings of any data', () => {
+  const count = (max: number) => fc.integer({ min: 1, max });
+  fc.assert(
+    fc.property(fc.nat(1e7), count(1e5), fc.nat(1e9), (conversations, length, textTokens) => {
+      fc.pre(conversations + textTokens > 0);
+      const data = {
+        ...chats(conversations, length),
+        ...(conversations === 0 && { lengths: [] }),
+        textTokens,
+      };
+      const { settings, roundSeconds, memoryBytes } = plan(data);
+      for (const value of [settings.context, settings.batch, settings.steps, settings.k, settings.grace])
+        assert.ok(Number.isInteger(value) && value >= 1, JSON.stringify(settings));
+      assert.ok(settings.learningRate > 0 && roundSeconds > 0 && memoryBytes > 0);
+    }),
+  );
+});
+
+test('planRun gives a new part the rate of adapters times their scale, and a trained part a low one', () => {
+  const partOf = (isTrained) => ({ ...small, part: { parameters: 3e6, frozenBytes: 135e6, isTrained } });
+  const rateOf = (model, given = {}) => plan(chats(32, 50), given, model).settings.learningRate;
+  const all = { train: { kind: 'all' } };
+  assert.deepEqual(
+    [rateOf(small), rateOf(partOf(false), all), rateOf(partOf(true), all)],
+    [0.002, 0.016, 0.001],
+  );
+});

@@ -1,0 +1,117 @@
+/** Every kind of run that the commands create. Paths are relative to the folder of a test. */
+import { join } from 'node:path';
+import { createRandom } from '@murmuration/base';
+import { cnn, writeModel } from '@murmuration/onnx';
+import { openOffline } from '@murmuration/peer';
+import type { TrainRequest } from '@murmuration/run';
+import { writeFiles } from '../image-files.ts';
+import { writeTinyChatModel } from '../tiny-chat-model.ts';
+import { tinyEncoders } from '../tiny-encoders.ts';
+import { cohort, conversations, documents, type Files, images, notes, words } from './datasets.ts';
+
+export interface Kind {
+  data(): Files | Promise<Files>;
+  writeModel?(folder: string): Promise<unknown>;
+  /** What to train. */
+  readonly job: Partial<TrainRequest>;
+  /** Settings with which it learns within seconds. */
+  readonly quick?: Partial<TrainRequest>;
+  /** Declares what must not be derived from private data. */
+  readonly declared?: Partial<TrainRequest>;
+  readonly unit: string;
+  /** Where the export goes, the function in `outside.py` that opens it, and its data unless they are `test`. */
+  readonly exported: readonly [path: string, reader: string, data?: string];
+}
+
+const chatModel = (folder: string) => writeTinyChatModel(join(folder, 'model'), words.join(' '));
+const smallSteps = { batch: 16, accumulate: 1, steps: 1 };
+const transformer = { width: 32, layers: 1, heads: 2, context: 32, learningRate: 0.01, ...smallSteps };
+
+export const kinds: Readonly<Record<string, Kind>> = {
+  'fine-tune': {
+    data: conversations,
+    writeModel: chatModel,
+    job: { model: 'model' },
+    quick: smallSteps,
+    unit: 'conversation',
+    exported: ['out', 'answers'],
+  },
+  part: {
+    data: conversations,
+    writeModel: chatModel,
+    job: { model: 'model', name: 'birds', part: {} },
+    quick: smallSteps,
+    unit: 'conversation',
+    exported: ['out', 'answers'],
+  },
+  pretrain: {
+    data: documents,
+    job: {},
+    quick: transformer,
+    unit: 'document',
+    exported: ['out', 'text'],
+  },
+  'local-part': {
+    data: documents,
+    job: { parts: 0.8 },
+    quick: transformer,
+    unit: 'document',
+    exported: ['out', 'text'],
+  },
+  table: {
+    data: cohort,
+    job: { label: 'outcome' },
+    declared: { schema: 'test/test.csv' },
+    unit: 'row',
+    exported: ['model.onnx', 'table'],
+  },
+  encoder: {
+    data: notes,
+    writeModel: (folder) =>
+      writeFiles(
+        join(folder, 'model'),
+        Object.fromEntries(
+          Object.entries(tinyEncoders.bert.files).map(([name, bytes]) => [
+            name,
+            Buffer.from(bytes, 'latin1'),
+          ]),
+        ),
+      ),
+    job: { model: 'model', label: 'outcome', field: 'note' },
+    quick: { learningRate: 0.01, batch: 64, accumulate: 1 },
+    declared: { classes: ['good', 'bad'] },
+    unit: 'row',
+    exported: ['out', 'notes'],
+  },
+  images: {
+    data: images,
+    job: {},
+    quick: smallSteps,
+    declared: { classes: ['red', 'green'] },
+    unit: 'row',
+    exported: ['model.onnx', 'images', 'mislabeled'],
+  },
+  onnx: {
+    data: images,
+    writeModel: (folder) => writeFiles(folder, { 'own.onnx': writeModel(cnn(2, createRandom('model'))) }),
+    job: { model: 'own.onnx' },
+    quick: { learningRate: 0.005, ...smallSteps },
+    declared: { classes: ['red', 'green'] },
+    unit: 'row',
+    exported: ['model.onnx', 'images', 'mislabeled'],
+  },
+};
+
+export async function writeInputs(folder: string, kind: Kind): Promise<Files> {
+  const files = await kind.data();
+  await writeFiles(folder, files);
+  await kind.writeModel?.(folder);
+  return files;
+}
+
+/** On `test`, of the run in `peer`. */
+export async function initialLoss(folder: string): Promise<number> {
+  const { engine, close } = await openOffline({ directory: join(folder, 'peer') });
+  const measuring = engine.evaluate({ data: [join(folder, 'test')], part: 'all', parameters: 'initial' });
+  return (await measuring.finally(close)).loss;
+}
