@@ -174,6 +174,8 @@ async function useLibraries(): Promise<void> {
   const folder = dirname(dirname(user.installed));
   const program = join(folder, 'program.mts');
   writeFileSync(program, libraryProgram);
+  const example = join(folder, 'example.mts');
+  writeFileSync(example, readFileSync(join(root, 'docs/reference/library.md'), 'utf8').split(/```.*/)[1]);
   const node = async (...args: string[]): Promise<string> =>
     (
       await promisify(execFile)(process.execPath, args, { cwd: folder, env: user.env }).catch((error) =>
@@ -183,7 +185,7 @@ async function useLibraries(): Promise<void> {
   await node(
     join(root, 'node_modules/typescript/bin/tsc'),
     ...['--module', 'nodenext', '--target', 'es2024', '--strict', '--noEmit', '--types', 'node'],
-    ...['--typeRoots', join(root, 'node_modules/@types'), program],
+    ...['--typeRoots', join(root, 'node_modules/@types'), program, example],
   );
   const { link } = JSON.parse(await murmur('link --store run --json'));
   const printed = JSON.parse(await node(program, link));
