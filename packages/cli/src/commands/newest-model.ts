@@ -1,4 +1,4 @@
-import type { ChatOptions, NewestModel } from '@murmuration/run';
+import type { ChatOptions, NewestModel, Progress } from '@murmuration/run';
 import { type Command, Option } from 'commander';
 import { createDownloadBars } from '../terminal/download-bars.ts';
 import { whileSaying } from '../terminal/timed-line.ts';
@@ -46,8 +46,12 @@ export async function openWith<Opened>(
   open: (choice: ChatOptions) => Promise<Opened>,
 ): Promise<Opened> {
   const { store: directory, ...choice } = await downloadModels(options, { kind: 'generation' });
+  const bars = createDownloadBars();
+  function onProgress(progress: Progress): void {
+    if (progress.kind === 'downloading') bars.show(progress.name, progress.share);
+  }
   return whileSaying('loading the model', () =>
-    open({ ...choice, directory, staysOnline: true, onDownload: createDownloadBars().show }),
+    open({ ...choice, directory, staysOnline: true, onProgress }),
   );
 }
 

@@ -1,9 +1,12 @@
 /** Which model generates text: another one by its name, a run's own, or a trunk with its parts. */
+import type { Following } from '../create/progress.ts';
+import { resolveModel } from '../create/resolve-model.ts';
 import { RunError } from '../errors.ts';
 import { partOperations } from '../parts/open-parts.ts';
-import type { Following, NewestModel, NewestModelOptions } from '../use/newest-model.ts';
+import type { NewestModel, NewestModelOptions, Polling } from '../use/newest-model.ts';
 
-export interface ModelChoice extends Pick<NewestModelOptions, 'best' | 'exact'> {
+/** `signal` cancels only the opening. */
+export interface ModelChoice extends Following, Pick<NewestModelOptions, 'best' | 'exact'> {
   /** The data directory of a run. */
   readonly directory?: string | undefined;
   /** Another model instead: a Hugging Face name or folder, a GGUF file, or an export. */
@@ -17,32 +20,33 @@ export interface ModelChoice extends Pick<NewestModelOptions, 'best' | 'exact'> 
   readonly staysOnline?: boolean | undefined;
   /** CPU threads; half of the cores by default. */
   readonly threads?: number | undefined;
-  /** Gets the progress of each download, from 0 to 1. */
-  readonly onDownload?: ((what: string, share: number) => void) | undefined;
-  /** Cancels the opening, which rejects with the signal's reason. */
-  readonly signal?: AbortSignal | undefined;
 }
 
 /** The other cores may be training. */
 export const generationThreads = (): number => Math.max(1, Math.floor(navigator.hardwareConcurrency / 2));
 
 /** Throws `RunError` `bad-option`, and as `openNewestModel` and `openRoutedModel`. */
-export async function openChosenModel(choice: ModelChoice, following?: Following): Promise<NewestModel> {
-  const { directory, model, part, best, exact, threads = generationThreads(), onDownload, signal } = choice;
+export async function openChosenModel(choice: ModelChoice, polling?: Polling): Promise<NewestModel> {
+  const { directory, model, part, best, exact, threads = generationThreads(), onProgress, signal } = choice;
   signal?.throwIfAborted();
   if (!Number.isInteger(threads) || threads < 1)
     throw new RunError(`threads: must be a whole number of at least 1, got ${threads}`, {
       code: 'bad-option',
     });
   const { followModel } = await import('../use/newest-model.ts');
-  if (model !== undefined) return followModel({ file: model }, { exact, threads });
+  if (model !== undefined) {
+    const { path } = await resolveModel(model, { kind: 'generation' }, choice);
+    return followModel({ file: path }, { exact, threads });
+  }
   if (directory === undefined)
     throw new RunError('Cannot open a model: none is named. Pass `directory` or `model`.', {
       code: 'bad-option',
     });
   const { hasParts } = await partOperations();
   if (part === undefined && (best || !(await hasParts(directory))))
-    return followModel({ directory }, { best, exact, threads }, following);
+    return followModel({ directory }, { best, exact, threads }, polling);
   const { routeModel } = await import('../parts/routed-model.ts');
+  const onDownload = (name: string, share: number): void =>
+    onProgress?.({ kind: 'downloading', name, share });
   return routeModel({ directory, part, exact, threads, onDownload }, choice);
 }

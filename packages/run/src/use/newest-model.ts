@@ -50,7 +50,7 @@ interface Computing {
   readonly exact: boolean;
 }
 
-export interface Following {
+export interface Polling {
   /** The folder is looked into this often at most. */
   readonly lookEveryMs: number;
 }
@@ -129,7 +129,7 @@ async function openFile(file: string, { threads, exact }: Computing): Promise<Ne
 /** Follows the folder of a peer. */
 class FollowedModel implements NewestModel {
   readonly #common: CommonModel;
-  readonly #how: Computing & Following;
+  readonly #how: Computing & Polling;
   #ready: (ReadyModel & { readonly round: number }) | undefined;
   /** Where only adapters change, the model that takes newer ones. */
   #adaptable: RememberingModel | undefined;
@@ -140,7 +140,7 @@ class FollowedModel implements NewestModel {
   #hasBase = false;
   /** Of the newest model at the last look. */
 
-  constructor(common: CommonModel, how: Computing & Following) {
+  constructor(common: CommonModel, how: Computing & Polling) {
     this.#common = common;
     this.#how = how;
   }
@@ -226,7 +226,7 @@ class FollowedModel implements NewestModel {
 export async function followModel(
   place: ModelPlace,
   { threads = 1, best, exact = false }: NewestModelOptions = {},
-  { lookEveryMs }: Following = { lookEveryMs: 500 },
+  { lookEveryMs }: Polling = { lookEveryMs: 500 },
 ): Promise<NewestModel> {
   // Whoever has none hears that before anything else.
   await loadRuntime();

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, type TestContext, test } from 'node:test';
 import { createPeer, textModel } from '@murmuration/peer';
+import { startMockHub } from '../../../../test/mock-hub.ts';
 import { slowTest } from '../../../../test/thorough.ts';
 import { writeTinyChatModel } from '../../../../test/tiny-chat-model.ts';
 import { askWithoutClosing } from '../../../../test/unclosed-chat.ts';
@@ -71,6 +72,25 @@ test('openChat refuses bad input, and stays usable', async (t) => {
   await assert.rejects(chat.ask('wren', { part: 'birds' }), { code: 'bad-option' });
   await assert.rejects(chat.ask('wren '.repeat(99)), { code: 'too-long' });
   assert.notEqual(await chat.ask('wren'), '');
+});
+
+test('openChat downloads a model by its name, with progress and a signal', async (t) => {
+  const files = new Map(readdirSync(model).map((name) => [name, readFileSync(join(model, name))]));
+  const { endpoint } = await startMockHub(t, { 'our/tiny': { files } });
+  Object.assign(process.env, {
+    HF_ENDPOINT: endpoint,
+    HF_HOME: folder,
+    HF_HUB_CACHE: join(folder, 'hub'),
+    HF_HUB_OFFLINE: '0',
+  });
+  const stopping = new AbortController();
+  await assert.rejects(
+    openChat({ model: 'our/tiny', signal: stopping.signal, onProgress: () => stopping.abort() }),
+    { name: 'AbortError' },
+  );
+  const kinds = new Set<string>();
+  const chat = await open(t, { model: 'our/tiny', onProgress: ({ kind }) => kinds.add(kind) });
+  assert.deepEqual([chat.model.name, ...kinds], ['tiny', 'download']);
 });
 
 slowTest(
