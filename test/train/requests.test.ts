@@ -90,6 +90,10 @@ test('train names a bad or unknown option before it looks for the model', async 
     { lable: 'x' },
     { train: 'lora' },
     { batch: 0 },
+    { train: { kind: 'lroa' } },
+    { limits: { memory: 2e9 } },
+    { signal: new AbortController() },
+    { data: [] },
     { data: 'notes' },
     { privacy: { epsilon: -1 } },
   ])

@@ -90,7 +90,10 @@ test('an encoder trains with differential privacy, and only with declared classe
     ...['train', encoderFolder(t, tinyEncoders.roberta), '--store', store, '--data', notesIn(folder)],
     ...['--label', 'outcome', '--field', 'note', '--privacy', 'epsilon=8,unit=row', '--rounds', '2'],
   ];
-  assert.match((await exitOf(started(t, words))).stderr, /class names from --data with --privacy.*--classes/);
+  assert.match(
+    (await exitOf(started(t, words))).stderr,
+    /class names from --data: .*differential privacy.*--classes/,
+  );
   assert.equal(existsSync(store), false);
   const peer = started(t, [...words, '--classes', 'good,bad']);
   const exit = exitOf(peer);

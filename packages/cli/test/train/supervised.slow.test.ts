@@ -11,10 +11,10 @@ import { exitOf, isKind, lineOf, startMurmur } from '../murmur-process.ts';
 
 const quiet = '--observer --listen /ip4/127.0.0.1/tcp/0 --no-mdns --threads 1 --json'.split(' ');
 
-for (const [name, words, isPretrained] of [
-  ['a table model', ['--schema', 'example.csv', '--label', 'outcome'], false],
-  ['the built-in CNN', ['--classes', 'no,yes'], false],
-  ["a founder's ONNX model", ['own.onnx', '--classes', 'no,yes'], true],
+for (const [name, task, words, isPretrained] of [
+  ['a table model', 'table', ['--schema', 'example.csv', '--label', 'outcome'], false],
+  ['the built-in CNN', 'images', ['--classes', 'no,yes'], false],
+  ["a founder's ONNX model", 'onnx', ['own.onnx', '--classes', 'no,yes'], true],
 ] as const)
   test(`murmur train --json prints the plan of ${name}, and log and dashboard know its origin`, {
     timeout: 120_000,
@@ -39,6 +39,7 @@ for (const [name, words, isPretrained] of [
     watch.close();
     assert.deepEqual(plan, {
       kind: 'plan',
+      task,
       name: run.name,
       classes: ['no', 'yes'],
       batch: 5,

@@ -26,6 +26,12 @@ const classWeight = z
   .tuple([text, z.number().min(classWeightRange.min).max(classWeightRange.max)])
   .readonly();
 
+const trainable = z.union([
+  z.object({ kind: z.literal('lora'), rank: z.number() }),
+  z.object({ kind: z.literal('pattern'), patterns: texts }),
+  z.object({ kind: z.literal('all') }),
+]);
+
 /** The code that uses such an object checks its contents. */
 const objectWith = <Value>(key: keyof Value & string): z.ZodCustom<Value, Value> =>
   z.custom<Value>((value) => key in Object(value), `expected an object with "${key}"`);
@@ -34,7 +40,12 @@ export const settingsSchema = z.object({
   name: text.default('common model'),
   /** A Hugging Face name or folder, a GGUF file or an ONNX file. Without it, a model is trained from scratch. */
   model: text.optional(),
-  train: objectWith<Trainable>('kind').optional(),
+  train: z
+    .custom<Trainable>(
+      (value) => trainable.safeParse(value).success,
+      "expected { kind: 'lora', rank }, { kind: 'pattern', patterns } or { kind: 'all' }",
+    )
+    .optional(),
   frozenBits: z.literal([32, 16, 8, 4]).optional(),
   thinking: z.enum(['on', 'off']).optional(),
   classes: classesSchema.readonly().optional(),

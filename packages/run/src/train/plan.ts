@@ -42,7 +42,7 @@ function checkBeforeDownload(request: Request, task: TaskName): void {
       task === 'pretrain'
         ? `There is no run to resume in ${request.directory}. To start one, pass --data, and a model to fine-tune it: ` +
             'murmur train HuggingFaceTB/SmolLM2-135M-Instruct --data my-chats.jsonl'
-        : 'There is no training data. Pass your files with --data, or --observer if only other peers train.',
+        : 'There is no training data. Pass --data FILE or a folder, or --observer if only other peers train.',
     );
   const stray = task !== 'pretrain' && transformerSettings.find((key) => key in request);
   if (stray)

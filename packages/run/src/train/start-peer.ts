@@ -1,10 +1,19 @@
 import { resolve } from 'node:path';
-import { noTextSettings, textSettingsOf } from '@murmuration/base';
-import { createPeer, type Peer, type PeerInit, parsePeerConfig, savedConfig } from '@murmuration/peer';
+import { describeIssues, noTextSettings, textSettingsOf } from '@murmuration/base';
+import {
+  createPeer,
+  type Peer,
+  type PeerInit,
+  type PeerLimits,
+  parsePeerConfig,
+  savedConfig,
+} from '@murmuration/peer';
 import { openStore, StoreError } from '@murmuration/store';
+import { z } from 'zod';
 import { settledDataPaths } from '../create/data-paths.ts';
 import { notify } from '../create/progress.ts';
 import type { PeerRequest } from '../create/request.ts';
+import { badOption } from '../errors.ts';
 import type { RunLink } from '../join/run-link.ts';
 
 /** `createPeer` reports a data directory that cannot be opened. */
@@ -20,6 +29,27 @@ function wasObserver(directory: string): boolean {
   }
 }
 
+const limitKeys = [
+  'memoryBytesMax',
+  'diskBytesMax',
+  'upBytesPerSecond',
+  'downBytesPerSecond',
+  'hours',
+  'whenIdle',
+  'onBattery',
+] as const satisfies readonly (keyof PeerLimits)[];
+
+/** What `createPeer` does not check. A misspelled limit would limit nothing. */
+const unchecked = z
+  .object({
+    limits: z.partialRecord(z.enum(limitKeys), z.unknown()),
+    signal: z.instanceof(AbortSignal),
+    onProgress: z.function(),
+    onEvent: z.function(),
+    data: z.array(z.string()).min(1),
+  })
+  .partial();
+
 /** With absolute paths, since the peer saves them. Throws for an unknown or invalid option, and for missing data. */
 export function peerInitOf(request: PeerRequest): PeerInit {
   const {
@@ -33,6 +63,8 @@ export function peerInitOf(request: PeerRequest): PeerInit {
     onSend,
     ...given
   } = request;
+  const { error } = unchecked.safeParse(request);
+  if (error) throw badOption(`Invalid request: ${describeIssues(error, request)}`);
   parsePeerConfig(given);
   const { data, evaluate, allow, tls, launch, trainer } = given;
   const config = {

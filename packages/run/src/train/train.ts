@@ -39,8 +39,8 @@ const peerRequestOf = (request: Request): PeerRequest => ({
 
 /** Checks what needs no download, and returns the plan of a run that exists. */
 async function resumed(request: Request): Promise<TrainingPlan | undefined> {
-  request.signal?.throwIfAborted();
   const { config } = peerInitOf(peerRequestOf(request));
+  request.signal?.throwIfAborted();
   const plan = await planResumedRun(request);
   if (!plan) checkCertificate({ ...request, tls: config.tls });
   return plan;
