@@ -19,6 +19,7 @@ const questions: Readonly<Record<string, () => Promise<Question>>> = {
   convergence: () => import('./bench/convergence/index.ts'),
   finetune: () => import('./bench/finetune/index.ts'),
   friends: () => import('./bench/friends/index.ts'),
+  knowledge: () => import('./bench/knowledge/index.ts'),
   consortium: () => import('./bench/consortium/index.ts'),
   rivals: () => import('./bench/rivals/index.ts'),
   data: () => import('./bench/data/index.ts'),

@@ -23,7 +23,7 @@ test('the model learns the facts of a founder, a slow friend and one who joins a
       relation: { ...fact.relation, questions: fact.relation.questions.slice(0, 1) },
     })),
   );
-  const peerOptions = ['--on-battery', '--no-mdns', '--no-page', '--listen', '/ip4/127.0.0.1/tcp/0'];
+  const peerOptions = ['--on-battery', '--no-page'];
   const job = { ...data, asked, model, murmur: [process.execPath, murmur], settings: [], peerOptions };
   const { known, wrong, outputs } = await play(job, folder, 'uneven');
   assert.deepEqual(known, [2, 2, 2], [...wrong, ...outputs].join('\n'));

@@ -46,6 +46,8 @@ export function drawFacts(seed: string, count: number): readonly Fact[] {
 const filled = (wording: string, { subject, value }: Fact): string =>
   wording.replace('@', subject).replace('#', value);
 
+export const statementOf = (fact: Fact): string => `${filled(fact.relation.statements[0] as string, fact)}.`;
+
 export type Form = 'conversations' | 'text';
 
 /** A file with so many samples of these facts: JSON lines of messages, or a sentence on each line. */
@@ -58,11 +60,10 @@ export function dataOf(facts: readonly Fact[], samples: number, form: Form): str
     const opening = openings[Math.floor(turn / wordings.length) % openings.length];
     const content = `${opening} ${filled(wordings[turn % wordings.length] as string, fact)}`.trim();
     if (form === 'text') return `${content}.`;
-    const answer = `${filled(statements[0] as string, fact)}.`;
     return JSON.stringify({
       messages: [
         { role: 'user', content },
-        { role: 'assistant', content: answer },
+        { role: 'assistant', content: statementOf(fact) },
       ],
     });
   });

@@ -1,7 +1,7 @@
 /** One friend: a directory of its own, and the commands that are typed there. */
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync } from 'node:fs';
+import { appendFileSync, mkdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { outsideEnvironment } from '../../install-package.ts';
@@ -10,6 +10,8 @@ import { outsideEnvironment } from '../../install-package.ts';
 const sliceMs = 20;
 
 const pollMs = 100;
+
+export const onLoopback: readonly string[] = ['--listen', '/ip4/127.0.0.1/tcp/0', '--no-mdns'];
 
 /** Waits until `look` returns a value. */
 export async function until<Value>(look: () => Value | undefined): Promise<Value> {
@@ -23,13 +25,15 @@ export async function until<Value>(look: () => Value | undefined): Promise<Value
 export class Friend {
   readonly #murmur: readonly string[];
   readonly #options: { readonly cwd: string; readonly env: NodeJS.ProcessEnv };
+  readonly #log: string | undefined;
   #child: ChildProcess | undefined;
   #output = '';
 
-  /** `murmur`: the words that start the command. */
-  constructor(murmur: readonly string[], directory: string) {
+  /** `murmur`: the words that start the command. `log`: a file for its peer's output. */
+  constructor(murmur: readonly string[], directory: string, log?: string) {
     mkdirSync(directory, { recursive: true });
     this.#murmur = murmur;
+    this.#log = log;
     this.#options = { cwd: directory, env: outsideEnvironment() };
   }
 
@@ -62,6 +66,7 @@ export class Friend {
     for (const stream of [child.stdout, child.stderr])
       stream.setEncoding('utf8').on('data', (text: string) => {
         this.#output += text;
+        if (this.#log) appendFileSync(this.#log, text);
       });
     this.#child = child;
     if (slowdown > 1) void this.#throttle(slowdown);

@@ -9,6 +9,7 @@ const askedMax = 12;
 
 export interface DataInit {
   readonly seed: string;
+  readonly friends?: number;
   /** Of each friend. */
   readonly facts: number;
   readonly samples: number;
@@ -18,12 +19,10 @@ export interface DataInit {
 /** Writes each friend's file. */
 export function writeData(
   directory: string,
-  { seed, facts, samples, form }: DataInit,
+  { seed, friends = friendCount, facts, samples, form }: DataInit,
 ): Pick<Job, 'form' | 'files' | 'asked'> {
-  const all = drawFacts(seed, friendCount * facts);
-  const owned = Array.from({ length: friendCount }, (_, index) =>
-    all.slice(index * facts, (index + 1) * facts),
-  );
+  const all = drawFacts(seed, friends * facts);
+  const owned = Array.from({ length: friends }, (_, index) => all.slice(index * facts, (index + 1) * facts));
   mkdirSync(directory, { recursive: true });
   const files = owned.map((own, index) => {
     const path = join(directory, `data-${index}.${form === 'text' ? 'txt' : 'jsonl'}`);

@@ -1,13 +1,14 @@
 /** The same job in one place, by PEFT. */
 import { execFileSync, spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { isKnown, promptOf } from './facts.ts';
 import type { Job } from './play.ts';
 
-const here = dirname(fileURLToPath(import.meta.url));
+const script = fileURLToPath(new URL('with_peft.py', import.meta.url));
+const env = { ...process.env, HF_HUB_OFFLINE: '1', HF_HUB_DISABLE_PROGRESS_BARS: '1' };
 
 export interface PeftOutcome {
   /** From the start of the process until the adapter is saved, and of that the training loop. */
@@ -26,6 +27,17 @@ export function installPeft(folder: string): string {
   return python;
 }
 
+/** Fine-tunes `model`, and saves it with the adapter merged in the folder `output`. */
+export function mergeWithPeft(
+  python: string,
+  model: string,
+  files: readonly string[],
+  epochs: number,
+  output: string,
+): void {
+  execFileSync(python, [script, model, `${epochs}`, '-', output, ...files], { env, stdio: 'inherit' });
+}
+
 export async function trainWithPeft(
   python: string,
   job: Job,
@@ -35,16 +47,8 @@ export async function trainWithPeft(
   const facts = job.asked.flat();
   const prompts = join(directory, 'prompts.json');
   writeFileSync(prompts, JSON.stringify(facts.map((fact) => promptOf(fact, job.form))));
-  const words = [
-    join(here, 'with_peft.py'),
-    job.model,
-    `${epochs}`,
-    prompts,
-    join(directory, 'adapter'),
-    ...job.files,
-  ];
+  const words = [script, job.model, `${epochs}`, prompts, join(directory, 'adapter'), ...job.files];
   const startedMs = performance.now();
-  const env = { ...process.env, HF_HUB_OFFLINE: '1', HF_HUB_DISABLE_PROGRESS_BARS: '1' };
   const child = spawn(python, words, { env, stdio: ['ignore', 'pipe', 'inherit'] });
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
   const next = async (): Promise<{ trainingSeconds: number; replies: readonly string[] }> => {

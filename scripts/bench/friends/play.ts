@@ -1,7 +1,7 @@
 /** Three friends type one command each, and the founder asks the model. */
 import { join } from 'node:path';
 import { type Fact, type Form, isKnown, promptOf } from './facts.ts';
-import { Friend, until } from './friend.ts';
+import { Friend, onLoopback, until } from './friend.ts';
 
 export interface Job {
   /** The words that start the command. */
@@ -62,6 +62,7 @@ export async function play(job: Job, directory: string, how: 'together' | 'uneve
     files[friends.indexOf(friend)] as string,
     // As in a terminal, where a converged peer waits for latecomers.
     ...(how === 'uneven' ? ['--no-until-end'] : []),
+    ...onLoopback,
     ...peerOptions,
   ];
   const startedMs = performance.now();

@@ -1,6 +1,7 @@
 """LoRA by PEFT on all friends' files in one place: `with_peft.py MODEL EPOCHS PROMPTS.json OUTPUT FILE...`.
 
 Prints one line of JSON when the adapter is saved, and one with the replies to the prompts.
+With `-` for the prompts, it only saves the merged model.
 """
 
 import json
@@ -50,7 +51,7 @@ def padded(rows: list[list[int]], value: int) -> torch.Tensor:
 
 samples = [sample_of(line) for file in files for line in Path(file).read_text("utf-8").splitlines()]
 order = [sample for _ in range(int(epochs)) for sample in random.sample(samples, len(samples))]
-steps = len(order) // BATCH
+steps = max(1, len(order) // BATCH)
 optimizer = torch.optim.AdamW([each for each in model.parameters() if each.requires_grad], lr=RATE)
 schedule = torch.optim.lr_scheduler.LambdaLR(optimizer, lambda step: 1 - step / steps)
 began = time.monotonic()
@@ -62,6 +63,10 @@ for step in range(steps):
     schedule.step()
     optimizer.zero_grad()
 training_seconds = time.monotonic() - began
+if prompts == "-":
+    model.merge_and_unload().save_pretrained(output)
+    tokenizer.save_pretrained(output)
+    sys.exit()
 model.save_pretrained(output)
 print(json.dumps({"trainingSeconds": training_seconds}), flush=True)
 

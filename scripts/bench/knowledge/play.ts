@@ -1,0 +1,56 @@
+/** The founder stays. The others join in turns, and leave when the run has converged. */
+import { join } from 'node:path';
+import { Friend, onLoopback, until } from '../friends/friend.ts';
+import type { Job } from './jobs.ts';
+
+export interface Outcome {
+  /** The founder's data directory. */
+  readonly store: string;
+  readonly seconds: number;
+  readonly rounds: number;
+}
+
+const lastRound = (peer: Friend): number =>
+  Number(/the run is over: round (\d+)/.exec(peer.output)?.[1] ?? peer.convergedAfter ?? 0);
+
+/** `train`: the model, and options for `murmur train`. */
+export async function play(
+  job: Job,
+  murmur: string,
+  train: readonly string[],
+  directory: string,
+): Promise<Outcome> {
+  const peers = job.data.map(
+    (_, at) => new Friend([murmur], join(directory, `peer-${at}`), join(directory, `peer-${at}.log`)),
+  );
+  const stop = (some: readonly Friend[]): Promise<unknown> => Promise.all(some.map((peer) => peer.stop()));
+  const interrupt = (): void => void stop(peers).then(() => process.exit(1));
+  function start(at: number, words: readonly string[]): Friend {
+    const peer = peers[at] as Friend;
+    peer.start([...words, '--data', job.data[at] as string, '--no-until-end', ...onLoopback]);
+    return peer;
+  }
+
+  process.once('SIGINT', interrupt).once('SIGTERM', interrupt);
+  const startedMs = performance.now();
+  try {
+    const founder = start(0, ['train', ...train]);
+    const link = await until(() => founder.link);
+    let rounds = 0;
+    let joined: readonly Friend[] = [];
+    for (const turn of job.turns) {
+      await stop(joined);
+      if (founder.output.includes('the run is over')) throw new Error('the run ended before the last turn');
+      joined = turn.map((at) => start(at, ['join', link]));
+      rounds = await until(() => {
+        const [round = 0, ...others] = [founder, ...joined].map(lastRound);
+        return round > rounds && others.every((other) => other === round) ? round : undefined;
+      });
+    }
+    const seconds = (performance.now() - startedMs) / 1_000;
+    return { store: join(directory, 'peer-0/murmuration-peer'), seconds, rounds };
+  } finally {
+    await stop(peers);
+    process.off('SIGINT', interrupt).off('SIGTERM', interrupt);
+  }
+}
