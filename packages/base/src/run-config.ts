@@ -11,6 +11,7 @@ import { sampleKindOf, samplesSchema } from './sample-kinds.ts';
 import { cid, count, largeCount, peerId } from './schemas.ts';
 import {
   claimsVersion,
+  fineTuningVersion,
   otherFormat,
   protocolVersion,
   sparesVersion,
@@ -130,7 +131,14 @@ export type StatisticsLayer = z.infer<typeof statisticsLayerSchema>;
 
 const runConfigSchema = z.strictObject({
   /** The format of the run. A setting that is added, taken away or means something else makes a new one. */
-  protocol: z.literal([protocolVersion, sparesVersion, claimsVersion, strangersVersion, trustedVersion]),
+  protocol: z.literal([
+    protocolVersion,
+    sparesVersion,
+    claimsVersion,
+    strangersVersion,
+    trustedVersion,
+    fineTuningVersion,
+  ]),
   /** 128 random bits in hex: two runs with the same settings are still two runs. */
   nonce: z.string().regex(/^[0-9a-f]{32}$/, 'expected 32 hex digits'),
   name: z.string().min(1).max(64),
@@ -283,6 +291,11 @@ const runConfigSchema = z.strictObject({
   trusted: z.strictObject({ earlyStopping: z.boolean(), minPeers: count.exactOptional() }).exactOptional(),
   /** The run trains a part of a larger model: the id of the trunk's settings. No rule reads it. */
   partOf: cid.exactOptional(),
+  /**
+   * Peers train on study material where their data allow it, and add a KL loss to θ₀ on general prompts, with this weight.
+   * No rule reads it. Absent: they train on their data as they are.
+   */
+  fineTuning: z.strictObject({ replay: positive }).exactOptional(),
   /** How many founders must sign an invitation. */
   invitationSignatures: z.int().min(1).max(64),
   membership: z.strictObject({
@@ -394,7 +407,14 @@ function problemBetween(run: RunConfig): string | undefined {
 
 /** What decides about the format of a run. */
 type FormatSettings = {
-  readonly [Key in 'spares' | 'privacy' | 'scores' | 'evaluation' | 'trusted' | 'partOf']?: unknown;
+  readonly [Key in
+    | 'spares'
+    | 'privacy'
+    | 'scores'
+    | 'evaluation'
+    | 'trusted'
+    | 'partOf'
+    | 'fineTuning']?: unknown;
 } & {
   readonly delta?: Partial<RunConfigInput['delta']>;
   readonly data?: RunConfigInput['data'];
@@ -418,6 +438,7 @@ function isLarge({ model, initial, delta }: FormatSettings): boolean {
 
 /** The format that a run is founded with: that of the newest thing in its settings. */
 export function formatFor(settings: FormatSettings): RunConfig['protocol'] {
+  if (settings.fineTuning) return fineTuningVersion;
   const { spares, privacy, scores, evaluation, trusted, partOf, delta, data, initial } = settings;
   const { rule = 'mean', before, liars, weights } = settings.aggregation ?? {};
   const hasNames = data?.kind === 'table' || (data?.kind === 'arrays' && data.classes !== undefined);

@@ -12,7 +12,7 @@ export interface Release {
 }
 
 /** This program; `version` is that of the root's `package.json`. */
-export const thisRelease: Release = { version: '0.7.0', runFormat: 6 };
+export const thisRelease: Release = { version: '0.7.0', runFormat: 7 };
 
 /** The format of a peer's folder: ledger, records, settings, blobs, snapshots, the engine's checkpoints. */
 export const storeFormat = 1;
@@ -42,3 +42,6 @@ export const strangersVersion = 5;
  * runs that share running statistics, name their classes, train on tables, train a part of a model or have more than 2 GB of weights.
  */
 export const trustedVersion = 6;
+
+/** The format of runs that fine-tune with replay and study material. A peer without them would damage the model. */
+export const fineTuningVersion = 7;

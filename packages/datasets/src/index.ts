@@ -44,6 +44,7 @@ export { trainedFilesIn } from './batches/text/inherited-data.ts';
 export { withLearnedPrompts } from './batches/text/learned-prompts.ts';
 export { openRunTokenizer } from './batches/text/run-tokenizer.ts';
 export { shareFiles } from './batches/text/shared-files.ts';
+export { inputsOfSamples } from './batches/text/studied-text.ts';
 export { evaluationBatches } from './batches/text/text-evaluation.ts';
 export { fillerTarget, type UnitData, unitFieldOf } from './batches/unit-samples.ts';
 export { tablesOf, valueRulesOf } from './batches/value-rules.ts';
@@ -162,6 +163,8 @@ export {
   thresholdOf,
 } from './split/split.ts';
 export { isLongNumber, type NoUnit, noUnitInWords, readUnit, unitValueOf } from './split/unit-value.ts';
+export { generalQuiz, replaySample } from './study/general-samples.ts';
+export { readStudyMaterial, type StudyMaterial } from './study/study-material.ts';
 export { declaresSchema, formatSchema, readSchema } from './tables/declared-schema.ts';
 export { findTextColumn } from './tables/find-text-column.ts';
 export { inferSchema, type TableSchema } from './tables/infer-schema.ts';

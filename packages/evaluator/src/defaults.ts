@@ -53,3 +53,6 @@ export const onnxWeightsBytesMax: number = 2 ** 31 - 48e6;
 
 /** A trainer's gradient is read in such pieces, so that only the sum takes memory. */
 export const gradientPieceValues: number = 2 ** 20;
+
+/** A base model's prediction counts as an ability from this probability on. Below it, rounding can change the best token. */
+export const confidenceMin = 0.5;

@@ -1,12 +1,15 @@
 import { createHash } from 'node:crypto';
-import type { EvaluationBatch, MeasuredPart } from '@murmuration/datasets';
+import type { EvaluationBatch, Inputs, MeasuredPart } from '@murmuration/datasets';
 import type { ForwardProgram, Job } from '@murmuration/training';
+import { type Answers, recallOf } from './answers.ts';
 import type { Evaluation } from './evaluator.ts';
 import type { HeldParameters } from './held-parameters.ts';
 
 /** The mean loss of samples, one batch per slice. */
 export function createEvaluation(init: {
-  readonly program: ForwardProgram;
+  program(): Promise<ForwardProgram>;
+  /** In its place, for a quiz. */
+  readonly answer?: ((inputs: Inputs) => Promise<Answers>) | undefined;
   readonly parameters: HeldParameters;
   readonly batches: Iterator<EvaluationBatch> | AsyncIterator<EvaluationBatch>;
   readonly part: MeasuredPart;
@@ -18,6 +21,13 @@ export function createEvaluation(init: {
   let weights = 0;
   let bytes = 0;
   const hash = createHash('sha256');
+  const quizzed: Answers[] = [];
+  async function summedLoss({ inputs, weight, isQuiz }: EvaluationBatch): Promise<number> {
+    const answers = isQuiz && (await init.answer?.(inputs));
+    if (!answers) return weight * ((await (await program()).run(parameters.values, inputs))[0] as number);
+    quizzed.push(answers);
+    return answers.flat().reduce((all, { loss }) => all + loss, 0);
+  }
   return {
     activity: 'evaluation',
     async slice() {
@@ -26,8 +36,7 @@ export function createEvaluation(init: {
       const { inputs, weight } = next.value;
       for (const { data } of Object.values(inputs))
         hash.update(new Uint8Array(data.buffer, data.byteOffset, data.byteLength));
-      const [loss] = await program.run(parameters.values, inputs);
-      sum += (loss as number) * weight;
+      sum += await summedLoss(next.value);
       weights += weight;
       bytes += next.value.bytes;
       return false;
@@ -39,6 +48,7 @@ export function createEvaluation(init: {
       part,
       measured: weights,
       unit,
+      ...(quizzed.length > 0 && { recall: recallOf(quizzed.flat()) }),
       digest: hash.copy().digest('hex'),
     }),
   };

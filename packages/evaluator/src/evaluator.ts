@@ -15,6 +15,10 @@ export interface Evaluation extends Metrics {
   readonly part: MeasuredPart;
   readonly measured: number;
   readonly unit: 'tokens' | 'samples';
+  /** Of study material: the share of new prompts for which greedy decoding begins with exactly the right answer. */
+  readonly recall?: number;
+  /** If asked for: the share of the base model's confident next-token predictions that the model still makes, on general prompts that are never replayed. */
+  readonly kept?: number;
   /** Of all values that the model got: the same samples have the same. Absent of a model in a file. */
   readonly digest?: string;
   /** Samples that were not measured, or not whole: a value is invalid, or they are too long; `first` says why. */
@@ -35,6 +39,8 @@ export interface Evaluator {
       /** `initial` are those that the run began with, wherever the engine stands. */
       readonly parameters?: 'common' | 'local' | 'initial';
       readonly bytesMax?: number;
+      /** Also measures `kept`, for a pretrained language model. */
+      readonly withKept?: boolean;
     },
   ): Promise<Evaluation>;
   /**

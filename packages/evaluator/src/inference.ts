@@ -7,15 +7,19 @@ import type {
   Inputs,
   SkippedSamples,
 } from '@murmuration/datasets';
+import { generalQuiz, inputsOfSamples } from '@murmuration/datasets';
 import type { EvaluationSet, MeasuredModel, SetResult } from '@murmuration/evaluations';
 import type { ValueInfo } from '@murmuration/onnx';
 import type { OpenedRun, RunModel, Schedule } from '@murmuration/training';
 import {
   createForwardProgram,
   createPackedLoss,
+  createPredictor,
   type ForwardProgram,
+  type Predict,
   textContextOf,
 } from '@murmuration/training';
+import { type Answers, keptOf, predictAnswers } from './answers.ts';
 import { evaluationBatchMax } from './defaults.ts';
 import { createEvaluation } from './evaluation.ts';
 import type { Evaluation } from './evaluator.ts';
@@ -31,6 +35,8 @@ export interface Inference {
     parameters: HeldParameters,
     request: Omit<EvaluationRequest, 'batch' | 'isPadded' | 'onSkipped'>,
   ): Promise<Evaluation>;
+  /** `Evaluation.kept`. */
+  kept(parameters: HeldParameters, base: () => Float32Array): Promise<number | undefined>;
   /** Throws `EngineError` `not-a-text-model`. */
   evaluateSets(parameters: HeldParameters, sets: readonly EvaluationSet[]): Promise<readonly SetResult[]>;
   /** Throws `EngineError` `not-a-text-model`, `bad-prompt`. */
@@ -82,6 +88,15 @@ export function createInference(
   const { run, runModel, packed, frozen, data, schedule } = init;
   const programs = new Map<string, Promise<ForwardProgram>>();
   let measuring: Promise<MeasuringPass | undefined> | undefined;
+  let predictor: Promise<Predict> | undefined;
+  let baseAnswers: Answers | undefined;
+
+  const answerWith =
+    packed &&
+    (async (parameters: Float32Array, inputs: Inputs): Promise<Answers> => {
+      predictor ??= createPredictor(packed, init);
+      return predictAnswers(await predictor, parameters, inputs, packed.ignored);
+    });
 
   /** Made when first needed; evaluation and generation each have their part of the graph. */
   function programFor(output: string): Promise<ForwardProgram> {
@@ -116,14 +131,14 @@ export function createInference(
       };
       measuring ??= createMeasuringPass(init);
       const measurement = (await measuring)?.begin();
-      const program = measurement ?? (await programFor('loss'));
       const isPadded = runModel.inputs.some(({ shape }) => shape?.some((size) => typeof size === 'number'));
       const batches = fitting(
         await data.batches({ ...request, batch, isPadded, onSkipped }),
         runModel.inputs,
       );
       const job = createEvaluation({
-        program,
+        program: async () => measurement ?? programFor('loss'),
+        answer: answerWith && ((inputs) => answerWith(parameters.values, inputs)),
         parameters,
         batches,
         part: request.part,
@@ -131,6 +146,22 @@ export function createInference(
       });
       await schedule.start(job).finally(() => batches.return());
       return { ...job.result(), ...measurement?.metrics(), ...(skipped && { skipped }) };
+    },
+
+    async kept(parameters, base) {
+      if (!packed || !answerWith) return undefined;
+      const inputs = inputsOfSamples(
+        generalQuiz({ tokenizer: init.tokenizer, context: textContextOf(run, runModel) }),
+        packed.ignored,
+      );
+      let kept: number | undefined;
+      const slice = async (): Promise<boolean> => {
+        baseAnswers ??= await answerWith(base(), inputs);
+        kept = keptOf(baseAnswers, await answerWith(parameters.values, inputs));
+        return true;
+      };
+      await schedule.start({ activity: 'evaluation', slice });
+      return kept;
     },
 
     async evaluateSets(parameters, sets) {

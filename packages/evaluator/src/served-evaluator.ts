@@ -108,7 +108,13 @@ export function serveEvaluator(
         (shareFiles(data, init.trainedOn ?? init.data) && shareFiles(data, own.filesRead?.() ?? data));
       const { part = isTrainedOn ? 'held-out' : 'all' } = options;
       const settings = { ...(isTrainedOn && textSettingsOf(init)), ...textSettingsOf(options) };
-      return using(parameters, (held) => inference.evaluate(held, { ...settings, data, part, bytesMax }));
+      return using(parameters, async (held) => {
+        const evaluation = await inference.evaluate(held, { ...settings, data, part, bytesMax });
+        const kept = options.withKept
+          ? await inference.kept(held, () => firstParameters(init, runModel))
+          : undefined;
+        return { ...evaluation, ...(kept !== undefined && { kept }) };
+      });
     },
     evaluateSets: async (sets) => using('common', (held) => inference.evaluateSets(held, sets)),
     async scoreDeltas(deltas, blobs) {

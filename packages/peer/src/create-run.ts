@@ -112,6 +112,8 @@ export interface RunOptions {
   readonly scores?: RunConfigInput['scores'];
   /** Among people who trust each other: guests count as much as members. */
   readonly trusted?: RunConfigInput['trusted'];
+  /** Of a pretrained language model: replay and study material. */
+  readonly fineTuning?: RunConfigInput['fineTuning'];
   /** Sets that members measure the common model on, after so many rounds each. */
   readonly evaluation?: { readonly every: number; readonly sets: readonly EvaluationSetFile[] };
   readonly kappa?: number;
@@ -284,6 +286,7 @@ function runAround(
     aggregation,
     ...(options.scores && { scores: options.scores }),
     ...(options.trusted && { trusted: options.trusted }),
+    ...(options.fineTuning && { fineTuning: options.fineTuning }),
     ...(evaluation && { evaluation: { every: evaluation.every, sets: evaluation.sets.map(nameSet) } }),
     outer: [{ fromRound: 0, step: chosen.outerStep }],
     quorum: chosen.quorum,

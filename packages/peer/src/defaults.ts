@@ -224,3 +224,9 @@ export const visitorLookMs = 200;
 /** Addresses of a model's keepers that are taken from links, and from the peers of a part; and the length of one. */
 export const modelAddressesMax = 32;
 export const addressLengthMax = 512;
+
+/**
+ * Study material is quizzed every so many epochs. It is learned at this recall, or when the quiz's loss has not fallen by
+ * this share in so many quizzes.
+ */
+export const studyPatience = { epochs: 2, stepsMin: 8, recall: 0.95, share: 0.05, quizzes: 4 } as const;

@@ -149,3 +149,6 @@ export const cost = {
   checkpointedBytes: 1,
   logitBytes: 12,
 } as const;
+
+/** General samples in each step of a fine-tuning run: about 90 tokens. */
+export const replayedPerStep = 3;

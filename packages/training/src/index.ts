@@ -7,13 +7,15 @@
  * const runModel = readRunModel(graph, run);
  */
 
-export { errorTailBytes } from './defaults.ts';
+export { errorTailBytes, passTokensMax } from './defaults.ts';
 export { resolveDevice } from './device/resolve-device.ts';
 export { checkRun } from './graph/check-run.ts';
+export { createPredictor, type Predict } from './graph/distributions.ts';
 export { checkSeeded, firstParameters, frozenWeights, seededPieces } from './graph/first-weights.ts';
 export { openFrozenWeights } from './graph/frozen-weights.ts';
 export { type ModelWithTokenizer, readModelFile, readModelWithTokenizer } from './graph/model-file.ts';
 export { createPackedLoss } from './graph/packed-program.ts';
+export { passesOf, sequencesIn } from './graph/passes.ts';
 export { createForwardPass, createForwardProgram, type ForwardProgram } from './graph/program.ts';
 export { type RunModel, readRunModel, sharedOf } from './graph/run-model.ts';
 export { certifiesStatistics, statisticsLayersOf } from './graph/statistics-layers.ts';

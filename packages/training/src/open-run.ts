@@ -58,6 +58,7 @@ export async function openRun(
       modelContext: contextIn(read.model),
       // A part is chosen by its loss on the prompt.
       learnsPrompts: run.partOf !== undefined,
+      studies: run.fineTuning !== undefined,
       onReading,
       onMissing: (files) => tell({ kind: 'files-missing', count: files.length, first: files[0] ?? '' }),
       unit,

@@ -11,6 +11,7 @@ import type { DeviceChoice } from './runtime/devices.ts';
 import type { TrainerParts, TrainingState } from './served-trainer.ts';
 import { createCommonMoments } from './steps/common-moments.ts';
 import { createLearner } from './steps/create-learner.ts';
+import { createReplay } from './steps/replay.ts';
 import { partedRun, type StepParts, waysToStep } from './steps/step-parts.ts';
 import { openTrainer } from './trainer/open-trainer.ts';
 import { unitsByTrainer } from './trainer/trainer-unit-program.ts';
@@ -19,7 +20,7 @@ import type { TrainingTrouble } from './trouble.ts';
 
 /** What makes the steps, before there are parameters. */
 export interface PreparedTrainer
-  extends Pick<TrainerParts, 'learner' | 'trainer' | 'stepParts' | 'lots' | 'protection'> {
+  extends Pick<TrainerParts, 'learner' | 'replay' | 'trainer' | 'stepParts' | 'lots' | 'protection'> {
   readonly device: DeviceChoice;
   /** An engine that does not train gets θ_local and optimizer state only to keep those of its checkpoint. */
   memoryFor(
@@ -30,7 +31,7 @@ export interface PreparedTrainer
 const megabytes = (bytes: number): number => Math.ceil(bytes / 1e6);
 
 /** Without data there is none of it. */
-interface MadeLearner extends Partial<LearnerWithLots> {
+interface MadeLearner extends Partial<LearnerWithLots>, Pick<TrainerParts, 'replay'> {
   readonly optimizer?: OptimizerMemory;
   readonly stepParts?: StepParts;
 }
@@ -38,6 +39,7 @@ interface MadeLearner extends Partial<LearnerWithLots> {
 /**
  * Parameters, gradient, two moments, θ and the residual, and what a delta and a measurement take for a while: measured
  * with 13 million parameters. Private steps take one more, in which the parameters stay as they were at a lot's start.
+ * Replay takes two more: θ₀ and its gradient.
  */
 const vectorsTouched = 9;
 /** What a runtime takes for the smallest step. */
@@ -45,7 +47,7 @@ const runtimeBytes: number = 48 * MiB;
 
 /** What is left for a step of what the process may take, once it has read its data. */
 const stepMemoryOf = (
-  { memoryMaxBytes, privacy }: TrainingInit,
+  { memoryMaxBytes, privacy, run }: TrainingInit,
   parameters: number,
   { unloadedBytes }: OpenedRun['frozen'],
 ): number | undefined =>
@@ -55,7 +57,7 @@ const stepMemoryOf = (
       process.memoryUsage.rss() -
       unloadedBytes -
       runtimeBytes -
-      4 * (vectorsTouched + (privacy ? 1 : 0)) * parameters;
+      4 * (vectorsTouched + (privacy ? 1 : 0) + (run.fineTuning ? 2 : 0)) * parameters;
 
 /** Throws `EngineError` `too-much-memory`, with what the process would need at least. */
 async function firstThatFits(
@@ -89,7 +91,7 @@ async function firstThatFits(
 /** Starts the external trainer, opens the privacy budget, and makes the largest step that fits in memory. */
 export async function prepareTrainer(
   init: TrainingInit & { readonly device: DeviceChoice },
-  { runModel, packed, frozen, data, runner }: OpenedRun & { readonly runner: ShardRunner },
+  { runModel, packed, frozen, data, tokenizer, runner }: OpenedRun & { readonly runner: ShardRunner },
   tell: (trouble: TrainingTrouble) => void,
   randomness?: PrivateRandomness,
 ): Promise<PreparedTrainer> {
@@ -139,6 +141,7 @@ export async function prepareTrainer(
       stepBytesMax,
       device: init.device,
     };
+    const sizes = sizeInputs(inputs, batch, sampleShapes);
     const placed = protection
       ? await createLearnerByUnits({
           ...parts,
@@ -147,12 +150,12 @@ export async function prepareTrainer(
           batch,
           sampleShapes,
         })
-      : await createLearner({
-          ...parts,
-          packed,
-          sizes: sizeInputs(inputs, batch, sampleShapes),
-        });
-    return { ...placed, optimizer, stepParts };
+      : await createLearner({ ...parts, packed, sizes });
+    const replay =
+      run.fineTuning &&
+      packed &&
+      (await createReplay(init, { ...parts, packed, sizes, tokenizer }, run.fineTuning.replay));
+    return { ...placed, replay, optimizer, stepParts };
   };
   const recomputes = init.checkpointActivations || frozen.isLarge;
   const ways = sampleShapes ? waysToStep(runModel, run, recomputes, protection !== undefined) : [];

@@ -22,6 +22,7 @@ import { TrainingQueue } from './schedule/training-queue.ts';
 import type { CommonMoments } from './steps/common-moments.ts';
 import type { Learner, SharedVectors } from './steps/learner.ts';
 import { lossDivisorOf } from './steps/loss-divisor.ts';
+import type { Replay } from './steps/replay.ts';
 import { partedRun, partedSource, type StepParts } from './steps/step-parts.ts';
 import { createTraining, type Training } from './steps/training.ts';
 import { type TrainingContext, type TrainingCounters, unchargedStepsOf } from './steps/training-context.ts';
@@ -36,6 +37,7 @@ export interface TrainerParts {
   readonly data: RunData;
   /** Absent when there is nothing to train on, or a trainer does it. */
   readonly learner?: Learner | undefined;
+  readonly replay?: Replay | undefined;
   /** The program that makes the steps in its place, or computes the gradients of its private steps. */
   readonly trainer?: OpenedTrainer | undefined;
   /** How steps are made; absent as the learner. */
@@ -166,7 +168,15 @@ export class ServedTrainer {
     const mayStep = protection && (() => counters.stepsSinceEncode < protection.budget.stepsLeft);
     // DP-SGD adds up clipped gradients: a weight would change their sensitivity.
     const divisor = protection ? undefined : lossDivisorOf(runModel);
-    const training = createTraining({ ...context, learner, source: parted, ignored, divisor, mayStep });
+    const training = createTraining({
+      ...context,
+      learner,
+      source: parted,
+      ignored,
+      divisor,
+      mayStep,
+      replay: this.#parts.replay,
+    });
     return trainer ? trainer.waits.around(training, () => learner.discard()) : training;
   }
 

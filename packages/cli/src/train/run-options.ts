@@ -1,7 +1,7 @@
 /** The options of `init` for a command that founds a run and starts its peer. */
 import { Command, Option } from 'commander';
 import { withInitOptions } from '../commands/init-options.ts';
-import { wholeNumber, withPeerOptions } from '../commands/options.ts';
+import { decimalNumber, wholeNumber, withPeerOptions } from '../commands/options.ts';
 
 export const runGroup = 'Settings of a new run (default: chosen from model and data):';
 
@@ -12,7 +12,7 @@ export interface RunOptionsInit {
   readonly without: readonly string[];
 }
 
-/** Adds `--dry-run`, `--min-peers` and the options of `init` that a peer lacks. */
+/** Adds `--dry-run`, `--min-peers`, `--replay` and the options of `init` that a peer lacks. */
 export function addRunOptions(command: Command, { listed, without }: RunOptionsInit): void {
   command.option('--dry-run', 'print the plan and exit without creating a run; the model is downloaded');
   const minPeers = new Option(
@@ -20,6 +20,11 @@ export function addRunOptions(command: Command, { listed, without }: RunOptionsI
     'start training once this many peers with data are online, this one included unless it is an --observer (default: 1)',
   ).argParser(wholeNumber(1, 256));
   command.addOption(minPeers.helpGroup(runGroup));
+  const replay = new Option(
+    '--replay <weight>',
+    "weight of the KL loss that keeps a language model's abilities; lower it for a new voice or language everywhere; 0 also turns study material off",
+  ).argParser(decimalNumber(0, 100));
+  command.addOption(replay.helpGroup(runGroup));
   const peer = withPeerOptions(new Command());
   const taken = new Set([...peer.options.map((option) => option.attributeName()), ...without]);
   const options = withInitOptions(new Command()).options.filter(

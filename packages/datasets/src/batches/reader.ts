@@ -32,6 +32,8 @@ export interface SampleFiles extends DataSettings {
   readonly modelContext?: number | undefined;
   /** Training and validation cover a conversation's prompts too. An evaluation of whole files still covers the answers alone. */
   readonly learnsPrompts?: boolean | undefined;
+  /** Whether a small data set of text becomes study material. */
+  readonly studies?: boolean | undefined;
   /** Only so much text is read, for a look at its beginning. */
   readonly bytesMax?: number | undefined;
   /** Hears how far text is read. */

@@ -17,6 +17,8 @@ export interface TextSamplesReport {
   readonly tokens: number;
   /** Of the training and the validation split together. */
   readonly conversations: ConversationFit;
+  /** Present if the data are trained on as study material: sentences of documents, and conversations. */
+  readonly study?: { readonly passages: number; readonly conversations: number };
   /** Without a validation split there is no validation loss. */
   readonly hasValidation: boolean;
   /** Each with its cause and remedy. */

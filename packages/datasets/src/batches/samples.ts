@@ -31,6 +31,8 @@ export interface EvaluationBatch {
   readonly weight: number;
   /** Bytes of text that are predicted; of arrays, bytes read. */
   readonly bytes: number;
+  /** Its rows ask for what the peer trains on, with new prompts. */
+  readonly isQuiz?: true;
 }
 
 /** Samples that were left out, since no step could use a value in them. */

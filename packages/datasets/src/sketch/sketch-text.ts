@@ -1,8 +1,8 @@
 import { crc32 } from 'node:zlib';
 import type { DataSettings } from '@murmuration/base';
-import { readBeginning } from '../batches/text/read-beginning.ts';
 import { TextMarker } from '../corpus/text-marker.ts';
 import { sketchSizes } from '../defaults.ts';
+import { readBeginning } from '../documents/read-beginning.ts';
 import type { TextPiece } from '../documents/text-taker.ts';
 import { hashOf, type Sketch } from './sketch.ts';
 

@@ -2,6 +2,9 @@
  * Whether this peer still gains from training (R141): its validation loss must fall by a share of the first one within an
  * epoch of its own steps. A peer with too little data for a validation split goes by its training loss. Once the training
  * loss of an epoch is below that share, the data have nothing left to teach, and nobody waits for another epoch.
+ *
+ * With study material the training loss decides nothing: a peer is done once the shared model answers its quiz, or once
+ * the loss on the quiz has stopped falling.
  */
 import { hasGivenWeights, type RunConfig } from '@murmuration/base';
 import { taskTraitsOf } from '@murmuration/base/internal';
@@ -13,6 +16,7 @@ import {
   recentLossesMax,
   rowPatience,
   scratchPatience,
+  studyPatience,
   validationSteps,
   validationsPerEpoch,
 } from '../defaults.ts';
@@ -31,6 +35,7 @@ interface Progress {
     readonly best: number;
     readonly bestSteps: number;
     readonly newestSteps: number;
+    readonly recall?: number | undefined;
   };
   /** Training losses of the last epoch's deltas, or of so many of them as are kept. */
   readonly recent?: readonly number[];
@@ -49,6 +54,8 @@ export interface EarlyStoppingInit {
   readonly stepRows?: number | undefined;
   /** Whether the run began with random weights. */
   readonly isFromScratch?: boolean;
+  /** Whether the data are study material. */
+  readonly studies?: boolean;
 }
 
 interface Patience {
@@ -65,6 +72,11 @@ const epochOf = ({ epochSteps }: EarlyStoppingInit): number =>
 function patienceOf(init: EarlyStoppingInit): Patience {
   const epoch = epochOf(init);
   const validationStepsMax = validationSteps.max;
+  if (init.studies) {
+    const { share, epochs, stepsMin, quizzes } = studyPatience;
+    const every = Math.max(stepsMin, Math.round(epochs * init.epochSteps));
+    return { share, steps: quizzes * every, validationStepsMax: every };
+  }
   if (init.stepRows) {
     const { share, epochs, stepsMin, stepsMax } = rowPatience;
     return { share, steps: Math.min(stepsMax, Math.max(stepsMin, epochs * epoch)), validationStepsMax };
@@ -112,8 +124,13 @@ export class EarlyStopping {
     return stepRows && stepRows * rowPatience.batches;
   }
 
+  get studies(): boolean {
+    return this.#init.studies === true;
+  }
+
   get isValidationDue(): boolean {
     const { steps, losses } = this.#progress;
+    if (this.studies) return steps - (losses?.newestSteps ?? 0) >= this.#patience.validationStepsMax;
     const every = Math.min(
       this.#patience.validationStepsMax,
       Math.round(this.#init.epochSteps / validationsPerEpoch),
@@ -121,11 +138,11 @@ export class EarlyStopping {
     return losses ? steps - losses.newestSteps >= Math.max(validationSteps.min, every) : steps > 0;
   }
 
-  noteLoss(loss: number): void {
+  noteLoss(loss: number, recall?: number): void {
     const { steps, losses = { first: loss, best: loss, bestSteps: steps } } = this.#progress;
-    const isBetter = loss < losses.best - this.#patience.share * losses.first;
+    const isBetter = loss < losses.best - this.#patience.share * (this.studies ? losses.best : losses.first);
     this.#save({
-      losses: { ...losses, ...(isBetter && { best: loss, bestSteps: steps }), newestSteps: steps },
+      losses: { ...losses, ...(isBetter && { best: loss, bestSteps: steps }), newestSteps: steps, recall },
     });
   }
 
@@ -139,7 +156,10 @@ export class EarlyStopping {
     if (!validates) this.noteLoss(delta.loss);
     const { steps, losses } = this.#progress;
     const mean = recent.reduce((sum, loss) => sum + loss, 0) / recent.length;
-    const isFitted = losses && steps >= epoch && mean < improvementShareMin * losses.first;
+    const isFitted =
+      this.studies && validates
+        ? (losses?.recall ?? 0) >= studyPatience.recall
+        : losses && steps >= epoch && mean < improvementShareMin * losses.first;
     const announced = !losses || (!isFitted && losses.newestSteps - losses.bestSteps < patience);
     const untilImpatient = (losses?.bestSteps ?? steps) + patience - steps;
     const sumMax = improvementShareMin * (losses?.first ?? Number.POSITIVE_INFINITY) * kept;
@@ -175,6 +195,7 @@ export function earlyStoppingOf(
       data,
       epochSteps: count / stepSamples,
       stepRows: { text: undefined, rows: samples && stepSamples }[taskTraitsOf(run.data).patience],
+      studies: documents?.training?.study !== undefined,
       isFromScratch: !hasGivenWeights(run),
     },
     store,

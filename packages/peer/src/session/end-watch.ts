@@ -134,7 +134,7 @@ export class EndWatch {
     if (height === end.rounds) this.#reportFinal(height);
     if (!occasion) return;
     const { status } = this.#heldOut;
-    if (status && occasion === 'due') this.#components.stopping?.noteLoss(status.loss);
+    if (status && occasion === 'due') this.#components.stopping?.noteLoss(status.loss, status.recall);
     this.#judge(height);
   }
 

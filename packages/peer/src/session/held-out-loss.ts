@@ -80,7 +80,7 @@ interface HeldOutLossComponents {
     Partial<Pick<PeerConfig, 'patience'>> &
     Pick<ComputeSettings, 'dailyWrites'>;
   /** In runs with early stopping it decides when to measure, in place of the clock. */
-  readonly stopping?: Pick<EarlyStopping, 'isValidationDue' | 'validationRows'> | undefined;
+  readonly stopping?: Pick<EarlyStopping, 'isValidationDue' | 'validationRows' | 'studies'> | undefined;
   /** What the run's samples are; text unless given. */
   readonly samples?: SampleSettings | undefined;
   onEvent(event: PeerEvent): void;
@@ -182,7 +182,9 @@ export class HeldOutLoss {
   async #measureEarly(what: Omit<Measured, 'set'>): Promise<boolean> {
     this.#followed++;
     if (this.#isOff || !this.#isSized || !Number.isInteger(Math.log2(this.#followed))) return false;
-    const { store } = this.#components;
+    const { store, stopping } = this.#components;
+    // A quiz takes as long as a step or two.
+    if (stopping?.studies) return false;
     const before = this.#status;
     for (const set of this.#all) {
       const { rounds } = measuredCurve(store, set?.path);

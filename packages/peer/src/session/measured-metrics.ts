@@ -5,14 +5,20 @@ import type { Store } from '@murmuration/store';
 import { keptClassesMax, keptReportsMax } from '../defaults.ts';
 import { getJson, putJson } from '../json-settings.ts';
 
-/** The metrics of a classifier or a regression. With more than 16 classes, the lists by class are empty. */
-export interface MetricsReport extends Pick<Evaluation, 'classification' | 'regression'> {
+/** The metrics of a classifier, a regression or study material. With more than 16 classes, the lists by class are empty. */
+export interface MetricsReport extends Pick<Evaluation, 'classification' | 'regression' | 'recall'> {
   /** How many samples were measured. */
   readonly samples?: number;
 }
 
 /** `undefined` for other models. It is small enough to be part of each status. */
-export function reportOf({ classification, regression, measured }: Evaluation): MetricsReport | undefined {
+export function reportOf({
+  classification,
+  regression,
+  recall,
+  measured,
+}: Evaluation): MetricsReport | undefined {
+  if (recall !== undefined) return { recall };
   if (!classification) return regression && { samples: measured, regression };
   const samples = classification.support.reduce((sum, count) => sum + count, 0);
   if (classification.classes.length <= keptClassesMax) return { samples, classification };

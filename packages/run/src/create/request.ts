@@ -11,6 +11,8 @@ const requestSchema = settingsSchema.extend({
   label: z.string().optional(),
   /** A declared schema, or an example table that all peers may know. */
   schema: z.string().optional(),
+  /** Weight of the loss that keeps a language model's abilities. 0 trains on the data alone, without study material. */
+  replay: z.number().min(0).max(100).optional(),
   /** Training starts once so many peers with data are online. */
   minPeers: z.int().min(1).optional(),
   /** Trains the part `name`, as `murmur part found` does. `model` is then a new trunk, or the link of a model with parts. */

@@ -127,6 +127,7 @@ export type NamedWeights = Exclude<RunSettings['classWeights'], 'balanced' | und
 export interface Recipe extends Partial<RunSettings> {
   readonly adamw?: InnerSettings['optimizer'];
   readonly delta?: { readonly feedback: number; readonly ahead: number; readonly momentsEvery?: number };
+  readonly fineTuning?: NonNullable<RunConfigInput['fineTuning']>;
   readonly warmupRounds?: number;
   readonly trusted?: NonNullable<RunConfigInput['trusted']>;
   /** The schedule with early stopping, where the last round is unknown. By default the rate is constant. */

@@ -44,6 +44,8 @@ function checkBeforeDownload(request: Request, task: TaskName): void {
             'murmur train HuggingFaceTB/SmolLM2-135M-Instruct --data my-chats.jsonl'
         : 'There is no training data. Pass --data FILE or a folder, or --observer if only other peers train.',
     );
+  if (request.replay && task !== 'fine-tune' && task !== 'part')
+    throw badOption('--replay requires a pretrained language model, whose abilities it keeps. Omit it.');
   const stray = task !== 'pretrain' && transformerSettings.find((key) => key in request);
   if (stray)
     throw badOption(

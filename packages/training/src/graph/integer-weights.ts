@@ -64,6 +64,9 @@ async function quantizeMatrices(
 const isQuantized = ({ shape, bits }: FrozenWeight, vocabulary: number): boolean =>
   (bits ?? 32) <= 8 && shape.length === 2 && !shape.includes(vocabulary);
 
+/** All programs of a model read the same copies. */
+const copies = new WeakMap<FrozenWeights, Record<string, Tensor>>();
+
 /** Has no matrices where they would take more than `integerBytesMax`. */
 export function createIntegerWeights(
   init: ProgramInit & { readonly packed: PackedModel; readonly integerBytesMax: number },
@@ -72,7 +75,8 @@ export function createIntegerWeights(
   const all = frozenOf(runModel.model).filter((weight) => isQuantized(weight, packed.vocabulary));
   const bytes = all.reduce((sum, { shape: [rows = 0, columns = 0] }) => sum + 2 * rows * columns, 0);
   if (bytes > integerBytesMax) return { bytes: 0, readBy: async (model) => ({ model, feeds: {} }) };
-  const feeds: Record<string, Tensor> = {};
+  const feeds = copies.get(frozen) ?? {};
+  copies.set(frozen, feeds);
   return {
     bytes,
     async readBy(given) {

@@ -44,25 +44,32 @@ export interface PassInit extends ProgramInit {
   readonly parameters: Float32Array;
 }
 
-/** A session for passes of any size. */
-export async function loadPass(training: Model, init: PassInit, integers?: IntegerWeights): Promise<RunPass> {
-  const { runModel, frozen, parameters, threads } = init;
-  const { model: rewritten, feeds } = integers
-    ? await integers.readBy(training)
-    : { model: training, feeds: {} };
+/** A session for passes of any size. The function that it returns writes the graph's outputs into `fetches`. */
+export async function loadPackedSession(
+  given: Model,
+  { runModel, frozen, threads, freesMemory = frozen.isLarge }: ProgramInit,
+  integers?: IntegerWeights,
+): Promise<(parameters: Float32Array, inputs: Inputs, fetches: Record<string, Tensor>) => Promise<void>> {
+  const { model: rewritten, feeds } = integers ? await integers.readBy(given) : { model: given, feeds: {} };
   const model = frozen.readBy(rewritten);
-  const session = await createInPlaceSession(
-    model,
-    threads,
-    {},
-    { optimize: false, freesMemory: frozen.isLarge },
-  );
+  const session = await createInPlaceSession(model, threads, {}, { optimize: false, freesMemory });
   const names = model.graph.inputs.map(({ name }) => name);
-  const weights = { ...viewTensors(parameters, runModel.layout), ...frozen.feeds, ...feeds };
+  return (parameters, inputs, fetches) => {
+    const all = {
+      ...viewTensors(parameters, runModel.layout),
+      ...frozen.feeds,
+      ...feeds,
+      ...tensorsOf(inputs),
+    };
+    return session.run(wantedBy(names, all), fetches);
+  };
+}
+
+export async function loadPass(training: Model, init: PassInit, integers?: IntegerWeights): Promise<RunPass> {
+  const run = await loadPackedSession(training, init, integers);
   return async (inputs, into) => {
     const loss = createTensor('float32', new Float32Array(1), []);
-    const fetches = { ...gradientTensors(into, runModel.layout, model), loss };
-    await session.run(wantedBy(names, { ...weights, ...tensorsOf(inputs) }), fetches);
+    await run(init.parameters, inputs, { ...gradientTensors(into, init.runModel.layout, training), loss });
     return loss.data[0] as number;
   };
 }

@@ -18,6 +18,8 @@ export interface Pass {
   /** `tokens`, `positions`, `visible`, `predicting` and `targets`. */
   readonly inputs: Inputs;
   readonly tokens: number;
+  /** In the order of `targets`. */
+  readonly sequences: readonly Sequence[];
   /** How many targets its loss is the mean of. */
   readonly counted: number;
 }
@@ -112,6 +114,7 @@ function pack(group: readonly Sequence[], skipped: bigint): Pass {
   }
   return {
     tokens: count,
+    sequences: group,
     counted: targets.length,
     inputs: {
       tokens: integers(tokens, [1, count]),

@@ -44,6 +44,8 @@ export interface ProgramInit {
   readonly runModel: RunModel;
   readonly frozen: FrozenWeights;
   readonly threads: number;
+  /** Whether a packed session frees its activations after each pass; by default only that of a large model does. */
+  readonly freesMemory?: boolean;
 }
 
 /** Tensors over the parts of a vector. */

@@ -108,16 +108,17 @@ export async function compareLearners(
   learner.push('all');
 }
 
+/** A device's gradient is checked against the CPU's, which must be exact. Checkpointing is asked for to save memory. */
+export const integerBytesOf = ({ device, checkpointActivations }: LearnerInit): number =>
+  device.name !== 'cpu' || checkpointActivations ? 0 : integerShareMax * machineMemory().bytes;
+
 async function createHost(init: LearnerInit, provider: DeviceName): Promise<Learner> {
   const { parameters, gradient } = init.optimizer;
-  const { packed, device, checkpointActivations } = init;
+  const { packed } = init;
   if (provider === 'cpu' && isEncoderGraph(init.runModel.model))
     return createHostLearner(await createTrimmedTraining({ ...init, parameters, gradient }), init.optimizer);
-  // A device's gradient is checked against the CPU's, which must be exact. Checkpointing is asked for to save memory.
-  const isFloat = device.name !== 'cpu' || checkpointActivations;
-  const integerBytesMax = isFloat ? 0 : integerShareMax * machineMemory().bytes;
   const program = await (packed && provider === 'cpu'
-    ? createPackedTraining({ ...init, packed, parameters, gradient, integerBytesMax })
+    ? createPackedTraining({ ...init, packed, parameters, gradient, integerBytesMax: integerBytesOf(init) })
     : createTrainingProgram({ ...init, parameters, gradient, provider }));
   return createHostLearner(program, init.optimizer);
 }

@@ -15,6 +15,7 @@ import { giveUp } from './give-up.ts';
 import type { Learner } from './learner.ts';
 import { type LossDivisor, weightOf } from './loss-divisor.ts';
 import { createLossWatch } from './loss-watch.ts';
+import type { Replay } from './replay.ts';
 import type { TrainingContext, TrainingCounters } from './training-context.ts';
 
 /** Inner steps to come. */
@@ -33,6 +34,7 @@ export interface Training {
 interface TrainingInit extends TrainingContext {
   readonly learner: Learner;
   readonly source: SampleSource;
+  readonly replay?: Replay | undefined;
   /** The target of padding, in a run on text that has one. */
   readonly ignored?: number | undefined;
   /** Absent where all micro-batches count alike. */
@@ -86,6 +88,7 @@ async function advance(init: TrainingInit, learningRate: number): Promise<Outcom
   const isWhole = source.isStepWhole ?? learner.collected >= run.inner.accumulate;
   if (!isWhole && Number.isFinite(counters.stepLossSum)) return 'collecting';
   const mean = counters.stepLossSum / learner.collected;
+  await init.replay?.(learner, counters.step);
   const norm = await learner.gradientNorm();
   if (!Number.isFinite(mean) || !Number.isFinite(norm)) return skip(init);
   if (counters.skippedInRow > 0)

@@ -9,6 +9,7 @@ import type { Corpus, CorpusInit, ReadInto } from '../../corpus/corpus.ts';
 import { createCorpus, recallCorpus } from '../../corpus/create-corpus.ts';
 import { createUnitCorpus, recallUnitCorpus } from '../../corpus/create-unit-corpus.ts';
 import type { ReadingOptions } from '../../documents/formats/reading.ts';
+import { readBeginning } from '../../documents/read-beginning.ts';
 import { readTexts } from '../../documents/read-texts.ts';
 import { noText } from '../../documents/reasons.ts';
 import type { DocumentsReport } from '../../documents/report.ts';
@@ -16,7 +17,6 @@ import { DataError, engineErrorOf } from '../../errors.ts';
 import type { UnitCount } from '../../split/count-units.ts';
 import type { ReadingProgress } from '../reports.ts';
 import { unitFieldOf } from '../unit-samples.ts';
-import { readBeginning } from './read-beginning.ts';
 
 export interface TextCorpus extends Corpus<DocumentsReport | undefined> {
   /** Where they were asked for. */

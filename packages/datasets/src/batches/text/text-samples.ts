@@ -20,6 +20,7 @@ import { readCorpus, readCorpusOnce, recallText, removeOnceRead, type TextFiles 
 import { trainedFilesIn, withLongInWindows } from './inherited-data.ts';
 import { withLearnedPrompts } from './learned-prompts.ts';
 import { shareFiles } from './shared-files.ts';
+import { withStudyMaterial } from './studied-text.ts';
 import { evaluationBatches } from './text-evaluation.ts';
 import { type PlannedText, planText } from './text-report.ts';
 import { textUnits } from './text-units.ts';
@@ -203,8 +204,16 @@ export async function readTextData(init: TextDataInit): Promise<RunData> {
 }
 
 export const textReader: SampleReader<SettingsOf<'text'>> = {
-  read: async ({ rules, onSkipped, ...from }, { context }) =>
-    withCheckedSamples(await readTextData({ ...from, context }), rules, onSkipped),
+  async read(from, { context }) {
+    const data = await readTextData({ ...from, context });
+    // With privacy units a sample must depend on its own unit alone, and the amount of data must decide nothing.
+    const studies = from.studies && from.unit === undefined && from.ignored !== undefined;
+    return withCheckedSamples(
+      studies ? await withStudyMaterial(data, { ...from, context }) : data,
+      from.rules,
+      from.onSkipped,
+    );
+  },
   problemOf(inputs) {
     const other = inputs.find(
       ({ name, type }) => (name !== 'tokens' && name !== 'targets') || type !== 'int64',

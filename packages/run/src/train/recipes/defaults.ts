@@ -2,7 +2,11 @@
 import { MiB, minute } from '@murmuration/base';
 import type { TextMeasure } from '../../prepare/measure-texts.ts';
 
-export type DataSize = Pick<TextMeasure, 'conversations' | 'lengths' | 'conversationTokens' | 'textTokens'>;
+export interface DataSize
+  extends Pick<TextMeasure, 'conversations' | 'lengths' | 'conversationTokens' | 'textTokens'> {
+  /** Whether other peers may bring conversations, though these data have none. */
+  readonly expectsChats?: boolean;
+}
 
 /** LoRA on all matrices; beyond so many tokens of data with the larger rank. */
 export const rank = { usual: 8, large: 16, largeFromTokens: 2_000_000 } as const;
@@ -73,3 +77,9 @@ export const warmupRounds = 1;
 /** Assumed for the estimate: n threads are n to this power as fast, and the process beside the engine takes so much. */
 export const threadsGain = 0.75;
 export const peerBytes: number = 250 * MiB;
+
+/** Of the KL loss, beside a weight of 1 for the loss on the data. */
+export const replayWeight = 1;
+
+/** About so many tokens are computed for a question and its passage, with their share of replay. */
+export const passageTokens = 60;

@@ -41,9 +41,9 @@ export interface Plan {
 const between = (min: number, value: number, max: number): number => Math.min(max, Math.max(min, value));
 const powerOfTwo = (least: number): number => 2 ** Math.ceil(Math.log2(Math.max(1, least)));
 
-function contextFor({ lengths, textTokens }: DataSize): number {
+function contextFor({ lengths, textTokens, expectsChats }: DataSize): number {
   const { conversationsMin, conversationsMax, room, textMin, textMax } = defaults.context;
-  const longest = lengths.at(-1);
+  const longest = lengths.at(-1) ?? (expectsChats ? 1 : 0);
   if (longest) return between(conversationsMin, powerOfTwo(room * longest), conversationsMax);
   return between(textMin, powerOfTwo(Math.sqrt(textTokens)), textMax);
 }

@@ -2,6 +2,7 @@
 
 import { dataSettingsOf } from '@murmuration/base';
 import { contextOf, isCheckpoint, readModelHeader, weightShapes } from '@murmuration/checkpoints';
+import { readStudyMaterial } from '@murmuration/datasets';
 import { machineCores } from '@murmuration/machine';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import { withThinking } from '@murmuration/tokenizer/internal';
@@ -14,7 +15,18 @@ import type { Request } from '../../create/request.ts';
 import { type Recipe, withDefaults } from '../../create/settings.ts';
 import { badOption } from '../../errors.ts';
 import { measureTexts } from '../../prepare/measure-texts.ts';
-import { adamw, errorFeedback, unknownData, usualEpochs, usualRoundsMin, warmupRounds } from './defaults.ts';
+import { tokenizerOf } from '../../prepare/tokenizer-at.ts';
+import {
+  adamw,
+  type DataSize,
+  errorFeedback,
+  passageTokens,
+  replayWeight,
+  unknownData,
+  usualEpochs,
+  usualRoundsMin,
+  warmupRounds,
+} from './defaults.ts';
 import { type ModelSize, type Plan, planRun } from './fine-tuning-plan.ts';
 import type { PlanFacts } from './plan-facts.ts';
 import { privateLot, termsOf } from './terms.ts';
@@ -36,6 +48,17 @@ function secondsOf({ roundSeconds, roundsPerEpoch }: Plan, request: Request): nu
   );
 }
 
+/** Each passage of study material is a short conversation. */
+function sizeAsStudied(data: DataSize, study: PlanFacts['study']): DataSize {
+  if (!study?.passages) return data;
+  return {
+    conversations: data.conversations + study.passages,
+    lengths: [Math.max(passageTokens, ...data.lengths)],
+    conversationTokens: data.conversationTokens + study.passages * passageTokens,
+    textTokens: 0,
+  };
+}
+
 /** Measures the data, and chooses the settings. The recipe includes those of the request. */
 export async function fineTuningRecipe(
   request: Request,
@@ -54,19 +77,40 @@ export async function fineTuningRecipe(
     (await measureTexts({ ...dataSettingsOf(request), paths, tokenizer, thinking: fixed }).catch(nameFlag));
   const thinks = fixed ?? data?.thinking;
   const thinking = thinks !== undefined && ({ thinking: thinks ? 'on' : 'off' } as const);
+  // A trunk that was trained with its parts has no abilities of its own.
+  const { replay = model.part?.isTrained ? 0 : replayWeight } = request;
+  const material =
+    followsData && replay > 0
+      ? await readStudyMaterial({
+          ...dataSettingsOf(request),
+          paths,
+          tokenizer:
+            typeof tokenizer === 'string' ? tokenizerOf(readTokenizer(tokenizer), thinks) : tokenizer,
+          context: request.context ?? model.contextMax,
+        })
+      : undefined;
+  const study = material && { passages: material.passages, conversations: material.conversations };
   const plan = planRun({
     model,
     role: roleIn(request),
-    data: data && followsData ? data : unknownData,
+    data: data && followsData ? sizeAsStudied(data, study) : unknownData,
     threads: request.threads ?? Math.max(1, Math.floor(machineCores() / 2)),
     given: { ...(isPrivateRun(request) && privateLot), ...request },
   });
   const { train, frozenBits } = plan.settings;
   return {
-    recipe: { ...plan.settings, ...thinking, adamw, delta: errorFeedback, warmupRounds },
+    recipe: {
+      ...plan.settings,
+      ...thinking,
+      adamw,
+      delta: errorFeedback,
+      warmupRounds,
+      ...(replay > 0 && { fineTuning: { replay } }),
+    },
     facts: {
       train,
       ...thinking,
+      ...(study && { study }),
       ...(frozenBits && { frozenBits }),
       ...(data && {
         data: { conversations: data.conversations, tokens: data.conversationTokens + data.textTokens },

@@ -13,6 +13,8 @@ export interface PlanFacts {
   readonly thinking?: 'on' | 'off';
   /** The amount of this peer's text. */
   readonly data?: { readonly conversations: number; readonly tokens: number } | { readonly bytes: number };
+  /** Present if this peer's data become study material: sentences of documents, and conversations. */
+  readonly study?: { readonly passages: number; readonly conversations: number };
   /** Columns that the model does not read. */
   readonly leftOut?: readonly { readonly name: string; readonly reason: string }[];
   /** For this machine. */

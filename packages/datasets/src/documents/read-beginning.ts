@@ -1,7 +1,7 @@
-import type { ReadingOptions } from '../../documents/formats/reading.ts';
-import { readTexts } from '../../documents/read-texts.ts';
-import type { DocumentsReport } from '../../documents/report.ts';
-import type { ReadFile, TextTaker } from '../../documents/text-taker.ts';
+import type { ReadingOptions } from './formats/reading.ts';
+import { readTexts } from './read-texts.ts';
+import type { DocumentsReport } from './report.ts';
+import type { ReadFile, TextTaker } from './text-taker.ts';
 
 const unknown: ReadFile = {
   path: '',

@@ -1,0 +1,108 @@
+/** Puts study material in the place of a peer's text, where it has any. */
+import { textSettingsOf } from '@murmuration/base';
+import { type TokenArray, writeRows } from '../../sampling/sampler.ts';
+import { unlearned } from '../../sampling/token-stream.ts';
+import { readStudyMaterial, type StudyMaterial } from '../../study/study-material.ts';
+import { createInput, type Inputs } from '../inputs.ts';
+import type { SampleFiles } from '../reader.ts';
+import type { EvaluationBatch, RunData, SampleSource } from '../samples.ts';
+import { withLearnedPrompts } from './learned-prompts.ts';
+import { shareFiles } from './shared-files.ts';
+import { noValidation } from './text-report.ts';
+
+type Init = SampleFiles & { readonly context: number };
+
+function fill(inputs: Inputs, samples: readonly Uint32Array[], ignored: number | undefined): void {
+  const [tokens, targets] = [inputs.tokens?.data as TokenArray, inputs.targets?.data as TokenArray];
+  writeRows(samples, { tokens, targets, columns: inputs.tokens?.shape[1] as number, ignored });
+}
+
+/** `tokens` and `targets` with a padded row for each sample; as wide as the longest unless given. */
+export function inputsOfSamples(
+  samples: readonly Uint32Array[],
+  ignored: number | undefined,
+  columns: number = Math.max(1, ...samples.map(({ length }) => length - 1)),
+): Inputs {
+  const shape = [samples.length, columns];
+  const inputs = { tokens: createInput('int64', shape), targets: createInput('int64', shape) };
+  fill(inputs, samples, ignored);
+  return inputs;
+}
+
+function sourceOf(
+  material: StudyMaterial,
+  { batch, ignored }: Init,
+  seed: string,
+  from: number,
+): SampleSource {
+  let position = from;
+  const sequences = (): Uint32Array[] =>
+    Array.from({ length: batch }, () => material.sampleAt(seed, position++));
+  return {
+    get position() {
+      return position;
+    },
+    sequences,
+    fill: (inputs) => fill(inputs, sequences(), ignored),
+  };
+}
+
+function* quizBatches(
+  material: StudyMaterial,
+  { tokenizer, ignored }: Init,
+  rows: number,
+  columns?: number,
+): Generator<EvaluationBatch> {
+  const quiz = material.quiz();
+  for (let first = 0; first < quiz.length; first += rows) {
+    const samples = Array.from({ length: rows }, (_, row) => quiz[first + row] ?? new Uint32Array());
+    const answers = samples.flatMap((sample) => [...sample].filter((token) => token < unlearned));
+    const bytes = Buffer.byteLength(tokenizer.decode(answers));
+    if (answers.length > 0)
+      yield {
+        inputs: inputsOfSamples(samples, ignored, columns),
+        weight: answers.length,
+        bytes,
+        isQuiz: true,
+      };
+  }
+}
+
+export async function withStudyMaterial(data: RunData, init: Init): Promise<RunData> {
+  const { paths, trainedOn = paths, tokenizer, context } = init;
+  const trainingTokenizer = init.learnsPrompts ? withLearnedPrompts(tokenizer) : undefined;
+  const own = paths.length > 0 ? await readStudyMaterial({ ...init, trainingTokenizer }) : undefined;
+  const batches: RunData['batches'] = async (request) => {
+    const { data: files, part, batch, isPadded } = request;
+    if (part !== 'held-out' || (files && !shareFiles(files, trainedOn))) return data.batches(request);
+    // Files that are gone must not keep the others from being measured.
+    const whole =
+      paths.length > 0 ? own : await readStudyMaterial({ ...init, paths: trainedOn }).catch(() => undefined);
+    if (!whole) return data.batches(request);
+    const some = files && (await readStudyMaterial({ ...init, ...textSettingsOf(request), paths: files }));
+    return quizBatches(some ?? whole, init, batch, isPadded ? context : undefined);
+  };
+  const training = data.report?.training;
+  if (!own || !data.report || !training) return { ...data, batches };
+  const { passages, conversations } = own;
+  const warnings = training.warnings.filter((warning) => warning !== noValidation);
+  return {
+    ...data,
+    batches,
+    source: ({ seed, position }) => sourceOf(own, init, seed, position),
+    tokenFile() {
+      const file = data.tokenFile?.();
+      return file && { ...file, samples: 'given' };
+    },
+    report: {
+      ...data.report,
+      training: {
+        ...training,
+        samples: passages + conversations,
+        study: { passages, conversations },
+        hasValidation: true,
+        warnings,
+      },
+    },
+  };
+}

@@ -1,0 +1,38 @@
+/** The benchmark `knowledge` checks these together. */
+import { KiB } from '@murmuration/base';
+
+/** Each sentence is trained on some dozen times, so a peer studies at most about 100 pages, or a FAQ of this size. */
+export const studied = { bytesMax: 256 * KiB, conversationsMax: 500 } as const;
+
+/** A shorter sentence or list item joins its neighbor, and a longer one is cut between words. */
+export const passageLength = { min: 40, max: 400 } as const;
+
+/** A line without a full stop is a heading up to this length. */
+export const headingLengthMax = 80;
+
+/** A question has a span of so many words of its passage. The other numbers are probabilities. */
+export const cloze = {
+  wordsMin: 5,
+  wordsMax: 13,
+  dropped: 0.15,
+  swapped: 0.4,
+  filler: 0.5,
+  related: 0.4,
+  lowerCase: 0.2,
+  titled: 0.4,
+} as const;
+
+/** The first tokens of an answer decide which passage follows, and take longest to learn. So this share of answers ends there. */
+export const shortAnswers = { share: 0.5, tokens: 6 } as const;
+
+/** Of the samples of a conversation, this share has a reworded prompt. */
+export const rewordedShare = 0.5;
+
+/** Recall is measured on a new prompt for half of the items, within these bounds, and on so many tokens of each answer. */
+export const quiz = { promptsMin: 16, promptsMax: 32, answerTokens: 24 } as const;
+
+/**
+ * Every so many-th general exchange is never replayed, and measures what was kept. A share of the others gets a cloze
+ * question, or the model would recognize study material by its broken grammar instead of its subject.
+ */
+export const general = { heldOutEvery: 24, clozeShare: 0.3, answerTokens: 24 } as const;

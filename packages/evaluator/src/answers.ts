@@ -1,0 +1,57 @@
+/** What a language model would answer, from one forward pass over the right answers instead of generating. */
+import type { Inputs } from '@murmuration/datasets';
+import { type Predict, passesOf, passTokensMax, sequencesIn } from '@murmuration/training';
+import { confidenceMin } from './defaults.ts';
+
+/** Of one token of an answer. */
+interface Prediction {
+  readonly loss: number;
+  readonly isRight: boolean;
+  /** The most likely token, and its probability. */
+  readonly best: number;
+  readonly confidence: number;
+}
+
+export type Answers = readonly (readonly Prediction[])[];
+
+/** The smallest float32 above zero. */
+const probabilityMin = 2 ** -149;
+
+function predictionOf(row: Float32Array, target: number): Prediction {
+  let best = 0;
+  for (let token = 1; token < row.length; token++)
+    if ((row[token] as number) > (row[best] as number)) best = token;
+  const loss = -Math.log(Math.max(probabilityMin, row[target] as number));
+  return { loss, isRight: best === target, best, confidence: row[best] as number };
+}
+
+/** For each row of `inputs`, in an order that depends only on them. */
+export async function predictAnswers(
+  predict: Predict,
+  parameters: Float32Array,
+  inputs: Inputs,
+  ignored: number,
+): Promise<Answers> {
+  const answers: Prediction[][] = [];
+  for (const pass of passesOf(sequencesIn(inputs, ignored), ignored, passTokensMax)) {
+    const rows = await predict(parameters, pass);
+    const width = rows.length / pass.counted;
+    const all = Array.from(pass.inputs.targets?.data as BigInt64Array, (target, at) =>
+      predictionOf(rows.subarray(at * width, (at + 1) * width), Number(target)),
+    );
+    answers.push(...pass.sequences.map(({ counted }) => all.splice(0, counted)));
+  }
+  return answers;
+}
+
+export const recallOf = (answers: Answers): number =>
+  answers.filter((answer) => answer.every(({ isRight }) => isRight)).length / answers.length;
+
+/** `undefined` if the base model is never confident. */
+export function keptOf(base: Answers, tuned: Answers): number | undefined {
+  const now = tuned.flat();
+  const agreements = base
+    .flat()
+    .flatMap(({ best, confidence }, at) => (confidence >= confidenceMin ? [best === now[at]?.best] : []));
+  return agreements.length > 0 ? agreements.filter(Boolean).length / agreements.length : undefined;
+}

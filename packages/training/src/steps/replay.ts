@@ -1,0 +1,68 @@
+/**
+ * Replay against catastrophic forgetting: each step adds the gradient of KL(base model ‖ model) on a few general samples
+ * (Li and Hoiem 2016, "Learning without Forgetting"). It is computed on the CPU, whichever learner makes the step. With
+ * DP-SGD it is added after the noise, and reads no private data.
+ */
+import { inputsOfSamples, replaySample } from '@murmuration/datasets';
+import type { Tokenizer } from '@murmuration/tokenizer';
+import { passTokensMax, replayedPerStep } from '../defaults.ts';
+import { createPredictor, distillationModel } from '../graph/distributions.ts';
+import { firstParameters } from '../graph/first-weights.ts';
+import { createIntegerWeights } from '../graph/integer-weights.ts';
+import type { PackedModel } from '../graph/packed-model.ts';
+import { loadPass } from '../graph/packed-program.ts';
+import { countedIn, passesOf, sequencesIn } from '../graph/passes.ts';
+import { textContextOf } from '../graph/text-model.ts';
+import { differentiateModel } from '../graph/training-graph.ts';
+import type { TrainingInit } from '../training-init.ts';
+import { integerBytesOf, type LearnerInit } from './create-learner.ts';
+import type { Learner } from './learner.ts';
+
+interface ReplayParts extends LearnerInit {
+  readonly packed: PackedModel;
+  readonly tokenizer: Tokenizer;
+}
+
+/** The general samples of a peer's step. */
+export const replayedAt = (
+  { runId, self }: Pick<TrainingInit, 'runId' | 'self'>,
+  encoding: Parameters<typeof replaySample>[0],
+  step: number,
+): readonly Uint32Array[] =>
+  Array.from({ length: replayedPerStep }, (_, row) =>
+    replaySample(encoding, `${runId}/${self}/replay`, step * replayedPerStep + row),
+  );
+
+/** Adds its gradient to what a learner has collected for a whole step. */
+export type Replay = (learner: Learner, step: number) => Promise<void>;
+
+export async function createReplay(init: TrainingInit, parts: ReplayParts, weight: number): Promise<Replay> {
+  const { packed, optimizer, runModel, tokenizer, stepBytesMax } = parts;
+  const { parameters } = optimizer;
+  const encoding = { tokenizer, context: textContextOf(init.run, runModel) };
+  const program = { ...parts, parameters, ...(stepBytesMax !== undefined && { freesMemory: true }) };
+  const integers = createIntegerWeights({
+    ...parts,
+    integerBytesMax: init.privacy ? 0 : integerBytesOf(parts),
+  });
+  const predict = await createPredictor(packed, program, integers);
+  const distill = await loadPass(differentiateModel(distillationModel(packed), parts), program, integers);
+  const base = firstParameters(init, runModel);
+  const gradient = new Float32Array(parameters.length);
+  return async (learner, step) => {
+    const sequences = sequencesIn(inputsOfSamples(replayedAt(init, encoding, step), -1), -1);
+    const sum = optimizer.sum ?? optimizer.gradient;
+    const scale = (weight * learner.collected) / countedIn(sequences);
+    await learner.pull('all');
+    for (const pass of passesOf(sequences, -1, passTokensMax)) {
+      const teacher = {
+        type: 'float32',
+        shape: [1, pass.counted, packed.vocabulary],
+        data: await predict(base, pass),
+      } as const;
+      await distill({ ...pass.inputs, teacher }, gradient);
+      for (let i = 0; i < sum.length; i++) sum[i] = (sum[i] as number) + scale * (gradient[i] as number);
+    }
+    learner.push('all');
+  };
+}
