@@ -8,7 +8,7 @@ const special = ['<unk>', '<user>', '<assistant>', '<end>'];
 const chat =
   "{% for m in messages %}<{{ m['role'] }}>{{ m['content'] }}<end>{% endfor %}{% if add_generation_prompt %}<assistant>{% endif %}";
 
-function tokenizerOf(text: string) {
+export function tokenizerOf(text: string) {
   const words = [...special, ...new Set(text.match(/\w+|[^\w\s]/g))];
   const json = {
     added_tokens: special.map((content, id) => ({

@@ -72,6 +72,8 @@ export interface RunMessage {
   };
   /** Present where the peer trains with differential privacy: then there is no `text`, and all orders are `clip`. */
   readonly private?: { readonly ignored?: number };
+  /** Present where steps add a KL loss to the base model, whose parameters are in the file `base`. */
+  readonly replay?: { readonly weight: number; readonly base: string };
   /** The run is the test model of `murmur doctor`. */
   readonly selfTest?: true;
 }
@@ -101,6 +103,8 @@ export interface TrainOrder {
   readonly skipMoments?: boolean;
   readonly seconds: number;
   readonly samples?: SamplesPlace;
+  /** The general samples of each step, for a trainer that replays. */
+  readonly replay?: SamplesPlace;
 }
 
 export interface GradientOrder {
@@ -163,6 +167,7 @@ const saidSchema = z.discriminatedUnion('kind', [
     samples: z.enum(['own', 'given']),
     gradients: z.boolean().default(false),
     clips: z.boolean().default(false),
+    replays: z.boolean().optional(),
     selfTest: selfTestSchema.optional(),
   }),
   z.object({ kind: z.literal('failed'), message: words }),

@@ -333,7 +333,7 @@ export async function startTrainer(init: TrainerInit): Promise<Trainer> {
   const waiting = tellWaiting(patientMs, (seconds) =>
     init.onWaiting?.({ seconds, isConnected: life.isConnected, isAtWork: false, output: log.path }),
   );
-  const { name, samples, gradients, clips, selfTest } = await life.ready.finally(() => {
+  const { name, samples, gradients, clips, replays, selfTest } = await life.ready.finally(() => {
     signal?.removeEventListener('abort', abort);
     waiting.stop();
   });
@@ -342,6 +342,7 @@ export async function startTrainer(init: TrainerInit): Promise<Trainer> {
     samples,
     gradients,
     clips,
+    replays,
     selfTest,
     train: (order, onProgress) => life.train(order, onProgress),
     gradient: (order) => life.gradient(order),

@@ -64,6 +64,8 @@ export interface Trainer {
   readonly gradients: boolean;
   /** Whether it answers `clip`. */
   readonly clips: boolean;
+  /** Whether its steps add the run's `replay` loss. */
+  readonly replays?: boolean | undefined;
   /** Present if the run is a self-test. */
   readonly selfTest?: SelfTest | undefined;
   /** One order at a time. Throws `TrainerError` `ended`, `silent`, `nonsense`, `refused`, `closed`. */

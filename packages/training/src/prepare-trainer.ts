@@ -102,7 +102,7 @@ export async function prepareTrainer(
   const trainer =
     init.trainer &&
     sampleShapes &&
-    (await openTrainer(init.trainer, { init, runModel, frozen, data, runner, tell }));
+    (await openTrainer(init.trainer, { init, runModel, packed, frozen, data, tokenizer, runner, tell }));
   const stepsElsewhere = privacy ? undefined : trainer;
   let protection: Protection | undefined;
   try {

@@ -26,6 +26,8 @@ export type TrainingTrouble =
       readonly reason: string;
       readonly secondsToStart: number;
     }
+  /** The run fine-tunes with replay, but the external `trainer` trains without it. `count` is 1. */
+  | { readonly kind: 'trainer-lacks-replay'; readonly count: number; readonly trainer: string }
   /** The trainer is training again after `count` stops. */
   | { readonly kind: 'trainer-restarted'; readonly count: number }
   /**

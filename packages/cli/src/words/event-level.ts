@@ -52,6 +52,7 @@ export function levelOf(event: PeerEvent): Level {
     case 'local-part-reset':
     case 'steps-skipped':
     case 'trainer-stopped':
+    case 'trainer-lacks-replay':
     case 'loss-risen':
     case 'training-reset':
     case 'set-unreadable':

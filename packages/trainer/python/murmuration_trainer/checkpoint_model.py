@@ -82,6 +82,13 @@ def loss(module: nn.Module, inputs: Mapping[str, Tensor]) -> Tensor:
     return result
 
 
+def logits(module: nn.Module, tokens: Tensor) -> Tensor:
+    """Of the next token at each position."""
+    assert isinstance(module, CheckpointModel)
+    result: Tensor = module.decoder(input_ids=tokens, use_cache=False).logits
+    return result
+
+
 def blocks(module: nn.Module) -> list[nn.Module]:
     """The decoder's layers."""
     return max(

@@ -72,17 +72,17 @@ class GraphModel(nn.Module):
         self.places.update({name: f"{prefix}.{index}" for index, (name, _) in enumerate(weights)})
         return [weight for _, weight in weights]
 
-    def steps_for(self, batch: Mapping[str, Tensor]) -> list[Step]:
+    def steps_for(self, batch: Mapping[str, Tensor], output: str = "loss") -> list[Step]:
         """The program for batches of this size; raises `TrainerError` where there is none."""
-        key = (self.training, *(batch[name].shape for name in self.samples))
+        key = (output, self.training, *(batch[name].shape for name in self.samples))
         if key not in self.programs:
-            self.programs[key] = self._trace(batch)
+            self.programs[key] = self._trace(batch, output)
         return self.programs[key]
 
     @torch.compiler.disable  # type: ignore[untyped-decorator]
-    def _trace(self, batch: Mapping[str, Tensor]) -> list[Step]:
+    def _trace(self, batch: Mapping[str, Tensor], output: str) -> list[Step]:
         inputs = {**{name: batch[name] for name in self.samples}, **self.shapes}
-        traced = trace_graph(self.graph, inputs, training=self.training)
+        traced = trace_graph(self.graph, inputs, training=self.training, output=output)
         fuse_attention(traced)
         read_quantized(traced.graph, {self.names[name] for name in self.quantized})
         return split_graph(traced, {self.names[name] for name in self.shapes}, batch[self.samples[0]].device)
@@ -94,9 +94,9 @@ class GraphModel(nn.Module):
         super()._apply(function, recurse)  # type: ignore[no-untyped-call]
         return self
 
-    def forward(self, batch: Mapping[str, Tensor]) -> Tensor:
-        """The loss of samples by the names of the run's inputs."""
-        steps = self.steps_for(batch)
+    def forward(self, batch: Mapping[str, Tensor], output: str = "loss") -> Tensor:
+        """An output of the graph, for samples by the names of the run's inputs."""
+        steps = self.steps_for(batch, output)
         values = {self.names[name]: batch[name] for name in self.samples}
         values.update(
             {self.names[name]: weight for name, weight in zip(self.common, self.weights, strict=True)}
@@ -141,6 +141,12 @@ def parameters(module: nn.Module) -> dict[str, Tensor]:
 def loss(module: nn.Module, inputs: Mapping[str, Tensor]) -> Tensor:
     """The mean loss of a micro-batch."""
     result: Tensor = module(inputs)
+    return result
+
+
+def logits(module: nn.Module, tokens: Tensor) -> Tensor:
+    """Of the next token at each position. They do not depend on the targets."""
+    result: Tensor = module({"tokens": tokens, "targets": tokens}, "logits")
     return result
 
 

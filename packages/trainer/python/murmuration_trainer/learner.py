@@ -8,6 +8,7 @@ from typing import Any
 
 import torch
 from torch import Tensor, nn
+from torch.distributed.fsdp import FSDPModule
 from torch.nn.parallel import DistributedDataParallel
 
 from .loss_module import LossModule
@@ -31,6 +32,7 @@ class Learner:
         loss = LossModule(run, model, options, ranks, sharded=self.is_sharded)
         self.is_bf16 = loss.is_bf16
         """Whether matrices are multiplied in bfloat16."""
+        self.has_logits = loss.logits_of is not None
         module, blocks = loss.module, loss.blocks
         self._loss: nn.Module = loss
         if self.is_sharded:
@@ -82,6 +84,24 @@ class Learner:
             total += loss.detach()
         self._ranks.add(total)
         return total
+
+    @torch.no_grad()
+    def predict(self, tokens: Tensor, counts: Tensor) -> Tensor:
+        """The next-token distribution at each position that counts."""
+        distributions = self._logits(tokens, counts).softmax(-1)
+        if isinstance(self._loss, FSDPModule):
+            self._loss.reshard()  # The root would keep these parameters gathered for the next pass.
+        return distributions
+
+    def distill(self, tokens: Tensor, counts: Tensor, teacher: Tensor, weight: float) -> None:
+        """Adds the gradient of weight × the summed KL(teacher ‖ model). `gradients` must follow."""
+        with self._waiting(True):
+            loss = -(teacher * self._logits(tokens, counts).log_softmax(-1)).sum()
+            torch.autograd.backward(loss * weight * self._ranks.count)
+
+    def _logits(self, tokens: Tensor, counts: Tensor) -> Tensor:
+        logits: Tensor = self._loss(self._on_device({"tokens": tokens}), logits=True)
+        return logits[counts].float()
 
     def _waiting(self, waits: bool) -> Any:
         """Within it replicas keep their gradients to themselves."""

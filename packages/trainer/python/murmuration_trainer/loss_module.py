@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from contextlib import nullcontext, suppress
 from typing import Any
 
@@ -54,6 +54,7 @@ class LossModule(nn.Module):
             return_freed_tensors()
         self.module = (_build_on_meta(model, run) if sharded else model.build(run)).train()
         self._model = model
+        self.logits_of: Callable[[nn.Module, Tensor], Tensor] | None = getattr(model, "logits", None)
         self.is_bf16 = uses_bf16(options.precision, ranks.devices)
         """Whether matrices are multiplied in bfloat16."""
         self._autocast = torch.autocast(ranks.device.type, torch.bfloat16) if self.is_bf16 else nullcontext()
@@ -77,7 +78,10 @@ class LossModule(nn.Module):
             else:
                 parameter.requires_grad_(False)
 
-    def forward(self, inputs: Mapping[str, Tensor]) -> Tensor:
-        """The mean loss of a micro-batch."""
+    def forward(self, inputs: Mapping[str, Tensor], *, logits: bool = False) -> Tensor:
+        """The mean loss of a micro-batch, or its logits."""
         with self._autocast:
+            if logits:
+                assert self.logits_of
+                return self.logits_of(self.module, inputs["tokens"])
             return self._model.loss(self.module, inputs).float()

@@ -1,7 +1,7 @@
 """Whose code the model is: the run's graph, the library `transformers`, or a file of somebody's own.
 
 Three functions make a model (`Model`). A fourth may name parts that are shared out over machines and computed
-again one by one: `blocks(module) -> Sequence[nn.Module]`.
+again one by one: `blocks(module) -> Sequence[nn.Module]`. Replay needs a fifth: `logits(module, tokens)`.
 """
 
 from __future__ import annotations

@@ -46,6 +46,7 @@ class Train:
     """The peer will not read ours after this order."""
     seconds: float
     samples: GivenSamples | None
+    replay: GivenSamples | None
 
 
 @dataclass(frozen=True)
@@ -128,4 +129,5 @@ def parse_order(message: object) -> Order | None:
         skip_moments=fields.flag("skipMoments"),
         seconds=fields.number("seconds"),
         samples=_samples(fields.object("samples")) if fields.has("samples") else None,
+        replay=_samples(fields.object("replay")) if fields.has("replay") else None,
     )

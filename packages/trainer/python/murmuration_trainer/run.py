@@ -124,6 +124,15 @@ class Muon:
 
 
 @dataclass(frozen=True)
+class ReplaySettings:
+    """Of the KL loss to the base model."""
+
+    weight: float
+    base: Path
+    """The base model's values of the parameters."""
+
+
+@dataclass(frozen=True)
 class Run:
     """The `run` message."""
 
@@ -159,6 +168,7 @@ class Run:
     """Whether it is the test model of `murmur doctor`."""
     divisor: Divisor | None = None
     """None where all samples count alike."""
+    replay: ReplaySettings | None = None
 
     @property
     def normalizes_batches(self) -> bool:
@@ -249,6 +259,7 @@ def parse_run(message: object) -> Run:
     text = _text(fields.object("text")) if fields.has("text") else None
     private = fields.object("private") if fields.has("private") else None
     ignored = private.integer("ignored") if private and private.has("ignored") else None
+    replay = fields.object("replay") if fields.has("replay") else None
     return Run(
         directory=_path(fields, "directory"),
         graph=_path(fields, "graph"),
@@ -274,4 +285,5 @@ def parse_run(message: object) -> Run:
         ignored=text.ignored if text else ignored,
         is_self_test=fields.flag("selfTest"),
         divisor=_divisor(fields, text),
+        replay=ReplaySettings(replay.number("weight"), _path(replay, "base")) if replay else None,
     )

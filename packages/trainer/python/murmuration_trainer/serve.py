@@ -99,7 +99,7 @@ def serve(run: Run, options: Options, ranks: Ranks, connection: Connection | Non
     trainer = Trainer(run, options, ranks)
     samples = "own" if trainer.has_own_samples else "given"
     tested = {"selfTest": self_test(ranks, is_bf16=trainer.is_bf16)} if run.is_self_test else {}
-    talk.say("ready", name=_name(ranks), samples=samples, gradients=True, **tested)
+    talk.say("ready", name=_name(ranks), samples=samples, gradients=True, replays=trainer.replays, **tested)
     while True:
         order = talk.hear_order()
         if isinstance(order, Train):

@@ -74,9 +74,9 @@ Value: TypeAlias = "Tensor | fx.Node"
 
 
 def trace_graph(
-    model: onnx.ModelProto, inputs: Mapping[str, Tensor], *, training: bool = True
+    model: onnx.ModelProto, inputs: Mapping[str, Tensor], *, training: bool = True, output: str = "loss"
 ) -> TracedGraph:
-    """Makes the program of a model's output `loss`, for inputs of the shapes and types of the given ones.
+    """Makes the program of a model's output, for inputs of the shapes and types of the given ones.
 
     Raises `TrainerError` for what PyTorch has no program for here.
     """
@@ -91,7 +91,7 @@ def trace_graph(
     with torch.no_grad():
         values = tracer.declare(inputs)
         tracer.visit(model.graph, values)
-        tracer.finish(tracer.with_statistics(values["loss"]))
+        tracer.finish(tracer.with_statistics(values[output]))
     return tracer.traced
 
 

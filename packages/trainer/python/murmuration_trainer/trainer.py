@@ -28,6 +28,7 @@ from .optimizer import Optimizer
 from .options import Options
 from .orders import Gradient, Train
 from .ranks import Ranks
+from .replay import Replay
 from .run import Run, TensorSlot, Text
 from .samples import Distributor, Feed, Step, TextReader, read_given
 
@@ -109,6 +110,10 @@ class Trainer:
         """Whether matrices are multiplied in bfloat16."""
         matrices = torch.bfloat16 if self.is_bf16 else torch.float32
         self._optimizer = Optimizer(run, self._learner.parameters, matrices)
+        replay = run.replay if self._learner.has_logits else None
+        self._replay = Replay(replay, run.parameters, self._learner, ranks) if replay else None
+        self.replays = replay is not None
+        """Whether steps add the KL loss to the base model."""
         self._kept = KeptState(run, ranks)
         self._position = self._kept.restore(self._optimizer)
         self._distributor = Distributor(run, ranks, micro_batch)
@@ -130,9 +135,12 @@ class Trainer:
         end = monotonic() + order.seconds - self._answer_seconds
         self._begin(order)
         feed = self._feed_of(order)
+        replayed = list(read_given(order.replay)) if order.replay and self._ranks.is_first else None
         progress = Progress()
         while step := feed.next():
             begun = monotonic()
+            if self._replay and order.replay:
+                self._replay.add_gradient(replayed[progress.steps] if replayed else None)
             self._take(step, feed, order.learning_rate, progress)
             is_over = progress.steps >= order.steps or progress.skipped_in_row >= SKIPPED_MAX
             has_time = 2 * monotonic() - begun < end

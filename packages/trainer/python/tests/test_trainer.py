@@ -16,7 +16,13 @@ from .peer import CONTEXT, PACKAGE, PATIENCE_SECONDS, Floats, Peer
 
 def test_it_learns_and_does_what_orders_say(peer: Peer) -> None:
     ready = peer.start()
-    assert {**ready, "name": ""} == {"kind": "ready", "name": "", "samples": "own", "gradients": True}
+    assert {**ready, "name": ""} == {
+        "kind": "ready",
+        "name": "",
+        "samples": "own",
+        "gradients": True,
+        "replays": False,
+    }
     first = peer.train()
     assert (first["steps"], first["tokens"], first["skipped"]) == (5, 5 * 8 * CONTEXT, 0)
     later = peer.train(steps=60)

@@ -32,6 +32,16 @@ export function firstParameters(
   return values;
 }
 
+/** The verified file of a θ₀ without seed. Throws `EngineError` `missing-weights`, or as `openNamed` does. */
+export function initialFile({ run: { initial }, weights }: WeightsInit, { layout }: RunModel): string {
+  if (weights?.initial === undefined) throw missing('initial parameters', initial.tensors);
+  return openNamed(
+    weights.initial,
+    Float32Array.BYTES_PER_ELEMENT * layout.length,
+    initial.tensors,
+  ).verifiedPath();
+}
+
 /** A seeded θ₀ in order, for a vector that already exists. */
 export const seededPieces = ({ declarations }: RunModel, seed: string): Iterable<Float32Array> =>
   initialPieces(declarations, seed);

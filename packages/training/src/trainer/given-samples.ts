@@ -29,23 +29,31 @@ const partOf = (all: Inputs, one: Inputs, index: number): Inputs =>
     }),
   );
 
+/** A shape begins with the steps, the micro-batches of a step and the samples of a micro-batch. */
+export function writeSamples(
+  file: string,
+  inputs: Inputs,
+  shapeOf: (name: string) => readonly number[],
+): SamplesPlace {
+  let offset = 0;
+  const places = Object.entries(inputs).map(([name, { type, data }]) => {
+    const place = { name, type, shape: shapeOf(name), offset };
+    offset += data.byteLength;
+    return place;
+  });
+  writeArrays(
+    file,
+    Object.values(inputs).map(({ data }) => data),
+    'w',
+  );
+  return { file, inputs: places };
+}
+
 export function createGivenSamples({ file, inputs: one, accumulate }: GivenSamplesInit): GivenSamples {
   const stepBytes = accumulate * Object.values(one).reduce((sum, { data }) => sum + data.byteLength, 0);
 
-  function write(inputs: Inputs, steps: number, parts: number): SamplesPlace {
-    let offset = 0;
-    const places = Object.entries(inputs).map(([name, { type, data }]) => {
-      const place = { name, type, shape: [steps, parts, ...(one[name] as InputValues).shape], offset };
-      offset += data.byteLength;
-      return place;
-    });
-    writeArrays(
-      file,
-      Object.values(inputs).map(({ data }) => data),
-      'w',
-    );
-    return { file, inputs: places };
-  }
+  const write = (inputs: Inputs, steps: number, parts: number): SamplesPlace =>
+    writeSamples(file, inputs, (name) => [steps, parts, ...(one[name] as InputValues).shape]);
 
   return {
     stepsMax: Math.max(1, Math.floor(givenBytesMax / stepBytes)),

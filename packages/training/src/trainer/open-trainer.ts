@@ -21,6 +21,7 @@ import {
 import { givenBytesMax } from '../defaults.ts';
 import type { FrozenWeights } from '../graph/frozen-weights.ts';
 import type { RunModel } from '../graph/run-model.ts';
+import type { OpenedRun } from '../open-run.ts';
 import { type OptimizerMemory, withoutState } from '../optimizers/optimizer.ts';
 import { momentSlots } from '../optimizers/ranges.ts';
 import { privateModelOf } from '../private/private-model.ts';
@@ -33,10 +34,11 @@ import { LocalFile } from './local-file.ts';
 import { trainerFolder } from './trainer-folder.ts';
 import { frozenForTrainer } from './trainer-frozen.ts';
 import { TrainerMoments } from './trainer-moments.ts';
+import { replayForTrainer, type TrainerReplay } from './trainer-replay.ts';
 import { TrainerVectors, type VectorFiles } from './trainer-vectors.ts';
 import { Waits } from './waiting-training.ts';
 
-interface OpenTrainerInit {
+interface OpenTrainerInit extends Pick<OpenedRun, 'packed' | 'tokenizer'> {
   readonly init: TrainingInit;
   readonly runModel: RunModel;
   readonly frozen: FrozenWeights;
@@ -55,6 +57,7 @@ export interface OpenedTrainer {
   readonly moments: TrainerMoments | undefined;
   readonly vectors: TrainerVectors;
   readonly samples: GivenSamples;
+  readonly replay: TrainerReplay | undefined;
   readonly files: VectorFiles;
   readonly samplesFile: string;
   /** For private steps, which the engine makes of the trainer's gradients. */
@@ -176,8 +179,10 @@ async function openIn(
   const inputs = Object.fromEntries(
     runModel.inputs.map(({ name, type }) => [name, createInput(type as 'float32', shapes[name] ?? [])]),
   );
+  const model = writeModel(directory, given);
+  const replay = replayForTrainer({ ...given, folder, directory });
   const message: RunMessage = {
-    ...writeModel(directory, given),
+    ...model,
     run,
     seed: `${runId}/${self}`,
     dailyWrites: Math.ceil(writeShares.trainer * (init.dailyWrites ?? computeDefaults.dailyWrites)),
@@ -186,6 +191,7 @@ async function openIn(
     ...(files.moments !== undefined && { moments: files.moments }),
     inputs: Object.entries(inputs).map(([name, { type, shape }]) => ({ name, type, shape: shape.slice(1) })),
     ...dataOf(given),
+    ...(replay && { replay: replay.settings }),
   };
   let waits = 0;
   const onWaiting = (waiting: Waiting): void => tell({ kind: 'trainer-awaited', count: ++waits, ...waiting });
@@ -198,6 +204,7 @@ async function openIn(
     throw new TrainerError(problem, { code: 'refused', ...(message.private && { lacks: 'clip' }) });
   };
   const first = await start();
+  if (replay && !first.replays) tell({ kind: 'trainer-lacks-replay', count: 1, trainer: first.name });
   const kept = new KeptTrainer({ first, start, tell });
   const memory = withoutState();
   const openSpare = (): ReturnType<typeof openSpareFile> => openSpareFile(folder, directory, bytes);
@@ -212,6 +219,7 @@ async function openIn(
     moments,
     vectors: new TrainerVectors({ local, memory, moments }),
     samples: createGivenSamples({ file: samplesFile, inputs, accumulate: run.inner.accumulate }),
+    replay,
     files,
     samplesFile,
     waits: new Waits(),

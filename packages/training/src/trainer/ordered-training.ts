@@ -19,7 +19,7 @@ import type { OpenedTrainer } from './open-trainer.ts';
 import type { Changes } from './trainer-vectors.ts';
 
 interface OrderedTrainingInit extends TrainingContext {
-  readonly trainer: Pick<OpenedTrainer, 'kept' | 'vectors' | 'samples'>;
+  readonly trainer: Pick<OpenedTrainer, 'kept' | 'vectors' | 'samples' | 'replay'>;
   readonly source: SampleSource;
   readonly moments: Pick<CommonMoments, 'areDue'> | undefined;
 }
@@ -116,9 +116,13 @@ export function createOrderedTraining(init: OrderedTrainingInit): Training {
         let told: Changes = { changed: true, fresh: false, moments: false };
         try {
           const isGiven = trainer.samples === 'given';
+          const replay = trainer.replays ? init.trainer.replay : undefined;
           const left = steps - done.steps;
-          const wanted = isGiven ? Math.min(left, samples.stepsMax) : left;
-          const given = isGiven ? { samples: await samples.give(source, wanted) } : {};
+          const wanted = isGiven || replay ? Math.min(left, samples.stepsMax) : left;
+          const given = {
+            ...(isGiven && { samples: await samples.give(source, wanted) }),
+            ...(replay && { replay: replay.give(counters.step, wanted) }),
+          };
           // The next delta may start from the block after this round's.
           const skipMoments = !init.moments?.areDue(round + 1);
           const startedMs = performance.now();

@@ -1,0 +1,51 @@
+/** What a trainer needs for replay: θ₀ in a file, and the general samples of its steps. */
+import { join, resolve } from 'node:path';
+import { inputsOfSamples } from '@murmuration/datasets';
+import { type RunMessage, type SamplesPlace, writeArrays } from '@murmuration/trainer';
+import { replayColumnsMultiple } from '../defaults.ts';
+import { initialFile, seededPieces } from '../graph/first-weights.ts';
+import { textContextOf } from '../graph/text-model.ts';
+import type { OpenedRun } from '../open-run.ts';
+import { replayedAt } from '../steps/replay.ts';
+import type { TrainingInit } from '../training-init.ts';
+import { writeSamples } from './given-samples.ts';
+
+interface TrainerReplayInit extends Pick<OpenedRun, 'runModel' | 'packed' | 'tokenizer'> {
+  readonly init: TrainingInit;
+  /** Of the arrays, and the trainer's own. */
+  readonly folder: string;
+  readonly directory: string;
+}
+
+export interface TrainerReplay {
+  readonly settings: NonNullable<RunMessage['replay']>;
+  give(firstStep: number, steps: number): SamplesPlace;
+}
+
+function baseFile({ init, runModel, directory }: TrainerReplayInit): string {
+  const { seed } = init.run.initial;
+  if (seed === undefined) return initialFile(init, runModel);
+  const file = join(directory, 'base-parameters');
+  writeArrays(file, seededPieces(runModel, seed), 'w');
+  return file;
+}
+
+/** Returns nothing for a run without replay, and with differential privacy, where the engine adds it. */
+export function replayForTrainer(given: TrainerReplayInit): TrainerReplay | undefined {
+  const { init, runModel, packed, tokenizer, folder } = given;
+  const { run, privacy } = init;
+  if (!run.fineTuning || !packed || privacy) return undefined;
+  const context = textContextOf(run, runModel);
+  return {
+    settings: { weight: run.fineTuning.replay, base: resolve(baseFile(given)) },
+    give(firstStep, steps) {
+      const samples = Array.from({ length: steps }, (_, step) =>
+        replayedAt(init, { tokenizer, context }, firstStep + step),
+      ).flat();
+      const longest = samples.reduce((most, { length }) => Math.max(most, length - 1), 1);
+      const columns = Math.min(context, replayColumnsMultiple * Math.ceil(longest / replayColumnsMultiple));
+      const shape = [steps, 1, samples.length / steps, columns];
+      return writeSamples(join(folder, 'replay'), inputsOfSamples(samples, -1, columns), () => shape);
+    },
+  };
+}
