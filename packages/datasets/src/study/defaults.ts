@@ -12,18 +12,19 @@ export const headingLengthMax = 80;
 
 /** A question has a span of so many words of its passage. The other numbers are probabilities. */
 export const cloze = {
-  wordsMin: 5,
-  wordsMax: 13,
+  wordsMin: 4,
+  wordsMax: 10,
   dropped: 0.15,
   swapped: 0.4,
   filler: 0.5,
-  related: 0.4,
+  related: 0.25,
+  subject: 0.5,
   lowerCase: 0.2,
-  titled: 0.4,
+  titled: 0.25,
 } as const;
 
 /** The first tokens of an answer decide which passage follows, and take longest to learn. So this share of answers ends there. */
-export const shortAnswers = { share: 0.5, tokens: 6 } as const;
+export const shortAnswers = { share: 0.7, tokens: 4 } as const;
 
 /** Of the samples of a conversation, this share has a reworded prompt. */
 export const rewordedShare = 0.5;

@@ -17,7 +17,7 @@ function wordsOf(text: string): string[] {
 }
 
 const questionOf = (words: readonly string[]): string =>
-  `${words.join(' ').replace(needlessSpace, '').trim()}?`;
+  `${words.filter(Boolean).join(' ').replace(needlessSpace, '').trim()}?`;
 
 /** People's questions have words that the passage lacks. */
 const fillers = generalExchanges.flatMap(([prompt]) => prompt.match(/(?<= )[a-z]+(?=[ ?.])/g) ?? []);
@@ -36,7 +36,7 @@ export function clozeOf({ text, titles, previous, openings }: Passage, random: R
   const all = wordsOf(text);
   const length = Math.min(all.length, cloze.wordsMin + random.below(cloze.wordsMax - cloze.wordsMin + 1));
   const start = Math.max(0, Math.min(all.length - length, random.below(all.length + 1) - (length >> 1)));
-  const gap = Math.min(length >> 1, 1 + random.below(3));
+  const gap = Math.min(length >> 1, random.below(3));
   const gapStart = start + random.below(length - gap + 1);
   const sides = [all.slice(start, gapStart), all.slice(gapStart + gap, start + length)];
   const words = (happens(cloze.swapped) ? sides.reverse() : sides)
@@ -44,6 +44,7 @@ export function clozeOf({ text, titles, previous, openings }: Passage, random: R
     .filter(() => !happens(cloze.dropped));
   if (happens(cloze.filler)) insert(words, fillers, 1, random);
   if (happens(cloze.related)) insert(words, wordsOf(oneOf([...titles, previous], random)), 2, random);
+  if (happens(cloze.subject)) words.unshift(oneOf(wordsOf(titles[0] ?? ''), random));
   const cased = happens(cloze.lowerCase) ? words.map((word) => word.toLowerCase()) : words;
   const question = questionOf([oneOf(openings, random), ...cased]);
   return titles.length > 0 && happens(cloze.titled) ? `${oneOf(titles, random)}: ${question}` : question;

@@ -79,13 +79,15 @@ export async function fineTuningRecipe(
   const thinking = thinks !== undefined && ({ thinking: thinks ? 'on' : 'off' } as const);
   // A trunk that was trained with its parts has no abilities of its own.
   const { replay = model.part?.isTrained ? 0 : replayWeight } = request;
+  const opened = typeof tokenizer === 'string' ? tokenizerOf(readTokenizer(tokenizer), thinks) : tokenizer;
+  // With differential privacy every sample is computed at the full context length.
+  const expectsChats = replay > 0 && opened.applyChatTemplate !== undefined && !isPrivateRun(request);
   const material =
     followsData && replay > 0
       ? await readStudyMaterial({
           ...dataSettingsOf(request),
           paths,
-          tokenizer:
-            typeof tokenizer === 'string' ? tokenizerOf(readTokenizer(tokenizer), thinks) : tokenizer,
+          tokenizer: opened,
           context: request.context ?? model.contextMax,
         })
       : undefined;
@@ -93,7 +95,7 @@ export async function fineTuningRecipe(
   const plan = planRun({
     model,
     role: roleIn(request),
-    data: data && followsData ? sizeAsStudied(data, study) : unknownData,
+    data: { ...(data && followsData ? sizeAsStudied(data, study) : unknownData), expectsChats },
     threads: request.threads ?? Math.max(1, Math.floor(machineCores() / 2)),
     given: { ...(isPrivateRun(request) && privateLot), ...request },
   });
