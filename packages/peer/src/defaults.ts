@@ -229,4 +229,4 @@ export const addressLengthMax = 512;
  * Study material is quizzed every so many epochs. It is learned at this recall, or when the quiz's loss has not fallen by
  * this share in so many quizzes.
  */
-export const studyPatience = { epochs: 2, stepsMin: 8, recall: 0.95, share: 0.05, quizzes: 4 } as const;
+export const studyPatience = { epochs: 2, stepsMin: 8, recall: 0.9, share: 0.05, quizzes: 4 } as const;

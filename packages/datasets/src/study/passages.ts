@@ -38,7 +38,7 @@ function sentencesOf(paragraph: string): string[] {
 const isHeading = (paragraph: string, next = ''): boolean =>
   /^#+ /.test(paragraph) ||
   (paragraph.length <= headingLengthMax &&
-    !/\n|[:=] |[.!。।]\W*$/.test(paragraph) &&
+    !/\n|^[-*•] |[:=] |\p{L}.*\d|[.!。।]\W*$/u.test(paragraph) &&
     /[.!。।]\W*$/.test(next));
 
 /** `name` is the title unless the document begins with a heading. */

@@ -110,3 +110,21 @@ test('EarlyStopping lets a model from scratch cross a plateau and gain slowly, a
   });
   assert.equal(validations, 11);
 });
+
+test('EarlyStopping of study material goes by the quiz, whatever the training loss is', () => {
+  function stepsWith(quizAt: (step: number) => [loss: number, recall: number]) {
+    const stopping = new EarlyStopping({ data: 'a', epochSteps: 4, studies: true }, memoryStore());
+    let step = 1;
+    for (; stopping.announce({ steps: 1, loss: 0 }, true); step++)
+      if (stopping.isValidationDue) stopping.noteLoss(...quizAt(step));
+    return step;
+  }
+  assert.equal(
+    stepsWith((step) => [1 / step, step >= 80 ? 1 : 0.5]),
+    81,
+  );
+  assert.equal(
+    stepsWith((step) => [1 / Math.min(step, 16), 0.5]),
+    49,
+  );
+});

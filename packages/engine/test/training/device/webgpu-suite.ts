@@ -18,6 +18,7 @@ import { isThorough, sampleOf } from '../../../../../test/thorough.ts';
 import { classifier } from '../../../../../test/tiny-classifier.ts';
 import { createEngine } from '../../../src/index.ts';
 import { executionOf, french } from '../../setting.ts';
+import { distanceOf, replayedSteps } from '../replayed-steps.ts';
 import { convolutional, recurrent, rewritten } from './models.ts';
 
 type Inner = RunConfigInput['inner'];
@@ -235,4 +236,14 @@ if (isThorough)
     ours.forEach((value, index) => {
       assertClose([value], [theirs[index] as number], `figure ${index}`);
     });
+  });
+
+if (isThorough)
+  test('Engine on WebGPU replays as on the CPU', async (t) => {
+    const trains = { kind: 'lora', rank: 2 } as const;
+    const expected = await replayedSteps(t, { trains });
+    const { moved } = await replayedSteps(t, { trains, device: 'webgpu' });
+    const distance = distanceOf(moved, expected.moved);
+    t.diagnostic(`${distance} from the CPU`);
+    assert.ok(distance < 1e-3);
   });

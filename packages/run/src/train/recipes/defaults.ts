@@ -81,5 +81,8 @@ export const peerBytes: number = 250 * MiB;
 /** Of the KL loss, beside a weight of 1 for the loss on the data. */
 export const replayWeight = 1;
 
-/** About so many tokens are computed for a question and its passage, with their share of replay. */
-export const passageTokens = 60;
+/**
+ * A passage with its question and its share of replay costs about `tokens`, so a step takes more of them. Passages are
+ * learned in some dozen epochs, over which the learning rate falls to a floor at which a late peer still learns.
+ */
+export const passages = { tokens: 42, batch: 16, epochs: 50, floor: 0.25, roundsMin: 60 } as const;

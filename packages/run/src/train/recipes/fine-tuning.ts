@@ -20,7 +20,7 @@ import {
   adamw,
   type DataSize,
   errorFeedback,
-  passageTokens,
+  passages,
   replayWeight,
   unknownData,
   usualEpochs,
@@ -41,20 +41,13 @@ export function sizeOf(path: string): ModelSize {
   return { shapes, width: Math.min(...(shapes[0] ?? [])), contextMax: contextOf(header) };
 }
 
-function secondsOf({ roundSeconds, roundsPerEpoch }: Plan, request: Request): number {
-  const { trusted, rounds } = withDefaults({ ...termsOf(request), ...request });
-  return (
-    roundSeconds * (trusted?.earlyStopping ? Math.max(usualRoundsMin, roundsPerEpoch * usualEpochs) : rounds)
-  );
-}
-
 /** Each passage of study material is a short conversation. */
 function sizeAsStudied(data: DataSize, study: PlanFacts['study']): DataSize {
   if (!study?.passages) return data;
   return {
     conversations: data.conversations + study.passages,
-    lengths: [Math.max(passageTokens, ...data.lengths)],
-    conversationTokens: data.conversationTokens + study.passages * passageTokens,
+    lengths: [Math.max(passages.tokens, ...data.lengths)],
+    conversationTokens: data.conversationTokens + study.passages * passages.tokens,
     textTokens: 0,
   };
 }
@@ -92,13 +85,23 @@ export async function fineTuningRecipe(
         })
       : undefined;
   const study = material && { passages: material.passages, conversations: material.conversations };
+  const hasPassages = study !== undefined && study.passages > study.conversations;
   const plan = planRun({
     model,
     role: roleIn(request),
     data: { ...(data && followsData ? sizeAsStudied(data, study) : unknownData), expectsChats },
     threads: request.threads ?? Math.max(1, Math.floor(machineCores() / 2)),
-    given: { ...(isPrivateRun(request) && privateLot), ...request },
+    given: {
+      ...(hasPassages && { batch: passages.batch }),
+      ...(isPrivateRun(request) && privateLot),
+      ...request,
+    },
   });
+  const [roundsMin, epochs] = hasPassages
+    ? [passages.roundsMin, passages.epochs]
+    : [usualRoundsMin, usualEpochs];
+  const usualRounds = Math.max(roundsMin, Math.ceil(epochs * plan.roundsPerEpoch));
+  const { trusted, rounds } = withDefaults({ ...termsOf(request), ...request });
   const { train, frozenBits } = plan.settings;
   return {
     recipe: {
@@ -107,6 +110,7 @@ export async function fineTuningRecipe(
       adamw,
       delta: errorFeedback,
       warmupRounds,
+      ...(hasPassages && { openEnded: { kind: 'cosine', floor: passages.floor, floorRound: usualRounds } }),
       ...(replay > 0 && { fineTuning: { replay } }),
     },
     facts: {
@@ -117,7 +121,10 @@ export async function fineTuningRecipe(
       ...(data && {
         data: { conversations: data.conversations, tokens: data.conversationTokens + data.textTokens },
       }),
-      estimate: { seconds: secondsOf(plan, request), memoryBytes: plan.memoryBytes },
+      estimate: {
+        seconds: plan.roundSeconds * (trusted?.earlyStopping ? usualRounds : rounds),
+        memoryBytes: plan.memoryBytes,
+      },
     },
   };
 }

@@ -1,0 +1,62 @@
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { openOffline } from '@murmuration/peer';
+import { openChat, planTraining, train } from '@murmuration/run';
+import { writeTinyChatModel } from '../tiny-chat-model.ts';
+import { enterFolder, peerOptions } from './local-peer.ts';
+
+const sentences = [
+  'Kestrel sails from northern harbor every summer morning .',
+  'Grandmother hides spare keys beneath yellow flowerpots .',
+  'Firewood dries behind our little wooden sauna .',
+];
+const request = { ...peerOptions, model: 'model', data: ['notes.txt'] };
+
+async function prepare(t: TestContext) {
+  enterFolder(t);
+  writeFileSync('notes.txt', sentences.join('\n\n'));
+  await writeTinyChatModel('model', `${sentences.join(' ')} What Who is the a of in to and ?`);
+}
+
+test('a model answers questions about a document that says each fact once', async (t) => {
+  await prepare(t);
+  const done = new AbortController();
+  const { peer } = await train({
+    ...request,
+    rounds: 80,
+    signal: done.signal,
+    onEvent: ({ kind }) => kind === 'ended' && done.abort(),
+  });
+  await peer.finished;
+  const chat = await openChat({ directory: 'peer', temperature: 0 });
+  t.after(() => chat.close());
+  assert.match(await chat.ask('hides spare keys beneath?'), /Grandmother/);
+  chat.reset();
+  assert.match(await chat.ask('sails from northern harbor?'), /Kestrel/);
+  const { engine, close } = await openOffline({ directory: 'peer' });
+  const recallOf = async (parameters) =>
+    (await engine.evaluate({ data: [join(process.cwd(), 'notes.txt')], parameters })).recall;
+  const [before, after] = [await recallOf('initial'), await recallOf('common').finally(close)];
+  assert.ok(before === 0 && after >= 0.5, `recall went from ${before} to ${after}`);
+});
+
+test('train plans no study material for private data, too much text, dialogues, or without replay', async (t) => {
+  await prepare(t);
+  const planOf = async (more: object) => {
+    const { study, run } = await planTraining({ ...request, ...more });
+    return [study, run.protocol];
+  };
+  assert.deepEqual(await planOf({}), [{ passages: 3, conversations: 0 }, 7]);
+  assert.deepEqual(await planOf({ replay: 0 }), [undefined, 6]);
+  writeFileSync('book.txt', readFileSync('notes.txt', 'utf8').repeat(2_000));
+  const messages = ['user', 'assistant', 'user', 'assistant'].map((role) => ({ role, content: 'sauna' }));
+  writeFileSync('chat.jsonl', JSON.stringify({ messages }));
+  for (const more of [
+    { privacy: { epsilon: 8, delta: 1e-6, unit: 'document' } },
+    { data: ['book.txt'] },
+    { data: ['chat.jsonl'] },
+  ])
+    assert.deepEqual(await planOf(more), [undefined, 7]);
+});
