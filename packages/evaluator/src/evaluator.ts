@@ -43,6 +43,8 @@ export interface Evaluator {
       readonly withKept?: boolean;
     },
   ): Promise<Evaluation>;
+  /** `Evaluation.kept` of the certified parameters. It needs no data. */
+  evaluateKept(): Promise<number | undefined>;
   /**
    * Measures the certified parameters on evaluation sets, all of each, in their order: the same passes on every peer.
    * Training goes on meanwhile. Throws `not-a-text-model`.

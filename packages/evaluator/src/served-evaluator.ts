@@ -99,6 +99,9 @@ export function serveEvaluator(
     return use({ values: which === 'initial' ? firstParameters(init, runModel) : copyOf(which) });
   }
 
+  const keptBy = (held: HeldParameters): Promise<number | undefined> =>
+    inference.kept(held, () => firstParameters(init, runModel));
+
   return {
     async evaluate(options = {}) {
       const { data, parameters = 'common', bytesMax } = options;
@@ -110,12 +113,11 @@ export function serveEvaluator(
       const settings = { ...(isTrainedOn && textSettingsOf(init)), ...textSettingsOf(options) };
       return using(parameters, async (held) => {
         const evaluation = await inference.evaluate(held, { ...settings, data, part, bytesMax });
-        const kept = options.withKept
-          ? await inference.kept(held, () => firstParameters(init, runModel))
-          : undefined;
+        const kept = options.withKept ? await keptBy(held) : undefined;
         return { ...evaluation, ...(kept !== undefined && { kept }) };
       });
     },
+    evaluateKept: async () => using('common', keptBy),
     evaluateSets: async (sets) => using('common', (held) => inference.evaluateSets(held, sets)),
     async scoreDeltas(deltas, blobs) {
       const { head, counters } = state();

@@ -230,3 +230,6 @@ export const addressLengthMax = 512;
  * this share in so many quizzes.
  */
 export const studyPatience = { epochs: 2, stepsMin: 8, recall: 0.9, share: 0.05, quizzes: 4 } as const;
+
+/** Measuring what a fine-tuned model has kept takes as long as two steps. */
+export const keptEveryMs: number = 10 * minute;

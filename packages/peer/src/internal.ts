@@ -1,6 +1,7 @@
 /** For our other packages only: any release may change these. */
 
 export { getJson, putJson } from './json-settings.ts';
+export { type Outcome, outcomeOf } from './outcome.ts';
 export { inheritStepsWithoutNoise, whyLocalPartIsUncovered } from './privacy/inherited-steps.ts';
 export { whyDataAreProtected } from './privacy/why-protected.ts';
 export { bestReplay } from './releases/best-replay.ts';

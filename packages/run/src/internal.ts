@@ -12,4 +12,6 @@ export { isSetting } from './create/request.ts';
 export { resolveModelOptions } from './create/resolve-model.ts';
 export { classWeightRange, type NamedWeights, type RunSettings, settingDefaults } from './create/settings.ts';
 export { knownOf, type TrainingOptions, trainingRequest } from './create/training-request.ts';
+export { outcomeWarnings } from './monitor/outcome-warnings.ts';
 export { startPeer } from './train/open-training.ts';
+export { outcomeRows } from './use/outcome-in-words.ts';

@@ -135,12 +135,25 @@ async function printFiles(title: string, files: DocumentsReport['left']): Promis
   sayWrapped(`  and ${rest.length} more, listed by --json: ${printable(countReasons(rest).join(', '))}`);
 }
 
+async function printStudy(study: NonNullable<DescribedTexts['study']>): Promise<void> {
+  const { studyParts } = await import('../words/study-in-words.ts');
+  sayWrapped(
+    `\nStudy material: ${studyParts(study).join('; ')}. All are trained on, and validation uses new prompts. Samples:`,
+    0,
+  );
+  for (const turns of study.samples) {
+    console.log();
+    for (const { role, content } of turns)
+      sayWrapped(printable(`  ${role}: ${content.replace(/\s+/g, ' ')}`));
+  }
+}
+
 function printTraining({
   training,
   warnings,
   refusal,
 }: Pick<DescribedTexts, 'training' | 'warnings' | 'refusal'>): void {
-  if (training)
+  if (training && !training.study)
     sayWrapped(
       `\nOne epoch: ${counted(training.samples, 'training sample')}, ${formatCount(training.tokens)} tokens`,
     );
@@ -164,6 +177,7 @@ async function print({ formats, left, guesses, beginning, ...total }: DescribedT
   if (total.unitCount) sayWrapped(`\n${unitsInWords(total.unitCount)}`, 0);
   if (beginning !== '')
     sayWrapped(`\nThe first document begins:\n${beginning.trimEnd().replace(/^/gm, '  ')}`, 2, 2);
+  if (total.study) await printStudy(total.study);
   printTraining(total);
   await printFiles(
     'Encoding was guessed (if characters are wrong, save the file as UTF-8)',

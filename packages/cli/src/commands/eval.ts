@@ -10,6 +10,7 @@ import {
   type SetProgress,
   valueInWords,
 } from '@murmuration/run';
+import { outcomeRows, outcomeWarnings } from '@murmuration/run/internal';
 import { type Command, Option } from 'commander';
 import { CliError } from '../errors.ts';
 import { metricsParagraphs } from '../terminal/metrics-view.ts';
@@ -18,6 +19,7 @@ import { printable } from '../terminal/text-width.ts';
 import { createTimedLine, type TimedLine } from '../terminal/timed-line.ts';
 import { counted } from '../words/format.ts';
 import { partInWords } from '../words/part-in-words.ts';
+import { warningsInWords } from '../words/warnings-in-words.ts';
 import { downloadModels } from './download-models.ts';
 import {
   collect,
@@ -46,12 +48,24 @@ interface EvalOptions extends TextSettings, Pick<DataOptions, 'mapClass'> {
   readonly threads: number;
 }
 
-function inWords({ data, loss, bitsPerByte, part, measured, unit, skipped }: EvaluatedData): string {
+function inWords({ data, loss, bitsPerByte, part, measured, unit, skipped, recall }: EvaluatedData): string {
   const value =
     bitsPerByte === undefined ? `loss ${loss.toFixed(4)}` : `${bitsPerByte.toFixed(3)} bits per byte`;
-  const what = part === 'all' ? `all of ${data}` : `the validation split of ${data}`;
+  const heldOut = recall === undefined ? 'the validation split of' : 'new prompts for the trained facts of';
+  const what = `${part === 'all' ? 'all of' : heldOut} ${data}`;
   const left = skipped ? `; ${skipped.count} skipped: ${skipped.first}` : '';
   return `${value} on ${what} (${measured.toLocaleString('en')} ${unit})${left}`;
+}
+
+function outcomeParagraphs({ recall, recallBefore, kept, unit }: EvaluatedData): readonly string[] {
+  const outcome = {
+    ...(recall !== undefined && { recall: { share: recall, before: recallBefore } }),
+    ...(kept !== undefined && { kept: { share: kept } }),
+  };
+  return [
+    ...outcomeRows(outcome).map((row) => row.join(': ')),
+    ...warningsInWords(outcomeWarnings(outcome, false), unit),
+  ];
 }
 
 const itemNames = { text: 'text', choices: 'question', prompts: 'prompt' } as const;
@@ -130,7 +144,11 @@ async function runEval(options: EvalOptions): Promise<void> {
       (result) => {
         if (json) return tell({ ...result, ...chosen });
         const by = chosen.modelPart === undefined ? '' : `, with ${partInWords({ part: chosen.modelPart })}`;
-        line.giveWay(() => console.log([inWords(result) + by, ...metricsParagraphs(result)].join('\n\n')));
+        line.giveWay(() =>
+          console.log(
+            [inWords(result) + by, ...metricsParagraphs(result), ...outcomeParagraphs(result)].join('\n\n'),
+          ),
+        );
       },
     );
   try {

@@ -12,6 +12,7 @@ import {
   type Stall,
   stallOf,
 } from '@murmuration/run';
+import { outcomeRows } from '@murmuration/run/internal';
 import type { Command } from 'commander';
 import { exitCodes } from '../exit-codes.ts';
 import { sayWrapped } from '../terminal/say-wrapped.ts';
@@ -118,6 +119,10 @@ function workLines(status: PeerStatus, timeMs: number, isRunning: boolean): stri
       : [['privacy', 'none: deltas can reveal the training data (see murmur start --privacy)']]),
     ...(isRunning && status.rests ? [['paused', restReason(status.rests)]] : []),
     ...(heldOut ? [['validation', heldOutInWords(heldOut, unit)], ...metricsLines(heldOut)] : []),
+    ...(heldOut?.recall === undefined
+      ? []
+      : [['', 'on new prompts for trained facts, not on held-out text']]),
+    ...outcomeRows(status.outcome),
     ...sets.flatMap((set) => [
       ['evaluated', `${lossInWords(set.loss, unit)} on ${set.set} after round ${set.round}`],
       ...metricsLines(set),

@@ -3,9 +3,11 @@ import { type RunConfig, tokenizerFileOf } from '@murmuration/base';
 import { taskTraitsOf } from '@murmuration/base/internal';
 import type { Peer, PeerStatus } from '@murmuration/peer';
 import { settingsOf } from '@murmuration/run';
+import { outcomeRows, outcomeWarnings } from '@murmuration/run/internal';
 import { defaultStore } from '../default-store.ts';
 import { commandLine } from '../words/command-line.ts';
 import { formatShare } from '../words/format.ts';
+import { warningsInWords } from '../words/warnings-in-words.ts';
 import type { PeerView } from './peer-view.ts';
 
 /** What guests weigh in a run that caps them, and how one becomes a member. */
@@ -69,6 +71,7 @@ export function tellNextSteps(
   });
   peer.on(async ({ kind }) => {
     if (kind !== 'ended' && kind !== 'converged') return;
+    const { outcome, unit } = peer.status();
     const commands = modelCommands(await settingsOf(store), store, peer.status());
     if (serves)
       view.tell(
@@ -76,7 +79,11 @@ export function tellNextSteps(
       );
     else if (kind === 'converged')
       view.tell('this peer stops soon; pass --no-until-end to keep it running for peers that join late');
-    view.tell(`the model is ready. Next${serves ? ', in another terminal' : ''}:`);
+    const warnings = warningsInWords(outcomeWarnings(outcome, true), unit);
+    for (const row of outcomeRows(outcome)) view.tell(row.join(': '));
+    for (const warning of warnings) view.tell(warning, 'warning');
+    const next = warnings.length > 0 ? 'to use the model as it is' : 'the model is ready. Next';
+    view.tell(`${next}${serves ? ', in another terminal' : ''}:`);
     for (const command of commands) view.give(`  ${command}`);
   });
 }

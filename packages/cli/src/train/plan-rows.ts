@@ -1,10 +1,11 @@
 /** The plan of any task as text. A row appears if the plan has something for it. */
-import { classNamesOf, namesInWords, type RunConfig, second } from '@murmuration/base';
+import { classNamesOf, namesInWords, type RunConfig, second, tokenizerFileOf } from '@murmuration/base';
 import type { TrainingPlan } from '@murmuration/run';
 import { printable } from '../terminal/text-width.ts';
 import { counted, formatBytes, formatCount, formatDuration } from '../words/format.ts';
 import { classesInWords } from '../words/samples-in-words.ts';
 import type { StatusRow } from '../words/status-rows.ts';
+import { replayParts, studyParts } from '../words/study-in-words.ts';
 
 type Absent = undefined | false | 0;
 type Rows = Readonly<Record<string, readonly (string | Absent)[] | Absent>>;
@@ -61,6 +62,23 @@ const dataRows = ({ data, leftOut, classWeights }: TrainingPlan): Rows => ({
   weights: classWeights?.map(([name, weight]) => `${name}=${weight}`),
 });
 
+function fineTuningRows({ task, run, data, study }: TrainingPlan, isPrivate: boolean): Rows {
+  if (!run.fineTuning)
+    return {
+      replay: task === 'fine-tune' && [
+        'off',
+        'no study material',
+        'the model may lose its general abilities',
+      ],
+    };
+  const hasChatTemplate = tokenizerFileOf(run.data)?.chat !== undefined;
+  return {
+    study:
+      data && studyParts(study, { isPrivate: isPrivate || Boolean(run.privacy?.asked), hasChatTemplate }),
+    replay: replayParts(run.fineTuning.replay),
+  };
+}
+
 function trainingRows({ run, data, estimate }: TrainingPlan): Rows {
   const { batch, inner, round, delta, trusted, rounds } = run;
   return {
@@ -85,8 +103,14 @@ function trainingRows({ run, data, estimate }: TrainingPlan): Rows {
   };
 }
 
-export const planRows = (plan: TrainingPlan): readonly StatusRow[] =>
-  Object.entries({ ...modelRows(plan), ...schemaRows(plan.run), ...dataRows(plan), ...trainingRows(plan) })
+export const planRows = (plan: TrainingPlan, isPrivate: boolean): readonly StatusRow[] =>
+  Object.entries({
+    ...modelRows(plan),
+    ...schemaRows(plan.run),
+    ...dataRows(plan),
+    ...fineTuningRows(plan, isPrivate),
+    ...trainingRows(plan),
+  })
     .map(([name, parts]) => ({
       name,
       parts: (parts || []).flatMap((part) => (part ? [printable(part)] : [])),

@@ -1,5 +1,6 @@
 import { classNamesOf, second } from '@murmuration/base';
 import type { TrainingPlan } from '@murmuration/run';
+import type { PeerOptions } from '../commands/options.ts';
 import { layRows } from '../terminal/lay-rows.ts';
 import { planRows } from './plan-rows.ts';
 
@@ -45,7 +46,13 @@ function printPlanEvent(plan: TrainingPlan): void {
   );
 }
 
-export function printPlan(plan: TrainingPlan, json: boolean): void {
+export function printPlan(
+  plan: TrainingPlan,
+  { json, privacy }: Pick<PeerOptions, 'json' | 'privacy'>,
+): void {
   if (json) printPlanEvent(plan);
-  else console.log(`${layRows(planRows(plan), (process.stdout.columns ?? 80) - 1).join('\n')}\n`);
+  else
+    console.log(
+      `${layRows(planRows(plan, Boolean(privacy)), (process.stdout.columns ?? 80) - 1).join('\n')}\n`,
+    );
 }

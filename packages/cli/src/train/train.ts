@@ -19,7 +19,7 @@ export async function runTraining(
     const request = { ...peerRequestOf(options), ...settings };
     return printPlan(
       await withPreparation((following) => planTraining({ ...request, ...following })),
-      options.json,
+      options,
     );
   }
   await runPeer(options, (request, onPrepared) =>
@@ -28,7 +28,7 @@ export async function runTraining(
       ...settings,
       onPlan(plan) {
         onPrepared();
-        if (plan.task !== 'resume') printPlan(plan, options.json);
+        if (plan.task !== 'resume') printPlan(plan, options);
       },
     }),
   ).catch(advise('store-exists', ' Pass --store with another data directory.'));

@@ -1,6 +1,7 @@
-import type { TextsReport } from '@murmuration/datasets';
 import { type Amount, countReasons, type DocumentsReport, speakersInWords } from '@murmuration/datasets';
+import type { PeerEvent } from '@murmuration/peer';
 import { counted, formatBytes, formatCount } from './format.ts';
+import { replayParts, studyParts } from './study-in-words.ts';
 import { unitsInWords } from './units-in-words.ts';
 
 /** What is shown of a text's beginning in one line. */
@@ -37,8 +38,16 @@ function chatsInWords({ speakers: chats = [] }: DocumentsReport): readonly strin
   return [`training on the replies of ${learned}; --speaker chooses among ${found}`];
 }
 
+type Report = Omit<Extract<PeerEvent, { kind: 'documents' }>, 'kind'>;
+
+function fineTuningInWords({ fineTuning, training, unitCount }: Report): readonly string[] {
+  if (!fineTuning) return [];
+  const study = studyParts(training?.study, { ...fineTuning, isPrivate: unitCount !== undefined });
+  return [`study material: ${study.join('; ')}`, `replay: ${replayParts(fineTuning.replay).join(', ')}`];
+}
+
 /** What a peer that starts tells of its texts: what was read, what not and why, and what they look like. */
-export function documentsInWords(report: TextsReport): string {
+export function documentsInWords(report: Report): string {
   const { files, documents, formats, left, guesses, beginning } = report;
   const kinds = Object.entries(formats).map(([name, amount]) => `${name} ${sizeOf(amount)}`);
   const together = kinds.length > 1 ? `, total ${sizeOf(report)}` : '';
@@ -47,6 +56,7 @@ export function documentsInWords(report: TextsReport): string {
     ...(report.unitCount ? [unitsInWords(report.unitCount)] : []),
     ...(beginning === '' ? [] : [`preview: ${shortened(beginning)}`]),
     ...chatsInWords(report),
+    ...fineTuningInWords(report),
     ...(left.length > 0
       ? [`skipped ${left.length}: ${countReasons(left).map(withoutRemedy).join(', ')}`]
       : []),

@@ -1,6 +1,6 @@
 /** Where a peer is, in rows that have a name and some parts. */
 import type { PeerStatus } from '@murmuration/peer';
-import { formatBytes, formatCount, formatDuration } from './format.ts';
+import { formatBytes, formatCount, formatDuration, formatShare } from './format.ts';
 import { restInBrief } from './limits-in-words.ts';
 import { lossInWords } from './loss-in-words.ts';
 import { metricParts } from './metrics-in-words.ts';
@@ -105,7 +105,8 @@ const validationParts = ({ trusted, heldOut, unit }: PeerStatus): readonly strin
     : [];
 
 /** On the validation split; an observer has only evaluation sets. */
-function newestMetrics({ heldOut, sets = [] }: PeerStatus): readonly string[] {
+function newestMetrics({ heldOut, sets = [], outcome }: PeerStatus): readonly string[] {
+  if (outcome) return Object.entries(outcome).map(([name, { share }]) => `${name} ${formatShare(share)}`);
   const [set] = heldOut ? [] : sets;
   const parts = metricParts(heldOut ?? set ?? {});
   return parts.length === 0 ? [] : [`${parts.join(', ')} on ${set?.set ?? 'the validation split'}`];

@@ -25,6 +25,16 @@ function warningInWords(warning: Warning, unit: string): string {
       const { peer, weight, cause } = warning;
       return `Peer ${shortName(peer)} has only ${formatShare(weight)} of the weight in the latest rounds: ${causes[cause](peer)}`;
     }
+    case 'damaged':
+      return (
+        `The model is damaged: it kept only ${formatShare(warning.share)} of the base model's confident predictions on ` +
+        'general prompts. Create a new run with a higher --replay, or a lower --learning-rate.'
+      );
+    case 'low-recall':
+      return (
+        `The model has learned little of this peer's data: its recall is only ${formatShare(warning.share)}. Check the ` +
+        'study material with `murmur data show`. Create a new run with more --rounds, a lower --replay or a larger model.'
+      );
     case 'long-conversations':
       return (
         `${warning.count} of ${warning.of} conversations ${warning.count === 1 ? 'is' : 'are'} truncated or skipped: the ` +

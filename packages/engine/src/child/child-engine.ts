@@ -40,6 +40,7 @@ const pulls: Readonly<Partial<Record<Work, 'parameters' | 'all'>>> = {
   apply: 'parameters',
   undo: 'parameters',
   evaluate: 'parameters',
+  evaluateKept: 'parameters',
   evaluateSets: 'parameters',
   generate: 'parameters',
   exportOnnx: 'parameters',

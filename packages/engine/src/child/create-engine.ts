@@ -46,6 +46,7 @@ const callNames: { readonly [Call in EngineCall]: true } = {
   fork: true,
   rewind: true,
   evaluate: true,
+  evaluateKept: true,
   evaluateSets: true,
   generate: true,
   exportOnnx: true,

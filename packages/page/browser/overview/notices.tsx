@@ -108,6 +108,9 @@ function warningInWords(warning: Warning, { heard: { picture }, words }: ViewPro
       const facts = { peer: listed([warning.peer], picture.peers), weight: share(warning.weight) };
       return `${say(warnings['low-weight'], facts)} ${warnings[warning.cause]}`;
     }
+    case 'damaged':
+    case 'low-recall':
+      return say(warnings[warning.kind], { share: share(warning.share) });
     case 'long-conversations': {
       const { count, of, context } = warning;
       return say(warnings[warning.kind], { count: number(count), of: number(of), context: number(context) });
@@ -130,9 +133,10 @@ export function Notices(props: ViewProps): preact.JSX.Element {
   const { findings: found, warnings: all, round, peers, store } = heard.picture;
   const light = all.filter(({ kind }) => kind === 'low-weight');
   const warnings = [...all.filter(({ kind }) => kind !== 'low-weight'), ...light.slice(0, lowWeightsMax)];
+  const isUnready = all.some(({ kind }) => kind === 'damaged' || kind === 'low-recall');
   // Good news is stale once the connection is lost, and misleading beside a warning or before the first round.
   const findings = found.filter(({ kind, weight }) =>
-    heard.problem ? weight !== 'good' : kind !== 'well' || (warnings.length === 0 && round > 0),
+    heard.problem || isUnready ? weight !== 'good' : kind !== 'well' || (warnings.length === 0 && round > 0),
   );
   const goesOn = !findings.some(({ kind }) => kind === 'stalled' || kind === 'alone');
   const commandsOf = (finding: Finding): readonly string[] =>

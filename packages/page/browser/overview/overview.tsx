@@ -7,6 +7,7 @@ import { LossCard } from './loss-card.tsx';
 import { lossSummary } from './loss-summary.ts';
 import { MetricsCard, reportsIn } from './metrics-card.tsx';
 import { Notices } from './notices.tsx';
+import { OutcomeCard } from './outcome-card.tsx';
 import { PeersCard } from './peers-card.tsx';
 import './overview.css';
 
@@ -23,6 +24,7 @@ export function Overview(props: ViewProps): preact.JSX.Element {
         {reportsIn(picture.status).map((report) => (
           <MetricsCard key={report.set ?? ''} report={report} words={props.words} />
         ))}
+        <OutcomeCard {...props} />
         <LossCard {...props} loss={loss} />
         <PeersCard {...props} />
         {picture.does.includes('chat') && unit === 'tokens' && <Chat {...props} />}

@@ -129,6 +129,10 @@ export const en = {
     distrusted: 'Members found that its deltas harm the model. Check its data.',
     'long-conversations':
       '{count} of your {of} conversations do not fit the context of {context} tokens, so the model does not see them whole. Shorten them, or create a run with a larger `--context`.',
+    damaged:
+      "The model is damaged: it kept only {share} of the base model's confident predictions. Create a new run with a higher `--replay`, or a lower `--learning-rate`.",
+    'low-recall':
+      'The model has learned little of your data: its recall is only {share}. Check the study material with `murmur data show`. Create a new run with more `--rounds`, a lower `--replay` or a larger model.',
     'loss-rising':
       'The validation loss has risen from {best} after round {round} to {latest}. The model may be overfitting. Add data, or export the best round with `murmur export --best`.',
   },
@@ -184,6 +188,15 @@ export const en = {
     round: 'Round',
     time: 'Time',
     sample: 'Sample output after round {round}:',
+  },
+  outcome: {
+    title: 'Learned and kept',
+    recall: 'Recall of your data, round {round}',
+    recallMeans:
+      'New prompts whose answer begins exactly right, before and after training. They are generated from your training data; questions that people write are harder. The validation loss uses them too.',
+    kept: 'Kept of the base model, round {round}',
+    keptMeans:
+      'Its confident next-token predictions that are unchanged, on general prompts that were not trained on.',
   },
   metrics: {
     title: 'Validation metrics',

@@ -131,6 +131,10 @@ export const fr: Texts = {
     distrusted: 'Les membres ont constaté que ses deltas dégradent le modèle. Vérifiez ses données.',
     'long-conversations':
       '{count} de vos {of} conversations dépassent le contexte de {context} tokens : le modèle ne les voit pas en entier. Raccourcissez-les, ou créez un entraînement avec un `--context` plus grand.',
+    damaged:
+      'Le modèle est dégradé : il ne conserve que {share} des prédictions sûres du modèle de base. Créez un entraînement avec un `--replay` plus élevé ou un `--learning-rate` plus bas.',
+    'low-recall':
+      "Le modèle a peu appris de vos données : son rappel n'est que de {share}. Vérifiez les exemples avec `murmur data show`. Créez un entraînement avec plus de `--rounds`, un `--replay` plus bas ou un modèle plus grand.",
     'loss-rising':
       'La perte de validation est montée de {best} après le tour {round} à {latest}. Le modèle est peut-être en surapprentissage. Ajoutez des données, ou exportez le meilleur tour avec `murmur export --best`.',
   },
@@ -187,6 +191,15 @@ export const fr: Texts = {
     round: 'Tour',
     time: 'Heure',
     sample: 'Exemple de texte généré après le tour {round} :',
+  },
+  outcome: {
+    title: 'Appris et conservé',
+    recall: 'Rappel de vos données, tour {round}',
+    recallMeans:
+      "Nouvelles questions dont la réponse commence exactement comme attendu, avant et après l'entraînement. Elles sont générées à partir de vos données d'entraînement ; celles des humains sont plus difficiles. La perte de validation les utilise aussi.",
+    kept: 'Conservé du modèle de base, tour {round}',
+    keptMeans:
+      'Ses prédictions sûres du prochain token restées inchangées, sur des questions générales hors entraînement.',
   },
   metrics: {
     title: 'Métriques de validation',

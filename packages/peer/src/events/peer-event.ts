@@ -97,7 +97,10 @@ export type PeerEvent =
   /**
    * The peer has read its text data; `left` lists the skipped files. Sent before the `opened` that starts training.
    */
-  | ({ readonly kind: 'documents' } & TextsReport)
+  | ({
+      readonly kind: 'documents';
+      readonly fineTuning?: { readonly replay: number; readonly hasChatTemplate: boolean };
+    } & TextsReport)
   /** Data files were added, replaced or removed. The peer reloads them: `documents` or `samples`, and `opened` follow. */
   | { readonly kind: 'data-changed' }
   /** The changed data cannot be trained on. The peer follows the run and votes until they change again. */

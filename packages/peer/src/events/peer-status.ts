@@ -5,6 +5,7 @@ import type { DeviceChoice, StepParts, TimeUse } from '@murmuration/training';
 import type { StartedCopy } from '../connecting/copies.ts';
 import type { PeerLimits, Rest } from '../limits/peer-limits.ts';
 import type { HeldOutStatus } from '../measured-rounds.ts';
+import type { Outcome } from '../outcome.ts';
 import type { PrivacyStatus } from '../privacy/privacy-watch.ts';
 import type { SetStatus } from '../session/evaluation-sets.ts';
 import type { RoundWait } from './round-wait.ts';
@@ -60,6 +61,8 @@ export interface PeerStatus {
   readonly heldOut?: HeldOutStatus | undefined;
   /** The same on each evaluation set that was measured; older releases had none. */
   readonly sets?: readonly SetStatus[];
+  /** Of a fine-tuned language model: what it recalls of this peer's data, and what it has kept of the base model. */
+  readonly outcome?: Outcome;
   /** What the engine trains on per second, counted in `unit`. */
   readonly tokensPerSecond: number;
   readonly unit: 'tokens' | 'samples';

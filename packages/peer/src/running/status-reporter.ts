@@ -51,7 +51,7 @@ export class StatusReporter {
     if (event.kind === 'contributed' && this.#config.privacy) this.tell(true);
     if (event.kind === 'final-metrics') this.tell(true);
     if (event.kind === 'certified') this.#contributors = event.authors.length;
-    if (event.kind === 'converged') this.saveAtNextTick();
+    if (event.kind === 'converged' || event.kind === 'ended') this.saveAtNextTick();
   }
 
   saveAtNextTick(): void {
@@ -109,6 +109,7 @@ export class StatusReporter {
       tokensPerSecond: view?.phase === 'ended' || converged ? 0 : (progress?.tokensPerSecond ?? 0),
       heldOut: session?.measured.status,
       sets: session?.measured.setStatuses ?? [],
+      ...(session?.outcome && { outcome: session.outcome }),
       unit: run ? unitOf(run) : 'tokens',
       time: progress?.time,
       device: session?.device,

@@ -14,9 +14,10 @@ import {
 import type { Store } from '@murmuration/store';
 import { engineRestMs } from '../defaults.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
-import type { PeerConfig } from '../peer-config.ts';
+import { type PeerConfig, trainsWith } from '../peer-config.ts';
 import type { EarlyStopping } from './early-stopping.ts';
 import { HeldOutLoss } from './held-out-loss.ts';
+import { OutcomeWatch } from './outcome-watch.ts';
 import type { RestingEngine } from './resting-engine.ts';
 import { endWithoutProgress, saveEnd, type WantedEnd } from './run-end.ts';
 
@@ -27,7 +28,7 @@ interface EndWatchInit {
   readonly measures: boolean;
   /** What the run's samples are; text unless given. */
   readonly samples?: SampleSettings | undefined;
-  readonly run: Pick<RunConfig, 'quorum'>;
+  readonly run: Pick<RunConfig, 'quorum' | 'fineTuning'>;
 }
 
 interface EndWatchComponents {
@@ -48,6 +49,10 @@ export class EndWatch {
   readonly #init: EndWatchInit;
   readonly #components: EndWatchComponents;
   readonly #heldOut: HeldOutLoss;
+  readonly #outcome: OutcomeWatch | undefined;
+  #isMeasuringFinal = false;
+  /** The event `ended`, while it waits for the outcome. */
+  #ended: PeerEvent | undefined;
   #commanded: WantedEnd | undefined;
   #wanted: WantedEnd | undefined;
   /** The wish of which the others were told, or that they could not follow so far. */
@@ -67,11 +72,23 @@ export class EndWatch {
       stopping,
       onEvent,
     });
+    if (init.run.fineTuning && trainsWith(init.config))
+      this.#outcome = new OutcomeWatch({ engine: resting.engine, store });
   }
 
   /** What was measured last, on held-out data and on evaluation sets. */
   get measured(): Pick<HeldOutLoss, 'status' | 'setStatuses'> {
     return this.#heldOut;
+  }
+
+  get outcome(): OutcomeWatch['status'] {
+    return this.#outcome?.status;
+  }
+
+  /** A peer stops soon after this event, so the outcome is measured first. */
+  tellEnded(event: PeerEvent): void {
+    if (this.#outcome) this.#ended = event;
+    else this.#components.onEvent(event);
   }
 
   /** Whether the run has converged, and this peer has nothing to add. */
@@ -97,7 +114,7 @@ export class EndWatch {
 
   /** To be called now and then, with the newest command `ending`. */
   async look(commanded: WantedEnd | undefined): Promise<void> {
-    const { store, resting, view, post } = this.#components;
+    const { store, view, post } = this.#components;
     const now = view();
     if (now.phase === 'starting') return;
     saveEnd(store, now);
@@ -109,15 +126,37 @@ export class EndWatch {
       this.#asked = this.#wanted;
       this.#wanted = undefined;
     }
-    if (now.phase === 'ended') await resting.restAfter(engineRestMs);
+    if (this.#isMeasuringFinal) return;
+    if (now.phase === 'ended') await this.#lookAtEnd(now);
     else if (this.isIdle || this.hasConverged) await this.#lookAtConvergence(now);
+  }
+
+  /** Returns whether the round is still the newest. */
+  async #measureFinal(round: number): Promise<boolean> {
+    const { view, isBusy } = this.#components;
+    const isCurrent = (): boolean => view().head.height === round && !isBusy?.();
+    if (!this.#outcome || !this.#init.measures) return true;
+    this.#isMeasuringFinal = true;
+    await this.#outcome.measureFinal(round, isCurrent);
+    this.#isMeasuringFinal = false;
+    return isCurrent();
+  }
+
+  async #lookAtEnd({ head }: ReplicaView): Promise<void> {
+    const { resting, isBusy, onEvent } = this.#components;
+    if (this.#ended && !isBusy?.() && (await this.#measureFinal(head.height))) {
+      onEvent(this.#ended);
+      this.#ended = undefined;
+    }
+    await resting.restAfter(engineRestMs);
   }
 
   /** An engine that rests has saved the model, so `murmur chat` finds the last round. */
   async #lookAtConvergence({ phase, head, final, waiting }: ReplicaView): Promise<void> {
     const { resting, isBusy, onEvent } = this.#components;
     const isDone = phase === 'running' && head.height === final.height && waiting.length === 0;
-    if (this.isIdle && isDone && !isBusy?.()) await resting.restAfter(0);
+    if (this.isIdle && isDone && !isBusy?.() && (await this.#measureFinal(head.height)) && this.isIdle)
+      await resting.restAfter(0);
     // A slow peer's last delta may make one more round.
     const saved = resting.engine.pid === 0 ? head.height : this.#convergedAfter;
     const after = this.isIdle ? saved : undefined;
@@ -132,10 +171,10 @@ export class EndWatch {
     if (!this.#init.measures || known > height + 1) return;
     const occasion = await this.#heldOut.settled(id, height, height === end.rounds);
     if (height === end.rounds) this.#reportFinal(height);
-    if (!occasion) return;
     const { status } = this.#heldOut;
     if (status && occasion === 'due') this.#components.stopping?.noteLoss(status.loss, status.recall);
-    this.#judge(height);
+    if (occasion) this.#judge(height);
+    await this.#outcome?.settled(height);
   }
 
   #reportFinal(last: number): void {

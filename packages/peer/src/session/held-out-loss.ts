@@ -37,6 +37,7 @@ import {
   putMeasured,
   startSample,
 } from '../measured-rounds.ts';
+import { putOutcome } from '../outcome.ts';
 import { type PeerConfig, trainsWith } from '../peer-config.ts';
 import type { EarlyStopping } from './early-stopping.ts';
 import { type EvaluationSet, evaluationSets, type SetStatus, setStatuses } from './evaluation-sets.ts';
@@ -293,6 +294,7 @@ export class HeldOutLoss {
   #put(round: number, set: EvaluationSet | undefined, { loss, sample, report }: MeasuredLoss): void {
     const { store } = this.#components;
     if (report) putReport(store, set?.path, { round, ...report });
+    if (!set) putOutcome(store, 'recall', round, report?.recall);
     putMeasured(store, { round, loss, sample, set: set?.path });
   }
 

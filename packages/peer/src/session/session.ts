@@ -4,7 +4,14 @@
  * The network and the store outlive it. If the engine dies, the peer ends its session and opens the next one from the
  * store, by the same path as after a crash of the whole process.
  */
-import { type Cid, hasGivenWeights, type PeerId, type RunConfig, second } from '@murmuration/base';
+import {
+  type Cid,
+  hasGivenWeights,
+  type PeerId,
+  type RunConfig,
+  second,
+  tokenizerFileOf,
+} from '@murmuration/base';
 import {
   createEngine,
   type EncodedDelta,
@@ -189,7 +196,8 @@ export class Session {
         isBusy: () => this.#loop.isBusy,
         post: (event) => this.#loop.post(event),
         formatOf: (peer) => components.formatOf?.(peer),
-        onEvent: components.onEvent,
+        // A measurement may outlast the session.
+        onEvent: (event) => this.#abort.signal.aborted || components.onEvent(event),
       },
     );
     this.#evaluation = new RunEvaluation(
@@ -353,6 +361,10 @@ export class Session {
     return this.#end.measured;
   }
 
+  get outcome(): EndWatch['outcome'] {
+    return this.#end.outcome;
+  }
+
   /** What is looked at now and then: the founder's wishes, and whether the engine has anything left to do. */
   look(wantedEnd: WantedEnd | undefined): void {
     if (!this.#abort.signal.aborted)
@@ -406,9 +418,17 @@ export class Session {
     const {
       name,
       model: { frozen },
+      data,
+      fineTuning,
     } = this.#init.run;
     noteDataRead(store, state);
-    if (state.documents) onEvent({ kind: 'documents', ...state.documents });
+    const hasChatTemplate = tokenizerFileOf(data)?.chat !== undefined;
+    if (state.documents)
+      onEvent({
+        kind: 'documents',
+        ...state.documents,
+        ...(fineTuning && { fineTuning: { ...fineTuning, hasChatTemplate } }),
+      });
     if (state.samples) onEvent({ kind: 'samples', ...state.samples });
     onEvent({
       kind: 'opened',
@@ -461,6 +481,7 @@ export class Session {
         }),
       );
     const event = eventOfReport(report, self);
-    if (event) onEvent(event);
+    if (event?.kind === 'ended') this.#end.tellEnded(event);
+    else if (event) onEvent(event);
   }
 }

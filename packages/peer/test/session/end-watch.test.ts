@@ -9,6 +9,7 @@ import type { ReplicaEvent, ReplicaView } from '@murmuration/protocol';
 import { openStore } from '@murmuration/store';
 import { readCommand } from '../../src/commands/commands.ts';
 import { type PeerEvent, parsePeerConfig, writeWantedEnd } from '../../src/index.ts';
+import { putOutcome } from '../../src/outcome.ts';
 import { EndWatch } from '../../src/session/end-watch.ts';
 import { createRestingEngine } from '../../src/session/resting-engine.ts';
 
@@ -114,3 +115,61 @@ test('createRestingEngine begins another process for the next call, and keeps th
     'engine 1 close',
   ]);
 });
+
+for (const [kind, quizzed, expected] of [
+  ['converged', 5, ['kept', 'quiz', 'rest', 'converged', 'rest', 'converged']],
+  ['converged', 8, ['kept', 'rest', 'converged', 'rest', 'converged']],
+  ['ended', 9, ['kept', 'ended', 'ended']],
+] as const)
+  test(`EndWatch measures the outcome before "${kind}" and not after a restart, with a quiz in round ${quizzed} of 9`, async (t) => {
+    const directory = mkdtempSync(join(tmpdir(), 'murmuration-watch-'));
+    const store = openStore({ directory });
+    t.after(() => {
+      store.close();
+      rmSync(directory, { recursive: true, force: true });
+    });
+    putOutcome(store, 'recall', 0, 0);
+    putOutcome(store, 'recall', quizzed, 0.75);
+    const calls: string[] = [];
+    const call = (name: string, result?: unknown) => async () => calls.push(name) && result;
+    const engine = {
+      pid: 1,
+      close: call('rest'),
+      evaluateKept: call('kept', 0.5),
+      evaluate: call('quiz', { recall: 0.75 }),
+    };
+    const head = { height: 9 };
+    const end = { rounds: 9, number: 0, height: 0 };
+    const view = {
+      phase: kind === 'ended' ? kind : 'running',
+      converged: true,
+      head,
+      final: head,
+      waiting: [],
+      end,
+      endings: [],
+    };
+    for (const _ of ['start', 'restart']) {
+      const watch = new EndWatch(
+        {
+          config: parsePeerConfig({ directory, data: ['notes'] }),
+          run: { fineTuning: { replay: 1 } },
+          measures: true,
+        },
+        {
+          store,
+          resting: createRestingEngine(engine, async () => engine),
+          view: () => view,
+          onEvent: (event) => calls.push(event.kind),
+        },
+      );
+      if (kind === 'ended') watch.tellEnded({ kind });
+      await Promise.all([watch.look(undefined), watch.look(undefined)]);
+      await watch.look(undefined);
+      assert.deepEqual(watch.outcome, {
+        recall: { round: quizzed === 8 ? 8 : 9, share: 0.75, before: 0 },
+        kept: { round: 9, share: 0.5 },
+      });
+    }
+    assert.deepEqual(calls, expected);
+  });

@@ -1,6 +1,7 @@
 /** What keeps the model from learning, though rounds are certified. */
 import type { PeerId } from '@murmuration/base';
 import { bestOf, type MeasuredRound } from '@murmuration/peer';
+import type { OutcomeWarning } from './outcome-warnings.ts';
 import { type CertifiedDelta, roundsPerDelta } from './participants.ts';
 import type { PeerState } from './peer-states.ts';
 import { lowerMedian } from './round-time.ts';
@@ -9,6 +10,7 @@ import { lowerMedian } from './round-time.ts';
 type LowWeightCause = 'guest' | 'slow' | 'late' | 'distrusted';
 
 export type Warning =
+  | OutcomeWarning
   /** A peer that trains has less than half of an even share. */
   | {
       readonly kind: 'low-weight';

@@ -22,6 +22,7 @@ import type { EditionReport } from '../parts/edition-report.ts';
 import { runOf } from '../run-of.ts';
 import { type SetCurves, SetCurvesReader } from './baseline/set-curves.ts';
 import type { Finding } from './findings.ts';
+import { outcomeWarnings } from './outcome-warnings.ts';
 import { longConversations, type OwnData, ownDataOf } from './own-data.ts';
 import { latelyRounds, type Participant, Participants, roundsPerDelta } from './participants.ts';
 import { otherState, ownState, type PeerState } from './peer-states.ts';
@@ -177,7 +178,8 @@ class FolderWatch implements RunWatch {
     while (this.#participants.follow(store) && performance.now() - beganMs < followMs);
     this.#lookForGraph();
     const roundSeconds = roundSecondsOf(rounds, untimedRounds(store, newest - latelyRounds + 1));
-    const isLearning = isRunning && saved?.status.phase !== 'ended' && !saved?.status.trusted?.converged;
+    const isOver = saved?.status.phase === 'ended' || saved?.status.trusted?.converged === true;
+    const isLearning = isRunning && !isOver;
     const isPaused = readWish(store.directory)?.paused ?? false;
     const lastRound = saved?.status.rounds || this.run.rounds;
     const certifiedMs = rounds.at(-1)?.timeMs;
@@ -223,6 +225,7 @@ class FolderWatch implements RunWatch {
       ...(read && { data: ownDataOf(this.run, read, saved?.status) }),
       ...(estimate && { estimate }),
       warnings: [
+        ...outcomeWarnings(saved?.status.outcome, isOver),
         ...(isFollowed ? lowWeights(peers, (peer) => this.#participants.deltasOf(peer)) : []),
         ...(read ? longConversations(this.run, read) : []),
         ...risingLoss(this.#measuredRounds(), this.run.trusted?.earlyStopping ?? false),

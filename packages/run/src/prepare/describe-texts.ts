@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { type DataSettings, dataSettingsOf, FactError, MiB } from '@murmuration/base';
 import type { CheckedRun, ReadingProgress, TextsReport, TextTaker } from '@murmuration/datasets';
 import { openStore } from '@murmuration/store';
-import type { Tokenizer } from '@murmuration/tokenizer';
+import type { Tokenizer, Turn } from '@murmuration/tokenizer';
 import { withThinking } from '@murmuration/tokenizer/internal';
 import { RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
@@ -27,6 +27,12 @@ export interface TextsOptions extends DataSettings {
 export interface DescribedTexts extends TextsReport {
   /** What a peer would warn of when it starts. */
   readonly warnings: readonly string[];
+  /** If the data become study material: its size, and a few samples. */
+  readonly study?: {
+    readonly passages: number;
+    readonly conversations: number;
+    readonly samples: readonly (readonly Turn[])[];
+  };
   /** Why it would not start. */
   readonly refusal?: string;
 }
@@ -34,7 +40,11 @@ export interface DescribedTexts extends TextsReport {
 /** So much text is split as a peer would, which takes room on the disk and as much time again. */
 const checkedBytesMax: number = 16 * MiB;
 
+const studySamples = 3;
+
 interface Reader {
+  /** False in a run without study material. */
+  readonly studies?: boolean;
   readonly tokenizer: Tokenizer;
   readonly run?: CheckedRun;
   readonly inherits?: ((path: string) => boolean) | undefined;
@@ -67,6 +77,7 @@ async function readerOf(directory: string, { paths, field }: TextsOptions): Prom
       inherits: isInherited ? trainedFilesIn(join(directory, 'engine', 'texts')) : undefined,
       tokenizer: run.partOf ? withLearnedPrompts(tokenizer) : tokenizer,
       run: { runId, data, graph },
+      studies: run.fineTuning !== undefined,
       unit: savedConfig(store).privacy?.unit,
     };
   } finally {
@@ -84,18 +95,31 @@ async function tokenizerFor(options: TextsOptions): Promise<Tokenizer> {
 
 async function check(
   options: TextsOptions,
-  { tokenizer, run, unit, inherits }: Reader,
+  { tokenizer, run, unit, inherits, studies = true }: Reader,
   bytes: number,
-): Promise<Pick<DescribedTexts, 'training' | 'warnings' | 'refusal'>> {
-  const { checkTexts } = await import('@murmuration/datasets');
+): Promise<Pick<DescribedTexts, 'training' | 'study' | 'warnings' | 'refusal'>> {
+  const { checkTexts, readStudyMaterial } = await import('@murmuration/datasets');
+  const { reportAsStudied } = await import('@murmuration/datasets/internal');
   const isWhole = bytes <= checkedBytesMax;
   const bytesMax = isWhole ? undefined : checkedBytesMax;
   const ofPart = (text: string): string =>
     isWhole ? text : `In the first ${checkedBytesMax / MiB} MiB: ${text}`;
   try {
     const files = { ...dataSettingsOf(options), paths: options.paths, tokenizer, unit, bytesMax, inherits };
-    const training = await checkTexts(files, run);
-    return { ...(run && isWhole && { training }), warnings: training.warnings.map(ofPart) };
+    const asText = await checkTexts(files, run);
+    const context = run?.data.context ?? Number.POSITIVE_INFINITY;
+    const material = studies && unit === undefined && (await readStudyMaterial({ ...files, context }));
+    const study = material && {
+      passages: material.passages,
+      conversations: material.conversations,
+      samples: Array.from({ length: studySamples }, (_, position) => material.turnsAt('show', position)),
+    };
+    const training = study ? reportAsStudied(asText, study) : asText;
+    return {
+      ...(run && isWhole && { training }),
+      ...(study && { study }),
+      warnings: training.warnings.map(ofPart),
+    };
   } catch (error) {
     if (!(error instanceof FactError) || !['too-little-text', 'bad-privacy'].includes(error.code))
       throw error;

@@ -35,6 +35,8 @@ export interface EvaluateFileOptions extends TextSettings, Pick<EvaluateOptions,
 
 export interface EvaluatedData extends Evaluation {
   readonly data: string;
+  /** With `recall`: that of the base model. */
+  readonly recallBefore?: number;
 }
 
 export const temperatureDefault = 0.8;
@@ -94,8 +96,17 @@ export async function evaluate(
     return withFile(options.file, (model) => measureEach((path) => evaluateFiles(model, [path], settings)));
   }
   const { directory, part, best, modelPart, threads, classMap } = options;
-  return withOffline({ directory, best, modelPart, classMap, ...(threads && { threads }) }, ({ engine }) =>
-    measureEach((path) => engine.evaluate({ ...settings, data: [path], ...(part && { part }) })),
+  return withOffline(
+    { directory, best, modelPart, classMap, ...(threads && { threads }) },
+    ({ engine, run }) =>
+      measureEach(async (path) => {
+        const samples = { ...settings, data: [path], ...(part && { part }) };
+        const withKept = run.fineTuning !== undefined && path === options.data.at(-1);
+        const result = await engine.evaluate({ ...samples, withKept });
+        if (result.recall === undefined) return result;
+        const { recall } = await engine.evaluate({ ...samples, parameters: 'initial' });
+        return { ...result, recallBefore: recall };
+      }),
   );
 }
 

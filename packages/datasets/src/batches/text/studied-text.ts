@@ -8,7 +8,7 @@ import type { SampleFiles } from '../reader.ts';
 import type { EvaluationBatch, RunData, SampleSource } from '../samples.ts';
 import { withLearnedPrompts } from './learned-prompts.ts';
 import { shareFiles } from './shared-files.ts';
-import { noValidation } from './text-report.ts';
+import { reportAsStudied } from './text-report.ts';
 
 type Init = SampleFiles & { readonly context: number };
 
@@ -84,8 +84,6 @@ export async function withStudyMaterial(data: RunData, init: Init): Promise<RunD
   };
   const training = data.report?.training;
   if (!own || !data.report || !training) return { ...data, batches };
-  const { passages, conversations } = own;
-  const warnings = training.warnings.filter((warning) => warning !== noValidation);
   return {
     ...data,
     batches,
@@ -94,15 +92,6 @@ export async function withStudyMaterial(data: RunData, init: Init): Promise<RunD
       const file = data.tokenFile?.();
       return file && { ...file, samples: 'given' };
     },
-    report: {
-      ...data.report,
-      training: {
-        ...training,
-        samples: passages + conversations,
-        study: { passages, conversations },
-        hasValidation: true,
-        warnings,
-      },
-    },
+    report: { ...data.report, training: reportAsStudied(training, own) },
   };
 }

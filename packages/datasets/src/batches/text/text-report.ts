@@ -22,7 +22,7 @@ export function misfitsOf({ count, skipped, truncated }: ConversationFit, contex
   ];
 }
 
-export const noValidation =
+const noValidation =
   'No validation split: the data set is too small, consists of near-duplicates, or its validation ' +
   'conversations do not fit the context. Training continues without a validation loss. ' +
   'To get one, add different texts or conversations.';
@@ -39,6 +39,18 @@ const reasoningLost = (count: number): string =>
 const inWindows = (context: number): string =>
   `Conversations whose first answer ends beyond the context of ${context} tokens are cut into windows, because this ` +
   'peer used them before the upgrade. Answers may lack their prompts. Shorten them, or create a run with a larger --context.';
+
+/** All of the data are trained on, and new prompts replace the validation split. */
+export const reportAsStudied = (
+  report: TextSamplesReport,
+  { passages, conversations }: NonNullable<TextSamplesReport['study']>,
+): TextSamplesReport => ({
+  ...report,
+  samples: passages + conversations,
+  study: { passages, conversations },
+  hasValidation: true,
+  warnings: report.warnings.filter((warning) => warning !== noValidation),
+});
 
 const isEmpty = ({ starts, text }: SamplePlan): boolean => starts.length === 0 && text.length < 2;
 

@@ -3,6 +3,8 @@ import type { Origin } from '@murmuration/checkpoints';
 import type { NamedResult } from '@murmuration/protocol';
 import type { ReleasedRound, StateEvaluation } from '../../audit/evaluations-of.ts';
 import { limitInWords, valueInWords } from '../../audit/result-in-words.ts';
+import { outcomeWarnings } from '../../monitor/outcome-warnings.ts';
+import { outcomeRows } from '../outcome-in-words.ts';
 import { inMarkdown } from './markdown.ts';
 import { metricsSection } from './metrics-section.ts';
 import type { RunFacts } from './run-facts.ts';
@@ -116,8 +118,16 @@ function originText({ kind, origin }: CardInit): string {
 const lossText = (loss: number, unit: RunFacts['unit']): string =>
   unit === 'tokens' ? `${(loss / Math.LN2).toFixed(3)} bits per byte` : loss.toFixed(3);
 
+const warnings = {
+  damaged: 'fine-tuning has damaged the general abilities of the base model',
+  'low-recall': "the model recalls little of the exporting peer's data",
+} as const;
+
 function trainingTable({ facts, storage }: Pick<CardInit, 'facts' | 'storage'>): string {
   const { runId, round, rounds, from, stateRoot, tokens, unit, loss, privacy, heldOut, peers } = facts;
+  const validation = facts.outcome?.recall
+    ? "new prompts for the exporting peer's training data, not on held-out text"
+    : "the exporting peer's validation split";
   const ofLedger = from > 1 ? ` since round ${from}` : '';
   const rows: readonly (readonly [string, string | undefined])[] = [
     ['run', `\`${runId}\``],
@@ -133,8 +143,10 @@ function trainingTable({ facts, storage }: Pick<CardInit, 'facts' | 'storage'>):
       'validation loss',
       heldOut &&
         `${lossText(heldOut.loss, unit)} after round ` +
-          `${heldOut.round.toLocaleString('en')}, on the exporting peer's validation split`,
+          `${heldOut.round.toLocaleString('en')}, on ${validation}`,
     ],
+    ...outcomeRows(facts.outcome),
+    ...outcomeWarnings(facts.outcome, true).map(({ kind }) => ['**warning**', warnings[kind]] as const),
     [
       'differential privacy',
       privacy &&

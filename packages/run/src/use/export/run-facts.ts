@@ -1,5 +1,6 @@
 import { type Cid, classNamesOf, type RunConfig, unitOf } from '@murmuration/base';
 import type { MeasuredRound } from '@murmuration/peer';
+import type { Outcome } from '@murmuration/peer/internal';
 import { type AskedPrivacy, editionIdOf, meanLoss } from '@murmuration/protocol';
 import { openStore } from '@murmuration/store';
 import type { StateEvaluation } from '../../audit/evaluations-of.ts';
@@ -37,6 +38,8 @@ export interface RunFacts {
   readonly heldOut: MeasuredRound | undefined;
   /** Of a classifier or a regression after this very round; absent too in a run that requires differential privacy. */
   readonly metrics?: readonly MeasuredMetrics[];
+  /** Of a fine-tuned language model, up to this round; absent with differential privacy, as `metrics`. */
+  readonly outcome?: Outcome | undefined;
   /** What members found on the run's evaluation sets, and whether founders released the state. */
   readonly evaluation?: StateEvaluation | undefined;
 }
@@ -46,7 +49,7 @@ async function notesOf(
   directory: string,
   run: RunConfig,
   height: number,
-): Promise<Pick<RunFacts, 'heldOut' | 'rounds' | 'evaluation'>> {
+): Promise<Pick<RunFacts, 'heldOut' | 'outcome' | 'rounds' | 'evaluation'>> {
   const { hasHadPrivacy, knownEnd, measuredRounds } = await import('@murmuration/peer');
   const store = openStore({ directory, readOnly: true });
   try {
@@ -55,7 +58,14 @@ async function notesOf(
       : measuredRounds(store).findLast(({ round }) => round <= height);
     const { stateEvaluation } = await import('../../audit/evaluations-of.ts');
     const evaluation = stateEvaluation(store, run, height);
-    return { heldOut, rounds: run.trusted?.earlyStopping ? height : knownEnd(store, run).rounds, evaluation };
+    const { outcomeOf } = await import('@murmuration/peer/internal');
+    const outcome = hasHadPrivacy(store) || run.privacy?.asked ? undefined : outcomeOf(store, height);
+    return {
+      heldOut,
+      ...(outcome && { outcome }),
+      rounds: run.trusted?.earlyStopping ? height : knownEnd(store, run).rounds,
+      evaluation,
+    };
   } finally {
     store.close();
   }

@@ -1,0 +1,34 @@
+/** How a peer fine-tunes: for the plan, the start and `data show`. */
+import { studied } from '@murmuration/datasets/internal';
+import type { TrainingPlan } from '@murmuration/run';
+import { counted, formatBytes } from './format.ts';
+
+export const replayParts = (weight: number): readonly string[] => [
+  `weight ${weight}`,
+  'a KL loss to the base model on general prompts',
+];
+
+/** What the study material consists of, or why there is none. */
+export function studyParts(
+  study: TrainingPlan['study'],
+  {
+    isPrivate = false,
+    hasChatTemplate = true,
+  }: { readonly isPrivate?: boolean; readonly hasChatTemplate?: boolean } = {},
+): readonly string[] {
+  if (study)
+    return [
+      ...(study.passages > 0 ? [`${counted(study.passages, 'passage')} with generated questions`] : []),
+      ...(study.conversations > 0
+        ? [`${counted(study.conversations, 'conversation')} with reworded prompts`]
+        : []),
+    ];
+  const none = 'none, the data train as plain text or conversations';
+  if (isPrivate) return [none, '--privacy turns study material off'];
+  if (!hasChatTemplate) return [none, 'the model has no chat template'];
+  return [
+    none,
+    `they exceed ${formatBytes(studied.bytesMax)} or ${studied.conversationsMax} conversations`,
+    'or most are multi-turn dialogues or exceed the context',
+  ];
+}
