@@ -227,9 +227,17 @@ export const addressLengthMax = 512;
 
 /**
  * Study material is quizzed every so many epochs. It is learned at this recall, or when the quiz's loss has not fallen by
- * this share in so many quizzes.
+ * this share in so many quizzes. Some cloze questions fit several sentences, so documents usually end at `epochsMax`.
  */
-export const studyPatience = { epochs: 2, stepsMin: 8, recall: 0.9, share: 0.05, quizzes: 4 } as const;
+export const studyPatience = {
+  epochs: 2,
+  stepsMin: 8,
+  recall: 0.9,
+  share: 0.05,
+  quizzes: 4,
+  epochsMax: 55,
+  allowedStepsMin: 80,
+} as const;
 
 /** Measuring what a fine-tuned model has kept takes as long as two steps. */
 export const keptEveryMs: number = 10 * minute;

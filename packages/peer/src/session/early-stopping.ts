@@ -3,8 +3,8 @@
  * epoch of its own steps. A peer with too little data for a validation split goes by its training loss. Once the training
  * loss of an epoch is below that share, the data have nothing left to teach, and nobody waits for another epoch.
  *
- * With study material the training loss decides nothing: a peer is done once the shared model answers its quiz, or once
- * the loss on the quiz has stopped falling.
+ * With study material the training loss decides nothing: a peer is done once the shared model answers its quiz, once
+ * the loss on the quiz has stopped falling, or after a bounded effort.
  */
 import { hasGivenWeights, type RunConfig } from '@murmuration/base';
 import { taskTraitsOf } from '@murmuration/base/internal';
@@ -158,7 +158,7 @@ export class EarlyStopping {
     const mean = recent.reduce((sum, loss) => sum + loss, 0) / recent.length;
     const isFitted =
       this.studies && validates
-        ? (losses?.recall ?? 0) >= studyPatience.recall
+        ? this.#hasStudied
         : losses && steps >= epoch && mean < improvementShareMin * losses.first;
     const announced = !losses || (!isFitted && losses.newestSteps - losses.bestSteps < patience);
     const untilImpatient = (losses?.bestSteps ?? steps) + patience - steps;
@@ -167,6 +167,14 @@ export class EarlyStopping {
     const left = announced ? Math.max(delta.steps, Math.min(untilImpatient, untilFitted)) : 0;
     this.#save({ announced, stepsLeftMin: left });
     return announced;
+  }
+
+  get #hasStudied(): boolean {
+    const { steps, losses } = this.#progress;
+    const { recall, epochsMax, allowedStepsMin } = studyPatience;
+    return (
+      (losses?.recall ?? 0) >= recall || steps > Math.max(allowedStepsMin, epochsMax * this.#init.epochSteps)
+    );
   }
 
   #save(change: Partial<Progress>): void {

@@ -127,4 +127,8 @@ test('EarlyStopping of study material goes by the quiz, whatever the training lo
     stepsWith((step) => [1 / Math.min(step, 16), 0.5]),
     49,
   );
+  assert.equal(
+    stepsWith((step) => [1 / step, 0.5]),
+    55 * 4 + 1,
+  );
 });
