@@ -41,7 +41,7 @@ export function addTrain(program: Command): void {
       'after',
       `
 Examples:
-  murmur train HuggingFaceTB/SmolLM2-135M-Instruct --data my-chats.jsonl
+  murmur train HuggingFaceTB/SmolLM2-135M-Instruct --data ~/notes
   murmur join LINK --data their-chats.jsonl  # each friend
   murmur chat
 

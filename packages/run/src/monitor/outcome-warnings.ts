@@ -1,16 +1,13 @@
 /** When a fine-tuned model is not ready for use. */
 import type { Outcome } from '@murmuration/peer/internal';
+import type { Warning } from './warnings.ts';
 
 /** A model that has kept less is damaged. */
 const keptMin = 0.9;
-/** Below this, most questions get a wrong answer. */
-const recallMin = 0.5;
+/** Recall demands exact words for vague questions: in the benchmark `knowledge`, 0.5 went with 72 % right answers. */
+const recallMin = 0.3;
 
-/** `share` is `kept` or `recall`. */
-export interface OutcomeWarning {
-  readonly kind: 'damaged' | 'low-recall';
-  readonly share: number;
-}
+export type OutcomeWarning = Extract<Warning, { readonly kind: 'damaged' | 'low-recall' }>;
 
 /** Recall begins low, so it counts only once training `isOver`. */
 export function outcomeWarnings(

@@ -1,7 +1,6 @@
 /** What keeps the model from learning, though rounds are certified. */
 import type { PeerId } from '@murmuration/base';
 import { bestOf, type MeasuredRound } from '@murmuration/peer';
-import type { OutcomeWarning } from './outcome-warnings.ts';
 import { type CertifiedDelta, roundsPerDelta } from './participants.ts';
 import type { PeerState } from './peer-states.ts';
 import { lowerMedian } from './round-time.ts';
@@ -10,7 +9,8 @@ import { lowerMedian } from './round-time.ts';
 type LowWeightCause = 'guest' | 'slow' | 'late' | 'distrusted';
 
 export type Warning =
-  | OutcomeWarning
+  /** Of a fine-tuned model: `share` is what it has kept, or its recall. */
+  | { readonly kind: 'damaged' | 'low-recall'; readonly share: number }
   /** A peer that trains has less than half of an even share. */
   | {
       readonly kind: 'low-weight';

@@ -41,7 +41,7 @@ function checkBeforeDownload(request: Request, task: TaskName): void {
     throw badOption(
       task === 'pretrain'
         ? `There is no run to resume in ${request.directory}. To start one, pass --data, and a model to fine-tune it: ` +
-            'murmur train HuggingFaceTB/SmolLM2-135M-Instruct --data my-chats.jsonl'
+            'murmur train HuggingFaceTB/SmolLM2-135M-Instruct --data ~/notes'
         : 'There is no training data. Pass --data FILE or a folder, or --observer if only other peers train.',
     );
   if (request.replay && task !== 'fine-tune' && task !== 'part')

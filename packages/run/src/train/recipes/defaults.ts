@@ -78,8 +78,8 @@ export const warmupRounds = 1;
 export const threadsGain = 0.75;
 export const peerBytes: number = 250 * MiB;
 
-/** Of the KL loss, beside a weight of 1 for the loss on the data. */
-export const replayWeight = 1;
+/** Of the KL loss, beside 1 for the data. Studied conversations take few steps, in which replay must repair their damage. */
+export const replayWeight = { usual: 1, conversations: 3 } as const;
 
 /**
  * A passage with its question and its share of replay costs about `tokens`, so a step takes more of them. Passages are

@@ -71,12 +71,12 @@ export async function fineTuningRecipe(
   const thinks = fixed ?? data?.thinking;
   const thinking = thinks !== undefined && ({ thinking: thinks ? 'on' : 'off' } as const);
   // A trunk that was trained with its parts has no abilities of its own.
-  const { replay = model.part?.isTrained ? 0 : replayWeight } = request;
+  const replays = request.replay === undefined ? !model.part?.isTrained : request.replay > 0;
   const opened = typeof tokenizer === 'string' ? tokenizerOf(readTokenizer(tokenizer), thinks) : tokenizer;
   // With differential privacy every sample is computed at the full context length.
-  const expectsChats = replay > 0 && opened.applyChatTemplate !== undefined && !isPrivateRun(request);
+  const expectsChats = replays && opened.applyChatTemplate !== undefined && !isPrivateRun(request);
   const material =
-    followsData && replay > 0
+    followsData && replays
       ? await readStudyMaterial({
           ...dataSettingsOf(request),
           paths,
@@ -86,6 +86,7 @@ export async function fineTuningRecipe(
       : undefined;
   const study = material && { passages: material.passages, conversations: material.conversations };
   const hasPassages = study !== undefined && study.passages > study.conversations;
+  const { replay = study && !hasPassages ? replayWeight.conversations : replayWeight.usual } = request;
   const plan = planRun({
     model,
     role: roleIn(request),
@@ -111,7 +112,7 @@ export async function fineTuningRecipe(
       delta: errorFeedback,
       warmupRounds,
       ...(hasPassages && { openEnded: { kind: 'cosine', floor: passages.floor, floorRound: usualRounds } }),
-      ...(replay > 0 && { fineTuning: { replay } }),
+      ...(replays && { fineTuning: { replay } }),
     },
     facts: {
       train,
