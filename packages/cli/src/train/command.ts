@@ -45,6 +45,8 @@ Examples:
   murmur join LINK --data their-chats.jsonl  # each friend
   murmur chat
 
+  # conversations whose voice should show in every answer
+  murmur train Qwen/Qwen3-0.6B --data my-chats.jsonl --replay 0
   # a small language model, from scratch
   murmur train --data texts/
   # the same with a shared trunk, and a part for each peer's language

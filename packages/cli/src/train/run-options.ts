@@ -14,7 +14,12 @@ export interface RunOptionsInit {
 
 /** Adds `--dry-run`, `--min-peers`, `--replay` and the options of `init` that a peer lacks. */
 export function addRunOptions(command: Command, { listed, without }: RunOptionsInit): void {
-  command.option('--dry-run', 'print the plan and exit without creating a run; the model is downloaded');
+  command.addOption(
+    new Option(
+      '--dry-run',
+      'print the plan and exit without creating a run; the model is downloaded',
+    ).helpGroup(runGroup),
+  );
   const minPeers = new Option(
     '--min-peers <count>',
     'start training once this many peers with data are online, this one included unless it is an --observer (default: 1)',
