@@ -45,6 +45,7 @@ const isHeading = (paragraph: string, next = ''): boolean =>
 export function passagesOf(document: string, name: string): Passage[] {
   const openings = questionOpeningsOf(document);
   const paragraphs = document
+    .replace(/\p{Zs}/gu, ' ')
     .replace(frontMatter, '')
     .split(/\n\s*\n|^(#+ .*)$/m)
     .map((paragraph = '') => paragraph.trim())

@@ -29,6 +29,7 @@ test('passagesOf gives each sentence its titles, with or without markup and wrap
     marked,
   );
   assert.deepEqual(passagesOf(first, 'notes')[0].titles, ['notes']);
+  assert.deepEqual(textsOf(`${first}\u00a0${second}`), [first, second]);
 });
 
 test('passagesOf keeps the questions of a FAQ', () => {
