@@ -292,7 +292,8 @@ test('a part that was trained on conversations is chosen by a question, and can 
     Array.from({ length: 24 }, () => JSON.stringify({ messages: chatOf() })).join('\n'),
   );
   const found = ['part', 'found', links.keeper, '--name', 'talk', '--data', at('chats.jsonl')];
-  await start('talk', ...found, '--rounds', '300', ...peer)('ended');
+  // Overfitting shows only on a validation split, which study material does not have.
+  await start('talk', ...found, '--replay', '0', '--rounds', '300', ...peer)('ended');
   const { stderr } = await murmur('talk', 'chat', '--once', words.trees);
   assert.match(stderr, /part talk/);
   const { stdout: shown } = await murmur('talk', 'data', 'show', at('chats.jsonl'));

@@ -117,10 +117,24 @@ test('train with --privacy trains, by settings that do not follow from the data'
 
 test('train converges on too few conversations for a validation split', async () => {
   writeFileSync(at('few.jsonl'), text.split('\n').slice(0, 3).join('\n'));
-  const args = ['train', at('tiny'), '--data', at('few.jsonl'), '--store', at('few'), ...here];
-  const [documents, converged] = await linesOf(args, 'documents', 'converged');
-  assert.match(JSON.stringify(documents), /No validation split/);
-  assert.ok(Number(converged?.round) < 100);
+  for (const [more, expected] of [
+    [[], /"study":/],
+    [['--replay', '0'], /No validation split/],
+  ] as const) {
+    const args = [
+      'train',
+      at('tiny'),
+      '--data',
+      at('few.jsonl'),
+      '--store',
+      at(`few${more.length}`),
+      ...more,
+      ...here,
+    ];
+    const [documents, converged] = await linesOf(args, 'documents', 'converged');
+    assert.match(JSON.stringify(documents), expected);
+    assert.ok(Number(converged?.round) < 100);
+  }
 });
 
 test('train leaves no run behind that no conversation fits', async () => {
