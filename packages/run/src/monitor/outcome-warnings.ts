@@ -2,7 +2,7 @@
 import type { Outcome } from '@murmuration/peer/internal';
 import type { Warning } from './warnings.ts';
 
-/** A model that has kept less is damaged. */
+/** A model that has kept less is damaged. SmolLM2-135M kept 0.97 to 0.99 with replay, and 0.84 after 11 rounds without. */
 const keptMin = 0.9;
 /** Recall demands exact words for vague questions: in the benchmark `knowledge`, 0.5 went with 72 % right answers. */
 const recallMin = 0.3;
