@@ -193,7 +193,7 @@ export const en = {
     title: 'Learned and kept',
     recall: 'Recall of your data, round {round}',
     recallMeans:
-      'New prompts whose answer begins exactly right, before and after training. They are generated from your training data; questions that people write are harder. The validation loss uses them too.',
+      'New prompts whose answer begins exactly right, before and after training. They are generated from your training data. The validation loss uses them too.',
     kept: 'Kept of the base model, round {round}',
     keptMeans:
       'Its confident next-token predictions that are unchanged, on general prompts that were not trained on.',

@@ -196,7 +196,7 @@ export const fr: Texts = {
     title: 'Appris et conservé',
     recall: 'Rappel de vos données, tour {round}',
     recallMeans:
-      "Nouvelles questions dont la réponse commence exactement comme attendu, avant et après l'entraînement. Elles sont générées à partir de vos données d'entraînement ; celles des humains sont plus difficiles. La perte de validation les utilise aussi.",
+      "Nouvelles questions dont la réponse commence exactement comme attendu, avant et après l'entraînement. Elles sont générées à partir de vos données d'entraînement. La perte de validation les utilise aussi.",
     kept: 'Conservé du modèle de base, tour {round}',
     keptMeans:
       'Ses prédictions sûres du prochain token restées inchangées, sur des questions générales hors entraînement.',

@@ -7,8 +7,7 @@ interface Share {
 }
 
 const meanings = {
-  recall:
-    'of new prompts get an answer that begins exactly right. They are generated from the training data; questions that people write are harder',
+  recall: 'of new prompts get an answer that begins exactly right. They are generated from the training data',
   kept: "of the base model's confident next-token predictions are unchanged, on general prompts that were not trained on",
 } as const;
 
