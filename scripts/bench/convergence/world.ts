@@ -237,7 +237,7 @@ export async function createWorld(
       const losses: number[] = [];
       for (const batches of heldOut) {
         const job = createEvaluation({
-          program,
+          program: async () => program,
           parameters: { values: parameters },
           batches: batches.values(),
           part: 'held-out',
