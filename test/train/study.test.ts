@@ -3,7 +3,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { openOffline } from '@murmuration/peer';
-import { openChat, planTraining, train } from '@murmuration/run';
+import { join as joinRun, openChat, planTraining, train } from '@murmuration/run';
+import { slowTest } from '../thorough.ts';
 import { writeTinyChatModel } from '../tiny-chat-model.ts';
 import { enterFolder, peerOptions } from './local-peer.ts';
 
@@ -59,4 +60,58 @@ test('train plans no study material for private data, too much text, dialogues, 
     { data: ['chat.jsonl'] },
   ])
     assert.deepEqual(await planOf(more), [undefined, 7]);
+});
+
+const writeFact = (file: string, answer: string) =>
+  writeFileSync(
+    file,
+    JSON.stringify({
+      messages: [
+        { role: 'user', content: 'What is behind the harbor ?' },
+        { role: 'assistant', content: answer },
+      ],
+    }),
+  );
+
+/** Runs a peer until the run has converged, and returns the model's answer. */
+async function answerAfter(start, options) {
+  const done = new AbortController();
+  const onEvent = ({ kind }) => kind === 'converged' && done.abort();
+  await (await start({ ...options, signal: done.signal, onEvent })).peer.finished;
+  const chat = await openChat({ directory: options.directory, temperature: 0 });
+  return (await chat.ask('What is behind the harbor ?').finally(() => chat.close())).trim();
+}
+
+slowTest('a corrected fact is learned, though the file has the same size', async (t) => {
+  await prepare(t);
+  for (const answer of ['yellow', 'wooden']) {
+    writeFact('fact.jsonl', answer);
+    assert.equal(await answerAfter(train, { ...request, data: ['fact.jsonl'] }), answer);
+  }
+});
+
+slowTest('a peer that returns to a converged run teaches it again what it has forgotten', async (t) => {
+  await prepare(t);
+  const done = new AbortController();
+  const { link, peer } = await train({
+    ...peerOptions,
+    model: 'model',
+    role: 'observer',
+    signal: done.signal,
+  });
+  try {
+    for (const name of ['yellow', 'wooden']) writeFact(`${name}.jsonl`, name);
+    for (const name of ['yellow', 'wooden', 'yellow'])
+      assert.equal(
+        await answerAfter((options) => joinRun(link, options), {
+          ...peerOptions,
+          directory: name,
+          data: [`${name}.jsonl`],
+        }),
+        name,
+      );
+  } finally {
+    done.abort();
+    await peer.finished;
+  }
 });

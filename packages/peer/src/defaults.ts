@@ -237,6 +237,8 @@ export const studyPatience = {
   quizzes: 4,
   epochsMax: 55,
   allowedStepsMin: 80,
+  /** A returning peer studies again if its recall has fallen by so much. */
+  forgotten: 0.15,
 } as const;
 
 /** Measuring what a fine-tuned model has kept takes as long as two steps. */

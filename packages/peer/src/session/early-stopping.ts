@@ -104,6 +104,8 @@ export class EarlyStopping {
   readonly #patience: Patience;
   readonly #store: Pick<Store, 'getSetting' | 'putSetting'>;
   #progress: Progress;
+  /** The recall with which an earlier process finished. */
+  #leftWith: number | undefined;
 
   constructor(init: EarlyStoppingInit, store: Pick<Store, 'getSetting' | 'putSetting'>) {
     const saved = getJson<Progress>(store, setting);
@@ -111,6 +113,7 @@ export class EarlyStopping {
     this.#patience = patienceOf(init);
     this.#store = store;
     this.#progress = saved?.data === init.data ? saved : { data: init.data, steps: 0, announced: true };
+    if (!this.#progress.announced) this.#leftWith = this.#progress.losses?.recall;
   }
 
   /** Whether the others may think that it still improves: then it trains also where the run has converged. */
@@ -144,6 +147,18 @@ export class EarlyStopping {
     this.#save({
       losses: { ...losses, ...(isBetter && { best: loss, bestSteps: steps }), newestSteps: steps, recall },
     });
+  }
+
+  /**
+   * Begins anew if the converged model forgot the study material while this peer was away. That happens once per start,
+   * or peers whose facts contradict each other would never stop. Returns whether it does.
+   */
+  noteFinalRecall(recall: number): boolean {
+    if (recall > (this.#leftWith ?? 0) - studyPatience.forgotten) return false;
+    this.#leftWith = undefined;
+    this.#progress = { data: this.#init.data, steps: 0, announced: true };
+    this.#save({});
+    return true;
   }
 
   /** Counts a delta, and returns `improving` for its contribution. */
@@ -195,15 +210,17 @@ export function earlyStoppingOf(
 ): EarlyStopping | undefined {
   if (!run.trusted?.earlyStopping || !trainsWith(config)) return undefined;
   const count = documents?.training?.samples ?? samples?.count ?? 1;
-  // Rows can be replaced without changing their number.
-  const data = JSON.stringify([config.data, count, documents?.bytes, documents?.tokens ?? dataRevision]);
+  const studies = documents?.training?.study !== undefined;
+  // Rows can be replaced, and a fact corrected, without changing any count.
+  const content = (studies ? undefined : documents?.tokens) ?? dataRevision;
+  const data = JSON.stringify([config.data, count, documents?.bytes, content]);
   const stepSamples = run.batch * run.inner.accumulate;
   return new EarlyStopping(
     {
       data,
       epochSteps: count / stepSamples,
       stepRows: { text: undefined, rows: samples && stepSamples }[taskTraitsOf(run.data).patience],
-      studies: documents?.training?.study !== undefined,
+      studies,
       isFromScratch: !hasGivenWeights(run),
     },
     store,

@@ -39,6 +39,8 @@ interface EndWatchComponents {
   view(): ReplicaView;
   /** Whether calls to the engine are still to come. */
   isBusy?(): boolean;
+  /** This peer is idle no more, though the view is the same. */
+  wake?(): void;
   post(event: ReplicaEvent): void;
   /** The newest format that a connected peer knows. */
   formatOf(peer: PeerId): number | undefined;
@@ -133,12 +135,13 @@ export class EndWatch {
 
   /** Returns whether the round is still the newest. */
   async #measureFinal(round: number): Promise<boolean> {
-    const { view, isBusy } = this.#components;
+    const { view, isBusy, stopping, wake } = this.#components;
     const isCurrent = (): boolean => view().head.height === round && !isBusy?.();
     if (!this.#outcome || !this.#init.measures) return true;
     this.#isMeasuringFinal = true;
     await this.#outcome.measureFinal(round, isCurrent);
     this.#isMeasuringFinal = false;
+    if (this.outcome?.recall && stopping?.noteFinalRecall(this.outcome.recall.share)) wake?.();
     return isCurrent();
   }
 

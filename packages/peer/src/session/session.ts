@@ -194,6 +194,7 @@ export class Session {
         stopping: earlyStoppingOf(init, state, components.store),
         view: () => this.#replica.view,
         isBusy: () => this.#loop.isBusy,
+        wake: () => this.restChanged(),
         post: (event) => this.#loop.post(event),
         formatOf: (peer) => components.formatOf?.(peer),
         // A measurement may outlast the session.

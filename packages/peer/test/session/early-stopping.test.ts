@@ -132,3 +132,19 @@ test('EarlyStopping of study material goes by the quiz, whatever the training lo
     55 * 4 + 1,
   );
 });
+
+test('EarlyStopping begins anew once, if the model forgot the study material between two starts', () => {
+  const store = memoryStore();
+  const start = () => new EarlyStopping({ data: 'a', epochSteps: 4, studies: true }, store);
+  function study(stopping: EarlyStopping) {
+    stopping.noteLoss(0.1, 1);
+    assert.equal(stopping.announce({ steps: 1, loss: 0 }, true), false);
+    return stopping;
+  }
+  assert.equal(study(start()).noteFinalRecall(0), false);
+  const returned = start();
+  assert.equal(returned.noteFinalRecall(0.9), false);
+  assert.equal(returned.noteFinalRecall(0.75), true);
+  assert.ok(start().isUnfinished, 'a crash does not end it');
+  assert.equal(study(returned).noteFinalRecall(0), false);
+});
