@@ -29,6 +29,9 @@ export const shortAnswers = { share: 0.7, tokens: 4 } as const;
 /** Of the samples of a conversation, this share has a reworded prompt. */
 export const rewordedShare = 0.5;
 
+/** People also ask with the words of a FAQ's answer. */
+export const faqClozeShare = 0.5;
+
 /** Recall is measured on a new prompt for half of the items, within these bounds, and on so many tokens of each answer. */
 export const quiz = { promptsMin: 16, promptsMax: 32, answerTokens: 24 } as const;
 

@@ -9,7 +9,7 @@ import type { Tokenizer, Turn } from '@murmuration/tokenizer';
 import { readBeginning } from '../documents/read-beginning.ts';
 import type { TextPiece, TextTaker } from '../documents/text-taker.ts';
 import { createPermutation } from '../sampling/permutation.ts';
-import { quiz, rewordedShare, shortAnswers, studied } from './defaults.ts';
+import { faqClozeShare, quiz, rewordedShare, shortAnswers, studied } from './defaults.ts';
 import { type Encoding, encodeTurns, turnsOf } from './encode-exchange.ts';
 import { type Passage, passagesOf } from './passages.ts';
 import { clozeOf, reworded } from './questions.ts';
@@ -19,6 +19,7 @@ type Item = Passage | { readonly turns: readonly Turn[] };
 
 export interface StudyMaterial {
   readonly passages: number;
+  /** With the questions of a FAQ, which need the same recipe. */
   readonly conversations: number;
   /** The exchange at a position of an endless order, in which each pass has every item once. */
   turnsAt(seed: string, position: number): readonly Turn[];
@@ -62,8 +63,15 @@ async function readItems(init: StudyInit): Promise<readonly Item[] | undefined> 
 function ask(item: Item, random: Random, isNew: boolean): readonly Turn[] {
   const vary = (prompt: string): string =>
     isNew || random.unit() < rewordedShare ? reworded(prompt, random) : prompt;
-  if ('text' in item)
-    return turnsOf([item.question ? vary(item.question) : clozeOf(item, random), item.text]);
+  if ('text' in item) {
+    const { question, text } = item;
+    if (!question) return turnsOf([clozeOf(item, random), text]);
+    const isCloze = random.unit() < faqClozeShare;
+    return turnsOf([
+      isCloze ? clozeOf({ ...item, text: `${question} ${text}` }, random) : vary(question),
+      text,
+    ]);
+  }
   const first = item.turns.findIndex(({ role }) => role === 'user');
   return item.turns.map((turn, at) => (at === first ? { ...turn, content: vary(turn.content) } : turn));
 }
@@ -95,9 +103,12 @@ export async function readStudyMaterial(init: StudyInit): Promise<StudyMaterial 
     const order = createPermutation(items.length, `${seed}/pass ${Math.floor(position / items.length)}`);
     const item = items[order(position % items.length)] as Item;
     const random = createRandom(`${seed}/${position}`);
-    return { turns: ask(item, random, isNew), isShort: 'text' in item && random.unit() < shortAnswers.share };
+    return {
+      turns: ask(item, random, isNew),
+      isShort: 'text' in item && !item.question && random.unit() < shortAnswers.share,
+    };
   }
-  const passages = items.filter((item) => 'text' in item).length;
+  const passages = items.filter((item) => 'text' in item && !item.question).length;
   return {
     passages,
     conversations: items.length - passages,

@@ -68,3 +68,40 @@ test('clozeOf asks in the language of the text, and hardly repeats itself', () =
   for (const question of questionsOf('小屋的备用钥匙挂在湖边蓝色棚子后面的钉子上。'))
     assert.doesNotMatch(question, /小屋.*钉子上|\p{sc=Han} \p{sc=Han}/u);
 });
+
+test('passagesOf keeps a whole question with its whole answer', () => {
+  const cases = [
+    [
+      `Q: A refund?\nA: ${first} But only in May.\nQ: I forgot it.\nA: Ask.`,
+      ['A refund?', `${first} But only in May.`],
+      ['I forgot it?', 'Ask.'],
+    ],
+    ['## Who has it?\n\nThe warden\n\nAsk before noon.', ['Who has it?', 'The warden Ask before noon.']],
+    ['## What burns?\n\nNever these:\n\n- Glass\n- Clay', ['What burns?', 'Never these: - Glass - Clay']],
+    [
+      'My pot cracked in the kiln. What now?\nGlue it.',
+      ['My pot cracked in the kiln. What now?', 'Glue it.'],
+    ],
+    ['**Where can I park?** In the yard.', ['Where can I park?', 'In the yard.']],
+    ['P: ¿Dónde está?\nR: En el patio.', ['¿Dónde está?', 'En el patio.']],
+    ['The gate is red. Why?', [undefined, 'The gate is red. Why?']],
+  ];
+  for (const [faq, ...expected] of cases)
+    assert.deepEqual(
+      passagesOf(faq, 'faq').map(({ question, text }) => [question, text]),
+      expected,
+    );
+});
+
+test('passagesOf keeps what tables, nested lists and abbreviations mean', () => {
+  assert.deepEqual(textsOf('| host | port |\n|---|--:|\n| mail | 25 |\n| web | |'), [
+    'host: mail, port: 25.',
+    'host: web.',
+  ]);
+  assert.deepEqual(textsOf('- Monday\n  - paper\n  - glass\n- Friday:\n  - compost'), [
+    '- Monday: paper, glass - Friday: compost',
+  ]);
+  assert.deepEqual(textsOf('Run:\n```sh\necho 2**3 4**5\n```'), ['Run: echo 2**3 4**5']);
+  const address = 'El taller de cerámica está en la calle Mayor, núm. 12 del centro.';
+  assert.deepEqual(textsOf(address), [address]);
+});
