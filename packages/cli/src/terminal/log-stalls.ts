@@ -7,10 +7,11 @@ import type { PeerView } from './peer-view.ts';
 
 /** As often as a peer saves its status. */
 const lookEveryMs = 5 * second;
-/** Most peers that are gone for less are back soon. */
+/** Most peers that are gone for less are back soon, and a resumed run needs time for its first round. */
 const absenceMs = minute;
 
-const delayOf = ({ kind }: Stall): number => (kind === 'members-missing' || kind === 'alone' ? absenceMs : 0);
+const delayOf = ({ kind }: Stall): number =>
+  kind === 'members-missing' || kind === 'alone' || kind === 'stalled' ? absenceMs : 0;
 
 export function logStalls(peer: Peer, store: string, view: PeerView): void {
   let lookedMs = Number.NEGATIVE_INFINITY;
