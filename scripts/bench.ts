@@ -2,6 +2,7 @@
  * `npm run bench -- QUESTION [options] [--json]`: runs one benchmark and names the processor; with --json its figures
  * are the last line, as one object. The folder `bench/QUESTION` says what it measures and what came out.
  */
+import './no-public-dht.ts';
 import { processorName } from './processor.ts';
 
 interface Question {

@@ -1,4 +1,5 @@
 /** Packs this checkout and installs the package as a user does: elsewhere, with the machine's own Node and npm. */
+import './no-public-dht.ts';
 import { execSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { delimiter, join } from 'node:path';

@@ -2,6 +2,7 @@
  * Loaded before each test file: it gets a state directory of its own. In the user's privacy ledger, text that one test
  * protects would be refused to all others, and in later runs.
  */
+import './no-public-dht.ts';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -4,6 +4,7 @@
  *
  *     node scripts/run-examples.ts [docs/reference/library.md …]
  */
+import './no-public-dht.ts';
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';

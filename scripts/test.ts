@@ -3,6 +3,7 @@
  * `*.slow.test.ts` unless a part is the file's whole path. `--strict` fails on a skipped test that is not allowed to
  * skip. `npm run test:all` adds the slow tests and resumes where it was stopped; `--fresh` starts over.
  */
+import './no-public-dht.ts';
 import { writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';

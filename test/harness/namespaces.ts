@@ -1,4 +1,5 @@
 /** Machines as Linux namespaces without a link to the real one. Each lasts only as long as its processes. */
+import '../../scripts/no-public-dht.ts';
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
