@@ -1,4 +1,5 @@
 /** What a peer that is behind pulls from others: ledger entries, and the state of a snapshot height. */
+import type { PeerId } from '@murmuration/base';
 import type { ReplicaEvent } from '@murmuration/protocol';
 import { Cancellation } from '../cancellation.ts';
 import type { Clock } from '../clock.ts';
@@ -9,7 +10,7 @@ import { DownloadMeter } from './download-meter.ts';
 import { fetchUntilServed } from './fetch-until-served.ts';
 
 interface CatchUpComponents {
-  readonly transport: Pick<Transport, 'fetchEntries' | 'downloadBlob'>;
+  readonly transport: Pick<Transport, 'fetchEntries' | 'downloadBlob' | 'connected'>;
   readonly storage: Pick<Storage, 'hasSnapshot' | 'storedSnapshot' | 'openDownload' | 'everyEntry'>;
   readonly parameters: Pick<ParametersPort, 'install'>;
   readonly clock: Clock;
@@ -22,6 +23,7 @@ export class CatchUp {
   readonly #components: CatchUpComponents;
   /** Of the ledger, and of a recovery. */
   readonly #syncing = new Map<'ledger' | 'recovery', Cancellation>();
+  #attempts = 0;
 
   constructor(components: CatchUpComponents) {
     this.#components = components;
@@ -35,13 +37,27 @@ export class CatchUp {
     const syncing = new Cancellation(stopped);
     this.#syncing.set(what, syncing);
     const request = { fromHeight, countMax: syncEntriesMax, opening };
-    for (const peer of from) {
+    for (const peer of this.#sources(from)) {
       const entries = yield* wait(transport.fetchEntries(peer, request, syncing));
       if (syncing.isCancelled) return;
       if (entries.length === 0) continue;
       post({ kind: 'synced', from: peer, entries, ...(opening && { opening }) });
       return;
     }
+  }
+
+  /**
+   * Observers claim no height, yet may be the only way to those who do. Neighbors take turns, and come first every other
+   * time, so that neither a lying neighbor nor a slow dial stalls this peer.
+   */
+  #sources(named: readonly PeerId[]): readonly PeerId[] {
+    const connected = this.#components.transport.connected();
+    const others = connected.filter((peer) => !named.includes(peer));
+    if (others.length === 0 || named.every((peer) => connected.includes(peer))) return named;
+    const attempt = this.#attempts++;
+    const neighbor = others[Math.floor(attempt / 2) % others.length] as PeerId;
+    const isFirst = attempt % 2 === 1 && others.length === connected.length;
+    return isFirst ? [neighbor, ...named] : [...named, neighbor];
   }
 
   /**

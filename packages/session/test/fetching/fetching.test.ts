@@ -72,6 +72,7 @@ test('CatchUp asks whom a later sync names while an earlier one waits for an ans
     ...parts,
     storage: storageOf(store),
     transport: {
+      connected: () => [],
       downloadBlob: async () => true,
       fetchEntries: (_, __, cancellation) =>
         asked++ === 0 ? unanswered(cancellation).then(() => []) : Promise.resolve([entry]),
