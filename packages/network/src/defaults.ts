@@ -306,3 +306,32 @@ export const stopMs: number = 1 * second;
 export const copyBytesMax: number = 2 * KiB;
 /** Starts of copies that a node tells its owner of: a copy that a service starts again and again is one trouble. */
 export const copiesTold = 16;
+
+/** Host names only: where there is no DNS, no packet leaves. */
+export const publicRendezvousNodes =
+  'node1.hyperdht.org:49737,node2.hyperdht.org:49737,node3.hyperdht.org:49737';
+export const rendezvousNodesMax = 8;
+/** HyperDHT tells the kind of a NAT by what so many nodes see. */
+export const servedRendezvousNodes = 4;
+/** A newcomer dials at once, so later lookups only repair. An attempt at a symmetric NAT probes up to 1,750 ports, and is repeated slowly. */
+export const rendezvousMs: Readonly<
+  Record<
+    'look' | 'lookupAlone' | 'lookup' | 'announce' | 'tcpFirst' | 'punch' | 'retryFirst' | 'retryLongest',
+    number
+  >
+> = {
+  look: 3 * second,
+  lookupAlone: 12 * second,
+  lookup: minute,
+  announce: 5 * minute,
+  tcpFirst: 0.5 * second,
+  punch: 45 * second,
+  retryFirst: 3 * second,
+  retryLongest: 5 * minute,
+};
+export const punchedMessageBytes: number = 64 * KiB;
+/** A node without peers names the cause after this long. */
+export const isolatedMs: Readonly<Record<'direct' | 'rendezvous', number>> = {
+  direct: 7 * second,
+  rendezvous: 15 * second,
+};

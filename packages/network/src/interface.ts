@@ -34,6 +34,10 @@ export interface NetworkInit {
   readonly tls?: CertificateFiles | undefined;
   /** Multiaddrs with or without /p2p/…; dialled again and again until they answer, and when they are lost. */
   readonly bootstrap: readonly string[];
+  /** Whether to contact the HyperDHT nodes that `bootstrap` names as UDP multiaddrs, and punch holes. Default no. */
+  readonly rendezvous?: boolean | undefined;
+  /** The public `HOST:PORT` at which this machine is such a node. */
+  readonly rendezvousServe?: string | undefined;
   readonly mdns: boolean;
   /**
    * Whether this node only looks around: it hears no gossip, and others neither count it among the peers of the run nor

@@ -1,7 +1,7 @@
 /**
  * One node in one run. `startNode` makes the libp2p node, whose streams `TrafficMeter` counts. `RunGossip` judges and
- * publishes messages. `Redial` holds on to configured addresses, `Discovery` finds the others in the DHT, `Meetings`
- * asks those who connect for more, and `RunPeers` tells which connections belong to the run. `SurroundingsWatch` knows
+ * publishes messages. `Redial` holds on to configured addresses, `Discovery` finds the others in the DHT, `Rendezvous`
+ * those behind NAT, `Meetings` asks those who connect for more, and `RunPeers` tells which connections belong to the run. `SurroundingsWatch` knows
  * where this node can be reached, and when the network changes. `Pulls` asks for blobs and ledger ranges, and handlers
  * answer; all share one `Conduct`: whoever sends rubbish on one protocol is refused on all. One signal, aborted by
  * `stop`, ends every loop and stream.
@@ -24,6 +24,7 @@ import {
   blobProtocol,
   copyProtocol,
   defaultLimits,
+  isolatedMs,
   ledgerProtocol,
   meetingProtocol,
   muteMs,
@@ -50,6 +51,9 @@ import { type Node, startNode } from './node/node.ts';
 import { nodeKey } from './node/node-key.ts';
 import { newStart } from './node/node-start.ts';
 import { type Traffic, TrafficMeter } from './node/traffic.ts';
+import { isolationOf } from './rendezvous/isolation.ts';
+import { isRendezvousNode } from './rendezvous/nodes.ts';
+import { type Rendezvous, startRendezvous } from './rendezvous/rendezvous.ts';
 import { createHandler, type RequestProtocol } from './streams/serve.ts';
 import { type Uplink, UplinkMeter } from './streams/uplink.ts';
 import { type Surroundings, SurroundingsWatch } from './surroundings.ts';
@@ -59,6 +63,9 @@ import { checkCertificate } from './websocket/transport.ts';
 /** Where both are known, the line carries what the smaller one says. */
 const slower = (measured: number | undefined, allowed: number | undefined): number | undefined =>
   measured === undefined || allowed === undefined ? (measured ?? allowed) : Math.min(measured, allowed);
+
+const ofPeers = (addresses: readonly string[]): readonly string[] =>
+  addresses.filter((address) => !isRendezvousNode(address));
 
 class RunNetwork implements Network {
   readonly peer: PeerId;
@@ -76,6 +83,8 @@ class RunNetwork implements Network {
   readonly #surroundings: SurroundingsWatch;
   readonly #redial: Redial;
   readonly #copies: RequestProtocol;
+  #rendezvous: Rendezvous | undefined;
+  #lostPeerMs = performance.now();
 
   constructor(node: Node, init: NetworkInit, components: NetworkComponents, parts: Parts) {
     const topic = topicOf(init.runId);
@@ -124,6 +133,8 @@ class RunNetwork implements Network {
       onRelease: (peer, release) => components.onRelease?.(peer, release),
       onDisconnect: (peer) => {
         this.#discovery.hurry();
+        this.#rendezvous?.hurry?.();
+        this.#lostPeerMs = performance.now();
         components.onDisconnect?.(peer);
       },
     });
@@ -183,7 +194,8 @@ class RunNetwork implements Network {
       );
       await this.#node.handle(noticeProtocol, createHandler(notices, served), streams);
     }
-    this.#redial.keep(init.bootstrap, true);
+    this.#rendezvous = await startRendezvous(init, { node: this.#node, onSend: components.onSend, signal });
+    this.#redial.keep(ofPeers(init.bootstrap), true);
     this.dialKnown(known);
     this.#discovery.start();
     const mesh = new MeshWatch({
@@ -205,6 +217,7 @@ class RunNetwork implements Network {
       traffic: () => this.#meter.traffic(),
       onChange: () => {
         this.#redial.hurry();
+        this.#rendezvous?.hurry?.();
         this.#discovery.hurry();
       },
     });
@@ -219,7 +232,7 @@ class RunNetwork implements Network {
   }
 
   dialKnown(addresses: readonly string[]): void {
-    this.#redial.keep(this.#dialable(addresses.filter(isAddress)), false);
+    this.#redial.keep(this.#dialable(ofPeers(addresses).filter(isAddress)), false);
   }
 
   meet(peer: PeerInfo): void {
@@ -258,7 +271,17 @@ class RunNetwork implements Network {
 
   surroundings(): Surroundings {
     const dialled = this.#redial.reports();
-    return { ...this.#surroundings.current(), ...(dialled.length > 0 && { dialled }) };
+    const rendezvous = this.#rendezvous?.nodes;
+    const isAlone =
+      this.connected().length === 0 &&
+      performance.now() - this.#lostPeerMs > (rendezvous ? isolatedMs.rendezvous : isolatedMs.direct);
+    const isolation = isAlone && (this.#rendezvous ? this.#rendezvous.obstacle : isolationOf(dialled));
+    return {
+      ...this.#surroundings.current(),
+      ...(dialled.length > 0 && { dialled }),
+      ...(rendezvous && { rendezvous }),
+      ...(isolation && { isolation }),
+    };
   }
 
   knownAddresses(): string[] {
@@ -303,7 +326,7 @@ class RunNetwork implements Network {
     late.abort();
     for (const connection of this.#node.getConnections())
       connection.abort(new NetworkError('the node is stopping', { code: 'stopped' }));
-    await stopped;
+    await Promise.all([stopped, this.#rendezvous?.stop?.()]);
   }
 
   #assertRunning(): void {
@@ -339,7 +362,7 @@ export async function createNetwork(init: NetworkInit, components: NetworkCompon
   const isRefused = (peer: Libp2pPeerId): boolean => conduct.isRefused(peer.toString());
   const surroundings = new SurroundingsWatch({
     announce: (init.announce ?? []).map(parseAddress),
-    bootstrap: init.bootstrap.map(parseAddress),
+    bootstrap: ofPeers(init.bootstrap).map(parseAddress),
     mapPort: init.mapPort ?? false,
     dht: init.dht,
     signal: stopping.signal,

@@ -7,7 +7,7 @@ import { networkInterfaces } from 'node:os';
 import type { Connection, ConnectionGater } from '@libp2p/interface';
 import { getNetConfig } from '@libp2p/utils';
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr';
-import { isFromAfar, isPublic } from './addresses/address.ts';
+import { isFromAfar, isPublic, isPunched } from './addresses/address.ts';
 import { NearAddresses } from './addresses/near-addresses.ts';
 import { OwnAddresses } from './addresses/own-addresses.ts';
 import { hostBehindRouter, mapPort, type PortMapping } from './addresses/port-mapping.ts';
@@ -21,6 +21,7 @@ import { createLog } from './log.ts';
 import type { Meetings } from './meeting/meetings.ts';
 import type { Node } from './node/node.ts';
 import type { Traffic } from './node/traffic.ts';
+import type { Isolation } from './rendezvous/isolation.ts';
 
 const log = createLog('network:addresses');
 
@@ -57,6 +58,10 @@ export interface Surroundings extends Reachability {
   readonly mapping?: PortMapping;
   /** The latest outcome for each address of the link. */
   readonly dialled?: readonly DialReport[];
+  /** Multiaddrs of HyperDHT's bootstrap nodes, while rendezvous is on. */
+  readonly rendezvous?: readonly string[];
+  /** Why no peer is connected, where that is known. */
+  readonly isolation?: Isolation;
 }
 
 export class SurroundingsWatch {
@@ -139,7 +144,7 @@ export class SurroundingsWatch {
     if (isNew || this.#isSilent()) await this.#begin(isNew);
     if (await this.own.refresh()) this.reachability.hurry();
     await this.#serveDht();
-    const isLeaf = this.reachability.current().reachable === false;
+    const isLeaf = this.reachability.current().reachable === false && !node.getConnections().some(isPunched);
     await mesh.look({ isOnInternet: this.#isOnInternet(), isLeaf });
     void this.#mapPort();
     if (node.getConnections().length > 0) await meetings.check();
@@ -158,7 +163,8 @@ export class SurroundingsWatch {
   /** A peer that comes anew has lost its old way to us, and would not hear what we send there. */
   readonly #onConnection = ({ detail }: CustomEvent<Connection>): void => {
     const { node, mesh } = this.#components as Components;
-    if (detail.direction === 'inbound' && isFromAfar(detail)) this.reachability.noteDialled();
+    if (detail.direction === 'inbound' && isFromAfar(detail) && !isPunched(detail))
+      this.reachability.noteDialled();
     if (this.#isOnInternet()) mesh.makeRoom();
     for (const connection of node.getConnections(detail.remotePeer))
       if (connection.id !== detail.id) void closeIfDead(connection, this.#init.signal);

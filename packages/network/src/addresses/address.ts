@@ -47,6 +47,10 @@ export const isFromAfar = ({
 }: Pick<Connection, 'remoteAddr' | 'direction'>): boolean =>
   isPublic(remoteAddr) || (direction === 'inbound' && endpointOf(remoteAddr)?.isSecure === false);
 
+/** Whether hole punching opened a connection, which says nothing about who can dial either end. */
+export const isPunched = ({ remoteAddr }: Pick<Connection, 'remoteAddr'>): boolean =>
+  remoteAddr.getComponents().some(({ name }) => name === 'udp');
+
 /** An address without the id of its peer. */
 export const bare = (address: Multiaddr): string => address.toString().replace(/\/p2p\/[^/]+$/, '');
 

@@ -6,7 +6,9 @@ import type { Connection, Libp2pEvents } from '@libp2p/interface';
 import { peerIdFromString } from '@libp2p/peer-id';
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr';
 import type { PeerId, Random } from '@murmuration/base';
+import { isPublic, isPunched } from '../addresses/address.ts';
 import type { DialOutcome } from '../addresses/dial-outcome.ts';
+import { isInOurNetwork } from '../addresses/near-addresses.ts';
 import { isWebSocket } from '../addresses/websocket-endpoint.ts';
 import { backOffFactor, backOffJitter, enoughPeers, type NetworkLimits } from '../defaults.ts';
 import type { Node } from '../node/node.ts';
@@ -44,8 +46,9 @@ const peerOf = (address: Multiaddr): string | undefined =>
 export class Redial {
   readonly #components: RedialComponents;
   readonly #reports = new Map<string, DialReport>();
-  /** The last dial in line, for each peer that has a WebSocket address. */
+  /** The last dial in line, for each peer that has a WebSocket address, or a private one in the link. */
   readonly #turns = new Map<string | undefined, Promise<unknown>>();
+  readonly #withWebSocket = new Set<string | undefined>();
   #sleep = new AbortController();
 
   constructor(components: RedialComponents) {
@@ -56,10 +59,12 @@ export class Redial {
   keep(addresses: readonly string[], isGiven: boolean): void {
     const all = [...new Set(addresses)].map((address) => multiaddr(address));
     const webSockets = all.filter(isWebSocket);
-    for (const peer of webSockets.map(peerOf))
+    for (const peer of webSockets.map(peerOf)) if (peer !== undefined) this.#withWebSocket.add(peer);
+    const local = isGiven ? all.filter((address) => !isPublic(address)) : [];
+    for (const peer of [...webSockets, ...local].map(peerOf))
       if (peer !== undefined && !this.#turns.has(peer)) this.#turns.set(peer, Promise.resolve());
     const isProxied = (address: Multiaddr): boolean => routeOf(address, 'connected').proxy !== undefined;
-    for (const address of new Set([...webSockets.filter(isProxied), ...all]))
+    for (const address of new Set([...webSockets.filter(isProxied), ...local.filter(isInOurNetwork), ...all]))
       void this.#keep(address, isGiven);
   }
 
@@ -88,13 +93,15 @@ export class Redial {
       peer = dialled?.peer ?? peer;
       if (peer === self || (outcome === 'foreign' && !isGiven)) return;
       if (outcome === 'connected' && peer !== undefined) {
-        if (isGiven) void this.#tell(address, peer as PeerId, dialled?.connection);
+        const isOtherWay = dialled?.connection && isPunched(dialled.connection);
+        if (isOtherWay) this.#reports.delete(address.toString());
+        else if (isGiven) void this.#tell(address, peer as PeerId, dialled?.connection);
         waitMs = limits.redialFirstMs;
         await lost(peer, node, signal);
       } else {
         const againMs = jittered(waitMs, random);
         if (isGiven && outcome) {
-          const hasBetterWay = !isWebSocket(address) && this.#turns.has(peer);
+          const hasBetterWay = !isWebSocket(address) && this.#withWebSocket.has(peer);
           const route = hasBetterWay ? {} : { ...routeOf(address, outcome), ...dialled.blocked };
           this.#report({ address: address.toString(), outcome, againMs, ...route });
         }
@@ -109,7 +116,7 @@ export class Redial {
 
   /**
    * libp2p merges simultaneous dials of one peer, and tries their addresses in sequence. A TCP address that a firewall
-   * drops would use up the time of the WebSocket address, so the addresses of such a peer take turns.
+   * drops would use up the time of the WebSocket or LAN address, so the addresses of such a peer take turns.
    */
   #dial(to: Multiaddr, kind: 'given' | 'known'): Promise<Dialled | undefined> {
     const { node, limits, signal } = this.#components;

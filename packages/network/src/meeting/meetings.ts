@@ -7,7 +7,7 @@ import type { PeerInfo } from '@libp2p/interface';
 import { peerIdFromString } from '@libp2p/peer-id';
 import type { Multiaddr } from '@multiformats/multiaddr';
 import type { Cid, PeerId, Random } from '@murmuration/base';
-import { isFromAfar, isPublic } from '../addresses/address.ts';
+import { isFromAfar, isPublic, isPunched } from '../addresses/address.ts';
 import type { NearAddresses } from '../addresses/near-addresses.ts';
 import type { OwnAddresses } from '../addresses/own-addresses.ts';
 import type { ReachabilityWatch } from '../addresses/reachability.ts';
@@ -103,10 +103,10 @@ export class Meetings {
     return connection !== undefined && !isFromAfar(connection);
   }
 
-  /** On a WebSocket the other peer may see a proxy's address instead of ours, and must not dial that back. */
+  /** On a WebSocket the other peer may see a proxy's address instead of ours, and must not dial that back. A punched hole needs no open port. */
   #seesUs(peer: PeerId): boolean {
     const connections = this.#components.node.getConnections(peerIdFromString(peer));
-    return !connections.some(({ remoteAddr }) => isWebSocket(remoteAddr));
+    return !connections.some((each) => isWebSocket(each.remoteAddr) || isPunched(each));
   }
 
   async #ask(

@@ -2,7 +2,7 @@
 import { noise } from '@chainsafe/libp2p-noise';
 import type { GossipSub } from '@libp2p/gossipsub';
 import { type Identify, identify } from '@libp2p/identify';
-import type { Connection, ConnectionGater, Libp2p, PeerInfo, PrivateKey } from '@libp2p/interface';
+import type { Connection, ConnectionGater, Libp2p, PeerInfo, PrivateKey, Upgrader } from '@libp2p/interface';
 import { type KadDHT, kadDHT, passthroughMapper } from '@libp2p/kad-dht';
 import { mdns } from '@libp2p/mdns';
 import { type Ping, ping } from '@libp2p/ping';
@@ -46,6 +46,8 @@ export type Services = {
   readonly ping: Ping;
   readonly dht: KadDHT;
   readonly gossip: GossipSub;
+  /** For streams that no transport has opened. */
+  readonly upgrading: { readonly upgrader: Upgrader };
 };
 /** A libp2p node with our services. */
 export type Node = Libp2p<Services>;
@@ -78,6 +80,7 @@ const serviceTagOf = (runId: Cid): string => `_murmur-${runId.slice(-24)}._udp.l
 
 const createServices = (init: NodeInit) => ({
   own: init.own.service,
+  upgrading: ({ upgrader }: Services['upgrading']) => ({ upgrader }),
   identify: identify(),
   ping: ping({ maxInboundStreams: pingStreamsMax.inbound, maxOutboundStreams: pingStreamsMax.outbound }),
   dht: kadDHT({

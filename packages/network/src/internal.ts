@@ -1,0 +1,8 @@
+/** For our other packages only: any release may change these. */
+export { isUnanswered } from './rendezvous/isolation.ts';
+export {
+  defaultRendezvous,
+  isRendezvousNode,
+  rendezvousHosts,
+  rendezvousNodeOf,
+} from './rendezvous/nodes.ts';
