@@ -28,6 +28,7 @@ export const environmentVariables: string = `## Environment variables
 - \`MURMUR_KEY\`: the API key of \`murmur serve\`, like \`--key\`.
 - \`MURMUR_PRIVACY_LEDGER\`: the directory of the privacy ledger. The default is \`murmuration/privacy\` in
   \`$XDG_STATE_HOME\` or \`~/.local/state\` (macOS: \`~/Library/Application Support\`; Windows: \`%LOCALAPPDATA%\`).
+- \`MURMUR_RENDEZVOUS\`: \`off\` disables [rendezvous](../guides/networking-nat.md), whatever links and options say. \`HOST:PORT,…\` replaces the public bootstrap nodes.
 - \`HF_TOKEN\` or \`HUGGING_FACE_HUB_TOKEN\`: the Hugging Face access token. The default is the content of the file
   \`HF_TOKEN_PATH\`, or of \`$HF_HOME/token\`. \`HF_HUB_DISABLE_IMPLICIT_TOKEN=1\` sends no token.
 - \`HF_HOME\`: the Hugging Face directory. The default is \`huggingface\` in \`$XDG_CACHE_HOME\` or \`~/.cache\`.

@@ -4,6 +4,7 @@ import { openStore, type Store, StoreError } from '@murmuration/store';
 import { loadRuntime } from '@murmuration/training';
 import { checkTrainer } from './check-trainer.ts';
 import { isPort } from './connecting/listen-addresses.ts';
+import { declinesRendezvous } from './connecting/rendezvous.ts';
 import { PeerError } from './errors.ts';
 import { pinCheckpoint } from './fetching/fetch-checkpoint.ts';
 import { keepInheritedPaths } from './inherited-data.ts';
@@ -29,6 +30,8 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
   const config = parsePeerConfig(settled);
   const addresses = [...config.listen, ...config.announce, ...config.bootstrap];
   for (const address of addresses) if (!isPort(address)) parseAddress(address);
+  // Saved, or a later command without the proxy or `--privacy` would contact the DHT.
+  if (declinesRendezvous(config)) settled.rendezvous = false;
   const runId = init.runId ?? known;
   if (!runId)
     throw new PeerError(
@@ -76,10 +79,12 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
       enter() {
         enterRun(store, runId, init);
         // A peer that is killed before its settings have proved to work must not come back open to everybody.
-        const { allow, listen, tls, mdns } = init.config;
+        const { allow, listen, announce, tls, mdns, role, rendezvousNodes, rendezvousServe } = init.config;
+        save(
+          given({ listen, announce, tls, rendezvous: settled.rendezvous, rendezvousNodes, rendezvousServe }),
+        );
         if (allow) save({ allow });
-        if (listen) save({ listen });
-        if (tls) save({ tls });
+        if (role === 'observer') save({ role });
         if (mdns === false) save({ mdns });
       },
       checkData: () => protectedData.check(),
@@ -103,8 +108,8 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
 }
 
 /** What is `undefined` is not given, and counts on as it was. */
-const given = (settings: PeerConfigInput): PeerConfigInput =>
-  Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== undefined)) as PeerConfigInput;
+const given = <Settings extends object>(settings: Settings): Settings =>
+  Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== undefined)) as Settings;
 
 /** Makes a folder the run's, with what a link says. */
 function enterRun(store: Store, runId: Cid, { invitation, secret, checkpoint }: PeerInit): void {

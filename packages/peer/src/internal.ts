@@ -1,5 +1,7 @@
 /** For our other packages only: any release may change these. */
 
+export { rendezvousHosts } from '@murmuration/network/internal';
+export { consentedNodes, rendezvousOf } from './connecting/rendezvous.ts';
 export { getJson, putJson } from './json-settings.ts';
 export { type Outcome, outcomeOf } from './outcome.ts';
 export { inheritStepsWithoutNoise, whyLocalPartIsUncovered } from './privacy/inherited-steps.ts';

@@ -38,6 +38,12 @@ const peerConfigSchema = z.strictObject({
   mdns: z.boolean().default(true),
   /** Whether to ask a home's router to forward our port; absent: if `mdns` lets the peer speak to the local network. */
   mapPort: z.boolean().optional(),
+  /** Whether to find peers in HyperDHT and punch holes; absent: as the link says, unless this peer is restricted. */
+  rendezvous: z.boolean().optional(),
+  /** `HOST:PORT` of bootstrap nodes, in place of the link's or the public ones. */
+  rendezvousNodes: z.array(z.string()).max(8).optional(),
+  /** The public `HOST:PORT` at which this peer is such a node. */
+  rendezvousServe: z.string().nullish(),
   /** `auto`: a server of the DHT unless nobody on the internet could reach it. */
   dht: z.enum(['auto', 'server', 'client']).default('auto'),
   ...computeSettings,

@@ -6,7 +6,7 @@ import { CommandReader } from './commands/commands.ts';
 import { Copies } from './connecting/copies.ts';
 import { DialNews } from './connecting/dial-news.ts';
 import { OtherReleases } from './connecting/other-releases.ts';
-import { saveAddresses, savePort } from './connecting/saved-addresses.ts';
+import { saveAddresses, saveLinkFacts, savePort } from './connecting/saved-addresses.ts';
 import { saveAddressesEveryMs, statusEveryMs } from './defaults.ts';
 import { Listeners, type PeerListener } from './events/listeners.ts';
 import { MetPeers } from './events/met-peers.ts';
@@ -193,6 +193,7 @@ export class RunningPeer implements Peer {
     if (port !== undefined) savePort(this.#store, port);
     this.#saveAddresses();
     this.#onEvent({ kind: 'listening', peer: this.id, runId: this.#runId, addresses: this.addresses() });
+    this.#dials.noteStart(this.#network.surroundings());
     this.#network.limitRates(this.limits());
     this.#limits.start();
     admission.start(this.#network);
@@ -314,6 +315,7 @@ export class RunningPeer implements Peer {
 
   #peerChanged(peer: PeerId, kind: 'connected' | 'disconnected'): void {
     this.#met.note(peer, kind);
+    if (this.#network && this.#dials.noteNeighbors(this.#network)) this.#saveAddressesOrFail();
     this.#onEvent({ kind, peer });
     if (kind === 'connected') this.#notices.admission.met(peer);
     if (kind === 'disconnected') this.#wait.noteDisconnected(peer);
@@ -322,8 +324,10 @@ export class RunningPeer implements Peer {
   }
 
   async #tick(): Promise<void> {
-    const { surroundings } = this.#status.tick();
+    const { surroundings, members, votes } = this.#status.tick();
     this.#dials.noteReach(surroundings);
+    const waits = this.#status.view ? members > 1 || !votes : !this.#run;
+    this.#dials.noteIsolation(surroundings, this.addresses(), waits);
     if (this.#policy.look()) this.#limitsChanged();
     this.#commands.poll({
       limits: (wish) => this.#limits.take(wish),
@@ -342,6 +346,10 @@ export class RunningPeer implements Peer {
   }
 
   #saveAddresses(): void {
+    saveLinkFacts(this.#store, {
+      rendezvous: this.#network?.surroundings().rendezvous,
+      isUnconfirmed: !this.#dials.isConfirmed,
+    });
     saveAddresses(this.#store, {
       own: this.addresses(),
       announced: this.#config.announce,

@@ -7,7 +7,12 @@ export async function runOf(store: Store): Promise<{ readonly run: RunConfig; re
   const { runId, directory } = store;
   const settings = runId && (await store.getBlob(runId));
   if (!settings)
-    throw new RunError(`${directory} does not belong to a run.`, { code: 'no-store', path: directory });
+    throw new RunError(
+      runId
+        ? `${directory} has not received its run's settings from another peer yet. \`murmur doctor --store\` with that directory says why.`
+        : `${directory} does not belong to a run.`,
+      { code: 'no-store', path: directory },
+    );
   return { run: decodeRunConfig(settings), runId };
 }
 

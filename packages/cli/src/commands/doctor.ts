@@ -10,6 +10,7 @@ import { programFromWords } from '../words/program-from-words.ts';
 import { stallInWords } from '../words/stall-in-words.ts';
 import { trainerTestInWords } from '../words/trainer-test-in-words.ts';
 import { withJson, withStore } from './options.ts';
+import { tellRendezvous } from './tell-rendezvous.ts';
 
 interface DoctorOptions {
   readonly store: string;
@@ -50,7 +51,7 @@ export function addDoctor(program: Command): void {
         'connections, the progress of the run, clock, disk, memory and GPU. Suggests a fix for each problem.',
     )
     .option('--link <link>', 'test the connection to the peers of this run, even before you join')
-    .option('--no-mdns', 'disable mDNS discovery and UPnP port mapping')
+    .option('--no-mdns', 'disable mDNS discovery, UPnP port mapping and rendezvous')
     .option(
       '--trainer <program>',
       'self-test of the PyTorch trainer: torch, with its options',
@@ -87,6 +88,7 @@ async function examine(options: DoctorOptions, signal?: AbortSignal): Promise<vo
   const announce = (line: string) => (): void => {
     if (!json && process.stderr.isTTY) console.error(line);
   };
+  if (link !== undefined) await tellRendezvous(parseRunLink(link), mdns);
   const diagnosis = await diagnose({
     directory,
     link: link === undefined ? undefined : parseRunLink(link),

@@ -37,7 +37,7 @@ Example:
         return;
       }
       console.log(formatRunWord(link));
-      const hint = reachInWords(reach);
+      const hint = reachInWords(link);
       if (hint) printError(hint);
     });
 }

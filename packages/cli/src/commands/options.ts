@@ -308,7 +308,21 @@ const withNetworkOptions = (command: Command): Command =>
     )
     .option('--no-allow', 'let any peer connect (default)')
     .option('--mdns', 'discover peers on the local network with mDNS, and map the port with UPnP (default)')
-    .option('--no-mdns', 'disable mDNS and UPnP')
+    .option('--no-mdns', 'disable mDNS and UPnP, and rendezvous unless --rendezvous is given')
+    .option(
+      '--rendezvous',
+      'find peers behind NAT through HyperDHT, whose nodes see your IP address (default for language models of `murmur train` and their links)',
+    )
+    .option('--no-rendezvous', 'contact no DHT node outside the run, and forget the two options below')
+    .option(
+      '--rendezvous-node <host:port>',
+      'bootstrap node in place of the public ones; links carry it; repeatable',
+      (node: string, before: string[] = []) => [...before, node],
+    )
+    .option(
+      '--rendezvous-serve <host:port>',
+      'be a bootstrap node at this public address, on four UDP ports from this one',
+    )
     .addOption(
       new Option('--dht-client', 'only query the DHT, for a peer that is not reachable').implies({
         dht: 'client',
@@ -386,6 +400,9 @@ export interface PeerOptions extends LimitOptions, DataOptions, ComputeSettings 
   /** Absent, as the next two: the choice of the last time. */
   readonly observer?: boolean;
   readonly mdns?: boolean;
+  readonly rendezvous?: boolean;
+  readonly rendezvousNode?: string[];
+  readonly rendezvousServe?: string;
   readonly dht?: 'auto' | 'client' | 'server';
   /** Absent: what `endsWithRun` says. */
   readonly untilEnd?: boolean;

@@ -11,6 +11,7 @@ import { whileSaying } from '../terminal/timed-line.ts';
 import { readLinkArguments } from './link-arguments.ts';
 import { type Listening, parseListening } from './listening.ts';
 import { collectListening, withStore } from './options.ts';
+import { tellRendezvous } from './tell-rendezvous.ts';
 
 interface PageOptions {
   readonly store: string;
@@ -89,6 +90,7 @@ async function showRun(
       bootstrap: [...peers],
       listen: peerListen,
       mdns: mdns ?? peers.length === 0,
+      rendezvous: await tellRendezvous({ peers }, mdns),
     },
   });
   const opened = Promise.withResolvers<boolean>();
@@ -146,7 +148,7 @@ export function addPage(program: Command): void {
       'with a link: discover peers on the local network with mDNS (default only if the link has no ' +
         'addresses)',
     )
-    .option('--no-mdns', 'with a link: disable mDNS')
+    .option('--no-mdns', 'with a link: disable mDNS and rendezvous')
     .addOption(new Option('--worker', 'run tasks for the dashboard of the parent process').hideHelp())
     .addHelpText(
       'after',

@@ -11,6 +11,19 @@ const endsWithRun = ({ untilEnd, json }: PeerOptions): boolean =>
 /** `--no-…` removes a saved value. */
 const orNone = <Value>(value: Value | false): Value | null => (value === false ? null : value);
 
+function rendezvousOf({
+  rendezvous,
+  rendezvousNode: rendezvousNodes,
+  rendezvousServe,
+}: PeerOptions): Partial<PeerRequest> {
+  if (rendezvous === false) return { rendezvous, rendezvousNodes: [], rendezvousServe: null };
+  return {
+    rendezvous: rendezvousNodes || rendezvousServe ? true : rendezvous,
+    rendezvousNodes,
+    rendezvousServe,
+  };
+}
+
 /** What the command line omits stays as it was saved. */
 export const peerRequestOf = (options: PeerOptions): PeerRequest => ({
   directory: options.store,
@@ -35,5 +48,6 @@ export const peerRequestOf = (options: PeerOptions): PeerRequest => ({
   role: options.observer === undefined ? undefined : options.observer ? 'observer' : 'guest',
   allow: orNone(options.allow),
   mdns: options.mdns,
+  ...rendezvousOf(options),
   dht: options.dht,
 });

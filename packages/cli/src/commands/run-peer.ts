@@ -70,6 +70,7 @@ export async function runPeer(options: PeerOptions, start: PeerStart): Promise<v
   const excess = excessInWords(limitsChangeOf(options));
   if (excess) view?.tell(excess, 'warning');
   if (view || plan) void tellLink(peer, options, view, plan !== undefined && plan.task !== 'resume');
+  if (view) offerOwnLink(peer, options.store, view);
   if (view) logStalls(peer, options.store, view);
   if (view) tellNextSteps(peer, view, { store: options.store, serves: request.serves === true });
   const page = view && options.page !== false ? showPage(peer, options, view) : undefined;
@@ -133,6 +134,19 @@ function showPage(peer: Peer, { store, page: place }: PeerOptions, view: PeerVie
   };
 }
 
+/** A peer that reaches nobody may be reachable itself. */
+function offerOwnLink(peer: Peer, store: string, view: PeerView): void {
+  const stopListening = peer.on(async (event) => {
+    if (event.kind !== 'isolated' || !event.hasPublicAddress) return;
+    stopListening();
+    const link = formatRunWord(await currentLink(store));
+    view.tell(
+      'this peer has a public address. If its port is open, ask the founder to stop its peer and run `murmur join` with this link:',
+    );
+    view.give(link);
+  });
+}
+
 /** A run that was founded a moment ago has a link at once. Any other may lead nowhere before the peer has entered the run. */
 async function tellLink(
   peer: Peer,
@@ -167,6 +181,6 @@ async function tellLink(
       : 'others can join with this link:',
   );
   view?.give(formatRunWord(link));
-  const hint = reachInWords(link.reach);
+  const hint = reachInWords(link);
   if (hint) view?.tell(hint);
 }

@@ -73,6 +73,8 @@ function timeInWords(time: NonNullable<PeerStatus['time']>): string {
 
 /** Older releases did not note it. */
 function reachLine({ surroundings }: Partial<PeerStatus>): string[] {
+  if (surroundings?.rendezvous && !surroundings.reachable)
+    return ['reach', 'by rendezvous and hole punching'];
   if (surroundings?.reachable === undefined)
     return ['reach', 'unknown: no peer outside this network has tried to connect yet'];
   const reached = surroundings.tried.find(({ outcome }) => outcome === 'connected');

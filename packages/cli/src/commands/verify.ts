@@ -8,6 +8,7 @@ import { printable } from '../terminal/text-width.ts';
 import { formatCount } from '../words/format.ts';
 import { openingInWords } from '../words/opening-in-words.ts';
 import { withJson, withStore } from './options.ts';
+import { tellRendezvous } from './tell-rendezvous.ts';
 import { tellEdition } from './verify-edition.ts';
 
 interface VerifyOptions {
@@ -35,7 +36,7 @@ export function addVerify(program: Command): void {
       'check a proof from `murmur prove` or an edition from `murmur part list` instead; with --from, also check that it belongs to that run',
     )
     .option('--no-parameters', 'do not recompute the parameters from the deltas')
-    .option('--no-mdns', 'with --from: disable mDNS discovery on the local network')
+    .option('--no-mdns', 'with --from: disable mDNS discovery and rendezvous')
     .addHelpText(
       'after',
       `
@@ -57,6 +58,7 @@ certificates. The exit code is 1 if a block is invalid.`,
 
 async function verifyChain(options: VerifyOptions): Promise<void> {
   const { store: directory, from, mdns, parameters, json } = options;
+  if (from !== undefined) await tellRendezvous(parseRunLink(from), mdns);
   const view = createAuditView(json);
   try {
     const verification = await verify({

@@ -3,6 +3,7 @@ import type { Diagnosis, MachineDiagnosis, NetworkDiagnosis, Verdict } from '@mu
 import { commandLine } from './command-line.ts';
 import { type outcomeInWords, reachableInWords, reportInWords, withoutPeer } from './dial-in-words.ts';
 import { formatBytes, formatCount, formatDuration } from './format.ts';
+import { isolationInWords } from './rendezvous-in-words.ts';
 
 export interface Finding {
   readonly name: string;
@@ -36,6 +37,8 @@ function reachInWords(network: NetworkDiagnosis, directory: string): Words {
   const { reach, others } = network;
   const { verdict, reachable, tried } = reach;
   if (reachable === undefined) {
+    if (reach.rendezvous)
+      return { verdict, text: 'not tested: with rendezvous, peers need no open TCP port', details: [] };
     if (network.proxy?.verdict === 'good')
       return {
         verdict,
@@ -98,13 +101,16 @@ function proxyInWords({ verdict, url = 'in HTTPS_PROXY' }: NonNullable<NetworkDi
   return { verdict, text: texts[verdict], details: [] };
 }
 
-function othersInWords({ others }: NetworkDiagnosis): Words {
+function othersInWords({ others, reach: { isolation, rendezvous } }: NetworkDiagnosis): Words {
   const { verdict, connected, dialled, isExcluded, isOnlyMember } = others;
   const details = dialled.map((report) => `${withoutPeer(report.address)}: ${reportInWords(report)}`);
   const peers = `${connected} ${connected === 1 ? 'peer' : 'peers'}`;
   if (isExcluded)
     return { verdict, text: 'the founders have excluded this peer: ask them to readmit it', details };
-  if (connected > 0) return { verdict, text: `connected to ${peers} of the run`, details };
+  if (connected > 0)
+    return { verdict, text: `connected to ${peers} of the run`, details: rendezvous ? [] : details };
+  if (isolation && isolation !== 'no-answer' && !(isOnlyMember && isolation === 'nobody-online'))
+    return { verdict, ...isolationInWords(isolation) };
   if (isOnlyMember) {
     const text = "no peers connected; this peer is the run's only member and continues alone";
     return { verdict, text, details };

@@ -7,6 +7,7 @@ import { restInWords } from './limits-in-words.ts';
 import { metricsLine } from './metrics-in-words.ts';
 import { peersInWords } from './peer-names.ts';
 import { newPromiseInWords, openStepsInWords } from './privacy-in-words.ts';
+import { isolationInWords, rendezvousInWords } from './rendezvous-in-words.ts';
 import { runPartInWords } from './run-part-in-words.ts';
 import { samplesInWords } from './samples-in-words.ts';
 
@@ -106,6 +107,12 @@ export function eventInWords(event: PeerEvent): string | undefined {
         : `the previous allowlist (${peersInWords(event.peers)}) applies until this is fixed: ${event.problem}`;
     case 'dialled':
       return dialInWords(event);
+    case 'rendezvous':
+      return rendezvousInWords(event.nodes);
+    case 'isolated': {
+      const { text, details } = isolationInWords(event.cause);
+      return [text, ...details].join('\n- ');
+    }
     case 'reachable':
       return event.reachable
         ? reachableInWords(event.address)

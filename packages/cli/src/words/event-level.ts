@@ -33,6 +33,7 @@ export function levelOf(event: PeerEvent): Level {
     case 'evaluated':
       return event.isHeld && !event.wasHeld ? 'warning' : 'info';
     case 'dialled':
+    case 'isolated':
     case 'not-evaluated':
     case 'outdated':
     case 'convicted':

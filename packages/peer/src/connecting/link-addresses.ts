@@ -4,14 +4,16 @@ import type { Store } from '@murmuration/store';
 import { linkAddressesOfOthersMax, linkAddressesOwnMax, linkPeersMax, seenLatelyMs } from '../defaults.ts';
 import type { PeerStatus } from '../events/peer-status.ts';
 import { lastStatus } from '../events/saved-status.ts';
-import { type SavedAddresses, savedAddresses } from './saved-addresses.ts';
+import { linkFacts, type SavedAddresses, savedAddresses } from './saved-addresses.ts';
 import { excludedPeers } from './stored-exclusions.ts';
 
 export interface LinkAddresses {
-  /** Multiaddrs, each with `/p2p/<peer id>`. */
+  /** Multiaddrs, each with `/p2p/<peer id>`, and then those of rendezvous nodes. */
   readonly addresses: readonly string[];
   /** How far the best of them reaches; `undefined` where none is known. */
   readonly reach: Reach | undefined;
+  /** Nobody has connected to its public addresses yet, so it has the private ones too. */
+  readonly isUnconfirmed?: true;
 }
 
 export interface LinkAddressOptions {
@@ -101,6 +103,7 @@ export function linkAddresses(
   { lan = false }: LinkAddressOptions = {},
 ): LinkAddresses {
   const saved = savedAddresses(store);
+  const { rendezvous, isUnconfirmed } = linkFacts(store);
   const self = store.identity.peer;
   const { here, gone } = passersBy(store);
   const own = ownPlaces(saved, self, triedInVain(store));
@@ -110,17 +113,20 @@ export function linkAddresses(
   const reach = farthestFirst.find((candidate) =>
     [own, ...others].flat().some((place) => place.reach === candidate && leads(place)),
   );
-  const choose = (places: readonly Place[], countMax: number): string[] =>
+  const choose = (places: readonly Place[], countMax: number, wanted = reach): string[] =>
     ofEachTransport(
       directFirst(places)
-        .filter((place) => place.reach === reach || (lan && place.reach === 'local'))
+        .filter((place) => place.reach === wanted || (lan && place.reach === 'local'))
         .map(({ address }) => address),
       countMax,
     );
+  const isDoubtful = reach === 'public' && isUnconfirmed === true;
+  const near = isDoubtful ? choose(own, linkAddressesOwnMax, 'local') : [];
   const chosen = [
-    choose(own, linkAddressesOwnMax),
+    [...new Set([...choose(own, linkAddressesOwnMax), ...near])],
     ...others.map((places) => choose(places, linkAddressesOfOthersMax)),
   ];
   const addresses = chosen.filter((ofPeer) => ofPeer.length > 0).slice(0, linkPeersMax);
-  return { addresses: addresses.flat(), reach };
+  if (rendezvous) return { addresses: [...addresses.flat(), ...rendezvous], reach: 'public' };
+  return { addresses: addresses.flat(), reach, ...(isDoubtful && { isUnconfirmed: true }) };
 }

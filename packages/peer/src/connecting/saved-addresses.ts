@@ -5,6 +5,7 @@ import { savedConfig } from '../peer-config.ts';
 const ownAddressesSetting = 'own-addresses';
 const knownAddressesSetting = 'known-addresses';
 const announcedSetting = 'announced-addresses';
+const linkFactsSetting = 'link-facts';
 const portSetting = 'port';
 const seenSetting = 'seen-peers';
 
@@ -43,6 +44,20 @@ export function saveAddresses(
   const isKnown = (peer: string): boolean => known.some((address) => address.endsWith(`/p2p/${peer}`));
   save(seenSetting, Object.fromEntries(Object.entries(seen).filter(([peer]) => isKnown(peer))));
 }
+
+/** What a link depends on beside the addresses. */
+interface LinkFacts {
+  /** The bootstrap nodes that this peer used last. */
+  readonly rendezvous?: readonly string[] | undefined;
+  /** Whether no public address of the run has worked since this peer's start. */
+  readonly isUnconfirmed?: boolean;
+}
+
+export const saveLinkFacts = (store: Settings, facts: LinkFacts): void =>
+  putJson(store, linkFactsSetting, facts);
+
+export const linkFacts = (store: Pick<Settings, 'getSetting'>): LinkFacts =>
+  getJson(store, linkFactsSetting) ?? {};
 
 const seenIn = (store: Pick<Settings, 'getSetting'>): Readonly<Record<string, number>> =>
   getJson(store, seenSetting) ?? {};

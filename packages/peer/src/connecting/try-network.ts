@@ -14,12 +14,14 @@ import {
   reachOf,
   type Surroundings,
 } from '@murmuration/network';
+import { isRendezvousNode } from '@murmuration/network/internal';
 import { lockFolder, openStore, type Store } from '@murmuration/store';
 import { trialAddressesMax, trialLookMs, trialMaxMs, trialRouterMs, trialSearchMs } from '../defaults.ts';
 import { type PeerConfig, parsePeerConfig, savedConfig } from '../peer-config.ts';
 import { sleep } from '../sleep.ts';
 import { Admission } from './admission.ts';
 import { openAtUsualPort } from './listen-addresses.ts';
+import { rendezvousOf } from './rendezvous.ts';
 import { knownAddresses } from './saved-addresses.ts';
 
 export interface NetworkTrialInit {
@@ -105,7 +107,7 @@ async function tryWith(
         listen,
         announce: config.announce,
         tls: config.tls,
-        bootstrap,
+        ...rendezvousOf({ ...config, mdns, bootstrap, ...(init.mdns === false && { rendezvous: false }) }),
         mdns,
         isVisitor: true,
         mapPort,
@@ -122,7 +124,9 @@ async function tryWith(
     ),
   );
   try {
-    const others = bootstrap.filter((address) => !address.endsWith(`/p2p/${network.peer}`));
+    const others = bootstrap.filter(
+      (address) => !isRendezvousNode(address) && !address.endsWith(`/p2p/${network.peer}`),
+    );
     const isTold = (): boolean => others.every((address) => dialled.has(parseAddress(address).toString()));
     await untilTold(network, { isTold, dialled, mapPort }, signal ?? new AbortController().signal);
     return {
@@ -158,8 +162,9 @@ async function untilTold(network: Network, told: Told, signal: AbortSignal): Pro
 }
 
 function isComplete(network: Network, { dialled, mapPort }: Told, elapsedMs: number): boolean {
-  if (network.connected().length === 0) return elapsedMs > trialSearchMs;
-  const { reachable, tried, clockAheadMs, mapping } = network.surroundings();
+  const { reachable, tried, clockAheadMs, mapping, rendezvous, isolation } = network.surroundings();
+  if (network.connected().length === 0)
+    return rendezvous ? isolation !== undefined : elapsedMs > trialSearchMs;
   const isFromBeyond = [...dialled.values()].some(
     ({ address, outcome }) => outcome === 'connected' && reachOf(address) === 'public',
   );

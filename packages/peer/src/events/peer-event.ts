@@ -5,7 +5,7 @@
 import type { Cid, PeerId } from '@murmuration/base';
 import type { ReadingProgress, SamplesReport, TextsReport } from '@murmuration/datasets';
 import type { CheckpointPlan, SavingProgress } from '@murmuration/engine';
-import type { DialReport } from '@murmuration/network';
+import type { DialReport, Surroundings } from '@murmuration/network';
 import type { Guarantee } from '@murmuration/privacy';
 import type { NamedResult, Report } from '@murmuration/protocol';
 import type { FasterTrainer } from '@murmuration/trainer';
@@ -131,6 +131,14 @@ export type PeerEvent =
    * next attempt.
    */
   | ({ readonly kind: 'dialled' } & DialReport)
+  /** Rendezvous is on: the peer enters HyperDHT at these `HOST:PORT`, and the DHT's nodes see its IP address. */
+  | { readonly kind: 'rendezvous'; readonly nodes: readonly string[] }
+  /** The peer cannot connect to any other. With a public address, others may be able to connect to it instead. */
+  | {
+      readonly kind: 'isolated';
+      readonly cause: NonNullable<Surroundings['isolation']>;
+      readonly hasPublicAddress: boolean;
+    }
   /** Reports whether peers outside the local network can connect to this peer, and at which address. */
   | { readonly kind: 'reachable'; readonly reachable: boolean; readonly address?: string }
   /**

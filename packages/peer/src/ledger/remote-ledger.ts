@@ -7,6 +7,7 @@ import { createNetwork, type Network, NetworkError } from '@murmuration/network'
 import type { LedgerEntry } from '@murmuration/protocol';
 import { retryDelayMs, syncEntriesMax } from '@murmuration/session';
 import { hashBytes } from '@murmuration/store';
+import { rendezvousOf } from '../connecting/rendezvous.ts';
 import { auditConnectMs, runConfigBytesMax } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
 import { sleep } from '../sleep.ts';
@@ -19,6 +20,7 @@ export interface RemoteLedgerInit {
   /** That of a closed run. */
   readonly secret?: Uint8Array | undefined;
   readonly mdns?: boolean | undefined;
+  readonly rendezvous?: boolean | undefined;
   /** How long to wait for somebody who answers, ms. */
   readonly connectMs?: number;
   readonly signal?: AbortSignal;
@@ -36,7 +38,7 @@ export async function openRemoteLedger(init: RemoteLedgerInit): Promise<LedgerSo
       seed: crypto.getRandomValues(new Uint8Array(32)),
       secret,
       listen: [],
-      bootstrap: peers,
+      ...rendezvousOf({ bootstrap: peers, mdns: init.mdns, rendezvous: init.rendezvous }),
       mdns,
       dht: 'client',
     },

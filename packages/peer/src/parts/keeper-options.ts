@@ -4,6 +4,7 @@ import type { ModelNodeInit } from './model-node.ts';
 
 type KeeperOptions = Pick<ModelNodeInit, 'listen' | 'announce' | 'nickname'> & {
   readonly mdns?: boolean | undefined;
+  readonly rendezvous?: boolean | undefined;
   /** Run ids of the parts to keep; `null`: all. */
   readonly kept?: readonly string[] | null | undefined;
 };
@@ -19,9 +20,10 @@ export function rememberKeeperOptions(catalog: Catalog, given: KeeperOptions): P
       announce = saved.announce,
       nickname = saved.nickname,
       mdns = saved.mdns,
+      rendezvous = saved.rendezvous,
       kept = saved.kept,
     } = given;
-    const options = { listen, announce, nickname, mdns, kept };
+    const options = { listen, announce, nickname, mdns, rendezvous, kept };
     putJson(store, setting, options);
     return options;
   });

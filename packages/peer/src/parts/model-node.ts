@@ -2,10 +2,17 @@
 
 import type { Cid } from '@murmuration/base';
 import { createNetwork, type Network } from '@murmuration/network';
+import { isRendezvousNode } from '@murmuration/network/internal';
 import { type Catalog, Keeper, type KeeperInit, type KnownKeeper, modelSecretOf } from '@murmuration/parts';
 import { type OpenedBook, openSentBook, openStore, type Store } from '@murmuration/store';
 import { openAtUsualPort } from '../connecting/listen-addresses.ts';
-import { knownAddresses, saveAddresses, savedAddresses, savePort } from '../connecting/saved-addresses.ts';
+import {
+  knownAddresses,
+  saveAddresses,
+  savedAddresses,
+  saveLinkFacts,
+  savePort,
+} from '../connecting/saved-addresses.ts';
 import { keeperLookMs, modelAddressesMax, visitorLookMs } from '../defaults.ts';
 import { getJson, putJson } from '../json-settings.ts';
 import type { PeerLimits } from '../limits/peer-limits.ts';
@@ -21,6 +28,8 @@ export interface ModelNodeInit extends KeeperInit {
   readonly listen?: readonly string[] | undefined;
   readonly announce?: readonly string[] | undefined;
   readonly mdns: boolean;
+  /** Multiaddrs of the rendezvous nodes that it may contact. */
+  readonly rendezvousNodes?: readonly string[];
   /** With them, the node keeps to the disk limit and leaves a reserve. */
   readonly limits?: (() => PeerLimits) | undefined;
   onFailure(error: unknown): void;
@@ -85,9 +94,10 @@ export class ModelNode {
   }
 
   async #start(): Promise<void> {
-    const { catalog, stays, listen = [], announce = [], mdns } = this.#init;
+    const { catalog, stays, listen = [], announce = [], mdns, rendezvousNodes = [] } = this.#init;
     const { store } = catalog;
     const runId: Cid = catalog.trunk.runId;
+    const linked = (savedConfig(store).bootstrap ?? []).filter((address) => !isRendezvousNode(address));
     const early = new Set<Parameters<Keeper['connected']>[0]>();
     const open = (addresses: readonly string[]): Promise<Network> =>
       createNetwork(
@@ -98,7 +108,8 @@ export class ModelNode {
           secret: modelSecretOf(runId),
           listen: addresses,
           announce,
-          bootstrap: [...(stays ? [] : savedAddresses(store).own), ...(savedConfig(store).bootstrap ?? [])],
+          bootstrap: [...(stays ? [] : savedAddresses(store).own), ...linked, ...rendezvousNodes],
+          rendezvous: true,
           knownAddresses: knownAddresses(store),
           mdns,
           ...(stays ? { mapPort: mdns } : { dht: 'client' }),
@@ -146,6 +157,8 @@ export class ModelNode {
     await catalog
       .change((store) => {
         saveAddresses(store, { ...addresses, connected: network.connected() });
+        const { rendezvous } = network.surroundings();
+        if (stays || rendezvous) saveLinkFacts(store, { rendezvous });
         if (stays) putJson(store, keepersSetting, keepers);
         if (stays && network.port !== undefined) savePort(store, network.port);
       })

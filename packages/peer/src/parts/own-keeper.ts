@@ -8,6 +8,7 @@ import { Catalog } from '@murmuration/parts';
 import { isPartOf } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 import { linkAddresses } from '../connecting/link-addresses.ts';
+import { consentedNodes } from '../connecting/rendezvous.ts';
 import { addressLengthMax, defaults, modelAddressesMax, noticeTargetsMax } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
@@ -99,7 +100,13 @@ export class OwnKeeper {
     this.#catalog = catalog;
     if (!mayEnterUnasked(this.#config)) return;
     const keeps = ({ runId }: { readonly runId: string }): boolean => runId === store.runId;
-    const own = { listen: besides(listen), mdns, nickname, limits: (): PeerLimits => this.#limits };
+    const own = {
+      listen: besides(listen),
+      mdns,
+      nickname,
+      rendezvousNodes: consentedNodes(this.#config),
+      limits: (): PeerLimits => this.#limits,
+    };
     this.#node = await ModelNode.start({ ...own, directory, catalog, keeps, stays: true, onFailure });
     this.limitRates(limits);
     this.#node.network.dialKnown?.([...this.#heard]);

@@ -3,6 +3,7 @@ import { createNetwork, type Network, type NetworkComponents } from '@murmuratio
 import { provisionalEntries } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 import { openAtUsualPort } from '../connecting/listen-addresses.ts';
+import { rendezvousOf } from '../connecting/rendezvous.ts';
 import { knownAddresses } from '../connecting/saved-addresses.ts';
 import type { PeerConfig } from '../peer-config.ts';
 
@@ -18,7 +19,7 @@ export function openNetwork(
   { runId, config, secret, store }: OpenNetworkInit,
   handlers: Omit<NetworkComponents, 'blobs' | 'ledger'>,
 ): Promise<Network> {
-  const { listen, announce, tls, bootstrap, mdns, mapPort, dht } = config;
+  const { listen, announce, tls, mdns, mapPort, dht } = config;
   const open = (addresses: readonly string[]): Promise<Network> =>
     createNetwork(
       {
@@ -28,7 +29,7 @@ export function openNetwork(
         listen: addresses,
         announce,
         tls,
-        bootstrap,
+        ...rendezvousOf(config),
         mdns,
         mapPort: mapPort ?? mdns,
         ...(dht === 'auto' ? {} : { dht }),

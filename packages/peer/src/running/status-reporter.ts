@@ -49,7 +49,7 @@ export class StatusReporter {
   handle(event: PeerEvent): void {
     // Before the delta leaves: `murmur status` shows its cost also after a crash.
     if (event.kind === 'contributed' && this.#config.privacy) this.tell(true);
-    if (event.kind === 'final-metrics') this.tell(true);
+    if (event.kind === 'final-metrics' || event.kind === 'isolated') this.tell(true);
     if (event.kind === 'certified') this.#contributors = event.authors.length;
     if (event.kind === 'converged' || event.kind === 'ended') this.saveAtNextTick();
   }

@@ -316,6 +316,11 @@ export const leavingKinds = {
     hasLines: false,
     fields: { unrelated: 'key providers addresses' },
   },
+  rendezvous: {
+    what: 'lookups in HyperDHT, whose nodes see the IP address',
+    hasLines: false,
+    fields: { unrelated: 'topic key addresses' },
+  },
   identify: {
     what: 'version, key, addresses, protocols',
     hasLines: false,
@@ -374,6 +379,7 @@ export const ownProtocols: Readonly<Record<string, LeavingKind>> = {
   '/murmuration/notice/1': 'notice',
   '/murmuration/meet/1': 'meeting',
   '/murmuration/copy/1': 'copy',
+  hyperdht: 'rendezvous',
 };
 
 /** What libp2p sends by itself, by what the names of its protocols have in them. */

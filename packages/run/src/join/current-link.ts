@@ -9,6 +9,8 @@ export interface CurrentLink extends RunLink {
    * known.
    */
   readonly reach: LinkAddresses['reach'];
+  /** Nobody has connected to its public addresses yet. */
+  readonly isUnconfirmed?: true;
 }
 
 /** What belongs into every link that an open folder gives. Throws `RunError` `no-store` for one without a run. */
@@ -20,8 +22,8 @@ export async function linkOf(store: Store, options: LinkAddressOptions = {}): Pr
       `${directory} does not belong to a run yet. For a model with parts, use \`murmur part list\`.`,
       { code: 'no-store', directory },
     );
-  const { addresses, reach } = linkAddresses(store, options);
-  return { runId, peers: addresses, ...(secret && { secret }), reach };
+  const { addresses, ...reach } = linkAddresses(store, options);
+  return { runId, peers: addresses, ...(secret && { secret }), ...reach };
 }
 
 /**

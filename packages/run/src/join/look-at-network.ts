@@ -38,11 +38,11 @@ function seenByPeer(runId: Cid, folder: Folder): NetworkDiagnosis {
   const { peer } = folder.store.identity;
   const areKnown = lastAddresses(folder.store).some((address) => !address.endsWith(`/p2p/${peer}`));
   const { status, ageMs } = folder.last ?? {};
-  const { dialled = [] } = surroundingsIn(status);
+  const { dialled = [], isolation } = surroundingsIn(status);
   const others = {
     connected: status?.connected ?? 0,
     dialled,
-    areKnown: dialled.length > 0 || (areKnown && status !== undefined),
+    areKnown: dialled.length > 0 || isolation !== undefined || (areKnown && status !== undefined),
   };
   return {
     runId,
@@ -64,7 +64,11 @@ function seenByTrial(
   { connected, dialled, surroundings }: NetworkTrial,
 ): NetworkDiagnosis {
   const peer = folder?.store.runId && folder.store.identity.peer;
-  const others = { connected: connected.length, dialled, areKnown: dialled.length > 0 };
+  const others = {
+    connected: connected.length,
+    dialled,
+    areKnown: dialled.length > 0 || surroundings.isolation !== undefined,
+  };
   return {
     runId,
     ...(peer && { peer }),

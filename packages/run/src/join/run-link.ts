@@ -4,7 +4,7 @@ import type { Checkpoint } from '@murmuration/protocol';
 /** What a newcomer needs to find a run, and to be let in. */
 export interface RunLink {
   readonly runId: Cid;
-  /** Multiaddrs where members can be reached, most with `/p2p/<peer id>`. */
+  /** Multiaddrs where members can be reached, most with `/p2p/<peer id>`. UDP addresses are rendezvous nodes. */
   readonly peers: readonly string[];
   /** dag-cbor bytes of an invitation. */
   readonly invitation?: Uint8Array;

@@ -86,14 +86,14 @@ export async function keepParts(options: KeepOptions): Promise<RunningKeeper> {
   const limits = followLimits(directory);
   const asked = (): PeerLimits => changedLimits(limits(), { diskBytesMax });
   // A name can only be looked up among all offers.
-  const chosen = await withParts(
+  const { chosen, rendezvousNodes } = await withParts(
     options,
     { isAsked: true, limits: parts ? undefined : asked },
     async (access) => {
       const runIds = options.all ? null : parts?.flatMap((name) => runIdsOf(access.catalog, name, options));
       if (diskBytesMax) checkLimit(access.catalog, diskBytesMax);
       await access.haveTrunk();
-      return runIds;
+      return { chosen: runIds, rendezvousNodes: access.rendezvousNodes };
     },
   );
   const { upBytesPerSecond: upMax } = limitsOfPolicy(readPolicy(directory)?.values ?? {});
@@ -116,6 +116,7 @@ export async function keepParts(options: KeepOptions): Promise<RunningKeeper> {
       announce,
       nickname,
       mdns,
+      rendezvousNodes,
       keeps: ({ runId }) => kept?.includes(runId) ?? true,
       stays: true,
       limits,

@@ -1,5 +1,6 @@
 /** A command's view of a model with parts: the directory's catalog, and a visiting node that brings it up to date. */
 import { second } from '@murmuration/base';
+import { isRendezvousNode, rendezvousHosts } from '@murmuration/network/internal';
 import { Catalog, type EditionPart, isModelLink, type KnownKeeper, PartsError } from '@murmuration/parts';
 import {
   checkPeerIn,
@@ -22,6 +23,7 @@ import { openStore, type Store, StoreError, verifyBlob } from '@murmuration/stor
 import { RunError } from '../errors.ts';
 import type { RunLink } from '../join/run-link.ts';
 import { runOf, settingsOf } from '../run-of.ts';
+import { modelRendezvous } from './model-rendezvous.ts';
 
 export interface PartsPlace {
   readonly directory: string;
@@ -29,6 +31,9 @@ export interface PartsPlace {
   readonly link?: RunLink | undefined;
   /** As the directory's peer has it unless given. */
   readonly mdns?: boolean | undefined;
+  readonly rendezvous?: boolean | undefined;
+  /** Gets `HOST:PORT` of the DHT's bootstrap nodes, before they are contacted. */
+  readonly onRendezvous?: ((nodes: readonly string[]) => void) | undefined;
   /** Gets the progress of a long download, from 0 to 1. */
   readonly onDownload?: ((what: string, share: number) => void) | undefined;
 }
@@ -41,6 +46,7 @@ interface Visit {
 
 /** How long a command waits for the first keeper, and after each one for another. */
 const patienceMs = { asked: 10 * second, unasked: 3 * second, next: 0.7 * second, download: 30 * second };
+const punchingFactor = 3;
 const pollMs = 50;
 
 /** Whether the condition came true in time. */
@@ -108,7 +114,11 @@ async function catalogOfLink(directory: string, link: RunLink, mdns: boolean): P
   const known = Catalog.open(directory);
   known?.close();
   const isKnown = known?.trunk.runId === link.runId;
-  const source = isKnown ? undefined : await openRemoteLedger({ ...link, mdns }).catch(explainUnreachable);
+  const source = isKnown
+    ? undefined
+    : await openRemoteLedger({ ...link, mdns, rendezvous: link.peers.some(isRendezvousNode) }).catch(
+        explainUnreachable,
+      );
   await source?.close();
   if (own === undefined && !known) openStore({ directory }).close();
   const catalog = await Catalog.create(directory, {
@@ -121,6 +131,7 @@ async function catalogOfLink(directory: string, link: RunLink, mdns: boolean): P
 
 export class PartsAccess {
   readonly catalog: Catalog;
+  readonly rendezvousNodes: readonly string[];
   readonly #place: PartsPlace;
   /** Absent where the directory must not connect. */
   #node: ModelNode | undefined;
@@ -129,7 +140,8 @@ export class PartsAccess {
   #failure: unknown;
   readonly #intact = new Set<string>();
 
-  private constructor(place: PartsPlace, catalog: Catalog) {
+  private constructor(place: PartsPlace, catalog: Catalog, rendezvousNodes: readonly string[]) {
+    this.rendezvousNodes = rendezvousNodes;
     this.#place = place;
     this.catalog = catalog;
   }
@@ -143,16 +155,22 @@ export class PartsAccess {
     const { directory, link } = place;
     const saved = (await trunkOfRun(directory)) === undefined ? {} : await reading(directory, savedConfig);
     const mdns = place.mdns ?? saved.mdns;
-    const catalog = link ? await catalogOfLink(directory, link, mdns ?? true) : await catalogIn(directory);
+    const nodes = modelRendezvous(place, saved);
+    if (nodes.length > 0) place.onRendezvous?.(rendezvousHosts(nodes));
+    // Nodes that were declined are not saved for later commands either.
+    const peers = [...(link?.peers ?? []).filter((address) => !isRendezvousNode(address)), ...nodes];
+    const catalog = link
+      ? await catalogOfLink(directory, { ...link, peers }, mdns ?? true)
+      : await catalogIn(directory);
     if (!catalog) throw noParts(directory, await settingsOf(directory).catch(() => undefined));
-    const access = new PartsAccess(place, catalog);
+    const access = new PartsAccess(place, catalog, nodes);
     try {
       if (isAsked) checkPolicy(directory, catalog.trunk.runId);
       if (isAsked || mayEnterUnasked({ directory, allow: saved.allow }))
         access.#reconnect = () =>
           access.#connect(
             mdns ?? savedKeeperOptions(catalog).mdns ?? isAsked,
-            isAsked ? patienceMs.asked : patienceMs.unasked,
+            (isAsked ? patienceMs.asked : patienceMs.unasked) * (nodes.length > 0 ? punchingFactor : 1),
             limits,
           );
       await access.#reconnect?.();
@@ -173,6 +191,7 @@ export class PartsAccess {
       directory,
       catalog,
       mdns,
+      rendezvousNodes: this.rendezvousNodes,
       keeps: () => false,
       stays: false,
       limits,

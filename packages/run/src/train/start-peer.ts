@@ -8,6 +8,7 @@ import {
   parsePeerConfig,
   savedConfig,
 } from '@murmuration/peer';
+import { rendezvousOf } from '@murmuration/peer/internal';
 import { openStore, StoreError } from '@murmuration/store';
 import { z } from 'zod';
 import { settledDataPaths } from '../create/data-paths.ts';
@@ -65,7 +66,7 @@ export function peerInitOf(request: PeerRequest): PeerInit {
   } = request;
   const { error } = unchecked.safeParse(request);
   if (error) throw badOption(`Invalid request: ${describeIssues(error, request)}`);
-  parsePeerConfig(given);
+  rendezvousOf(parsePeerConfig(given));
   const { data, evaluate, allow, tls, launch, trainer } = given;
   const config = {
     ...given,

@@ -12,6 +12,7 @@ import {
 } from '../create/request.ts';
 import { currentLink } from '../join/current-link.ts';
 import { formatRunWord } from '../join/link-word.ts';
+import { firstRendezvous } from './first-rendezvous.ts';
 import { planNewRun, type TrainingPlan } from './plan.ts';
 import { planResumedRun } from './resume.ts';
 import { peerInitOf, startPeer, withFinish } from './start-peer.ts';
@@ -73,7 +74,9 @@ export async function train({ onPlan, ...given }: TrainOptions): Promise<Trainin
     .then((run) => run.create())
     .catch(fail);
   onPlan?.(plan);
-  const peer = await startPeer(peerRequestOf(request)).catch(fail);
+  const nodes = firstRendezvous(request, plan.task);
+  const rendezvous = nodes.length > 0 && { bootstrap: [...(request.bootstrap ?? []), ...nodes] };
+  const peer = await startPeer({ ...peerRequestOf(request), ...rendezvous }).catch(fail);
   const link = formatRunWord(await currentLink(directory));
   return { plan, link, peer: withFinish(peer, peer.finished.catch(fail)) };
 }

@@ -2,6 +2,8 @@
 
 import { existsSync } from 'node:fs';
 import { modelNameOf, partPrefix } from '@murmuration/checkpoints';
+import { defaultRendezvous } from '@murmuration/network/internal';
+import { consentedNodes } from '@murmuration/peer/internal';
 import type { Trunk } from '@murmuration/protocol';
 import { beginStep } from '../../create/progress.ts';
 import type { Request } from '../../create/request.ts';
@@ -68,5 +70,7 @@ export async function chooseTrunk(
   const link = model === undefined ? undefined : parseRunLink(model);
   const onDownload = (what: string, share: number): void =>
     onProgress?.({ kind: 'downloading', name: what, share });
-  return { directory, trunk: await trunkForPart({ directory, link, mdns, onDownload }, name) };
+  const rendezvous =
+    consentedNodes({ ...request, bootstrap: [defaultRendezvous] }).length > 0 && request.rendezvous;
+  return { directory, trunk: await trunkForPart({ directory, link, mdns, rendezvous, onDownload }, name) };
 }
