@@ -34,6 +34,7 @@ const questions: Readonly<Record<string, () => Promise<Question>>> = {
   'replica-memory': () => import('./bench/replica-memory/index.ts'),
   install: () => import('./bench/install/index.ts'),
   internet: () => import('./bench/internet/index.ts'),
+  homes: () => import('./bench/homes/index.ts'),
   writing: () => import('./bench/writing/index.ts'),
   page: () => import('./bench/page/index.ts'),
   leaks: () => import('./bench/leaks/index.ts'),

@@ -30,8 +30,13 @@ export class Processes {
     return { pid, prefix: ['nsenter', `--target=${pid}`, '--net', '--mount', '--uts', '--wd=.'] };
   }
 
-  async serve({ prefix }: Namespace, port: number, command: readonly string[]): Promise<void> {
+  startIn({ prefix }: Namespace, command: readonly string[]): void {
     this.#start([...prefix, 'setpriv', '--pdeathsig', 'KILL', ...command]);
+  }
+
+  async serve(namespace: Namespace, port: number, command: readonly string[]): Promise<void> {
+    const { prefix } = namespace;
+    this.startIn(namespace, command);
     await this.#until(() => run([...prefix, 'ss', '-Hltn', `sport = :${port}`]) !== '');
   }
 
