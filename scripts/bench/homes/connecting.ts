@@ -58,8 +58,8 @@ export async function equalRoots(trial: Trial): Promise<boolean> {
   return Number.isFinite(await secondsUntil(() => agree(peers), 180));
 }
 
-/** Seconds until the friend contributes, by the manual's remedy without rendezvous. */
-export async function throughObserver(trial: Trial): Promise<number> {
+/** The manual's remedy without rendezvous, after round 100. Returns the friend. */
+export async function joinThroughObserver(trial: Trial): Promise<Friend> {
   const { homes } = trial;
   const home = await homes.home();
   const founder = trial.start(home, 'founder', [...tinyRun, '--no-rendezvous', '--json']);
@@ -74,7 +74,12 @@ export async function throughObserver(trial: Trial): Promise<number> {
   const link = await linkOf(observer);
   await founder.stop();
   trial.start(home, 'founder', ['join', link]);
-  const friend = trial.start(await homes.home(), 'friend', ['join', link, ...onText, '--json']);
+  return trial.start(await homes.home(), 'friend', ['join', link, ...onText, '--json']);
+}
+
+/** Seconds until one of the friend's deltas is certified. */
+export async function throughObserver(trial: Trial): Promise<number> {
+  const friend = await joinThroughObserver(trial);
   return secondsUntil(() => eventsOf(friend, 'certified').some(({ own }) => own), 180);
 }
 
