@@ -84,7 +84,7 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
           given({ listen, announce, tls, rendezvous: settled.rendezvous, rendezvousNodes, rendezvousServe }),
         );
         if (allow) save({ allow });
-        if (role === 'observer') save({ role });
+        if (role === 'observer' && config.data.length === 0) save({ role });
         if (mdns === false) save({ mdns });
       },
       checkData: () => protectedData.check(),
