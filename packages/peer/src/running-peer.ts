@@ -6,6 +6,7 @@ import { CommandReader } from './commands/commands.ts';
 import { Copies } from './connecting/copies.ts';
 import { DialNews } from './connecting/dial-news.ts';
 import { OtherReleases } from './connecting/other-releases.ts';
+import { ReachNews } from './connecting/reach-news.ts';
 import { saveAddresses, saveLinkFacts, savePort } from './connecting/saved-addresses.ts';
 import { saveAddressesEveryMs, statusEveryMs } from './defaults.ts';
 import { Listeners, type PeerListener } from './events/listeners.ts';
@@ -72,6 +73,7 @@ export class RunningPeer implements Peer {
   readonly #releases: OtherReleases;
   readonly #notices: PeerNotices;
   readonly #dials: DialNews;
+  readonly #reach: ReachNews;
   readonly #met = new MetPeers();
   readonly #wait = new RoundWaitWatch();
   readonly #copies: Copies;
@@ -107,6 +109,7 @@ export class RunningPeer implements Peer {
     const onFailure = (error: unknown): void => this.#fail(error);
     this.#releases = new OtherReleases(this.#onEvent);
     this.#dials = new DialNews(this.#onEvent);
+    this.#reach = new ReachNews(this.#onEvent);
     this.#copies = new Copies(this.id, (copy) => this.#onEvent({ kind: 'copied', ...copy }), onFailure);
     this.#limits = new LimitsWatch(
       { config, change: init.limits, bounds: () => this.#policy.limits },
@@ -315,7 +318,7 @@ export class RunningPeer implements Peer {
 
   #peerChanged(peer: PeerId, kind: 'connected' | 'disconnected'): void {
     this.#met.note(peer, kind);
-    if (this.#network && this.#dials.noteNeighbors(this.#network)) this.#saveAddressesOrFail();
+    if (this.#network && this.#reach.noteNeighbors(this.#network)) this.#saveAddressesOrFail();
     this.#onEvent({ kind, peer });
     if (kind === 'connected') this.#notices.admission.met(peer);
     if (kind === 'disconnected') this.#wait.noteDisconnected(peer);
@@ -325,9 +328,9 @@ export class RunningPeer implements Peer {
 
   async #tick(): Promise<void> {
     const { surroundings, members, votes } = this.#status.tick();
-    this.#dials.noteReach(surroundings);
+    this.#reach.noteReach(surroundings);
     const waits = this.#status.view ? members > 1 || !votes : !this.#run;
-    this.#dials.noteIsolation(surroundings, this.addresses(), waits);
+    this.#reach.noteIsolation(surroundings, this.addresses(), waits);
     if (this.#policy.look()) this.#limitsChanged();
     this.#commands.poll({
       limits: (wish) => this.#limits.take(wish),
@@ -348,7 +351,7 @@ export class RunningPeer implements Peer {
   #saveAddresses(): void {
     saveLinkFacts(this.#store, {
       rendezvous: this.#network?.surroundings().rendezvous,
-      isUnconfirmed: !this.#dials.isConfirmed,
+      isUnconfirmed: !this.#reach.isConfirmed,
     });
     saveAddresses(this.#store, {
       own: this.addresses(),

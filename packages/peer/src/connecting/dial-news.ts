@@ -1,4 +1,4 @@
-import { type DialReport, type Network, reachOf, type Surroundings } from '@murmuration/network';
+import type { DialReport, Surroundings } from '@murmuration/network';
 import { isUnanswered, rendezvousHosts } from '@murmuration/network/internal';
 import type { PeerEvent } from '../events/peer-event.ts';
 
@@ -10,48 +10,15 @@ export class DialNews {
   readonly #onEvent: (event: PeerEvent) => void;
   /** By address: `connected`, or the failures since then. */
   readonly #told = new Map<string, ReadonlySet<string>>();
-  readonly #causes = new Set<Surroundings['isolation']>();
-  #reachable: boolean | undefined;
   #hasRendezvous = false;
-  #isConfirmed = false;
 
   constructor(onEvent: (event: PeerEvent) => void) {
     this.#onEvent = onEvent;
   }
 
-  /** Whether a public address of the run has worked. */
-  get isConfirmed(): boolean {
-    return this.#isConfirmed;
-  }
-
   noteStart({ rendezvous }: Surroundings): void {
     this.#hasRendezvous = rendezvous !== undefined;
     if (rendezvous) this.#onEvent({ kind: 'rendezvous', nodes: rendezvousHosts(rendezvous) });
-  }
-
-  /** Returns whether `isConfirmed` has changed. */
-  noteNeighbors(network: Network): boolean {
-    if (this.#isConfirmed) return false;
-    this.#isConfirmed =
-      network.surroundings().reachable === true ||
-      network.neighbours().some(({ address }) => reachOf(address) === 'public' && address.includes('/tcp/'));
-    return this.#isConfirmed;
-  }
-
-  /** Each cause is told once. `waits`: whether this peer can do nothing without others. */
-  noteIsolation({ isolation: cause }: Surroundings, own: readonly string[], waits: boolean): void {
-    const isUsual =
-      cause === 'nobody-online' ||
-      cause === 'no-answer' ||
-      cause === 'private-addresses' ||
-      cause === 'rendezvous-off';
-    if (!cause || this.#causes.has(cause) || (isUsual && !waits)) return;
-    this.#causes.add(cause);
-    this.#onEvent({
-      kind: 'isolated',
-      cause,
-      hasPublicAddress: own.some((address) => reachOf(address) === 'public'),
-    });
   }
 
   note(report: DialReport): void {
@@ -64,12 +31,5 @@ export class DialNews {
     const failures = [...told, outcome].filter((one) => one !== 'connected');
     this.#told.set(address, new Set(outcome === 'connected' ? [outcome] : failures));
     this.#onEvent({ kind: 'dialled', ...report });
-  }
-
-  noteReach({ reachable, tried }: Surroundings): void {
-    if (reachable === undefined || reachable === this.#reachable) return;
-    this.#reachable = reachable;
-    const [reached] = tried.filter(({ outcome }) => outcome === 'connected');
-    this.#onEvent({ kind: 'reachable', reachable, ...(reached && { address: reached.address }) });
   }
 }
