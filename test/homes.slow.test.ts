@@ -3,12 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { Friend } from '../scripts/bench/friends/friend.ts';
-import {
-  equalRoots,
-  joinThroughObserver,
-  packetsWhenOff,
-  reconnect,
-} from '../scripts/bench/homes/connecting.ts';
+import { equalRoots, packetsWhenOff, reconnect, throughObserver } from '../scripts/bench/homes/connecting.ts';
 import { idleRun, linkOf, onText, secondsUntil, Trial } from '../scripts/bench/homes/trial.ts';
 import { shell, whyNoHomes } from './harness/homes/homes.ts';
 import { writeTinyChatModel } from './tiny-chat-model.ts';
@@ -48,8 +43,8 @@ inHomes('a link works while any peer is online, also for commands that only visi
 
 inHomes('two symmetric NATs train through a third peer', async (trial) => assert.ok(await equalRoots(trial)));
 
-inHomes('a friend catches up through an observer', async (trial) =>
-  says(await joinThroughObserver(trial), /"kind":"contributed","round":\d{3}/),
+inHomes('a late friend contributes through an observer', async (trial) =>
+  assert.ok(Number.isFinite(await throughObserver(trial))),
 );
 
 inHomes('peers meet again at new addresses', async (trial) =>

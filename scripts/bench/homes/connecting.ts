@@ -59,7 +59,7 @@ export async function equalRoots(trial: Trial): Promise<boolean> {
 }
 
 /** The manual's remedy without rendezvous, after round 100. Returns the friend. */
-export async function joinThroughObserver(trial: Trial): Promise<Friend> {
+async function joinThroughObserver(trial: Trial): Promise<Friend> {
   const { homes } = trial;
   const home = await homes.home();
   const founder = trial.start(home, 'founder', [...tinyRun, '--no-rendezvous', '--json']);

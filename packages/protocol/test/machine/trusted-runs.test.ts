@@ -268,3 +268,21 @@ test('R145 a coordinator that has left is not seated again', () => {
   assert.ok(!hasSeat(coordinator));
   assert.ok(sites.every(hasSeat));
 });
+
+for (const returns of [true, false])
+  test(`R146 a run pauses for a newcomer that it outpaced, who ${returns ? 'catches up' : 'leaves'}`, () => {
+    const { bus, peers } = friends(1);
+    const [founder, newcomer] = peers;
+    closeLid(bus, newcomer);
+    rounds(bus, 10, [founder]);
+    bus.drops = (from) => from === founder;
+    rounds(bus, 1, [newcomer]);
+    const height = heightOf(founder);
+    rounds(bus, 3, [founder]);
+    assert.equal(heightOf(founder), height);
+    if (returns) closeLid(bus);
+    else bus.wait(graceMs);
+    rounds(bus, 10);
+    assert.ok(heightOf(founder) >= height + (returns ? 2 : 10));
+    assert.equal(blocksOf(founder).at(-1)?.contributions.length, returns ? 2 : 1);
+  });

@@ -4,6 +4,7 @@ import { problemOfTestimony } from '../../statements/testimony.ts';
 import type { Machine } from '../machine.ts';
 import { isInvalid } from '../work/blobs.ts';
 import { addToPool, lacksRoom, makeRoom, whyBarred, whyOutOfReach } from '../work/pool.ts';
+import { isStraggling, noteStraggler } from '../work/stragglers.ts';
 import { accept, ignore, type Judgement, reject } from './judgement.ts';
 import { problemOfSignature } from './signatures.ts';
 
@@ -23,6 +24,11 @@ export function judgeContribution(
   if (machine.recovery.dormant) return ignore('R11', 'a recovery takes contributions');
   if (machine.work.pool.has(contribution.cid)) return ignore('R12', 'known contribution');
   const distant = whyOutOfReach(machine, contribution);
+  if (distant && isStraggling(machine, contribution)) {
+    const unsigned = problemOfSignature(machine, statement, 'R17', 'R18');
+    if (!unsigned) noteStraggler(machine, contribution);
+    return unsigned ?? accept;
+  }
   if (distant) return ignore('R13', distant);
   const barred = whyBarred(machine, contribution);
   if (barred) return ignore('R14', barred);

@@ -35,6 +35,7 @@ import { agreedEnd, endNow, isAtEnd } from '../work/endings.ts';
 import { admitsTrainer } from '../work/first-trainer.ts';
 import { keepPlan } from '../work/plan.ts';
 import { includable } from '../work/pool.ts';
+import { pausedUntil } from '../work/stragglers.ts';
 import { writable } from './state.ts';
 
 /** R220: Members that contributed to one of the last blocks; all of them where there are too few blocks to tell. */
@@ -206,6 +207,7 @@ function awaitedMembers(machine: Machine): readonly PeerId[] {
 function hasEnough(machine: Machine): boolean {
   if (lacksAuthors(machine, includable(machine))) return false;
   const arrived = arrivedMembers(machine);
+  if (pausedUntil(machine, arrived) !== undefined) return false;
   const missing = missingMembers(machine);
   const awaited = awaitedMembers(machine);
   const counted = expectedMembers(machine).length - missing.length + awaited.length;
@@ -257,7 +259,10 @@ function graceFor(machine: Machine, awaited: readonly PeerId[]): number {
 /** The next time at which waiting alone may make us ready. */
 export function nextReadyCheck(machine: Machine): number | undefined {
   if (machine.round.readyAt !== undefined || isOver(machine)) return undefined;
-  const times = [machine.round.startedAt + machine.rules.run.round.durationMaxMs];
+  const times = [
+    pausedUntil(machine, arrivedMembers(machine)) ??
+      machine.round.startedAt + machine.rules.run.round.durationMaxMs,
+  ];
   const awaited = awaitedMembers(machine);
   times.push(...awaited.map((member) => goneFrom(machine, member)).filter((time) => time !== undefined));
   if (machine.round.twoThirdsAt !== undefined)

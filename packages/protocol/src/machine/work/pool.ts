@@ -26,6 +26,7 @@ import { isHeld, isInvalid, isWanted, wantDelta } from './blobs.ts';
 import { isAtEnd } from './endings.ts';
 import type { PoolEntry } from './state.ts';
 import { writable } from './state.ts';
+import { isStraggling, noteStraggler } from './stragglers.ts';
 
 /** Why no block to come can take a contribution from this height. */
 export function whyOutOfReach(machine: Machine, { baseHeight }: Contribution): string | undefined {
@@ -268,11 +269,9 @@ export function sweepPool(machine: Machine): void {
     // R365: A replay is still on its way to the base, and nobody would send us our own contribution again.
     const isOwn = machine.work.own.get(contribution.sequence)?.contribution.cid === cid;
     if (isOwn && contribution.baseHeight > headOf(machine).block.height) continue;
-    if (
-      whyOutOfReach(machine, contribution) ||
-      whyBarred(machine, contribution) ||
-      isInvalid(machine, contribution)
-    )
+    const distant = whyOutOfReach(machine, contribution);
+    if (distant && isStraggling(machine, contribution)) noteStraggler(machine, contribution);
+    if (distant || whyBarred(machine, contribution) || isInvalid(machine, contribution))
       writable(machine).pool.delete(cid);
   }
 }

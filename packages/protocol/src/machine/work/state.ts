@@ -47,6 +47,8 @@ export interface Work {
   readonly blobs: CountedMap<string, BlobStatus>;
   /** Keys of deltas that are not what their announcement says. */
   readonly invalidDeltas: Set<string>;
+  /** By peer: its newest contribution that came too late for any block, and until when rounds wait for another. */
+  readonly stragglers: Map<PeerId, { readonly sequence: number; readonly until: number }>;
   plan: Plan | undefined;
 
   /** Strangers whose deltas were drawn since the newest final block, and when the next ones are. */
@@ -75,6 +77,7 @@ export const createWork = (): Work => ({
   pool: new CountedMap(),
   blobs: new CountedMap(),
   invalidDeltas: new Set(),
+  stragglers: new Map(),
   plan: undefined,
   draw: { count: 0, at: undefined },
   own: new Map(),
