@@ -35,7 +35,9 @@ if (process.argv[2] === 'run') {
   const link = [`/ip4/${hosts[0]}/tcp/4150/p2p/${first.peer}`];
   const [second, third] = [await start(1, link), await start(2, link)];
   const sees = (network: Network, peer: PeerId): boolean => network.connected().includes(peer);
-  await until('all three are connected', () => sees(second, first.peer) && sees(second, third.peer));
+  await until('all three are connected', () =>
+    [second, third].every((network) => network.connected().length === 2),
+  );
   const announced = first.addresses();
   await first.stop();
   await until('the first one is gone', () => !sees(second, first.peer) && !sees(third, first.peer));
