@@ -440,6 +440,7 @@ function isLarge({ model, initial, delta }: FormatSettings): boolean {
 export function formatFor(settings: FormatSettings): RunConfig['protocol'] {
   if (settings.fineTuning) return fineTuningVersion;
   const { spares, privacy, scores, evaluation, trusted, partOf, delta, data, initial } = settings;
+  if (data?.kind === 'table' && data.reading) return fineTuningVersion;
   const { rule = 'mean', before, liars, weights } = settings.aggregation ?? {};
   const hasNames = data?.kind === 'table' || (data?.kind === 'arrays' && data.classes !== undefined);
   if (

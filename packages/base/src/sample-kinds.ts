@@ -28,7 +28,12 @@ const tokenizerFileSchema = z.strictObject({
 export type TokenizerFile = z.infer<typeof tokenizerFileSchema>;
 
 /** A number enters the model as (value − center) ÷ scale. */
-const scaling = { center: z.number(), scale: z.number().positive() };
+const scaling = {
+  center: z.number(),
+  scale: z.number().positive(),
+  /** Codes for a missing value, such as 999. */
+  missing: z.array(z.number()).min(1).max(16).exactOptional(),
+};
 
 /** A scaled number is clipped to ± this, so that an outlier or a typo cannot dominate a step. Part of the run format. */
 export const tableClip = 6;
@@ -63,10 +68,14 @@ const kindSchemas = [
   /** Rows of a table, whose columns are found by name. The label is a class, or a number in a regression. */
   z.strictObject({
     kind: z.literal('table'),
+    /** The rules by which cells are read and rows are split (docs/guides/tables.md). Absent in runs of format 6. */
+    reading: z.literal(2).exactOptional(),
+    /** The column that identifies a patient, whose rows stay on one side of the validation split. */
+    patient: nameSchema.exactOptional(),
     columns: z.array(tableColumnSchema).min(1).max(4_096),
     label: z.union([
       z.strictObject({ name: nameSchema, classes: classesSchema }),
-      z.strictObject({ name: nameSchema, ...scaling }),
+      z.strictObject({ name: nameSchema, ...scaling, nonnegative: z.literal(true).exactOptional() }),
     ]),
   }),
 ] as const;
