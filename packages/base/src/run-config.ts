@@ -248,8 +248,8 @@ const runConfigSchema = z.strictObject({
     before: z.array(z.literal(preparations)).min(1).max(preparations.length).exactOptional(),
     /** Share of a block's deltas that may lie, where the rule must know. Absent: 0. */
     liars: positive.lt(0.5).exactOptional(),
-    /** `text`: a contribution counts for the text behind it. Absent: members' count alike. */
-    weights: z.literal('text').exactOptional(),
+    /** `text`: a contribution counts for the text behind it. `samples`: for its author's samples, as in FedAvg. Absent: members' count alike. */
+    weights: z.literal(['text', 'samples']).exactOptional(),
   }),
   /**
    * Members score each other's deltas by what these do to the loss on their own held-out data. `weigh`: whose deltas do
@@ -400,6 +400,7 @@ function problemBetween(run: RunConfig): string | undefined {
     problemOfStatistics(run) ??
     problemOfSpares(run) ??
     problemOfMembership(run) ??
+    problemOfWeights(run) ??
     problemOfEvaluation(run) ??
     problemOfPart(run)
   );
@@ -438,7 +439,7 @@ function isLarge({ model, initial, delta }: FormatSettings): boolean {
 
 /** The format that a run is founded with: that of the newest thing in its settings. */
 export function formatFor(settings: FormatSettings): RunConfig['protocol'] {
-  if (settings.fineTuning) return fineTuningVersion;
+  if (settings.fineTuning || settings.aggregation?.weights === 'samples') return fineTuningVersion;
   const { spares, privacy, scores, evaluation, trusted, partOf, delta, data, initial } = settings;
   if (data?.kind === 'table' && data.reading) return fineTuningVersion;
   const { rule = 'mean', before, liars, weights } = settings.aggregation ?? {};
@@ -492,6 +493,14 @@ function problemOfSpares({ quorum, founders, spares }: RunConfig): string | unde
   const least = quorum === 'crash' ? 3 : 4;
   return all.length < least || all.length > signersMax
     ? `spares: expected ${least} to ${signersMax} founders and spares together in a ${quorum} run, got ${all.length}: name another one`
+    : undefined;
+}
+
+/** Nobody can verify a count, and a large one would outweigh every defense. */
+function problemOfWeights({ aggregation, scores, trusted }: RunConfig): string | undefined {
+  const { weights, rule, before, liars } = aggregation;
+  return weights === 'samples' && (!trusted || rule !== 'mean' || before || liars || scores?.weigh)
+    ? 'aggregation.weights: samples needs a trusted run without robust aggregation, because a peer can overstate its count. Use equal or text.'
     : undefined;
 }
 

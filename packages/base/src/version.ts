@@ -43,5 +43,5 @@ export const strangersVersion = 5;
  */
 export const trustedVersion = 6;
 
-/** The format of runs that fine-tune with replay and study material. A peer without them would damage the model. */
+/** The format of runs that fine-tune with replay and study material, or that weight peers by their samples. */
 export const fineTuningVersion = 7;

@@ -5,6 +5,7 @@ import { once } from './collections.ts';
 import { guestsKept } from './defaults.ts';
 import type { ConvergencePart } from './ledger/convergence.ts';
 import type { EvaluationsPart } from './ledger/evaluations.ts';
+import type { SampleCountsPart } from './ledger/sample-counts.ts';
 import type { StandingsPart } from './ledger/standings.ts';
 import { standingFactor } from './ledger/standings.ts';
 import type { TextsPart } from './ledger/texts.ts';
@@ -42,7 +43,13 @@ interface InvitationUse {
   readonly uses: number;
 }
 
-export interface LedgerState extends Membership, TextsPart, StandingsPart, EvaluationsPart, ConvergencePart {
+export interface LedgerState
+  extends Membership,
+    TextsPart,
+    SampleCountsPart,
+    StandingsPart,
+    EvaluationsPart,
+    ConvergencePart {
   /** The epoch to which the next block belongs. */
   readonly epoch: number;
   /** By the height at which they were seen, the oldest first. */
@@ -119,7 +126,10 @@ export const weightContext = (run: RunConfig, state: LedgerState): WeightContext
   members: memberPeers(state),
   norms: state.norms,
   lately: recentAuthors(state),
-  ...(run.aggregation.weights && { authors: { tokens: tokensOf(state), texts: state.texts ?? [] } }),
+  ...(state.samples && { samples: state.samples }),
+  ...(run.aggregation.weights === 'text' && {
+    authors: { tokens: tokensOf(state), texts: state.texts ?? [] },
+  }),
   ...(run.scores?.weigh && { standingOf: (author: PeerId) => standingFactor(state, author) }),
 });
 

@@ -5,6 +5,12 @@
 import { kappaMax, outerStepAt, type PeerId, type RunConfig } from '@murmuration/base';
 import type { AggregationInput, BlockId, Contribution, Execution } from './block.ts';
 import { clipFactor } from './defaults.ts';
+import {
+  dominantAbsentee,
+  nextSampleCounts,
+  type SampleCountsPart,
+  totalOf,
+} from './ledger/sample-counts.ts';
 import { type KnownText, saidTexts } from './ledger/texts.ts';
 
 /** The middle of the sorted values, the smaller one of two. `undefined` for none. */
@@ -35,7 +41,7 @@ export interface KnownAuthors {
   readonly texts: readonly KnownText[];
 }
 
-export interface WeightContext {
+export interface WeightContext extends SampleCountsPart {
   readonly run: RunConfig;
   /** Of the block's epoch. */
   readonly members: readonly PeerId[];
@@ -105,6 +111,37 @@ function countedAsMembers(context: WeightContext, contributions: readonly Contri
   return { ...context, members: [...new Set([...context.members, ...authors])] };
 }
 
+const inputOf = (
+  { cid, author, blob, blobBytes, base, norm }: Contribution,
+  clip: number,
+  weight: number,
+): AggregationInput => ({ contribution: cid, author, blob, blobBytes, base, norm, clip, weight });
+
+/**
+ * R147, R148: FedAvg (McMahan et al. 2017). θ moves by Σ count · delta ÷ all samples of the run. That is linear in the
+ * deltas, so a sample counts the same whoever else sent a coordinate, and whichever block has its delta.
+ */
+function weightedBySamples(
+  context: WeightContext,
+  height: number,
+  contributions: readonly Contribution[],
+): Pick<Execution, 'inputs' | 'kappa' | 'outerStep'> {
+  if (contributions.length === 0) return { inputs: [], kappa: 0, outerStep: 0 };
+  const { run } = context;
+  const declared = saidTexts(contributions);
+  const inputs = contributions.map((each) => inputOf(each, 1, declared.get(each.author) as number));
+  const sum = sumOf(inputs.map(({ weight }) => weight));
+  const counts = nextSampleCounts(context, height, contributions);
+  const absentee = dominantAbsentee(counts, height - run.lateHeights);
+  // Steps of any constant size would reach the optimum of the peers that remain. These have a finite sum.
+  const fade = absentee ? run.lateHeights / (height - absentee.height) : 1;
+  return {
+    inputs,
+    kappa: Math.min(kappaMax, sum / Math.sqrt(sumOf(inputs.map(({ weight }) => weight * weight)))),
+    outerStep: outerStepAt(run, height - 1) * (sum / totalOf(counts)) * fade * fade,
+  };
+}
+
 /**
  * R120 to R123: The execution of a block with these contributions, which are sorted by CID. With any there is at least
  * one by a member; the caller has checked that.
@@ -115,6 +152,7 @@ export function executionOf(
   height: number,
   contributions: readonly Contribution[],
 ): Execution {
+  if (given.samples) return { parent, height, ...weightedBySamples(given, height, contributions) };
   const context = countedAsMembers(given, contributions);
   const { run, norms } = context;
   const members = new Set(context.members);
@@ -128,17 +166,12 @@ export function executionOf(
   const guestsMax = run.aggregation.guestShare * sumOf(ofMembers.map(weightOf));
   const guestFactor = Math.min(1, guestsMax / sumOf(ofGuests.map(weightOf)));
 
-  const inputs = contributions.map(
-    (contribution): AggregationInput => ({
-      contribution: contribution.cid,
-      author: contribution.author,
-      blob: contribution.blob,
-      blobBytes: contribution.blobBytes,
-      base: contribution.base,
-      norm: contribution.norm,
-      clip: run.trusted ? 1 : Math.min(1, threshold / contribution.norm),
-      weight: weightOf(contribution) * (members.has(contribution.author) ? 1 : guestFactor),
-    }),
+  const inputs = contributions.map((contribution) =>
+    inputOf(
+      contribution,
+      run.trusted ? 1 : Math.min(1, threshold / contribution.norm),
+      weightOf(contribution) * (members.has(contribution.author) ? 1 : guestFactor),
+    ),
   );
   return {
     parent,

@@ -111,3 +111,17 @@ export function trustedLedger(): LedgerFixture {
     improving: height < 2 * author + 2,
   }));
 }
+
+/** Format 7: weights by samples. The guest has most of them, and the others' data grow once. */
+export function sampleWeightedLedger(): LedgerFixture {
+  const run = createRun(founders, {
+    protocol: 7,
+    aggregation: { ...exampleRun.aggregation, weights: 'samples' },
+    trusted: { earlyStopping: false },
+  });
+  return ledgerOf(run, 17, (author, height) => ({
+    text: author === founders.length ? 9_500 : 110 * author + (height < 5 ? 30 : 70),
+    scores: null,
+    results: null,
+  }));
+}

@@ -49,9 +49,7 @@ const blobsInWords = ({
 function membershipLines(status: PeerStatus, isRunning: boolean): string[][] {
   const { members, membersConnected, voters, votes, role, epoch } = status;
   if (status.trusted)
-    return [
-      ['peers', `${status.trusted.contributors} in the last round, with equal weight; ${voters} voting`],
-    ];
+    return [['peers', `${status.trusted.contributors} in the last round; ${voters} voting`]];
   const connected = isRunning ? `, ${membersConnected} connected` : '';
   const committee = voters < members ? `, ${voters} voting` : '';
   const own =

@@ -19,6 +19,7 @@ const listed: Readonly<Record<string, string>> = {
   batch: 'samples per step',
   learningRate: 'peak learning rate',
   k: 'top-k sparsification: values sent per chunk of 4,096 on a fast connection',
+  weights: 'aggregation weights of peers; classifiers and regressions default to samples, as in FedAvg',
   rounds: 'train for this many rounds, without early stopping',
 };
 
@@ -61,7 +62,7 @@ Examples:
   murmur train --data scans/
   murmur train resnet18.onnx --data scans/
 
-Anyone with the link has equal weight and can read the model: share it only with
+Anyone with the link can train and read the model: share it only with
 people you trust. Early stopping ends training when no peer's validation loss
 improves, and training resumes when a friend joins. Run the command again to
 resume after Ctrl-C. Most other options of \`murmur init\` also work here.
@@ -81,6 +82,7 @@ ${savedOptionsNote}`,
     ).helpGroup(runGroup),
   );
   addRunOptions(command, { listed, without: ofOtherModels });
+  command.options.find(({ long }) => long === '--weights')?.choices(['samples', 'equal', 'text']);
   withPatience(withAdvancedPeerOptions(command)).action(async (model: string | undefined) => {
     const { runTraining } = await import('./train.ts');
     await runTraining(command, { model });

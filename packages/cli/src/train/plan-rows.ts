@@ -81,6 +81,7 @@ function fineTuningRows({ task, run, data, study }: TrainingPlan, isPrivate: boo
 
 function trainingRows({ run, data, estimate }: TrainingPlan): Rows {
   const { batch, inner, round, delta, trusted, rounds } = run;
+  const { weights } = run.aggregation;
   return {
     steps: [
       `batch ${batch * inner.accumulate}`,
@@ -99,7 +100,14 @@ function trainingRows({ run, data, estimate }: TrainingPlan): Rows {
         `${formatBytes(estimate.memoryBytes)} of memory`,
       ],
     start: trusted?.minPeers && [`once ${counted(trusted.minPeers, 'peer')} with data joined`],
-    peers: trusted && ['anyone with the link has equal weight', 'share it only with peers you trust'],
+    average: weights === 'samples' && [
+      'weighted by sample count',
+      'peers share theirs, rounded to two digits',
+    ],
+    peers: trusted && [
+      `anyone with the link ${weights ? 'can train' : 'has equal weight'}`,
+      'share it only with peers you trust',
+    ],
   };
 }
 

@@ -10,7 +10,9 @@ export function rulesInWords({ aggregation, scores, quorum }: RunRules): string 
   return [
     [rule, ...(before.length > 0 ? [`after ${before.join(' and ')}`] : [])].join(' '),
     ...(liars === undefined ? [] : [`assumes up to ${formatShare(liars)} Byzantine peers`]),
-    ...(weights ? ['peers are weighted by their amount of text'] : []),
+    ...(weights
+      ? [`peers are weighted by their ${weights === 'text' ? 'amount of text' : 'sample count'}`]
+      : []),
     ...(scores
       ? [
           scores.weigh
@@ -18,7 +20,9 @@ export function rulesInWords({ aggregation, scores, quorum }: RunRules): string 
             : 'members score all contributions',
         ]
       : []),
-    `guests together have at most ${formatShare(guestShare)} of the members' weight`,
+    ...(weights === 'samples'
+      ? []
+      : [`guests together have at most ${formatShare(guestShare)} of the members' weight`]),
     ...(quorum === 'byzantine' ? ['only invited members vote'] : []),
   ].join('; ');
 }

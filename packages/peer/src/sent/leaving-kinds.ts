@@ -59,7 +59,8 @@ export const leavingKinds = {
       'body.loss': 'always 0',
       'body.testimony.improving': 'only in runs with early stopping, which refuse peers with --privacy',
       'body.testimony.scores': 'never sent',
-      'body.testimony.text': 'the declared or noisy number of privacy units, in tokens, as a power of two',
+      'body.testimony.text':
+        'the declared or noisy number of privacy units: to two digits in a run that weights by samples, otherwise in tokens, as a power of two',
       'body.steps': 'steps whose noised gradients were finite',
     },
   },
@@ -271,6 +272,7 @@ export const leavingKinds = {
         within('state.standings.peers', 'peer scored help trace trust'),
         within('state.evaluations', 'reports.height reports.values reports.peer agreed.height agreed.values'),
         within('state.texts', 'peer text'),
+        within('state.samples', 'peer count height'),
       ].join(' '),
     },
   },

@@ -6,17 +6,24 @@ import type { Results, Scores, Testimony } from '@murmuration/protocol';
 type KnownSamples = Pick<EngineState, 'documents' | 'samples' | 'privacy'>;
 
 /** A power of two: how much text there is, to the nearest half. */
-const rounded = (tokens: number): number => 2 ** Math.floor(Math.log2(Math.max(1, tokens)));
+const powerOfTwo = (tokens: number): number => 2 ** Math.floor(Math.log2(Math.max(1, tokens)));
+
+/** Within 5 % of the count. */
+const twoDigits = (count: number): number => Number(Math.max(1, count).toPrecision(2));
 
 export class TestimonyNotes {
   readonly #isAsked: boolean;
   readonly #text: number;
   #scores: Scores | null = null;
 
-  constructor(run: Pick<RunConfig, 'protocol' | 'data'>, { documents, samples, privacy }: KnownSamples) {
+  constructor(
+    run: Pick<RunConfig, 'protocol' | 'data' | 'aggregation'>,
+    { documents, samples, privacy }: KnownSamples,
+  ) {
     const { data } = run;
     this.#isAsked = run.protocol >= strangersVersion;
     const perSample = sampleKindOf(data).unitsPerSample(data);
+    const rounded = run.aggregation.weights === 'samples' ? twoDigits : powerOfTwo;
     // With differential privacy each unit counts as one sample, and their number is a declared or noisy one.
     this.#text = rounded(
       privacy ? privacy.plannedUnits * perSample : (documents?.tokens ?? (samples?.count ?? 0) * perSample),

@@ -11,6 +11,7 @@ import { medianNorm } from '../weights.ts';
 import { nextImproving } from './convergence.ts';
 import { nextEvaluations, noEvaluations } from './evaluations.ts';
 import { applyChange, type Change } from './roster-change.ts';
+import { nextSampleCounts } from './sample-counts.ts';
 import { nextStandings, noStandings } from './standings.ts';
 import { nextTexts } from './texts.ts';
 
@@ -37,7 +38,8 @@ export const genesisState = (run: RunConfig): LedgerState =>
     recoveries: [],
     ...(run.scores && { standings: noStandings }),
     ...(run.evaluation && { evaluations: noEvaluations }),
-    ...(run.aggregation.weights && { texts: [] }),
+    ...(run.aggregation.weights === 'text' && { texts: [] }),
+    ...(run.aggregation.weights === 'samples' && { samples: [] }),
     ...(run.trusted?.earlyStopping && { improving: [] }),
   });
 
@@ -93,7 +95,8 @@ export function nextState(
     recent: [...state.recent, recent].slice(-run.lateHeights),
     ...(run.scores && { standings: nextStandings(run, state, height, contributions) }),
     ...(run.evaluation && { evaluations: nextEvaluations(run, state, contributions) }),
-    ...(run.aggregation.weights && { texts: nextTexts(state, contributions) }),
+    ...(run.aggregation.weights === 'text' && { texts: nextTexts(state, contributions) }),
+    ...(state.samples && { samples: nextSampleCounts(state, height, contributions) }),
     ...(run.trusted?.earlyStopping && { improving: nextImproving(state, height, contributions) }),
   };
   if (changes.length === 0) return after;
@@ -126,6 +129,7 @@ export const laterParts = [
   'evaluations',
   'texts',
   'improving',
+  'samples',
 ] as const satisfies readonly (keyof LedgerState)[];
 
 /** How many leaves a state may have: it depends on how many later parts there are. */

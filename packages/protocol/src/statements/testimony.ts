@@ -24,7 +24,7 @@ export interface Results {
 }
 
 export interface Testimony {
-  /** Distinct tokens that the author trains on: a power of two, so that it tells little. */
+  /** Distinct tokens that the author trains on: a power of two, so that it tells little. In a run that weights by samples, their rounded number. */
   readonly text: number;
   readonly scores: Scores | null;
   readonly results: Results | null;
@@ -67,10 +67,8 @@ export function testimonyField({ where, values }: Fields): Testimony | undefined
   const { improving } = Object(values.testimony) as { readonly improving?: unknown };
   const keys = ['text', 'scores', 'results', ...(typeof improving === 'boolean' ? ['improving'] : [])];
   const fields = readFields(values.testimony, `${where}.testimony`, keys);
-  const text = integerField(fields, 'text', 1);
-  if (!Number.isInteger(Math.log2(text))) return bad(`${fields.where}.text`, 'a power of two');
   return {
-    text,
+    text: integerField(fields, 'text', 1),
     scores: readScores(fields.values.scores, `${fields.where}.scores`),
     results: readResults(fields.values.results, `${fields.where}.results`),
     ...(typeof improving === 'boolean' && { improving }),
@@ -81,15 +79,18 @@ export function testimonyField({ where, values }: Fields): Testimony | undefined
 export function problemOfTestimony(
   {
     protocol,
+    aggregation,
     scores,
     evaluation,
     trusted,
-  }: Pick<RunConfig, 'protocol' | 'scores' | 'evaluation' | 'trusted'>,
+  }: Pick<RunConfig, 'protocol' | 'aggregation' | 'scores' | 'evaluation' | 'trusted'>,
   testimony: Testimony | undefined,
 ): string | undefined {
   if (protocol < strangersVersion)
     return testimony === undefined ? undefined : 'contribution with a testimony in a run without them';
   if (testimony === undefined) return 'contribution without a testimony';
+  if (aggregation.weights !== 'samples' && !Number.isInteger(Math.log2(testimony.text)))
+    return 'contribution whose `text` is not a power of two';
   if (testimony.scores && !scores) return 'contribution with scores in a run without them';
   if ((testimony.improving !== undefined) !== (trusted?.earlyStopping ?? false))
     return 'contribution that must have `improving` in a run with early stopping, and only there';

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { standingFactor } from '@murmuration/protocol';
 import { standingFloor } from '../../src/defaults.ts';
 import { decodeState } from '../../src/ledger/state-bytes.ts';
-import { type LedgerFixture, scoredLedger, trustedLedger } from '../ledger-fixture.ts';
+import { type LedgerFixture, sampleWeightedLedger, scoredLedger, trustedLedger } from '../ledger-fixture.ts';
 
 const read = (format: number): LedgerFixture =>
   JSON.parse(readFileSync(new URL(`../fixtures/ledger-${format}.json`, import.meta.url), 'utf8'));
@@ -20,6 +20,11 @@ test('R125 to R128: scoredLedger has the state roots, weights and state bytes of
 
 test('R140, R141: trustedLedger has the state roots, weights and state bytes of format 6', () => {
   assertEqual(trustedLedger(), read(6));
+});
+
+test('R147, R148: sampleWeightedLedger has the state roots, weights and state bytes of format 7', () => {
+  assertEqual(sampleWeightedLedger(), read(7));
+  assert.equal(decodeState(new Uint8Array(Buffer.from(read(7).state, 'hex'))).samples?.length, 8);
 });
 
 test('decodeState reads the state of release 2af499b, in which three authors are on the slopes of R128', () => {

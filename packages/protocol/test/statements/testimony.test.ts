@@ -50,13 +50,19 @@ test('a contribution says in format 5, and only there, what the run asks for (R7
   );
 });
 
+test('text is a power of two, except in a run that weights by samples (R76)', () => {
+  const aggregation = { ...exampleRun.aggregation, weights: 'samples' } as const;
+  const bus = openBus({ protocol: 7, aggregation, trusted: { earlyStopping: false } });
+  assert.equal(judge(bus, { ...silent, text: 3 }), 'accept');
+  assert.match(judge(openBus(), { ...silent, text: 3 }), /^reject: .*power of two \(R76\)$/);
+});
+
 test('a testimony with other keys or bounds is no statement (R2)', () => {
   const bus = openBus({ scores: { weigh: true } });
   const bad: readonly unknown[] = [
     { text: 1, scores: null },
     { ...silent, more: 1 },
     { ...silent, text: 0 },
-    { ...silent, text: 3 },
     { ...silent, scores: { height: 0, values: scores.values } },
     { ...silent, scores: { height: 1, values: Uint8Array.of(1, 2, 3) } },
     { ...silent, scores: { height: 1, values: Uint8Array.of(1, 2, 1, 3) } },

@@ -46,7 +46,7 @@ const defenceOf = ({
   defence: {
     ...(before && { before: [...before] }),
     ...(liars !== undefined && { liars }),
-    ...(weights === 'text' && { weights }),
+    ...(weights !== 'equal' && { weights }),
   },
   ...(scores !== 'none' && { scores: { weigh: scores === 'weigh' } }),
 });

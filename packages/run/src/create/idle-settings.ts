@@ -36,7 +36,7 @@ const idleSettings: readonly {
     names: ['liars'],
     needs: '--strangers, --before, --weights text, --scores weigh, or an --aggregation other than mean',
     idle: ({ aggregation, before, weights, scores }) =>
-      aggregation === 'mean' && !before && weights === 'equal' && scores !== 'weigh',
+      aggregation === 'mean' && !before && weights !== 'text' && scores !== 'weigh',
   },
   { names: ['evaluateEvery'], needs: '--evaluation', idle: ({ evaluation }) => evaluation === undefined },
   { names: ['texts'], needs: '--vocabulary', idle: ({ vocabulary }) => vocabulary === undefined },

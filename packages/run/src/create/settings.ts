@@ -110,7 +110,7 @@ export const settingsSchema = z.object({
   strangers: z.boolean().default(false),
   before: z.array(z.enum(preparations)).readonly().optional(),
   liars: z.number().optional(),
-  weights: z.enum(['equal', 'text']).default('equal'),
+  weights: z.enum(['equal', 'text', 'samples']).default('equal'),
   scores: z.enum(['none', 'shown', 'weigh']).default('none'),
 
   evaluation: z.array(objectWith<ChosenSet>('path')).readonly().optional(),

@@ -2,6 +2,7 @@
 import { isPrivateRun } from '../../create/private-data.ts';
 import type { Request } from '../../create/request.ts';
 import type { Recipe } from '../../create/settings.ts';
+import { termsOf } from './terms.ts';
 
 export interface SupervisedRecipes {
   readonly usual: Recipe;
@@ -25,8 +26,16 @@ const shared: Recipe = {
 /** Without differential privacy, gradients are hardly clipped: a site whose classes the model gets wrong must pull harder. */
 const unclipped: Recipe = { clip: 100 };
 
+/** Every sample weighs the same, unless the founder expects Byzantine peers, which could overstate their counts. */
+function weightsOf(request: Request): Recipe {
+  const { aggregation = 'mean', before, scores } = request;
+  const isDefended = aggregation !== 'mean' || before || scores === 'weigh';
+  return termsOf(request).trusted && !isDefended ? { weights: 'samples' } : {};
+}
+
 export const supervisedRecipe = (recipes: SupervisedRecipes, request: Request): Recipe => ({
   ...shared,
+  ...weightsOf(request),
   ...recipes.usual,
   ...(isPrivateRun(request) ? recipes.private : unclipped),
 });
