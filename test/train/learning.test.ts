@@ -1,8 +1,21 @@
 import assert from 'node:assert/strict';
+import { basename, dirname } from 'node:path';
 import { test } from 'node:test';
-import { evaluate, train } from '@murmuration/run';
+import { evaluate, predict, train } from '@murmuration/run';
 import { initialLoss, kinds, writeInputs } from './kinds.ts';
 import { enterFolder, peerOptions } from './local-peer.ts';
+
+async function assertPredictsAsEvaluated(label: string | undefined) {
+  const request = { directory: 'peer', data: [label ? 'test' : 'mislabeled'] };
+  const [{ loss, measured }] = await evaluate(request);
+  let sum = 0;
+  const { rows } = await predict({ ...request, id: label && [label] }, (some) => {
+    for (const row of some)
+      sum -= Math.log(row[`probability_${label ? row[label] : basename(dirname(row.file))}`]);
+  });
+  assert.equal(rows, measured);
+  assert.ok(Math.abs(sum / rows - loss) < 1e-6 + 1e-4 * loss, `eval has ${loss}, predict ${sum / rows}`);
+}
 
 for (const [name, kind] of Object.entries(kinds))
   test(`train lowers the test loss of ${name}`, async (t) => {
@@ -20,7 +33,9 @@ for (const [name, kind] of Object.entries(kinds))
     });
     await peer.finished;
     const before = await initialLoss(folder);
-    const [{ loss }] = await evaluate({ directory: 'peer', data: ['test'] });
+    const [{ loss, classification }] = await evaluate({ directory: 'peer', data: ['test'] });
     t.diagnostic(`the loss went from ${before} to ${loss}`);
     assert.ok(loss < 0.8 * before, `the loss went only from ${before} to ${loss}`);
+    if (classification) await assertPredictsAsEvaluated(kind.job.label);
+    else await assert.rejects(predict({ directory: 'peer', data: ['test'] }, assert.fail), /murmur generate/);
   });

@@ -40,13 +40,23 @@ import { addTrainer } from './commands/trainer.ts';
 import { addVerify } from './commands/verify.ts';
 import { helpFormat } from './help-format.ts';
 import { addPart } from './parts/command.ts';
+import { addPredict } from './predict/command.ts';
 import { printError } from './print-error.ts';
 import { addTrain } from './train/command.ts';
 
 /** The headings of `murmur --help` with their commands, the everyday ones first. */
 const groups: Readonly<Record<string, readonly ((program: Command) => void)[]>> = {
   'Train a model:': [addTrain, addJoin, addStart, addInit, addPart, addLink, addDemo],
-  'Use and evaluate the model:': [addChat, addGenerate, addServe, addExport, addEval, addBest, addAlone],
+  'Use and evaluate the model:': [
+    addChat,
+    addGenerate,
+    addServe,
+    addPredict,
+    addExport,
+    addEval,
+    addBest,
+    addAlone,
+  ],
   'Monitor and audit:': [addStatus, addPage, addDoctor, addLog, addSent, addVerify, addProve],
   'Manage this peer:': [
     addPause,

@@ -361,3 +361,6 @@ export const inferredCategoriesMax = 100;
 export const numericClassesMax = 20;
 /** A larger file is no declared schema. */
 export const schemaBytesMax: number = MiB;
+
+/** Samples per forward pass of a prediction. A row of numbers costs less than a call to the engine, so many share one. */
+export const predictionBatch = { samples: 16, tableRows: 1_024 } as const;

@@ -2,3 +2,6 @@
 
 export { reportAsStudied } from './batches/text/text-report.ts';
 export { studied } from './study/defaults.ts';
+export type { UnlabeledBatch } from './unlabeled/batch.ts';
+export { streamArrays } from './unlabeled/stream-arrays.ts';
+export { streamTable } from './unlabeled/stream-table.ts';

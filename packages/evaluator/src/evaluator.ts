@@ -1,5 +1,5 @@
 import type { Cid, TextSettings } from '@murmuration/base';
-import type { MeasuredPart } from '@murmuration/datasets';
+import type { Inputs, MeasuredPart } from '@murmuration/datasets';
 import type { EvaluationSet, SetResult } from '@murmuration/evaluations';
 import type { ScoredDelta } from '@murmuration/parameters';
 import type { Metrics } from './metrics/metrics.ts';
@@ -50,6 +50,8 @@ export interface Evaluator {
    * Training goes on meanwhile. Throws `not-a-text-model`.
    */
   evaluateSets(sets: readonly EvaluationSet[]): Promise<readonly SetResult[]>;
+  /** A float32 value of the graph for one batch, with the certified parameters. Only the inputs that it depends on are needed. */
+  forward(inputs: Inputs, output: string): Promise<Float32Array>;
   /**
    * What deltas of applied blocks do to the loss on held-out samples: positive where they help, in units of what the same
    * values would do with signs by chance. 0 for one that is next to nothing, or that another author said in an earlier

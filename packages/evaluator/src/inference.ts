@@ -35,6 +35,7 @@ export interface Inference {
     parameters: HeldParameters,
     request: Omit<EvaluationRequest, 'batch' | 'isPadded' | 'onSkipped'>,
   ): Promise<Evaluation>;
+  forward(parameters: HeldParameters, inputs: Inputs, output: string): Promise<Float32Array>;
   /** `Evaluation.kept`. */
   kept(parameters: HeldParameters, base: () => Float32Array): Promise<number | undefined>;
   /** Throws `EngineError` `not-a-text-model`. */
@@ -146,6 +147,16 @@ export function createInference(
       });
       await schedule.start(job).finally(() => batches.return());
       return { ...job.result(), ...measurement?.metrics(), ...(skipped && { skipped }) };
+    },
+
+    async forward(parameters, inputs, output) {
+      let values: Float32Array = new Float32Array();
+      const slice = async (): Promise<boolean> => {
+        values = await (await programFor(output)).run(parameters.values, inputs);
+        return true;
+      };
+      await schedule.start({ activity: 'evaluation', slice });
+      return values;
     },
 
     async kept(parameters, base) {

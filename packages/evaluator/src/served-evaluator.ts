@@ -119,6 +119,7 @@ export function serveEvaluator(
     },
     evaluateKept: async () => using('common', keptBy),
     evaluateSets: async (sets) => using('common', (held) => inference.evaluateSets(held, sets)),
+    forward: async (inputs, output) => using('common', (held) => inference.forward(held, inputs, output)),
     async scoreDeltas(deltas, blobs) {
       const { head, counters } = state();
       scores ??= new DeltaScores({ ...parts, gradients: gradientsAt(head, parts) });

@@ -147,7 +147,7 @@ export { type LedgerPlace, type Verification, type VerifyOptions, verify } from 
 export type { AskOptions, Chat, ChatEvent, ChatOptions } from './chat/chat.ts';
 export { openChat } from './chat/open-chat.ts';
 
-// Use: evaluate, generate and export.
+// Use: evaluate, predict, generate and export.
 
 export { countClasses } from './prepare/count-classes.ts';
 export { type BestRound, bestRound } from './use/best-round.ts';
@@ -167,6 +167,8 @@ export type {
   ReadyModel,
 } from './use/newest-model.ts';
 export { openCommonModel, openNewestModel } from './use/open-model.ts';
+export { predict } from './use/predict/predict.ts';
+export type { PredictedRow, PredictionSummary, PredictOptions } from './use/predict/predict-rows.ts';
 export {
   type EvaluatedData,
   type EvaluateFileOptions,

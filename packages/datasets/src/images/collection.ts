@@ -20,3 +20,8 @@ export interface Collection {
   /** Of a table: the names of its columns, and what each row has in the one that was asked for, if there is that. */
   readonly table?: { readonly fields: readonly string[]; readonly units: readonly string[] | undefined };
 }
+
+/** Pictures without labels. */
+export interface PictureList extends Pick<Collection, 'pictureAt' | 'nameOf'> {
+  readonly count: number;
+}

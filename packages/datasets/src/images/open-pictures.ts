@@ -11,7 +11,7 @@ import {
   readClassNames,
 } from './class-numbers.ts';
 import type { Collection } from './collection.ts';
-import { checkPicture, decodePicture } from './decode.ts';
+import { checkPicture, decodePicture, type Frame } from './decode.ts';
 import { findPictures, isFolder } from './find-pictures.ts';
 import { createLabelMatcher } from './named-classes.ts';
 import type {
@@ -100,6 +100,22 @@ const problemOf = (name: string, error: unknown): string =>
   existsSync(name)
     ? `${name}: unreadable image: ${(error as Error).message.replace(`${name}: `, '')}`
     : `${name}: no such image`;
+
+const unreadable = (problem: string, cause?: unknown): ImagesError =>
+  new ImagesError(problem, { code: 'unreadable-picture' }, { cause });
+
+export function decoderOf(
+  { pictureAt, nameOf }: Pick<Collection, 'pictureAt' | 'nameOf'>,
+  frame: Frame,
+): Pictures['read'] {
+  return async (index) => {
+    try {
+      return await decodePicture(pictureAt(index), frame);
+    } catch (error) {
+      throw error instanceof ImagesError ? error : unreadable(problemOf(nameOf(index), error), error);
+    }
+  };
+}
 
 /** Reads the first bytes of some files, spread over all, and says which are no pictures. */
 async function checkFiles({ labels, pictureAt }: Collection): Promise<readonly PictureProblem[]> {
@@ -219,18 +235,8 @@ export async function openPictures({
     ? classifyByName(collection, path, named)
     : classifyByPosition(collection, path, count, unit !== undefined);
 
-  const unreadable = (problem: string, cause?: unknown): ImagesError =>
-    new ImagesError(problem, { code: 'unreadable-picture' }, { cause });
-
-  async function decode(index: number): Promise<Uint8Array> {
-    try {
-      return await decodePicture(pictureAt(index), frame);
-    } catch (error) {
-      throw error instanceof ImagesError ? error : unreadable(problemOf(nameOf(index), error), error);
-    }
-  }
   const bytes = frame.height * frame.width * frame.channels;
-  const ready = new ReadyPictures(decode, {
+  const ready = new ReadyPictures(decoderOf(collection, frame), {
     aheadMax: Math.max(1, Math.floor(aheadBytesMax / bytes)),
     keptMax: Math.floor(keptBytesMax / bytes),
   });

@@ -4,7 +4,7 @@ import { basename, dirname, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { idxBytesMax } from '../defaults.ts';
 import { ImagesError } from '../errors.ts';
-import type { Collection } from './collection.ts';
+import type { Collection, PictureList } from './collection.ts';
 
 export const idxPictures = /images?.*idx3.*?(\.gz)?$/i;
 
@@ -54,19 +54,23 @@ function labelsBeside(pictures: string): string {
   return found;
 }
 
-/** Throws `ImagesError` `no-pictures` for files that are damaged or do not belong together. */
-export function readIdxPair(path: string): Collection {
+/** Throws `ImagesError` `no-pictures` for a damaged file. */
+export function readIdxPictures(path: string): PictureList {
   const { sizes, values } = readIdx(path, 3);
   const [count = 0, height = 0, width = 0] = sizes;
+  const length = height * width;
+  return {
+    count,
+    pictureAt: (index) => ({ data: values.subarray(index * length, (index + 1) * length), width, height }),
+    nameOf: (index) => `${path}, image ${index}`,
+  };
+}
+
+/** Throws `ImagesError` `no-pictures` for files that are damaged or do not belong together. */
+export function readIdxPair(path: string): Collection {
+  const { count, ...pictures } = readIdxPictures(path);
   const beside = labelsBeside(path);
   const classes = readIdx(beside, 1).values;
   if (classes.length !== count) throw bad(beside, `${classes.length} labels for ${count} images`);
-  const length = height * width;
-  return {
-    labels: Array.from(classes, String),
-    isNumeric: true,
-    pictureAt: (index) => ({ data: values.subarray(index * length, (index + 1) * length), width, height }),
-    nameOf: (index) => `${path}, image ${index}`,
-    withoutLabel: '',
-  };
+  return { ...pictures, labels: Array.from(classes, String), isNumeric: true, withoutLabel: '' };
 }

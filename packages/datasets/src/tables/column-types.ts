@@ -94,6 +94,8 @@ const wordsOf = (name: string): string =>
 const identifierName =
   /(^| )(id|uu?id|guid|identifier|mrn|ssn|e ?mail|phone|surname)$|^id |^((patient|pat|subject|person|participant|customer|user|case|record|encounter|account|nhs) ?(id|no|nr|nbr|num|number|code|key|name)?|(first|last|full|given|family)? ?name|address)$/;
 
+export const isIdentifierName = (name: string): boolean => identifierName.test(wordsOf(name));
+
 /** Exports may write a date as a number of days or seconds. */
 const dateName = /(^| )(date|datetime|timestamp|dob|birthdate|birthday)$|^date /;
 
@@ -116,7 +118,7 @@ function areSerialNumbers(numbers: readonly number[]): boolean {
 export function columnOf(name: string, profile: ColumnProfile): TableColumn | string {
   const { count, distinct } = profile;
   if (isIndexName(name)) return 'row number';
-  if (identifierName.test(wordsOf(name))) return 'identifier';
+  if (isIdentifierName(name)) return 'identifier';
   if (count === 0) return 'empty';
   if (profile.shareOf(date) > 0.8 || (profile.isNumeric && distinct.size > 2 && dateName.test(wordsOf(name))))
     return 'date';

@@ -8,7 +8,7 @@ import { unclosed } from '../documents/formats/table-rows.ts';
 import { DiskFile } from '../documents/source/disk-file.ts';
 import { type SourceFile, sourceOf } from '../documents/source/source-file.ts';
 import { unpack } from '../documents/source/unpack.ts';
-import { engineErrorOf, LeftOut, reasonOf, WithoutUnit } from '../errors.ts';
+import { engineErrorOf, LeftOut, reasonOf, TakerFailed, WithoutUnit } from '../errors.ts';
 import { type Cell, type DecimalMark, decimalMarkOf } from './cells.ts';
 import { csvSheets } from './csv-sheets.ts';
 import { excelSheets } from './excel-sheets.ts';
@@ -36,7 +36,9 @@ export interface TableHeader {
 export interface RowTaker {
   /** `cells` may be fewer than the columns. */
   row(cells: Cells, number: number): void;
-  malformed(problem: string, number: number): void;
+  malformed(problem: string, number: number, cells: Cells): void;
+  /** Awaited after each piece of the file, before more is read. The cause of its `TakerFailed` is rethrown. */
+  drain?(): Promise<void>;
 }
 
 const badTable = (path: string, problem: string, cause?: unknown): EngineError =>
@@ -71,7 +73,8 @@ function headerOf(source: string, row: Cells, below: readonly Cells[], usual: De
   };
 }
 
-type TakerOf = (header: TableHeader) => RowTaker;
+/** `number` is that of the header's row. */
+type TakerOf = (header: TableHeader, number: number) => RowTaker;
 
 /** Returns the header instead of reading on, if that lacks a wanted column. */
 async function readSheet(
@@ -95,23 +98,25 @@ async function readSheet(
   const header = headerOf(source, first[top] ?? [], unit === undefined ? below : [], sheet.mark);
   const { length } = header.names;
   if (length === 0 || countNames(header.names, names) < names.length) return header;
-  const taker = takerOf(header);
   let number = sheet.firstRow + top;
-  const take = (rows: readonly Cells[]): void => {
+  const taker = takerOf(header, number);
+  const take = async (rows: readonly Cells[]): Promise<void> => {
     for (const row of rows) {
       const width = widthOf(row);
       number++;
-      if (row === unclosed) taker.malformed('a quotation mark is never closed', number);
+      if (row === unclosed) taker.malformed('a quotation mark is never closed', number, row);
       else if (width > length && sheet.name === undefined)
         taker.malformed(
           `it has ${width} cells, not ${length} (quote cells that contain the delimiter)`,
           number,
+          row,
         );
       else if (width > 0 && !header.names.every((name, index) => name === row[index])) taker.row(row, number);
     }
+    await taker.drain?.();
   };
-  take(below);
-  for await (const rows of pieces) take(rows);
+  await take(below);
+  for await (const rows of pieces) await take(rows);
   return undefined;
 }
 
@@ -162,6 +167,7 @@ async function readFile(path: string | Buffer, wanted: WantedColumns, takerOf: T
     }
     if (!wanted.everySheet) throw missingColumns(name, lacking, wanted);
   } catch (error) {
+    if (error instanceof TakerFailed) throw error.cause;
     if (error instanceof EngineError) throw error;
     throw badTable(name, error instanceof WithoutUnit ? error.message : `${reasonOf(error)}.`, error);
   } finally {

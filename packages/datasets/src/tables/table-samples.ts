@@ -30,7 +30,7 @@ export interface EncodedTable {
   readonly marks: RowMarks | undefined;
 }
 
-function columnsOf(parts: readonly InputPart[], rows: number): readonly Column[] {
+export function columnsOf(parts: readonly InputPart[], rows: number): readonly Column[] {
   return Array.from(
     Map.groupBy(parts, ({ input }) => input),
     ([input, own]): Column => {

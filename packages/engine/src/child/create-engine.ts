@@ -48,6 +48,7 @@ const callNames: { readonly [Call in EngineCall]: true } = {
   evaluate: true,
   evaluateKept: true,
   evaluateSets: true,
+  forward: true,
   generate: true,
   exportOnnx: true,
   memory: true,
@@ -268,7 +269,11 @@ function folderOf({ isReader = false, ...init }: EngineInit): ProcessInit & { le
   if (!isReader) return { ...init, leave: () => undefined };
   try {
     const directory = mkdtempSync(join(tmpdir(), 'murmuration-'));
-    const leave = (): void => rmSync(directory, { recursive: true, force: true });
+    const leave = (): void => {
+      process.off('exit', leave);
+      rmSync(directory, { recursive: true, force: true });
+    };
+    process.once('exit', leave);
     return { ...init, directory, reads: init.directory, leave };
   } catch (error) {
     throw diskError(error, 'create a folder in', tmpdir());

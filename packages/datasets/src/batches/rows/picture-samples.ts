@@ -16,7 +16,7 @@ import type { Column } from './column.ts';
 const filesAtOnce = 32;
 
 /** How a graph's input takes pictures. */
-interface PictureInput {
+export interface PictureInput {
   readonly name: string;
   readonly type: 'float32' | 'uint8';
   readonly frame: Frame;
@@ -27,7 +27,7 @@ const isChannels = (size: number | string | undefined): size is Frame['channels'
   size === 1 || size === 3 || size === 4;
 
 /** [batch, channels, height, width] or [batch, height, width, channels]; absent for any other input. */
-function pictureInputOf({ name, type, shape = [] }: ValueInfo): PictureInput | undefined {
+export function pictureInputOf({ name, type, shape = [] }: ValueInfo): PictureInput | undefined {
   const [, first, second, third] = shape;
   if (shape.length !== 4 || (type !== 'float32' && type !== 'uint8')) return undefined;
   const channelsFirst = isChannels(first);
@@ -59,17 +59,30 @@ function writePicture(
       target[to] = type === 'uint8' ? (pixels[from] as number) : (shares[pixels[from] as number] as number);
 }
 
+export function pictureColumnOf(pictures: Pick<Pictures, 'count' | 'read'>, input: PictureInput): Column {
+  const { height, width, channels } = input.frame;
+  return {
+    input: input.name,
+    type: input.type,
+    rows: pictures.count,
+    sample: input.channelsFirst ? [channels, height, width] : [height, width, channels],
+    rowBytes: height * width * channels,
+    async read(row, values, at) {
+      try {
+        writePicture(await pictures.read(row), input, values, at);
+      } catch (error) {
+        throw engineErrorOf(error);
+      }
+    },
+  };
+}
+
 function columnsOf(pictures: Pictures, input: PictureInput, target: ValueInfo): readonly Column[] {
   const { count: rows } = pictures;
-  const { height, width, channels } = input.frame;
   const isWide = target.type === 'int64';
   return [
     {
-      input: input.name,
-      type: input.type,
-      rows,
-      sample: input.channelsFirst ? [channels, height, width] : [height, width, channels],
-      rowBytes: height * width * channels,
+      ...pictureColumnOf(pictures, input),
       owners: pictures.units,
       async content(first, count) {
         const found: Buffer[] = [];
@@ -83,13 +96,6 @@ function columnsOf(pictures: Pictures, input: PictureInput, target: ValueInfo): 
         return Buffer.concat(found);
       },
       expect: (row) => pictures.expect(row),
-      async read(row, values, at) {
-        try {
-          writePicture(await pictures.read(row), input, values, at);
-        } catch (error) {
-          throw engineErrorOf(error);
-        }
-      },
       async scan() {
         try {
           return (await pictures.check()).map(({ index, problem }) => ({ row: index, problem }));

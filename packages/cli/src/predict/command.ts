@@ -1,0 +1,85 @@
+import { type PredictionSummary, type PredictOptions, predict } from '@murmuration/run';
+import { settledDataPaths } from '@murmuration/run/internal';
+import type { Command } from 'commander';
+import { collect, wholeNumber, withBest, withJson, withStore } from '../commands/options.ts';
+import { warnOfStatistics } from '../commands/warn-of-statistics.ts';
+import { exitCodes } from '../exit-codes.ts';
+import { printError } from '../print-error.ts';
+import { untilInterrupted } from '../terminal/signals.ts';
+import { printableLines } from '../terminal/text-width.ts';
+import { createTimedLine } from '../terminal/timed-line.ts';
+import { counted } from '../words/format.ts';
+import { csvLine } from './csv-line.ts';
+import { withOutputFile } from './output-file.ts';
+
+interface Options extends Omit<PredictOptions, 'directory'> {
+  readonly store: string;
+  readonly json: boolean;
+  readonly out?: string;
+}
+
+/** Resolves when a slow reader has taken the text. */
+const print = (text: string): Promise<unknown> =>
+  new Promise((resolve) => process.stdout.write(process.stdout.isTTY ? printableLines(text) : text, resolve));
+
+async function runPredict({ store, json, out, ...options }: Options, signal: AbortSignal): Promise<void> {
+  const paths = settledDataPaths(options.data);
+  const { tableFilesIn } = await import('@murmuration/datasets');
+  await warnOfStatistics(store);
+
+  function predictInto(write: (text: string) => unknown): Promise<PredictionSummary> {
+    const line = createTimedLine('predicting', { quiet: out === undefined });
+    let count = 0;
+    return predict({ ...options, directory: store }, (rows, columns) => {
+      signal.throwIfAborted();
+      const header = count === 0 && !json ? csvLine(columns) : '';
+      count += rows.length;
+      line.show(`predicting, ${counted(count, 'row')}`);
+      const lines = rows.map((row) =>
+        json ? `${JSON.stringify(row)}\n` : csvLine(columns.map((name) => row[name])),
+      );
+      return write(header + lines.join(''));
+    }).finally(line.close);
+  }
+
+  const { round, rows, failed, warnings } = await (out === undefined
+    ? predictInto(print)
+    : withOutputFile(out, [...paths, ...tableFilesIn(paths).map(String)], predictInto));
+  printError(
+    `Predicted ${counted(rows - failed, 'row')} with the model of round ${round}${out ? `: ${out}` : '.'}`,
+  );
+  for (const warning of warnings) printError(`Warning: ${warning}`);
+  if (failed === rows) process.exitCode = exitCodes.failure;
+}
+
+export function addPredict(program: Command): void {
+  withJson(withBest(withStore(program.command('predict'))))
+    .summary('predict classes or values for new rows, texts or images')
+    .description(
+      'Apply a classifier or a regression to new data, which need no labels. Prints CSV with one row for each ' +
+        'input row or image: its identifier, the prediction, and the probability of each class.',
+    )
+    .requiredOption(
+      '-d, --data <path>',
+      'table, image, or folder of tables, images or NumPy arrays; repeatable',
+      collect,
+    )
+    .option('--out <file>', 'file to write (default: standard output)')
+    .option(
+      '--id <column>',
+      'column to copy to the output; repeatable (default: the identifiers, or the row number)',
+      collect,
+    )
+    .option('--field <name>', 'column that contains the text (default: as in training)')
+    .option('--threads <count>', 'CPU threads', wholeNumber(1, 256), 1)
+    .addHelpText(
+      'after',
+      `
+Examples:
+  murmur predict --store my-run --data new.csv --out risks.csv
+  murmur predict --store my-run --data scans --best
+
+A row that cannot be read gets no prediction, and the reason in "problem".`,
+    )
+    .action((options: Options) => untilInterrupted((signal) => runPredict(options, signal)));
+}

@@ -1,0 +1,68 @@
+/** Images, or rows of NumPy arrays, to predict. */
+import { existsSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { EngineError } from '@murmuration/base';
+import { sizeInputs } from '../batches/inputs.ts';
+import type { SampleFiles } from '../batches/reader.ts';
+import { arrayFileName, openArrays } from '../batches/rows/array-files.ts';
+import { type Column, closeAll } from '../batches/rows/column.ts';
+import { pictureColumnOf, pictureInputOf } from '../batches/rows/picture-samples.ts';
+import { predictionBatch } from '../defaults.ts';
+import type { PictureList } from '../images/collection.ts';
+import { findPictures, isFolder, pictureName } from '../images/find-pictures.ts';
+import { decoderOf } from '../images/open-pictures.ts';
+import { idxPictures, readIdxPictures } from '../images/read-idx.ts';
+import { type BatchTaker, readBatch } from './batch.ts';
+
+/** `inputs` are those that the predictions depend on. */
+type ModelInputs = Pick<SampleFiles, 'inputs' | 'rules'>;
+
+function picturesAt(path: string): PictureList {
+  const own = existsSync(path) ? [path] : [];
+  const files = isFolder(path)
+    ? findPictures(path).map((below) => join(path, below))
+    : own.filter((file) => pictureName.test(file));
+  const nameOf = (index: number): string => files[index] as string;
+  if (files.length > 0) return { count: files.length, pictureAt: nameOf, nameOf };
+  if (own.some((file) => idxPictures.test(basename(file)))) return readIdxPictures(path);
+  throw new EngineError(`No images found at ${path}. Pass an image, a folder of images, or an IDX file.`, {
+    code: 'bad-data-path',
+    path,
+  });
+}
+
+function open(
+  path: string,
+  { inputs, rules }: ModelInputs,
+): { readonly columns: readonly Column[]; nameOf(row: number): string } {
+  const [input, ...others] = inputs.map(pictureInputOf);
+  if (!input || others.length > 0 || existsSync(join(path, arrayFileName(input.name))))
+    return { columns: openArrays(path, inputs, rules), nameOf: (row) => `${path}, row ${row}` };
+  const pictures = picturesAt(path);
+  const { count, nameOf } = pictures;
+  return { columns: [pictureColumnOf({ count, read: decoderOf(pictures, input.frame) }, input)], nameOf };
+}
+
+/** Throws `EngineError` `bad-data-path`, or `bad-samples` for arrays of another shape than the model's inputs. */
+export async function streamArrays(
+  paths: readonly string[],
+  model: ModelInputs,
+  take: BatchTaker,
+): Promise<void> {
+  const fixed = model.inputs.map(({ shape }) => shape?.[0]).find((size) => typeof size === 'number');
+  const size = fixed ?? predictionBatch.samples;
+  for (const path of paths) {
+    const { columns, nameOf } = open(path, model);
+    try {
+      sizeInputs(model.inputs, size, Object.fromEntries(columns.map(({ input, sample }) => [input, sample])));
+      const count = columns[0]?.rows ?? 0;
+      for (let first = 0; first < count; first += size) {
+        const length = Math.min(size, count - first);
+        const rows = Array.from({ length }, (_, place) => ({ ids: [nameOf(first + place)] }));
+        await take({ idNames: ['file'], ...(await readBatch(columns, rows, first, fixed)) });
+      }
+    } finally {
+      closeAll(columns);
+    }
+  }
+}

@@ -1,0 +1,97 @@
+/** The rows of tables to predict, encoded as for training. Memory holds one piece of a file. */
+import { namesInWords, type SettingsOf, textColumnOf } from '@murmuration/base';
+import { predictionBatch } from '../defaults.ts';
+import { TakerFailed } from '../errors.ts';
+import { namesTotals } from '../tables/column-types.ts';
+import { encodingOf } from '../tables/encodings.ts';
+import {
+  type Notation,
+  type RowTaker,
+  readRows,
+  type TableHeader,
+  tableFilesIn,
+} from '../tables/read-rows.ts';
+import type { Cells } from '../tables/sheet.ts';
+import { columnsOf, type TableOptions } from '../tables/table-samples.ts';
+import { type BatchTaker, readBatch, type UnlabeledRow } from './batch.ts';
+import { type IdentifierChoice, type RowIdentifiers, rowIdentifiersOf } from './row-identifiers.ts';
+
+interface WaitingRow {
+  readonly cells: Cells;
+  readonly number: number;
+  readonly problem?: string | undefined;
+}
+
+/** Resolves with warnings about the columns. Throws `EngineError` `bad-data-path`, and what `take` throws. */
+export async function streamTable(
+  paths: readonly string[],
+  schema: SettingsOf<'table'>,
+  options: TableOptions & Pick<IdentifierChoice, 'ids'>,
+  take: BatchTaker,
+): Promise<readonly string[]> {
+  const { ids, unit } = options;
+  const names = schema.columns.map(({ name, type }) => (type === 'text' && options.field) || name);
+  const encodings = schema.columns.map((column) => encodingOf(column, options));
+  const size = textColumnOf(schema) ? predictionBatch.samples : predictionBatch.tableRows;
+  const columns = columnsOf(
+    encodings.flatMap(({ parts }) => parts),
+    size,
+  );
+  let identifiers: RowIdentifiers | undefined;
+
+  function takerOf(header: TableHeader, headerNumber: number): RowTaker {
+    identifiers ??= rowIdentifiersOf(header, {
+      ids,
+      used: [schema.label.name, ...names],
+      known: [unit].filter((name) => name !== undefined),
+      needsSource: tableFilesIn(paths).some((file) => file.toString() !== header.source),
+    });
+    const [idNames, idsOf] = [identifiers.names, identifiers.in(header)];
+    const positions = names.map(header.indexOf);
+    const waiting: WaitingRow[] = [];
+    let last = headerNumber;
+
+    function add(row: WaitingRow): void {
+      // The rows that the reader passes over keep their places, so that the output lines up with the input.
+      while (++last < row.number) waiting.push({ cells: [], number: last, problem: 'it has no data' });
+      waiting.push(row);
+    }
+
+    /** Returns what is wrong with the cells. */
+    function encode(cells: Cells, place: number): string | undefined {
+      if (!positions.includes(0) && namesTotals(cells[0])) return 'it is a row of totals';
+      const invalid: string[] = [];
+      for (const [index, encoding] of encodings.entries()) {
+        const at = positions[index] as number;
+        const cell = cells[at] ?? '';
+        if (!encoding.set(place, cell, header.notations[at] as Notation))
+          invalid.push(
+            `column ${JSON.stringify(names[index])} has ${namesInWords([String(cell)])}, expected ${encoding.expected}`,
+          );
+      }
+      return invalid.join('; ') || undefined;
+    }
+
+    function rowOf({ cells, number, problem }: WaitingRow, place: number): UnlabeledRow {
+      const reason = problem ?? encode(cells, place);
+      return { ids: idsOf(cells, number), problem: reason && `${header.source}, row ${number}: ${reason}` };
+    }
+
+    return {
+      row: (cells, number) => add({ cells, number }),
+      // The later cells may be in the wrong columns.
+      malformed: (problem, number, cells) => add({ cells: cells.slice(0, 1), number, problem }),
+      async drain() {
+        while (waiting.length > 0) {
+          const batch = await readBatch(columns, waiting.splice(0, size).map(rowOf));
+          await take({ idNames, ...batch }).catch((cause: unknown) => {
+            throw new TakerFailed('', { cause });
+          });
+        }
+      },
+    };
+  }
+
+  await readRows(paths, { names: [...names, ...(ids ?? [])], needsAll: !ids }, takerOf);
+  return [];
+}

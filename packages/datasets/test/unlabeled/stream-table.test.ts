@@ -1,0 +1,60 @@
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { temporaryFolder } from '../../../../test/temporary-folder.ts';
+import { streamTable } from '../../src/unlabeled/stream-table.ts';
+
+const schema = {
+  kind: 'table',
+  columns: [{ name: 'dose', type: 'number', center: 0, scale: 1 }],
+  label: { name: 'died', classes: ['no', 'yes'] },
+};
+
+function folderWith(t: TestContext, ...tables: string[]): string {
+  const folder = temporaryFolder(t);
+  for (const [index, text] of tables.entries()) writeFileSync(join(folder, `${index}.csv`), text);
+  return folder;
+}
+
+/** The names of the identifiers, then each row's identifiers with its dose or its problem. */
+async function read(folder: string, options = {}) {
+  const lines = [];
+  await streamTable([folder], schema, options, async ({ idNames, rows, inputs }) => {
+    lines[0] = idNames.join();
+    for (const [at, { ids, problem }] of rows.entries())
+      lines.push(`${ids} ${problem ?? inputs.features.data[2 * at]}`);
+  });
+  return lines.map((line) => line.replaceAll(join(folder, '/'), ''));
+}
+
+test('streamTable keeps every row in its place, with its identifier as written', async (t) => {
+  assert.deepEqual(await read(folderWith(t, 'MRN;dose\n007;1,5\n1.0;much\n;\n9;1;2\n1e3;-2\n\n')), [
+    'MRN',
+    '007 1.5',
+    '1.0 0.csv, row 3: column "dose" has "much", expected a number or an empty cell',
+    ' 0.csv, row 4: it has no data',
+    '9 0.csv, row 5: it has 3 cells, not 2 (quote cells that contain the delimiter)',
+    '1e3 -2',
+  ]);
+});
+
+test('streamTable identifies rows by number and file, or by the given columns', async (t) => {
+  const table = 'dose,died\n1,no\n';
+  assert.deepEqual(await read(folderWith(t, 'dose\n1\n')), ['row', '2 1']);
+  assert.deepEqual(await read(folderWith(t, table, table)), ['file,row', '0.csv,2 1', '1.csv,2 1']);
+  assert.deepEqual(await read(folderWith(t, table), { ids: ['died'] }), ['died', 'no 1']);
+  await assert.rejects(read(folderWith(t, table), { ids: ['bed'] }), /no column "bed"/);
+  await assert.rejects(read(folderWith(t, 'id,dose\n1,1\n', table)), /Cannot identify/);
+});
+
+test('streamTable keeps the order over several batches, and ends with the error of its taker', async (t) => {
+  const rows = Array.from({ length: 2_500 }, (_, id) => [id, id % 5]);
+  const folder = folderWith(t, `id,dose\n${rows.join('\n')}`);
+  assert.deepEqual(await read(folder), ['id', ...rows.map((row) => row.join(' '))]);
+  const full = new Error('full');
+  await assert.rejects(
+    streamTable([folder], schema, {}, () => Promise.reject(full)),
+    (error) => error === full,
+  );
+});

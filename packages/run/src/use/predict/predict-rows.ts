@@ -1,0 +1,132 @@
+/** This process reads the samples, and the engine that `evaluate` uses computes each batch. */
+import { dataSettingsOf } from '@murmuration/base';
+import { openRunTokenizer, valueRulesOf } from '@murmuration/datasets';
+import { streamArrays, streamTable, type UnlabeledBatch } from '@murmuration/datasets/internal';
+import { predictionHeadOf } from '@murmuration/evaluator/internal';
+import { pruneModel } from '@murmuration/onnx';
+import { type OfflineRun, runFiles, savedConfig } from '@murmuration/peer';
+import { type RunModel, readRunModel } from '@murmuration/training';
+import { settledDataPaths } from '../../create/data-paths.ts';
+import { badOption, RunError } from '../../errors.ts';
+import { settingsOf } from '../../run-of.ts';
+import { withOffline } from '../use-model.ts';
+import { type PredictionColumns, predictionColumnsFor } from './prediction-columns.ts';
+
+export interface PredictOptions {
+  readonly directory: string;
+  /** Tables, images, or folders of them. They need no labels. */
+  readonly data: readonly string[];
+  /** The columns of a table to copy to each row; by default its identifiers, or else the row number. */
+  readonly id?: readonly string[] | undefined;
+  /** The column that a text classifier reads, if it has another name than in training. */
+  readonly field?: string | undefined;
+  /** The best round so far instead of the newest. */
+  readonly best?: boolean | undefined;
+  readonly threads?: number;
+}
+
+/**
+ * Cells by column: the identifiers as text, `prediction`, a classifier's `probability_CLASS`, and `problem`. Either the
+ * predictions or the problem are `null`.
+ */
+export type PredictedRow = Readonly<Record<string, string | number | null>>;
+
+export interface PredictionSummary {
+  /** The certified round whose model predicted. */
+  readonly round: number;
+  /** All rows, and those of them without a prediction. */
+  readonly rows: number;
+  readonly failed: number;
+  /** To show to the user, such as that a column seems to have another unit than in training. */
+  readonly warnings: readonly string[];
+}
+
+export type RowsListener = (rows: readonly PredictedRow[], columns: readonly string[]) => unknown;
+
+/** The model computes in float32, so further digits are noise. */
+const digits = 8;
+
+const rounded = (cell: string | number): string | number =>
+  typeof cell === 'number' ? Number(cell.toPrecision(digits)) : cell;
+
+/** A copied column gives way to one of the same name. */
+function headerOf(idNames: readonly string[], { names }: PredictionColumns): readonly string[] {
+  const own = [...names, 'problem'];
+  const ids: string[] = [];
+  const free = (name: string): string =>
+    own.includes(name) || ids.includes(name) ? free(`input_${name}`) : name;
+  for (const name of idNames) ids.push(free(name));
+  return [...ids, ...own];
+}
+
+/** Resolves with warnings. */
+async function stream(
+  { run, store }: OfflineRun,
+  { runModel, output }: { readonly runModel: RunModel; readonly output: string },
+  { data, id, field }: PredictOptions,
+  take: (batch: UnlabeledBatch) => Promise<void>,
+): Promise<readonly string[]> {
+  if (run.data.kind === 'table') {
+    const saved = savedConfig(store);
+    const tokenizer = openRunTokenizer(run.data, runFiles(run, store).tokenizer);
+    const settings = { ...dataSettingsOf(saved), ...(field && { field }), unit: saved.privacy?.unit };
+    return streamTable(data, run.data, { ...settings, tokenizer, ids: id }, take);
+  }
+  if (id?.length)
+    throw badOption('--id names a column of a table, but this model reads images or arrays. Omit it.');
+  const needed = pruneModel(runModel.model, [output]).graph.inputs.map(({ name }) => name);
+  const inputs = runModel.inputs.filter(({ name }) => needed.includes(name));
+  await streamArrays(data, { inputs, rules: valueRulesOf(runModel) }, take);
+  return [];
+}
+
+export async function predictRows(options: PredictOptions, onRows: RowsListener): Promise<PredictionSummary> {
+  const { directory, best, threads = 1 } = options;
+  settledDataPaths(options.data);
+  const columnsOf = predictionColumnsFor((await settingsOf(directory)).data);
+  if (!columnsOf)
+    throw badOption(
+      `Cannot predict: ${directory} has a language model. Use \`murmur generate\` or \`murmur chat\`.`,
+    );
+  return withOffline({ directory, best, threads, isReader: true }, async (offline) => {
+    const { run, store, engine, round } = offline;
+    const runModel = readRunModel((await store.getBlob(run.model.graph)) as Uint8Array, run);
+    const head = predictionHeadOf(runModel.model, runModel.inputs);
+    if (!head)
+      throw badOption(
+        "Cannot predict: the model's loss is not that of a classifier or a regression with one label for each " +
+          'sample. Run the file from `murmur export` in onnxruntime instead.',
+      );
+    let [count, failed, firstProblem] = [0, 0, ''];
+
+    const take = async ({ idNames, rows, inputs, size }: UnlabeledBatch): Promise<void> => {
+      const outputs = Array.from(await engine.forward(inputs, head.predictions));
+      const width = outputs.length / size;
+      const columns = columnsOf(run.data, { ...head, width });
+      const header = headerOf(idNames, columns);
+      const predicted = rows.map((row, place): PredictedRow => {
+        const own = outputs.slice(place * width, (place + 1) * width);
+        const problem =
+          row.problem ?? (own.every(Number.isFinite) ? null : "the model's output is not finite");
+        if (problem && failed++ === 0) firstProblem = problem;
+        const cells = [...row.ids, ...(problem ? [] : columns.cellsOf(own).map(rounded))];
+        return { ...Object.fromEntries(header.map((name, at) => [name, cells[at] ?? null])), problem };
+      });
+      count += rows.length;
+      await onRows(predicted, header);
+    };
+
+    const warnings = [...(await stream(offline, { runModel, output: head.predictions }, options, take))];
+    if (count === 0)
+      throw new RunError(
+        `Cannot predict: there are no rows in ${options.data.join(', ') || 'the data'}. Add some.`,
+        { code: 'no-data' },
+      );
+    if (round === 0) warnings.push('The model is untrained: the run has no certified round yet.');
+    if (failed > 0)
+      warnings.push(
+        `No prediction for ${failed} of ${count} rows; see the column "problem". The first: ${firstProblem}.`,
+      );
+    return { round, rows: count, failed, warnings };
+  });
+}

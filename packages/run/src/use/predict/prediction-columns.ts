@@ -1,0 +1,52 @@
+/** From a model's outputs to named columns, for each kind of task. */
+import { classNamesOf, type SampleSettings } from '@murmuration/base';
+import { type TaskKind, taskKindOf } from '@murmuration/base/internal';
+import type { PredictionHead } from '@murmuration/evaluator/internal';
+
+export interface PredictionColumns {
+  readonly names: readonly string[];
+  /** From the outputs for one sample. */
+  cellsOf(outputs: readonly number[]): readonly (string | number)[];
+}
+
+/** `width` is the number of outputs for one sample. */
+type Head = Pick<PredictionHead, 'loss'> & { readonly width: number };
+type ColumnsOf = (data: SampleSettings, head: Head) => PredictionColumns;
+
+const indices = (length: number): readonly string[] => Array.from({ length }, (_, index) => String(index));
+
+const classes: ColumnsOf = (data, { loss, width }) => {
+  const count = loss === 'bce' ? 2 : width;
+  const declared = classNamesOf(data);
+  const names = declared?.length === count ? declared : indices(count);
+  return {
+    names: ['prediction', ...names.map((name) => `probability_${name}`)],
+    cellsOf(outputs) {
+      const logits = loss === 'bce' ? [0, ...outputs] : outputs;
+      const max = logits.reduce((most, logit) => Math.max(most, logit));
+      const odds = logits.map((logit) => Math.exp(logit - max));
+      const sum = odds.reduce((all, one) => all + one);
+      return [names[logits.indexOf(max)] as string, ...odds.map((one) => one / sum)];
+    },
+  };
+};
+
+const numbers: ColumnsOf = (data, { width }) => {
+  const { center, scale } =
+    data.kind === 'table' && 'scale' in data.label ? data.label : { center: 0, scale: 1 };
+  return {
+    names: width === 1 ? ['prediction'] : indices(width).map((index) => `prediction_${index}`),
+    cellsOf: (outputs) => outputs.map((value) => center + scale * value),
+  };
+};
+
+const byTask: Readonly<Record<TaskKind, ColumnsOf | undefined>> = {
+  'language-model': undefined,
+  'text-classifier': classes,
+  'table-classifier': classes,
+  'table-regression': numbers,
+  'array-model': (data, head) => (head.loss === 'mse' ? numbers : classes)(data, head),
+};
+
+/** Absent for a task without predictions. */
+export const predictionColumnsFor = (data: SampleSettings): ColumnsOf | undefined => byTask[taskKindOf(data)];
