@@ -1,2 +1,4 @@
 /** For our other packages only: any release may change these. */
+
+export { areCodes, minusSigns, missingCodesOf, type Scaling, type TableReading } from './table-codes.ts';
 export { type TaskKind, type TaskTraits, taskKindOf, taskTraitsOf } from './task-kind.ts';

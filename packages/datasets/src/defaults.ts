@@ -364,3 +364,15 @@ export const schemaBytesMax: number = MiB;
 
 /** Samples per forward pass of a prediction. A row of numbers costs less than a call to the engine, so many share one. */
 export const predictionBatch = { samples: 16, tableRows: 1_024 } as const;
+/** An inferred schema has no value of fewer patients: the usual threshold of small-cell suppression. */
+export const publishedPatientsMin = 5;
+/** Different values of a column that inference counts. */
+export const profiledValuesMax = 2_048;
+/** Fewer values show neither a column's distribution nor its relation to the label. */
+export const judgedValuesMin = 20;
+/** A column may be in another unit beyond this clipped share, distance of its median in scales, or ratio of magnitudes. */
+export const otherUnit = { clippedShare: 0.1, scales: 2.5, ratio: 3.5 } as const;
+/** A column that explains this share of the label's variation nearly gives it away. */
+export const leakingShare = { classes: 0.9, numbers: 0.98 } as const;
+/** Columns of a table that are tried as its patient column. */
+export const patientCandidatesMax = 8;

@@ -23,6 +23,10 @@ export interface Evaluation extends Metrics {
   readonly digest?: string;
   /** Samples that were not measured, or not whole: a value is invalid, or they are too long; `first` says why. */
   readonly skipped?: { readonly count: number; readonly first: string };
+  /** Present if a table's validation split is by patient. */
+  readonly patients?: { readonly column: string; readonly count: number };
+  /** About a table's cells, such as another unit. They quote values, so they must not be published. */
+  readonly warnings?: readonly string[];
 }
 
 /** Measures the model, and what single deltas do to it. */

@@ -33,7 +33,7 @@ import { type ExportOptions, writeExportedModel } from './write-exported-model.t
 export interface Inference {
   evaluate(
     parameters: HeldParameters,
-    request: Omit<EvaluationRequest, 'batch' | 'isPadded' | 'onSkipped'>,
+    request: Omit<EvaluationRequest, 'batch' | 'isPadded' | 'onSkipped' | 'onRemarks'>,
   ): Promise<Evaluation>;
   forward(parameters: HeldParameters, inputs: Inputs, output: string): Promise<Float32Array>;
   /** `Evaluation.kept`. */
@@ -130,11 +130,15 @@ export function createInference(
       const onSkipped = (all: SkippedSamples): void => {
         skipped = all;
       };
+      let remarks: Pick<Evaluation, 'patients' | 'warnings'> = {};
+      const onRemarks = (all: typeof remarks): void => {
+        remarks = all;
+      };
       measuring ??= createMeasuringPass(init);
       const measurement = (await measuring)?.begin();
       const isPadded = runModel.inputs.some(({ shape }) => shape?.some((size) => typeof size === 'number'));
       const batches = fitting(
-        await data.batches({ ...request, batch, isPadded, onSkipped }),
+        await data.batches({ ...request, batch, isPadded, onSkipped, onRemarks }),
         runModel.inputs,
       );
       const job = createEvaluation({
@@ -146,7 +150,7 @@ export function createInference(
         unit: unitOf(run),
       });
       await schedule.start(job).finally(() => batches.return());
-      return { ...job.result(), ...measurement?.metrics(), ...(skipped && { skipped }) };
+      return { ...job.result(), ...measurement?.metrics(), ...(skipped && { skipped }), ...remarks };
     },
 
     async forward(parameters, inputs, output) {

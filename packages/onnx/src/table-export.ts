@@ -1,5 +1,6 @@
 /** A trained table model with its preprocessing, which `tables/encodings.ts` in `datasets` does for training. */
 import { type SettingsOf, type TableColumn, type TableLabel, tableClip } from '@murmuration/base';
+import { areCodes, minusSigns, missingCodesOf, type TableReading } from '@murmuration/base/internal';
 import { createGraphBuilder, type GraphBuilder } from './graph-builder.ts';
 import { type Attribute, int, ints, type Model, type ValueInfo } from './model.ts';
 import { renameGraph } from './subgraphs.ts';
@@ -41,19 +42,28 @@ function casesOf(name: string): readonly string[] {
 }
 
 /** LabelEncoder compares bytes, so the usual spellings of each category are listed. Its own spelling wins. */
-function spellingsOf(categories: readonly string[]): ReadonlyMap<string, number> {
+function spellingsOf(categories: readonly string[], reading: TableReading): ReadonlyMap<string, number> {
+  const isWritten = reading && areCodes(categories);
   const others = categories.flatMap((name, index) =>
-    [name, name.normalize('NFD'), ...numeralsOf(name)]
+    [
+      name,
+      name.normalize('NFD'),
+      ...(isWritten ? [] : numeralsOf(name)),
+      ...(reading && minusSigns.includes(name) ? minusSigns : []),
+    ]
       .flatMap(casesOf)
       .map((spelling) => [spelling, index] as const),
   );
   return new Map([...others, ...categories.map((name, index) => [name, index] as const)]);
 }
 
-function featuresOf(graph: GraphBuilder, column: TableColumn): readonly string[] {
+function featuresOf(graph: GraphBuilder, column: TableColumn, reading: TableReading): readonly string[] {
   if (column.type === 'number') {
     const value = asColumn(graph, column.name);
-    const isMissing = graph.node('IsNaN', [value]);
+    const isMissing = missingCodesOf(column, reading).reduce(
+      (others, code) => graph.node('Or', [others, graph.node('Equal', [value, graph.float32(code)])]),
+      graph.node('IsNaN', [value]),
+    );
     const centered = graph.node('Sub', [value, graph.float32(column.center)]);
     const scaled = graph.node('Div', [centered, graph.float32(column.scale)]);
     const known = graph.node('Where', [isMissing, graph.float32(0), scaled]);
@@ -63,7 +73,7 @@ function featuresOf(graph: GraphBuilder, column: TableColumn): readonly string[]
     ];
   }
   if (column.type !== 'category') throw new TypeError(`A column of type ${column.type} has no graph.`);
-  const spellings = spellingsOf(column.categories);
+  const spellings = spellingsOf(column.categories, reading);
   const codes = { keys_strings: texts([...spellings.keys()]), values_int64s: ints([...spellings.values()]) };
   const index = graph.node(
     'LabelEncoder',
@@ -114,7 +124,7 @@ export function withRawColumns(trained: Model, schema: SettingsOf<'table'>): Mod
   );
   const before = createGraphBuilder('table');
   for (const { name, type } of inputs) before.input(name, type, ['batch']);
-  const parts = schema.columns.flatMap((column) => featuresOf(before, column));
+  const parts = schema.columns.flatMap((column) => featuresOf(before, column, schema.reading));
   const features = before.node('Concat', parts, { axis: int(1) });
   const [input] = trained.graph.inputs;
   // Columns may have any name, such as `value`, but none begins with a space.

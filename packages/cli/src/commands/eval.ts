@@ -19,6 +19,7 @@ import { printable } from '../terminal/text-width.ts';
 import { createTimedLine, type TimedLine } from '../terminal/timed-line.ts';
 import { counted } from '../words/format.ts';
 import { partInWords } from '../words/part-in-words.ts';
+import { remarksInWords } from '../words/samples-in-words.ts';
 import { warningsInWords } from '../words/warnings-in-words.ts';
 import { downloadModels } from './download-models.ts';
 import {
@@ -146,7 +147,12 @@ async function runEval(options: EvalOptions): Promise<void> {
         const by = chosen.modelPart === undefined ? '' : `, with ${partInWords({ part: chosen.modelPart })}`;
         line.giveWay(() =>
           console.log(
-            [inWords(result) + by, ...metricsParagraphs(result), ...outcomeParagraphs(result)].join('\n\n'),
+            [
+              inWords(result) + by,
+              ...metricsParagraphs(result),
+              ...outcomeParagraphs(result),
+              ...remarksInWords(result).map((remark) => printable(remark)),
+            ].join('\n\n'),
           ),
         );
       },

@@ -1,21 +1,45 @@
 import { formatSchema } from '@murmuration/datasets';
 import type { DescribedTable } from '@murmuration/run';
 import { printError } from '../print-error.ts';
+import { formatTable } from '../terminal/table.ts';
 import { printable } from '../terminal/text-width.ts';
 import { counted } from '../words/format.ts';
+import { remarksInWords } from '../words/samples-in-words.ts';
 import { unitsInWords } from '../words/units-in-words.ts';
 
+const short = (value: number): string => String(Number(value.toPrecision(6)));
+const percent = (share: number): string =>
+  share > 0 && share < 0.001 ? '<0.1 %' : `${(100 * share).toFixed(1)} %`;
+
+const summaryTable = (summaries: NonNullable<DescribedTable['summaries']>): string =>
+  formatTable(
+    ['column', 'median', 'range', 'missing', 'clipped'],
+    summaries.map(({ name, missingShare, numbers }) => [
+      printable(name),
+      numbers ? short(numbers.median) : '',
+      numbers ? `${short(numbers.min)} to ${short(numbers.max)}` : '',
+      percent(missingShare),
+      numbers ? percent(numbers.clippedShare) : '',
+    ]),
+    ['left', 'right', 'right', 'right', 'right'],
+  );
+
 /** Prints a schema file: all else is a comment, so that the output can be saved, edited and passed as `--schema`. */
-export function printTable({ schema, count, classes, unitCount, skipped, refusal }: DescribedTable): void {
+export function printTable(table: DescribedTable): void {
+  const { schema, count, classes, unitCount, skipped, refusal, summaries } = table;
   const perClass = classes?.map((each) => `${each.name} (${each.count.toLocaleString('en')})`).join(', ');
   const comments = [
     count !== undefined && `${counted(count, 'row')}${perClass ? `: ${perClass}` : ''}`,
     unitCount && unitsInWords(unitCount),
     skipped && `Skipped ${counted(skipped.count, 'row')}: ${skipped.first}`,
+    summaries && `\n${summaryTable(summaries)}\n`,
+    ...remarksInWords(table),
     'All peers see a schema, without its comments. Review categories and scaling before you pass it as --schema.',
+    summaries &&
+      'These comments contain values of single patients. Delete them before you send this file to anyone.',
   ];
   for (const comment of comments)
-    for (const line of comment ? comment.split('\n') : []) console.log(`# ${printable(line)}`);
+    for (const line of comment ? comment.split('\n') : []) console.log(`# ${printable(line)}`.trimEnd());
   console.log(`\n${formatSchema(schema)}`);
   if (refusal !== undefined) printError(`\nA peer would not start. ${printable(refusal)}`);
 }

@@ -1,9 +1,17 @@
 /** The plan of any task as text. A row appears if the plan has something for it. */
-import { classNamesOf, namesInWords, type RunConfig, second, tokenizerFileOf } from '@murmuration/base';
+import {
+  classNamesOf,
+  namesInWords,
+  type RunConfig,
+  second,
+  type TableColumn,
+  type TableLabel,
+  tokenizerFileOf,
+} from '@murmuration/base';
 import type { TrainingPlan } from '@murmuration/run';
 import { printable } from '../terminal/text-width.ts';
 import { counted, formatBytes, formatCount, formatDuration } from '../words/format.ts';
-import { classesInWords } from '../words/samples-in-words.ts';
+import { classesInWords, splitInWords } from '../words/samples-in-words.ts';
 import type { StatusRow } from '../words/status-rows.ts';
 import { replayParts, studyParts } from '../words/study-in-words.ts';
 
@@ -35,6 +43,17 @@ function modelRows({ task, model, train, head, frozenBits, thinking, run }: Trai
   };
 }
 
+/** Every value that the schema shares with all peers, each as a part of its own so that long lists wrap. */
+function sharedParts(column: TableColumn | TableLabel): readonly string[] {
+  if ('scale' in column)
+    return [
+      `${column.name} ${column.center} ± ${column.scale}${column.missing ? ` (missing: ${column.missing.join(', ')})` : ''}`,
+    ];
+  const values =
+    ('classes' in column && column.classes) || ('categories' in column && column.categories) || [];
+  return values.map((value, index) => `${index === 0 ? `${column.name}: ` : ''}${JSON.stringify(value)}`);
+}
+
 function schemaRows({ data }: RunConfig): Rows {
   const classes = classNamesOf(data);
   if (data.kind !== 'table') return { classes: classes && [classesInWords(classes)] };
@@ -46,10 +65,11 @@ function schemaRows({ data }: RunConfig): Rows {
         ? `${column.name} (${column.categories.length} categories)`
         : column.name;
     }),
+    shared: [...data.columns, data.label].flatMap(sharedParts),
   };
 }
 
-const dataRows = ({ data, leftOut, classWeights }: TrainingPlan): Rows => ({
+const dataRows = ({ data, leftOut, patients, classWeights }: TrainingPlan): Rows => ({
   data:
     data &&
     ('bytes' in data
@@ -59,6 +79,7 @@ const dataRows = ({ data, leftOut, classWeights }: TrainingPlan): Rows => ({
           `${formatCount(data.tokens)} tokens`,
         ]),
   'left out': leftOut?.map(({ name, reason }) => `${name || 'unnamed'} (${reason})`),
+  split: patients && [splitInWords(patients)],
   weights: classWeights?.map(([name, weight]) => `${name}=${weight}`),
 });
 

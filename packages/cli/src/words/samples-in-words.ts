@@ -12,7 +12,7 @@ export const classesInWords = (names: readonly string[]): string =>
 
 const classInWords = ({ number, name, count, mappedTo }: PictureClass): string =>
   mappedTo === undefined
-    ? `${number} ${name} (${count})`
+    ? `${name === String(number) ? '' : `${number} `}${name} (${count})`
     : `${number} ${mappedTo} (${count} labeled ${name})`;
 
 function rowsInWords({ count, classes, truncated, isTable }: SamplesReport): string {
@@ -25,6 +25,22 @@ function rowsInWords({ count, classes, truncated, isTable }: SamplesReport): str
   return `read ${all} ${isTable ? 'rows' : 'images'}, by class: ${shown.join(', ')}${more}`;
 }
 
+export const splitInWords = ({ column, count }: NonNullable<SamplesReport['patients']>): string =>
+  `by patient (${count.toLocaleString('en')} in the column ${JSON.stringify(column)})`;
+
+/** How a table is split, and its warnings. */
+export const remarksInWords = ({
+  patients,
+  warnings = [],
+}: Pick<SamplesReport, 'patients' | 'warnings'>): readonly string[] => [
+  ...(patients ? [`The validation split is ${splitInWords(patients)}.`] : []),
+  ...warnings.map((warning) => `Warning: ${warning}`),
+];
+
 /** What a peer that starts tells of its arrays or pictures: for these also which class has which number. */
 export const samplesInWords = (report: SamplesReport): string =>
-  [rowsInWords(report), ...(report.unitCount ? [unitsInWords(report.unitCount)] : [])].join('\n');
+  [
+    rowsInWords(report),
+    ...(report.unitCount ? [unitsInWords(report.unitCount)] : []),
+    ...remarksInWords(report),
+  ].join('\n');

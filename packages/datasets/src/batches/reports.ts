@@ -40,6 +40,10 @@ export interface TextsReport extends DocumentsReport {
 export interface SamplesReport {
   readonly count: number;
   readonly isTable?: true;
+  /** Present if a table's rows are split by patient. */
+  readonly patients?: { readonly column: string; readonly count: number };
+  /** About a table's cells. They quote values, so they must never be sent, exported or published. */
+  readonly warnings?: readonly string[];
   readonly classes?: readonly PictureClass[] | undefined;
   /** Of texts for an encoder: how many are longer than `context` tokens. */
   readonly truncated?: { readonly count: number; readonly context: number } | undefined;

@@ -55,6 +55,8 @@ export interface EvaluationRequest extends TextSettings {
   readonly isPadded?: boolean | undefined;
   /** Hears how many samples have been left out so far. */
   readonly onSkipped?: ((skipped: SkippedSamples) => void) | undefined;
+  /** Receives how a table in `data` was read. */
+  readonly onRemarks?: ((remarks: Pick<SamplesReport, 'patients' | 'warnings'>) => void) | undefined;
 }
 
 /** What a run's samples are read from. */

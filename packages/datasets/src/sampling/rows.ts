@@ -1,6 +1,8 @@
 /** Which rows of an array come next. Neither a shuffled list of them nor the array itself has to lie in memory. */
 import { heldOutShare } from '../defaults.ts';
 import { DataError } from '../errors.ts';
+import { risingOnce } from '../split/rising-once.ts';
+import { createDraw } from '../split/split.ts';
 import { createPermutation } from './permutation.ts';
 import { checkShape } from './sampler.ts';
 
@@ -41,6 +43,32 @@ export function splitRows(rows: number, seed: string): RowSplit {
   const heldOut = Math.max(1, Math.floor(rows * heldOutShare));
   const permute = createPermutation(rows, `${seed}/held-out`);
   return { training: rows - heldOut, heldOut, rowOf: permute };
+}
+
+/**
+ * Holds out all rows of a tenth of the patients, and at least one, whatever the order of the rows. `marks` has each
+ * row's patient. Throws `DataError` `too-little-data` for a single patient.
+ */
+export function splitByPatients(marks: BigUint64Array, seed: string): RowSplit {
+  const patients = risingOnce(marks.slice());
+  if (patients.length < 2)
+    throw new DataError(
+      "all rows are of one patient, and validation needs another. Check the schema's patient column.",
+      { code: 'too-little-data', rows: marks.length },
+    );
+  const [drawOf, bytes] = [createDraw(seed), new Uint8Array(patients.buffer, patients.byteOffset)];
+  const drawn = Array.from(patients, (mark, at) => ({ mark, draw: drawOf(bytes, 8 * at, 8 * at + 8) }))
+    .sort((one, other) => one.draw - other.draw)
+    .slice(0, Math.max(1, Math.floor(patients.length * heldOutShare)));
+  const held = new Set(drawn.map(({ mark }) => mark));
+  const permute = createPermutation(marks.length, `${seed}/held-out`);
+  const order = new Uint32Array(marks.length);
+  let [heldOut, training] = [0, 0];
+  for (const index of marks.keys()) {
+    const row = permute(index);
+    order[held.has(marks[row] as bigint) ? heldOut++ : marks.length - ++training] = row;
+  }
+  return { training, heldOut, rowOf: (index) => order[index] as number };
 }
 
 /**

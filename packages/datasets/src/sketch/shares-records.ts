@@ -4,7 +4,7 @@ import type { DataSettings } from '@murmuration/base';
 import { sketchMatch, sketchSizes } from '../defaults.ts';
 import { findFiles } from '../documents/find-files.ts';
 import { readUnit } from '../split/unit-value.ts';
-import { isIndexName } from '../tables/column-types.ts';
+import { isIndexName } from '../tables/column-names.ts';
 import { type RowTaker, readRows, type TableHeader, tableFilesIn } from '../tables/read-rows.ts';
 import { type Cells, columnKeyOf } from '../tables/sheet.ts';
 import { sketchData } from './sketch-data.ts';

@@ -1,6 +1,6 @@
 import { sketchSizes } from '../defaults.ts';
 import { categoryKeyOf, isMissing } from '../tables/cells.ts';
-import { isIndexName } from '../tables/column-types.ts';
+import { isIndexName } from '../tables/column-names.ts';
 import { readRows } from '../tables/read-rows.ts';
 import { markOfKeys } from '../tables/row-hashes.ts';
 import type { Cells } from '../tables/sheet.ts';

@@ -1,5 +1,6 @@
 /** What a cell means: a missing value, a number in any locale's notation, or the name of a category. */
 import { foldName } from '@murmuration/base';
+import { areCodes, minusSigns, type TableReading } from '@murmuration/base/internal';
 
 /** Parquet and Excel store numbers as such. Everything else is text, and an empty cell is `''`. */
 export type Cell = string | number;
@@ -12,6 +13,13 @@ const missing =
 
 export const isMissing = (cell: Cell): boolean =>
   typeof cell === 'number' ? Number.isNaN(cell) : missing.test(cell);
+
+/** Libraries save formulas without their values, which must not pass as empty cells. */
+export const unsavedFormula = '=(formula without a saved value)';
+
+/** The `5` of `<5` or `≥ 5`, as laboratories report values beyond their limits. */
+export const boundOf = (cell: Cell): string | undefined =>
+  typeof cell === 'string' ? /^(?:[<>]=?|[≤≥＜＞])\s*(.+)$/.exec(cell)?.[1] : undefined;
 
 const plain = /^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?$/i;
 /** Groups of three digits, or of two as in India. */
@@ -62,19 +70,26 @@ export function decimalMarkOf(cells: Iterable<Cell>): DecimalMark | undefined {
 /** Those of a float32. */
 const fractionDigits = 7;
 
+/** Equal for cells that differ only in case and spaces. */
+export const writtenKeyOf = (cell: Cell): string => foldName(String(cell)).replace(/\s+/g, ' ');
+
 /** Equal for cells that name one category: `1`, `1.0`, `01` and `TRUE`, or `Male` and `male`. */
 export function categoryKeyOf(cell: Cell): string {
   const value = numberOf(cell, typeof cell === 'string' && /^-?\d+,\d+$/.test(cell) ? ',' : '.');
-  if (!(Math.abs(value) <= Number.MAX_SAFE_INTEGER)) return foldName(String(cell)).replace(/\s+/g, ' ');
+  if (!(Math.abs(value) <= Number.MAX_SAFE_INTEGER)) return writtenKeyOf(cell);
   return String(Number.isInteger(value) ? value : Number(value.toPrecision(fractionDigits)));
 }
 
 /** Returns a function from a cell to its position among `names`. A name as it is written wins over an equivalent one. */
-export function categoryIndexer(names: readonly string[]): (cell: Cell) => number | undefined {
+export function categoryIndexer(
+  names: readonly string[],
+  reading?: TableReading,
+): (cell: Cell) => number | undefined {
   const exact = new Map<Cell, number>(names.map((name, index) => [name, index]));
-  const equivalent = new Map(names.map((name, index) => [categoryKeyOf(name), index]));
+  const minus = names.findIndex((name) => minusSigns.includes(name));
+  if (reading && minus >= 0) for (const sign of minusSigns) exact.set(sign, exact.get(sign) ?? minus);
+  const keyOf = reading && areCodes(names) ? writtenKeyOf : categoryKeyOf;
+  const equivalent = new Map(names.map((name, index) => [keyOf(name), index]));
   return (cell) =>
-    exact.get(cell) ??
-    exact.get(String(cell)) ??
-    (isMissing(cell) ? undefined : equivalent.get(categoryKeyOf(cell)));
+    exact.get(cell) ?? exact.get(String(cell)) ?? (isMissing(cell) ? undefined : equivalent.get(keyOf(cell)));
 }

@@ -1,103 +1,63 @@
 /** What a column is, by its name and values: a number, a category, or something that a model must not read. */
-import { foldName, type TableColumn, type TableLabel } from '@murmuration/base';
-import { inferredCategoriesMax, numericClassesMax, profiledCells } from '../defaults.ts';
-import { type Cell, categoryKeyOf, type DecimalMark, isMissing, numberOf } from './cells.ts';
+import { namesInWords, type TableColumn, type TableLabel, tableClip } from '@murmuration/base';
+import { missingCodesOf } from '@murmuration/base/internal';
+import { inferredCategoriesMax, numericClassesMax, publishedPatientsMin } from '../defaults.ts';
+import { boundOf, unsavedFormula } from './cells.ts';
+import { isIdentifierName, isIndexName, isNamedAs } from './column-names.ts';
+import type { ColumnProfile, ProfiledCell, ProfiledValue } from './column-profile.ts';
+import { momentsOf, quantileOf, suspectedCodesIn, withoutOutliers } from './distribution.ts';
+import { looksLikeIdentifiers } from './patients.ts';
 
-/** What is remembered of a column, in memory that does not grow with it. */
-export class ColumnProfile {
-  /** Cells that are not missing. */
-  count = 0;
-  hasMissing = false;
-  /** The first spelling of each value, until there are too many for categories. */
-  readonly distinct: Map<string, Cell> = new Map();
-  /** Evenly spaced cells, and their numbers or NaN. */
-  sample: { readonly cell: Cell; readonly value: number }[] = [];
-  readonly #seen = new Set<Cell>();
-  #stride = 1;
+const fewPatients = `fewer than ${publishedPatientsMin} patients`;
 
-  add(cell: Cell, mark: DecimalMark): void {
-    if (isMissing(cell)) {
-      this.hasMissing = true;
-      return;
-    }
-    if (this.distinct.size <= inferredCategoriesMax && !this.#seen.has(cell)) {
-      this.#seen.add(cell);
-      const key = categoryKeyOf(cell);
-      if (!this.distinct.has(key)) this.distinct.set(key, cell);
-    }
-    if (this.count++ % this.#stride !== 0) return;
-    if (this.sample.push({ cell, value: numberOf(cell, mark) }) < profiledCells) return;
-    this.sample = this.sample.filter((_, index) => index % 2 === 0);
-    this.#stride *= 2;
-  }
+const areOfFewPatients = (cells: readonly ProfiledCell[]): boolean =>
+  new Set(cells.map(({ patient }) => patient)).size < publishedPatientsMin;
 
-  get numbers(): readonly number[] {
-    return this.sample.map(({ value }) => value).filter(Number.isFinite);
-  }
+const sortedValuesOf = (cells: readonly ProfiledCell[]): readonly number[] =>
+  cells.map(({ value }) => value).sort((one, other) => one - other);
 
-  /** A few other cells, such as `<5`, are reported as invalid when the table is read. */
-  get isNumeric(): boolean {
-    const cells = this.sample.filter(({ cell }) => cell !== 'None');
-    const hasWords = cells.every(({ cell }) => /^(true|false)$/i.test(String(cell)));
-    return !hasWords && this.numbers.length >= 0.9 * cells.length;
-  }
-
-  shareOf(pattern: RegExp): number {
-    return this.sample.filter(({ cell }) => pattern.test(String(cell))).length / this.sample.length;
-  }
-
-  /**
-   * Numbers in their order, then names in theirs, so that the order of the rows does not show. Codes such as `038.90`
-   * keep their spelling, since an export compares and returns text.
-   */
-  get names(): string[] {
-    const isQuantity = (cell: Cell): boolean => typeof cell === 'number' || /^(?!0\d)[-+\d.,]+$/.test(cell);
-    const areQuantities = this.distinct.values().every(isQuantity);
-    const names = Array.from(this.distinct, ([key, cell]) =>
-      typeof cell === 'number' || areQuantities ? key : cell.normalize('NFC').replace(/\s+/g, ' '),
-    );
-    return names.sort(
-      (one, other) => Number(one) - Number(other) || (foldName(one) < foldName(other) ? -1 : 1),
-    );
-  }
+interface Quantity {
+  readonly scaling: { center: number; scale: number; missing?: number[] };
+  readonly isSkewed: boolean;
 }
 
-/** Mean and standard deviation without the outer percent, rounded to the first digit of the deviation. */
-function scalingOf(numbers: readonly number[]): { readonly center: number; readonly scale: number } {
-  const sorted = numbers.toSorted((one, other) => one - other);
-  const cut = Math.floor(sorted.length / 100);
-  const inner = sorted.slice(cut, sorted.length - cut);
-  const values = inner[0] === inner.at(-1) ? sorted : inner;
-  const mean = values.reduce((sum, value) => sum + value, 0) / values.length;
-  const variance = values.reduce((sum, value) => sum + (value - mean) ** 2, 0) / values.length;
-  const scale = Number(Math.sqrt(variance).toPrecision(1)) || 1;
+/** Mean and standard deviation without codes and outliers, rounded to the deviation's first digit. Absent for few patients. */
+function quantityOf({ sample }: ColumnProfile): Quantity | undefined {
+  const all = sample.filter(({ value }) => Number.isFinite(value));
+  const codes = suspectedCodesIn(sortedValuesOf(all.filter(({ cell }) => boundOf(cell) === undefined)));
+  const missing = codes
+    .filter((code) => !areOfFewPatients(all.filter(({ value }) => value === code)))
+    .slice(0, 16);
+  const cells = all.filter(({ value }) => !codes.includes(value));
+  if (areOfFewPatients(cells)) return undefined;
+  const sorted = sortedValuesOf(cells);
+  const median = quantileOf(sorted, 0.5);
+  // The deviation would disclose the values of the few who differ.
+  const isFlat = areOfFewPatients(cells.filter(({ value }) => value !== median));
+  const values = isFlat ? [median] : withoutOutliers(sorted, publishedPatientsMin - 1);
+  const { mean, deviation, skewness } = momentsOf(values);
+  const tail = Math.max(quantileOf(values, 0.995) - mean, mean - quantileOf(values, 0.005));
+  const scale = Number((Math.max(deviation, tail / tableClip) || Math.abs(mean) || 1).toPrecision(1));
   const step = 10 ** Math.floor(Math.log10(scale));
-  return { center: Number((Math.round(mean / step) * step).toPrecision(12)) || 0, scale };
+  const center = Number((Math.round(mean / step) * step).toPrecision(12)) || 0;
+  return { scaling: { center, scale, ...(missing.length > 0 && { missing }) }, isSkewed: skewness > 1 };
 }
 
-/** The row numbers that pandas, R and spreadsheets write. */
-export const isIndexName = (name: string): boolean =>
-  /^(|unnamed: \d+|__index_level_\d+__|index|level_0|row|\.\.\.1|#|n[or]\.?)$/i.test(name);
+/** By the column's name, or by ICD-9's `V45.81` and `038.9`. */
+const hasCodes = (name: string, profile: ColumnProfile): boolean =>
+  (isNamedAs(name, 'code') && profile.shareOf(/^\D?\d{3}|^\D\d\d/) > 0.5) ||
+  (profile.shareOf(/^(V\d\d|E\d{3})(\.\d\d?)?$|^0\d\d\.\d\d?$/) > 0 &&
+    profile.shareOf(/^[EV]?\d{2,3}(\.\d\d?)?$/) > 0.9);
 
-/** Whether a first cell may begin a row of totals. */
-export const namesTotals = (cell: Cell | undefined): boolean =>
-  /^((grand |sub)?totals?|sum|summe|gesamt|average):?$/i.test(String(cell));
-
-/** `PatientID` as `patient id`. */
-const wordsOf = (name: string): string =>
-  name
-    .replace(/(\p{Ll})(\p{Lu})/gu, '$1 $2')
-    .replace(/[\s_.-]+/g, ' ')
-    .trim()
-    .toLowerCase();
-
-const identifierName =
-  /(^| )(id|uu?id|guid|identifier|mrn|ssn|e ?mail|phone|surname)$|^id |^((patient|pat|subject|person|participant|customer|user|case|record|encounter|account|nhs) ?(id|no|nr|nbr|num|number|code|key|name)?|(first|last|full|given|family)? ?name|address)$/;
-
-export const isIdentifierName = (name: string): boolean => identifierName.test(wordsOf(name));
-
-/** Exports may write a date as a number of days or seconds. */
-const dateName = /(^| )(date|datetime|timestamp|dob|birthdate|birthday)$|^date /;
+/** Measurements may have a few remarks, such as `not done`. `<50` and `≥50`, or `0`, `1` and `2+`, are categories. */
+function isNumeric({ sample, numbers }: ColumnProfile, values: readonly ProfiledValue[]): boolean {
+  const cells = sample.filter(({ cell }) => cell !== 'None');
+  if (cells.every(({ cell }) => /^(true|false)$/i.test(String(cell)))) return false;
+  const words = new Set(cells.filter(({ value }) => Number.isNaN(value)).map(({ cell }) => cell));
+  const areMost = numbers.length >= 0.9 * cells.length;
+  if (new Set(numbers).size > 10) return areMost || words.size <= 3;
+  return areMost && values.every(({ name, isRare }) => isRare || !(words.has(name) || boundOf(name)));
+}
 
 const date =
   /^(\d{4}[-/.]\d\d?[-/.]\d\d?|\d\d?[-/.]\d\d?[-/.]\d{2,4}|\d\d?[- ]?\p{L}{3,9}\.?[- ]?\d{2,4}|\p{L}{3,9}\.? \d\d?, \d{4})($|[T ,])|^\d{4}-\d\d$|^\d\d?:\d\d|^(19|20)\d\d(0[1-9]|1[0-2])[0-3]\d$/u;
@@ -111,40 +71,89 @@ function areSerialNumbers(numbers: readonly number[]): boolean {
   if (new Set(numbers).size < numbers.length) return false;
   const rises = numbers.every((value, index) => index === 0 || value > (numbers[index - 1] as number));
   const isDense = Math.max(...numbers) - Math.min(...numbers) < 2 * numbers.length;
-  return rises || isDense || (lengths.size === 1 && length >= 6);
+  return isDense || (lengths.size === 1 && length >= (rises ? 4 : 7));
 }
+
+/** Why a column with many different texts is no category. */
+function reasonOfMany(profile: ColumnProfile, repeats: boolean): string {
+  if (profile.shareOf(/^(\S+\s+){5}|^.{80}/s) > 0.2) return 'free text';
+  if (profile.shareOf(/^[\d.,]+ ?[\p{L}°][\p{L}/²]*$/u) > 0.8) return 'numbers with units; remove the units';
+  if (repeats) return `more than ${inferredCategoriesMax} different values`;
+  return profile.shareOf(/\s/) > 0.5 ? 'free text' : 'its values hardly repeat';
+}
+
+const rowsOf = (values: readonly ProfiledValue[]): number => values.reduce((sum, { rows }) => sum + rows, 0);
 
 /** The column, or why it is left out. */
 export function columnOf(name: string, profile: ColumnProfile): TableColumn | string {
-  const { count, distinct } = profile;
-  if (isIndexName(name)) return 'row number';
-  if (isIdentifierName(name)) return 'identifier';
+  const isCoded = hasCodes(name, profile);
+  const [values, cells] = [profile.values(isCoded), profile.sample.map(({ cell }) => cell)];
+  const [{ numbers }, count] = [profile, rowsOf(values)];
+  const isNumber = !isCoded && isNumeric(profile, values);
+  // Nitric oxide, or a cardiac index.
+  const isMeasured =
+    isNumber && name !== '' && (!numbers.every(Number.isInteger) || (name === 'NO' && values.length < count));
+  if (isIndexName(name) && !isMeasured) return 'row number';
+  const isFlag = profile.shareOf(/^([01]|yes|no|true|false)$/i) === 1;
+  if (isIdentifierName(name) && !isFlag) return 'identifier';
   if (count === 0) return 'empty';
-  if (profile.shareOf(date) > 0.8 || (profile.isNumeric && distinct.size > 2 && dateName.test(wordsOf(name))))
+  if (cells.filter((cell) => cell === unsavedFormula).length > cells.length / 2)
+    return 'formulas without saved values; open the workbook in a spreadsheet program and save it';
+  if (profile.shareOf(date) > 0.8 || (isNumber && values.length > 2 && isNamedAs(name, 'date')))
     return 'date';
   // A checkbox has one value or none.
-  if (distinct.size === 1 && !profile.hasMissing) return 'constant';
-  if (profile.isNumeric)
-    return areSerialNumbers(profile.numbers)
-      ? 'identifier'
-      : { name, type: 'number', ...scalingOf(profile.numbers) };
-  const repeats = distinct.size <= count / 2 || (distinct.size < count && count <= 20);
-  const isProse =
-    profile.shareOf(/^(\S+\s+){5}|^.{80}/s) > 0.2 || profile.names.some(({ length }) => length > 256);
-  if (isProse || (!repeats && profile.shareOf(/\s/) > 0.5)) return 'free text';
-  if (!repeats || (distinct.size > 20 && profile.shareOf(/^\D*\d{3,}$/) > 0.9)) return 'identifier';
-  if (distinct.size > inferredCategoriesMax) return `more than ${inferredCategoriesMax} different values`;
-  return { name, type: 'category', categories: profile.names };
+  if (values.length === 1 && count === profile.rows) return 'constant';
+  if ((values.length > 20 && looksLikeIdentifiers(name, cells)) || (isNumber && areSerialNumbers(numbers)))
+    return 'identifier';
+  if (isNumber) {
+    const quantity = quantityOf(profile);
+    return quantity ? { name, type: 'number', ...quantity.scaling } : `values of ${fewPatients}`;
+  }
+  if (values.length > 20 && profile.shareOf(/^[\d.,]+ ?[/x×] ?[\d.,]+$/) > 0.8)
+    return 'two numbers in a cell; split it into two columns';
+  const categories = values.filter(({ isRare }) => !isRare).map((value) => value.name);
+  if (categories.some(({ length }) => length > 256)) return 'free text';
+  const repeats = values.length <= count / 2 || count <= 20;
+  if (!repeats || !profile.hasAllValues || categories.length > inferredCategoriesMax)
+    return reasonOfMany(profile, repeats);
+  return categories.length > 0 ? { name, type: 'category', categories } : `each value has ${fewPatients}`;
+}
+
+/** Whether a few integers are counts and not numbered classes: by their name, or since the high ones thin out. */
+function areCounts(name: string, values: readonly ProfiledValue[]): boolean {
+  if (isNamedAs(name, 'class')) return false;
+  if (isNamedAs(name, 'count')) return true;
+  const most = Math.max(...values.map(({ rows }) => rows));
+  return (
+    values.length >= 5 &&
+    rowsOf(values.slice(-2)) < most / 2 &&
+    (values.length > 7 || values.some(({ isRare }) => isRare))
+  );
 }
 
 /** The label, or why the column cannot be one. */
 export function labelOf(name: string, profile: ColumnProfile): TableLabel | string {
-  const { count, distinct, isNumeric, numbers } = profile;
-  if (distinct.size < 2) return count === 0 ? 'is empty' : 'has only one value';
-  const areFew = distinct.size <= numericClassesMax && distinct.size <= count / 2;
-  if (isNumeric && distinct.size > 2 && !(areFew && (distinct.size <= 10 || numbers.every(Number.isInteger))))
-    return { name, ...scalingOf(numbers) };
-  if (distinct.size > inferredCategoriesMax || (count > 20 && distinct.size > count / 2))
+  const isCoded = hasCodes(name, profile);
+  const values = profile.values(isCoded);
+  const [{ length }, count] = [values, rowsOf(values)];
+  if (length < 2) return count === 0 ? 'is empty' : 'has only one value';
+  const rare = values.filter(({ isRare }) => isRare).map((value) => value.name);
+  const areIntegers = profile.numbers.every(Number.isInteger);
+  const isCount = areIntegers && areCounts(name, values);
+  const areFew = length <= Math.min(count / 2, areIntegers ? numericClassesMax : 10);
+  const isSparse = length > 5 && rare.length > 0 && !isNamedAs(name, 'class');
+  if (!isCoded && isNumeric(profile, values) && length > 2 && (isCount || isSparse || !areFew)) {
+    const quantity = quantityOf(profile);
+    if (!quantity) return `has values of ${fewPatients}`;
+    const { scaling, isSkewed } = quantity;
+    const codes = missingCodesOf(scaling, 2);
+    const [min = 0] = profile.lowest.filter((value) => !codes.includes(value));
+    const isBounded = isSkewed || (areIntegers && (min <= 1 || isNamedAs(name, 'count')));
+    return { name, ...scaling, ...(min >= 0 && isBounded && { nonnegative: true }) };
+  }
+  if (length > inferredCategoriesMax || (count > 20 && length > count / 2))
     return 'has too many different values for classes, and they are not numbers';
-  return { name, classes: profile.names };
+  if (rare.length > 0)
+    return `has ${fewPatients} with ${namesInWords(rare)}, and all peers would see that value (--map-class LABEL=CLASS merges classes)`;
+  return { name, classes: values.map((value) => value.name) };
 }

@@ -11,18 +11,24 @@ import { columnKeyOf } from './sheet.ts';
 
 const name = z.union([z.string(), z.number(), z.boolean()]).transform((value) => String(value).trim());
 
+const numberOptions = {
+  missing: z.array(z.number()).max(16).default([]),
+  nonnegative: z.boolean().default(false),
+};
+
 const declaredColumn = z.union([
   z
     .array(name)
     .pipe(namesSchema(1, 1_024))
     .transform((categories) => ({ type: 'category' as const, categories })),
   z
-    .strictObject({ center: z.number(), scale: z.number().positive() })
+    .strictObject({ center: z.number(), scale: z.number().positive(), ...numberOptions })
     .transform((scaling) => ({ type: 'number' as const, ...scaling })),
   z
-    .strictObject({ min: z.number(), max: z.number() })
+    .strictObject({ min: z.number(), max: z.number(), ...numberOptions })
     .refine(({ min, max }) => min < max)
-    .transform(({ min, max }) => ({
+    .transform(({ min, max, ...options }) => ({
+      ...options,
       type: 'number' as const,
       center: (min + max) / 2,
       scale: (max - min) / 4,
@@ -31,6 +37,7 @@ const declaredColumn = z.union([
 
 const declaration = z.strictObject({
   label: z.string().optional(),
+  patient: z.string().min(1).max(256).optional(),
   columns: z.record(z.string(), z.unknown()),
 });
 
@@ -50,19 +57,30 @@ function parsed(path: string, text: string): z.infer<typeof declaration> {
   if (data) return data;
   throw badSchema(
     path,
-    'expected only `label` and `columns`. `murmur data show TABLE --label COLUMN` prints an example.',
+    'expected only `label` and `columns`, and optionally `patient`. `murmur data show TABLE --label COLUMN` prints an example.',
   );
 }
 
 function declaredSchema(path: string, text: string, options: SchemaOptions): TableSchema {
   const declared = parsed(path, text);
+  const wanted = options.label ?? declared.label;
   const all = Object.entries(declared.columns).map(([name, value]) => {
     const { data } = declaredColumn.safeParse(value);
-    if (data) return { name, ...data };
+    if (data?.type === 'category') return { name, ...data };
+    if (data) {
+      const { missing, nonnegative, ...scaling } = data;
+      const isLabel = columnKeyOf(name) === columnKeyOf(wanted ?? '');
+      return {
+        name,
+        ...scaling,
+        ...(missing.length > 0 && { missing }),
+        ...(nonnegative && isLabel && { nonnegative }),
+      };
+    }
     throw badSchema(
       path,
       `column ${JSON.stringify(name)} is invalid. Write up to 1,024 different categories, as in ["f", "m"], ` +
-        'a range, as in { min = 0, max = 100 }, or a scaling, as in { center = 60, scale = 20 }.',
+        'a range, as in { min = 0, max = 100 }, or a scaling, as in { center = 60, scale = 20, missing = [999] }.',
     );
   });
   const twice = [...Map.groupBy(all, ({ name }) => columnKeyOf(name)).values()].find(
@@ -72,17 +90,25 @@ function declaredSchema(path: string, text: string, options: SchemaOptions): Tab
     throw badSchema(path, `${namesInWords(twice.map(({ name }) => name))} are one column. Remove one.`);
   const named = (wanted: string | undefined): (typeof all)[number] | undefined =>
     all.find(({ name }) => wanted !== undefined && columnKeyOf(name) === columnKeyOf(wanted));
-  const wanted = options.label ?? declared.label;
   const [own, unit] = [named(wanted), named(options.unit)];
+  const { patient } = declared;
+  if (named(patient))
+    throw badSchema(
+      path,
+      `the patient column ${JSON.stringify(patient)} is also under [columns]. Remove it there.`,
+    );
   const rest = {
+    ...(patient !== undefined && { patient }),
     columns: all.filter((column) => column !== own && column !== unit),
     leftOut: unit ? [{ name: unit.name, reason: 'privacy unit' }] : [],
   };
   if (wanted === undefined) return { ...rest, label: undefined };
   const classes = options.classes ?? (own?.type === 'category' ? own.categories : []);
   if (classes.length > 1) return { ...rest, label: { name: own?.name ?? wanted, classes: [...classes] } };
-  if (own?.type === 'number')
-    return { ...rest, label: { name: own.name, center: own.center, scale: own.scale } };
+  if (own?.type === 'number') {
+    const { type: _, ...label } = own;
+    return { ...rest, label };
+  }
   throw badSchema(
     path,
     `the label ${JSON.stringify(wanted)} needs two or more classes, or a range. Add them under [columns].`,
@@ -95,7 +121,7 @@ async function declarationIn(path: string): Promise<string | undefined> {
     const facts = await stat(path);
     if (!facts.isFile() || facts.size > schemaBytesMax) return undefined;
     const text = (await decodeText(await readFile(path))).toString();
-    return /\.(toml|json)$/i.test(path) || /^\s*\[columns\]|^\s*\{\s*"(label|columns)"/m.test(text)
+    return /\.(toml|json)$/i.test(path) || /^\s*\[columns\]|^\s*\{\s*"(label|patient|columns)"/m.test(text)
       ? text
       : undefined;
   } catch (error) {
@@ -124,14 +150,19 @@ const keyOf = (name: string): string => (/^[\w-]+$/.test(name) ? name : quoted(n
 
 function lineOf(column: TableColumn | TableLabel): string {
   const key = keyOf(column.name);
-  if ('center' in column) return `${key} = { center = ${column.center}, scale = ${column.scale} }`;
+  if ('center' in column) {
+    const missing = column.missing ? `, missing = [${column.missing.join(', ')}]` : '';
+    const nonnegative = 'nonnegative' in column ? ', nonnegative = true' : '';
+    return `${key} = { center = ${column.center}, scale = ${column.scale}${missing}${nonnegative} }`;
+  }
   if ('tokenizer' in column) return `# ${key}: text`;
   return `${key} = [${('classes' in column ? column.classes : column.categories).map(quoted).join(', ')}]`;
 }
 
 /** The TOML that `readSchema` reads as this schema. */
-export const formatSchema = ({ columns, label, leftOut }: TableSchema): string =>
+export const formatSchema = ({ columns, label, patient, leftOut }: TableSchema): string =>
   [
+    ...(patient === undefined ? [] : [`patient = ${quoted(patient)}`]),
     ...(label ? [`label = ${quoted(label.name)}`, ''] : []),
     '[columns]',
     ...[...columns, ...(label ? [label] : [])].map(lineOf),

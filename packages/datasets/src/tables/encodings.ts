@@ -1,11 +1,12 @@
 /** How the cells of each type of column become model inputs. `table-export.ts` in `onnx` has the same as a graph. */
 import { EngineError, namesInWords, type TableColumn, tableClip } from '@murmuration/base';
+import { missingCodesOf, type Scaling, type TableReading } from '@murmuration/base/internal';
 import type { TokenIds, Tokenizer } from '@murmuration/tokenizer';
 import type { ArrayType } from '../arrays/npy.ts';
 import type { InputArray } from '../batches/inputs.ts';
 import type { SamplesReport } from '../batches/reports.ts';
 import { tableCellsMax } from '../defaults.ts';
-import { type Cell, categoryIndexer, isMissing, numberOf } from './cells.ts';
+import { boundOf, type Cell, categoryIndexer, isMissing, numberOf } from './cells.ts';
 import type { Notation } from './read-rows.ts';
 
 /** Values that a column contributes to a model input. The parts of one input are concatenated in column order. */
@@ -21,11 +22,13 @@ export interface InputPart {
 
 /** Holds one column's values. */
 export interface Encoding {
-  /** Stores a cell, over what that row had. Returns `false` if the cell is invalid. */
+  /** Stores a cell, over what that row had. Returns `false` if the cell is invalid; it is then stored as missing. */
   set(row: number, cell: Cell, notation: Notation): boolean;
   /** Completes "expected" in the message about an invalid cell. */
   readonly expected: string;
   readonly parts: readonly InputPart[];
+  /** A number or an index for each row, NaN where it is missing. */
+  readonly values?: RowValues;
 }
 
 const blockRows = 4_096;
@@ -45,32 +48,44 @@ export class RowValues {
   }
 }
 
-interface Scaling {
-  readonly center: number;
-  readonly scale: number;
-}
-
 /** If no cell has shown the notation, `1,234` is 1234 only where that fits the column's scaling. */
-export function scaledNumberOf(cell: Cell, { mark, isSure }: Notation, { center, scale }: Scaling): number {
+function scaledNumberOf(cell: Cell, { mark, isSure }: Notation, { center, scale }: Scaling): number {
   const value = numberOf(cell, mark);
   if (isSure || Math.abs(value - center) <= tableClip * scale) return value;
   const other = numberOf(cell, mark === '.' ? ',' : '.');
   return Math.abs(other) < Math.abs(value) && Math.abs(other - center) <= tableClip * scale ? other : value;
 }
 
+/** Returns a function from a cell to its number: NaN if it is missing, `undefined` if it is invalid. */
+export function numberReader(
+  scaling: Scaling,
+  reading: TableReading,
+): (cell: Cell, notation: Notation) => number | undefined {
+  // As float32, which is what an export receives.
+  const codes = missingCodesOf(scaling, reading).map(Math.fround);
+  return (cell, notation) => {
+    const bound = reading && boundOf(cell);
+    const value = scaledNumberOf(bound ?? cell, notation, scaling);
+    if (Number.isNaN(value)) return isMissing(cell) || cell === 'None' ? value : undefined;
+    return bound === undefined && codes.includes(Math.fround(value)) ? Number.NaN : value;
+  };
+}
+
 type Of<Type extends TableColumn['type']> = Extract<TableColumn, { readonly type: Type }>;
 
 /** The scaled and clipped value, 0 if it is missing, and then 1 if it is missing. */
-function numberEncoding(column: Of<'number'>): Encoding {
+function numberEncoding(column: Of<'number'>, { reading }: EncodingContext): Encoding {
+  const read = numberReader(column, reading);
   const values = new RowValues();
   const [center, scale] = [Math.fround(column.center), Math.fround(column.scale)];
   return {
     expected: 'a number or an empty cell',
     set(row, cell, notation) {
-      const value = scaledNumberOf(cell, notation, column);
-      values.set(row, value);
-      return !Number.isNaN(value) || isMissing(cell) || cell === 'None';
+      const value = read(cell, notation);
+      values.set(row, value ?? Number.NaN);
+      return value !== undefined;
     },
+    values,
     parts: [
       {
         input: 'features',
@@ -87,16 +102,17 @@ function numberEncoding(column: Of<'number'>): Encoding {
 }
 
 /** One-hot, and all zeros if it is missing. */
-function categoryEncoding({ categories }: Of<'category'>): Encoding {
+function categoryEncoding({ categories }: Of<'category'>, { reading }: EncodingContext): Encoding {
   const values = new RowValues();
-  const indexOf = categoryIndexer(categories);
+  const indexOf = categoryIndexer(categories, reading);
   return {
     expected: `one of the run's categories (${namesInWords(categories)}) or an empty cell`,
     set(row, cell) {
       const index = indexOf(cell);
-      values.set(row, index ?? -1);
+      values.set(row, index ?? Number.NaN);
       return index !== undefined || isMissing(cell);
     },
+    values,
     parts: [
       {
         input: 'features',
@@ -114,6 +130,8 @@ function categoryEncoding({ categories }: Of<'category'>): Encoding {
 /** What an encoding may need besides its column. */
 export interface EncodingContext {
   readonly tokenizer?: Tokenizer | undefined;
+  /** That of the run's schema. */
+  readonly reading?: TableReading;
 }
 
 /**

@@ -1,10 +1,11 @@
 /** The worksheets of an `.xlsx` workbook (ECMA-376, part 1, section 18), with the values that Excel last computed. */
 import { posix } from 'node:path';
+import type { TableReading } from '@murmuration/base/internal';
 import { tablePieceBytes } from '../defaults.ts';
 import { type MarkupHandler, markupParser, parseXml } from '../documents/formats/markup-parser.ts';
 import { namesInZip, readZip } from '../documents/formats/zip-files.ts';
 import { LeftOut } from '../errors.ts';
-import type { Cell } from './cells.ts';
+import { type Cell, unsavedFormula } from './cells.ts';
 import type { Cells, Sheet, SheetFormat } from './sheet.ts';
 
 type Attributes = Readonly<Record<string, string>>;
@@ -68,33 +69,35 @@ const unescaped = (text: string): string =>
 
 const builtInDateFormat = /^(1[4-9]|2[0-27-9]|3[0-6]|4[5-7]|5[0-8])$/;
 
-/** For each cell style, whether it shows a date or a time. */
-function dateStylesIn(styles: string | undefined): readonly boolean[] {
+type TimeStyle = 'date' | 'duration' | undefined;
+
+/** For each cell style, whether it shows a date or a time of day, or elapsed time as in `[h]:mm`. */
+function timeStylesIn(styles: string | undefined): readonly TimeStyle[] {
   const codes = new Map(
     elementsIn(styles, 'numFmts', 'numFmt').map((each) => [each.numFmtId, each.formatCode]),
   );
   return elementsIn(styles, 'cellXfs', 'xf').map(({ numFmtId = '' }) => {
     const code = codes.get(numFmtId)?.replace(/"[^"]*"|\[[^\]]*\]|[\\_*]./g, '');
-    return code === undefined ? builtInDateFormat.test(numFmtId) : /[ymdhs]/i.test(code);
+    if (!(code === undefined ? builtInDateFormat.test(numFmtId) : /[ymdhs]/i.test(code))) return undefined;
+    return numFmtId === '46' || /\[(h+|m+|s+)\]/i.test(codes.get(numFmtId) ?? '') ? 'duration' : 'date';
   });
 }
 
 /** What the cells of all sheets refer to. */
 interface Workbook {
   readonly strings: readonly string[];
-  readonly dateStyles: readonly boolean[];
+  readonly timeStyles: readonly TimeStyle[];
 }
 
 const dayMs = 86_400_000;
 const dayZero = Date.UTC(1899, 11, 30);
 
 function cellOf(text: string, { t = 'n', s }: Attributes, hasFormula: boolean, book: Workbook): Cell {
-  // Libraries save formulas without their values, which must not pass as missing.
-  if (text === '') return hasFormula && t !== 'str' ? '=(formula without a saved value)' : '';
+  if (text === '') return hasFormula && t !== 'str' ? unsavedFormula : '';
   if (t === 's') return book.strings[Number(text)] ?? '';
   if (t === 'b') return text === '1' ? 'true' : 'false';
   if (t !== 'n') return text;
-  return book.dateStyles[Number(s)]
+  return book.timeStyles[Number(s)]
     ? (new Date(dayZero + Number(text) * dayMs).toJSON() ?? text)
     : Number(text);
 }
@@ -106,7 +109,46 @@ function columnOf(reference: string): number {
   return column - 1;
 }
 
-function* rowsOf(xml: string, book: Workbook): Generator<readonly Cells[]> {
+/**
+ * Returns a function from each row in turn to the cells that merged ranges bring into it, by column. Only a range's first
+ * column is filled: what is merged across columns is a title or a remark.
+ */
+function mergedCellsIn(xml: string): (row: Cells, number: number) => readonly (readonly [number, Cell])[] {
+  const ranges = Map.groupBy(
+    xml.matchAll(/<(?:\w+:)?mergeCell\s+ref=["']([A-Z]+)(\d+):[A-Z]+(\d+)/g),
+    ([, , first]) => Number(first),
+  );
+  const open = new Map<number, { readonly cell: Cell; readonly last: number }>();
+  return (row, number) => {
+    for (const [column, { last }] of open) if (last < number) open.delete(column);
+    const cells = Array.from(open, ([column, { cell }]) => [column, cell] as const);
+    for (const [, letters = '', , last] of ranges.get(number) ?? []) {
+      const cell = row[columnOf(letters)];
+      if (cell !== undefined) open.set(columnOf(letters), { cell, last: Number(last) });
+    }
+    return cells;
+  };
+}
+
+function withCells(row: Cells, changes: readonly (readonly [number, Cell])[]): Cells {
+  if (changes.length === 0 || row.length === 0) return row;
+  const cells = [...row];
+  for (const [column, cell] of changes) cells[column] = cell;
+  return Object.assign(
+    Array.from(cells, (cell) => cell ?? ''),
+    { stored: row.stored ?? row },
+  );
+}
+
+function* rowsOf(
+  xml: string,
+  book: Workbook,
+  reading: TableReading,
+  onHidden: () => void,
+): Generator<readonly Cells[]> {
+  const mergedInto = reading && mergedCellsIn(xml);
+  let hours: [number, Cell][] = [];
+  let isHidden = false;
   let rows: Cells[] = [];
   let row: Cell[] = [];
   let [count, column] = [0, -1];
@@ -117,6 +159,8 @@ function* rowsOf(xml: string, book: Workbook): Generator<readonly Cells[]> {
     if (cell === '') return;
     while (row.length < column) row.push('');
     row[column] = cell;
+    if (book.timeStyles[Number(attributes.s)] === 'duration' && (attributes.t ?? 'n') === 'n' && text !== '')
+      hours.push([column, 24 * Number(text)]);
   });
   const parser = markupParser(
     {
@@ -125,11 +169,14 @@ function* rowsOf(xml: string, book: Workbook): Generator<readonly Cells[]> {
         if (localName(tag) !== 'row') return cells.onopentag(tag, attributes);
         const number = Math.min(Number(attributes.r ?? count + 1), sheetSize.rows);
         for (count++; count < number; count++) rows.push([]);
-        [row, column] = [[], -1];
+        [row, hours, column] = [[], [], -1];
+        isHidden = attributes.hidden === '1' || attributes.hidden === 'true';
       },
       onclosetag(tag) {
-        if (localName(tag) === 'row') rows.push(row);
-        else cells.onclosetag(tag);
+        if (localName(tag) !== 'row') return cells.onclosetag(tag);
+        if (isHidden && row.length > 0) onHidden();
+        const timed = withCells(row, hours);
+        rows.push(mergedInto ? withCells(timed, mergedInto(timed, count)) : row);
       },
     },
     { xmlMode: true },
@@ -142,7 +189,7 @@ function* rowsOf(xml: string, book: Workbook): Generator<readonly Cells[]> {
 }
 
 /** The visible sheets, in the order of their tabs. */
-export const excelSheets: SheetFormat = async (file) => {
+export const excelSheets: SheetFormat = async (file, { reading }) => {
   if (!(await namesInZip(file)).includes(parts.workbook)) return undefined;
   const shared = await readZip(file, (name) => Object.values<string>(parts).includes(name));
   const strings: string[] = [];
@@ -150,19 +197,27 @@ export const excelSheets: SheetFormat = async (file) => {
     shared.get(parts.strings) ?? '',
     itemHandler('si', (text) => strings.push(text)),
   );
-  const book = { strings, dateStyles: dateStylesIn(shared.get(parts.styles)) };
+  const book = { strings, timeStyles: timeStylesIn(shared.get(parts.styles)) };
   const relations = elementsIn(shared.get(parts.relations), 'Relationships', 'Relationship');
   return elementsIn(shared.get(parts.workbook), 'sheets', 'sheet')
     .filter(({ state = 'visible' }) => state === 'visible')
     .map((sheet): Sheet => {
       const id = Object.entries(sheet).find(([name]) => name.endsWith(':id'))?.[1];
       const path = posix.resolve('/xl', relations.find(({ Id }) => Id === id)?.Target ?? '').slice(1);
+      let hidden = 0;
       return {
         name: sheet.name ?? '',
         mark: '.',
         firstRow: 1,
+        hiddenRows: () => hidden,
         async *rows() {
-          yield* rowsOf((await readZip(file, (name) => name === path)).get(path) ?? '', book);
+          hidden = 0;
+          yield* rowsOf(
+            (await readZip(file, (name) => name === path)).get(path) ?? '',
+            book,
+            reading,
+            () => hidden++,
+          );
         },
       };
     });

@@ -1,7 +1,7 @@
 import { EngineError, namesInWords } from '@murmuration/base';
 import { sampledRecords } from '../defaults.ts';
 import { type FileRecord, isTextName, textFieldsOf } from '../documents/formats/records.ts';
-import { isIndexName } from './column-types.ts';
+import { isIndexName } from './column-names.ts';
 import { readRows } from './read-rows.ts';
 import { columnKeyOf } from './sheet.ts';
 
@@ -26,7 +26,7 @@ export async function findTextColumn(
   let candidates: readonly string[] | undefined;
   await readRows(
     paths,
-    { names: field ? [label, field] : [label], needsAll: true, unit },
+    { names: field ? [label, field] : [label], needsAll: true, unit, reading: 2 },
     ({ names, indexOf }) => {
       candidates ??= names.filter((name) => !isIndexName(name) && !taken.includes(columnKeyOf(name)));
       const places = candidates.map((name) => [name, indexOf(name)] as const);

@@ -1,7 +1,10 @@
 /** The schema that a table's own rows suggest. */
 import { type ClassMap, EngineError, type TableColumn, type TableLabel } from '@murmuration/base';
-import { ColumnProfile, columnOf, labelOf, namesTotals } from './column-types.ts';
+import { isIndexName, namesTotals } from './column-names.ts';
+import { ColumnProfile } from './column-profile.ts';
+import { columnOf, labelOf } from './column-types.ts';
 import { classRenamer } from './label-encoding.ts';
+import { PatientFinder } from './patients.ts';
 import { type Notation, readRows } from './read-rows.ts';
 import { type Cells, columnKeyOf } from './sheet.ts';
 
@@ -25,6 +28,8 @@ export interface TableSchema {
   readonly columns: readonly TableColumn[];
   /** Absent if none was named. */
   readonly label: TableLabel | undefined;
+  /** The column by which the rows are split. */
+  readonly patient?: string;
   readonly leftOut: readonly LeftColumn[];
 }
 
@@ -34,8 +39,12 @@ export async function inferSchema(paths: readonly string[], options: SchemaOptio
   const found = new Map<string, { readonly name: string; readonly profile: ColumnProfile; files: number }>();
   const labelKey = label === undefined ? undefined : columnKeyOf(label);
   const renamed = classRenamer(options.classMap);
-  let files = 0;
-  await readRows(paths, { names: label === undefined ? [] : [label], needsAll: true }, (header) => {
+  const wanted = { names: label === undefined ? [] : [label], needsAll: true, reading: 2 } as const;
+  const finder = new PatientFinder(unit === undefined || isIndexName(unit) ? undefined : unit, wanted.names);
+  await readRows(paths, wanted, (header) => ({ malformed: () => undefined, row: finder.takerOf(header) }));
+  const patients = finder.find();
+  let [files, rows] = [0, 0];
+  await readRows(paths, wanted, (header) => {
     files++;
     const columns = Array.from(Map.groupBy(header.names, columnKeyOf), ([key, [name = '']]) => {
       const column = found.get(key) ?? { name, profile: new ColumnProfile(), files: 0 };
@@ -44,18 +53,23 @@ export async function inferSchema(paths: readonly string[], options: SchemaOptio
       const at = name === '' ? header.names.indexOf(name) : header.indexOf(name);
       return { ...column, at, mark: (header.notations[at] as Notation).mark, isLabel: key === labelKey };
     });
-    const add = (cells: Cells): void => {
+    const add = (cells: Cells, row: number): void => {
       for (const { profile, at, mark, isLabel } of columns)
-        profile.add(isLabel ? renamed(cells[at] ?? '') : (cells[at] ?? ''), mark);
+        profile.add(
+          isLabel ? renamed(cells[at] ?? '') : (cells[at] ?? ''),
+          mark,
+          patients?.marks[row] ?? row,
+        );
     };
     // A last row of totals must not become a category, or it would pass as a sample.
     let held: Cells | undefined;
     return {
       malformed: () => undefined,
       row(cells) {
-        if (held) add(held);
+        if (held) add(held, rows - 1);
         held = namesTotals(cells[0]) ? cells : undefined;
-        if (!held) add(cells);
+        if (!held) add(cells, rows);
+        rows++;
       },
     };
   });
@@ -64,14 +78,18 @@ export async function inferSchema(paths: readonly string[], options: SchemaOptio
   for (const [key, { name, profile, files: having }] of found) {
     if (key === labelKey) continue;
     const isUnit = unit !== undefined && key === columnKeyOf(unit);
-    const column = isUnit ? 'privacy unit' : having < files ? 'not in every file' : columnOf(name, profile);
+    const column =
+      (isUnit && 'privacy unit') ||
+      (name === patients?.column && 'identifier') ||
+      (having < files ? 'not in every file' : columnOf(name, profile));
     if (typeof column === 'string') leftOut.push({ name, reason: column });
     else columns.push(column);
   }
   const own = labelKey === undefined ? undefined : found.get(labelKey);
   const inferred =
     own && (classes ? { name: own.name, classes: [...classes] } : labelOf(own.name, own.profile));
-  if (typeof inferred !== 'string') return { columns, label: inferred, leftOut };
+  const patient = patients && patients.count < rows && { patient: patients.column };
+  if (typeof inferred !== 'string') return { columns, label: inferred, ...patient, leftOut };
   throw new EngineError(
     `Cannot predict ${JSON.stringify(label)}: in ${paths.join(', ')} that column ${inferred}. ` +
       'Choose another --label, or declare the classes with --classes.',

@@ -1,6 +1,7 @@
 import { type ClassMap, namesInWords, type TableLabel } from '@murmuration/base';
+import type { TableReading } from '@murmuration/base/internal';
 import { type Cell, categoryIndexer } from './cells.ts';
-import { type Encoding, RowValues, scaledNumberOf } from './encodings.ts';
+import { type Encoding, numberReader, RowValues } from './encodings.ts';
 
 /** Returns a function from a local label to the name that `--map-class` gives it, or to itself. */
 export function classRenamer(map: ClassMap = {}): (cell: Cell) => Cell {
@@ -11,11 +12,12 @@ export function classRenamer(map: ClassMap = {}): (cell: Cell) => Cell {
 }
 
 /** The input `targets`: the index of a class as int64 [batch], or a scaled number as float32 [batch, 1]. */
-export function labelEncodingOf(label: TableLabel, classMap?: ClassMap): Encoding {
+export function labelEncodingOf(label: TableLabel, classMap?: ClassMap, reading?: TableReading): Encoding {
   const values = new RowValues();
   if ('classes' in label) {
-    const [indexOf, renamed] = [categoryIndexer(label.classes), classRenamer(classMap)];
+    const [indexOf, renamed] = [categoryIndexer(label.classes, reading), classRenamer(classMap)];
     return {
+      values,
       expected: `one of the run's classes (${namesInWords(label.classes)})`,
       set(row, cell) {
         const index = indexOf(renamed(cell));
@@ -33,10 +35,12 @@ export function labelEncodingOf(label: TableLabel, classMap?: ClassMap): Encodin
       ],
     };
   }
+  const read = numberReader(label, reading);
   return {
+    values,
     expected: 'a number',
     set(row, cell, notation) {
-      values.set(row, (scaledNumberOf(cell, notation, label) - label.center) / label.scale);
+      values.set(row, ((read(cell, notation) ?? Number.NaN) - label.center) / label.scale);
       return Number.isFinite(values.get(row));
     },
     parts: [

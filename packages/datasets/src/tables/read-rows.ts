@@ -9,7 +9,8 @@ import { DiskFile } from '../documents/source/disk-file.ts';
 import { type SourceFile, sourceOf } from '../documents/source/source-file.ts';
 import { unpack } from '../documents/source/unpack.ts';
 import { engineErrorOf, LeftOut, reasonOf, TakerFailed, WithoutUnit } from '../errors.ts';
-import { type Cell, type DecimalMark, decimalMarkOf } from './cells.ts';
+import { boundOf, type Cell, type DecimalMark, decimalMarkOf, isMissing, numberOf } from './cells.ts';
+import { chooseSheets, type HeadedSheet } from './choose-sheets.ts';
 import { csvSheets } from './csv-sheets.ts';
 import { excelSheets } from './excel-sheets.ts';
 import { parquetSheets } from './parquet-sheets.ts';
@@ -28,6 +29,8 @@ export interface TableHeader {
   readonly source: string;
   readonly names: readonly string[];
   readonly notations: readonly Notation[];
+  /** The first rows. With a privacy unit they must not decide how others are read. */
+  readonly sample: readonly Cells[];
   /** The position of a column, or −1. Throws `EngineError` `bad-data-path` if two have that name. */
   indexOf(name: string): number;
 }
@@ -47,16 +50,25 @@ const badTable = (path: string, problem: string, cause?: unknown): EngineError =
 const widthOf = (row: Cells): number => row.findLastIndex((cell) => cell !== '') + 1;
 
 /** The row with most of the names, or the first of the usual width. */
-function headerIndexOf(rows: readonly Cells[], names: readonly string[]): number {
+function headerIndexOf(rows: readonly Cells[], { names, reading }: WantedColumns): number {
   const top = rows.slice(0, tableHeaderRowMax).map((row) => row.filter((cell) => cell !== '').map(String));
   const counts = top.map((row) => (row.length > 1 ? countNames(row, names) : 0));
   const most = Math.max(0, ...counts);
-  if (most > 0) return counts.indexOf(most);
+  // Of a header that is merged over two rows, the lower one has all names.
+  if (most > 0)
+    return counts.findIndex(
+      (count, at) => count === most && !(reading && rows[at + 1]?.stored && counts[at + 1] === most),
+    );
   const width = usualWidth(top);
   return top.findIndex((row) => row.length > 0 && row.length >= Math.min(width, Math.max(2, width - 1)));
 }
 
-function headerOf(source: string, row: Cells, below: readonly Cells[], usual: DecimalMark): TableHeader {
+function headerOf(
+  source: string,
+  row: Cells,
+  below: readonly Cells[],
+  usual: DecimalMark,
+): Omit<TableHeader, 'sample'> {
   const names = row.slice(0, widthOf(row)).map(String);
   const keys = names.map(columnKeyOf);
   const marks = names.map((_, index) => decimalMarkOf(below.map((cells): Cell => cells[index] ?? '')));
@@ -76,13 +88,29 @@ function headerOf(source: string, row: Cells, below: readonly Cells[], usual: De
 /** `number` is that of the header's row. */
 type TakerOf = (header: TableHeader, number: number) => RowTaker;
 
-/** Returns the header instead of reading on, if that lacks a wanted column. */
-async function readSheet(
-  sheet: Sheet,
-  path: string,
-  { names, unit }: WantedColumns,
-  takerOf: TakerOf,
-): Promise<TableHeader | undefined> {
+const isNumber = (cell: Cell): boolean => !Number.isNaN(numberOf(boundOf(cell) ?? cell, '.'));
+
+/** Whether the first row has no number, words above numbers, and nothing that occurs again in its column. */
+function beginsWithUnits([first = [], ...rows]: readonly Cells[]): boolean {
+  const columns = first
+    .map((cell, at) => ({ cell, below: rows.map((row) => row[at] ?? '').filter((each) => !isMissing(each)) }))
+    .filter(({ cell }) => !isMissing(cell));
+  return (
+    columns.every(({ cell, below }) => !isNumber(cell) && !below.includes(cell)) &&
+    columns.some(({ below }) => below.filter(isNumber).length > Math.max(2, 0.8 * below.length))
+  );
+}
+
+interface OpenSheet {
+  readonly header: TableHeader;
+  /** The index of the header's row. */
+  readonly top: number;
+  /** The rows that were read with the header, and then the others. */
+  readonly below: readonly Cells[];
+  readonly pieces: AsyncIterable<readonly Cells[]>;
+}
+
+async function openSheet(sheet: Sheet, path: string, wanted: WantedColumns): Promise<OpenSheet> {
   const pieces = (async function* () {
     yield* sheet.rows();
   })();
@@ -92,14 +120,29 @@ async function readSheet(
     if (next.done) break;
     first = first.concat(next.value);
   }
-  const top = headerIndexOf(first, names);
+  const top = headerIndexOf(first, wanted);
   const below = first.slice(top + 1);
   const source = sheet.name === undefined ? path : `${path}, sheet ${JSON.stringify(sheet.name)}`;
-  const header = headerOf(source, first[top] ?? [], unit === undefined ? below : [], sheet.mark);
+  const header = headerOf(source, first[top] ?? [], wanted.unit === undefined ? below : [], sheet.mark);
+  return { header: { ...header, sample: below.slice(0, sampledRecords) }, top, below, pieces };
+}
+
+/** Returns the header instead of reading on, if that lacks a wanted column. */
+async function readSheet(
+  sheet: Sheet,
+  path: string,
+  wanted: WantedColumns,
+  takerOf: TakerOf,
+): Promise<TableHeader | undefined> {
+  const { names, unit, reading, onWarning } = wanted;
+  const { header, top, below, pieces } = await openSheet(sheet, path, wanted);
   const { length } = header.names;
   if (length === 0 || countNames(header.names, names) < names.length) return header;
-  let number = sheet.firstRow + top;
-  const taker = takerOf(header, number);
+  const unitRows = reading && unit === undefined && beginsWithUnits(header.sample) ? 1 : 0;
+  const taker = takerOf({ ...header, sample: header.sample.slice(unitRows) }, sheet.firstRow + top);
+  let number = sheet.firstRow + top + unitRows;
+  if (unitRows > 0)
+    onWarning?.(`${header.source}: row ${number} is skipped as a row of units or descriptions.`);
   const take = async (rows: readonly Cells[]): Promise<void> => {
     for (const row of rows) {
       const width = widthOf(row);
@@ -115,8 +158,11 @@ async function readSheet(
     }
     await taker.drain?.();
   };
-  await take(below);
+  await take(below.slice(unitRows));
   for await (const rows of pieces) await take(rows);
+  const hidden = sheet.hiddenRows?.();
+  if (hidden)
+    onWarning?.(`${header.source}: hidden rows are read, too (${hidden}). Delete them to leave them out.`);
   return undefined;
 }
 
@@ -151,6 +197,23 @@ async function sheetsOf(file: SourceFile, wanted: WantedColumns): Promise<readon
   throw new LeftOut('it is not a CSV, Parquet or .xlsx file. Save it as one of these, without a password');
 }
 
+async function withHeaders(
+  sheets: readonly Sheet[],
+  path: string,
+  wanted: WantedColumns,
+): Promise<readonly HeadedSheet[]> {
+  const headed: HeadedSheet[] = [];
+  for (const sheet of sheets)
+    try {
+      headed.push({ sheet, header: (await openSheet(sheet, path, wanted)).header });
+    } catch (error) {
+      if (!headed.some(({ header }) => countNames(header.names, wanted.names) === wanted.names.length))
+        throw error;
+      wanted.onWarning?.(`${path}: the sheet ${JSON.stringify(sheet.name)} is not read: ${reasonOf(error)}.`);
+    }
+  return headed;
+}
+
 async function readFile(path: string | Buffer, wanted: WantedColumns, takerOf: TakerOf): Promise<void> {
   const name = path.toString();
   let opened: DiskFile | undefined;
@@ -160,12 +223,16 @@ async function readFile(path: string | Buffer, wanted: WantedColumns, takerOf: T
     const chunks = (start = 0): AsyncIterable<Buffer> => file.chunks(start);
     const source = await sourceOf({ name: basename(name), head: file.head, parts: file, chunks });
     const lacking: TableHeader[] = [];
-    for (const sheet of await sheetsOf(await unpack(source, file.size), wanted)) {
+    const sheets = await sheetsOf(await unpack(source, file.size), wanted);
+    const chosen =
+      sheets.length > 1 && !wanted.everySheet
+        ? chooseSheets(name, await withHeaders(sheets, name, wanted), wanted)
+        : [];
+    for (const sheet of chosen.length > 0 ? chosen : sheets) {
       const header = await readSheet(sheet, name, wanted, takerOf);
       if (header) lacking.push(header);
-      else if (!wanted.everySheet) return;
     }
-    if (!wanted.everySheet) throw missingColumns(name, lacking, wanted);
+    if (!wanted.everySheet && lacking.length === sheets.length) throw missingColumns(name, lacking, wanted);
   } catch (error) {
     if (error instanceof TakerFailed) throw error.cause;
     if (error instanceof EngineError) throw error;
@@ -191,7 +258,7 @@ export function tableFilesIn(paths: readonly string[]): readonly (string | Buffe
 }
 
 /**
- * Reads each file's table; of a workbook, the first sheet that has the wanted columns. Throws `EngineError`
+ * Reads each file's table; of a workbook, the sheets of `chooseSheets`. Throws `EngineError`
  * `bad-data-path`, or `bad-privacy` if only the column of the privacy unit is missing.
  */
 export async function readRows(

@@ -5,7 +5,7 @@ import { isTooMany } from '../documents/formats/row-check.ts';
 import type { Cell } from './cells.ts';
 
 /** Of each column, so many invalid values are remembered, and so much of each. */
-const shown = { values: 100, characters: 60 } as const;
+export const shown = { values: 100, characters: 60 } as const;
 
 /** Rows with the same kind of problem in the same column. */
 interface Group {

@@ -1,8 +1,12 @@
 import { foldName } from '@murmuration/base';
+import type { TableReading } from '@murmuration/base/internal';
 import type { SourceFile } from '../documents/source/source-file.ts';
 import type { Cell, DecimalMark } from './cells.ts';
 
-export type Cells = readonly Cell[];
+export type Cells = readonly Cell[] & {
+  /** The row before merged cells were filled and durations converted: its privacy mark must be the same in every run. */
+  readonly stored?: readonly Cell[];
+};
 
 /** A grid of cells: a CSV or Parquet file, or a worksheet. Titles may stand above its header. */
 export interface Sheet {
@@ -12,6 +16,8 @@ export interface Sheet {
   readonly mark: DecimalMark;
   /** The number of its first row in messages. */
   readonly firstRow: number;
+  /** How many of the rows that were read are hidden, as by a filter. */
+  hiddenRows?(): number;
   /** All rows, empty ones too, some at a time. */
   rows(): AsyncIterable<readonly Cells[]> | Iterable<readonly Cells[]>;
 }
@@ -26,6 +32,10 @@ export interface WantedColumns {
   readonly everySheet?: boolean;
   /** The column of the privacy unit. With it, no row changes how another one is read. */
   readonly unit?: string | undefined;
+  /** That of the run's schema. With it, merged cells are filled, a series of sheets is read, and a row of units is skipped. */
+  readonly reading?: TableReading;
+  /** Receives what the user should know about a file's layout. */
+  readonly onWarning?: (warning: string) => void;
 }
 
 /** Returns `undefined` for a file of another format. Throws `LeftOut`, or anything for a damaged file. */

@@ -1,17 +1,21 @@
 /** A table as a run's samples: its columns are found by name, encoded by the run's schema, and kept in memory. */
 import { classNamesOf, type DataSettings, EngineError, type SettingsOf } from '@murmuration/base';
 import type { SampleReader } from '../batches/reader.ts';
+import type { SamplesReport } from '../batches/reports.ts';
 import type { Column } from '../batches/rows/column.ts';
-import type { RowMarks } from '../batches/rows/row-marks.ts';
+import { countOf, type RowMarks } from '../batches/rows/row-marks.ts';
 import { readRowData } from '../batches/rows/row-samples.ts';
 import type { SkippedSamples } from '../batches/samples.ts';
 import { unitFieldOf } from '../batches/unit-samples.ts';
 import { tableCellsMax } from '../defaults.ts';
 import { noUnitInWords, readUnit } from '../split/unit-value.ts';
 import { type Cell, isMissing } from './cells.ts';
-import { isIndexName, namesTotals } from './column-types.ts';
-import { type EncodingContext, encodingOf, type InputPart } from './encodings.ts';
+import { isIndexName, namesTotals } from './column-names.ts';
+import { type ColumnReport, ColumnSummary } from './column-summary.ts';
+import { type EncodingContext, encodingOf, type InputPart, numberReader } from './encodings.ts';
 import { labelEncodingOf } from './label-encoding.ts';
+import { leakWarnings } from './label-leaks.ts';
+import { PatientFinder, type Patients } from './patients.ts';
 import { type Notation, type RowTaker, readRows, type TableHeader } from './read-rows.ts';
 import { RowHashes } from './row-hashes.ts';
 import { RowProblems } from './row-problems.ts';
@@ -19,6 +23,8 @@ import { RowProblems } from './row-problems.ts';
 export interface TableOptions extends DataSettings, EncodingContext {
   /** The privacy unit. With it, any number of rows may be invalid. */
   readonly unit?: string | undefined;
+  /** The rows are only evaluated on: they are not split, and no column is refused. */
+  readonly isTestSet?: boolean;
 }
 
 export interface EncodedTable {
@@ -28,6 +34,41 @@ export interface EncodedTable {
   readonly skipped: SkippedSamples | undefined;
   /** Present with a privacy unit. */
   readonly marks: RowMarks | undefined;
+  /** Present if the rows are split by a column that repeats. */
+  readonly patients: Patients | undefined;
+  /** Of the schema's columns, and of a numeric label. */
+  readonly summaries: readonly ColumnReport[];
+  readonly warnings: readonly string[];
+}
+
+/** What a site is shown of its own table. */
+export const remarksOn = ({
+  patients,
+  warnings,
+}: EncodedTable): Pick<SamplesReport, 'patients' | 'warnings'> => ({
+  ...(patients && { patients: { column: patients.column, count: patients.count } }),
+  ...(warnings.length > 0 && { warnings }),
+});
+
+/** Why a patient's rows may lie on both sides of the split. `units` counts what is split: rows, patients or privacy units. */
+function splitWarnings(
+  { patient }: SettingsOf<'table'>,
+  found: Patients | undefined,
+  units: number,
+  unit?: string,
+): readonly string[] {
+  if (found && found.count < units)
+    return [
+      `Column ${JSON.stringify(found.column)} repeats, but the rows are not split by it, so validation results may be too good. ` +
+        (unit === undefined
+          ? 'A new run splits by patient.'
+          : `If it identifies a patient, pass unit=${found.column} in --privacy.`),
+    ];
+  return !found && patient !== undefined && unit === undefined
+    ? [
+        `The patient column ${JSON.stringify(patient)} is missing or empty, so the validation split is by row. Add it if a patient has several rows.`,
+      ]
+    : [];
 }
 
 export function columnsOf(parts: readonly InputPart[], rows: number): readonly Column[] {
@@ -71,23 +112,32 @@ export async function encodeTable(
   schema: SettingsOf<'table'>,
   options: TableOptions = {},
 ): Promise<EncodedTable> {
-  const { unit } = options;
+  const { unit, isTestSet } = options;
+  const { label, reading } = schema;
   const field = unit === undefined ? undefined : unitFieldOf(unit);
   const names = [
     schema.label.name,
     ...schema.columns.map(({ name, type }) => (type === 'text' && options.field) || name),
   ];
   const encodings = [
-    labelEncodingOf(schema.label, options.classMap),
-    ...schema.columns.map((column) => encodingOf(column, options)),
+    labelEncodingOf(label, options.classMap, reading),
+    ...schema.columns.map((column) => encodingOf(column, { ...options, reading })),
   ];
   const classes = classNamesOf(schema);
+  const summaries = ['scale' in label ? label : undefined, ...schema.columns].map(
+    (column) => column && new ColumnSummary(column, reading),
+  );
+  const readLabel = reading && 'scale' in label ? numberReader(label, reading) : undefined;
+  const finder = isTestSet ? undefined : new PatientFinder(schema.patient, names);
+  const warnings: string[] = [];
   const problems = new RowProblems();
   const hashes = new RowHashes();
   const owners: Cell[] = [];
   let [rows, hasOwners] = [0, false];
 
-  function takerOf({ source, notations, ...header }: TableHeader): RowTaker {
+  function takerOf(header: TableHeader): RowTaker {
+    const { source, notations } = header;
+    const notePatient = finder?.takerOf(header);
     const positions = names.map(header.indexOf);
     const ownerAt = unit === undefined ? -1 : header.indexOf(unit);
     const isIndex = header.names.map(isIndexName);
@@ -103,8 +153,11 @@ export async function encodeTable(
           const at = positions[index] as number;
           const cell = cells[at] ?? '';
           if (encoding.set(rows, cell, notations[at] as Notation)) continue;
-          if (index === 0 && isMissing(cell)) return problems.unlabeled({ source, row }, schema.label.name);
+          if (index === 0 && (isMissing(cell) || Number.isNaN(readLabel?.(cell, notations[at] as Notation))))
+            return problems.unlabeled({ source, row }, schema.label.name);
           if (index === 0 && classes) return problems.unknownClass({ source, row }, cell);
+          // The cell counts as missing: skipping its row would select patients.
+          if (reading && index > 0 && !(at === 0 && namesTotals(cell))) continue;
           invalid.push({ column: names[index] as string, cell, expected: encoding.expected });
         }
         if (invalid.length > 0) return problems.invalid({ source, row }, invalid);
@@ -115,10 +168,13 @@ export async function encodeTable(
             return problems.malformed({ source, row }, `it has ${noUnitInWords(owner, field.field)}`);
           owners.push(cell);
           hashes.add(
-            cells.filter((_, at) => !isIndex[at]),
+            (cells.stored ?? cells).filter((_, at) => !isIndex[at]),
             field.isOptional ? [cell, ...positions.map((at) => cells[at] ?? '')] : undefined,
           );
         }
+        notePatient?.(cells);
+        for (const [index, at] of positions.entries())
+          summaries[index]?.add(cells[at] ?? '', notations[at] as Notation);
         if (++rows * names.length > tableCellsMax)
           throw new EngineError(
             `Cannot use ${source}: the table has more than ${tableCellsMax} cells in the run's columns. Pass fewer rows.`,
@@ -129,13 +185,34 @@ export async function encodeTable(
   }
 
   const required = field?.isOptional === false ? [...names, field.field] : names;
-  await readRows(paths, { names: required, unit, needsAll: unit !== undefined }, takerOf);
+  const needsAll = unit !== undefined || (reading !== undefined && !isTestSet);
+  await readRows(
+    paths,
+    { names: required, unit, needsAll, reading, onWarning: (warning) => warnings.push(warning) },
+    takerOf,
+  );
   const skipped = problems.end(rows, classes ?? [], field ? 1 : options.badRowsMax);
   if (rows === 0)
     throw new EngineError(`Cannot use ${paths.join(', ')}: there are no rows below the header. Add some.`, {
       code: 'too-little-data',
       rows,
     });
+  const mismatches = summaries.flatMap((summary) => summary?.mismatch ?? []);
+  if (mismatches.length > 0 && !field && !isTestSet && options.badRowsMax !== 1)
+    throw new EngineError(
+      `Cannot use ${paths.join(', ')}: ${mismatches.join('; ')}. Correct these cells. ` +
+        'To keep the rows with missing values there, empty the cells or pass --bad-rows 100.',
+      { code: 'bad-samples', rows },
+    );
+  const marks = field && hashes.marksBy(field, hasOwners ? owners : undefined);
+  const found = finder?.find();
+  const patients = reading && !field && found && found.count < rows ? found : undefined;
+  warnings.push(...summaries.flatMap((summary) => summary?.warnings() ?? []));
+  if (!isTestSet)
+    warnings.push(
+      ...splitWarnings(schema, found, marks ? countOf(marks).units : (patients?.count ?? rows), unit),
+      ...leakWarnings(schema, encodings, rows, found),
+    );
   const parts = encodings.flatMap((encoding) => encoding.parts);
   return {
     rows,
@@ -143,13 +220,17 @@ export async function encodeTable(
       classes && column.input === 'targets' ? withCounts(column, classes) : column,
     ),
     skipped,
-    marks: field && hashes.marksBy(field, hasOwners ? owners : undefined),
+    marks,
+    patients,
+    summaries: summaries.flatMap((summary) => summary?.report() ?? []),
+    warnings,
   };
 }
 
 export const tableReader = {
   async read(from, schema) {
-    const marks = new WeakMap<readonly Column[], RowMarks | undefined>();
+    const tables = new WeakMap<readonly Column[], EncodedTable>();
+    let own: EncodedTable | undefined;
     const data = await readRowData({
       ...from,
       async open(paths, onSkipped, request) {
@@ -159,13 +240,21 @@ export const tableReader = {
           ...from,
           field: request?.field ?? from.field,
           unit,
+          isTestSet: request?.part === 'all',
         });
         if (table.skipped) onSkipped?.(table.skipped);
-        marks.set(table.columns, table.marks);
+        if (request) request.onRemarks?.(remarksOn(table));
+        else own = table;
+        tables.set(table.columns, table);
         return table.columns;
       },
-      marksOf: from.unit === undefined ? undefined : async (columns) => marks.get(columns) as RowMarks,
+      marksOf:
+        from.unit === undefined ? undefined : async (columns) => tables.get(columns)?.marks as RowMarks,
+      patientsOf: (columns) => tables.get(columns)?.patients?.marks,
     });
-    return { ...data, samples: data.samples && { ...data.samples, isTable: true } };
+    return {
+      ...data,
+      samples: data.samples && { ...data.samples, ...(own && remarksOn(own)), isTable: true },
+    };
   },
 } satisfies SampleReader<SettingsOf<'table'>>;

@@ -1,6 +1,6 @@
 /** What tells people which row of a table a prediction belongs to. */
 import { EngineError, namesInWords } from '@murmuration/base';
-import { isIdentifierName } from '../tables/column-types.ts';
+import { isIdentifierName } from '../tables/column-names.ts';
 import type { TableHeader } from '../tables/read-rows.ts';
 import { type Cells, countNames } from '../tables/sheet.ts';
 

@@ -2,7 +2,7 @@
 import { namesInWords, type SettingsOf, textColumnOf } from '@murmuration/base';
 import { predictionBatch } from '../defaults.ts';
 import { TakerFailed } from '../errors.ts';
-import { namesTotals } from '../tables/column-types.ts';
+import { namesTotals } from '../tables/column-names.ts';
 import { encodingOf } from '../tables/encodings.ts';
 import {
   type Notation,

@@ -15,12 +15,12 @@ function saved(t: TestContext, name: string, content: string | Buffer): string {
 const cells: Readonly<Record<string, (row: number) => string | number>> = {
   '': (row) => row,
   PatientID: (row) => row % 7,
-  family: (row) => `F${row % 5}`,
+  family: (row) => `F${row % 47}`,
   serial: (row) => 500 + ((row * 37) % 100),
   code: (row) => `Q${1_000 + (row % 30)}`,
   seen: (row) => `${1 + (row % 3)}.02.2024`,
   birth_date: (row) => 20_000 + (row % 40),
-  note: (row) => `came in with a cough on day ${row % 2}`,
+  note: (row) => `came in with a cough on day ${row}`,
   site: () => 'north',
   age: (row) => (row === 50 ? 'NA' : 43 + ((row * 7) % 41)),
   'pain "level"': (row) => ['None', 'severe', 'SEVERE', ''][row % 4] as string,
@@ -41,6 +41,7 @@ test('inferSchema keeps numbers and categories, and leaves out what identifies p
       { name: 'pain "level"', type: 'category', categories: ['None', 'severe'] },
     ],
     label: { name: 'outcome', classes: ['1', '2', '10'] },
+    patient: 'family',
     leftOut: [
       { name: '', reason: 'row number' },
       { name: 'PatientID', reason: 'identifier' },
@@ -75,7 +76,7 @@ const categories = (...names: string[]) => [{ name: 'value', type: 'category', c
 
 test('inferSchema keeps a column that has one value or none', async (t) => {
   assert.deepEqual((await inferredOf(t, ['x', ''])).columns, categories('x'));
-  assert.deepEqual((await inferredOf(t, ['+', '-'])).columns, categories('+'));
+  assert.deepEqual((await inferredOf(t, ['+', '-'])).columns, categories('-', '+'));
   assert.deepEqual((await inferredOf(t, ['1', ''])).columns, [
     { name: 'value', type: 'number', center: 1, scale: 1 },
   ]);

@@ -1,6 +1,6 @@
 /** A run that fine-tunes a text encoder as a classifier. */
 import type { FrozenBits, Trainable } from '@murmuration/autodiff';
-import { createLayout } from '@murmuration/base';
+import { createLayout, type SettingsOf } from '@murmuration/base';
 import { classifierGraphOf, classifierOf, openCheckpoint } from '@murmuration/checkpoints';
 import { initializeParameters, parametersOf } from '@murmuration/onnx';
 import type { RunModel } from '@murmuration/peer';
@@ -13,6 +13,7 @@ export interface EncoderOptions {
   readonly text: string;
   readonly label: string;
   readonly classes: readonly string[];
+  readonly rules?: Pick<SettingsOf<'table'>, 'reading' | 'patient'>;
   /** The head trains in full, whatever else does. */
   readonly trains: Trainable;
   readonly frozenBits: FrozenBits;
@@ -79,6 +80,7 @@ export async function classifierFromEncoder(options: EncoderOptions): Promise<En
     }),
     data: {
       kind: 'table',
+      ...options.rules,
       columns: [{ name: options.text, type: 'text', tokenizer: nameTokenizer(tokenizer), context }],
       label: { name: options.label, classes: [...classes] },
     },

@@ -25,6 +25,9 @@ export interface DescribedTable extends Partial<TableReport> {
 
 type Saved = DataSettings & { readonly data: SettingsOf<'table'>; readonly unit: string | undefined };
 
+const patientOf = ({ patient }: Pick<TableSchema, 'patient'>): Pick<TableSchema, 'patient'> =>
+  patient === undefined ? {} : { patient };
+
 async function savedIn(directory: string): Promise<Saved | undefined> {
   const { savedConfig } = await import('@murmuration/peer');
   const store = openStore({ directory, readOnly: true });
@@ -54,12 +57,18 @@ export async function describeTable(options: DescribeTableOptions): Promise<Desc
     unit: options.unit ?? saved?.unit,
   };
   const wanted = { ...settings, label };
-  const schema = saved
-    ? { columns: saved.data.columns, label: saved.data.label, leftOut: [] }
+  const schema: TableSchema = saved
+    ? { columns: saved.data.columns, label: saved.data.label, ...patientOf(saved.data), leftOut: [] }
     : await (file === undefined ? inferSchema(paths, wanted) : readSchema(file, wanted));
   if (!schema.label) return { kind: 'table', schema };
   try {
-    const data: SettingsOf<'table'> = { kind: 'table', columns: [...schema.columns], label: schema.label };
+    const data: SettingsOf<'table'> = saved?.data ?? {
+      kind: 'table',
+      reading: 2,
+      ...patientOf(schema),
+      columns: [...schema.columns],
+      label: schema.label,
+    };
     return { kind: 'table', schema, ...(await reportTable(paths, data, settings)) };
   } catch (error) {
     if (!(error instanceof EngineError)) throw error;

@@ -28,19 +28,22 @@ async function hasSchema(run: RunConfig, request: Request): Promise<boolean> {
   const { schema: file } = request;
   if (file === undefined || !existsSync(file)) return true;
   if (run.data.kind !== 'table') return false;
-  const { columns, label } = run.data;
+  const { columns, label, patient, reading } = run.data;
   const isDeclared = await declaresSchema(file);
   const given = await readSchema(
     file,
-    schemaWishOf(isDeclared ? request : { ...request, label: label.name }),
+    // Classes are passed so that the label is not inferred again.
+    { ...schemaWishOf(request), ...(!isDeclared && { label: label.name, classes: [] }) },
   );
   if (!hasLabel(run, given.label?.name)) return false;
   // An encoder takes only its classes from a schema.
   const pair = columns.some(({ type }) => type === 'text') ? [] : [columns, given.columns];
   const [ours, theirs] = pair.map((each) => new Map(each.map((column) => [foldName(column.name), column])));
-  return isDeclared
-    ? isDeepStrictEqual([ours, label], [theirs, given.label ?? label])
-    : isDeepStrictEqual(new Set(ours?.keys()), new Set(theirs?.keys()));
+  if (isDeclared)
+    return isDeepStrictEqual([ours, label, patient], [theirs, given.label ?? label, given.patient]);
+  if (reading) return isDeepStrictEqual(new Set(ours?.keys()), new Set(theirs?.keys()));
+  const present = [...given.columns, ...given.leftOut].map(({ name }) => foldName(name));
+  return new Set(ours?.keys()).isSubsetOf(new Set(present));
 }
 
 /** What the request asks for that this run is not. */

@@ -5,7 +5,7 @@
 
 import { type DataSettings, dataDefaults, EngineError } from '@murmuration/base';
 import { DataError } from '../../errors.ts';
-import { createRowSampler, type RowSplit, splitRows } from '../../sampling/rows.ts';
+import { createRowSampler, type RowSplit, splitByPatients, splitRows } from '../../sampling/rows.ts';
 import type { UnitCount } from '../../split/count-units.ts';
 import { createInput, type Inputs } from '../inputs.ts';
 import type { EvaluationBatch, EvaluationRequest, RunData, SkippedSamples } from '../samples.ts';
@@ -58,6 +58,8 @@ interface RowsInit extends DataSettings {
     /** Present for files that are only evaluated on. */
     request?: EvaluationRequest,
   ) => readonly Column[] | Promise<readonly Column[]>;
+  /** Each row's patient, where some have several rows. */
+  readonly patientsOf?: (columns: readonly Column[]) => BigUint64Array | undefined;
   /** That of the guarantee, for the report. */
   readonly unit?: string | undefined;
   /** Whose the rows are, where they are wanted by units: then any number of them may be bad. */
@@ -95,9 +97,10 @@ export async function readRowData(init: RowsInit): Promise<RunData> {
     return { columns, count: columns[0]?.rows ?? 0, bad: new Set() };
   }
 
-  function splitOf(count: number, from: readonly string[]): RowSplit {
+  function splitOf({ columns, count }: Rows, from: readonly string[]): RowSplit {
     try {
-      return splitRows(count, splitSeed);
+      const patients = init.patientsOf?.(columns);
+      return patients ? splitByPatients(patients, splitSeed) : splitRows(count, splitSeed);
     } catch (error) {
       if (!(error instanceof DataError)) throw error;
       throw new EngineError(
@@ -148,10 +151,10 @@ export async function readRowData(init: RowsInit): Promise<RunData> {
   async function openForTraining(): Promise<TrainingRows> {
     const opened = await open(paths, onSkipped);
     try {
-      const byRows = marksOf ? undefined : splitOf(opened.count, paths);
+      const byRows = marksOf ? undefined : splitOf(opened, paths);
       await scan(opened);
       const units = await unitsOf(opened, paths);
-      const split = units ?? byRows ?? splitOf(opened.count, paths);
+      const split = units ?? byRows ?? splitOf(opened, paths);
       return {
         ...opened,
         split,
@@ -213,7 +216,7 @@ export async function readRowData(init: RowsInit): Promise<RunData> {
       const measured = Math.min(from.count, rowsWithin(request.bytesMax, from.columns));
       return batchesOf(from, measured, (index) => Math.floor((index * from.count) / measured), request);
     }
-    const { heldOut, rowOf } = from.split ?? (await unitsOf(from, data)) ?? splitOf(from.count, data);
+    const { heldOut, rowOf } = from.split ?? (await unitsOf(from, data)) ?? splitOf(from, data);
     return batchesOf(from, heldOut, rowOf, request);
   }
 

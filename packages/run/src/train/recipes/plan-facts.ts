@@ -17,6 +17,8 @@ export interface PlanFacts {
   readonly study?: { readonly passages: number; readonly conversations: number };
   /** Columns that the model does not read. */
   readonly leftOut?: readonly { readonly name: string; readonly reason: string }[];
+  /** Present if this peer's rows are split by patient. */
+  readonly patients?: { readonly column: string; readonly count: number };
   /** For this machine. */
   readonly estimate?: { readonly seconds: number; readonly memoryBytes: number };
 }

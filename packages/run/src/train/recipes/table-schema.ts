@@ -1,11 +1,13 @@
 /** Where the schema of a new run comes from. All peers see it, so it never comes from private data. */
 
-import type { TableLabel } from '@murmuration/base';
-import { inferSchema, readSchema, type TableSchema } from '@murmuration/datasets';
+import { dataSettingsOf, type SettingsOf, type TableLabel } from '@murmuration/base';
+import { encodeTable, inferSchema, readSchema, type TableSchema } from '@murmuration/datasets';
 import { settledDataPaths } from '../../create/data-paths.ts';
 import { exampleTableOf, privacyUnitOf, whyExampleIsPrivate, whyPrivate } from '../../create/private-data.ts';
+import { notify } from '../../create/progress.ts';
 import type { Request } from '../../create/request.ts';
 import { badOption } from '../../errors.ts';
+import type { PlanFacts } from './plan-facts.ts';
 
 const remedy =
   'Pass --schema FILE with a declared schema, or with an example table that all peers may know. ' +
@@ -17,6 +19,18 @@ export const schemaWishOf = (request: Request): Parameters<typeof inferSchema>[1
   classMap: request.classMap ?? undefined,
   unit: privacyUnitOf(request),
 });
+
+/** Reads the founder's table before the run exists, since the remedy may be another schema. Throws as `encodeTable`. */
+export async function checkTable(
+  request: Request,
+  data: SettingsOf<'table'>,
+): Promise<Pick<PlanFacts, 'patients'>> {
+  if (!request.data) return {};
+  const options = { ...dataSettingsOf(request), unit: privacyUnitOf(request) };
+  const { patients, warnings } = await encodeTable(settledDataPaths(request.data), data, options);
+  for (const warning of warnings) notify(request, `Warning: ${warning}`);
+  return patients ? { patients: { column: patients.column, count: patients.count } } : {};
+}
 
 /** From `--schema`, or else from `--data`. Throws `RunError` `bad-option` if that would disclose private data. */
 export async function schemaOf(request: Request): Promise<TableSchema & { readonly label: TableLabel }> {

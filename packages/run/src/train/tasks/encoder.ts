@@ -1,5 +1,5 @@
 import { dataSettingsOf } from '@murmuration/base';
-import { encodeTable, findTextColumn } from '@murmuration/datasets';
+import { findTextColumn } from '@murmuration/datasets';
 import { settledDataPaths } from '../../create/data-paths.ts';
 import { exampleTableOf, isPrivateRun, privacyUnitOf, whyPrivate } from '../../create/private-data.ts';
 import type { Request } from '../../create/request.ts';
@@ -7,7 +7,7 @@ import { resolveModel, trainingUse } from '../../create/resolve-model.ts';
 import { badOption } from '../../errors.ts';
 import { classifierFromEncoder } from '../../prepare/classifier-from-encoder.ts';
 import { type SupervisedRecipes, supervisedRecipe } from '../recipes/supervised.ts';
-import { schemaOf } from '../recipes/table-schema.ts';
+import { checkTable, schemaOf } from '../recipes/table-schema.ts';
 import type { PreparedTask, Task } from './task.ts';
 
 const recipes: SupervisedRecipes = {
@@ -26,8 +26,11 @@ const encoderDefaults = {
   fullLearningRate: 5e-5,
 } as const;
 
-async function classesOf(request: Request): Promise<readonly string[]> {
-  if (request.classes) return request.classes;
+async function classesAndPatientOf(
+  request: Request,
+): Promise<{ readonly classes: readonly string[]; readonly patient?: string | undefined }> {
+  const isDeclared = request.schema !== undefined && (await exampleTableOf(request)) === undefined;
+  if (request.classes && !isDeclared) return { classes: request.classes };
   const remedy = 'Name the classes with --classes A,B.';
   if (request.schema === undefined && !request.data)
     throw badOption(`The run needs class names, and there is no --data to read them from. ${remedy}`);
@@ -36,23 +39,20 @@ async function classesOf(request: Request): Promise<readonly string[]> {
     throw badOption(
       `Cannot read the class names from --data: ${reason}, and all peers would see them without noise. ${remedy}`,
     );
-  const { label } = await schemaOf(request);
-  if ('classes' in label) return label.classes;
+  const { label, patient } = await schemaOf(request);
+  if ('classes' in label) return { classes: label.classes, patient };
   throw badOption(
     `Cannot predict ${JSON.stringify(label.name)}: it contains measurements, and an encoder predicts classes. Choose another --label, or name the classes with --classes A,B.`,
   );
 }
 
-/** Checks the founder's table before the model is downloaded, since the remedy may be other settings. */
 async function textColumnOf(request: Request, label: { name: string; classes: string[] }): Promise<string> {
   const settings = dataSettingsOf(request);
   const example = await exampleTableOf(request);
   const table = request.data ?? (example && [example]);
   if (!table) return settings.field ?? encoderDefaults.column;
   const [paths, unit] = [settledDataPaths(table), privacyUnitOf(request)];
-  const name = await findTextColumn(paths, { label: label.name, field: settings.field, unit });
-  if (request.data) await encodeTable(paths, { kind: 'table', columns: [], label }, { ...settings, unit });
-  return name;
+  return findTextColumn(paths, { label: label.name, field: settings.field, unit });
 }
 
 async function prepare(request: Request & { readonly model: string }): Promise<PreparedTask> {
@@ -66,14 +66,18 @@ async function prepare(request: Request & { readonly model: string }): Promise<P
       `Cannot use --label with ${model}: a text classifier starts from the Hugging Face name or folder of an encoder. ` +
         'For a table of numbers and categories, omit the model.',
     );
-  const label = { name, classes: [...(await classesOf(request))] };
+  const { classes, patient: found } = await classesAndPatientOf(request);
+  const label = { name, classes: [...classes] };
   const text = await textColumnOf(request, label);
+  const rules = { reading: 2, ...(found && found !== text && { patient: found }) } as const;
+  const split = await checkTable(request, { kind: 'table', ...rules, columns: [], label });
   const use = { ...trainingUse({ ...request, train }), isEncoder: true };
   const { path, name: modelName } = await resolveModel(model, use, request);
   const usual = isPrivateRun(request) ? encoderDefaults.privateContext : encoderDefaults.context;
   const made = await classifierFromEncoder({
     path,
     text,
+    rules,
     label: name,
     classes: label.classes,
     trains: train,
@@ -89,7 +93,7 @@ async function prepare(request: Request & { readonly model: string }): Promise<P
     model: made.model,
     recipe: { ...supervisedRecipe(recipes, request), ...rate, train },
     fixed: { model: path, samples: 'text' },
-    facts: { model: modelName, train, head: made.keepsOutput ? 'kept' : 'new' },
+    facts: { model: modelName, train, head: made.keepsOutput ? 'kept' : 'new', ...split },
   };
 }
 

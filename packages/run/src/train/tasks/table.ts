@@ -1,15 +1,12 @@
 import { prepareTraining } from '@murmuration/autodiff';
-import { createRandom, dataSettingsOf, type SettingsOf } from '@murmuration/base';
-import { encodeTable } from '@murmuration/datasets';
+import { createRandom, type SettingsOf } from '@murmuration/base';
 import { tableHiddenWidths, tableMlp } from '@murmuration/onnx';
 import { freshNonce } from '@murmuration/peer';
-import { settledDataPaths } from '../../create/data-paths.ts';
-import { privacyUnitOf } from '../../create/private-data.ts';
 import { notify } from '../../create/progress.ts';
 import type { Request } from '../../create/request.ts';
 import { badOption } from '../../errors.ts';
 import { type SupervisedRecipes, supervisedRecipe } from '../recipes/supervised.ts';
-import { schemaOf } from '../recipes/table-schema.ts';
+import { checkTable, schemaOf } from '../recipes/table-schema.ts';
 import type { PreparedTask, Task } from './task.ts';
 
 const recipes: SupervisedRecipes = {
@@ -19,7 +16,7 @@ const recipes: SupervisedRecipes = {
 };
 
 async function prepare(request: Request): Promise<PreparedTask> {
-  const { columns, label, leftOut } = await schemaOf(request);
+  const { columns, label, patient, leftOut } = await schemaOf(request);
   const left = leftOut.map(({ name, reason }) => `${name || 'unnamed'} (${reason})`);
   if (columns.length === 0)
     throw badOption(
@@ -27,12 +24,14 @@ async function prepare(request: Request): Promise<PreparedTask> {
         (left.length > 0 ? `Left out: ${left.join(', ')}. ` : '') +
         'Declare the columns with --schema, or name an encoder for text: murmur train MODEL --data FILE --label COLUMN.',
     );
-  const data: SettingsOf<'table'> = { kind: 'table', columns: [...columns], label };
-  if (request.data) {
-    // Before the run exists, since the remedy may be another schema.
-    const unit = privacyUnitOf(request);
-    await encodeTable(settledDataPaths(request.data), data, { ...dataSettingsOf(request), unit });
-  }
+  const data: SettingsOf<'table'> = {
+    kind: 'table',
+    reading: 2,
+    ...(patient && { patient }),
+    columns: [...columns],
+    label,
+  };
+  const split = await checkTable(request, data);
   if (request.schema === undefined)
     notify(
       request,
@@ -47,7 +46,11 @@ async function prepare(request: Request): Promise<PreparedTask> {
   return {
     model: { graph, parameters, isRandom: true, data },
     recipe: { name, ...supervisedRecipe(recipes, request) },
-    facts: { model: `linear model plus an MLP of ${tableHiddenWidths.join(' and ')} units`, leftOut },
+    facts: {
+      model: `linear model plus an MLP of ${tableHiddenWidths.join(' and ')} units`,
+      leftOut,
+      ...split,
+    },
   };
 }
 

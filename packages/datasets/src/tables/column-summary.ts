@@ -1,0 +1,170 @@
+/** What a site's cells come to under a run's schema. It is exact, so it must never be sent, exported or published. */
+import { createRandom, namesInWords, type TableColumn, tableClip } from '@murmuration/base';
+import type { Scaling, TableReading } from '@murmuration/base/internal';
+import { judgedValuesMin, otherUnit, profiledCells, publishedPatientsMin } from '../defaults.ts';
+import { boundOf, type Cell, categoryIndexer, isMissing, numberOf } from './cells.ts';
+import { momentsOf, quantileOf, suspectedCodesIn, withoutOutliers } from './distribution.ts';
+import { numberReader } from './encodings.ts';
+import type { Notation } from './read-rows.ts';
+import { shown } from './row-problems.ts';
+
+export interface ColumnReport {
+  readonly name: string;
+  /** Of all rows, with missing codes and invalid cells. */
+  readonly missingShare: number;
+  /** Absent without any number. Median and quartiles are those of a sample of 8,192. */
+  readonly numbers?: Readonly<
+    Record<'median' | 'lowerQuartile' | 'upperQuartile' | 'min' | 'max' | 'clippedShare', number>
+  >;
+  readonly categories?: readonly { readonly name: string; readonly count: number }[];
+}
+
+/** A regression's label, which is not clipped. */
+type NumericLabel = Scaling & { readonly name: string; readonly nonnegative?: true };
+
+class Examples {
+  count = 0;
+  readonly #values = new Set<string>();
+
+  add(cell: Cell): void {
+    this.count++;
+    if (this.#values.size < shown.values) this.#values.add(String(cell).slice(0, shown.characters));
+  }
+
+  inWords(rows: number): string {
+    return `has ${namesInWords([...this.#values])} in ${this.count} of ${rows} rows`;
+  }
+}
+
+const short = (value: number): number => Number(value.toPrecision(4));
+
+/** Takes the cells of one column, in memory that does not grow with them. */
+export class ColumnSummary {
+  readonly #column: TableColumn | NumericLabel;
+  readonly #read: (cell: Cell, notation: Notation) => number | undefined;
+  readonly #random = createRandom('summary');
+  readonly #sample: number[] = [];
+  readonly #counts: number[] = [];
+  readonly #invalid = new Examples();
+  readonly #coded = new Examples();
+  readonly #censored = new Examples();
+  #rows = 0;
+  #known = 0;
+  #beyond = 0;
+  #min = Number.POSITIVE_INFINITY;
+  #max = Number.NEGATIVE_INFINITY;
+
+  constructor(column: TableColumn | NumericLabel, reading: TableReading) {
+    this.#column = column;
+    if ('scale' in column) this.#read = numberReader(column, reading);
+    else if (column.type === 'category') this.#read = categoryIndexer(column.categories, reading);
+    else this.#read = (cell) => (cell === '' ? undefined : 0);
+  }
+
+  add(cell: Cell, notation: Notation): void {
+    const value = this.#read(cell, notation);
+    this.#rows++;
+    if (value === undefined || Number.isNaN(value)) {
+      if (value === undefined && !isMissing(cell)) this.#invalid.add(cell);
+      else if (!Number.isNaN(numberOf(cell, notation.mark))) this.#coded.add(cell);
+      return;
+    }
+    this.#known++;
+    if (!('scale' in this.#column)) {
+      this.#counts[value] = (this.#counts[value] ?? 0) + 1;
+      return;
+    }
+    if (boundOf(cell) !== undefined) this.#censored.add(cell);
+    if (Math.abs(value - this.#column.center) > tableClip * this.#column.scale) this.#beyond++;
+    this.#min = Math.min(this.#min, value);
+    this.#max = Math.max(this.#max, value);
+    const place = this.#known <= profiledCells ? this.#known - 1 : this.#random.below(this.#known);
+    if (place < profiledCells) this.#sample[place] = value;
+  }
+
+  get #sorted(): readonly number[] {
+    return this.#sample.sort((one, other) => one - other);
+  }
+
+  report(): ColumnReport {
+    const [column, sorted] = [this.#column, this.#sorted];
+    return {
+      name: column.name,
+      missingShare: (this.#rows - this.#known) / (this.#rows || 1),
+      ...(sorted.length > 0 && {
+        numbers: {
+          median: quantileOf(sorted, 0.5),
+          lowerQuartile: quantileOf(sorted, 0.25),
+          upperQuartile: quantileOf(sorted, 0.75),
+          min: this.#min,
+          max: this.#max,
+          clippedShare: 'type' in column ? this.#beyond / this.#rows : 0,
+        },
+      }),
+      ...('categories' in column && {
+        categories: column.categories.map((name, index) => ({ name, count: this.#counts[index] ?? 0 })),
+      }),
+    };
+  }
+
+  get #invalidInWords(): string {
+    const column = this.#column;
+    const expected =
+      'categories' in column
+        ? `one of the run's categories (${namesInWords(column.categories)})`
+        : 'a number';
+    return `${this.#invalid.inWords(this.#rows)}, expected ${expected}`;
+  }
+
+  /** Present if the column has many cells and none is valid, as with `male` for `M`. */
+  get mismatch(): string | undefined {
+    if (this.#known > 0 || this.#invalid.count < judgedValuesMin) return undefined;
+    return `column ${JSON.stringify(this.#column.name)} ${this.#invalidInWords}`;
+  }
+
+  #fits(sorted: readonly number[], { center, scale }: Scaling): boolean {
+    if (sorted.length < judgedValuesMin && this.#beyond > this.#known / 2) return false;
+    if (sorted.length < publishedPatientsMin) return true;
+    if (sorted.length >= judgedValuesMin && this.#beyond > otherUnit.clippedShare * this.#known) return false;
+    // Flags and grades have no unit.
+    if (new Set(sorted).size < 10 && sorted.every(Number.isInteger)) return true;
+    if (Math.abs(quantileOf(sorted, 0.5) - center) > otherUnit.scales * scale) return false;
+    const { mean, deviation } = momentsOf(withoutOutliers(sorted, publishedPatientsMin - 1));
+    const ratio = Math.hypot(mean, deviation) / Math.hypot(center, scale);
+    return sorted.length < judgedValuesMin || Math.max(ratio, 1 / ratio) < otherUnit.ratio;
+  }
+
+  #numberWarnings(column: NumericLabel): readonly (string | false | undefined)[] {
+    const sorted = this.#sorted;
+    const codes = sorted.length < judgedValuesMin ? [] : suspectedCodesIn(sorted);
+    const beyond = `; ${this.#beyond} of ${this.#known} values are out of range${'type' in column ? ' and clipped' : ''}`;
+    return [
+      this.#coded.count > 0 && `${this.#coded.inWords(this.#rows)}, read as a code for a missing value.`,
+      this.#censored.count > 0 &&
+        `${this.#censored.inWords(this.#rows)}: censored values, read as their bound.`,
+      codes.length > 0 &&
+        `has ${codes.join(', ')}, apart from its other values. If that means missing, empty these cells, ` +
+          `or declare missing = [${codes.join(', ')}] in the schema of a new run.`,
+      !this.#fits(sorted, column) &&
+        `may be in another unit: its median is ${short(quantileOf(sorted, 0.5))}, and the schema expects about ` +
+          `${short(column.center)} ± ${short(column.scale)}${this.#beyond > 0 ? beyond : ''}. If so, convert it. ` +
+          'If the patients differ, keep their rows; a new run can declare a scaling that fits all sites.',
+      column.nonnegative &&
+        this.#min < 0 &&
+        `has values down to ${short(this.#min)}, and the run predicts none below 0. Correct them, or omit nonnegative in the schema of a new run.`,
+    ];
+  }
+
+  /** Each with its cause and remedy. */
+  warnings(): readonly string[] {
+    const column = this.#column;
+    const remedy =
+      'scale' in column
+        ? 'Correct those that are measurements.'
+        : `Rename other spellings. A category of fewer than ${publishedPatientsMin} of the founder's patients needs a declared schema.`;
+    return [
+      this.#invalid.count > 0 && `${this.#invalidInWords}. These cells are read as missing. ${remedy}`,
+      ...('scale' in column ? this.#numberWarnings(column) : []),
+    ].flatMap((warning) => (warning ? [`Column ${JSON.stringify(column.name)} ${warning}`] : []));
+  }
+}
