@@ -32,7 +32,7 @@ jobs:
       options: --privileged --init --shm-size 4g
     steps:
       - uses: actions/checkout@v4
-      - run: apt-get update && apt-get install --yes --no-install-recommends iproute2 python3-pip python3-venv systemd
+      - run: apt-get update && apt-get install --yes --no-install-recommends iproute2 nftables python3-pip python3-venv systemd
       - run: git config --global --add safe.directory "$PWD"
       # The slow tests install llama.cpp, Ollama and TensorBoard from conda-forge.
       - if: matrix.suite == 'all'
