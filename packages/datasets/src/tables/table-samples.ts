@@ -12,7 +12,8 @@ import { noUnitInWords, readUnit } from '../split/unit-value.ts';
 import { type Cell, isMissing } from './cells.ts';
 import { isIndexName, namesTotals } from './column-names.ts';
 import { type ColumnReport, ColumnSummary } from './column-summary.ts';
-import { type EncodingContext, encodingOf, type InputPart, numberReader } from './encodings.ts';
+import { type EncodingContext, type InputPart, numberReader } from './encodings.ts';
+import { featuresOf } from './features.ts';
 import { labelEncodingOf } from './label-encoding.ts';
 import { leakWarnings } from './label-leaks.ts';
 import { PatientFinder, type Patients } from './patients.ts';
@@ -115,18 +116,11 @@ export async function encodeTable(
   const { unit, isTestSet } = options;
   const { label, reading } = schema;
   const field = unit === undefined ? undefined : unitFieldOf(unit);
-  const names = [
-    schema.label.name,
-    ...schema.columns.map(({ name, type }) => (type === 'text' && options.field) || name),
-  ];
-  const encodings = [
-    labelEncodingOf(label, options.classMap, reading),
-    ...schema.columns.map((column) => encodingOf(column, { ...options, reading })),
-  ];
+  const features = featuresOf(schema, options);
+  const names = [schema.label.name, ...features.names];
+  const encodings = [labelEncodingOf(label, options.classMap, reading), ...features.encodings];
   const classes = classNamesOf(schema);
-  const summaries = ['scale' in label ? label : undefined, ...schema.columns].map(
-    (column) => column && new ColumnSummary(column, reading),
-  );
+  const summaries = ['scale' in label ? new ColumnSummary(label, reading) : undefined, ...features.summaries];
   const readLabel = reading && 'scale' in label ? numberReader(label, reading) : undefined;
   const finder = isTestSet ? undefined : new PatientFinder(schema.patient, names);
   const warnings: string[] = [];

@@ -7,6 +7,8 @@ export interface UnlabeledRow {
   readonly ids: readonly string[];
   /** Why it cannot be read. Its inputs are then meaningless. */
   readonly problem?: string | undefined;
+  /** What is wrong with a sample that is predicted anyway. */
+  readonly caveat?: string;
 }
 
 export interface UnlabeledBatch {
@@ -34,7 +36,7 @@ export async function readBatch(
   const rows: UnlabeledRow[] = [];
   for (const [place, row] of wanted.entries()) {
     const problem = row.problem ?? (await readRow(columns, first + place, inputs, place));
-    rows.push({ ids: row.ids, problem });
+    rows.push({ ...row, problem });
     if (problem === undefined) continue;
     // An invalid index would fail the whole batch.
     for (const { data } of Object.values(inputs)) {

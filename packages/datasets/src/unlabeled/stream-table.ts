@@ -3,7 +3,7 @@ import { namesInWords, type SettingsOf, textColumnOf } from '@murmuration/base';
 import { predictionBatch } from '../defaults.ts';
 import { TakerFailed } from '../errors.ts';
 import { namesTotals } from '../tables/column-names.ts';
-import { encodingOf } from '../tables/encodings.ts';
+import { featuresOf } from '../tables/features.ts';
 import {
   type Notation,
   type RowTaker,
@@ -30,8 +30,8 @@ export async function streamTable(
   take: BatchTaker,
 ): Promise<readonly string[]> {
   const { ids, unit } = options;
-  const names = schema.columns.map(({ name, type }) => (type === 'text' && options.field) || name);
-  const encodings = schema.columns.map((column) => encodingOf(column, options));
+  const { reading, patient } = schema;
+  const { names, encodings, summaries } = featuresOf(schema, options);
   const size = textColumnOf(schema) ? predictionBatch.samples : predictionBatch.tableRows;
   const columns = columnsOf(
     encodings.flatMap(({ parts }) => parts),
@@ -43,7 +43,7 @@ export async function streamTable(
     identifiers ??= rowIdentifiersOf(header, {
       ids,
       used: [schema.label.name, ...names],
-      known: [unit].filter((name) => name !== undefined),
+      known: [patient, unit].filter((name) => name !== undefined),
       needsSource: tableFilesIn(paths).some((file) => file.toString() !== header.source),
     });
     const [idNames, idsOf] = [identifiers.names, identifiers.in(header)];
@@ -53,18 +53,21 @@ export async function streamTable(
 
     function add(row: WaitingRow): void {
       // The rows that the reader passes over keep their places, so that the output lines up with the input.
-      while (++last < row.number) waiting.push({ cells: [], number: last, problem: 'it has no data' });
+      while (++last < row.number)
+        waiting.push({ cells: [], number: last, problem: 'it is empty, or a header' });
       waiting.push(row);
     }
 
     /** Returns what is wrong with the cells. */
     function encode(cells: Cells, place: number): string | undefined {
-      if (!positions.includes(0) && namesTotals(cells[0])) return 'it is a row of totals';
       const invalid: string[] = [];
       for (const [index, encoding] of encodings.entries()) {
         const at = positions[index] as number;
         const cell = cells[at] ?? '';
-        if (!encoding.set(place, cell, header.notations[at] as Notation))
+        const notation = header.notations[at] as Notation;
+        const isValid = encoding.set(place, cell, notation);
+        if (isValid || reading) summaries[index]?.add(cell, notation);
+        if (!isValid)
           invalid.push(
             `column ${JSON.stringify(names[index])} has ${namesInWords([String(cell)])}, expected ${encoding.expected}`,
           );
@@ -73,8 +76,20 @@ export async function streamTable(
     }
 
     function rowOf({ cells, number, problem }: WaitingRow, place: number): UnlabeledRow {
-      const reason = problem ?? encode(cells, place);
-      return { ids: idsOf(cells, number), problem: reason && `${header.source}, row ${number}: ${reason}` };
+      const ids = idsOf(cells, number);
+      const failed = (reason: string): UnlabeledRow => ({
+        ids,
+        problem: `${header.source}, row ${number}: ${reason}`,
+      });
+      if (problem) return failed(problem);
+      if (
+        namesTotals(cells[0]) &&
+        !encodings[positions.indexOf(0)]?.set(place, cells[0] ?? '', header.notations[0] as Notation)
+      )
+        return failed('it is a row of totals');
+      const invalid = encode(cells, place);
+      if (!invalid) return { ids };
+      return reading ? { ids, caveat: `read as missing: ${invalid}` } : failed(invalid);
     }
 
     return {
@@ -92,6 +107,8 @@ export async function streamTable(
     };
   }
 
-  await readRows(paths, { names: [...names, ...(ids ?? [])], needsAll: !ids }, takerOf);
-  return [];
+  const warnings: string[] = [];
+  const onWarning = (warning: string): void => void warnings.push(warning);
+  await readRows(paths, { names: [...names, ...(ids ?? [])], needsAll: !ids, reading, onWarning }, takerOf);
+  return [...warnings, ...summaries.flatMap((summary) => summary.warnings())];
 }

@@ -33,7 +33,7 @@ test('streamTable keeps every row in its place, with its identifier as written',
     'MRN',
     '007 1.5',
     '1.0 0.csv, row 3: column "dose" has "much", expected a number or an empty cell',
-    ' 0.csv, row 4: it has no data',
+    ' 0.csv, row 4: it is empty, or a header',
     '9 0.csv, row 5: it has 3 cells, not 2 (quote cells that contain the delimiter)',
     '1e3 -2',
   ]);
@@ -57,4 +57,17 @@ test('streamTable keeps the order over several batches, and ends with the error 
     streamTable([folder], schema, {}, () => Promise.reject(full)),
     (error) => error === full,
   );
+});
+
+test("streamTable follows the run's reading rules, and warns as training does", async (t) => {
+  const folder = folderWith(t, `dose,who\n<2,a\nmuch,b\nTotal,\n${'88.5,c\n'.repeat(40)}`);
+  const batches = [];
+  const warnings = await streamTable([folder], { ...schema, reading: 2, patient: 'who' }, {}, async (batch) =>
+    batches.push(batch),
+  );
+  const [{ idNames, rows, inputs }] = batches;
+  assert.deepEqual([idNames, [...inputs.features.data.subarray(0, 4)]], [['who'], [2, 0, 0, 1]]);
+  assert.match(rows[1].caveat, /^read as missing: column "dose" has "much"/);
+  assert.match(rows[2].problem, /totals/);
+  assert.match(warnings.join(), /"much" in 1 of 42 rows.*censored.*another unit/);
 });

@@ -26,8 +26,8 @@ export interface PredictOptions {
 }
 
 /**
- * Cells by column: the identifiers as text, `prediction`, a classifier's `probability_CLASS`, and `problem`. Either the
- * predictions or the problem are `null`.
+ * Cells by column: the identifiers as text, `prediction`, a classifier's `probability_CLASS`, and `problem`. The predictions
+ * of a sample that cannot be read are `null`.
  */
 export type PredictedRow = Readonly<Record<string, string | number | null>>;
 
@@ -110,7 +110,10 @@ export async function predictRows(options: PredictOptions, onRows: RowsListener)
           row.problem ?? (own.every(Number.isFinite) ? null : "the model's output is not finite");
         if (problem && failed++ === 0) firstProblem = problem;
         const cells = [...row.ids, ...(problem ? [] : columns.cellsOf(own).map(rounded))];
-        return { ...Object.fromEntries(header.map((name, at) => [name, cells[at] ?? null])), problem };
+        return {
+          ...Object.fromEntries(header.map((name, at) => [name, cells[at] ?? null])),
+          problem: problem ?? row.caveat ?? null,
+        };
       });
       count += rows.length;
       await onRows(predicted, header);

@@ -32,11 +32,12 @@ const classes: ColumnsOf = (data, { loss, width }) => {
 };
 
 const numbers: ColumnsOf = (data, { width }) => {
-  const { center, scale } =
-    data.kind === 'table' && 'scale' in data.label ? data.label : { center: 0, scale: 1 };
+  const label = data.kind === 'table' && 'scale' in data.label ? data.label : undefined;
+  const { center = 0, scale = 1 } = label ?? {};
+  const least = label?.nonnegative ? 0 : Number.NEGATIVE_INFINITY;
   return {
     names: width === 1 ? ['prediction'] : indices(width).map((index) => `prediction_${index}`),
-    cellsOf: (outputs) => outputs.map((value) => center + scale * value),
+    cellsOf: (outputs) => outputs.map((value) => Math.max(least, center + scale * value)),
   };
 };
 

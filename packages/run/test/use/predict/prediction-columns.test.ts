@@ -10,6 +10,10 @@ function rowOf(data, loss: string, outputs: number[]) {
 test("predictionColumnsFor gives a regression the label's unit, or a column for each output", () => {
   const label = { name: 'stay', center: 10, scale: 4 };
   assert.deepEqual(rowOf({ kind: 'table', columns: [], label }, 'mse', [-3]), { prediction: -2 });
+  assert.deepEqual(
+    rowOf({ kind: 'table', columns: [], label: { ...label, nonnegative: true } }, 'mse', [-3]),
+    { prediction: 0 },
+  );
   assert.deepEqual(rowOf({ kind: 'arrays' }, 'mse', [1, 2]), { prediction_0: 1, prediction_1: 2 });
 });
 
