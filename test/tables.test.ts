@@ -20,6 +20,7 @@ const columns: SettingsOf<'table'>['columns'] = [
 ];
 const wards = ['Süd', 'nord', '', 'SÜD', '3.0', '3.00', '038.90', '38,9', '410.7', '1', 'False', 'Su\u0308d'];
 const ages = wards.map((_, row) => [70.5, Number.NaN, 900, -900][row] ?? 60);
+const usual = { rules: {}, ages, wards };
 const width = 9;
 
 function saved(t: TestContext, content: string, name = 'site.csv'): string {
@@ -37,8 +38,9 @@ async function run(model: Model, feeds: Record<string, Tensor>): Promise<Inferen
 async function bothWays(
   t: TestContext,
   label: SettingsOf<'table'>['label'],
+  { rules, ages, wards } = usual,
 ): Promise<{ readonly own: number[]; readonly exported: InferenceSession.ReturnType }> {
-  const schema = { kind: 'table', columns, label } as const;
+  const schema = { kind: 'table', columns, label, ...rules } as const;
   const path = saved(
     t,
     `features,logits,value\n${ages.map((age, row) => `${age},"${wards[row]}",1\n`).join('')}`,
@@ -86,6 +88,25 @@ test("the export of a table's regression gives the value in the label's unit", a
     exported.value,
     own.map((value) => 30 + 4 * value),
   );
+});
+
+test('the export reads missing codes, codes as written and unknown categories as training does', async (t) => {
+  const { own, exported } = await bothWays(
+    t,
+    { name: 'value', center: 0, scale: 1 },
+    {
+      rules: {
+        reading: 2,
+        columns: [
+          { ...columns[0], missing: [99.9] },
+          { ...columns[1], categories: ['-', '+', '250.1', '250.10', '038.9', 'V45', '1'] },
+        ],
+      },
+      ages: [99.9, -999, -99, 999, 60, 60, 60, 60],
+      wards: ['–', '-', '250.1', '250.10', '250.100', '38.9', 'v45', 'other'],
+    },
+  );
+  assertClose(exported.value, own);
 });
 
 const cohortOf = (ward: string): string =>
@@ -146,6 +167,7 @@ test('an example table must not share records or people with private data', asyn
 test('murmur data show prints a schema, by which murmur train refuses other data before it creates a run', async (t) => {
   const shown = await runMurmur('data', 'show', saved(t, cohortOf('a')), '--label', 'outcome');
   assert.match(shown.stdout, /^# 30 rows: 0 \(15\), 1 \(15\)$/m);
+  assert.match(shown.stdout, /^# age +43\.5 +40 to 48 +0\.0 % +0\.0 %$/m);
   const store = join(temporaryFolder(t), 'run');
   const schema = saved(t, shown.stdout, 'schema.toml');
   const { code, stderr } = await runMurmur(

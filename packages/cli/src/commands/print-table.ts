@@ -26,20 +26,22 @@ const summaryTable = (summaries: NonNullable<DescribedTable['summaries']>): stri
 
 /** Prints a schema file: all else is a comment, so that the output can be saved, edited and passed as `--schema`. */
 export function printTable(table: DescribedTable): void {
-  const { schema, count, classes, unitCount, skipped, refusal, summaries } = table;
+  const { schema, count, classes, unitCount, skipped, refusal, summaries, patients, warnings = [] } = table;
   const perClass = classes?.map((each) => `${each.name} (${each.count.toLocaleString('en')})`).join(', ');
   const comments = [
     count !== undefined && `${counted(count, 'row')}${perClass ? `: ${perClass}` : ''}`,
     unitCount && unitsInWords(unitCount),
     skipped && `Skipped ${counted(skipped.count, 'row')}: ${skipped.first}`,
     summaries && `\n${summaryTable(summaries)}\n`,
-    ...remarksInWords(table),
+    ...(patients ? remarksInWords({ patients }) : []),
     'All peers see a schema, without its comments. Review categories and scaling before you pass it as --schema.',
     summaries &&
-      'These comments contain values of single patients. Delete them before you send this file to anyone.',
+      'The ranges above are values of single patients. Delete them before you send this file to anyone.',
   ];
   for (const comment of comments)
     for (const line of comment ? comment.split('\n') : []) console.log(`# ${printable(line)}`.trimEnd());
   console.log(`\n${formatSchema(schema)}`);
+  // Not into the saved file: warnings must be seen, and they quote rare values.
+  for (const warning of remarksInWords({ warnings })) printError(`\n${printable(warning)}`);
   if (refusal !== undefined) printError(`\nA peer would not start. ${printable(refusal)}`);
 }

@@ -155,6 +155,19 @@ export class ColumnSummary {
     ];
   }
 
+  /** The warnings of a table. Rare categories in many columns make one, so that they do not bury the others. */
+  static warningsOf(all: readonly ColumnSummary[]): readonly string[] {
+    const slight = all.filter(
+      (each) =>
+        'categories' in each.#column && each.#invalid.count > 0 && each.#invalid.count < each.#rows / 100,
+    );
+    if (slight.length <= 3) return all.flatMap((each) => each.warnings());
+    return [
+      `The columns ${namesInWords(slight.map((each) => each.#column.name))} have categories that the schema lacks, each in under 1 % of the rows. These cells are read as missing.`,
+      ...all.flatMap((each) => (slight.includes(each) ? [] : each.warnings())),
+    ];
+  }
+
   /** Each with its cause and remedy. */
   warnings(): readonly string[] {
     const column = this.#column;

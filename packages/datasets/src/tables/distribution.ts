@@ -16,12 +16,14 @@ export function suspectedCodesIn(sorted: readonly number[]): readonly number[] {
   const [min, max] = [others[0] as number, others.at(-1) as number];
   return codes.filter((code) => {
     if (code === -1) return min > 0 && others.length >= 10;
-    return (code < 0 && min >= 0) || Math.max(min - code, code - max) > max - min;
+    return code < 0
+      ? min >= 0 || min - code > Math.max(max - min, -min)
+      : code - max > Math.max(max - min, max / 2);
   });
 }
 
 /**
- * Without gross outliers, and with the outermost `few` values at most one spread beyond the rest. The spread is that of
+ * Without gross outliers, and with the outermost `few` values at most one range beyond the rest. Outliers are judged by
  * the inner 90 % beside the median: quartiles would cut off the real tail of a skewed or mostly zero column.
  */
 export function withoutOutliers(sorted: readonly number[], few: number): readonly number[] {
@@ -35,7 +37,8 @@ export function withoutOutliers(sorted: readonly number[], few: number): readonl
   ];
   const spread = high - low;
   const kept = sorted.filter((value) => value >= low - 10 * spread && value <= high + 10 * spread);
-  const [min, max] = [(kept[few] as number) - spread, (kept.at(-1 - few) as number) + spread];
+  const [lower, upper] = [kept[few] as number, kept.at(-1 - few) as number];
+  const [min, max] = [2 * lower - upper, 2 * upper - lower];
   return kept.map((value) => Math.max(min, Math.min(max, value)));
 }
 

@@ -20,6 +20,7 @@ import { PatientFinder, type Patients } from './patients.ts';
 import { type Notation, type RowTaker, readRows, type TableHeader } from './read-rows.ts';
 import { RowHashes } from './row-hashes.ts';
 import { RowProblems } from './row-problems.ts';
+import { countNames } from './sheet.ts';
 
 export interface TableOptions extends DataSettings, EncodingContext {
   /** The privacy unit. With it, any number of rows may be invalid. */
@@ -107,6 +108,10 @@ function withCounts(targets: Column, names: readonly string[]): Column {
   return { ...targets, classes };
 }
 
+/** As `yes/no` or `0 = alive, 1 = dead`. With a privacy unit, only a row's own cells may show that it is one of units. */
+const listsClasses = (cell: Cell, classes: readonly string[]): boolean =>
+  countNames(String(cell).split(/[/|,;=()[\]]/), classes) === classes.length;
+
 /** Reads all rows. Throws `EngineError` `bad-data-path`, `bad-samples`, `bad-privacy`. */
 export async function encodeTable(
   paths: readonly string[],
@@ -149,6 +154,8 @@ export async function encodeTable(
           if (encoding.set(rows, cell, notations[at] as Notation)) continue;
           if (index === 0 && (isMissing(cell) || Number.isNaN(readLabel?.(cell, notations[at] as Notation))))
             return problems.unlabeled({ source, row }, schema.label.name);
+          if (index === 0 && classes && reading && field && listsClasses(cell, classes))
+            return problems.malformed({ source, row }, 'it is a row of units or descriptions');
           if (index === 0 && classes) return problems.unknownClass({ source, row }, cell);
           // The cell counts as missing: skipping its row would select patients.
           if (reading && index > 0 && !(at === 0 && namesTotals(cell))) continue;
@@ -201,7 +208,7 @@ export async function encodeTable(
   const marks = field && hashes.marksBy(field, hasOwners ? owners : undefined);
   const found = finder?.find();
   const patients = reading && !field && found && found.count < rows ? found : undefined;
-  warnings.push(...summaries.flatMap((summary) => summary?.warnings() ?? []));
+  warnings.push(...ColumnSummary.warningsOf(summaries.filter((summary) => summary !== undefined)));
   if (!isTestSet)
     warnings.push(
       ...splitWarnings(schema, found, marks ? countOf(marks).units : (patients?.count ?? rows), unit),
