@@ -23,6 +23,7 @@ const { metafile } = await build({
   minify: true,
   format: 'esm',
   platform: 'browser',
+  conditions: ['murmuration-source'],
   target: ['chrome111', 'firefox115', 'safari16.4'],
   legalComments: 'none',
   metafile: true,

@@ -30,7 +30,7 @@ const readManifest = (folder: string): Manifest =>
 function entryPointsOf(folder: string): (readonly [string, string])[] {
   const { name, exports = {} } = readManifest(folder);
   return Object.entries(exports).flatMap(([path, target]) => {
-    if (typeof target === 'string' || path === './internal') return [];
+    if (typeof target === 'string' || path.endsWith('/internal')) return [];
     const source =
       target['murmuration-source'] ??
       target.types?.replace(/^\.\/dist\/types\/([^/]+)\/(.+)\.d\.ts$/, 'packages/$1/src/$2.ts');

@@ -165,6 +165,7 @@ export {
 export { isLongNumber, type NoUnit, noUnitInWords, readUnit, unitValueOf } from './split/unit-value.ts';
 export { generalQuiz, replaySample } from './study/general-samples.ts';
 export { readStudyMaterial, type StudyMaterial } from './study/study-material.ts';
+export { type ColumnSpans, columnSpansOf } from './tables/column-spans.ts';
 export { declaresSchema, formatSchema, readSchema } from './tables/declared-schema.ts';
 export { findTextColumn } from './tables/find-text-column.ts';
 export { inferSchema, type TableSchema } from './tables/infer-schema.ts';

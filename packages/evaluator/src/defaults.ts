@@ -56,3 +56,32 @@ export const gradientPieceValues: number = 2 ** 20;
 
 /** A base model's prediction counts as an ability from this probability on. Below it, rounding can change the best token. */
 export const confidenceMin = 0.5;
+
+/** Intervals are asymptotic, and mean nothing for fewer independent samples. A calibration curve has a group for so many. */
+export const intervalUnitsMin = 10;
+
+/** Deciles, as is usual in clinical studies. */
+export const calibrationGroupsMax = 10;
+
+/** A point of a calibration curve averages at least so many patients, so that it shows none of them. */
+export const calibrationUnitsMin = 5;
+
+/** A ROC curve is part of each status and stored report: so many segments are 700 bytes. */
+export const rocSegments = 50;
+
+/** A logistic regression converges in about 7 steps, or in a few dozen near separation. */
+export const newtonStepsMax = 100;
+
+/** Permutations of each column: scikit-learn's default. */
+export const importanceRepeats = 5;
+
+/** Importance is measured on a sample of the rows, so that it takes seconds: at most so many rows, cells and input values. */
+export const importanceRowsMax = 10_000;
+export const importanceCellsMax = 200_000;
+export const importanceValuesMax: number = 2 ** 23;
+
+/** The work for one row grows with the square of the columns. A wider table gets no importances. */
+export const importanceColumnsMax = 500;
+
+/** Rows in one forward pass: enough to hide the cost of the call. */
+export const importanceBatch = 256;

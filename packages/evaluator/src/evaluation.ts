@@ -1,13 +1,19 @@
 import { createHash } from 'node:crypto';
 import type { EvaluationBatch, Inputs, MeasuredPart } from '@murmuration/datasets';
-import type { ForwardProgram, Job } from '@murmuration/training';
+import type { Job } from '@murmuration/training';
 import { type Answers, recallOf } from './answers.ts';
 import type { Evaluation } from './evaluator.ts';
 import type { HeldParameters } from './held-parameters.ts';
 
+/** Returns the mean loss of a batch. */
+export interface LossProgram {
+  run(parameters: Float32Array, inputs: Inputs, groups?: EvaluationBatch['groups']): Promise<Float32Array>;
+}
+
 /** The mean loss of samples, one batch per slice. */
 export function createEvaluation(init: {
-  program(): Promise<ForwardProgram>;
+  program(): Promise<LossProgram>;
+  onBatch?(batch: EvaluationBatch): void;
   /** In its place, for a quiz. */
   readonly answer?: ((inputs: Inputs) => Promise<Answers>) | undefined;
   readonly parameters: HeldParameters;
@@ -22,9 +28,10 @@ export function createEvaluation(init: {
   let bytes = 0;
   const hash = createHash('sha256');
   const quizzed: Answers[] = [];
-  async function summedLoss({ inputs, weight, isQuiz }: EvaluationBatch): Promise<number> {
+  async function summedLoss({ inputs, weight, isQuiz, groups }: EvaluationBatch): Promise<number> {
     const answers = isQuiz && (await init.answer?.(inputs));
-    if (!answers) return weight * ((await (await program()).run(parameters.values, inputs))[0] as number);
+    if (!answers)
+      return weight * ((await (await program()).run(parameters.values, inputs, groups))[0] as number);
     quizzed.push(answers);
     return answers.flat().reduce((all, { loss }) => all + loss, 0);
   }
@@ -36,6 +43,7 @@ export function createEvaluation(init: {
       const { inputs, weight } = next.value;
       for (const { data } of Object.values(inputs))
         hash.update(new Uint8Array(data.buffer, data.byteOffset, data.byteLength));
+      init.onBatch?.(next.value);
       sum += await summedLoss(next.value);
       weights += weight;
       bytes += next.value.bytes;

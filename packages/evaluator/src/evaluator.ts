@@ -2,7 +2,8 @@ import type { Cid, TextSettings } from '@murmuration/base';
 import type { Inputs, MeasuredPart } from '@murmuration/datasets';
 import type { EvaluationSet, SetResult } from '@murmuration/evaluations';
 import type { ScoredDelta } from '@murmuration/parameters';
-import type { Metrics } from './metrics/metrics.ts';
+import type { Importance } from './metrics/metrics.ts';
+import type { Metrics } from './metrics/metrics-tally.ts';
 
 export interface Evaluation extends Metrics {
   /** The mean over the measured samples; of text, nats per token. */
@@ -19,6 +20,8 @@ export interface Evaluation extends Metrics {
   readonly recall?: number;
   /** If asked for: the share of the base model's confident next-token predictions that the model still makes, on general prompts that are never replayed. */
   readonly kept?: number;
+  /** If asked for, of a table with 2 to 500 columns. */
+  readonly importance?: Importance;
   /** Of all values that the model got: the same samples have the same. Absent of a model in a file. */
   readonly digest?: string;
   /** Samples that were not measured, or not whole: a value is invalid, or they are too long; `first` says why. */
@@ -45,6 +48,8 @@ export interface Evaluator {
       readonly bytesMax?: number;
       /** Also measures `kept`, for a pretrained language model. */
       readonly withKept?: boolean;
+      /** Also measures `importance`. */
+      readonly withImportance?: boolean;
     },
   ): Promise<Evaluation>;
   /** `Evaluation.kept` of the certified parameters. It needs no data. */

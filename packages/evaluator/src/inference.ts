@@ -1,4 +1,5 @@
 /** What a run's model is used for beside training: measuring its loss, continuing text, a file to take away. */
+
 import { EngineError, type RunConfig, unitOf } from '@murmuration/base';
 import type {
   EvaluationBatch,
@@ -26,6 +27,7 @@ import type { Evaluation } from './evaluator.ts';
 import { createGeneration, type GenerationOptions } from './generation.ts';
 import type { HeldParameters } from './held-parameters.ts';
 import { createMeasuringPass, type MeasuringPass } from './metrics/measuring-pass.ts';
+import { importanceFor } from './metrics/permutation-importance.ts';
 import { createSetEvaluation } from './set-evaluation.ts';
 import { type ExportOptions, writeExportedModel } from './write-exported-model.ts';
 
@@ -33,7 +35,9 @@ import { type ExportOptions, writeExportedModel } from './write-exported-model.t
 export interface Inference {
   evaluate(
     parameters: HeldParameters,
-    request: Omit<EvaluationRequest, 'batch' | 'isPadded' | 'onSkipped' | 'onRemarks'>,
+    request: Omit<EvaluationRequest, 'batch' | 'isPadded' | 'onSkipped' | 'onRemarks'> & {
+      readonly withImportance?: boolean | undefined;
+    },
   ): Promise<Evaluation>;
   forward(parameters: HeldParameters, inputs: Inputs, output: string): Promise<Float32Array>;
   /** `Evaluation.kept`. */
@@ -110,6 +114,16 @@ export function createInference(
     return made;
   }
 
+  async function forward(parameters: HeldParameters, inputs: Inputs, output: string): Promise<Float32Array> {
+    let values: Float32Array = new Float32Array();
+    const slice = async (): Promise<boolean> => {
+      values = await (await programFor(output)).run(parameters.values, inputs);
+      return true;
+    };
+    await schedule.start({ activity: 'evaluation', slice });
+    return values;
+  }
+
   async function textModelWith(parameters: HeldParameters): Promise<MeasuredModel> {
     const context = textContextOf(run, runModel);
     const program = await programFor('logits');
@@ -124,7 +138,7 @@ export function createInference(
   }
 
   return {
-    async evaluate(parameters, request) {
+    async evaluate(parameters, { withImportance, ...request }) {
       const batch = fixedBatch(runModel) ?? Math.min(run.batch, evaluationBatchMax);
       let skipped: SkippedSamples | undefined;
       const onSkipped = (all: SkippedSamples): void => {
@@ -141,7 +155,9 @@ export function createInference(
         await data.batches({ ...request, batch, isPadded, onSkipped, onRemarks }),
         runModel.inputs,
       );
+      const permutations = withImportance ? importanceFor(run.data) : undefined;
       const job = createEvaluation({
+        onBatch: ({ inputs, weight }) => permutations?.add(inputs, weight),
         program: async () => measurement ?? programFor('loss'),
         answer: answerWith && ((inputs) => answerWith(parameters.values, inputs)),
         parameters,
@@ -150,18 +166,19 @@ export function createInference(
         unit: unitOf(run),
       });
       await schedule.start(job).finally(() => batches.return());
-      return { ...job.result(), ...measurement?.metrics(), ...(skipped && { skipped }), ...remarks };
+      const importance = await permutations?.measure(
+        async (inputs) => (await forward(parameters, inputs, 'loss'))[0] as number,
+      );
+      return {
+        ...job.result(),
+        ...measurement?.metrics(),
+        ...(importance && { importance }),
+        ...(skipped && { skipped }),
+        ...remarks,
+      };
     },
 
-    async forward(parameters, inputs, output) {
-      let values: Float32Array = new Float32Array();
-      const slice = async (): Promise<boolean> => {
-        values = await (await programFor(output)).run(parameters.values, inputs);
-        return true;
-      };
-      await schedule.start({ activity: 'evaluation', slice });
-      return values;
-    },
+    forward,
 
     async kept(parameters, base) {
       if (!packed || !answerWith) return undefined;

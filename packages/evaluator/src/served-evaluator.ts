@@ -104,7 +104,7 @@ export function serveEvaluator(
 
   return {
     async evaluate(options = {}) {
-      const { data, parameters = 'common', bytesMax } = options;
+      const { data, parameters = 'common', bytesMax, withImportance } = options;
       const isTrainedOn =
         !data ||
         // A folder to train on may have got new files.
@@ -112,7 +112,13 @@ export function serveEvaluator(
       const { part = isTrainedOn ? 'held-out' : 'all' } = options;
       const settings = { ...(isTrainedOn && textSettingsOf(init)), ...textSettingsOf(options) };
       return using(parameters, async (held) => {
-        const evaluation = await inference.evaluate(held, { ...settings, data, part, bytesMax });
+        const evaluation = await inference.evaluate(held, {
+          ...settings,
+          data,
+          part,
+          bytesMax,
+          withImportance,
+        });
         const kept = options.withKept ? await keptBy(held) : undefined;
         return { ...evaluation, ...(kept !== undefined && { kept }) };
       });

@@ -1,7 +1,7 @@
-/** The metrics of a classifier or a regression, as `murmur eval` prints them. */
-import type { MetricName } from '@murmuration/base';
+import { describeMetrics } from '@murmuration/base/metrics/internal';
 import type { MetricsReport } from '@murmuration/peer';
-import { metricsInWords } from '@murmuration/run';
+import type { EvaluatedData } from '@murmuration/run';
+import { metricRows } from '@murmuration/run/internal';
 import { formatTable } from './table.ts';
 import { fitWidth, printable, textWidth } from './text-width.ts';
 
@@ -12,28 +12,40 @@ const nameColumnsMax = 28;
 /** Of more classes, only those with the lowest recall are listed. */
 const listedClassesMax = 20;
 const worstClasses = 10;
+const listedColumnsMax = 10;
 
 const short = (name: string): string => fitWidth(printable(name), nameColumnsMax);
 const whole = (count: number): string => count.toLocaleString('en');
 const decimal = (value: number | null | undefined): string => value?.toFixed(4) ?? '–';
 
-const omissions: Readonly<Record<NonNullable<Classification['aucOmitted']>, string>> = {
-  'one-class': 'undefined: the data have only one class',
-  'too-many-scores': 'not computed: samples × classes exceeds 67 million',
-};
-
 function summaryLines(report: MetricsReport): readonly string[] {
-  const { classes = [], aucOmitted } = report.classification ?? {};
-  const notes: Partial<Record<MetricName, string>> =
-    classes.length === 2
-      ? { f1: `positive class: ${short(classes[1] as string)}` }
-      : { f1: 'macro average', auc: 'macro average, one-vs-rest' };
-  const line = (label: string, ...cells: string[]): string =>
-    `${label.padEnd(19)}${cells.join('  ')}`.trimEnd();
+  const rows = metricRows(report, 4).map((row) => ({
+    ...row,
+    interval: row.interval && `(${row.interval})`,
+  }));
+  const widthOf = (key: 'label' | 'value' | 'interval'): number =>
+    Math.max(0, ...rows.map((row) => row[key].length));
+  const lines = rows.map(({ label, value, interval, note }) => {
+    const figures = value ? [value.padStart(widthOf('value')), interval.padEnd(widthOf('interval'))] : [];
+    const cells = [label.padEnd(widthOf('label')), ...figures, printable(note)];
+    return fitWidth(cells.filter(Boolean).join('  ').trimEnd(), columnsMax);
+  });
+  if (widthOf('interval') === 0) return lines;
+  const { clusters } = describeMetrics(report);
+  const basis =
+    clusters === undefined ? 'for independent samples' : `for ${whole(clusters)} clusters of rows`;
+  return [...lines, `In parentheses: 95 % confidence intervals, ${basis}.`];
+}
+
+function importanceTable({ columns, samples, repeats }: NonNullable<EvaluatedData['importance']>): string {
+  const rows = columns
+    .slice(0, listedColumnsMax)
+    .map(({ name, mean, std }) => [short(name), decimal(mean), decimal(std)]);
   return [
-    ...metricsInWords(report, 4).map(({ name, label, value }) => line(label, value, notes[name] ?? '')),
-    ...(aucOmitted ? [line('AUC', omissions[aucOmitted])] : []),
-  ];
+    `Permutation importance (${whole(samples)} rows, ${repeats} repeats):`,
+    formatTable(['column', 'loss increase', 'SD'], rows),
+    ...(rows.length < columns.length ? [`and ${columns.length - rows.length} more (--json has all)`] : []),
+  ].join('\n');
 }
 
 function classTable({ classes, precision, recall, support }: Classification): string {
@@ -82,13 +94,16 @@ function confusionsTable({ topConfusions }: Classification): string | undefined 
   return `Most frequent errors:\n${formatTable(['actual', 'predicted', 'samples'], rows, ['left', 'left', 'right'])}`;
 }
 
-/** Paragraphs of at most 80 columns: the metrics, those of each class, and the confusion matrix. None for other models. */
-export function metricsParagraphs(report: MetricsReport): readonly string[] {
-  const { classification } = report;
+/** Paragraphs of at most 80 columns: the metrics, those of each class, the confusion matrix and importances. None for other models. */
+export function metricsParagraphs(
+  report: MetricsReport & Pick<EvaluatedData, 'importance'>,
+): readonly string[] {
+  const { classification, importance } = report;
   return [
     summaryLines(report).join('\n'),
     ...(classification
       ? [classTable(classification), matrixTable(classification) ?? confusionsTable(classification)]
       : []),
+    importance && importanceTable(importance),
   ].filter((paragraph): paragraph is string => Boolean(paragraph));
 }

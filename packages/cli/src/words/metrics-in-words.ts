@@ -1,18 +1,15 @@
-import type { MetricName } from '@murmuration/base';
 import type { MetricsReport } from '@murmuration/peer';
-import { metricsInWords } from '@murmuration/run';
+import { metricRows } from '@murmuration/run/internal';
 import { counted } from './format.ts';
 
-const briefly: readonly MetricName[] = ['accuracy', 'auc', 'rmse', 'r2'];
-
-/** The two main metrics, for a status line. */
-export const metricParts = (report: MetricsReport): readonly string[] =>
-  metricsInWords(report).flatMap(({ name, label, value }) =>
-    briefly.includes(name) ? [`${label} ${value}`] : [],
+/** The metrics of a status line, or the longer list of a log line. */
+export const metricParts = (report: MetricsReport, within: 'status' | 'log' = 'status'): readonly string[] =>
+  metricRows(report).flatMap(({ line, label, value }) =>
+    value && (line === 'status' || line === within) ? [`${label} ${value}`] : [],
   );
 
-/** All metrics in one line; empty for other models. */
+/** The main metrics in one line; empty for other models. */
 export function metricsLine(report: MetricsReport): string {
-  const parts = metricsInWords(report).map(({ label, value }) => `${label} ${value}`);
+  const parts = metricParts(report, 'log');
   return parts.length === 0 ? '' : `${parts.join(', ')} (${counted(report.samples ?? 0, 'sample')})`;
 }

@@ -31,6 +31,8 @@ export interface EvaluationBatch {
   readonly weight: number;
   /** Bytes of text that are predicted; of arrays, bytes read. */
   readonly bytes: number;
+  /** For each row, a value that the rows of one patient or other group share. */
+  readonly groups?: ArrayLike<unknown> | undefined;
   /** Its rows ask for what the peer trains on, with new prompts. */
   readonly isQuiz?: true;
 }

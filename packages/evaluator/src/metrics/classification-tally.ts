@@ -1,5 +1,6 @@
 import { aucScoresMax, confusionClassesMax, topConfusionsMax } from '../defaults.ts';
 import { ClassScores } from './class-scores.ts';
+import { type Estimate, Sample } from './estimates.ts';
 import type { Classification } from './metrics.ts';
 
 const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
@@ -14,12 +15,25 @@ function argmax(values: Float32Array): number {
   return best;
 }
 
+/** The samples of a class. */
+interface Total {
+  readonly index: number;
+  readonly hits: number;
+  actual: number;
+  predicted: number;
+}
+
+const f1Of = ({ hits, actual, predicted }: Total): number => ratio(2 * hits, actual + predicted) ?? 0;
+
 /** Collects a classifier's predictions, sample by sample. */
 export class ClassificationTally {
   readonly #classes: readonly string[];
   readonly #scoresMax: number;
   /** The cells of the confusion matrix that are not 0, by actual × classes + predicted. */
   readonly #cells = new Map<number, number>();
+  readonly #sample = new Sample();
+  readonly #targets: number[] = [];
+  readonly #predictions: number[] = [];
   #scores: ClassScores | undefined;
 
   constructor(classes: readonly string[], scoresMax: number = aucScoresMax) {
@@ -29,16 +43,52 @@ export class ClassificationTally {
   }
 
   /** `logits` has a value for each class. */
-  add(logits: Float32Array, target: number): void {
-    const cell = target * this.#classes.length + argmax(logits);
+  add(logits: Float32Array, target: number, group?: unknown): void {
+    const predicted = argmax(logits);
+    this.#sample.add(group);
+    this.#targets.push(target);
+    this.#predictions.push(predicted);
+    const cell = target * this.#classes.length + predicted;
     this.#cells.set(cell, (this.#cells.get(cell) ?? 0) + 1);
-    this.#scores?.add(logits, target);
+    this.#scores?.add(logits);
     if (this.#scores && this.#scores.size > this.#scoresMax) this.#scores = undefined;
   }
 
-  #auc(present: readonly number[]): Pick<Classification, 'auc' | 'aucOmitted'> {
-    if (present.length < 2) return { auc: null, aucOmitted: 'one-class' };
-    return this.#scores ? { auc: this.#scores.auc(present) } : { auc: null, aucOmitted: 'too-many-scores' };
+  #hit(row: number): number {
+    return Number(this.#targets[row] === this.#predictions[row]);
+  }
+
+  #balancedAccuracy(totals: readonly Total[]): Estimate {
+    const present = totals.filter(({ actual }) => actual > 0);
+    // With a hit and a miss more (Agresti & Caffo 2000), or a rare class that is never found would add no variance.
+    const variances = present.map(
+      ({ hits, actual }) => ((hits + 1) * (actual - hits + 1)) / (actual + 2) ** 3,
+    );
+    return {
+      value: mean(present.map(({ hits, actual }) => hits / actual)),
+      variance: mean(variances) / present.length,
+      scale: 'logit',
+      influence: (row) => {
+        const { hits, actual } = totals[this.#targets[row] as number] as Total;
+        return (this.#hit(row) - hits / actual) / actual / present.length;
+      },
+    };
+  }
+
+  #f1(totals: readonly Total[]): Estimate {
+    const isAveraged = ({ index, actual, predicted }: Total): boolean =>
+      totals.length === 2 ? index === 1 : actual + predicted > 0;
+    const scores = totals.filter(isAveraged).map(f1Of);
+    const influenceBy = (classes: readonly number[], row: number): number => {
+      const total = totals[classes[row] as number] as Total;
+      return isAveraged(total) ? (this.#hit(row) - f1Of(total)) / (total.actual + total.predicted) : 0;
+    };
+    return {
+      value: mean(scores),
+      scale: 'logit',
+      influence: (row) =>
+        (influenceBy(this.#targets, row) + influenceBy(this.#predictions, row)) / scores.length,
+    };
   }
 
   /** `undefined` without samples. */
@@ -59,23 +109,33 @@ export class ClassificationTally {
       actual: 0,
       predicted: 0,
     }));
-    type Total = (typeof totals)[number];
     for (const { actual, predicted, count } of cells) {
       (totals[actual] as Total).actual += count;
       (totals[predicted] as Total).predicted += count;
     }
-    const present = totals.filter(({ actual }) => actual > 0);
-    const support = totals.map(({ actual }) => actual);
-    const f1s = totals.map(({ hits, actual, predicted }) => ratio(2 * hits, actual + predicted));
+    const present = totals.filter(({ actual }) => actual > 0).map(({ index }) => index);
+    const sample = this.#sample;
+    const scored = this.#scores?.metrics({
+      sample,
+      targets: this.#targets,
+      predictions: this.#predictions,
+      present,
+    });
+    const metrics = sample.summarize({
+      accuracy: sample.mean((row) => this.#hit(row), 'proportion'),
+      balancedAccuracy: this.#balancedAccuracy(totals),
+      f1: this.#f1(totals),
+      auc: undefined,
+      ...scored?.estimates,
+    });
     return {
-      accuracy: sum(totals.map(({ hits }) => hits)) / sum(support),
-      balancedAccuracy: mean(present.map(({ hits, actual }) => hits / actual)),
-      f1: size === 2 ? (f1s[1] ?? 0) : mean(f1s.filter((f1) => f1 !== null)),
-      ...this.#auc(present.map(({ index }) => index)),
+      ...metrics,
+      ...(metrics.auc === null && { aucOmitted: present.length < 2 ? 'one-class' : 'too-many-scores' }),
+      curves: scored?.curves ?? [],
       classes,
       precision: totals.map(({ hits, predicted }) => ratio(hits, predicted)),
       recall: totals.map(({ hits, actual }) => ratio(hits, actual)),
-      support,
+      support: totals.map(({ actual }) => actual),
       confusion:
         size > confusionClassesMax
           ? null

@@ -1,38 +1,34 @@
 import type { RunConfig } from '@murmuration/base';
-import { type TaskTraits, taskTraitsOf } from '@murmuration/base/internal';
-import { createForwardPass, type ForwardProgram, type OpenedRun } from '@murmuration/training';
-import { createMetricsTally, type MetricsTally } from './metrics-tally.ts';
-import { predictionHeadOf } from './prediction-head.ts';
+import { createForwardPass, type OpenedRun } from '@murmuration/training';
+import type { LossProgram } from '../evaluation.ts';
+import { type MetricsTally, measureOf } from './metrics-tally.ts';
 
 /** One forward pass for both the loss and the metrics. */
 export interface MeasuringPass {
-  /** A program that returns the loss, and tallies the predictions of all batches that it runs. */
-  begin(): ForwardProgram & Pick<MetricsTally, 'metrics'>;
+  /** A program that returns the loss, and tallies the predictions of all batches that it runs. A model that has diverged gets no metrics. */
+  begin(): LossProgram & Pick<MetricsTally, 'metrics'>;
 }
 
-const headFinders: Readonly<Record<TaskTraits['metrics'], typeof predictionHeadOf>> = {
-  none: () => undefined,
-  predictions: predictionHeadOf,
-};
-
-/** `undefined` unless the model is a classifier or a regression. */
+/** `undefined` for a model that has only a loss. */
 export async function createMeasuringPass(
   init: Pick<OpenedRun, 'runModel' | 'frozen'> & { readonly run: RunConfig; readonly threads: number },
 ): Promise<MeasuringPass | undefined> {
   const { run, runModel } = init;
-  const head = headFinders[taskTraitsOf(run.data).metrics](runModel.model, runModel.inputs);
-  if (!head) return undefined;
-  const pass = await createForwardPass(init, ['loss', head.predictions]);
+  const measure = measureOf(runModel, run.data);
+  if (!measure) return undefined;
+  const pass = await createForwardPass(init, ['loss', measure.predictions]);
   return {
     begin() {
-      const { add, metrics } = createMetricsTally(head, run.data);
+      const tally = measure.createTally();
+      let areFinite = true;
       return {
-        async run(parameters, inputs) {
+        async run(parameters, inputs, groups) {
           const [loss, predictions] = (await pass(parameters, inputs)) as [Float32Array, Float32Array];
-          add(predictions, inputs);
+          areFinite &&= predictions.every(Number.isFinite);
+          if (areFinite) tally.add(predictions, inputs, groups);
           return loss;
         },
-        metrics,
+        metrics: () => (areFinite ? tally.metrics() : {}),
       };
     },
   };

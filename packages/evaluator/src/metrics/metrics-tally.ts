@@ -1,13 +1,21 @@
 import { classNamesOf, type SampleSettings } from '@murmuration/base';
-import type { Inputs, InputValues } from '@murmuration/datasets';
+import { type TaskTraits, taskTraitsOf } from '@murmuration/base/internal';
+import type { EvaluationBatch, Inputs, InputValues } from '@murmuration/datasets';
+import type { RunModel } from '@murmuration/training';
 import { ClassificationTally } from './classification-tally.ts';
-import type { Metrics } from './metrics.ts';
-import type { PredictionHead } from './prediction-head.ts';
+import type { Classification, Regression } from './metrics.ts';
+import { type PredictionHead, predictionHeadOf } from './prediction-head.ts';
 import { RegressionTally } from './regression-tally.ts';
+
+/** What is measured beside the loss. All are absent for other models, and if a prediction is not finite. */
+export interface Metrics {
+  readonly classification?: Classification;
+  readonly regression?: Regression;
+}
 
 /** Collects the predictions of one evaluation, batch by batch. */
 export interface MetricsTally {
-  add(predictions: Float32Array, inputs: Inputs): void;
+  add(predictions: Float32Array, inputs: Inputs, groups: EvaluationBatch['groups']): void;
   metrics(): Metrics;
 }
 
@@ -24,7 +32,7 @@ function tallyClasses(head: PredictionHead, data: SampleSettings): MetricsTally 
     return names?.length === count ? names : Array.from({ length: count }, (_, index) => String(index));
   };
   return {
-    add(predictions, inputs) {
+    add(predictions, inputs, groups) {
       const targets = inputs[head.targets] as InputValues;
       const isUnmasked = unmaskedIn(inputs, targets);
       const isBce = head.loss === 'bce';
@@ -37,7 +45,7 @@ function tallyClasses(head: PredictionHead, data: SampleSettings): MetricsTally 
         const logits = isBce
           ? Float32Array.of(0, predictions[row] as number)
           : predictions.subarray(row * classes, (row + 1) * classes);
-        tally.add(logits, target);
+        tally.add(logits, target, groups?.[row]);
       }
     },
     metrics() {
@@ -48,15 +56,24 @@ function tallyClasses(head: PredictionHead, data: SampleSettings): MetricsTally 
 }
 
 function tallyNumbers(head: PredictionHead, data: SampleSettings): MetricsTally {
-  const tally = new RegressionTally(data.kind === 'table' && 'scale' in data.label ? data.label.scale : 1);
+  const tally = new RegressionTally();
+  const { center, scale } =
+    data.kind === 'table' && 'scale' in data.label ? data.label : { center: 0, scale: 1 };
+  const unscaled = (value: number): number => center + scale * value;
   return {
-    add(predictions, inputs) {
+    add(predictions, inputs, groups) {
       const targets = inputs[head.targets] as InputValues;
       if (predictions.length !== targets.data.length) return;
       const isUnmasked = unmaskedIn(inputs, targets);
       const outputs = targets.shape[1] ?? 1;
       for (const [index, target] of targets.data.entries())
-        if (isUnmasked(index)) tally.add(index % outputs, predictions[index] as number, Number(target));
+        if (isUnmasked(index))
+          tally.add(
+            index % outputs,
+            unscaled(predictions[index] as number),
+            unscaled(Number(target)),
+            groups?.[index],
+          );
     },
     metrics() {
       const regression = tally.result();
@@ -65,15 +82,24 @@ function tallyNumbers(head: PredictionHead, data: SampleSettings): MetricsTally 
   };
 }
 
-/** The tally for a model's head. A model that has diverged gets no metrics. */
-export function createMetricsTally(head: PredictionHead, data: SampleSettings): MetricsTally {
-  const tally = head.loss === 'mse' ? tallyNumbers(head, data) : tallyClasses(head, data);
-  let areFinite = true;
-  return {
-    add(predictions, inputs) {
-      areFinite &&= predictions.every(Number.isFinite);
-      if (areFinite) tally.add(predictions, inputs);
-    },
-    metrics: () => (areFinite ? tally.metrics() : {}),
-  };
+/** How a model is measured. */
+interface Measure {
+  /** The value of the graph that the tally gets. */
+  readonly predictions: string;
+  createTally(): MetricsTally;
 }
+
+const measures: Readonly<
+  Record<TaskTraits['metrics'], (runModel: RunModel, data: SampleSettings) => Measure | undefined>
+> = {
+  none: () => undefined,
+  predictions({ model, inputs }, data) {
+    const head = predictionHeadOf(model, inputs);
+    const tally = head?.loss === 'mse' ? tallyNumbers : tallyClasses;
+    return head && { predictions: head.predictions, createTally: () => tally(head, data) };
+  },
+};
+
+/** `undefined` for a model that has only a loss. */
+export const measureOf = (runModel: RunModel, data: SampleSettings): Measure | undefined =>
+  measures[taskTraitsOf(data).metrics](runModel, data);

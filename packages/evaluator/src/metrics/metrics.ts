@@ -1,5 +1,17 @@
+import type { Uncertainty } from '@murmuration/base/metrics/internal';
+
+/** Of a binary classifier, where the outcome is the second class, and of a regression with one output. */
+interface Calibration {
+  /** Of the outcome on the prediction, in a logistic or linear regression. `null` where no finite slope fits best. */
+  readonly calibrationSlope?: number | null;
+  /** With the slope fixed at 1: positive if the predictions are too low. */
+  readonly calibrationIntercept?: number | null;
+  readonly meanPredicted?: number | null;
+  readonly meanObserved?: number | null;
+}
+
 /** Metrics of a classifier, as scikit-learn defines them. `null` stands for an undefined value. */
-export interface Classification {
+export interface Classification extends Calibration, Uncertainty {
   readonly accuracy: number;
   /** The mean recall of the classes that occur in the data. */
   readonly balancedAccuracy: number;
@@ -12,6 +24,8 @@ export interface Classification {
   readonly auc: number | null;
   /** The data have a single class, or samples × classes exceeds 2²⁶. */
   readonly aucOmitted?: 'one-class' | 'too-many-scores';
+  /** The mean squared error of the probability; with more than two classes summed over them. Absent beyond 2²⁶ scores. */
+  readonly brier?: number | null;
   /** The run's class names, or the indices if it has none. The lists below are in this order. */
   readonly classes: readonly string[];
   readonly precision: readonly (number | null)[];
@@ -29,15 +43,18 @@ export interface Classification {
 }
 
 /** Metrics of a regression, as scikit-learn defines them: averages over the outputs, in the label's unit. */
-export interface Regression {
+export interface Regression extends Calibration, Uncertainty {
   readonly rmse: number;
   readonly mae: number;
   /** `null` for a single sample. */
   readonly r2: number | null;
 }
 
-/** What is measured beside the loss. Both are absent for other models, and if a prediction is not finite. */
-export interface Metrics {
-  readonly classification?: Classification;
-  readonly regression?: Regression;
+/** Permutation importance of a table's columns. */
+export interface Importance {
+  /** The rows that it was measured on: a random sample of a large table. */
+  readonly samples: number;
+  readonly repeats: number;
+  /** The rise of the loss: its mean and standard deviation over the repeats. Largest first. */
+  readonly columns: readonly { readonly name: string; readonly mean: number; readonly std: number }[];
 }

@@ -14,10 +14,21 @@ function resultOf(classes: number, scoresMax?: number): Classification {
   return tally.result() as Classification;
 }
 
-test('ClassificationTally omits the AUC beyond its limit of scores, and keeps the rest', () => {
+test('ClassificationTally omits the AUC and calibration beyond its limit of scores, and keeps the rest', () => {
   const [within, beyond] = [resultOf(10, 100), resultOf(10, 99)];
   assert.ok(within.auc !== null && within.auc > 0.9);
-  assert.deepEqual(beyond, { ...within, auc: null, aucOmitted: 'too-many-scores' });
+  const {
+    brier: _,
+    intervals: { accuracy, balancedAccuracy, f1 },
+    ...rest
+  } = within;
+  assert.deepEqual(beyond, {
+    ...rest,
+    intervals: { accuracy, balancedAccuracy, f1 },
+    curves: [],
+    auc: null,
+    aucOmitted: 'too-many-scores',
+  });
 });
 
 test('ClassificationTally lists the confusions of more classes than a matrix is made for', () => {

@@ -9,7 +9,7 @@ import { openFrozenWeights, readRunModel } from '@murmuration/training';
 import { settingOf } from '../../../../test/run-setting.ts';
 import { classifier } from '../../../../test/tiny-classifier.ts';
 import { createMeasuringPass } from '../../src/metrics/measuring-pass.ts';
-import type { Metrics } from '../../src/metrics/metrics.ts';
+import type { Metrics } from '../../src/metrics/metrics-tally.ts';
 
 interface Case {
   readonly name: string;
@@ -17,6 +17,8 @@ interface Case {
   readonly outputs: readonly (readonly number[])[];
   readonly targets: readonly number[];
   readonly mask?: readonly number[];
+  readonly groups?: readonly number[];
+  readonly roc?: readonly (readonly number[])[];
   readonly expected: Metrics;
 }
 
@@ -72,7 +74,11 @@ async function measure(given: Case, data?: SampleSettings): Promise<Metrics> {
   );
   assert.ok(measurement);
   for (let start = 0; start < given.outputs.length; start += 16)
-    await measurement.run(parameters, batchOf(given, start, start + 16));
+    await measurement.run(
+      parameters,
+      batchOf(given, start, start + 16),
+      given.groups?.slice(start, start + 16),
+    );
   return measurement.metrics();
 }
 
@@ -87,7 +93,7 @@ function assertMatches(actual: unknown, expected: unknown, path = 'metrics'): vo
 }
 
 for (const each of cases)
-  test(`createMeasuringPass equals scikit-learn on ${each.name}`, async () => {
+  test(`createMeasuringPass equals scikit-learn and statsmodels on ${each.name}`, async () => {
     assertMatches(await measure(each), each.expected);
   });
 
@@ -131,4 +137,64 @@ test('createMeasuringPass finds the logits and labels of a graph with its own lo
 test('createMeasuringPass leaves out models with several labels per sample', async () => {
   assert.equal((await passOf(identity({ kind: 'cross-entropy' }, [5, 3]))).measurement, undefined);
   assert.equal((await passOf(identity({ kind: 'bce' }, [3]))).measurement, undefined);
+});
+
+test("createMeasuringPass keeps few points of scikit-learn's ROC curve, with its area", async () => {
+  const given = caseNamed('risks');
+  const { curves, auc } = (await measure(given)).classification;
+  const { points } = curves[0];
+  assert.ok(points.length <= 52);
+  for (const [x, y] of points) assert.ok(given.roc.some(([a, b]) => Math.hypot(a - x, b - y) < 1e-3));
+  const area = points
+    .slice(1)
+    .reduce((sum, [x, y], at) => sum + ((x - points[at][0]) * (y + points[at][1])) / 2, 0);
+  assert.ok(Math.abs(area - auc) < 0.005);
+});
+
+const ofRisks = async (logits: readonly number[], targets: readonly number[], groups?: readonly number[]) =>
+  (await measure({ ...caseNamed('risks'), outputs: logits.map((logit) => [logit]), targets, groups }))
+    .classification;
+const quarter = Array.from({ length: 40 }, (_, row) => Number(row < 10));
+
+test('createMeasuringPass has no calibration slope with one class, separation or constant predictions', async () => {
+  const none = { calibrationSlope: null, intervals: { calibrationSlope: undefined, auc: undefined } };
+  assertMatches(await ofRisks([...quarter.keys()], Array(40).fill(0)), {
+    ...none,
+    calibrationIntercept: null,
+  });
+  assertMatches(await ofRisks(quarter, quarter), { ...none, auc: 1 });
+  assertMatches(await ofRisks(quarter.with(0, 0), quarter), { calibrationSlope: null });
+  assertMatches(await ofRisks(Array(40).fill(50), quarter), {
+    ...none,
+    calibrationIntercept: -50 - Math.log(3),
+  });
+  const { regression } = await measure({ ...caseNamed('values'), outputs: Array(150).fill([0.1]) });
+  assertMatches(regression, none);
+});
+
+test('createMeasuringPass returns nothing that JSON lacks', async () => {
+  for (const each of cases)
+    JSON.stringify(await measure(each), (key, value) => {
+      assert.ok(typeof value !== 'number' || Number.isFinite(value), `${each.name}: ${key}`);
+      return value;
+    });
+});
+
+test('createMeasuringPass gives a single patient no point of a curve, and few patients no interval', async () => {
+  const outlier = await ofRisks(
+    quarter.map((each) => 9 * each),
+    quarter,
+    quarter.map((each, row) => (each ? 0 : row)),
+  );
+  assertMatches(outlier, { clusters: 31, curves: [{}, { points: { length: 1 } }] });
+  assert.deepEqual(
+    (
+      await ofRisks(
+        quarter,
+        quarter,
+        quarter.map((_, row) => row % 9),
+      )
+    ).intervals,
+    {},
+  );
 });

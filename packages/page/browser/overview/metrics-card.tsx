@@ -1,3 +1,5 @@
+import { type DescribedMetric, describeMetrics, drawCurve, metricKindOf } from '@murmuration/base/metrics/internal';
+import { h } from 'preact';
 import type { ViewProps } from '../view-props.ts';
 import type { Words } from '../words.ts';
 
@@ -8,7 +10,7 @@ type Classification = NonNullable<Report['classification']>;
 /** The newest metrics on the validation split and on each evaluation set. A public dashboard has no status, so none. */
 export const reportsIn = (status: Status | undefined): readonly Report[] =>
   [...(status?.heldOut ? [status.heldOut] : []), ...(status?.sets ?? [])].filter(
-    ({ classification, regression }) => classification ?? regression,
+    metricKindOf
   );
 
 interface TableProps {
@@ -95,32 +97,23 @@ function TopConfusions({ classification, words: { texts, number } }: TableProps)
   );
 }
 
-function statsOf(
-  { classification, regression }: Report,
-  words: Words,
-): readonly (readonly [string, string])[] {
+/** A metric without a translation keeps its English label. */
+function Stat({ metric, words }: { readonly metric: DescribedMetric; readonly words: Words }): preact.JSX.Element {
   const { texts, say, share, decimal, language } = words;
-  const { metrics } = texts;
-  const defined = (value: number | null): string => (value === null ? '–' : decimal(value));
-  const error = (value: number): string => value.toLocaleString(language, { maximumSignificantDigits: 4 });
-  if (regression)
-    return [
-      ['RMSE', error(regression.rmse)],
-      ['MAE', error(regression.mae)],
-      ['R²', defined(regression.r2)],
-    ];
-  if (!classification) return [];
-  const { accuracy, balancedAccuracy, f1, auc, classes } = classification;
-  const positive = classes.length === 2 ? classes[1] : undefined;
-  return [
-    [metrics.accuracy, share(accuracy)],
-    [positive === undefined ? say(metrics.macro, { metric: 'AUC' }) : 'AUC', defined(auc)],
-    [metrics.balancedAccuracy, share(balancedAccuracy)],
-    [
-      positive === undefined ? say(metrics.macro, { metric: 'F1' }) : say(metrics.f1Of, { name: positive }),
-      decimal(f1),
-    ],
-  ];
+  const { label, value, interval, positiveClass, average } = metric;
+  const quantity = (each: number): string => each.toLocaleString(language, { maximumSignificantDigits: 4 });
+  const format = { share, decimal, quantity }[metric.format];
+  const name = (texts.metrics.labels as Readonly<Record<string, string>>)[label] ?? label;
+  const averaged = average ? say(texts.metrics.macro, { metric: name }) : name;
+  return (
+    <div>
+      <dt>{positiveClass === undefined ? averaged : say(texts.metrics.f1Of, { name: positiveClass })}</dt>
+      <dd>
+        <strong>{value === null ? '–' : format(value)}</strong>
+        {interval && <small class="quiet">{say(texts.metrics.interval, { low: format(interval[0]), high: format(interval[1]) })}</small>}
+      </dd>
+    </div>
+  );
 }
 
 /** The metrics of a classifier or a regression on one set of samples. */
@@ -133,6 +126,7 @@ export function MetricsCard({
 }): preact.JSX.Element {
   const { texts, say, number } = words;
   const { set, round, samples = 0, classification } = report;
+  const { metrics, curves } = describeMetrics(report);
   const Errors = classification?.confusion ? Matrix : TopConfusions;
   return (
     <article class="metrics">
@@ -144,15 +138,9 @@ export function MetricsCard({
       </div>
       <div class="figures">
         <dl class="stats">
-          {statsOf(report, words).map(([name, value]) => (
-            <div key={name}>
-              <dt>{name}</dt>
-              <dd>
-                <strong>{value}</strong>
-              </dd>
-            </div>
-          ))}
+{metrics.map((metric) => <Stat key={metric.name} metric={metric} words={words} />)}
         </dl>
+        {curves.map((curve) => drawCurve<preact.ComponentChild>(h, curve, texts.metrics.curves[curve.kind], words.language))}
         {classification && (
           <div class="errors">
             <Errors classification={classification} words={words} />

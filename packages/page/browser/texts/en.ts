@@ -1,3 +1,5 @@
+import { curveLabels } from '@murmuration/base/metrics/internal';
+
 /** What the page says. `{name}` stands for a value; where a number changes the words, there is a text for each form. */
 export const en = {
   name: 'English',
@@ -202,8 +204,19 @@ export const en = {
     title: 'Validation metrics',
     onSet: 'Metrics on {set}',
     after: 'round {round} · samples: {samples}',
-    accuracy: 'Accuracy',
-    balancedAccuracy: 'Balanced accuracy',
+    labels: {
+      accuracy: 'Accuracy',
+      'balanced accuracy': 'Balanced accuracy',
+      'Brier score': 'Brier score',
+      'calibration slope': 'Calibration slope',
+      'calibration intercept': 'Calibration intercept',
+      'mean predicted risk': 'Mean predicted risk',
+      'observed risk': 'Observed risk',
+      'mean prediction': 'Mean prediction',
+      'observed mean': 'Observed mean',
+    },
+    interval: '95% CI {low} to {high}',
+    curves: curveLabels,
     macro: '{metric}, macro',
     f1Of: 'F1 of {name}',
     matrix: 'Confusion matrix: rows are actual classes, columns are predictions',

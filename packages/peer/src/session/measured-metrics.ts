@@ -1,25 +1,24 @@
 /** Accuracy, AUC and the other metrics of measured rounds, as the data directory keeps them. They never leave the peer. */
+
 import { type MetricName, metricValues } from '@murmuration/base';
+import { type MetricKind, metricKindOf } from '@murmuration/base/metrics/internal';
 import type { Evaluation } from '@murmuration/engine';
 import type { Store } from '@murmuration/store';
 import { keptClassesMax, keptReportsMax } from '../defaults.ts';
 import { getJson, putJson } from '../json-settings.ts';
 
 /** The metrics of a classifier, a regression or study material. With more than 16 classes, the lists by class are empty. */
-export interface MetricsReport extends Pick<Evaluation, 'classification' | 'regression' | 'recall'> {
+export interface MetricsReport extends Pick<Evaluation, MetricKind | 'recall'> {
   /** How many samples were measured. */
   readonly samples?: number;
 }
 
 /** `undefined` for other models. It is small enough to be part of each status. */
-export function reportOf({
-  classification,
-  regression,
-  recall,
-  measured,
-}: Evaluation): MetricsReport | undefined {
+export function reportOf(evaluation: Evaluation): MetricsReport | undefined {
+  const { classification, recall, measured } = evaluation;
+  const kind = metricKindOf(evaluation);
   if (recall !== undefined) return { recall };
-  if (!classification) return regression && { samples: measured, regression };
+  if (!classification) return kind && { samples: measured, [kind]: evaluation[kind] };
   const samples = classification.support.reduce((sum, count) => sum + count, 0);
   if (classification.classes.length <= keptClassesMax) return { samples, classification };
   const empty = { classes: [], precision: [], recall: [], support: [], confusion: null };

@@ -1,29 +1,39 @@
-import { type MetricName, metricValues } from '@murmuration/base';
+import type { MetricName } from '@murmuration/base';
+import { type DescribedMetric, describeMetrics } from '@murmuration/base/metrics/internal';
 import type { MetricsReport } from '@murmuration/peer';
 
-const labels: Readonly<Record<MetricName, string>> = {
-  accuracy: 'accuracy',
-  balancedAccuracy: 'balanced accuracy',
-  f1: 'F1',
-  auc: 'AUC',
-  rmse: 'RMSE',
-  mae: 'MAE',
-  r2: 'R²',
-};
+/** A metric as the cells of a table. Those that it lacks are empty. */
+export interface MetricRow extends Pick<DescribedMetric, 'name' | 'label' | 'line'> {
+  readonly value: string;
+  readonly interval: string;
+  /** It may contain the name of a class. */
+  readonly note: string;
+}
 
-/** Errors have the label's unit, so any magnitude. */
-const inDigits = (name: MetricName, value: number, digits: number): string =>
-  name === 'rmse' || name === 'mae'
-    ? value.toLocaleString('en', { maximumSignificantDigits: digits + 1 })
-    : value.toFixed(digits);
+function noteOf({ value, omission, positiveClass, ideal, average }: DescribedMetric): string {
+  if (value === null) return omission ?? 'undefined';
+  if (positiveClass !== undefined) return `positive class: ${positiveClass}`;
+  return ideal === undefined ? (average ?? '') : `ideal: ${ideal}`;
+}
+
+/** Rounded to so many decimals. */
+export const metricRows = (report: MetricsReport, digits = 3): readonly MetricRow[] =>
+  describeMetrics(report).metrics.map((metric) => {
+    const inDigits = (value: number): string =>
+      metric.format === 'quantity'
+        ? value.toLocaleString('en', { maximumSignificantDigits: digits + 1 })
+        : value.toFixed(digits);
+    return {
+      ...metric,
+      value: metric.value === null ? '' : inDigits(metric.value),
+      interval: metric.interval?.map(inDigits).join(' to ') ?? '',
+      note: noteOf(metric),
+    };
+  });
 
 /** Each defined metric with its label and its value, rounded to so many decimals. */
 export const metricsInWords = (
   report: MetricsReport,
   digits = 3,
 ): readonly { readonly name: MetricName; readonly label: string; readonly value: string }[] =>
-  metricValues(report).map(([name, value]) => ({
-    name,
-    label: labels[name],
-    value: inDigits(name, value, digits),
-  }));
+  metricRows(report, digits).flatMap(({ name, label, value }) => (value ? [{ name, label, value }] : []));

@@ -102,7 +102,7 @@ export async function evaluate(
       measureEach(async (path) => {
         const samples = { ...settings, data: [path], ...(part && { part }) };
         const withKept = run.fineTuning !== undefined && path === options.data.at(-1);
-        const result = await engine.evaluate({ ...samples, withKept });
+        const result = await engine.evaluate({ ...samples, withKept, withImportance: true });
         if (result.recall === undefined) return result;
         const { recall } = await engine.evaluate({ ...samples, parameters: 'initial' });
         return { ...result, recallBefore: recall };

@@ -1,6 +1,7 @@
 /** The part of a model card with the metrics of a classifier or a regression. */
+import { describeMetrics } from '@murmuration/base/metrics/internal';
 import type { MetricsReport } from '@murmuration/peer';
-import { metricsInWords } from '../metrics-in-words.ts';
+import { metricRows } from '../metrics-in-words.ts';
 import type { MeasuredMetrics } from './card-metrics.ts';
 import { inMarkdown, markdownTable } from './markdown.ts';
 
@@ -31,22 +32,23 @@ function errorsText({ classes, confusion, precision, recall, topConfusions }: Cl
     : `Most frequent errors:\n\n${markdownTable(['actual', 'predicted', 'samples'], rows)}`;
 }
 
-const averagingText = ({ classes: [, second, third] }: Classification): string =>
-  second !== undefined && third === undefined
-    ? `The positive class is ${inMarkdown(second)}.`
-    : 'F1 and AUC (one-vs-rest) are macro averages.';
-
 function paragraphsOf(report: MeasuredMetrics): readonly string[] {
   const { set, round, samples = 0, classification } = report;
-  const metrics = metricsInWords(report);
+  const { outcomes, clusters, methods } = describeMetrics(report);
+  const counts = outcomes.map(([name, count]) => `${whole(count)} “${inMarkdown(name)}”`);
   const data = set === undefined ? 'validation split' : `evaluation set ${inMarkdown(set)}`;
   return [
     `After round ${whole(round)}, on ${whole(samples)} samples of the exporting peer's ${data}:`,
     markdownTable(
-      metrics.map(({ label }) => label),
-      [metrics.map(({ value }) => value)],
+      ['metric', 'value', '95 % CI', 'note'],
+      metricRows(report).map(({ label, value, interval, note }) =>
+        [label, value, interval, note].map(inMarkdown),
+      ),
     ),
-    ...(classification ? [averagingText(classification), errorsText(classification)] : []),
+    ...(counts.length > 0 ? [`Samples by outcome: ${counts.join(', ')}.`] : []),
+    ...(clusters === undefined ? [] : [`The samples form ${whole(clusters)} clusters.`]),
+    ...(methods.length > 0 ? [inMarkdown(methods.join(' '))] : []),
+    ...(classification ? [errorsText(classification)] : []),
   ];
 }
 

@@ -131,6 +131,8 @@ function trainingTable({ facts, storage }: Pick<CardInit, 'facts' | 'storage'>):
   const ofLedger = from > 1 ? ` since round ${from}` : '';
   const rows: readonly (readonly [string, string | undefined])[] = [
     ['run', `\`${runId}\``],
+    ['columns', facts.columns?.map(({ name, type }) => `${inMarkdown(name)} (${type})`).join(', ')],
+    ['label', facts.label && inMarkdown(facts.label)],
     ['classes', facts.classes?.map((name, index) => `${index}: ${inMarkdown(name)}`).join(', ')],
     ['certified rounds', `${round.toLocaleString('en')} of ${rounds.toLocaleString('en')}`],
     ['training peers', `${peers.toLocaleString('en')}${ofLedger}`],

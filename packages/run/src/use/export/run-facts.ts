@@ -27,6 +27,9 @@ export interface RunFacts {
   readonly unit: ReturnType<typeof unitOf>;
   /** A classifier's class names, by index. */
   readonly classes?: readonly string[] | undefined;
+  /** The columns that a model of a table reads, and the one that it predicts. */
+  readonly columns?: readonly { readonly name: string; readonly type: string }[];
+  readonly label?: string;
   /** Mean training loss of the last round, of those of its peers that say theirs: of text in nats per byte. */
   readonly loss: number | undefined;
   /** What all work of the run promises to the people in its authors' data, where the run asks for that. */
@@ -141,6 +144,10 @@ export async function runFactsOf(
     tokens: peers.reduce((sum, peer) => sum + peer.tokens, 0),
     unit: unitOf(run satisfies RunConfig),
     classes: classNamesOf(run.data),
+    ...(run.data.kind === 'table' && {
+      columns: run.data.columns.map(({ name, type }) => ({ name, type })),
+      label: run.data.label.name,
+    }),
     loss,
     privacy: run.privacy?.asked ?? undefined,
     ...(await notesOf(directory, run, height)),

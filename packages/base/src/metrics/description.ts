@@ -1,0 +1,179 @@
+/**
+ * How a result's metrics are named and explained. The terminal, log lines, the dashboard, the report and the model card
+ * all render from `describeMetrics`, so a new metric is a row here, and a new kind of result is an entry in `kinds`.
+ */
+import type { Curve, Interval, Uncertainty } from './uncertainty.ts';
+
+/** The metrics that are single numbers, in the order in which they are shown. */
+export const metricNames = [
+  'accuracy',
+  'balancedAccuracy',
+  'f1',
+  'auc',
+  'rmse',
+  'mae',
+  'r2',
+  'brier',
+  'calibrationSlope',
+  'calibrationIntercept',
+  'meanPredicted',
+  'meanObserved',
+] as const;
+export type MetricName = (typeof metricNames)[number];
+
+interface MetricTraits {
+  readonly label: string;
+  /** A `share` may be shown in percent. A `quantity` has the label's unit, so any magnitude. */
+  readonly format: 'share' | 'decimal' | 'quantity';
+  /** The briefest text that has it. A log line also has those of a status line. */
+  readonly line?: 'status' | 'log';
+  /** The value of a calibrated model. */
+  readonly ideal?: number;
+  readonly positiveClass?: string;
+  readonly average?: 'macro average' | 'macro average, one-vs-rest';
+  /** Why it has no value, if it has none. */
+  readonly omission?: string;
+}
+
+const traits: Readonly<Record<MetricName, MetricTraits>> = {
+  accuracy: { label: 'accuracy', format: 'share', line: 'status' },
+  balancedAccuracy: { label: 'balanced accuracy', format: 'share', line: 'log' },
+  f1: { label: 'F1', format: 'decimal', line: 'log' },
+  auc: { label: 'AUC', format: 'decimal', line: 'status' },
+  rmse: { label: 'RMSE', format: 'quantity', line: 'status' },
+  mae: { label: 'MAE', format: 'quantity', line: 'log' },
+  r2: { label: 'R²', format: 'decimal', line: 'status', omission: 'undefined: only one sample' },
+  brier: { label: 'Brier score', format: 'decimal' },
+  calibrationSlope: { label: 'calibration slope', format: 'decimal', ideal: 1 },
+  calibrationIntercept: { label: 'calibration intercept', format: 'decimal', ideal: 0 },
+  meanPredicted: { label: 'mean predicted risk', format: 'share' },
+  meanObserved: { label: 'observed risk', format: 'share' },
+};
+
+type Values = Partial<Record<MetricName, number | null>>;
+
+/** What the descriptions read of a result. */
+interface Result extends Values, Uncertainty {
+  readonly classes?: readonly string[];
+  readonly support?: readonly number[];
+  readonly aucOmitted?: keyof typeof omissions;
+}
+
+interface KindDescription {
+  readonly traits: Partial<Record<MetricName, Partial<MetricTraits>>>;
+  /** Sentences for a study's methods section. */
+  readonly methods: readonly string[];
+  /** Samples by outcome. */
+  readonly outcomes?: readonly (readonly [name: string, count: number])[];
+}
+
+const omissions = {
+  'one-class': 'undefined: the data have only one class',
+  'too-many-scores': 'not computed: samples × classes exceeds 67 million',
+} as const;
+
+function classification({ classes = [], support = [], aucOmitted }: Result): KindDescription {
+  const omitted = aucOmitted ? { omission: omissions[aucOmitted] } : {};
+  const outcomes = classes.map((name, index) => [name, support[index] ?? 0] as const);
+  const intervals =
+    "Intervals are Wilson's for proportions, DeLong's on the logit scale for the AUC, and otherwise Wald intervals " +
+    'by the delta method, on the logit or log scale where the metric is bounded.';
+  if (classes.length !== 2)
+    return {
+      outcomes,
+      traits: {
+        f1: { average: 'macro average' },
+        auc: { average: 'macro average, one-vs-rest', ...omitted },
+      },
+      methods: [
+        'The prediction is the most probable class. The Brier score is summed over the classes, from 0 to 2.',
+        intervals,
+      ],
+    };
+  const positiveClass = classes[1] as string;
+  return {
+    outcomes,
+    traits: {
+      f1: { positiveClass },
+      auc: omitted,
+      calibrationSlope: { omission: 'undefined: constant predictions, or separation', ...omitted },
+      calibrationIntercept: omitted,
+    },
+    methods: [
+      `Risk is the probability of the class “${positiveClass}”. Accuracy, balanced accuracy and F1 use the threshold 0.5.`,
+      'The calibration slope is from a logistic regression of the outcome on the predicted log-odds. The intercept is ' +
+        'from the same regression with the slope fixed at 1 (calibration-in-the-large).',
+      intervals,
+    ],
+  };
+}
+
+const regression = (): KindDescription => ({
+  traits: {
+    calibrationSlope: { omission: 'undefined: constant predictions' },
+    calibrationIntercept: { format: 'quantity' },
+    meanPredicted: { label: 'mean prediction', format: 'quantity' },
+    meanObserved: { label: 'observed mean', format: 'quantity' },
+  },
+  methods: [
+    'The calibration slope is from a linear regression of observed on predicted values. The intercept is the mean of ' +
+      'observed minus predicted (calibration-in-the-large).',
+    'Intervals are Wald intervals with robust standard errors, on the log scale for RMSE, MAE and 1 − R².',
+  ],
+});
+
+const kinds = { classification, regression } satisfies Record<string, (result: Result) => KindDescription>;
+
+/** The key under which a report has its metrics. */
+export type MetricKind = keyof typeof kinds;
+
+/** `undefined` for a report without metrics. */
+export const metricKindOf = (report: { readonly [Kind in MetricKind]?: unknown }): MetricKind | undefined =>
+  (Object.keys(kinds) as MetricKind[]).find((kind) => report[kind]);
+
+export interface DescribedMetric extends MetricTraits {
+  readonly name: MetricName;
+  readonly value: number | null;
+  readonly interval: Interval | undefined;
+}
+
+export interface MetricsDescription extends Required<Omit<KindDescription, 'traits'>> {
+  readonly metrics: readonly DescribedMetric[];
+  readonly curves: readonly Curve[];
+  /** As in `Uncertainty`. */
+  readonly clusters?: number | undefined;
+}
+
+/** All lists are empty for a report without metrics. One that an earlier release stored has no intervals or curves. */
+export function describeMetrics(report: { readonly [Kind in MetricKind]?: Result }): MetricsDescription {
+  const kind = metricKindOf(report);
+  if (!kind) return { metrics: [], curves: [], methods: [], outcomes: [] };
+  const result = report[kind] as Result;
+  const { intervals, curves = [], clusters } = result;
+  const { traits: own, methods, outcomes = [] } = kinds[kind](result);
+  const independence =
+    clusters === undefined
+      ? 'The intervals assume independent samples. They are too narrow if a patient has several.'
+      : 'Rows with the same identifier form a cluster, and the intervals use cluster-robust standard errors.';
+  return {
+    metrics: metricNames.flatMap((name) => {
+      const value = result[name];
+      return value === undefined
+        ? []
+        : [{ name, value, interval: intervals?.[name], ...traits[name], ...own[name] }];
+    }),
+    curves,
+    clusters,
+    outcomes,
+    methods: intervals ? [...methods, independence] : [],
+  };
+}
+
+/** Lists those that a report defines. */
+export function metricValues(
+  report: { readonly [Kind in MetricKind]?: Values },
+): readonly (readonly [MetricName, number])[] {
+  return describeMetrics(report).metrics.flatMap(({ name, value }) =>
+    value === null ? [] : [[name, value] as const],
+  );
+}
