@@ -88,6 +88,8 @@ export async function streamTable(
       )
         return failed('it is a row of totals');
       const invalid = encode(cells, place);
+      if (positions.every((at) => (cells[at] ?? '') === ''))
+        return { ids, caveat: "all of the model's columns are empty" };
       if (!invalid) return { ids };
       return reading ? { ids, caveat: `read as missing: ${invalid}` } : failed(invalid);
     }

@@ -60,7 +60,7 @@ test('streamTable keeps the order over several batches, and ends with the error 
 });
 
 test("streamTable follows the run's reading rules, and warns as training does", async (t) => {
-  const folder = folderWith(t, `dose,who\n<2,a\nmuch,b\nTotal,\n${'88.5,c\n'.repeat(40)}`);
+  const folder = folderWith(t, `dose,who\n<2,a\nmuch,b\nTotal,\n,d\n${'88.5,c\n'.repeat(40)}`);
   const batches = [];
   const warnings = await streamTable([folder], { ...schema, reading: 2, patient: 'who' }, {}, async (batch) =>
     batches.push(batch),
@@ -69,5 +69,6 @@ test("streamTable follows the run's reading rules, and warns as training does", 
   assert.deepEqual([idNames, [...inputs.features.data.subarray(0, 4)]], [['who'], [2, 0, 0, 1]]);
   assert.match(rows[1].caveat, /^read as missing: column "dose" has "much"/);
   assert.match(rows[2].problem, /totals/);
-  assert.match(warnings.join(), /"much" in 1 of 42 rows.*censored.*another unit/);
+  assert.match(rows[3].caveat, /are empty/);
+  assert.match(warnings.join(), /"much" in 1 of 43 rows.*censored.*another unit/);
 });
