@@ -104,7 +104,13 @@ const scheduleSchema = z.discriminatedUnion(
   [
     z.strictObject({ kind: z.literal('constant') }),
     /** It reaches the floor in round `floorRound`, or else in the run's last round. */
-    z.strictObject({ kind: z.literal('cosine'), floor: fraction, floorRound: count.exactOptional() }),
+    z.strictObject({
+      kind: z.literal('cosine'),
+      floor: fraction,
+      floorRound: count.exactOptional(),
+      /** It begins again when the run gets new data, and early stopping waits for its floor (R149). */
+      restarts: z.literal(true).exactOptional(),
+    }),
     /** Warm-up, stable, decay: a line down to the floor over the last `decayRounds`. */
     z.strictObject({ kind: z.literal('wsd'), floor: fraction, decayRounds: count }),
   ],
@@ -170,6 +176,8 @@ const runConfigSchema = z.strictObject({
     learningRate: positive,
     /** Decoupled: a step shrinks a parameter by learningRate · weightDecay, whatever the optimizer. */
     weightDecay: z.number().min(0),
+    /** In a run that weights by samples and has N of them, `weightDecay` is multiplied by √(this ÷ N). No rule reads it. */
+    decaySamples: count.exactOptional(),
     /** Euclidean norm that a step's gradient is scaled down to. */
     clipNorm: positive,
     warmupRounds: z.int().min(0).max(1_000_000),
@@ -497,8 +505,10 @@ function problemOfSpares({ quorum, founders, spares }: RunConfig): string | unde
 }
 
 /** Nobody can verify a count, and a large one would outweigh every defense. */
-function problemOfWeights({ aggregation, scores, trusted }: RunConfig): string | undefined {
+function problemOfWeights({ aggregation, inner, scores, trusted }: RunConfig): string | undefined {
   const { weights, rule, before, liars } = aggregation;
+  if (weights !== 'samples' && (inner.decaySamples || 'restarts' in inner.schedule))
+    return 'aggregation.weights: inner.decaySamples and inner.schedule.restarts need samples.';
   return weights === 'samples' && (!trusted || rule !== 'mean' || before || liars || scores?.weigh)
     ? 'aggregation.weights: samples needs a trusted run without robust aggregation, because a peer can overstate its count. Use equal or text.'
     : undefined;

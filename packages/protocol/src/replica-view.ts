@@ -1,5 +1,6 @@
 import { endingFormat } from './defaults.ts';
 import { hasConverged } from './ledger/convergence.ts';
+import { totalOf } from './ledger/sample-counts.ts';
 import type { ReplicaView } from './machine/interface.ts';
 import {
   epochOf,
@@ -73,7 +74,13 @@ export function viewOf(machine: Machine): ReplicaView {
     tokens: machine.chain.settled.state.tokens,
     evaluations: machine.chain.settled.state.evaluations,
     ...(hasConverged(headOf(machine).state) && { converged: true }),
+    ...scheduleAt(headOf(machine)),
     ...(missing > 0 && { peersMissing: missing }),
     recovery: undefined,
   };
+}
+
+function scheduleAt({ block, state }: ReturnType<typeof headOf>): Pick<ReplicaView, 'schedule'> {
+  const { samples, restartedAt = 0 } = state;
+  return samples ? { schedule: { samples: totalOf(samples), round: block.height - restartedAt } } : {};
 }

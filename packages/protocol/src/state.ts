@@ -9,6 +9,7 @@ import type { SampleCountsPart } from './ledger/sample-counts.ts';
 import type { StandingsPart } from './ledger/standings.ts';
 import { standingFactor } from './ledger/standings.ts';
 import type { TextsPart } from './ledger/texts.ts';
+import type { RestartsPart } from './ledger/warm-restarts.ts';
 import type { Membership } from './roster.ts';
 import { chooseVoters } from './roster.ts';
 import type { WeightContext } from './weights.ts';
@@ -47,6 +48,7 @@ export interface LedgerState
   extends Membership,
     TextsPart,
     SampleCountsPart,
+    RestartsPart,
     StandingsPart,
     EvaluationsPart,
     ConvergencePart {

@@ -234,7 +234,7 @@ export class TrainingPace {
   *#order(steps: number): Task {
     const { trainer, clock, view, onProgress } = this.#components;
     const [before, rests] = [this.#step, this.#rests];
-    const progress = yield* wait(trainer.train({ steps, round: view().head.height }));
+    const progress = yield* wait(trainer.train({ steps, round: view().head.height, ...view().schedule }));
     this.#warmupLeft = Math.max(0, (this.#warmupLeft ?? 0) - (progress.step - this.#step));
     this.#step = progress.step;
     this.#noteEncoded(progress.step - progress.stepsSinceEncode);

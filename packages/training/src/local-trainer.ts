@@ -38,7 +38,12 @@ export interface LocalTrainer {
    * finite are not taken and do not count. Ends early where the certified parameters, too, give nothing finite. Throws
    * `budget-spent` where what was promised allows no further step.
    */
-  train(plan: { readonly steps: number; readonly round: number }): Promise<TrainProgress>;
+  train(plan: {
+    readonly steps: number;
+    readonly round: number;
+    /** Of all peers together, where the ledger counts them. */
+    readonly samples?: number;
+  }): Promise<TrainProgress>;
   /** Ends a running `train` within one step. */
   pause(): Promise<void>;
   /**

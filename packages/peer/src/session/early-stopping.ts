@@ -56,6 +56,8 @@ export interface EarlyStoppingInit {
   readonly isFromScratch?: boolean;
   /** Whether the data are study material. */
   readonly studies?: boolean;
+  /** Rounds of the learning rate's schedule that must pass, whatever the loss does. */
+  readonly roundsMin?: number | undefined;
 }
 
 interface Patience {
@@ -161,8 +163,8 @@ export class EarlyStopping {
     return true;
   }
 
-  /** Counts a delta, and returns `improving` for its contribution. */
-  announce(delta: { readonly steps: number; readonly loss: number }, validates: boolean): boolean {
+  /** Counts a delta, and returns `improving` for its contribution. `round` is that of the schedule. */
+  announce(delta: { readonly steps: number; readonly loss: number }, validates: boolean, round = 0): boolean {
     const epoch = epochOf(this.#init);
     const { steps: patience } = this.#patience;
     const kept = Math.min(recentLossesMax, Math.ceil(epoch / delta.steps));
@@ -175,11 +177,13 @@ export class EarlyStopping {
       this.studies && validates
         ? this.#hasStudied
         : losses && steps >= epoch && mean < improvementShareMin * losses.first;
-    const announced = !losses || (!isFitted && losses.newestSteps - losses.bestSteps < patience);
+    const scheduled = delta.steps * ((this.#init.roundsMin ?? 0) - round);
+    const announced =
+      scheduled > 0 || !losses || (!isFitted && losses.newestSteps - losses.bestSteps < patience);
     const untilImpatient = (losses?.bestSteps ?? steps) + patience - steps;
     const sumMax = improvementShareMin * (losses?.first ?? Number.POSITIVE_INFINITY) * kept;
     const untilFitted = Math.max(epoch - steps, delta.steps * deltasUntilBelow(recent, kept, sumMax));
-    const left = announced ? Math.max(delta.steps, Math.min(untilImpatient, untilFitted)) : 0;
+    const left = announced ? Math.max(delta.steps, scheduled, Math.min(untilImpatient, untilFitted)) : 0;
     this.#save({ announced, stepsLeftMin: left });
     return announced;
   }
@@ -221,6 +225,7 @@ export function earlyStoppingOf(
       epochSteps: count / stepSamples,
       stepRows: { text: undefined, rows: samples && stepSamples }[taskTraitsOf(run.data).patience],
       studies,
+      roundsMin: 'restarts' in run.inner.schedule ? run.inner.schedule.floorRound : undefined,
       isFromScratch: !hasGivenWeights(run),
     },
     store,

@@ -106,7 +106,8 @@ export class EndWatch {
 
   /** `improving` for the contribution of this delta; `undefined` in runs without early stopping. */
   announce(delta: Pick<EncodedDelta, 'steps' | 'loss'>): boolean | undefined {
-    return this.#components.stopping?.announce(delta, this.#init.measures && this.#heldOut.validates);
+    const { stopping, view } = this.#components;
+    return stopping?.announce(delta, this.#init.measures && this.#heldOut.validates, view().schedule?.round);
   }
 
   /** Has the model measured that the run began with, beside training. `roundMs`: how long this peer trains for a round. */

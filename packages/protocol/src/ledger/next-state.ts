@@ -14,6 +14,7 @@ import { applyChange, type Change } from './roster-change.ts';
 import { nextSampleCounts } from './sample-counts.ts';
 import { nextStandings, noStandings } from './standings.ts';
 import { nextTexts } from './texts.ts';
+import { restartsSchedule } from './warm-restarts.ts';
 
 export const genesisState = (run: RunConfig): LedgerState =>
   openEpoch(run, {
@@ -96,6 +97,8 @@ export function nextState(
     ...(run.scores && { standings: nextStandings(run, state, height, contributions) }),
     ...(run.evaluation && { evaluations: nextEvaluations(run, state, contributions) }),
     ...(run.aggregation.weights === 'text' && { texts: nextTexts(state, contributions) }),
+    ...('restarts' in run.inner.schedule &&
+      restartsSchedule(state, contributions) && { restartedAt: height }),
     ...(state.samples && { samples: nextSampleCounts(state, height, contributions) }),
     ...(run.trusted?.earlyStopping && { improving: nextImproving(state, height, contributions) }),
   };
@@ -130,6 +133,7 @@ export const laterParts = [
   'texts',
   'improving',
   'samples',
+  'restartedAt',
 ] as const satisfies readonly (keyof LedgerState)[];
 
 /** How many leaves a state may have: it depends on how many later parts there are. */

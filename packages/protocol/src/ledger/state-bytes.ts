@@ -63,6 +63,7 @@ const shape: Shape<Required<LedgerState>> = {
   texts: { each: { peer: 'peer', text: 'number' } },
   improving: { each: { peer: 'peer', height: 'number' } },
   samples: { each: { peer: 'peer', count: 'number', height: 'number' } },
+  restartedAt: 'number',
 };
 
 /** Of a state that has these parts only. */

@@ -237,6 +237,8 @@ export interface ReplicaView {
   readonly evaluations: Evaluations | undefined;
   /** Whether no peer's validation loss improves any more at `head`; only runs with early stopping converge. */
   readonly converged?: boolean;
+  /** In runs that weight by samples, at `head`: those of all peers, and the round of the learning rate's schedule. */
+  readonly schedule?: { readonly samples: number; readonly round: number };
   /** How many more training peers a trusted run needs before it starts; absent if none. */
   readonly peersMissing?: number;
   /** The recovery that has the engine: where it began, who votes in it, and its newest final block. */

@@ -61,6 +61,7 @@ function innerOf(options: RunSettings & Recipe, isOpenEnded: boolean): Partial<I
     optimizer: { ...optimizers, adamw }[options.optimizer],
     learningRate: options.learningRate,
     weightDecay: options.weightDecay,
+    ...(options.decaySamples && { decaySamples: options.decaySamples }),
     clipNorm: options.clip,
     schedule: isOpenEnded ? openEnded : scheduleOf(options),
     accumulate: options.accumulate,

@@ -129,6 +129,7 @@ export interface Recipe extends Partial<RunSettings> {
   readonly delta?: { readonly feedback: number; readonly ahead: number; readonly momentsEvery?: number };
   readonly fineTuning?: NonNullable<RunConfigInput['fineTuning']>;
   readonly warmupRounds?: number;
+  readonly decaySamples?: number;
   readonly trusted?: NonNullable<RunConfigInput['trusted']>;
   /** The schedule with early stopping, where the last round is unknown. By default the rate is constant. */
   readonly openEnded?: InnerSettings['schedule'];

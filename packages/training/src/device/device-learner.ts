@@ -125,7 +125,7 @@ class DeviceLearner implements Learner {
     return Math.sqrt(sum) / optimizer.collected;
   }
 
-  async update(learningRate: number, gradientNorm: number): Promise<void> {
+  async update(learningRate: number, gradientNorm: number, decayFactor = 1): Promise<void> {
     const { inner, optimizer } = this.#init;
     optimizer.step++;
     const mean = 1 / optimizer.collected;
@@ -135,6 +135,7 @@ class DeviceLearner implements Learner {
       mean,
       scale: clip * mean,
       learningRate: learningRate * fresh,
+      decayFactor,
       step: optimizer.step,
     });
     const vectors = { parameter: this.#parameters, ...this.#states };

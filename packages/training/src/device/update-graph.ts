@@ -21,6 +21,7 @@ export interface UpdateMoment {
   readonly mean: number;
   readonly scale: number;
   readonly learningRate: number;
+  readonly decayFactor?: number;
   /** 1 for the first step. */
   readonly step: number;
 }
@@ -155,8 +156,9 @@ function ruleOf(
   }
 }
 
-function numbersOf({ optimizer, weightDecay }: Inner, moment: UpdateMoment): Record<string, number> {
-  const { mean, scale, learningRate, step } = moment;
+function numbersOf({ optimizer, ...inner }: Inner, moment: UpdateMoment): Record<string, number> {
+  const { mean, scale, learningRate, step, decayFactor = 1 } = moment;
+  const weightDecay = inner.weightDecay * decayFactor;
   const common = { mean, scale, rate: learningRate, keep: 1 - learningRate * weightDecay };
   if (optimizer.kind === 'sgd') return common;
   const ofVectors = optimizer.kind === 'muon' ? optimizer.rateOfVectors : 1;

@@ -31,7 +31,16 @@ export function createAdamW(ranges: readonly TrainedRange[], settings: AdamWSett
   const { beta1, beta2, epsilon, weightDecay } = settings;
   const length = lengthOf(ranges);
 
-  function update({ memory, parameters, gradient, states, scale, learningRate, step }: StepContext): void {
+  function update({
+    memory,
+    parameters,
+    gradient,
+    states,
+    scale,
+    decayFactor,
+    learningRate,
+    step,
+  }: StepContext): void {
     const [first, second] = states;
     if (!first || !second) return;
     const { rate, correction } = adamwScalars(settings, learningRate, step);
@@ -55,7 +64,7 @@ export function createAdamW(ranges: readonly TrainedRange[], settings: AdamWSett
           rate,
           correction,
           epsilon,
-          keep: decays ? 1 - learningRate * weightDecay : 1,
+          keep: decays ? 1 - learningRate * weightDecay * decayFactor : 1,
         },
       );
       at += end - start;

@@ -33,7 +33,7 @@ export function createMuon(
     states: { momentum: lengthOf(matrices), ...adamw.states },
     scratch: largest,
     async update(context, scratch) {
-      const { memory, parameters, gradient, states, scale, learningRate } = context;
+      const { memory, parameters, gradient, states, scale, decayFactor, learningRate } = context;
       const [momentum, ...moments] = states;
       if (!momentum || !scratch) return;
       let at = 0;
@@ -52,7 +52,7 @@ export function createMuon(
           length,
           { parameters: { vector: parameters, from: start }, direction: { vector: scratch, from: 0 } },
           {
-            keep: decays ? 1 - learningRate * weightDecay : 1,
+            keep: decays ? 1 - learningRate * weightDecay * decayFactor : 1,
             rate: learningRate * Math.sqrt(Math.max(1, rows / columns)),
           },
         );

@@ -55,8 +55,8 @@ export interface Optimizer extends OptimizerMemory {
   discard(): void;
   /** Euclidean norm of the mean gradient before clipping, without running statistics. Not finite when it is not. */
   gradientNorm(): number;
-  /** One step by the mean of what was collected, its norm scaled down to `clipNorm` at most. */
-  update(learningRate: number, gradientNorm: number): Promise<void>;
+  /** One step by the mean of what was collected, its norm scaled down to `clipNorm` at most. `decayFactor` multiplies the weight decay. */
+  update(learningRate: number, gradientNorm: number, decayFactor?: number): Promise<void>;
 }
 
 /** Which parameters there are, and the run's settings for them. */
@@ -159,13 +159,13 @@ export function createOptimizer(init: OptimizerInit): Optimizer {
       );
       return Math.sqrt(squares) / optimizer.collected;
     },
-    async update(learningRate, gradientNorm) {
+    async update(learningRate, gradientNorm, decayFactor = 1) {
       optimizer.step++;
       const mean = 1 / optimizer.collected;
       const clip = gradientNorm > clipNorm ? clipNorm / gradientNorm : 1;
       const fresh = Math.min(1, optimizer.step / freshOptimizerSteps);
       updateAverages(mean);
-      const context = { memory, parameters, gradient: collectedIn, states };
+      const context = { memory, parameters, gradient: collectedIn, states, decayFactor };
       await rule.update(
         { ...context, scale: clip * mean, learningRate: learningRate * fresh, step: optimizer.step },
         scratch,

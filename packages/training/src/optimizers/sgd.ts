@@ -18,7 +18,15 @@ export function createSgd(ranges: readonly TrainedRange[], settings: SgdSettings
   const { momentum: mu, nesterov, weightDecay } = settings;
   const [gradientShare, momentumShare] = nesterov ? [1, mu] : [0, 1];
 
-  function update({ memory, parameters, gradient, states, scale, learningRate }: StepContext): void {
+  function update({
+    memory,
+    parameters,
+    gradient,
+    states,
+    scale,
+    decayFactor,
+    learningRate,
+  }: StepContext): void {
     const [momentum] = states;
     if (!momentum) return;
     let at = 0;
@@ -37,7 +45,7 @@ export function createSgd(ranges: readonly TrainedRange[], settings: SgdSettings
           gradientShare,
           momentumShare,
           rate: learningRate,
-          keep: decays ? 1 - learningRate * weightDecay : 1,
+          keep: decays ? 1 - learningRate * weightDecay * decayFactor : 1,
         },
       );
       at += end - start;

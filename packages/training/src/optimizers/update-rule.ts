@@ -10,6 +10,8 @@ export interface StepContext {
   /** What the gradient is multiplied by: one over the micro-batches in it, and what clipping leaves of it. */
   readonly scale: number;
   readonly learningRate: number;
+  /** Multiplies the weight decay. */
+  readonly decayFactor: number;
   /** 1 for the first step. */
   readonly step: number;
 }

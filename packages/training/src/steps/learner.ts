@@ -35,7 +35,7 @@ export interface Learner extends SharedVectors {
   /** Euclidean norm of the mean gradient before clipping, without running statistics. Not finite when it is not. */
   gradientNorm(): Promise<number>;
   /** One step by the mean of what was collected, its norm scaled down to the run's maximum at most. */
-  update(learningRate: number, gradientNorm: number): Promise<void>;
+  update(learningRate: number, gradientNorm: number, decayFactor?: number): Promise<void>;
 }
 
 /** Steps on the host. `onCollected` may change what was collected before a step is made of it. */
@@ -60,7 +60,7 @@ export const createHostLearner = (
   },
   discard: () => optimizer.discard(),
   gradientNorm: async () => optimizer.gradientNorm(),
-  update: (learningRate, gradientNorm) => optimizer.update(learningRate, gradientNorm),
+  update: (...step) => optimizer.update(...step),
   isRemote: false,
   pull: async () => undefined,
   push: () => undefined,

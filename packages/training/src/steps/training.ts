@@ -22,7 +22,7 @@ import type { TrainingContext, TrainingCounters } from './training-context.ts';
 export interface Training {
   readonly counters: TrainingCounters;
   /** A piece of training; `stop` ends it before the next micro-batch. */
-  plan(plan: { readonly steps: number; readonly round: number }): Job & {
+  plan(plan: { readonly steps: number; readonly round: number; readonly samples?: number }): Job & {
     stop(): void;
     result(): TrainProgress;
   };
@@ -77,7 +77,7 @@ function weigh({ run, learner, divisor, counters }: TrainingInit): Blend | undef
   return { kept: factorOf(before) / collected, added: factorOf(weight) };
 }
 
-async function advance(init: TrainingInit, learningRate: number): Promise<Outcome> {
+async function advance(init: TrainingInit, learningRate: number, decayFactor: number): Promise<Outcome> {
   const { run, learner, source, tokensPerByte = 1, counters, tell } = init;
   await source.fill(learner.inputs);
   const blend = weigh(init);
@@ -93,7 +93,7 @@ async function advance(init: TrainingInit, learningRate: number): Promise<Outcom
   if (!Number.isFinite(mean) || !Number.isFinite(norm)) return skip(init);
   if (counters.skippedInRow > 0)
     tell({ kind: 'steps-skipped', count: counters.skipped, step: counters.step });
-  await learner.update(learningRate * counters.rateShare, norm);
+  await learner.update(learningRate * counters.rateShare, norm, decayFactor);
   counters.step++;
   counters.stepsSinceEncode++;
   counters.lossSum += mean;
@@ -114,8 +114,9 @@ export function createTraining(init: TrainingInit): Training {
   return {
     counters,
     giveUp: () => void giveUp(init),
-    plan({ steps, round }) {
+    plan({ steps, round, samples }) {
       const learningRate = learningRateAt(run, round);
+      const decayFactor = samples ? Math.sqrt((run.inner.decaySamples ?? samples) / samples) : 1;
       let startedMs = 0;
       let reportedMs = 0;
       let done = 0;
@@ -139,7 +140,7 @@ export function createTraining(init: TrainingInit): Training {
         async slice() {
           if (stopped || done >= steps || init.mayStep?.() === false) return true;
           if (startedMs === 0) startedMs = reportedMs = performance.now();
-          const outcome = await advance(init, learningRate);
+          const outcome = await advance(init, learningRate, decayFactor);
           const unpadded = unpaddedTokens(init);
           tokens += unpadded ?? 0;
           if (unpadded !== undefined && outcome !== 'skipped' && outcome !== 'stuck')
