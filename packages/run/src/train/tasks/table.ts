@@ -1,19 +1,13 @@
 import { prepareTraining } from '@murmuration/autodiff';
 import { createRandom, type SettingsOf } from '@murmuration/base';
-import { tableHiddenWidths, tableMlp } from '@murmuration/onnx';
+import { tableNetwork } from '@murmuration/onnx/internal';
 import { freshNonce } from '@murmuration/peer';
 import { notify } from '../../create/progress.ts';
 import type { Request } from '../../create/request.ts';
 import { badOption } from '../../errors.ts';
-import { type SupervisedRecipes, supervisedRecipe } from '../recipes/supervised.ts';
+import { tableRecipe } from '../recipes/table.ts';
 import { checkTable, schemaOf } from '../recipes/table-schema.ts';
 import type { PreparedTask, Task } from './task.ts';
-
-const recipes: SupervisedRecipes = {
-  usual: { batch: 128, learningRate: 1e-2, weightDecay: 0.3, k: 1_024, bits: 4 },
-  // A unit is clipped to 1 % of `clip`. At the usual 0.01 all gradients have one length, which miscalibrates probabilities.
-  private: { accumulate: 2, learningRate: 2e-2, clip: 400 },
-};
 
 async function prepare(request: Request): Promise<PreparedTask> {
   const { columns, label, patient, leftOut } = await schemaOf(request);
@@ -38,16 +32,18 @@ async function prepare(request: Request): Promise<PreparedTask> {
       'The schema comes from your data: column names, categories and coarsely rounded scaling become known to ' +
         'all peers. To avoid that, create the run with --schema FILE.',
     );
-  const { model: graph, parameters } = prepareTraining(tableMlp(data, createRandom(freshNonce())), {
+  const { architecture, description, recipe } = tableRecipe(request);
+  const network = tableNetwork(data, architecture, createRandom(freshNonce()));
+  const { model: graph, parameters } = prepareTraining(network, {
     loss: { kind: 'classes' in label ? 'cross-entropy' : 'mse' },
     trains: { kind: 'all' },
   });
   const name = `${label.name.slice(0, 48)} ${'classes' in label ? 'classifier' : 'regression'}`;
   return {
     model: { graph, parameters, isRandom: true, data },
-    recipe: { name, ...supervisedRecipe(recipes, request) },
+    recipe: { name, ...recipe },
     facts: {
-      model: `linear model plus an MLP of ${tableHiddenWidths.join(' and ')} units`,
+      model: description,
       leftOut,
       ...split,
     },

@@ -1,0 +1,44 @@
+/** The model and settings for a table. They were chosen on the tuning tables of `scripts/bench/tables`. */
+import type { TableArchitecture } from '@murmuration/onnx/internal';
+import { isPrivateRun } from '../../create/private-data.ts';
+import type { Request } from '../../create/request.ts';
+import type { Recipe } from '../../create/settings.ts';
+import { type SupervisedRecipes, supervisedRecipe } from './supervised.ts';
+
+const recipes: SupervisedRecipes = {
+  usual: { batch: 128, learningRate: 1e-2, weightDecay: 0.3, k: 1_024, bits: 4 },
+  // A unit is clipped to 1 % of `clip`. At the usual 0.01 all gradients have one length, which miscalibrates probabilities.
+  private: { accumulate: 2, learningRate: 2e-2, clip: 400 },
+};
+
+/**
+ * A validation split of some dozen patients is too noisy to time the end. So weight decay regularizes, the less the more rows
+ * all sites have, and the learning rate falls to nearly 0, which averages the noise of the last steps.
+ */
+const regularized: Recipe = {
+  steps: 4,
+  learningRate: 0.025,
+  weightDecay: 1.1,
+  warmupRounds: 2,
+  openEnded: { kind: 'cosine', floor: 0.01, floorRound: 120, restarts: true },
+};
+
+/** The rows for which that weight decay holds. */
+const decaySamples = 1_000;
+
+interface TableRecipe {
+  readonly architecture: TableArchitecture;
+  readonly description: string;
+  readonly recipe: Recipe;
+}
+
+export function tableRecipe(request: Request): TableRecipe {
+  const recipe = supervisedRecipe(recipes, request);
+  if (isPrivateRun(request) || (request.weights ?? recipe.weights) !== 'samples')
+    return { architecture: 'plain', description: 'linear model plus an MLP of 64 units', recipe };
+  return {
+    architecture: 'piecewise',
+    description: 'piecewise-linear model plus an MLP',
+    recipe: { ...recipe, ...regularized, decaySamples },
+  };
+}
