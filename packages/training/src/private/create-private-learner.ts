@@ -64,7 +64,7 @@ export async function createLearnerByUnits(
     unitNorm,
     clipNorm,
     noise,
-    lotSize,
+    lotSize: protection.divisor,
     randomness,
   });
   const reason = 'DP-SGD steps run on the CPU';

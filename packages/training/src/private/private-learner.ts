@@ -23,7 +23,7 @@ export interface PrivateLearnerInit {
   readonly clipNorm: number;
   /** Standard deviation in clipping norms. */
   readonly noise: number;
-  /** Units that a step has on average. */
+  /** Units that a step's sum counts as: `Protection.divisor`. */
   readonly lotSize: number;
   readonly randomness?: PrivateRandomness | undefined;
 }

@@ -6,7 +6,7 @@ import { EngineError, type RunConfig } from '@murmuration/base';
 import { type Budget, BudgetError, openBudget, type StepPlan } from '@murmuration/budget';
 import type { UnitData } from '@murmuration/datasets';
 import { type Guarantee, guaranteeInWords } from '@murmuration/privacy';
-import { plannedPassesMax } from '../defaults.ts';
+import { plannedPassesMax, unitNormShare } from '../defaults.ts';
 import type { TrainingInit } from '../training-init.ts';
 import type { TrainingTrouble } from '../trouble.ts';
 import type { PrivateRandomness } from './secret-random.ts';
@@ -37,6 +37,8 @@ export interface Protection {
   readonly units: UnitData;
   /** Units that a step has on average. */
   readonly lotSize: number;
+  /** What a step's sum of gradients is divided by. It follows from the declared or noisy count, never the exact one. */
+  readonly divisor: number;
   /** Promise, rate, noise and data: steps are paid for when they leave, so only under the terms that they were made by. */
   readonly terms: string;
   readonly randomness: PrivateRandomness | undefined;
@@ -51,6 +53,14 @@ export interface Protection {
    */
   adopt(terms: string, unchargedSteps: number): boolean;
 }
+
+/**
+ * Where counts weight the sites, each must supply its mean gradient, also from fewer units than a lot. Gradients that are
+ * clipped at 1 or more keep their scale: scaled up, they would outweigh those of sites without privacy, and the optimizer
+ * would clip the small sites, whose means have the most noise.
+ */
+const weightedDivisor = (clipNorm: number, drawnUnits: number): number =>
+  unitNormShare * clipNorm >= 1 ? drawnUnits / unitNormShare : drawnUnits;
 
 /** The budget's errors by the engine's words. */
 function engineError(error: unknown): unknown {
@@ -77,6 +87,7 @@ export function openProtection(init: {
   const { run, units, directory, randomness } = init;
   const { guarantee, ledger, declaredUnits } = init.privacy;
   const lotSize = run.batch * run.inner.accumulate;
+  const isWeighted = run.aggregation.weights === 'samples';
   function plan(count: number): StepPlan {
     if (guarantee.delta * count > 1)
       throw new EngineError(
@@ -85,7 +96,9 @@ export function openProtection(init: {
         { code: 'bad-privacy', units: count, ...guarantee },
       );
     const rate = Math.min(1, lotSize / count);
-    return { rate, steps: Math.ceil(Math.min(run.rounds * run.round.steps, plannedPassesMax / rate)) };
+    // A small site that stopped before the others would have no weight in the final model.
+    const stepsMax = isWeighted ? Infinity : plannedPassesMax / rate;
+    return { rate, steps: Math.ceil(Math.min(run.rounds * run.round.steps, stepsMax)) };
   }
   try {
     const budget = openBudget({
@@ -115,6 +128,7 @@ export function openProtection(init: {
       rate,
       units,
       lotSize,
+      divisor: isWeighted ? weightedDivisor(run.inner.clipNorm, rate * plannedUnits) : lotSize,
       terms: `${guaranteeInWords(guarantee)}${mechanism}${data} ${init.dataRevision ?? ''}`,
       randomness,
       pay,

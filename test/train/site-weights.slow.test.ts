@@ -1,0 +1,52 @@
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { evaluate, join, train } from '@murmuration/run';
+import { enterFolder, peerOptions } from './local-peer.ts';
+
+/** The ward does not predict the outcome. */
+function writeSite(name: string, rows: number, deaths: number): string[] {
+  const lines = Array.from(
+    { length: rows },
+    (_, row) =>
+      `${name}${row},${row % 2 ? 'north' : 'south'},${(row / rows / 100).toFixed(7)},${row < deaths ? 'yes' : 'no'}`,
+  );
+  writeFileSync(`${name}.csv`, ['patient,ward,dose,died', ...lines].join('\n'));
+  return [`${name}.csv`];
+}
+
+const schema = {
+  label: 'died',
+  columns: { ward: ['north', 'south'], dose: { center: 0, scale: 100 }, died: ['no', 'yes'] },
+};
+const withPrivacy = { privacy: { epsilon: 8, delta: 1e-5, unit: 'patient' } };
+const cases = [
+  ['without privacy', {}],
+  ['with privacy', withPrivacy],
+] as const;
+
+for (const [name, options] of cases)
+  test(`train predicts the pooled risk of a large site and one smaller than a batch, ${name}`, async (t) => {
+    enterFolder(t);
+    writeFileSync('schema.json', JSON.stringify(schema));
+    const large = await train({
+      ...peerOptions,
+      ...options,
+      data: writeSite('large', 900, 180),
+      schema: 'schema.json',
+      minPeers: 2,
+      rounds: 100,
+    });
+    const small = await join(large.link, {
+      ...peerOptions,
+      ...options,
+      directory: 'small',
+      data: writeSite('small', 100, 100),
+    });
+    await Promise.all([large.peer.finished, small.peer.finished]);
+    const [{ loss }] = await evaluate({ directory: 'peer', data: writeSite('test', 20, 20) });
+    const risk = Math.exp(-loss);
+    t.diagnostic(`the risk is ${risk}`);
+    // Equal sites give 0.6, and the large one alone 0.2.
+    assert.ok(Math.abs(risk - 0.28) < 0.04, `expected a risk of 0.28, got ${risk}`);
+  });
