@@ -25,6 +25,11 @@ function warningInWords(warning: Warning, unit: string): string {
       const { peer, weight, cause } = warning;
       return `Peer ${shortName(peer)} has only ${formatShare(weight)} of the weight in the latest rounds: ${causes[cause](peer)}`;
     }
+    case 'large-peer-absent':
+      return (
+        `The model hardly changes: peer ${shortName(warning.peer)} is not training, and has more than twice the ` +
+        'samples of those that are. Start that peer, or create a new run without it.'
+      );
     case 'damaged':
       return (
         `The model is damaged: it kept only ${formatShare(warning.share)} of the base model's confident predictions on ` +

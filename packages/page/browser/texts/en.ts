@@ -133,6 +133,8 @@ export const en = {
       '{count} of your {of} conversations do not fit the context of {context} tokens, so the model does not see them whole. Shorten them, or create a run with a larger `--context`.',
     damaged:
       "The model is damaged: it kept only {share} of the base model's confident predictions. Create a new run with a higher `--replay`, or a lower `--learning-rate`.",
+    'large-peer-absent':
+      'The model hardly changes: {peer} has far more data than the active peers, and is not training. Start that peer.',
     'low-recall':
       'The model has learned little of your data: its recall is only {share}. Check the study material with `murmur data show`. Create a new run with more `--rounds`, a lower `--replay` or a larger model.',
     'loss-rising':

@@ -133,6 +133,8 @@ export const fr: Texts = {
       '{count} de vos {of} conversations dépassent le contexte de {context} tokens : le modèle ne les voit pas en entier. Raccourcissez-les, ou créez un entraînement avec un `--context` plus grand.',
     damaged:
       'Le modèle est dégradé : il ne conserve que {share} des prédictions sûres du modèle de base. Créez un entraînement avec un `--replay` plus élevé ou un `--learning-rate` plus bas.',
+    'large-peer-absent':
+      "Le modèle ne change presque plus. {peer} a bien plus de données que les pairs actifs, et ne participe pas à l'entraînement. Démarrez ce pair.",
     'low-recall':
       "Le modèle a peu appris de vos données : son rappel n'est que de {share}. Vérifiez les exemples avec `murmur data show`. Créez un entraînement avec plus de `--rounds`, un `--replay` plus bas ou un modèle plus grand.",
     'loss-rising':

@@ -8,6 +8,7 @@ import { executionOf } from '../weights.ts';
 import { genesisState, nextState } from './next-state.ts';
 import { stateAfterOpening } from './opened-record.ts';
 import { decodeChange } from './roster-change.ts';
+import { dominantAbsentee } from './sample-counts.ts';
 import { decodeState } from './state-bytes.ts';
 
 /** A contribution, and what its block makes of it. */
@@ -21,6 +22,8 @@ export interface WeighedDelta extends Pick<Contribution, 'author' | 'tokens' | '
   readonly guestFactor: number;
   /** The factor of clipping and of members' scores. */
   readonly trustFactor: number;
+  /** The large peer whose absence shrinks this block's step (R148). */
+  readonly absentee?: PeerId;
 }
 
 interface KeptEntry {
@@ -68,6 +71,7 @@ export function weighEntries(
           contributions,
         ).inputs
       : inputs;
+    const absentee = dominantAbsentee(state.samples ?? [], height - run.lateHeights)?.peer;
     const ofAll = sumOf(inputs);
     return contributions.map(({ author, tokens, blobBytes, sequence }, index) => {
       const { weight, clip } = inputs[index] as AggregationInput;
@@ -79,6 +83,7 @@ export function weighEntries(
         weight: (outerStep * clip * weight) / ofAll,
         guestFactor: weight / (uncapped[index] as AggregationInput).weight,
         trustFactor: clip * (context.standingOf?.(author) ?? 1),
+        ...(absentee && { absentee }),
       };
     });
   };

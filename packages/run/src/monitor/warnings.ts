@@ -18,6 +18,8 @@ export type Warning =
       readonly weight: number;
       readonly cause: LowWeightCause;
     }
+  /** A peer with most of the run's samples does not contribute, so the model hardly changes. */
+  | { readonly kind: 'large-peer-absent'; readonly peer: PeerId }
   /** So many of this peer's conversations are truncated or skipped. */
   | {
       readonly kind: 'long-conversations';
@@ -61,6 +63,9 @@ export function lowWeights(
     return cause ? [{ kind: 'low-weight', peer, weight, cause } as const] : [];
   });
 }
+
+export const absentLargePeer = ([newest]: readonly CertifiedDelta[]): readonly Warning[] =>
+  newest?.absentee ? [{ kind: 'large-peer-absent', peer: newest.absentee }] : [];
 
 /** A rise is more than this share of the best loss, and of the first one: near zero a share of the best is noise. */
 const riseMin = { ofBest: 0.05, ofFirst: 0.02 } as const;

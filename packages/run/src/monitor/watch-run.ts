@@ -30,7 +30,7 @@ import { readFindings } from './read-findings.ts';
 import { type Estimate, estimateOf, roundSecondsOf } from './round-time.ts';
 import { type RunStatus, readStatus } from './status.ts';
 import { modelOf, type TrainedModel } from './trained-model.ts';
-import { lowWeights, risingLoss, type Warning } from './warnings.ts';
+import { absentLargePeer, lowWeights, risingLoss, type Warning } from './warnings.ts';
 
 /** A participant, and the line to it. */
 export interface WatchedPeer extends Participant {
@@ -227,6 +227,7 @@ class FolderWatch implements RunWatch {
       warnings: [
         ...outcomeWarnings(saved?.status.outcome, isOver),
         ...(isFollowed ? lowWeights(peers, (peer) => this.#participants.deltasOf(peer)) : []),
+        ...(isFollowed ? absentLargePeer(this.#participants.newestDeltas) : []),
         ...(read ? longConversations(this.run, read) : []),
         ...risingLoss(this.#measuredRounds(), this.run.trusted?.earlyStopping ?? false),
       ],
