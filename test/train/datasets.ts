@@ -8,7 +8,7 @@ import sharp from 'sharp';
 export type Files = Record<string, string | Uint8Array>;
 type Row = Record<string, string>;
 
-/** Occurs in one record only. */
+/** Occurs in one record only; in a table in five, the fewest that an inferred schema would publish. */
 export const secret = 'Kuru';
 
 const range = (length: number) => Array.from({ length }, (_, index) => index);
@@ -79,7 +79,7 @@ export function cohort(): Files {
   const rowOf = (index: number) => ({
     age: (20 + 70 * random.unit()).toFixed(2),
     weight: index % 11 === 0 ? 'NA' : (50 + 50 * random.unit()).toFixed(2),
-    diagnosis: index === 7 ? secret : codes[index % codes.length],
+    diagnosis: index < 30 && index % 6 === 1 ? secret : codes[index % codes.length],
     outcome: index % codes.length < 2 ? 'yes' : 'no',
   });
   return tableOf(rowOf, 6_000);

@@ -33,7 +33,7 @@ export class ColumnProfile {
   rows = 0;
   /** Evenly spaced cells that are not missing. */
   sample: ProfiledCell[] = [];
-  /** The two lowest different numbers: one may be a missing code. */
+  /** The two lowest of the sampled and the negative numbers: one may be a missing code. */
   lowest: readonly number[] = [];
   readonly #spellings = new Map<Cell, { rows: number; readonly patients: Patient[] }>();
   #count = 0;
@@ -49,10 +49,12 @@ export class ColumnProfile {
     if (seen.patients.length < publishedPatientsMin && !seen.patients.includes(patient))
       seen.patients.push(patient);
     if (isMinus) return;
+    const isSampled = this.#count++ % this.#stride === 0;
+    if (!isSampled && typeof cell === 'string' && !/[-−(]/.test(cell)) return;
     const value = numberOf(boundOf(cell) ?? cell, mark);
     if (value < (this.lowest[1] ?? Number.POSITIVE_INFINITY) && value !== this.lowest[0])
       this.lowest = [value, ...this.lowest].sort((one, other) => one - other).slice(0, 2);
-    if (this.#count++ % this.#stride !== 0) return;
+    if (!isSampled) return;
     if (this.sample.push({ cell, value, patient }) < profiledCells) return;
     this.sample = this.sample.filter((_, index) => index % 2 === 0);
     this.#stride *= 2;

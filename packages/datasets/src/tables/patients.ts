@@ -15,27 +15,27 @@ export interface Patients {
   readonly marks: BigUint64Array;
 }
 
+/** A total or a footnote may stand among the cells, and pandas writes `48001.0`. */
+const areMost = (cells: readonly Cell[], pattern: RegExp, share = 0.9): boolean =>
+  cells.filter((cell) => pattern.test(String(cell).replace(/[.,]0+$/, ''))).length > share * cells.length;
+
 /** Serial numbers behind one prefix, hashes, or long numbers under a name such as `hosp_no`. */
 export function looksLikeIdentifiers(name: string, cells: readonly Cell[]): boolean {
   if (cells.length === 0 || isNamedAs(name, 'code')) return false;
-  const texts = cells.map(String);
-  const prefixes = new Set(texts.map((text) => /^(\p{L}\D*)[\d-]{3,}$/u.exec(text)?.[1]));
+  const prefixed = /^(\p{L}\D*)\d[\d-]{2,}$/u;
+  const prefixes = new Set(cells.flatMap((cell) => prefixed.exec(String(cell))?.[1] ?? []));
   return (
-    (prefixes.size === 1 && !prefixes.has(undefined)) ||
-    texts.every((text) => /^[\da-f-]{16,}$|^\p{L}+-?\d{5,}$/iu.test(text)) ||
-    (isNamedAs(name, 'numbered') && texts.every((text) => /^\D*\d{5,}$/.test(text)))
+    (prefixes.size === 1 && areMost(cells, prefixed)) ||
+    areMost(cells, /^[\da-f-]{16,}$|^\p{L}+-?\d{5,}$/iu) ||
+    (isNamedAs(name, 'numbered') && areMost(cells, /^\D*\d{5,}$/))
   );
 }
 
 /** Full names, or long numbers of one length that are not rounded. */
-function mayBeIdentifiers(cells: readonly Cell[]): boolean {
-  const areMost = (pattern: RegExp, share: number): boolean =>
-    cells.filter((cell) => pattern.test(String(cell))).length > share * cells.length;
-  return (
-    areMost(/^\p{Lu}[\p{L}'.-]+(,? \p{Lu}[\p{L}'.-]*){1,2}$/u, 0.9) ||
-    (areMost(/^\d{5,}[1-9]$/, 0.7) && new Set(cells.map((cell) => String(cell).length)).size === 1)
-  );
-}
+const mayBeIdentifiers = (cells: readonly Cell[]): boolean =>
+  areMost(cells, /^\p{Lu}[\p{L}'.-]+(,? \p{Lu}[\p{L}'.-]*){1,2}$/u) ||
+  (areMost(cells, /^\d{5,}[1-9]$/, 0.7) &&
+    cells.filter((cell) => String(cell).length === String(cells[0]).length).length > 0.95 * cells.length);
 
 interface Evidence {
   applies(name: string, cells: readonly Cell[]): boolean;

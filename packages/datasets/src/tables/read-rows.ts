@@ -90,13 +90,21 @@ type TakerOf = (header: TableHeader, number: number) => RowTaker;
 
 const isNumber = (cell: Cell): boolean => !Number.isNaN(numberOf(boundOf(cell) ?? cell, '.'));
 
-/** Whether the first row has no number, words above numbers, and nothing that occurs again in its column. */
-function beginsWithUnits([first = [], ...rows]: readonly Cells[]): boolean {
+/** Whether the first row has no number, words above numbers, and nothing that occurs again in a wanted column. */
+function beginsWithUnits(
+  { names, sample: [first = [], ...rows] }: TableHeader,
+  wanted: readonly string[],
+): boolean {
+  const keys = new Set(wanted.map(columnKeyOf));
   const columns = first
-    .map((cell, at) => ({ cell, below: rows.map((row) => row[at] ?? '').filter((each) => !isMissing(each)) }))
+    .map((cell, at) => ({
+      cell,
+      isWanted: keys.has(columnKeyOf(names[at] ?? '')),
+      below: rows.map((row) => row[at] ?? '').filter((each) => !isMissing(each)),
+    }))
     .filter(({ cell }) => !isMissing(cell));
   return (
-    columns.every(({ cell, below }) => !isNumber(cell) && !below.includes(cell)) &&
+    columns.every(({ cell, below, isWanted }) => !isNumber(cell) && !(isWanted && below.includes(cell))) &&
     columns.some(({ below }) => below.filter(isNumber).length > Math.max(2, 0.8 * below.length))
   );
 }
@@ -138,7 +146,7 @@ async function readSheet(
   const { header, top, below, pieces } = await openSheet(sheet, path, wanted);
   const { length } = header.names;
   if (length === 0 || countNames(header.names, names) < names.length) return header;
-  const unitRows = reading && unit === undefined && beginsWithUnits(header.sample) ? 1 : 0;
+  const unitRows = reading && unit === undefined && beginsWithUnits(header, names) ? 1 : 0;
   const taker = takerOf({ ...header, sample: header.sample.slice(unitRows) }, sheet.firstRow + top);
   let number = sheet.firstRow + top + unitRows;
   if (unitRows > 0)

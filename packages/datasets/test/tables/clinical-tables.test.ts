@@ -58,6 +58,7 @@ test('a site finds its patient column, and holds out whole patients', async (t) 
     ['PatientID', patient],
     ['hosp_no', (row) => 70_000 + patient(row)],
     ['Kennung', (row) => `K-${100 + patient(row)}`],
+    ['hosp_no', (row) => (patient(row) ? `${70_000 + patient(row)}.0` : 'emergency')],
     ['chick', patient, { patient: 'Chick' }],
     ['mrn', patient, { patient: 'chick' }],
   ]) {
@@ -231,7 +232,7 @@ function workbook(t, sheets, edit = (xml) => xml) {
 }
 
 test('a series of sheets is read, without the codebook, a copy and rows of units', async (t) => {
-  const grid = gridOf({ lab, died }, 40);
+  const grid = gridOf({ lab, died, site: cycle('north') }, 40);
   const paths = workbook(t, {
     Codebook: [
       ['variable', 'meaning'],
@@ -239,7 +240,7 @@ test('a series of sheets is read, without the codebook, a copy and rows of units
       ['lab', 'mg/dL'],
     ],
     Y2023: grid,
-    Y2024: grid.toSpliced(1, 0, ['mg/dL', 'yes/no']),
+    Y2024: grid.toSpliced(1, 0, ['mg/dL', 'yes/no', 'north']),
     Copy: grid,
   });
   assert.deepEqual((await inferred(paths)).label, declared.label);
