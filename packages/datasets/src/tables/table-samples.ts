@@ -27,6 +27,8 @@ export interface TableOptions extends DataSettings, EncodingContext {
   readonly unit?: string | undefined;
   /** The rows are only evaluated on: they are not split, and no column is refused. */
   readonly isTestSet?: boolean;
+  /** The column that identifies a patient, if the schema names none. It may be absent. */
+  readonly patient?: string | undefined;
 }
 
 export interface EncodedTable {
@@ -38,6 +40,8 @@ export interface EncodedTable {
   readonly marks: RowMarks | undefined;
   /** Present if the rows are split by a column that repeats. */
   readonly patients: Patients | undefined;
+  /** Each row's patient or privacy unit, where some have several rows, however the rows are split. */
+  readonly groups: BigUint64Array | undefined;
   /** Of the schema's columns, and of a numeric label. */
   readonly summaries: readonly ColumnReport[];
   readonly warnings: readonly string[];
@@ -127,7 +131,7 @@ export async function encodeTable(
   const classes = classNamesOf(schema);
   const summaries = ['scale' in label ? new ColumnSummary(label, reading) : undefined, ...features.summaries];
   const readLabel = reading && 'scale' in label ? numberReader(label, reading) : undefined;
-  const finder = isTestSet ? undefined : new PatientFinder(schema.patient, names);
+  const finder = new PatientFinder(schema.patient ?? options.patient, names);
   const warnings: string[] = [];
   const problems = new RowProblems();
   const hashes = new RowHashes();
@@ -136,7 +140,7 @@ export async function encodeTable(
 
   function takerOf(header: TableHeader): RowTaker {
     const { source, notations } = header;
-    const notePatient = finder?.takerOf(header);
+    const notePatient = finder.takerOf(header);
     const positions = names.map(header.indexOf);
     const ownerAt = unit === undefined ? -1 : header.indexOf(unit);
     const isIndex = header.names.map(isIndexName);
@@ -186,7 +190,7 @@ export async function encodeTable(
   }
 
   const required = field?.isOptional === false ? [...names, field.field] : names;
-  const needsAll = unit !== undefined || (reading !== undefined && !isTestSet);
+  const needsAll = unit !== undefined || reading !== undefined;
   await readRows(
     paths,
     { names: required, unit, needsAll, reading, onWarning: (warning) => warnings.push(warning) },
@@ -206,8 +210,8 @@ export async function encodeTable(
       { code: 'bad-samples', rows },
     );
   const marks = field && hashes.marksBy(field, hasOwners ? owners : undefined);
-  const found = finder?.find();
-  const patients = reading && !field && found && found.count < rows ? found : undefined;
+  const found = finder.find();
+  const patients = reading && !field && !isTestSet && found && found.count < rows ? found : undefined;
   warnings.push(...ColumnSummary.warningsOf(summaries.filter((summary) => summary !== undefined)));
   if (!isTestSet)
     warnings.push(
@@ -223,6 +227,7 @@ export async function encodeTable(
     skipped,
     marks,
     patients,
+    groups: found && found.count < rows ? found.marks : marks?.areRows ? undefined : marks?.marks,
     summaries: summaries.flatMap((summary) => summary?.report() ?? []),
     warnings,
   };
@@ -241,6 +246,7 @@ export const tableReader = {
           ...from,
           field: request?.field ?? from.field,
           unit,
+          patient: unit === undefined && from.unit !== 'row' ? from.unit : undefined,
           isTestSet: request?.part === 'all',
         });
         if (table.skipped) onSkipped?.(table.skipped);
@@ -251,6 +257,7 @@ export const tableReader = {
       },
       marksOf:
         from.unit === undefined ? undefined : async (columns) => tables.get(columns)?.marks as RowMarks,
+      groupsOf: (columns) => tables.get(columns)?.groups,
       patientsOf: (columns) => tables.get(columns)?.patients?.marks,
     });
     return {

@@ -60,6 +60,8 @@ interface RowsInit extends DataSettings {
   ) => readonly Column[] | Promise<readonly Column[]>;
   /** Each row's patient, where some have several rows. */
   readonly patientsOf?: (columns: readonly Column[]) => BigUint64Array | undefined;
+  /** The same for confidence intervals, also where the rows are not split by it. */
+  readonly groupsOf?: (columns: readonly Column[]) => BigUint64Array | undefined;
   /** That of the guarantee, for the report. */
   readonly unit?: string | undefined;
   /** Whose the rows are, where they are wanted by units: then any number of them may be bad. */
@@ -180,17 +182,20 @@ export async function readRowData(init: RowsInit): Promise<RunData> {
     const end = Math.min(among, rowsWithin(bytesMax, columns));
     let skipped: SkippedSamples | undefined;
     let expected = 0;
+    const groupOfRow = init.groupsOf?.(columns);
     for (let index = 0; index < end; ) {
       while (expected < Math.min(end, index + 2 * size)) expectRow(columns, rowOf(expected++));
       const length = Math.min(size, end - index);
       const inputs = Object.fromEntries(
         columns.map(({ input, type, sample }) => [input, createInput(type, [length, ...sample])]),
       );
+      const groups: (bigint | undefined)[] = [];
       let filled = 0;
       while (filled < length && index < end) {
-        const problem = await readRow(columns, rowOf(index++), inputs, filled);
+        const row = rowOf(index++);
+        const problem = await readRow(columns, row, inputs, filled);
         if (problem === undefined) {
-          filled++;
+          groups[filled++] = groupOfRow?.[row];
           continue;
         }
         skipped = { count: (skipped?.count ?? 0) + 1, first: skipped?.first ?? problem };
@@ -202,6 +207,7 @@ export async function readRowData(init: RowsInit): Promise<RunData> {
           inputs: filled < length ? firstOf(inputs, filled) : inputs,
           weight: filled,
           bytes: filled * rowBytes,
+          ...(groupOfRow && { groups }),
         };
     }
   }
