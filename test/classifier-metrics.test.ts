@@ -90,6 +90,7 @@ describe('a classifier that has trained for two rounds', { timeout: 240_000 }, (
       card.includes(`| \\<b\\>\\|blue | ${finals[1]?.classification?.confusion?.[2]?.join(' | ')} |`),
       card,
     );
+    assert.match(card, /^\| accuracy \| [\d.]+ \| [\d.]+ to [\d.]+ \|/m);
     assert.doesNotMatch(card, /bits per byte/);
   });
 

@@ -92,7 +92,11 @@ describe('the installed package', () => {
       for (const [index, [kind, files]] of Object.entries(imageFolders).entries()) {
         writeFiles(join(home, `images-${index}`), files);
         const measured = await murmur(`eval --store images --data images-${index}`);
-        assert.match(measured, /^loss \d+\.\d+ .*\(20 samples\)\n\naccuracy +\d\.\d+\n/, kind);
+        assert.match(
+          measured,
+          /^loss \d+\.\d+ .*\(20 samples\)\n\naccuracy +\d\.\d+ +\(\d\.\d+ to \d\.\d+\)\n/,
+          kind,
+        );
       }
     });
 

@@ -139,7 +139,10 @@ describe('two peers train a model from a file', () => {
     const store = join(directory, 'images-founder');
     assert.match(call('log', '--store', store, '--last', '1'), /\S+ samples in \d+ steps/);
     const evaluated = call('eval', '--store', store, '--data', dataOf('other'));
-    assert.match(evaluated, /^loss \d+\.\d{4} on all of \S+ \(\d+ samples\)\n\naccuracy +\d\.\d+\n/);
+    assert.match(
+      evaluated,
+      /^loss \d+\.\d{4} on all of \S+ \(\d+ samples\)\n\naccuracy +\d\.\d+ +\(\d\.\d+ to \d\.\d+\)\n/,
+    );
     const exported = join(directory, 'trained.onnx');
     call('export', exported, '--store', store);
     const { graph } = readModel(readFileSync(exported));

@@ -152,6 +152,7 @@ export { openChat } from './chat/open-chat.ts';
 export { countClasses } from './prepare/count-classes.ts';
 export { type BestRound, bestRound } from './use/best-round.ts';
 export type { CertifiedModel, CommonModel } from './use/common-model.ts';
+export { evaluate } from './use/eval/evaluate.ts';
 export type { EvaluatedSet, EvaluateSetsOptions, SetProgress } from './use/evaluate-sets.ts';
 export { exportedRound, exportKindsOf } from './use/export/export-choices.ts';
 export { type ExportedFiles, type ExportModelOptions, exportModel } from './use/export/export-onnx.ts';
@@ -173,7 +174,6 @@ export {
   type EvaluatedData,
   type EvaluateFileOptions,
   type EvaluateOptions,
-  evaluate,
   type GenerateOptions,
   generate,
   generateWith,

@@ -44,6 +44,7 @@ interface EvalOptions extends TextSettings, Pick<DataOptions, 'mapClass'> {
   readonly part?: string;
   readonly data?: string[];
   readonly evaluation?: string[];
+  readonly report?: string;
   readonly all?: boolean;
   readonly heldOut?: boolean;
   readonly threads: number;
@@ -123,16 +124,18 @@ async function runEval(options: EvalOptions): Promise<void> {
     evaluation,
     all,
     heldOut,
+    report,
     threads,
     part: modelPart,
     ...how
   } = options;
   if (model && !data && !evaluation)
     throw new CliError('--model requires --data or --evaluation.', { code: 'bad-option' });
+  if (report !== undefined && !data) throw new CliError('--report requires --data.', { code: 'bad-option' });
   const part: EvaluateOptions['part'] = all ? 'all' : heldOut ? 'held-out' : undefined;
   const place = model
     ? { file: (await downloadModels({ model })).model }
-    : { directory: store, best, modelPart, threads, classMap: dataSettingsIn(how).classMap };
+    : { directory: store, best, modelPart, threads, report, classMap: dataSettingsIn(how).classMap };
   if (!model) await warnOfStatistics(store);
   const line = createTimedLine('evaluating');
   const tell = (result: unknown): void => line.giveWay(() => console.log(JSON.stringify(result)));
@@ -162,6 +165,7 @@ async function runEval(options: EvalOptions): Promise<void> {
     for (const [index, name] of parts.entries())
       await measure(data?.slice(index, index + 1) ?? [], { modelPart: name });
     if (data && parts.length === 0) await measure(data);
+    if (report && !json) line.giveWay(() => console.log(`\nwrote ${printable(report)}`));
     if (data && !evaluation) return;
     const sets = await evaluateSets(
       {
@@ -183,7 +187,8 @@ export function addEval(program: Command): void {
     .description(
       'Evaluate the shared model: bits per byte on text, loss on other data (lower is better for both), ' +
         'and scores on multiple-choice benchmarks and prompt tests. A classifier also gets accuracy, F1, AUC ' +
-        'and a confusion matrix, and a regression RMSE, MAE and R².',
+        'and a confusion matrix, and a regression RMSE, MAE and R². Both get calibration and confidence intervals, ' +
+        'and a table the permutation importance of its columns.',
     )
     .option(
       '--model <file>',
@@ -193,7 +198,7 @@ export function addEval(program: Command): void {
     .addOption(partOption("for --data the one that fits it best, for --evaluation this peer's own"))
     .option(
       '-d, --data <path>',
-      'text file or folder, or a folder of images or NumPy arrays; repeatable, with one result each',
+      'table, text file or folder, or a folder of images or NumPy arrays; repeatable, with one result each',
       collect,
     )
     .option(
@@ -210,12 +215,19 @@ export function addEval(program: Command): void {
         "evaluate on the validation split only (default for this peer's training data)",
       ).conflicts(['all', 'model']),
     )
+    .addOption(
+      new Option(
+        '--report <file>',
+        'also write an offline HTML page with the cohort, metrics, ROC and calibration curves, and importances',
+      ).conflicts(['model', 'evaluation']),
+    )
     .option('--threads <count>', 'CPU threads', wholeNumber(1, 256), 1)
     .addHelpText(
       'after',
       `
 Examples:
   murmur eval --store my-run --data texts/fr --data texts/hi
+  murmur eval --store my-run --data test.csv --report study.html
   murmur eval --store my-run --evaluation fluency --evaluation arc.jsonl
 
 To compare models, evaluate them on data that none of them was trained on.`,

@@ -16,6 +16,8 @@ export interface ColumnReport {
   readonly numbers?: Readonly<
     Record<'median' | 'lowerQuartile' | 'upperQuartile' | 'min' | 'max' | 'clippedShare', number>
   >;
+  /** Present if every number is 0 or 1. */
+  readonly ones?: number;
   readonly categories?: readonly { readonly name: string; readonly count: number }[];
 }
 
@@ -51,6 +53,8 @@ export class ColumnSummary {
   #rows = 0;
   #known = 0;
   #beyond = 0;
+  #zeros = 0;
+  #ones = 0;
   #min = Number.POSITIVE_INFINITY;
   #max = Number.NEGATIVE_INFINITY;
 
@@ -76,6 +80,8 @@ export class ColumnSummary {
     }
     if (boundOf(cell) !== undefined) this.#censored.add(cell);
     if (Math.abs(value - this.#column.center) > tableClip * this.#column.scale) this.#beyond++;
+    if (value === 0) this.#zeros++;
+    if (value === 1) this.#ones++;
     this.#min = Math.min(this.#min, value);
     this.#max = Math.max(this.#max, value);
     const place = this.#known <= profiledCells ? this.#known - 1 : this.#random.below(this.#known);
@@ -101,6 +107,7 @@ export class ColumnSummary {
           clippedShare: 'type' in column ? this.#beyond / this.#rows : 0,
         },
       }),
+      ...(sorted.length > 0 && this.#zeros + this.#ones === this.#known && { ones: this.#ones }),
       ...('categories' in column && {
         categories: column.categories.map((name, index) => ({ name, count: this.#counts[index] ?? 0 })),
       }),

@@ -115,6 +115,14 @@ export const leavingKinds = {
     fields: { public: 'bytes' },
     notes: { bytes: 'logged when the file is written, even if it stays on this machine' },
   },
+  report: {
+    what: 'an evaluation report',
+    hasLines: true,
+    fields: { unprotected: 'bytes' },
+    notes: {
+      bytes: 'statistics of the evaluated data, never of protected records; logged when the file is written',
+    },
+  },
   offer: {
     what: 'the offer of a part to the common model, or its withdrawal',
     hasLines: true,

@@ -5,7 +5,7 @@ import { folderBytes, type OpenedBook, openSentBook, StoreError } from '@murmura
 /** Notes in the book of a folder that its peer or its model was written somewhere, from where somebody may pass it on. */
 export function noteFile(
   directory: string,
-  kind: 'export' | 'backup',
+  kind: 'export' | 'backup' | 'report',
   { path, round, ...known }: { readonly path: string; readonly round?: number; readonly bytes?: number },
 ): void {
   const { bytes = statSync(path).isDirectory() ? folderBytes(path) : statSync(path).size } = known;

@@ -1,6 +1,6 @@
 /** The common model of a folder, whose peer may be running: its newest certified round. */
 
-import { type ClassMap, type TextSettings, textSettingsOf } from '@murmuration/base';
+import type { ClassMap, TextSettings } from '@murmuration/base';
 import type { MeasuredPart } from '@murmuration/datasets';
 import type { Evaluation } from '@murmuration/evaluator';
 import type { OfflineRun, StateChoice } from '@murmuration/peer';
@@ -23,6 +23,8 @@ export interface EvaluateOptions extends TextSettings {
   readonly threads?: number;
   /** Replaces the peer's saved map of labels to classes. */
   readonly classMap?: ClassMap | undefined;
+  /** Also writes the results as an offline HTML page to this path. Refused for data that differential privacy protects. */
+  readonly report?: string | undefined;
 }
 
 /**
@@ -67,47 +69,6 @@ export async function withOffline<T>(
   } finally {
     await offline.close();
   }
-}
-
-/**
- * Measures the model: bits per byte of text, the loss of other samples. Each result says what was measured; `onResult`
- * hears it at once.
- */
-export async function evaluate(
-  options: EvaluateOptions | EvaluateFileOptions,
-  onResult?: (result: EvaluatedData) => void,
-): Promise<readonly EvaluatedData[]> {
-  async function measureEach(measure: (path: string) => Promise<Evaluation>): Promise<EvaluatedData[]> {
-    const results: EvaluatedData[] = [];
-    for (const path of options.data) {
-      const result = { data: path, ...(await measure(path)) };
-      results.push(result);
-      onResult?.(result);
-    }
-    return results;
-  }
-  // An empty value counts as not given.
-  const settings: TextSettings = Object.fromEntries(
-    Object.entries(textSettingsOf(options)).filter(([, value]) => value !== ''),
-  );
-  if ('file' in options) {
-    const { withFile } = await import('./evaluate-file.ts');
-    const { evaluateFiles } = await import('@murmuration/evaluator');
-    return withFile(options.file, (model) => measureEach((path) => evaluateFiles(model, [path], settings)));
-  }
-  const { directory, part, best, modelPart, threads, classMap } = options;
-  return withOffline(
-    { directory, best, modelPart, classMap, ...(threads && { threads }) },
-    ({ engine, run }) =>
-      measureEach(async (path) => {
-        const samples = { ...settings, data: [path], ...(part && { part }) };
-        const withKept = run.fineTuning !== undefined && path === options.data.at(-1);
-        const result = await engine.evaluate({ ...samples, withKept, withImportance: true });
-        if (result.recall === undefined) return result;
-        const { recall } = await engine.evaluate({ ...samples, parameters: 'initial' });
-        return { ...result, recallBefore: recall };
-      }),
-  );
 }
 
 /** Lets an open model continue a prompt. Of a model with parts it also returns the one that wrote. */

@@ -1,6 +1,8 @@
 /** The part of a model card with the metrics of a classifier or a regression. */
+
 import { describeMetrics } from '@murmuration/base/metrics/internal';
 import type { MetricsReport } from '@murmuration/peer';
+import { shownPatientsMin } from '../eval/defaults.ts';
 import { metricRows } from '../metrics-in-words.ts';
 import type { MeasuredMetrics } from './card-metrics.ts';
 import { inMarkdown, markdownTable } from './markdown.ts';
@@ -35,15 +37,15 @@ function errorsText({ classes, confusion, precision, recall, topConfusions }: Cl
 function paragraphsOf(report: MeasuredMetrics): readonly string[] {
   const { set, round, samples = 0, classification } = report;
   const { outcomes, clusters, methods } = describeMetrics(report);
+  // The observed mean of one patient is that patient's value.
+  const rows = metricRows(report).filter(({ line }) => line || (clusters ?? samples) >= shownPatientsMin);
   const counts = outcomes.map(([name, count]) => `${whole(count)} “${inMarkdown(name)}”`);
   const data = set === undefined ? 'validation split' : `evaluation set ${inMarkdown(set)}`;
   return [
     `After round ${whole(round)}, on ${whole(samples)} samples of the exporting peer's ${data}:`,
     markdownTable(
       ['metric', 'value', '95 % CI', 'note'],
-      metricRows(report).map(({ label, value, interval, note }) =>
-        [label, value, interval, note].map(inMarkdown),
-      ),
+      rows.map(({ label, value, interval, note }) => [label, value, interval, note].map(inMarkdown)),
     ),
     ...(counts.length > 0 ? [`Samples by outcome: ${counts.join(', ')}.`] : []),
     ...(clusters === undefined ? [] : [`The samples form ${whole(clusters)} clusters.`]),

@@ -1,0 +1,8 @@
+/** Smaller counts are suppressed, as is usual in health statistics. */
+export const shownPatientsMin = 5;
+
+/** So many patients leave `shownPatientsMin` beyond each quartile. Fewer get no quartiles, and no report. */
+export const summarizedPatientsMin: number = 4 * shownPatientsMin;
+
+/** A validation needs so many samples of each outcome to be precise (Collins, Ogundimu & Altman 2016). */
+export const preciseSamplesMin = 100;

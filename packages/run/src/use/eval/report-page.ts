@@ -1,0 +1,162 @@
+/** The page of `eval --report`, after TRIPOD's items on participants and performance. It quotes no cell and no folder. */
+import { basename, resolve } from 'node:path';
+import type { RunConfig } from '@murmuration/base';
+import { type Curve, describeMetrics, drawCurve } from '@murmuration/base/metrics/internal';
+import type { TableReport } from '@murmuration/datasets';
+import { metricRows } from '../metrics-in-words.ts';
+import type { EvaluatedData } from '../use-model.ts';
+import { cohortTable, countsInWords } from './cohort-table.ts';
+import { preciseSamplesMin, shownPatientsMin } from './defaults.ts';
+import { h, htmlDocument, type Markup, table } from './html.ts';
+
+export interface ReportedData extends EvaluatedData {
+  /** Whether these are files that the peer trains on. */
+  readonly isOwn: boolean;
+  /** Of a whole table, also where only its validation split was evaluated. */
+  readonly cohort: TableReport | undefined;
+}
+
+interface Study {
+  readonly run: RunConfig;
+  readonly runId: string;
+  readonly round: number;
+  readonly isPrivate: boolean;
+  readonly results: readonly ReportedData[];
+}
+
+const whole = (count: number): string => count.toLocaleString('en');
+const heading = (text: string): Markup => h('h3', {}, text);
+const note = (text: string): Markup => h('p', { class: 'note' }, text);
+const cautions = (...texts: readonly (string | false | undefined)[]): readonly Markup[] =>
+  texts.flatMap((text) => (text ? [h('p', { class: 'caution' }, text)] : []));
+
+function designOf(result: ReportedData): readonly Markup[] {
+  const { part, isOwn, measured, skipped, warnings } = result;
+  const { clusters, outcomes } = describeMetrics(result);
+  const patients =
+    clusters === undefined ? '' : ` in ${whole(clusters)} clusters (patients or other identifiers)`;
+  const sizes = [clusters ?? measured, ...outcomes.map(([, count]) => count)];
+  return [
+    h(
+      'p',
+      {},
+      `Evaluated: ${part === 'all' ? 'all of the data' : 'the validation split'}, ${whole(measured)} samples${patients}.`,
+      skipped ? ` Invalid, unlabeled or truncated samples: ${whole(skipped.count)}.` : '',
+      isOwn
+        ? ''
+        : " These are not this peer's training files. Whether any site trained on the same patients was not checked.",
+    ),
+    ...cautions(
+      part === 'all' &&
+        isOwn &&
+        'Apparent performance: the model was trained on these data, so the results are optimistic.',
+      part === 'held-out' &&
+        'Internal validation: the split may have chosen when training stopped, so the results can be optimistic.',
+      sizes.some((size) => size < preciseSamplesMin) &&
+        `Small sample: with fewer than ${preciseSamplesMin} patients, or samples of an outcome, the intervals may be too narrow.`,
+      warnings &&
+        `Warnings about the data: ${warnings.length}. They quote values, so only “murmur eval” prints them.`,
+    ),
+  ];
+}
+
+function cohortOf(result: ReportedData): readonly Markup[] {
+  const { cohort, measured } = result;
+  const { clusters = measured, outcomes } = describeMetrics(result);
+  if (!cohort && outcomes.length === 0) return [];
+  const counts = countsInWords(
+    outcomes.map(([, count]) => count),
+    measured / clusters,
+  );
+  const rows = outcomes.map(([name], index) => [name, counts[index] ?? '']);
+  return [
+    heading('Cohort'),
+    ...(rows.length > 0 ? [table(['Outcome', 'Evaluated samples'], rows)] : []),
+    ...(cohort
+      ? [
+          cohortTable(cohort, measured / clusters),
+          note(
+            `The columns describe all ${whole(cohort.count)} rows${cohort.count > measured ? ', not only the validation split' : ''}. ` +
+              'Quartiles are rounded, and in a large table estimated from a sample. Rows with missing values are kept: the model reads that a value is missing.',
+          ),
+        ]
+      : []),
+    note(
+      `Counts of fewer than about ${shownPatientsMin} patients are suppressed, with those that would reveal them.`,
+    ),
+  ];
+}
+
+const captionOf = ({ kind }: Curve): string =>
+  kind === 'roc'
+    ? 'ROC curve: the diagonal is chance. '
+    : 'Calibration: samples are grouped by quantiles of the prediction, bars are 95 % confidence intervals, and the diagonal is perfect calibration. ';
+
+function performanceOf(result: ReportedData): readonly Markup[] {
+  const { curves, methods } = describeMetrics(result);
+  const rows = metricRows(result).map((row) => [row.label, row.value || '–', row.interval || '–', row.note]);
+  const caption = h('figcaption', {}, ...curves.map(captionOf));
+  return [
+    heading('Performance'),
+    table(
+      ['Metric', 'Estimate', '95 % CI', 'Note'],
+      [...rows, ['loss', result.loss.toFixed(3), '–', 'as defined for training']],
+    ),
+    note(
+      [
+        ...methods,
+        'The intervals do not cover the randomness of training, or differences between sites.',
+      ].join(' '),
+    ),
+    ...(curves.length > 0 ? [h('figure', {}, ...curves.map((curve) => drawCurve(h, curve)), caption)] : []),
+  ];
+}
+
+function importanceOf({ importance }: ReportedData): readonly Markup[] {
+  if (!importance) return [];
+  const { columns, samples, repeats } = importance;
+  const largest = columns[0]?.mean ?? 0;
+  const bar = (mean: number): Markup =>
+    h('div', { class: 'bar', style: `width: ${mean > 0 ? ((100 * mean) / largest).toFixed(1) : 0}%` });
+  return [
+    heading('Permutation importance'),
+    table(
+      ['Column', 'Loss increase', 'SD', ''],
+      columns.map(({ name, mean, std }) => [name, mean.toFixed(4), std.toFixed(4), bar(mean)]),
+    ),
+    note(
+      `Each column was shuffled ${repeats} times among ${whole(samples)} rows. The standard deviation (SD) is over these repeats. ` +
+        'Importance shows what the model relies on. It is no causal effect, and correlated columns share it.',
+    ),
+  ];
+}
+
+const sectionOf = (result: ReportedData): Markup =>
+  h(
+    'section',
+    {},
+    h('h2', {}, basename(resolve(result.data))),
+    ...[designOf, cohortOf, performanceOf, importanceOf].flatMap((part) => part(result)),
+  );
+
+export function reportPage({ run, runId, round, isPrivate, results }: Study): string {
+  const title = `Evaluation report: ${run.name}`;
+  return htmlDocument(
+    title,
+    h('h1', {}, title),
+    table(
+      [],
+      [
+        ['Murmuration run', h('code', {}, runId)],
+        ['Round', whole(round)],
+        ...(run.data.kind === 'table' ? [['Label', run.data.label.name]] : []),
+      ],
+    ),
+    ...cautions(
+      round === 0 && 'No round is certified yet: this is the initial model.',
+      isPrivate &&
+        'The figures on this page have no noise. The differential privacy guarantee of training does not cover them.',
+    ),
+    ...results.map(sectionOf),
+  );
+}
