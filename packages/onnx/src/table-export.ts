@@ -1,18 +1,16 @@
 /** A trained table model with its preprocessing, which `tables/encodings.ts` in `datasets` does for training. */
-import { type SettingsOf, type TableColumn, type TableLabel, tableClip } from '@murmuration/base';
+import { type SettingsOf, type TableColumn, tableClip } from '@murmuration/base';
 import { areCodes, minusSigns, missingCodesOf, type TableReading } from '@murmuration/base/internal';
 import { createGraphBuilder, type GraphBuilder } from './graph-builder.ts';
-import { type Attribute, int, ints, type Model, type ValueInfo } from './model.ts';
+import { ml, texts } from './label-encoder.ts';
+import { int, ints, type Model, type ValueInfo } from './model.ts';
 import { renameGraph } from './subgraphs.ts';
+import { tableHeadOf } from './table-heads.ts';
 import { elementFormats } from './tensor-data.ts';
-
-/** Its LabelEncoder converts between strings and integers, as in models from scikit-learn. */
-const ml = { domain: 'ai.onnx.ml', version: 2 } as const;
 
 /** The metadata key of the schema, as JSON. */
 const schemaKey = 'murmuration.table';
 
-const texts = (value: readonly string[]): Attribute => ({ kind: 'texts', value });
 const asFloat = (graph: GraphBuilder, value: string): string =>
   graph.node('Cast', [value], { to: int(elementFormats.float32.code) });
 const asColumn = (graph: GraphBuilder, value: string): string =>
@@ -90,26 +88,6 @@ function featuresOf(graph: GraphBuilder, column: TableColumn, reading: TableRead
   ];
 }
 
-/** The prediction comes first, and is named after the label. */
-function outputsOf(graph: GraphBuilder, label: TableLabel, result: string): readonly ValueInfo[] {
-  if ('scale' in label) {
-    const scaled = graph.node('Mul', [
-      graph.node('Squeeze', [result, graph.int64s([1])]),
-      graph.float32(label.scale),
-    ]);
-    const name = graph.node('Add', [scaled, graph.float32(label.center)], {}, label.name);
-    return [{ name, type: 'float32', shape: ['batch'] }];
-  }
-  const index = graph.node('ArgMax', [result], { axis: int(1), keepdims: int(0) });
-  const names = { keys_int64s: ints([...label.classes.keys()]), values_strings: texts(label.classes) };
-  const name = graph.node('LabelEncoder', [index], names, label.name, ml.domain);
-  const probabilities = graph.node('Softmax', [result], { axis: int(1) }, 'probabilities');
-  return [
-    { name, type: 'uint8', isString: true, shape: ['batch'] },
-    { name: probabilities, type: 'float32', shape: ['batch', label.classes.length] },
-  ];
-}
-
 /**
  * Gives a trained `tableMlp` one input of shape [batch] for each column: float32 with NaN where it is missing, or
  * strings, of which unknown ones count as missing. It returns the class name and `probabilities`, or the value in the
@@ -141,7 +119,7 @@ export function withRawColumns(trained: Model, schema: SettingsOf<'table'>): Mod
       initializers: [...initializers, ...inner.initializers],
     },
   });
-  const outputs = outputsOf(graph, schema.label, (inner.outputs[0] as ValueInfo).name);
+  const outputs = tableHeadOf(schema).exportedOutputs(graph, (inner.outputs[0] as ValueInfo).name);
   const model = graph.model({ [schemaKey]: JSON.stringify(schema) });
   return { ...model, graph: { ...model.graph, outputs } };
 }

@@ -1,17 +1,26 @@
 /** How the graph of a table model ends, for each kind of label. */
-import type { TableLabel } from '@murmuration/base';
+
+import type { SettingsOf, TableLabel } from '@murmuration/base';
 import type { GraphBuilder } from './graph-builder.ts';
+import { ml, texts } from './label-encoder.ts';
+import { int, ints } from './model.ts';
+import type { TableHead } from './table-head.ts';
 
-export interface TableHead {
-  /** Scores per row. */
-  readonly size: number;
-  /** Adds the output that is trained. `scores` adds the network's last node, under a name. */
-  addOutput(graph: GraphBuilder, scores: (name: string) => string): void;
-}
-
-const classHead = ({ classes }: Extract<TableLabel, { classes: unknown }>): TableHead => ({
+const classHead = ({ name, classes }: Extract<TableLabel, { classes: unknown }>): TableHead => ({
+  noun: 'classifier',
   size: classes.length,
+  loss: 'cross-entropy',
   addOutput: (graph, scores) => graph.output(scores('logits'), 'float32', ['batch', classes.length]),
+  exportedOutputs(graph, logits) {
+    const index = graph.node('ArgMax', [logits], { axis: int(1), keepdims: int(0) });
+    const names = { keys_int64s: ints([...classes.keys()]), values_strings: texts(classes) };
+    const likeliest = graph.node('LabelEncoder', [index], names, name, ml.domain);
+    const probabilities = graph.node('Softmax', [logits], { axis: int(1) }, 'probabilities');
+    return [
+      { name: likeliest, type: 'uint8', isString: true, shape: ['batch'] },
+      { name: probabilities, type: 'float32', shape: ['batch', classes.length] },
+    ];
+  },
 });
 
 /** A softplus link keeps a value above −`zero`. A log link would explode beyond the range of the training rows. */
@@ -20,13 +29,30 @@ function above(graph: GraphBuilder, score: string, zero: number): string {
   return graph.node('Sub', [positive, graph.float32(zero)], {}, 'value');
 }
 
-const numberHead = ({ center, scale, nonnegative }: Extract<TableLabel, { scale: unknown }>): TableHead => ({
+const numberHead = ({
+  name,
+  center,
+  scale,
+  nonnegative,
+}: Extract<TableLabel, { scale: unknown }>): TableHead => ({
+  noun: 'regression',
   size: 1,
+  loss: 'mse',
   addOutput(graph, scores) {
     const value = nonnegative ? above(graph, scores('score'), center / scale) : scores('value');
     graph.output(value, 'float32', ['batch', 1]);
   },
+  exportedOutputs(graph, value) {
+    const scaled = graph.node('Mul', [
+      graph.node('Squeeze', [value, graph.int64s([1])]),
+      graph.float32(scale),
+    ]);
+    // Rounding may leave the link's lowest values just below 0.
+    const bounded = nonnegative ? graph.node('Max', [scaled, graph.float32(-center)]) : scaled;
+    const unscaled = graph.node('Add', [bounded, graph.float32(center)], {}, name);
+    return [{ name: unscaled, type: 'float32', shape: ['batch'] }];
+  },
 });
 
-export const tableHeadOf = (label: TableLabel): TableHead =>
+export const tableHeadOf = ({ label }: SettingsOf<'table'>): TableHead =>
   'classes' in label ? classHead(label) : numberHead(label);

@@ -60,19 +60,19 @@ const scaled = (graph: GraphBuilder, { input, width }: Features): string =>
 
 /** A linear model plus an MLP (wide and deep: Cheng et al. 2016), from `features`, float32 [batch, width], to the label's head. */
 export function tableNetwork(
-  { columns, label }: SettingsOf<'table'>,
+  schema: SettingsOf<'table'>,
   architecture: TableArchitecture,
   random: Random,
 ): Model {
   const graph = createGraphBuilder('table');
   const { hidden, mlpShare } = architectures[architecture];
   const isPlain = architecture === 'plain';
-  const layout = layoutOf(columns);
+  const layout = layoutOf(schema.columns);
   const read = { input: graph.input('features', 'float32', ['batch', layout.length]), width: layout.length };
   const numbers = [...layout.keys()].filter((at) => layout[at] === 'value');
   const features = isPlain ? read : withPieces(graph, read, numbers);
   const { input, width } = features;
-  const { size, addOutput } = tableHeadOf(label);
+  const { size, addOutput } = tableHeadOf(schema);
   const weights = graph.initializer(
     float32Tensor('wide.weight', new Float32Array(size * width), [size, width]),
   );

@@ -1,6 +1,6 @@
 import { prepareTraining } from '@murmuration/autodiff';
 import { createRandom, type SettingsOf } from '@murmuration/base';
-import { tableNetwork } from '@murmuration/onnx/internal';
+import { tableHeadOf, tableNetwork } from '@murmuration/onnx/internal';
 import { freshNonce } from '@murmuration/peer';
 import { notify } from '../../create/progress.ts';
 import type { Request } from '../../create/request.ts';
@@ -33,12 +33,13 @@ async function prepare(request: Request): Promise<PreparedTask> {
         'all peers. To avoid that, create the run with --schema FILE.',
     );
   const { architecture, description, recipe } = tableRecipe(request);
+  const { noun, loss } = tableHeadOf(data);
   const network = tableNetwork(data, architecture, createRandom(freshNonce()));
   const { model: graph, parameters } = prepareTraining(network, {
-    loss: { kind: 'classes' in label ? 'cross-entropy' : 'mse' },
+    loss: { kind: loss },
     trains: { kind: 'all' },
   });
-  const name = `${label.name.slice(0, 48)} ${'classes' in label ? 'classifier' : 'regression'}`;
+  const name = `${label.name.slice(0, 48)} ${noun}`;
   return {
     model: { graph, parameters, isRandom: true, data },
     recipe: { name, ...recipe },
