@@ -77,6 +77,18 @@ const kindSchemas = [
       z.strictObject({ name: nameSchema, classes: classesSchema }),
       z.strictObject({ name: nameSchema, ...scaling, nonnegative: z.literal(true).exactOptional() }),
     ]),
+    /**
+     * Time to event: the label's second class is the event, and its first is censoring. Hazards are modeled between the rising
+     * `times`, of which `horizon` is one.
+     */
+    survival: z
+      .strictObject({
+        duration: z.strictObject({ name: nameSchema, ...scaling }),
+        times: z.array(z.number().positive()).min(1).max(64),
+        horizon: z.number().positive(),
+      })
+      .refine(({ times, horizon }) => times.includes(horizon), 'expected the horizon among the times')
+      .exactOptional(),
   }),
 ] as const;
 

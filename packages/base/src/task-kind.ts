@@ -9,6 +9,7 @@ export type TaskKind =
   | 'text-classifier'
   | 'table-classifier'
   | 'table-regression'
+  | 'survival'
   | 'array-model';
 
 /** What differs between kinds of task. */
@@ -16,7 +17,7 @@ export interface TaskTraits {
   /** Whether the model predicts the next token, and so can generate text. */
   readonly generates: boolean;
   /** What is measured beside the loss. `predictions`: classification or regression metrics, as the graph's loss implies. */
-  readonly metrics: 'none' | 'predictions';
+  readonly metrics: 'none' | 'predictions' | 'survival';
   /** How much a validation reads: the batches or rows that fit its time, or a fixed number of rows. */
   readonly validation: 'timed-batches' | 'timed-rows' | 'fixed-rows';
   /** The rule of early stopping: about one epoch for `text`, several for `rows`. */
@@ -56,6 +57,7 @@ const taskTraits: Readonly<Record<TaskKind, TaskTraits>> = {
   },
   'table-classifier': tableTraits,
   'table-regression': tableTraits,
+  survival: { ...tableTraits, metrics: 'survival' },
   // Images too. The loss is in the graph, so the settings do not tell a classifier from a regression.
   'array-model': {
     generates: false,
@@ -76,6 +78,7 @@ export function taskKindOf(data: SampleSettings): TaskKind {
       return 'array-model';
     case 'table':
       if (textColumnOf(data)) return 'text-classifier';
+      if (data.survival) return 'survival';
       if ('classes' in data.label) return 'table-classifier';
       if ('scale' in data.label) return 'table-regression';
       return data.label satisfies never;

@@ -3,6 +3,7 @@
 export { reportAsStudied } from './batches/text/text-report.ts';
 export { studied } from './study/defaults.ts';
 export { type ColumnReport, ColumnSummary } from './tables/column-summary.ts';
+export { columnKeyOf } from './tables/sheet.ts';
 export type { UnlabeledBatch } from './unlabeled/batch.ts';
 export { streamArrays } from './unlabeled/stream-arrays.ts';
 export { streamTable } from './unlabeled/stream-table.ts';

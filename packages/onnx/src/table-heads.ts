@@ -2,6 +2,7 @@
 
 import type { SettingsOf, TableLabel } from '@murmuration/base';
 import type { GraphBuilder } from './graph-builder.ts';
+import { hazardHead } from './hazard-head.ts';
 import { ml, texts } from './label-encoder.ts';
 import { int, ints } from './model.ts';
 import type { TableHead } from './table-head.ts';
@@ -54,5 +55,7 @@ const numberHead = ({
   },
 });
 
-export const tableHeadOf = ({ label }: SettingsOf<'table'>): TableHead =>
-  'classes' in label ? classHead(label) : numberHead(label);
+export function tableHeadOf({ label, survival }: SettingsOf<'table'>): TableHead {
+  if (survival) return hazardHead(label.name, survival);
+  return 'classes' in label ? classHead(label) : numberHead(label);
+}

@@ -67,7 +67,7 @@ def ours(table: Table, test: pd.DataFrame, folder: Path) -> np.ndarray:
     if table.kind == "classes":
         names = [f"probability_{name}" for name in sorted(test[table.label].unique())]
         return predicted[names].to_numpy()
-    return predicted.filter(regex="^(prediction|risk_)").iloc[:, -1].to_numpy()
+    return predicted.prediction.to_numpy()
 
 
 def score(table: Table, folder: Path) -> dict[str, float]:

@@ -13,6 +13,7 @@ export const metricNames = [
   'rmse',
   'mae',
   'r2',
+  'concordance',
   'brier',
   'calibrationSlope',
   'calibrationIntercept',
@@ -43,6 +44,12 @@ const traits: Readonly<Record<MetricName, MetricTraits>> = {
   rmse: { label: 'RMSE', format: 'quantity', line: 'status' },
   mae: { label: 'MAE', format: 'quantity', line: 'log' },
   r2: { label: 'R²', format: 'decimal', line: 'status', omission: 'undefined: only one sample' },
+  concordance: {
+    label: 'concordance index',
+    format: 'decimal',
+    line: 'status',
+    omission: 'undefined: no comparable pair',
+  },
   brier: { label: 'Brier score', format: 'decimal' },
   calibrationSlope: { label: 'calibration slope', format: 'decimal', ideal: 1 },
   calibrationIntercept: { label: 'calibration intercept', format: 'decimal', ideal: 0 },
@@ -56,6 +63,7 @@ type Values = Partial<Record<MetricName, number | null>>;
 interface Result extends Values, Uncertainty {
   readonly classes?: readonly string[];
   readonly support?: readonly number[];
+  readonly horizon?: number;
   readonly aucOmitted?: keyof typeof omissions;
 }
 
@@ -122,7 +130,32 @@ const regression = (): KindDescription => ({
   ],
 });
 
-const kinds = { classification, regression } satisfies Record<string, (result: Result) => KindDescription>;
+function survival({ horizon, support: [censored = 0, events = 0] = [] }: Result): KindDescription {
+  const omission = 'undefined: follow-up ends before the horizon';
+  return {
+    outcomes: [
+      ['censored', censored],
+      ['event', events],
+    ],
+    traits: {
+      brier: { label: `Brier score at ${horizon}`, omission },
+      meanPredicted: { label: `predicted risk by ${horizon}` },
+      meanObserved: { label: `observed risk by ${horizon}`, omission },
+    },
+    methods: [
+      `Risk is the probability of the event by time ${horizon}, from a discrete-time hazard model with proportional odds. ` +
+        'Censoring is assumed to be independent, and competing events count as censoring.',
+      "The concordance index is Harrell's, over all follow-up. Observed risks are Kaplan–Meier estimates. The Brier score is " +
+        'weighted by the inverse probability of censoring, which its interval takes as known.',
+      'Intervals are Wald intervals on the logit scale, by the infinitesimal jackknife.',
+    ],
+  };
+}
+
+const kinds = { classification, regression, survival } satisfies Record<
+  string,
+  (result: Result) => KindDescription
+>;
 
 /** The key under which a report has its metrics. */
 export type MetricKind = keyof typeof kinds;

@@ -1,5 +1,10 @@
 import { type Command, Option } from 'commander';
-import { savedOptionsNote, withAdvancedPeerOptions, withCommonPeerOptions } from '../commands/options.ts';
+import {
+  decimalNumber,
+  savedOptionsNote,
+  withAdvancedPeerOptions,
+  withCommonPeerOptions,
+} from '../commands/options.ts';
 import { withPatience } from '../commands/start.ts';
 import { addRunOptions, runGroup } from './run-options.ts';
 
@@ -54,6 +59,8 @@ Examples:
   murmur train --data texts/ --parts 60%
   # a table: classifier or regression
   murmur train --data cohort.csv --label outcome
+  # time to event: the risk of death within five years
+  murmur train --data cohort.csv --label died --duration days --horizon 1825
   # a coordinator without data, which waits for three sites
   murmur train --observer --schema example.csv --label outcome --min-peers 3
   # a text classifier
@@ -80,6 +87,20 @@ ${savedOptionsNote}`,
       '--schema <file>',
       'columns of the table: a TOML or JSON schema, or an example table that all peers may know (default: inferred from --data)',
     ).helpGroup(runGroup),
+  );
+  command.addOption(
+    new Option(
+      '--duration <column>',
+      'time to the event in --label, or to censoring: trains a survival model',
+    ).helpGroup(runGroup),
+  );
+  command.addOption(
+    new Option(
+      '--horizon <time>',
+      'report the risk by this time, in the unit of --duration (default: about its mean)',
+    )
+      .argParser(decimalNumber(1e-6, 1e12))
+      .helpGroup(runGroup),
   );
   addRunOptions(command, { listed, without: ofOtherModels });
   command.options.find(({ long }) => long === '--weights')?.choices(['samples', 'equal', 'text']);

@@ -57,15 +57,21 @@ function sharedParts(column: TableColumn | TableLabel): readonly string[] {
 function schemaRows({ data }: RunConfig): Rows {
   const classes = classNamesOf(data);
   if (data.kind !== 'table') return { classes: classes && [classesInWords(classes)] };
+  const { survival } = data;
   return {
     label: [data.label.name, classes ? `${classes.length} classes: ${namesInWords(classes)}` : 'regression'],
+    survival: survival && [
+      `time to ${JSON.stringify(classes?.[1])}`,
+      `risk by ${survival.duration.name} = ${survival.horizon}`,
+      `${survival.times.length} intervals`,
+    ],
     columns: data.columns.map((column) => {
       if (column.type === 'text') return `${column.name} (truncated at ${column.context} tokens)`;
       return column.type === 'category'
         ? `${column.name} (${column.categories.length} categories)`
         : column.name;
     }),
-    shared: [...data.columns, data.label].flatMap(sharedParts),
+    shared: [...data.columns, data.label].concat(survival?.duration ?? []).flatMap(sharedParts),
   };
 }
 

@@ -12,6 +12,7 @@ import { noUnitInWords, readUnit } from '../split/unit-value.ts';
 import { type Cell, isMissing } from './cells.ts';
 import { isIndexName, namesTotals } from './column-names.ts';
 import { type ColumnReport, ColumnSummary } from './column-summary.ts';
+import { durationEncodingOf } from './duration-encoding.ts';
 import { type EncodingContext, type InputPart, numberReader } from './encodings.ts';
 import { featuresOf } from './features.ts';
 import { labelEncodingOf } from './label-encoding.ts';
@@ -130,6 +131,13 @@ export async function encodeTable(
   const encodings = [labelEncodingOf(label, options.classMap, reading), ...features.encodings];
   const classes = classNamesOf(schema);
   const summaries = ['scale' in label ? new ColumnSummary(label, reading) : undefined, ...features.summaries];
+  const durationAt = names.length;
+  if (schema.survival) {
+    const { duration } = schema.survival;
+    names.push(duration.name);
+    encodings.push(durationEncodingOf(duration, reading));
+    summaries.push(new ColumnSummary(duration, reading));
+  }
   const readLabel = reading && 'scale' in label ? numberReader(label, reading) : undefined;
   const finder = new PatientFinder(schema.patient ?? options.patient, names);
   const warnings: string[] = [];
@@ -161,8 +169,10 @@ export async function encodeTable(
           if (index === 0 && classes && reading && field && listsClasses(cell, classes))
             return problems.malformed({ source, row }, 'it is a row of units or descriptions');
           if (index === 0 && classes) return problems.unknownClass({ source, row }, cell);
+          if (index === durationAt && isMissing(cell))
+            return problems.unlabeled({ source, row }, names[index] as string);
           // The cell counts as missing: skipping its row would select patients.
-          if (reading && index > 0 && !(at === 0 && namesTotals(cell))) continue;
+          if (reading && index > 0 && index < durationAt && !(at === 0 && namesTotals(cell))) continue;
           invalid.push({ column: names[index] as string, cell, expected: encoding.expected });
         }
         if (invalid.length > 0) return problems.invalid({ source, row }, invalid);

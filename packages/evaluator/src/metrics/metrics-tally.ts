@@ -6,11 +6,13 @@ import { ClassificationTally } from './classification-tally.ts';
 import type { Classification, Regression } from './metrics.ts';
 import { type PredictionHead, predictionHeadOf } from './prediction-head.ts';
 import { RegressionTally } from './regression-tally.ts';
+import { type Survival, SurvivalTally } from './survival-tally.ts';
 
 /** What is measured beside the loss. All are absent for other models, and if a prediction is not finite. */
 export interface Metrics {
   readonly classification?: Classification;
   readonly regression?: Regression;
+  readonly survival?: Survival;
 }
 
 /** Collects the predictions of one evaluation, batch by batch. */
@@ -97,6 +99,10 @@ const measures: Readonly<
     const head = predictionHeadOf(model, inputs);
     const tally = head?.loss === 'mse' ? tallyNumbers : tallyClasses;
     return head && { predictions: head.predictions, createTally: () => tally(head, data) };
+  },
+  survival(_, data) {
+    const settings = data.kind === 'table' ? data.survival : undefined;
+    return settings && { predictions: 'logits', createTally: () => new SurvivalTally(settings) };
   },
 };
 

@@ -159,6 +159,10 @@ export const leavingKinds = {
         within('data.columns', 'name type center scale missing categories context'),
         within('data.columns.tokenizer', 'file bytes vocabulary begin end chat'),
         within('data.label', 'name classes center scale missing nonnegative'),
+        within(
+          'data.survival',
+          'times horizon duration.name duration.center duration.scale duration.missing',
+        ),
         within('initial', 'tensors parameters seed random'),
         within('inner', 'learningRate weightDecay decaySamples clipNorm warmupRounds accumulate'),
         within('inner.optimizer', 'kind beta1 beta2 epsilon momentum nesterov iterations rateOfVectors'),
@@ -191,6 +195,11 @@ export const leavingKinds = {
         'label.classes',
         'label.center',
         'label.scale',
+        'survival.times',
+        'survival.horizon',
+        'survival.duration.center',
+        'survival.duration.scale',
+        'survival.duration.missing',
       ].map((field) => [
         `data.${field}`,
         "inferred from the founder's table unless it passes --schema, which --privacy requires",

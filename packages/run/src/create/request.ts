@@ -9,6 +9,10 @@ import { type Defined, settingsSchema } from './settings.ts';
 const requestSchema = settingsSchema.extend({
   /** The column of a table to predict. */
   label: z.string().optional(),
+  /** The column with the time to the event or to censoring. It makes a survival model, whose event column is `label`. */
+  duration: z.string().optional(),
+  /** The time by which a survival model's risk is reported, in the duration's unit. */
+  horizon: z.number().positive().optional(),
   /** A declared schema, or an example table that all peers may know. */
   schema: z.string().optional(),
   /** Weight of the loss that keeps a language model's abilities. 0 trains on the data alone, without study material. */
@@ -37,6 +41,11 @@ export const isSetting = (key: string): boolean => Object.hasOwn(requestSchema.s
 export function checkedRequest(request: TrainRequest): Request {
   const { error } = requestSchema.safeParse(request);
   if (error) throw badOption(`Invalid training request: ${describeIssues(error, request)}`);
+  if (request.duration === undefined ? request.horizon : request.model || !(request.label ?? request.schema))
+    throw badOption(
+      'Cannot train a survival model: it needs a table with two columns, and no base model. ' +
+        'Use murmur train --data FILE --label EVENT --duration TIME.',
+    );
   const problem = request.part && request.name !== undefined && problemOfPartName(request.name);
   if (problem) throw badOption(`Invalid name of the part: ${problem}.`);
   return Object.fromEntries(Object.entries(request).filter(([, value]) => value !== undefined)) as Request;

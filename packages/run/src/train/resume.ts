@@ -28,7 +28,8 @@ async function hasSchema(run: RunConfig, request: Request): Promise<boolean> {
   const { schema: file } = request;
   if (file === undefined || !existsSync(file)) return true;
   if (run.data.kind !== 'table') return false;
-  const { columns, label, patient, reading } = run.data;
+  const { label, patient, reading, survival } = run.data;
+  const columns = run.data.columns.concat(survival ? { type: 'number', ...survival.duration } : []);
   const isDeclared = await declaresSchema(file);
   const given = await readSchema(
     file,

@@ -5,26 +5,28 @@ import { freshNonce } from '@murmuration/peer';
 import { notify } from '../../create/progress.ts';
 import type { Request } from '../../create/request.ts';
 import { badOption } from '../../errors.ts';
+import { withDuration } from '../recipes/survival.ts';
 import { tableRecipe } from '../recipes/table.ts';
 import { checkTable, schemaOf } from '../recipes/table-schema.ts';
 import type { PreparedTask, Task } from './task.ts';
 
 async function prepare(request: Request): Promise<PreparedTask> {
   const { columns, label, patient, leftOut } = await schemaOf(request);
-  const left = leftOut.map(({ name, reason }) => `${name || 'unnamed'} (${reason})`);
-  if (columns.length === 0)
-    throw badOption(
-      `Cannot train on this table: it has no column of numbers or categories beside the label. ` +
-        (left.length > 0 ? `Left out: ${left.join(', ')}. ` : '') +
-        'Declare the columns with --schema, or name an encoder for text: murmur train MODEL --data FILE --label COLUMN.',
-    );
-  const data: SettingsOf<'table'> = {
+  const read: SettingsOf<'table'> = {
     kind: 'table',
     reading: 2,
     ...(patient && { patient }),
     columns: [...columns],
     label,
   };
+  const data = withDuration(read, leftOut, request);
+  const left = leftOut.map(({ name, reason }) => `${name || 'unnamed'} (${reason})`);
+  if (data.columns.length === 0)
+    throw badOption(
+      `Cannot train on this table: it has no column of numbers or categories beside the label. ` +
+        (left.length > 0 ? `Left out: ${left.join(', ')}. ` : '') +
+        'Declare the columns with --schema, or name an encoder for text: murmur train MODEL --data FILE --label COLUMN.',
+    );
   const split = await checkTable(request, data);
   if (request.schema === undefined)
     notify(

@@ -1,7 +1,7 @@
 /** From a model's outputs to named columns, for each kind of task. */
 import { classNamesOf, type SampleSettings } from '@murmuration/base';
 import { type TaskKind, taskKindOf } from '@murmuration/base/internal';
-import type { PredictionHead } from '@murmuration/evaluator/internal';
+import { type PredictionHead, risksOf } from '@murmuration/evaluator/internal';
 
 export interface PredictionColumns {
   readonly names: readonly string[];
@@ -41,11 +41,23 @@ const numbers: ColumnsOf = (data, { width }) => {
   };
 };
 
+const survival: ColumnsOf = (data) => {
+  const { times = [], horizon = 0 } = (data.kind === 'table' && data.survival) || {};
+  return {
+    names: ['prediction', ...times.map((time) => `risk_${time}`)],
+    cellsOf(logits) {
+      const risks = risksOf(logits);
+      return [risks[times.indexOf(horizon)] as number, ...risks];
+    },
+  };
+};
+
 const byTask: Readonly<Record<TaskKind, ColumnsOf | undefined>> = {
   'language-model': undefined,
   'text-classifier': classes,
   'table-classifier': classes,
   'table-regression': numbers,
+  survival,
   'array-model': (data, head) => (head.loss === 'mse' ? numbers : classes)(data, head),
 };
 
