@@ -1,4 +1,4 @@
 /** For Murmuration's other packages only. */
 
 export { tableHeadOf } from './table-heads.ts';
-export { type TableArchitecture, tableNetwork } from './table-network.ts';
+export { piecewiseWidthOf, type TableArchitecture, tableNetwork } from './table-network.ts';

@@ -21,8 +21,8 @@ export type TableArchitecture = keyof typeof architectures;
 
 /** In scales from the center. Quantiles would publish more about the founder's rows, and were no better on average. */
 const knots = [-3, -2, -1.4, -1, -0.7, -0.45, -0.2, 0, 0.25, 0.55, 0.9, 1.3, 2, 3, tableClip] as const;
-/** What a feature gains from one knot to the next. Below 1, weight decay prefers a straight line. */
-const rise = 0.7;
+/** What a feature gains from one knot to the next. The more numbers there are, the more weight decay prefers straight lines. */
+const riseFor = (numbers: number): number => Math.min(1, 2 / Math.sqrt(numbers));
 
 interface Features {
   readonly input: string;
@@ -35,6 +35,10 @@ const layoutOf = (columns: readonly TableColumn[]): readonly ('value' | 'flag')[
     column.type === 'category' ? column.categories.map(() => 'flag' as const) : ['value', 'flag'],
   );
 
+/** The number of features of the `piecewise` architecture. */
+export const piecewiseWidthOf = (columns: readonly TableColumn[]): number =>
+  layoutOf(columns).reduce((sum, feature) => sum + (feature === 'value' ? knots.length : 1), 0);
+
 /** Appends each number's piecewise-linear encoding (Gorishniy et al. 2022), which is 0 at its center. */
 function withPieces(graph: GraphBuilder, { input, width }: Features, positions: readonly number[]): Features {
   if (positions.length === 0) return { input, width };
@@ -43,7 +47,7 @@ function withPieces(graph: GraphBuilder, { input, width }: Features, positions: 
     const low = knots[index] as number;
     const clipped = graph.node('Clip', [values, graph.float32(low), graph.float32(high)]);
     const centered = graph.node('Sub', [clipped, graph.float32(low < 0 ? high : low)]);
-    return graph.node('Mul', [centered, graph.float32(rise / (high - low))]);
+    return graph.node('Mul', [centered, graph.float32(riseFor(positions.length) / (high - low))]);
   });
   return {
     input: graph.node('Concat', [input, ...pieces], { axis: int(1) }),

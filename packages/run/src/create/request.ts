@@ -41,11 +41,6 @@ export const isSetting = (key: string): boolean => Object.hasOwn(requestSchema.s
 export function checkedRequest(request: TrainRequest): Request {
   const { error } = requestSchema.safeParse(request);
   if (error) throw badOption(`Invalid training request: ${describeIssues(error, request)}`);
-  if (request.duration === undefined ? request.horizon : request.model || !(request.label ?? request.schema))
-    throw badOption(
-      'Cannot train a survival model: it needs a table with two columns, and no base model. ' +
-        'Use murmur train --data FILE --label EVENT --duration TIME.',
-    );
   const problem = request.part && request.name !== undefined && problemOfPartName(request.name);
   if (problem) throw badOption(`Invalid name of the part: ${problem}.`);
   return Object.fromEntries(Object.entries(request).filter(([, value]) => value !== undefined)) as Request;

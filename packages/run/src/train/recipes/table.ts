@@ -1,5 +1,6 @@
 /** The model and settings for a table. They were chosen on the tuning tables of `scripts/bench/tables`. */
-import type { TableArchitecture } from '@murmuration/onnx/internal';
+import type { TableColumn } from '@murmuration/base';
+import { piecewiseWidthOf, type TableArchitecture } from '@murmuration/onnx/internal';
 import { isPrivateRun } from '../../create/private-data.ts';
 import type { Request } from '../../create/request.ts';
 import type { Recipe } from '../../create/settings.ts';
@@ -18,13 +19,14 @@ const recipes: SupervisedRecipes = {
 const regularized: Recipe = {
   steps: 4,
   learningRate: 0.025,
-  weightDecay: 1.1,
   warmupRounds: 2,
+  decaySamples: 1_000,
   openEnded: { kind: 'cosine', floor: 0.01, floorRound: 120, restarts: true },
 };
 
-/** The rows for which that weight decay holds. */
-const decaySamples = 1_000;
+/** Beyond about 14 columns of numbers, a model needs more. */
+const weightDecayFor = (features: number): number =>
+  Number((1.1 * Math.max(1, features / 220) ** 0.3).toFixed(2));
 
 interface TableRecipe {
   readonly architecture: TableArchitecture;
@@ -32,13 +34,13 @@ interface TableRecipe {
   readonly recipe: Recipe;
 }
 
-export function tableRecipe(request: Request): TableRecipe {
+export function tableRecipe(request: Request, columns: readonly TableColumn[]): TableRecipe {
   const recipe = supervisedRecipe(recipes, request);
   if (isPrivateRun(request) || (request.weights ?? recipe.weights) !== 'samples')
     return { architecture: 'plain', description: 'linear model plus an MLP of 64 units', recipe };
   return {
     architecture: 'piecewise',
     description: 'piecewise-linear model plus an MLP',
-    recipe: { ...recipe, ...regularized, decaySamples },
+    recipe: { ...recipe, ...regularized, weightDecay: weightDecayFor(piecewiseWidthOf(columns)) },
   };
 }

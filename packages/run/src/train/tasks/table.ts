@@ -1,16 +1,20 @@
 import { prepareTraining } from '@murmuration/autodiff';
 import { createRandom, type SettingsOf } from '@murmuration/base';
+import type { TableSchema } from '@murmuration/datasets';
 import { tableHeadOf, tableNetwork } from '@murmuration/onnx/internal';
 import { freshNonce } from '@murmuration/peer';
 import { notify } from '../../create/progress.ts';
 import type { Request } from '../../create/request.ts';
 import { badOption } from '../../errors.ts';
-import { withDuration } from '../recipes/survival.ts';
 import { tableRecipe } from '../recipes/table.ts';
 import { checkTable, schemaOf } from '../recipes/table-schema.ts';
 import type { PreparedTask, Task } from './task.ts';
 
-async function prepare(request: Request): Promise<PreparedTask> {
+/** `adapt` changes the settings that the schema gives. */
+export async function prepareTable(
+  request: Request,
+  adapt: (data: SettingsOf<'table'>, leftOut: TableSchema['leftOut']) => SettingsOf<'table'>,
+): Promise<PreparedTask> {
   const { columns, label, patient, leftOut } = await schemaOf(request);
   const read: SettingsOf<'table'> = {
     kind: 'table',
@@ -19,7 +23,7 @@ async function prepare(request: Request): Promise<PreparedTask> {
     columns: [...columns],
     label,
   };
-  const data = withDuration(read, leftOut, request);
+  const data = adapt(read, leftOut);
   const left = leftOut.map(({ name, reason }) => `${name || 'unnamed'} (${reason})`);
   if (data.columns.length === 0)
     throw badOption(
@@ -34,7 +38,7 @@ async function prepare(request: Request): Promise<PreparedTask> {
       'The schema comes from your data: column names, categories and coarsely rounded scaling become known to ' +
         'all peers. To avoid that, create the run with --schema FILE.',
     );
-  const { architecture, description, recipe } = tableRecipe(request);
+  const { architecture, description, recipe } = tableRecipe(request, data.columns);
   const { noun, loss } = tableHeadOf(data);
   const network = tableNetwork(data, architecture, createRandom(freshNonce()));
   const { model: graph, parameters } = prepareTraining(network, {
@@ -56,5 +60,5 @@ async function prepare(request: Request): Promise<PreparedTask> {
 /** An MLP on the numbers and categories of a table, trained from scratch. */
 export const table: Task = {
   matches: ({ model, label, schema }) => model === undefined && (label ?? schema) !== undefined,
-  prepare,
+  prepare: (request) => prepareTable(request, (data) => data),
 };

@@ -5,10 +5,20 @@ import { images } from './images.ts';
 import { onnx } from './onnx.ts';
 import { part } from './part.ts';
 import { pretrain } from './pretrain.ts';
+import { survival } from './survival.ts';
 import { table } from './table.ts';
 
 /** A request gets the first task that matches. The last matches all. */
-export const tasks = { part, encoder, table, onnx, 'fine-tune': fineTune, images, pretrain } as const;
+export const tasks = {
+  part,
+  survival,
+  encoder,
+  table,
+  onnx,
+  'fine-tune': fineTune,
+  images,
+  pretrain,
+} as const;
 
 export type TaskName = keyof typeof tasks;
 

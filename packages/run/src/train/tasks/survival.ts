@@ -5,6 +5,8 @@ import { columnKeyOf } from '@murmuration/datasets/internal';
 import { notify } from '../../create/progress.ts';
 import type { Request } from '../../create/request.ts';
 import { badOption } from '../../errors.ts';
+import { prepareTable, table } from './table.ts';
+import type { Task } from './task.ts';
 
 type Table = SettingsOf<'table'>;
 
@@ -27,14 +29,12 @@ function checkEvent(label: TableLabel, request: Request): void {
     );
 }
 
-/** Without `--duration` the table stays as it is. Throws `RunError` `bad-option`. */
-export function withDuration(table: Table, leftOut: TableSchema['leftOut'], request: Request): Table {
-  const { duration: wanted } = request;
-  if (wanted === undefined) return table;
-  checkEvent(table.label, request);
+function withDuration(data: Table, leftOut: TableSchema['leftOut'], request: Request): Table {
+  const { duration: wanted = '' } = request;
+  checkEvent(data.label, request);
   const isWanted = ({ name }: { readonly name: string }): boolean =>
     columnKeyOf(name) === columnKeyOf(wanted);
-  const column = table.columns.find(isWanted);
+  const column = data.columns.find(isWanted);
   if (column?.type !== 'number') {
     const reason = leftOut.find(isWanted)?.reason;
     throw badOption(
@@ -55,8 +55,20 @@ export function withDuration(table: Table, leftOut: TableSchema['leftOut'], requ
     .filter((share, at) => share <= 1 || horizon * (grid[at - 1] ?? 0) < end)
     .map((share) => (share === 1 ? horizon : Number((share * horizon).toPrecision(6))));
   return {
-    ...table,
-    columns: table.columns.filter((each) => each !== column),
+    ...data,
+    columns: data.columns.filter((each) => each !== column),
     survival: { duration, times, horizon },
   };
 }
+
+export const survival: Task = {
+  matches: ({ duration, horizon }) => (duration ?? horizon) !== undefined,
+  async prepare(request) {
+    if (request.duration === undefined || !table.matches(request))
+      throw badOption(
+        'Cannot train a survival model: it needs an event and a duration, and no base model. ' +
+          'Use murmur train --data FILE --label EVENT --duration TIME.',
+      );
+    return prepareTable(request, (data, leftOut) => withDuration(data, leftOut, request));
+  },
+};
