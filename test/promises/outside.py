@@ -2,8 +2,6 @@
 
 import json
 import pathlib
-import re
-import shutil
 import sys
 
 import numpy
@@ -45,15 +43,35 @@ def notes():
         yield next(each["score"] for each in classify(row.note, top_k=None) if each["label"] == row.outcome)
 
 
+def table_outputs():
+    """The schema, the test set, and the export's second output."""
+    import onnxruntime
+    import pandas
+
+    session = onnxruntime.InferenceSession("model.onnx")
+    frame = pandas.read_csv("test/test.csv", dtype=str)
+    types = {"tensor(string)": object, "tensor(float)": "float32"}
+    feeds = {each.name: frame[each.name].astype(types[each.type]).to_numpy() for each in session.get_inputs()}
+    schema = json.loads(session.get_modelmeta().custom_metadata_map["murmuration.table"])
+    return schema, frame, session.run(None, feeds)[1]
+
+
 def table():
-    """Runs the example of the manual, as written."""
-    guide = (pathlib.Path(__file__).parents[2] / "docs/guides/tables.md").read_text()
-    shutil.copy("test/test.csv", ".")
-    example = {}
-    exec(re.search("```python(.*?)```", guide, re.DOTALL)[1], example)
-    schema = json.loads(example["session"].get_modelmeta().custom_metadata_map["murmuration.table"])
-    for chances, label in zip(example["probabilities"], example["frame"].outcome, strict=True):
+    schema, frame, probabilities = table_outputs()
+    for chances, label in zip(probabilities, frame.outcome, strict=True):
         yield chances[schema["label"]["classes"].index(label)]
+
+
+def survival():
+    schema, frame, risks = table_outputs()
+    times = [0, *schema["survival"]["times"]]
+    for own, days, outcome in zip(risks, frame.days.astype(float), frame.outcome, strict=True):
+        curve = numpy.maximum(1 - numpy.array([0, *own], "float64"), 1e-30)
+        if outcome == "yes" and days <= times[-1]:
+            last = numpy.searchsorted(times, days)
+            yield curve[last - 1] - curve[last]
+        else:
+            yield numpy.exp(numpy.interp(days, times, numpy.log(curve)))
 
 
 def images():

@@ -85,6 +85,24 @@ export function cohort(): Files {
   return tableOf(rowOf, 6_000);
 }
 
+/** Exponential times to the event, censored at random. One stage has 20 times the hazard of the other. */
+export function followUps(): Files {
+  const random = createRandom('follow-up');
+  const rowOf = (index: number) => {
+    const [untilEvent, untilCensored] = [
+      -Math.log(random.unit()) * (index % 2 ? 100 : 2_000),
+      1_000 * random.unit(),
+    ];
+    return {
+      age: (20 + 70 * random.unit()).toFixed(2),
+      stage: index < 30 && index % 6 === 1 ? secret : ['early', 'late'][index % 2],
+      days: Math.min(untilEvent, untilCensored).toFixed(2),
+      outcome: untilEvent < untilCensored ? 'yes' : 'no',
+    };
+  };
+  return tableOf(rowOf, 6_000);
+}
+
 export function notes(): Files {
   const rowOf = (index: number) => {
     const outcome = index % 2 === 0 ? 'good' : 'bad';

@@ -7,7 +7,7 @@ import type { TrainRequest } from '@murmuration/run';
 import { writeFiles } from '../image-files.ts';
 import { writeTinyChatModel } from '../tiny-chat-model.ts';
 import { tinyEncoders } from '../tiny-encoders.ts';
-import { cohort, conversations, documents, type Files, images, notes, words } from './datasets.ts';
+import { cohort, conversations, documents, type Files, followUps, images, notes, words } from './datasets.ts';
 
 export interface Kind {
   data(): Files | Promise<Files>;
@@ -64,6 +64,13 @@ export const kinds: Readonly<Record<string, Kind>> = {
     declared: { schema: 'test/test.csv' },
     unit: 'row',
     exported: ['model.onnx', 'table'],
+  },
+  survival: {
+    data: followUps,
+    job: { label: 'outcome', duration: 'days', horizon: 200 },
+    declared: { schema: 'test/test.csv' },
+    unit: 'row',
+    exported: ['model.onnx', 'survival'],
   },
   encoder: {
     data: notes,
