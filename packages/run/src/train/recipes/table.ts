@@ -1,5 +1,5 @@
 /** The model and settings for a table. They were chosen on the tuning tables of `scripts/bench/tables`. */
-import type { TableColumn } from '@murmuration/base';
+import { classNamesOf, type SettingsOf } from '@murmuration/base';
 import { piecewiseWidthOf, type TableArchitecture } from '@murmuration/onnx/internal';
 import { isPrivateRun } from '../../create/private-data.ts';
 import type { Request } from '../../create/request.ts';
@@ -24,9 +24,14 @@ const regularized: Recipe = {
   openEnded: { kind: 'cosine', floor: 0.01, floorRound: 120, restarts: true },
 };
 
-/** Beyond about 14 columns of numbers, a model needs more. */
-const weightDecayFor = (features: number): number =>
-  Number((1.1 * Math.max(1, features / 220) ** 0.3).toFixed(2));
+/**
+ * The MLP memorizes abruptly below some decay, so these values keep a margin. It does so sooner with a binary outcome, which
+ * carries a bit per row at most, and beyond about 14 columns of numbers.
+ */
+function weightDecayFor(data: SettingsOf<'table'>): number {
+  const ofOutcome = classNamesOf(data)?.length === 2 ? 1.6 : 1.2;
+  return Number((ofOutcome * Math.max(1, piecewiseWidthOf(data.columns) / 220) ** 0.3).toFixed(2));
+}
 
 interface TableRecipe {
   readonly architecture: TableArchitecture;
@@ -34,13 +39,13 @@ interface TableRecipe {
   readonly recipe: Recipe;
 }
 
-export function tableRecipe(request: Request, columns: readonly TableColumn[]): TableRecipe {
+export function tableRecipe(request: Request, data: SettingsOf<'table'>): TableRecipe {
   const recipe = supervisedRecipe(recipes, request);
   if (isPrivateRun(request) || (request.weights ?? recipe.weights) !== 'samples')
     return { architecture: 'plain', description: 'linear model plus an MLP of 64 units', recipe };
   return {
     architecture: 'piecewise',
     description: 'piecewise-linear model plus an MLP',
-    recipe: { ...recipe, ...regularized, weightDecay: weightDecayFor(piecewiseWidthOf(columns)) },
+    recipe: { ...recipe, ...regularized, weightDecay: weightDecayFor(data) },
   };
 }

@@ -38,7 +38,7 @@ export async function prepareTable(
       'The schema comes from your data: column names, categories and coarsely rounded scaling become known to ' +
         'all peers. To avoid that, create the run with --schema FILE.',
     );
-  const { architecture, description, recipe } = tableRecipe(request, data.columns);
+  const { architecture, description, recipe } = tableRecipe(request, data);
   const { noun, loss } = tableHeadOf(data);
   const network = tableNetwork(data, architecture, createRandom(freshNonce()));
   const { model: graph, parameters } = prepareTraining(network, {
