@@ -4,7 +4,8 @@ import type { SamplesReport } from '../batches/reports.ts';
 import { countOf } from '../batches/rows/row-marks.ts';
 import type { SkippedSamples } from '../batches/samples.ts';
 import type { ColumnReport } from './column-summary.ts';
-import { encodeTable, remarksOn, type TableOptions } from './table-samples.ts';
+import { encodeTable, type TableOptions } from './encode-table.ts';
+import { remarksOn } from './table-samples.ts';
 
 export interface TableReport extends SamplesReport {
   readonly skipped?: SkippedSamples;

@@ -3,6 +3,7 @@ import { namesInWords, type SettingsOf, textColumnOf } from '@murmuration/base';
 import { predictionBatch } from '../defaults.ts';
 import { TakerFailed } from '../errors.ts';
 import { namesTotals } from '../tables/column-names.ts';
+import { columnsOf, type TableOptions } from '../tables/encode-table.ts';
 import { featuresOf } from '../tables/features.ts';
 import {
   type Notation,
@@ -12,7 +13,6 @@ import {
   tableFilesIn,
 } from '../tables/read-rows.ts';
 import type { Cells } from '../tables/sheet.ts';
-import { columnsOf, type TableOptions } from '../tables/table-samples.ts';
 import { type BatchTaker, readBatch, type UnlabeledRow } from './batch.ts';
 import { type IdentifierChoice, type RowIdentifiers, rowIdentifiersOf } from './row-identifiers.ts';
 

@@ -6,8 +6,9 @@ import { createRandom } from '@murmuration/base';
 import { zipSync } from 'fflate';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';
 import { formatSchema, readSchema } from '../../src/tables/declared-schema.ts';
+import { encodeTable } from '../../src/tables/encode-table.ts';
 import { inferSchema } from '../../src/tables/infer-schema.ts';
-import { encodeTable, tableReader } from '../../src/tables/table-samples.ts';
+import { tableReader } from '../../src/tables/table-samples.ts';
 
 function saved(t, content, name = 'site.csv') {
   const path = join(temporaryFolder(t), name);

@@ -9,7 +9,7 @@ import { temporaryFolder } from '../../../../test/temporary-folder.ts';
 import { createInput } from '../../src/batches/inputs.ts';
 import { markOfCopy } from '../../src/batches/rows/row-marks.ts';
 import { splitByUnits } from '../../src/batches/rows/row-units.ts';
-import { type EncodedTable, encodeTable, type TableOptions } from '../../src/tables/table-samples.ts';
+import { type EncodedTable, encodeTable, type TableOptions } from '../../src/tables/encode-table.ts';
 
 const schema: SettingsOf<'table'> = {
   kind: 'table',
