@@ -45,7 +45,7 @@ export async function runPeer(options: PeerOptions, start: PeerStart): Promise<v
   let status: PeerStatus | undefined;
   const onEvent = (event: PeerEvent): void => {
     if (event.kind === 'status') status = event.status;
-    if (view) view.show(event);
+    if (view) view.show(preparation.withoutShown(event));
     else process.stdout.write(`${JSON.stringify(event)}\n`);
   };
   const stopping = new AbortController();

@@ -1,4 +1,5 @@
 /** Shows what the library does before a peer starts: downloads, progress bars and notices, on stderr. */
+import type { PeerEvent } from '@murmuration/peer';
 import type { Progress } from '@murmuration/run';
 import { printError } from '../print-error.ts';
 import { createDownloadView, type DownloadView } from './download-view.ts';
@@ -12,6 +13,8 @@ export interface Following {
 
 export interface PreparationView {
   readonly following: Following;
+  /** A peer's event without the warnings that were shown as notices. */
+  withoutShown(event: PeerEvent): PeerEvent;
   close(): void;
 }
 
@@ -19,6 +22,7 @@ export interface PreparationView {
 export function createPreparationView(stopping: AbortController = new AbortController()): PreparationView {
   let shown: { readonly title?: string; download?: DownloadView; bar?: ProgressBar } = {};
   let signals: SignalWatch | undefined;
+  const notices = new Set<string>();
   function begin(title: string): void {
     if (shown.title === title) return;
     (shown.download ?? shown.bar)?.close();
@@ -28,6 +32,7 @@ export function createPreparationView(stopping: AbortController = new AbortContr
     if (progress.kind === 'storing') signals ??= stopOnSignals(() => stopping.abort());
     if (progress.kind === 'notice') {
       begin('');
+      notices.add(progress.message);
       printError(progress.message);
     } else if ('share' in progress) {
       const title = `${progress.kind} ${progress.name}`;
@@ -43,6 +48,14 @@ export function createPreparationView(stopping: AbortController = new AbortContr
   }
   return {
     following: { signal: stopping.signal, onProgress },
+    withoutShown(event) {
+      if (event.kind !== 'samples') return event;
+      const { warnings: all = [], ...report } = event;
+      const warnings = all.filter((warning) => !notices.has(`Warning: ${warning}`));
+      // Data that are read again get all their warnings.
+      notices.clear();
+      return warnings.length > 0 ? { ...report, warnings } : report;
+    },
     close() {
       begin('');
       signals?.dispose();
