@@ -116,6 +116,7 @@ export { stopPeer } from './operate/stop-peer.ts';
 export { trainAlone } from './monitor/baseline/open-alone.ts';
 export type { Comparison, SetCurves } from './monitor/baseline/set-curves.ts';
 export type { AloneNews, AloneResult, TrainAloneOptions } from './monitor/baseline/train-alone.ts';
+export { type BestRound, bestRound } from './monitor/best-round.ts';
 export type { Finding } from './monitor/findings.ts';
 export { pictureOf, stallIn, statusOf, watchRun } from './monitor/open-watch.ts';
 export { type Stall, stallOf } from './monitor/stall.ts';
@@ -150,7 +151,6 @@ export { openChat } from './chat/open-chat.ts';
 // Use: evaluate, predict, generate and export.
 
 export { countClasses } from './prepare/count-classes.ts';
-export { type BestRound, bestRound } from './use/best-round.ts';
 export type { CertifiedModel, CommonModel } from './use/common-model.ts';
 export { evaluate } from './use/eval/evaluate.ts';
 export type { EvaluatedSet, EvaluateSetsOptions, SetProgress } from './use/evaluate-sets.ts';

@@ -4,8 +4,13 @@ import type { Command } from 'commander';
 import { printError } from '../print-error.ts';
 import { lossInWords } from '../words/loss-in-words.ts';
 
-/** Nothing where `--best` gives the best round, or none. */
-export function missedBestInWords({ best, available, unit }: BestRound): string | undefined {
+/** Why `--best` may not give the best model. Nothing where it does, or gives none. */
+export function missedBestInWords({ best, available, unit, isPooled }: BestRound): string | undefined {
+  if (available && isPooled)
+    return (
+      `--best uses round ${available.round}, chosen by this peer's validation split alone. The model is fitted to the samples of all peers, ` +
+      "so one peer's loss may rise while it improves, and an early round may be miscalibrated. Omit --best to use the latest round."
+    );
   if (!available || available.round === best.round) return undefined;
   return (
     `--best uses round ${available.round} (${lossInWords(available.loss, unit)}), not round ${best.round} (${lossInWords(best.loss, unit)}), ` +

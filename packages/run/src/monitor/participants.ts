@@ -77,6 +77,12 @@ export class Participants {
     return this.#lately.at(-1) ?? [];
   }
 
+  /** Whether the model is fitted to the pooled samples of several peers. The loss of one may then rise as the model improves. */
+  get arePooled(): boolean {
+    const authors = [...this.#standings.values()].filter(({ tokens }) => tokens > 0);
+    return this.#run.aggregation.weights === 'samples' && authors.length > 1;
+  }
+
   /** A peer's newest deltas, the oldest first. */
   deltasOf(peer: PeerId): readonly CertifiedDelta[] {
     return this.#standings.get(peer)?.deltas ?? [];

@@ -229,7 +229,9 @@ class FolderWatch implements RunWatch {
         ...(isFollowed ? lowWeights(peers, (peer) => this.#participants.deltasOf(peer)) : []),
         ...(isFollowed ? absentLargePeer(this.#participants.newestDeltas) : []),
         ...(read ? longConversations(this.run, read) : []),
-        ...risingLoss(this.#measuredRounds(), this.run.trusted?.earlyStopping ?? false),
+        ...(this.#participants.arePooled
+          ? []
+          : risingLoss(this.#measuredRounds(), this.run.trusted?.earlyStopping ?? false)),
       ],
       deltas: isFollowed
         ? this.#participants.newestDeltas.map(({ author, blobBytes }) => ({ author, bytes: blobBytes }))

@@ -3,6 +3,7 @@ import type { MeasuredRound } from '@murmuration/peer';
 import { type BestState, openStore } from '@murmuration/store';
 import { RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
+import { Participants } from './participants.ts';
 
 /** How the common model did on the held-out data of a folder's peer. */
 export interface BestRound {
@@ -16,6 +17,8 @@ export interface BestRound {
   readonly available?: MeasuredRound | undefined;
   /** θ of the best round that was saved, if its file is there. */
   readonly state: BestState | undefined;
+  /** The run weights several peers by samples, so one peer's split cannot choose the round. */
+  readonly isPooled?: true;
 }
 
 /**
@@ -39,7 +42,17 @@ export async function bestRound(directory: string): Promise<BestRound> {
     const state = store.bestState();
     const found = bestReplay(store, run) ?? state;
     const available = found && { round: found.round, loss: found.loss };
-    return { run, unit: unitOf(run), best, rounds, state, available };
+    const participants = new Participants(run, store);
+    while (run.aggregation.weights === 'samples' && participants.follow(store));
+    return {
+      run,
+      unit: unitOf(run),
+      best,
+      rounds,
+      state,
+      available,
+      ...(participants.arePooled && { isPooled: true }),
+    };
   } finally {
     store.close();
   }
