@@ -7,6 +7,7 @@ import { createRandom, type SettingsOf } from '@murmuration/base';
 import { noteProtected } from '@murmuration/budget';
 import { createInput, encodeTable } from '@murmuration/datasets';
 import { type Model, tableMlp, withRawColumns, writeModel } from '@murmuration/onnx';
+import { describeTable } from '@murmuration/run';
 import { InferenceSession, Tensor } from 'onnxruntime-node';
 import { runMurmur } from '../packages/cli/test/murmur-process.ts';
 import { privacyLedger } from '../packages/peer/src/privacy/ledger-folder.ts';
@@ -182,4 +183,14 @@ test('murmur data show prints a schema, by which murmur train refuses other data
   assert.notEqual(code, 0);
   assert.match(stderr.replace(/\s+/g, ' '), /column "ward" has "b0", "b1", "b2"/);
   assert.ok(!existsSync(store));
+});
+
+test('describeTable gives a schema to edit despite a rare class, with a warning', async (t) => {
+  const paths = [saved(t, `ward,died\n${'north,no\nsouth,no\n'.repeat(20)}north,yes\n`)];
+  const table = await describeTable({ paths, label: 'died' });
+  assert.deepEqual(
+    [table?.schema.label, table?.refusal],
+    [{ name: 'died', classes: ['no', 'yes'] }, undefined],
+  );
+  assert.match(String(table?.warnings), /fewer than 5 patients with "yes"/);
 });

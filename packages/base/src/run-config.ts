@@ -445,11 +445,17 @@ function isLarge({ model, initial, delta }: FormatSettings): boolean {
   return blobs.some(hasDigestLists) || counts.some((each) => each > earlierCountMax);
 }
 
+/** Whether a table has a setting that format 6 lacks. */
+const isLaterTable = (data: FormatSettings['data']): boolean =>
+  data?.kind === 'table' &&
+  ((data.reading ?? data.patient ?? data.survival) !== undefined ||
+    [data.label, ...data.columns].some((column) => 'missing' in column || 'nonnegative' in column));
+
 /** The format that a run is founded with: that of the newest thing in its settings. */
 export function formatFor(settings: FormatSettings): RunConfig['protocol'] {
   if (settings.fineTuning || settings.aggregation?.weights === 'samples') return fineTuningVersion;
   const { spares, privacy, scores, evaluation, trusted, partOf, delta, data, initial } = settings;
-  if (data?.kind === 'table' && data.reading) return fineTuningVersion;
+  if (isLaterTable(data)) return fineTuningVersion;
   const { rule = 'mean', before, liars, weights } = settings.aggregation ?? {};
   const hasNames = data?.kind === 'table' || (data?.kind === 'arrays' && data.classes !== undefined);
   if (

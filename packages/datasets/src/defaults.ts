@@ -366,6 +366,8 @@ export const schemaBytesMax: number = MiB;
 export const predictionBatch = { samples: 16, tableRows: 1_024 } as const;
 /** An inferred schema has no value of fewer patients: the usual threshold of small-cell suppression. */
 export const publishedPatientsMin = 5;
+/** An example table of so few rows was typed by hand, and hardly a value in it has five patients. */
+export const madeUpRowsMax = 30;
 /** Different values of a column that inference counts. */
 export const profiledValuesMax = 2_048;
 /** Fewer values show neither a column's distribution nor its relation to the label. */

@@ -4,9 +4,17 @@ import { missingCodesOf } from '@murmuration/base/internal';
 import { inferredCategoriesMax, numericClassesMax, publishedPatientsMin } from '../defaults.ts';
 import { boundOf, unsavedFormula } from './cells.ts';
 import { isIdentifierName, isIndexName, isNamedAs } from './column-names.ts';
-import type { ColumnProfile, ProfiledCell, ProfiledValue } from './column-profile.ts';
+import { ColumnProfile, type ProfiledCell, type ProfiledValue } from './column-profile.ts';
 import { momentsOf, quantileOf, suspectedCodesIn, withoutOutliers } from './distribution.ts';
 import { looksLikeIdentifiers } from './patients.ts';
+
+export interface TypeRules<Profile> {
+  createProfile(): Profile;
+  /** The column, or why it is left out. */
+  columnOf(name: string, profile: Profile): TableColumn | string;
+  /** The label, or why the column cannot be one. */
+  labelOf(name: string, profile: Profile, onRareClass?: (warning: string) => void): TableLabel | string;
+}
 
 const fewPatients = `fewer than ${publishedPatientsMin} patients`;
 
@@ -59,7 +67,7 @@ function isNumeric({ sample, numbers }: ColumnProfile, values: readonly Profiled
   return areMost && values.every(({ name, isRare }) => isRare || !(words.has(name) || boundOf(name)));
 }
 
-const date =
+export const date =
   /^(\d{4}[-/.]\d\d?[-/.]\d\d?|\d\d?[-/.]\d\d?[-/.]\d{2,4}|\d\d?[- ]?\p{L}{3,9}\.?[- ]?\d{2,4}|\p{L}{3,9}\.? \d\d?, \d{4})($|[T ,])|^\d{4}-\d\d$|^\d\d?:\d\d|^(19|20)\d\d(0[1-9]|1[0-2])[0-3]\d$/u;
 
 /** Integers that hardly repeat, and count up or have one length, as measurements do not. */
@@ -84,8 +92,7 @@ function reasonOfMany(profile: ColumnProfile, repeats: boolean): string {
 
 const rowsOf = (values: readonly ProfiledValue[]): number => values.reduce((sum, { rows }) => sum + rows, 0);
 
-/** The column, or why it is left out. */
-export function columnOf(name: string, profile: ColumnProfile): TableColumn | string {
+function columnOf(name: string, profile: ColumnProfile): TableColumn | string {
   const isCoded = hasCodes(name, profile);
   const [values, cells] = [profile.values(isCoded), profile.sample.map(({ cell }) => cell)];
   const [{ numbers }, count] = [profile, rowsOf(values)];
@@ -131,8 +138,11 @@ function areCounts(name: string, values: readonly ProfiledValue[]): boolean {
   );
 }
 
-/** The label, or why the column cannot be one. */
-export function labelOf(name: string, profile: ColumnProfile): TableLabel | string {
+function labelOf(
+  name: string,
+  profile: ColumnProfile,
+  onRareClass?: (warning: string) => void,
+): TableLabel | string {
   const isCoded = hasCodes(name, profile);
   const values = profile.values(isCoded);
   const [{ length }, count] = [values, rowsOf(values)];
@@ -153,7 +163,18 @@ export function labelOf(name: string, profile: ColumnProfile): TableLabel | stri
   }
   if (length > inferredCategoriesMax || (count > 20 && length > count / 2))
     return 'has too many different values for classes, and they are not numbers';
-  if (rare.length > 0)
-    return `has ${fewPatients} with ${namesInWords(rare)}, and all peers would see that value (--map-class LABEL=CLASS merges classes)`;
+  if (rare.length > 0) {
+    const problem = `has ${fewPatients} with ${namesInWords(rare)}, and all peers would see that value (--map-class LABEL=CLASS merges classes)`;
+    if (!onRareClass) return problem;
+    onRareClass(
+      `Column ${JSON.stringify(name)} ${problem}. Training needs --classes or --schema to accept it.`,
+    );
+  }
   return { name, classes: values.map((value) => value.name) };
 }
+
+export const columnTypes: TypeRules<ColumnProfile> = {
+  createProfile: () => new ColumnProfile(),
+  columnOf,
+  labelOf,
+};

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { createRandom } from '@murmuration/base';
+import { createRandom, formatFor } from '@murmuration/base';
 import { zipSync } from 'fflate';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';
 import { formatSchema, readSchema } from '../../src/tables/declared-schema.ts';
@@ -31,7 +31,7 @@ const gridOf = (columns, length = 180) => [
 ];
 const csv = (t, columns, length) =>
   saved(t, gridOf({ ...columns, died: columns.died ?? died }, length).join('\n'));
-const inferred = (paths) => inferSchema(paths, { label: 'died' });
+const inferred = (paths) => inferSchema(paths, { label: 'died', reading: 2 });
 const runOf = async (paths) => ({ kind: 'table', reading: 2, ...(await inferred(paths)) });
 const earlier = {
   kind: 'table',
@@ -272,4 +272,43 @@ test('merged cells are filled and durations are hours, without changing privacy 
   assert.match(schema.leftOut[0].reason, /formulas without saved values/);
   assert.match(warnings.join(), /hidden rows/);
   assert.deepEqual(marks.marks, (await encodeTable(paths, earlier, { unit: 'row' })).marks.marks);
+});
+
+test('inferSchema without reading gives a schema by which a run of format 6 reads every row', async (t) => {
+  const paths = csv(t, {
+    ward: (row) => (row < 4 ? 'burns' : cycle('north', 'south')(row)),
+    crp: (row) => (row % 3 ? 5 + (row % 20) : '<5'),
+    lab: (row) => (row % 10 ? lab(row) : -999),
+    died: (row) => (row === 9 ? 'moved' : died(row)),
+  });
+  for (const { columns, label } of [
+    await inferSchema(paths, { label: 'died' }),
+    await readSchema(paths[0], { label: 'died' }),
+  ]) {
+    const data = { kind: 'table', columns, label };
+    assert.deepEqual(
+      [columns.length, (await encodeTable(paths, data)).rows, formatFor({ data })],
+      [3, 180, 6],
+    );
+  }
+});
+
+test('formatFor gives format 7 to each table setting that format 6 lacks', () => {
+  const number = { name: 'days', center: 1, scale: 1 };
+  for (const setting of [
+    { patient: 'mrn' },
+    { columns: [{ ...number, type: 'number', missing: [9] }] },
+    { label: { ...number, missing: [9] } },
+    { label: { ...number, nonnegative: true } },
+    { survival: { duration: number, times: [1], horizon: 1 } },
+  ])
+    assert.equal(formatFor({ data: { ...earlier, ...setting } }), 7);
+});
+
+test('readSchema keeps the rare values of a made-up example, and not those of a cohort', async (t) => {
+  const columns = { lab, ward: (row) => (row ? 'north' : 'burns'), died: cycle('no', 'yes') };
+  const read = (rows) => readSchema(csv(t, columns, rows)[0], { label: 'died', reading: 2 });
+  assert.deepEqual((await read(4)).columns[1].categories, ['burns', 'north']);
+  assert.deepEqual((await read(31)).columns[1].categories, ['north']);
+  await assert.rejects(inferred(csv(t, columns, 4)), /fewer than 5 patients/);
 });

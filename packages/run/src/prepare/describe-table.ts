@@ -56,7 +56,13 @@ export async function describeTable(options: DescribeTableOptions): Promise<Desc
     ...dataSettingsOf(options),
     unit: options.unit ?? saved?.unit,
   };
-  const wanted = { ...settings, label };
+  const warnings: string[] = [];
+  const wanted = {
+    ...settings,
+    label,
+    reading: 2,
+    onRareClass: (warning: string) => warnings.push(warning),
+  } as const;
   const schema: TableSchema = saved
     ? { columns: saved.data.columns, label: saved.data.label, ...patientOf(saved.data), leftOut: [] }
     : await (file === undefined ? inferSchema(paths, wanted) : readSchema(file, wanted));
@@ -69,9 +75,11 @@ export async function describeTable(options: DescribeTableOptions): Promise<Desc
       columns: [...schema.columns],
       label: schema.label,
     };
-    return { kind: 'table', schema, ...(await reportTable(paths, data, settings)) };
+    const report = await reportTable(paths, data, settings);
+    warnings.push(...(report.warnings ?? []));
+    return { kind: 'table', schema, ...report, ...(warnings.length > 0 && { warnings }) };
   } catch (error) {
     if (!(error instanceof EngineError)) throw error;
-    return { kind: 'table', schema, refusal: error.message };
+    return { kind: 'table', schema, refusal: error.message, ...(warnings.length > 0 && { warnings }) };
   }
 }

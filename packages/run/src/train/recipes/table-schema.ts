@@ -18,6 +18,7 @@ export const schemaWishOf = (request: Request): Parameters<typeof inferSchema>[1
   classes: request.classes,
   classMap: request.classMap ?? undefined,
   unit: privacyUnitOf(request),
+  reading: 2,
 });
 
 /** Reads the founder's table before the run exists, since the remedy may be another schema. Throws as `encodeTable`. */
@@ -51,5 +52,10 @@ export async function schemaOf(request: Request): Promise<TableSchema & { readon
     ? inferSchema(settledDataPaths(request.data ?? []), wanted)
     : readSchema(file, wanted));
   if (!schema.label) throw badOption('There is no label. Name the column to predict with --label COLUMN.');
+  if (schema.isMadeUp)
+    notify(
+      request,
+      `${file} is so short that it counts as made up: all peers see its categories, also those of a single row.`,
+    );
   return { ...schema, label: schema.label };
 }
