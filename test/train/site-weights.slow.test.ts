@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { evaluate, join, train } from '@murmuration/run';
+import { runMurmur } from '../../packages/cli/test/murmur-process.ts';
 import { enterFolder, peerOptions } from './local-peer.ts';
 
 /** The ward does not predict the outcome. */
@@ -49,4 +50,28 @@ for (const [name, options] of cases)
     t.diagnostic(`the risk is ${risk}`);
     // Equal sites give 0.6, and the large one alone 0.2.
     assert.ok(Math.abs(risk - 0.28) < 0.04, `expected a risk of 0.28, got ${risk}`);
+    assert.doesNotMatch((await runMurmur('status', '--store', 'small')).stdout, /--best/);
+    assert.match(
+      (await runMurmur('eval', '--store', 'small', '--data', 'small.csv', '--best')).stderr,
+      /validation split alone.*Omit --best/,
+    );
   });
+
+test('train predicts the risk of a rare outcome with privacy', async (t) => {
+  enterFolder(t);
+  writeFileSync(
+    'schema.json',
+    JSON.stringify({ ...schema, columns: { ...schema.columns, ward: undefined } }),
+  );
+  const { peer } = await train({
+    ...peerOptions,
+    ...withPrivacy,
+    data: writeSite('site', 4_000, 200),
+    schema: 'schema.json',
+  });
+  await peer.finished;
+  const [{ loss }] = await evaluate({ directory: 'peer', data: writeSite('test', 20, 20) });
+  const risk = Math.exp(-loss);
+  t.diagnostic(`the risk is ${risk}`);
+  assert.ok(Math.abs(risk - 0.05) < 0.015, `expected a risk of 0.05, got ${risk}`);
+});

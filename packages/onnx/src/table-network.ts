@@ -11,10 +11,12 @@ export const tableHiddenWidths: readonly number[] = [64];
 /**
  * The MLP's output counts `mlpShare`, so the linear model is learned first. `plain` is nearly linear: under differential
  * privacy, more weights collect more noise than signal. `piecewise` needs a weight decay that suits the number of rows.
+ * The intercept counts `biasGain`: under noise it moves as slowly as any weight, and a rare outcome needs a large one.
  */
 const architectures = {
-  plain: { hidden: tableHiddenWidths, mlpShare: 0.1 },
-  piecewise: { hidden: [32, 32], mlpShare: 0.5 },
+  plain: { hidden: tableHiddenWidths, mlpShare: 0.1, biasGain: 1 },
+  private: { hidden: tableHiddenWidths, mlpShare: 0.1, biasGain: 2 },
+  piecewise: { hidden: [32, 32], mlpShare: 0.5, biasGain: 1 },
 } as const;
 
 export type TableArchitecture = keyof typeof architectures;
@@ -69,8 +71,8 @@ export function tableNetwork(
   random: Random,
 ): Model {
   const graph = createGraphBuilder('table');
-  const { hidden, mlpShare } = architectures[architecture];
-  const isPlain = architecture === 'plain';
+  const { hidden, mlpShare, biasGain } = architectures[architecture];
+  const isPlain = architecture !== 'piecewise';
   const layout = layoutOf(schema.columns);
   const read = { input: graph.input('features', 'float32', ['batch', layout.length]), width: layout.length };
   const numbers = [...layout.keys()].filter((at) => layout[at] === 'value');
@@ -81,7 +83,8 @@ export function tableNetwork(
     float32Tensor('wide.weight', new Float32Array(size * width), [size, width]),
   );
   const bias = graph.initializer(float32Tensor('wide.bias', new Float32Array(size)));
-  const wide = graph.node('Gemm', [input, weights, bias], { transB: int(1) });
+  const gain = biasGain !== 1 && { beta: { kind: 'float', value: biasGain } as const };
+  const wide = graph.node('Gemm', [input, weights, bias], { transB: int(1), ...gain });
   const deep = addMlp(
     graph,
     { input: isPlain ? input : scaled(graph, features), widths: [width, ...hidden, size], output: 'deep' },

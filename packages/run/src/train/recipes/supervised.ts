@@ -10,12 +10,14 @@ export interface SupervisedRecipes {
   readonly private: Recipe;
 }
 
+export const supervisedDeltas = { momentsEvery: 4, feedback: 1, ahead: 0 } as const;
+
 const shared: Recipe = {
   // Sites rarely have the same mix of classes, so their gradients differ even at the optimum. Peers therefore exchange a
   // delta after every step or two, correct their client drift, share second moments, and keep their whole residual.
   steps: 1,
   shift: 0.1,
-  delta: { momentsEvery: 4, feedback: 1, ahead: 0 },
+  delta: supervisedDeltas,
   grace: 60,
   // Error feedback and drift correction already act as momentum.
   adamw: { kind: 'adamw', beta1: 0.5, beta2: 0.99, epsilon: 1e-8 },

@@ -4,13 +4,27 @@ import { piecewiseWidthOf, type TableArchitecture } from '@murmuration/onnx/inte
 import { isPrivateRun } from '../../create/private-data.ts';
 import type { Request } from '../../create/request.ts';
 import type { Recipe } from '../../create/settings.ts';
-import { type SupervisedRecipes, supervisedRecipe } from './supervised.ts';
+import { type SupervisedRecipes, supervisedDeltas, supervisedRecipe } from './supervised.ts';
 
-const recipes: SupervisedRecipes = {
+/**
+ * A unit is clipped to 1 % of this: about the gradient of a typical row that the model gets wholly wrong, in which each column
+ * counts 1² and the intercept 2². Less would clip only the rows with a rare outcome, and lower all risks.
+ */
+const privateClip = (columns: number): number => Math.round(150 * Math.sqrt(columns + 4));
+
+const recipesFor = (columns: number): SupervisedRecipes => ({
   usual: { batch: 128, learningRate: 1e-2, weightDecay: 0.3, k: 1_024, bits: 4 },
-  // A unit is clipped to 1 % of `clip`. At the usual 0.01 all gradients have one length, which miscalibrates probabilities.
-  private: { accumulate: 2, learningRate: 2e-2, clip: 400 },
-};
+  // The intercept must arrive within 100 steps.
+  private: {
+    accumulate: 2,
+    learningRate: 0.06,
+    warmupRounds: 2,
+    weightDecay: 0.1,
+    clip: privateClip(columns),
+    // Between exchanges, a site with another prevalence grows its own second moments, and loses weight.
+    delta: { ...supervisedDeltas, momentsEvery: 2 },
+  },
+});
 
 /**
  * A validation split of some dozen patients is too noisy to time the end. So weight decay regularizes, the less the more rows
@@ -40,9 +54,14 @@ interface TableRecipe {
 }
 
 export function tableRecipe(request: Request, data: SettingsOf<'table'>): TableRecipe {
-  const recipe = supervisedRecipe(recipes, request);
-  if (isPrivateRun(request) || (request.weights ?? recipe.weights) !== 'samples')
-    return { architecture: 'plain', description: 'linear model plus an MLP of 64 units', recipe };
+  const recipe = supervisedRecipe(recipesFor(data.columns.length), request);
+  const isPrivate = isPrivateRun(request);
+  if (isPrivate || (request.weights ?? recipe.weights) !== 'samples')
+    return {
+      architecture: isPrivate ? 'private' : 'plain',
+      description: 'linear model plus an MLP of 64 units',
+      recipe,
+    };
   return {
     architecture: 'piecewise',
     description: 'piecewise-linear model plus an MLP',
