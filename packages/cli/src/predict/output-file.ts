@@ -3,6 +3,7 @@ import {
   existsSync,
   fsyncSync,
   openSync,
+  readSync,
   realpathSync,
   renameSync,
   statSync,
@@ -23,6 +24,21 @@ const targetOf = (path: string): string => (existsSync(path) ? realpathSync(path
 const withFolders = (path: string): readonly string[] =>
   dirname(path) === path ? [path] : [path, ...withFolders(dirname(path))];
 
+/** Enough for the first line of a model with thousands of classes. */
+const firstLineBytesMax = 2 ** 20;
+
+/** Whether a file is empty, or begins as predictions do in CSV or JSON Lines. */
+function isReplaceable(path: string): boolean {
+  const [file, bytes] = [openSync(path, 'r'), Buffer.alloc(firstLineBytesMax)];
+  try {
+    const text = bytes.toString('utf8', 0, readSync(file, bytes));
+    const [line = ''] = text.split(/\r?\n/, 1);
+    return text === '' || (/[,"]prediction(_0)?[,"]/.test(line) && /,problem$|^\{.*,"problem":/.test(line));
+  } finally {
+    closeSync(file);
+  }
+}
+
 function problemOf(path: string, inputs: readonly string[]): string | undefined {
   const taken = new Set(inputs.map(identityOf).filter(Boolean));
   if (withFolders(targetOf(path)).some((place) => taken.has(identityOf(place))))
@@ -31,20 +47,20 @@ function problemOf(path: string, inputs: readonly string[]): string | undefined 
     return 'it is not a regular file. Name a file, or omit --out to print the predictions.';
   if (/\.(xlsx?|ods|parquet|tsv|gz|zst)$/i.test(path))
     return 'predictions are CSV. Use a name that ends in .csv.';
+  if (existsSync(path) && !isReplaceable(path))
+    return 'it exists, and is not an output of murmur predict. Choose another name, or delete it.';
   return undefined;
 }
 
 /**
  * Writes a file piece by piece. It appears, or replaces an older one, only when `work` has succeeded. Throws `CliError`
- * `bad-option` for a path among or below `inputs`, and `EngineError` `disk`, `disk-full`.
+ * `bad-option` for a path among or below `inputs` or with other content, and `EngineError` `disk`, `disk-full`.
  */
 export async function withOutputFile<Result>(
   path: string,
   inputs: readonly string[],
   work: (write: (text: string) => void) => Promise<Result>,
 ): Promise<Result> {
-  const problem = problemOf(path, inputs);
-  if (problem) throw new CliError(`Cannot write ${path}: ${problem}`, { code: 'bad-option', path });
   function onDisk<Value>(operation: () => Value): Value {
     try {
       return operation();
@@ -52,6 +68,8 @@ export async function withOutputFile<Result>(
       throw diskError(error, 'write', path);
     }
   }
+  const problem = onDisk(() => problemOf(path, inputs));
+  if (problem) throw new CliError(`Cannot write ${path}: ${problem}`, { code: 'bad-option', path });
   const target = targetOf(path);
   const temporary = `${target}.${process.pid}.partial`;
   const file = onDisk(() => openSync(temporary, 'w', statSync(target, { throwIfNoEntry: false })?.mode));
