@@ -9,7 +9,7 @@ const header = 'patient,age,systolic,ward\n';
 
 test('predict scores new rows with a private run of 0.6.0, and spends no budget', async (t) => {
   const at = unpack(t, 'd680f812/private-table');
-  writeFileSync(at('new.csv'), `${header}007,27,111,medical\n=1+1,old,111,medical\n`);
+  writeFileSync(at('new.csv'), `${header}007,27,111,\n=1+1,old,111,medical\n`);
   const { code, stdout, stderr } = await runMurmur(
     'predict',
     '--store',
@@ -21,7 +21,7 @@ test('predict scores new rows with a private run of 0.6.0, and spends no budget'
   assert.equal(code, 0, stderr);
   assert.match(
     stdout,
-    /^patient,prediction,probability_no,probability_yes,problem\n007,no,0\.\d+,0\.\d+,\n'=1\+1,,,,".*row 3.*"\n$/,
+    /^patient,prediction,probability_no,probability_yes,missing_inputs,problem\n007,no,0\.\d+,0\.\d+,ward,\n'=1\+1,,,,,".*row 3.*"\n$/,
   );
   assert.match(stderr, /round 9.*No prediction for 1 of 2 rows/s);
   assert.ok(!existsSync(at('privacy-ledger')));

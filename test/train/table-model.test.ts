@@ -46,6 +46,19 @@ test('a survival model is refused unless its event and duration are clear', asyn
   );
 });
 
+test('a plan warns of skipped rows', async (t) => {
+  enterFolder(t);
+  const data = writeTable('site.csv', 'age,died', 60, (draw, row) => [draw(), row < 3 ? '' : row % 2]);
+  const notices = [];
+  await planTraining({
+    ...peerOptions,
+    data,
+    label: 'died',
+    onProgress: ({ message }) => notices.push(message),
+  });
+  assert.match(notices.join(), /Skipped 3 of 60 rows.*"died" is missing/);
+});
+
 slowTest('a skewed cost is fitted, and never negative', async (t) => {
   enterFolder(t);
   const rowOf = (draw: () => number) => {

@@ -374,6 +374,10 @@ export const profiledValuesMax = 2_048;
 export const judgedValuesMin = 20;
 /** A column may be in another unit beyond this clipped share, distance of its median in scales, or ratio of magnitudes. */
 export const otherUnit = { clippedShare: 0.1, scales: 2.5, ratio: 3.5 } as const;
+/** A column with a larger share of clipped rows gets a warning. A skewed column's own tail is usually smaller. */
+export const notableClippedShare = 0.02;
+/** Of the censored rows, or of the events, the share that may lack a duration, and a count that always may. */
+export const missingDurationsMax = { share: 0.1, count: 4 } as const;
 /** A column that explains this share of the label's variation nearly gives it away. */
 export const leakingShare = { classes: 0.9, numbers: 0.98 } as const;
 /** Columns of a table that are tried as its patient column. */

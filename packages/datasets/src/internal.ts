@@ -1,6 +1,7 @@
 /** For our other packages only: any release may change these. */
 
 export { reportAsStudied } from './batches/text/text-report.ts';
+export { notableClippedShare } from './defaults.ts';
 export { studied } from './study/defaults.ts';
 export { type ColumnReport, ColumnSummary } from './tables/column-summary.ts';
 export { columnKeyOf } from './tables/sheet.ts';

@@ -1,10 +1,16 @@
 /** What a site's cells come to under a run's schema. It is exact, so it must never be sent, exported or published. */
 import { createRandom, namesInWords, type TableColumn, tableClip } from '@murmuration/base';
 import type { Scaling, TableReading } from '@murmuration/base/internal';
-import { judgedValuesMin, otherUnit, profiledCells, publishedPatientsMin } from '../defaults.ts';
+import {
+  judgedValuesMin,
+  notableClippedShare,
+  otherUnit,
+  profiledCells,
+  publishedPatientsMin,
+} from '../defaults.ts';
 import { boundOf, type Cell, categoryIndexer, isMissing, numberOf } from './cells.ts';
 import { momentsOf, quantileOf, suspectedCodesIn, withoutOutliers } from './distribution.ts';
-import { numberReader } from './encodings.ts';
+import { clippedTo, numberReader } from './encodings.ts';
 import type { Notation } from './read-rows.ts';
 import { shown } from './row-problems.ts';
 
@@ -65,7 +71,8 @@ export class ColumnSummary {
     else this.#read = (cell) => (cell === '' ? undefined : 0);
   }
 
-  add(cell: Cell, notation: Notation): void {
+  /** Returns the bound that the cell is clipped to, if any. */
+  add(cell: Cell, notation: Notation): number | undefined {
     const value = this.#read(cell, notation);
     this.#rows++;
     if (value === undefined || Number.isNaN(value)) {
@@ -79,13 +86,15 @@ export class ColumnSummary {
       return;
     }
     if (boundOf(cell) !== undefined) this.#censored.add(cell);
-    if (Math.abs(value - this.#column.center) > tableClip * this.#column.scale) this.#beyond++;
+    const bound = clippedTo(value, this.#column);
+    if (bound !== undefined) this.#beyond++;
     if (value === 0) this.#zeros++;
     if (value === 1) this.#ones++;
     this.#min = Math.min(this.#min, value);
     this.#max = Math.max(this.#max, value);
     const place = this.#known <= profiledCells ? this.#known - 1 : this.#random.below(this.#known);
     if (place < profiledCells) this.#sample[place] = value;
+    return bound;
   }
 
   get #sorted(): readonly number[] {
@@ -141,10 +150,37 @@ export class ColumnSummary {
     return sorted.length < judgedValuesMin || Math.max(ratio, 1 / ratio) < otherUnit.ratio;
   }
 
+  /** A flag of 1 and 2 where the scaling is that of 0 and 1, or the reverse. A center of 1 fits both, if most values are 1. */
+  #codingWarning(sorted: readonly number[], { center, scale }: Scaling): string | undefined {
+    const other = this.#min === 0 ? 0 : 2;
+    const isFlag = this.#ones < this.#known && sorted.every((value) => value === 1 || value === other);
+    if (!isFlag || sorted.length < publishedPatientsMin || scale > 0.5) return undefined;
+    const isShifted =
+      center === 1 ? this.#ones < this.#known / 2 : Math.abs(center - 1) <= 1 && Math.abs(center - other) > 1;
+    if (!isShifted) return undefined;
+    const [own, expected] = other === 0 ? ['0/1', '1/2'] : ['1/2', '0/1'];
+    return `seems to be coded ${own}, and the schema's ${short(center)} ± ${short(scale)} suggests ${expected}. Code it as the founder does, or predictions will be wrong.`;
+  }
+
+  #rangeWarning(sorted: readonly number[], column: Scaling): string | undefined {
+    const { center, scale } = column;
+    const beyond = `; ${this.#beyond} of ${this.#known} values are out of range${'type' in column ? ' and clipped' : ''}`;
+    if (!this.#fits(sorted, column))
+      return (
+        `may be in another unit: its median is ${short(quantileOf(sorted, 0.5))}, and the schema expects about ` +
+        `${short(center)} ± ${short(scale)}${this.#beyond > 0 ? beyond : ''}. If so, convert it. ` +
+        'If the patients differ, keep their rows; a new run can declare a scaling that fits all sites.'
+      );
+    if (!('type' in column) || this.#beyond <= notableClippedShare * this.#rows) return undefined;
+    return (
+      `is clipped in ${this.#beyond} of ${this.#rows} rows: the model reads only ${short(center - tableClip * scale)} to ${short(center + tableClip * scale)}. ` +
+      'If these values are correct, declare a range that covers them in the --schema of a new run.'
+    );
+  }
+
   #numberWarnings(column: NumericLabel): readonly (string | false | undefined)[] {
     const sorted = this.#sorted;
     const codes = sorted.length < judgedValuesMin ? [] : suspectedCodesIn(sorted);
-    const beyond = `; ${this.#beyond} of ${this.#known} values are out of range${'type' in column ? ' and clipped' : ''}`;
     return [
       this.#coded.count > 0 && `${this.#coded.inWords(this.#rows)}, read as a code for a missing value.`,
       this.#censored.count > 0 &&
@@ -152,10 +188,7 @@ export class ColumnSummary {
       codes.length > 0 &&
         `has ${codes.join(', ')}, apart from its other values. If that means missing, empty these cells, ` +
           `or declare missing = [${codes.join(', ')}] in the schema of a new run.`,
-      !this.#fits(sorted, column) &&
-        `may be in another unit: its median is ${short(quantileOf(sorted, 0.5))}, and the schema expects about ` +
-          `${short(column.center)} ± ${short(column.scale)}${this.#beyond > 0 ? beyond : ''}. If so, convert it. ` +
-          'If the patients differ, keep their rows; a new run can declare a scaling that fits all sites.',
+      this.#codingWarning(sorted, column) ?? this.#rangeWarning(sorted, column),
       column.nonnegative &&
         this.#min < 0 &&
         `has values down to ${short(this.#min)}, and the run predicts none below 0. Correct them, or omit nonnegative in the schema of a new run.`,
@@ -168,11 +201,15 @@ export class ColumnSummary {
       (each) =>
         'categories' in each.#column && each.#invalid.count > 0 && each.#invalid.count < each.#rows / 100,
     );
-    if (slight.length <= 3) return all.flatMap((each) => each.warnings());
+    const merged = slight.length > 3 ? slight : [];
+    const empty = all.filter((each) => each.#rows > 1 && each.#known + each.#invalid.count === 0);
     return [
-      `The columns ${namesInWords(slight.map((each) => each.#column.name))} have categories that the schema lacks, each in under 1 % of the rows. These cells are read as missing.`,
-      ...all.flatMap((each) => (slight.includes(each) ? [] : each.warnings())),
-    ];
+      empty.length > 0 &&
+        `No row has a value for ${namesInWords(empty.map((each) => each.#column.name))}, so predictions may be biased. Fill in the values if they were recorded.`,
+      merged.length > 0 &&
+        `The columns ${namesInWords(slight.map((each) => each.#column.name))} have categories that the schema lacks, each in under 1 % of the rows. These cells are read as missing.`,
+      ...all.flatMap((each) => (merged.includes(each) ? [] : each.warnings())),
+    ].filter((warning) => warning !== false);
   }
 
   /** Each with its cause and remedy. */

@@ -12,6 +12,7 @@ import { type ColumnReport, ColumnSummary } from './column-summary.ts';
 import { durationEncodingOf } from './duration-encoding.ts';
 import { type EncodingContext, type InputPart, numberReader } from './encodings.ts';
 import { featuresOf } from './features.ts';
+import { MissingDurations, repeatedPatientsInWords } from './follow-up.ts';
 import { labelEncodingOf } from './label-encoding.ts';
 import { leakWarnings } from './label-leaks.ts';
 import { PatientFinder, type Patients } from './patients.ts';
@@ -130,6 +131,7 @@ export async function encodeTable(
   const finder = new PatientFinder(schema.patient ?? options.patient, names);
   const warnings: string[] = [];
   const problems = new RowProblems();
+  const durations = new MissingDurations();
   const hashes = new RowHashes();
   const owners: Cell[] = [];
   let [rows, hasOwners] = [0, false];
@@ -151,6 +153,7 @@ export async function encodeTable(
         for (const [index, encoding] of encodings.entries()) {
           const at = positions[index] as number;
           const cell = cells[at] ?? '';
+          if (index === durationAt) durations.add(encodings[0]?.values?.get(rows) === 1, isMissing(cell));
           if (encoding.set(rows, cell, notations[at] as Notation)) continue;
           if (index === 0 && (isMissing(cell) || Number.isNaN(readLabel?.(cell, notations[at] as Notation))))
             return problems.unlabeled({ source, row }, schema.label.name);
@@ -158,7 +161,7 @@ export async function encodeTable(
             return problems.malformed({ source, row }, 'it is a row of units or descriptions');
           if (index === 0 && classes) return problems.unknownClass({ source, row }, cell);
           if (index === durationAt && isMissing(cell))
-            return problems.unlabeled({ source, row }, names[index] as string);
+            return problems.unlabeled({ source, row }, names[index] as string, 'duration');
           // The cell counts as missing: skipping its row would select patients.
           if (reading && index > 0 && index < durationAt && !(at === 0 && namesTotals(cell))) continue;
           invalid.push({ column: names[index] as string, cell, expected: encoding.expected });
@@ -194,6 +197,10 @@ export async function encodeTable(
     { names: required, unit, needsAll, reading, onWarning: (warning) => warnings.push(warning) },
     takerOf,
   );
+  const bias = schema.survival && durations.problemOf(schema.survival.duration.name);
+  if (bias && !field)
+    throw new EngineError(`Cannot use ${paths.join(', ')}. ${bias}`, { code: 'bad-samples', rows });
+  if (bias) warnings.push(bias);
   const skipped = problems.end(rows, classes ?? [], field ? 1 : options.badRowsMax);
   if (rows === 0)
     throw new EngineError(`Cannot use ${paths.join(', ')}: there are no rows below the header. Add some.`, {
@@ -210,6 +217,7 @@ export async function encodeTable(
   const marks = field && hashes.marksBy(field, hasOwners ? owners : undefined);
   const found = finder.find();
   const patients = reading && !field && !isTestSet && found && found.count < rows ? found : undefined;
+  if (schema.survival && found && found.count < rows) warnings.push(repeatedPatientsInWords(found, rows));
   warnings.push(...ColumnSummary.warningsOf(summaries.filter((summary) => summary !== undefined)));
   if (!isTestSet)
     warnings.push(

@@ -71,6 +71,15 @@ export function numberReader(
   };
 }
 
+/** The bound that the model reads instead of a value. Absent for a rare flag's other value, which loses nothing by it. */
+export function clippedTo(value: number, { center, scale }: Scaling): number | undefined {
+  const distance = Math.abs(value - center);
+  const isFlag = Number.isInteger(value) && Math.abs(distance - 1) <= scale / 2;
+  return distance > tableClip * scale && !isFlag
+    ? center + Math.sign(value - center) * tableClip * scale
+    : undefined;
+}
+
 type Of<Type extends TableColumn['type']> = Extract<TableColumn, { readonly type: Type }>;
 
 /** The scaled and clipped value, 0 if it is missing, and then 1 if it is missing. */

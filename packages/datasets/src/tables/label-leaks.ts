@@ -65,8 +65,12 @@ export function leakWarnings(
         'nearly gives the label away by where it is missing') ||
       (leaks(values) && 'nearly gives the label away') ||
       (isFollowUp && 'looks like follow-up time, which the outcome ends, and so may give the label away');
+    const alternative =
+      isFollowUp && !schema.survival
+        ? ` If it is the time to the event or to censoring, keep it and use murmur train --duration ${JSON.stringify(name)}.`
+        : '';
     return problem
-      ? `Column ${JSON.stringify(name)} ${problem} (target leakage). Unless it is known at the time of prediction, create the run with a --schema that omits it.`
+      ? `Column ${JSON.stringify(name)} ${problem} (target leakage). Unless it is known at the time of prediction, create the run with a --schema that omits it.${alternative}`
       : [];
   });
 }

@@ -53,9 +53,9 @@ export class RowProblems {
   }
 
   /** An outcome that is not known yet is no fault of the file, so any number of such rows is skipped. */
-  unlabeled(place: Place, column: string): void {
+  unlabeled(place: Place, column: string, role: 'label' | 'duration' = 'label'): void {
     this.#unlabeled++;
-    this.#note('unlabeled', place, () => `the label ${JSON.stringify(column)} is missing`);
+    this.#note(role, place, () => `the ${role} ${JSON.stringify(column)} is missing`);
   }
 
   unknownClass(place: Place, cell: Cell): void {

@@ -8,7 +8,9 @@ export interface UnlabeledRow {
   /** Why it cannot be read. Its inputs are then meaningless. */
   readonly problem?: string | undefined;
   /** What is wrong with a sample that is predicted anyway. */
-  readonly caveat?: string;
+  readonly caveat?: string | undefined;
+  /** The columns of a table that the model reads as missing. */
+  readonly missing?: readonly string[];
 }
 
 export interface UnlabeledBatch {

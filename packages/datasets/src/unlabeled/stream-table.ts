@@ -3,6 +3,7 @@ import { namesInWords, type SettingsOf, textColumnOf } from '@murmuration/base';
 import { predictionBatch } from '../defaults.ts';
 import { TakerFailed } from '../errors.ts';
 import { namesTotals } from '../tables/column-names.ts';
+import { ColumnSummary } from '../tables/column-summary.ts';
 import { columnsOf, type TableOptions } from '../tables/encode-table.ts';
 import { featuresOf } from '../tables/features.ts';
 import {
@@ -59,20 +60,25 @@ export async function streamTable(
     }
 
     /** Returns what is wrong with the cells. */
-    function encode(cells: Cells, place: number): string | undefined {
+    function encode(cells: Cells, place: number): Record<'invalid' | 'clipped', string> {
+      const clipped: string[] = [];
       const invalid: string[] = [];
       for (const [index, encoding] of encodings.entries()) {
         const at = positions[index] as number;
         const cell = cells[at] ?? '';
         const notation = header.notations[at] as Notation;
         const isValid = encoding.set(place, cell, notation);
-        if (isValid || reading) summaries[index]?.add(cell, notation);
+        const bound = isValid || reading ? summaries[index]?.add(cell, notation) : undefined;
+        if (bound !== undefined)
+          clipped.push(
+            `column ${JSON.stringify(names[index])} has ${cell}, clipped to ${Number(bound.toPrecision(6))}`,
+          );
         if (!isValid)
           invalid.push(
             `column ${JSON.stringify(names[index])} has ${namesInWords([String(cell)])}, expected ${encoding.expected}`,
           );
       }
-      return invalid.join('; ') || undefined;
+      return { invalid: invalid.join('; '), clipped: clipped.join('; ') };
     }
 
     function rowOf({ cells, number, problem }: WaitingRow, place: number): UnlabeledRow {
@@ -87,11 +93,13 @@ export async function streamTable(
         !encodings[positions.indexOf(0)]?.set(place, cells[0] ?? '', header.notations[0] as Notation)
       )
         return failed('it is a row of totals');
-      const invalid = encode(cells, place);
+      const { invalid, clipped } = encode(cells, place);
+      const missing = names.filter((_, index) => Number.isNaN(encodings[index]?.values?.get(place)));
       if (positions.every((at) => (cells[at] ?? '') === ''))
-        return { ids, caveat: "all of the model's columns are empty" };
-      if (!invalid) return { ids };
-      return reading ? { ids, caveat: `read as missing: ${invalid}` } : failed(invalid);
+        return { ids, missing, caveat: "all of the model's columns are empty" };
+      if (invalid && !reading) return failed(invalid);
+      const caveats = [clipped, invalid && `read as missing: ${invalid}`].filter(Boolean);
+      return { ids, missing, caveat: caveats.join('; ') || undefined };
     }
 
     return {
@@ -112,5 +120,5 @@ export async function streamTable(
   const warnings: string[] = [];
   const onWarning = (warning: string): void => void warnings.push(warning);
   await readRows(paths, { names: [...names, ...(ids ?? [])], needsAll: !ids, reading, onWarning }, takerOf);
-  return [...warnings, ...summaries.flatMap((summary) => summary.warnings())];
+  return [...warnings, ...ColumnSummary.warningsOf(summaries)];
 }

@@ -312,3 +312,27 @@ test('readSchema keeps the rare values of a made-up example, and not those of a 
   assert.deepEqual((await read(31)).columns[1].categories, ['north']);
   await assert.rejects(inferred(csv(t, columns, 4)), /fewer than 5 patients/);
 });
+
+test('a site is warned of a clipped, an empty and a recoded column', async (t) => {
+  const warned = (cell, center = 1) =>
+    warningsOf(csv(t, { lab: cell }), { ...declared, columns: [{ ...declared.columns[0], center }] });
+  assert.match(await warned((row) => (row < 9 ? 3 : lab(row))), /clipped in 9 of 180 rows.*declare a range/);
+  assert.match(await warned(cycle('')), /No row has a value for "lab"/);
+  assert.match(await warned(cycle(1, 1, 2), 0.1), /coded 1\/2/);
+  assert.match(await warned(cycle(0, 1), 1.1), /coded 0\/1/);
+  assert.equal(await warned(cycle(0, 1), 0.1), '');
+  assert.equal(await warned(cycle(1, 1, 2)), '');
+});
+
+test('survival needs one row for each patient, and the follow-up of the censored', async (t) => {
+  const schema = { ...declared, survival: { duration: { name: 'days', center: 1, scale: 0.3 } } };
+  const visits = csv(t, { patient, lab, days: lab });
+  for (const options of [{}, { isTestSet: true }, { unit: 'patient' }])
+    assert.match(await warningsOf(visits, schema, options), /30 patients in 180 rows.*Keep one row/);
+  assert.match(await warningsOf(visits, await runOf(visits)), /train --duration "days"/);
+  const blank = (count) =>
+    csv(t, { lab, days: (row) => (row < count ? '' : 1), died: (row) => (row < 9 ? 'no' : 'yes') });
+  await assert.rejects(encodeTable(blank(9), schema), /9 of 9 censored rows.*follow-up time/);
+  assert.match(await warningsOf(blank(9), schema, { unit: 'row' }), /9 of 9 censored rows/);
+  assert.match((await encodeTable(blank(1), schema)).skipped.first, /the duration "days" is missing/);
+});

@@ -72,3 +72,22 @@ test("streamTable follows the run's reading rules, and warns as training does", 
   assert.match(rows[3].caveat, /are empty/);
   assert.match(warnings.join(), /"much" in 1 of 43 rows.*censored.*another unit/);
 });
+
+test('streamTable names clipped values, but neither a rare flag nor a missing value as a problem', async (t) => {
+  const columns = [...schema.columns, { name: 'flag', type: 'number', center: 0, scale: 0.1 }];
+  const rows = [];
+  await streamTable(
+    [folderWith(t, 'dose,flag\n-7,0\n6,1\n,0\n')],
+    { ...schema, columns },
+    {},
+    async (batch) => rows.push(...batch.rows),
+  );
+  assert.deepEqual(
+    rows.map(({ caveat, missing }) => [caveat, missing]),
+    [
+      ['column "dose" has -7, clipped to -6', []],
+      [undefined, []],
+      [undefined, ['dose']],
+    ],
+  );
+});

@@ -28,7 +28,13 @@ export async function checkTable(
 ): Promise<Pick<PlanFacts, 'patients'>> {
   if (!request.data) return {};
   const options = { ...dataSettingsOf(request), unit: privacyUnitOf(request) };
-  const { patients, warnings } = await encodeTable(settledDataPaths(request.data), data, options);
+  const { rows, skipped, patients, warnings } = await encodeTable(
+    settledDataPaths(request.data),
+    data,
+    options,
+  );
+  if (skipped)
+    notify(request, `Warning: Skipped ${skipped.count} of ${rows + skipped.count} rows: ${skipped.first}.`);
   for (const warning of warnings) notify(request, `Warning: ${warning}`);
   return patients ? { patients: { column: patients.column, count: patients.count } } : {};
 }

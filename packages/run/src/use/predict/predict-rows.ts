@@ -1,5 +1,5 @@
 /** This process reads the samples, and the engine that `evaluate` uses computes each batch. */
-import { dataSettingsOf } from '@murmuration/base';
+import { dataSettingsOf, textColumnOf } from '@murmuration/base';
 import { openRunTokenizer, valueRulesOf } from '@murmuration/datasets';
 import { streamArrays, streamTable, type UnlabeledBatch } from '@murmuration/datasets/internal';
 import { predictionHeadOf } from '@murmuration/evaluator/internal';
@@ -10,7 +10,7 @@ import { settledDataPaths } from '../../create/data-paths.ts';
 import { badOption, RunError } from '../../errors.ts';
 import { settingsOf } from '../../run-of.ts';
 import { withOffline } from '../use-model.ts';
-import { type PredictionColumns, predictionColumnsFor } from './prediction-columns.ts';
+import { predictionColumnsFor } from './prediction-columns.ts';
 
 export interface PredictOptions {
   readonly directory: string;
@@ -26,8 +26,8 @@ export interface PredictOptions {
 }
 
 /**
- * Cells by column: the identifiers as text, `prediction`, a classifier's `probability_CLASS`, and `problem`. The predictions
- * of a sample that cannot be read are `null`.
+ * Cells by column: the identifiers as text, `prediction`, a classifier's `probability_CLASS`, a table's `missing_inputs`,
+ * and `problem`. The predictions of a sample that cannot be read are `null`.
  */
 export type PredictedRow = Readonly<Record<string, string | number | null>>;
 
@@ -50,7 +50,7 @@ const rounded = (cell: string | number): string | number =>
   typeof cell === 'number' ? Number(cell.toPrecision(digits)) : cell;
 
 /** A copied column gives way to one of the same name. */
-function headerOf(idNames: readonly string[], { names }: PredictionColumns): readonly string[] {
+function headerOf(idNames: readonly string[], names: readonly string[]): readonly string[] {
   const own = [...names, 'problem'];
   const ids: string[] = [];
   const free = (name: string): string =>
@@ -97,21 +97,24 @@ export async function predictRows(options: PredictOptions, onRows: RowsListener)
         "Cannot predict: the model's loss is not that of a classifier or a regression with one label for each " +
           'sample. Run the file from `murmur export` in onnxruntime instead.',
       );
-    let [count, failed, firstProblem] = [0, 0, ''];
+    const listsMissing = run.data.kind === 'table' && !textColumnOf(run.data);
+    let [count, failed, doubtful, firstProblem] = [0, 0, 0, ''];
 
     const take = async ({ idNames, rows, inputs, size }: UnlabeledBatch): Promise<void> => {
       const outputs = Array.from(await engine.forward(inputs, head.predictions));
       const width = outputs.length / size;
       const columns = columnsOf(run.data, { ...head, width });
-      const header = headerOf(idNames, columns);
+      const header = headerOf(idNames, columns.names.concat(listsMissing ? 'missing_inputs' : []));
       const predicted = rows.map((row, place): PredictedRow => {
         const own = outputs.slice(place * width, (place + 1) * width);
         const problem =
           row.problem ?? (own.every(Number.isFinite) ? null : "the model's output is not finite");
         if (problem && failed++ === 0) firstProblem = problem;
+        if (!problem && row.caveat) doubtful++;
         const cells = [...row.ids, ...(problem ? [] : columns.cellsOf(own).map(rounded))];
         return {
           ...Object.fromEntries(header.map((name, at) => [name, cells[at] ?? null])),
+          ...(listsMissing && { missing_inputs: row.missing?.join(', ') || null }),
           problem: problem ?? row.caveat ?? null,
         };
       });
@@ -126,6 +129,10 @@ export async function predictRows(options: PredictOptions, onRows: RowsListener)
         { code: 'no-data' },
       );
     if (round === 0) warnings.push('The model is untrained: the run has no certified round yet.');
+    if (doubtful > 0)
+      warnings.push(
+        `The prediction may be wrong for ${doubtful} of ${count} rows; see the column "problem".`,
+      );
     if (failed > 0)
       warnings.push(
         `No prediction for ${failed} of ${count} rows; see the column "problem". The first: ${firstProblem}.`,
