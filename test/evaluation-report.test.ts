@@ -10,6 +10,7 @@ import { parametersKey, parametersOf, tableMlp } from '@murmuration/onnx';
 import { evaluate, exportModel, found } from '@murmuration/run';
 import { openStore } from '@murmuration/store';
 import { countsInWords } from '../packages/run/src/use/eval/cohort-table.ts';
+import { reportPage } from '../packages/run/src/use/eval/report-page.ts';
 import { slowTest } from './thorough.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'murmuration-report-'));
@@ -67,6 +68,30 @@ test("a report has the results by patient, with names as text and without a pati
     assert.ok(!page.includes(part), part);
 });
 
+test('a survival report has the counts at the horizon, its cautions, and readable quartiles', () => {
+  const column = (name, [lowerQuartile, median, upperQuartile], clippedShare) => ({
+    name,
+    missingShare: 0,
+    numbers: { lowerQuartile, median, upperQuartile, clippedShare },
+  });
+  const cohort = {
+    count: 200,
+    summaries: [column('year', [1986, 1988, 1990], 0), column('pgr', [4, 41, 198], 0.1)],
+  };
+  const survival = { horizon: 5, clusters: 100, atHorizon: { events: 40, censored: 20, atRisk: 140 } };
+  const results = [{ data: 'test.csv', loss: 1, measured: 200, survival, cohort }];
+  const page = reportPage({ run: { name: 'run', data: {} }, runId: '', round: 1, results });
+  for (const part of [
+    '1988 (1986 to 1990)',
+    '41 (4 to 200)',
+    'clipped values: pgr, 20 (10.0 %).',
+    'event by 5</th><td>40',
+    'at risk at 5</th><td>140',
+    'Several rows per patient',
+  ])
+    assert.ok(page.includes(part), part);
+});
+
 test('countsInWords suppresses a small count, and one that would reveal it', () => {
   assert.deepEqual(countsInWords([80, 2, 0, 18], 1), [
     '80 (80.0 %)',
@@ -93,6 +118,9 @@ slowTest(
       evaluate({ directory, data: [other], report, ...options });
     rmSync(report, { force: true });
     await assert.rejects(write({ report: own }), /must be an HTML file/);
+    const notes = join(folder, 'notes.html');
+    writeFileSync(notes, '<p>Notes</p>');
+    await assert.rejects(write({ report: notes }), /not an evaluation report/);
     await assert.rejects(write({ data: [visits('few', 12)] }), /only 12 patients/);
     configure({ privacy: { epsilon: 8, delta: 1e-6, unit: 'patient_id' } });
     await assert.rejects(write({ data: [own] }), /no noise/);

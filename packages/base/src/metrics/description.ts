@@ -64,6 +64,7 @@ interface Result extends Values, Uncertainty {
   readonly classes?: readonly string[];
   readonly support?: readonly number[];
   readonly horizon?: number;
+  readonly atHorizon?: Readonly<Record<'events' | 'censored' | 'atRisk', number>>;
   readonly aucOmitted?: keyof typeof omissions;
 }
 
@@ -73,6 +74,10 @@ interface KindDescription {
   readonly methods: readonly string[];
   /** Samples by outcome. */
   readonly outcomes?: readonly (readonly [name: string, count: number])[];
+  /** Samples by their state at a survival model's horizon. */
+  readonly atHorizon?: KindDescription['outcomes'];
+  /** Why the metrics may mislead. */
+  readonly caution?: string | undefined;
 }
 
 const omissions = {
@@ -130,13 +135,27 @@ const regression = (): KindDescription => ({
   ],
 });
 
-function survival({ horizon, support: [censored = 0, events = 0] = [] }: Result): KindDescription {
+function survival({
+  horizon,
+  atHorizon,
+  clusters,
+  support: [censored = 0, events = 0] = [],
+}: Result): KindDescription {
   const omission = 'undefined: follow-up ends before the horizon';
   return {
     outcomes: [
       ['censored', censored],
       ['event', events],
     ],
+    atHorizon: atHorizon && [
+      [`event by ${horizon}`, atHorizon.events],
+      [`censored before ${horizon}`, atHorizon.censored],
+      [`still at risk at ${horizon}`, atHorizon.atRisk],
+    ],
+    caution:
+      clusters === undefined
+        ? undefined
+        : 'Several rows per patient: a survival model counts each row as a patient, so risks and metrics are biased. Keep one row for each patient.',
     traits: {
       brier: { label: `Brier score at ${horizon}`, omission },
       meanPredicted: { label: `predicted risk by ${horizon}` },
@@ -170,7 +189,8 @@ export interface DescribedMetric extends MetricTraits {
   readonly interval: Interval | undefined;
 }
 
-export interface MetricsDescription extends Required<Omit<KindDescription, 'traits'>> {
+export interface MetricsDescription extends Omit<KindDescription, 'traits'> {
+  readonly outcomes: NonNullable<KindDescription['outcomes']>;
   readonly metrics: readonly DescribedMetric[];
   readonly curves: readonly Curve[];
   /** As in `Uncertainty`. */
@@ -183,7 +203,7 @@ export function describeMetrics(report: { readonly [Kind in MetricKind]?: Result
   if (!kind) return { metrics: [], curves: [], methods: [], outcomes: [] };
   const result = report[kind] as Result;
   const { intervals, curves = [], clusters } = result;
-  const { traits: own, methods, outcomes = [] } = kinds[kind](result);
+  const { traits: own, methods, outcomes = [], ...remarks } = kinds[kind](result);
   const independence =
     clusters === undefined
       ? 'The intervals assume independent samples. They are too narrow if a patient has several.'
@@ -198,6 +218,7 @@ export function describeMetrics(report: { readonly [Kind in MetricKind]?: Result
     curves,
     clusters,
     outcomes,
+    ...remarks,
     methods: intervals ? [...methods, independence] : [],
   };
 }

@@ -19,6 +19,8 @@ export interface Survival extends Uncertainty {
   readonly meanObserved: number | null;
   /** Censored rows, and events. */
   readonly support: readonly number[];
+  /** Rows with an event by the horizon, those censored before it, and the rest. */
+  readonly atHorizon: Readonly<Record<'events' | 'censored' | 'atRisk', number>>;
 }
 
 /** From the log-odds of each interval's hazard to the risk by its end. */
@@ -63,6 +65,8 @@ export class SurvivalTally {
     const { reachesHorizon, weight } = observed;
     const error: OfRow = (row) => Number(at(row).hasEvent && at(row).time <= end) - risk(row);
     const events = sample.sum((row) => Number(at(row).hasEvent));
+    const early = rows.filter(({ hasEvent, time }) => hasEvent && time <= end).length;
+    const censored = rows.filter(({ hasEvent, time }) => !hasEvent && time < end).length;
     const curves = calibrationCurves('risk', sample, risk, (group, rowOf) =>
       kaplanMeier(
         Array.from({ length: group.rows }, (_, index) => at(rowOf(index))),
@@ -80,6 +84,7 @@ export class SurvivalTally {
         ...estimates,
         horizon,
         support: [rows.length - events, events],
+        atHorizon: { events: early, censored, atRisk: rows.length - early - censored },
         ...(reachesHorizon && { curves }),
       },
     };

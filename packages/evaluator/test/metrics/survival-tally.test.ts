@@ -52,3 +52,10 @@ test('SurvivalTally claims nothing without events, or beyond the follow-up', () 
   );
   assert.deepEqual([concordance, meanObserved, brier, curves], [null, null, null, undefined]);
 });
+
+test('SurvivalTally counts a row that is censored at the horizon as at risk', () => {
+  const rows = [11, 12, 13].flatMap((time) =>
+    [true, false].map((hasEvent) => ({ logit: 0, time, hasEvent })),
+  );
+  assert.deepEqual(measure(rows).atHorizon, { events: 2, censored: 1, atRisk: 3 });
+});

@@ -23,13 +23,15 @@ export function countsInWords(counts: readonly number[], rowsPerPatient: number)
   return cells;
 }
 
-/** A quantile may be one patient's value, so it is rounded to two digits of the interquartile range. */
+/** A quantile may be one patient's value, so it is rounded to two digits of the interquartile range, or of itself if smaller. */
 function quartilesInWords({ median, lowerQuartile, upperQuartile }: NonNullable<Summary['numbers']>): string {
-  const step = 10 ** (Math.floor(Math.log10(upperQuartile - lowerQuartile)) - 1);
-  const rounded = (value: number): string =>
-    (step > 0 ? step * Math.round(value / step) + 0 : value).toLocaleString('en', {
+  function rounded(value: number): string {
+    const step = 10 ** (Math.floor(Math.log10(Math.min(upperQuartile - lowerQuartile, Math.abs(value)))) - 1);
+    return (step > 0 ? step * Math.round(value / step) : value).toLocaleString('en', {
       maximumSignificantDigits: 8,
+      useGrouping: 'min2',
     });
+  }
   return `${rounded(median)} (${rounded(lowerQuartile)} to ${rounded(upperQuartile)})`;
 }
 

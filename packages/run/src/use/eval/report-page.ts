@@ -3,6 +3,7 @@ import { basename, resolve } from 'node:path';
 import type { RunConfig } from '@murmuration/base';
 import { type Curve, describeMetrics, drawCurve } from '@murmuration/base/metrics/internal';
 import type { TableReport } from '@murmuration/datasets';
+import { notableClippedShare } from '@murmuration/datasets/internal';
 import { metricRows } from '../metrics-in-words.ts';
 import type { EvaluatedData } from '../use-model.ts';
 import { cohortTable, countsInWords } from './cohort-table.ts';
@@ -30,9 +31,22 @@ const note = (text: string): Markup => h('p', { class: 'note' }, text);
 const cautions = (...texts: readonly (string | false | undefined)[]): readonly Markup[] =>
   texts.flatMap((text) => (text ? [h('p', { class: 'caution' }, text)] : []));
 
+function clippingOf({ count, summaries }: TableReport, rowsPerPatient: number): string | undefined {
+  const columns = summaries.flatMap(({ name, numbers }) => {
+    if (!numbers || numbers.clippedShare <= notableClippedShare) return [];
+    const clipped = Math.round(numbers.clippedShare * count);
+    return `${name}, ${countsInWords([clipped, count - clipped], rowsPerPatient)[0]}`;
+  });
+  if (columns.length === 0) return undefined;
+  return (
+    `Rows with clipped values: ${columns.join('; ')}. The model reads them as the nearest bound of its range. ` +
+    'Check the unit, or declare a range that covers them in the schema of a new run.'
+  );
+}
+
 function designOf(result: ReportedData): readonly Markup[] {
-  const { part, isOwn, measured, skipped, warnings } = result;
-  const { clusters, outcomes } = describeMetrics(result);
+  const { part, isOwn, measured, skipped, warnings, cohort } = result;
+  const { clusters, outcomes, caution } = describeMetrics(result);
   const patients =
     clusters === undefined ? '' : ` in ${whole(clusters)} clusters (patients or other identifiers)`;
   const sizes = [clusters ?? measured, ...outcomes.map(([, count]) => count)];
@@ -42,11 +56,11 @@ function designOf(result: ReportedData): readonly Markup[] {
       {},
       `Evaluated: ${part === 'all' ? 'all of the data' : 'the validation split'}, ${whole(measured)} samples${patients}.`,
       skipped ? ` Invalid, unlabeled or truncated samples: ${whole(skipped.count)}.` : '',
-      isOwn
-        ? ''
-        : " These are not this peer's training files. Whether any site trained on the same patients was not checked.",
+      isOwn ? '' : ' Whether this site or another trained on the same patients was not checked.',
     ),
     ...cautions(
+      caution,
+      cohort && clippingOf(cohort, measured / (clusters ?? measured)),
       part === 'all' &&
         isOwn &&
         'Apparent performance: the model was trained on these data, so the results are optimistic.',
@@ -62,16 +76,20 @@ function designOf(result: ReportedData): readonly Markup[] {
 
 function cohortOf(result: ReportedData): readonly Markup[] {
   const { cohort, measured } = result;
-  const { clusters = measured, outcomes } = describeMetrics(result);
+  const { clusters = measured, outcomes, atHorizon = [] } = describeMetrics(result);
   if (!cohort && outcomes.length === 0) return [];
-  const counts = countsInWords(
-    outcomes.map(([, count]) => count),
-    measured / clusters,
-  );
-  const rows = outcomes.map(([name], index) => [name, counts[index] ?? '']);
+  function countTable(title: string, groups: typeof outcomes): readonly Markup[] {
+    const counts = countsInWords(
+      groups.map(([, count]) => count),
+      measured / clusters,
+    );
+    const rows = groups.map(([name], index) => [name, counts[index] ?? '']);
+    return rows.length > 0 ? [table([title, 'Evaluated samples'], rows)] : [];
+  }
   return [
     heading('Cohort'),
-    ...(rows.length > 0 ? [table(['Outcome', 'Evaluated samples'], rows)] : []),
+    ...countTable('Outcome', outcomes),
+    ...countTable('At the horizon', atHorizon),
     ...(cohort
       ? [
           cohortTable(cohort, measured / clusters),
@@ -139,6 +157,11 @@ const sectionOf = (result: ReportedData): Markup =>
     ...[designOf, cohortOf, performanceOf, importanceOf].flatMap((part) => part(result)),
   );
 
+const runLabel = 'Murmuration run';
+
+export const isReportPage = (content: Buffer): boolean =>
+  content.includes(h('th', { scope: 'row' }, runLabel).html);
+
 export function reportPage({ run, runId, round, isPrivate, results }: Study): string {
   const title = `Evaluation report: ${run.name}`;
   return htmlDocument(
@@ -147,7 +170,7 @@ export function reportPage({ run, runId, round, isPrivate, results }: Study): st
     table(
       [],
       [
-        ['Murmuration run', h('code', {}, runId)],
+        [runLabel, h('code', {}, runId)],
         ['Round', whole(round)],
         ...(run.data.kind === 'table' ? [['Label', run.data.label.name]] : []),
       ],

@@ -1,5 +1,5 @@
 /** A report is meant to be passed on, so it follows the rules of an export. */
-import { existsSync, globSync, statSync } from 'node:fs';
+import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { dataSettingsOf } from '@murmuration/base';
 import { taskTraitsOf } from '@murmuration/base/internal';
@@ -12,7 +12,7 @@ import { whyExampleIsPrivate } from '../../create/private-data.ts';
 import { badOption, RunError } from '../../errors.ts';
 import type { EvaluatedData, EvaluateOptions } from '../use-model.ts';
 import { summarizedPatientsMin } from './defaults.ts';
-import { type ReportedData, reportPage } from './report-page.ts';
+import { isReportPage, type ReportedData, reportPage } from './report-page.ts';
 
 /** Training files may be gone, and a path may be a pattern. */
 const filesOf = (paths: readonly string[]): string[] =>
@@ -28,6 +28,10 @@ export async function checkReport(
   const problem = `Cannot write the report ${path}`;
   if (!/\.html?$/i.test(path) || (existsSync(path) && !statSync(path).isFile()))
     throw badOption(`${problem}: it must be an HTML file. Pass a name such as study.html.`);
+  if (existsSync(path) && statSync(path).size > 0 && !isReportPage(readFileSync(path)))
+    throw badOption(
+      `${problem}: it exists, and is not an evaluation report. Choose another name, or delete it.`,
+    );
   if (!existsSync(dirname(path)))
     throw new RunError(`${problem}: its folder does not exist. Create it.`, { code: 'no-folder', path });
   if (taskTraitsOf(run.data).metrics === 'none')
