@@ -1,7 +1,7 @@
 /** The models that `murmur train` builds for a table of numbers and categories. */
 import { type Random, type SettingsOf, type TableColumn, tableClip } from '@murmuration/base';
 import { createGraphBuilder, type GraphBuilder } from './graph-builder.ts';
-import { float32Tensor, int, type Model } from './model.ts';
+import { type Attributes, float32Tensor, int, type Model } from './model.ts';
 import { addMlp } from './small-networks.ts';
 import { tableHeadOf } from './table-heads.ts';
 
@@ -12,11 +12,12 @@ export const tableHiddenWidths: readonly number[] = [64];
  * The MLP's output counts `mlpShare`, so the linear model is learned first. `plain` is nearly linear: under differential
  * privacy, more weights collect more noise than signal. `piecewise` needs a weight decay that suits the number of rows.
  * The intercept counts `biasGain`: under noise it moves as slowly as any weight, and a rare outcome needs a large one.
+ * The linear weights count `weightGain`: decay bounds them, and nearly separable classes need large ones.
  */
 const architectures = {
-  plain: { hidden: tableHiddenWidths, mlpShare: 0.1, biasGain: 1 },
-  private: { hidden: tableHiddenWidths, mlpShare: 0.1, biasGain: 2 },
-  piecewise: { hidden: [32, 32], mlpShare: 0.5, biasGain: 1 },
+  plain: { hidden: tableHiddenWidths, mlpShare: 0.1, weightGain: 1, biasGain: 1 },
+  private: { hidden: tableHiddenWidths, mlpShare: 0.1, weightGain: 1, biasGain: 2 },
+  piecewise: { hidden: [32, 32], mlpShare: 0.5, weightGain: 2, biasGain: 3 },
 } as const;
 
 export type TableArchitecture = keyof typeof architectures;
@@ -71,7 +72,7 @@ export function tableNetwork(
   random: Random,
 ): Model {
   const graph = createGraphBuilder('table');
-  const { hidden, mlpShare, biasGain } = architectures[architecture];
+  const { hidden, mlpShare, weightGain, biasGain } = architectures[architecture];
   const isPlain = architecture !== 'piecewise';
   const layout = layoutOf(schema.columns);
   const read = { input: graph.input('features', 'float32', ['batch', layout.length]), width: layout.length };
@@ -83,8 +84,11 @@ export function tableNetwork(
     float32Tensor('wide.weight', new Float32Array(size * width), [size, width]),
   );
   const bias = graph.initializer(float32Tensor('wide.bias', new Float32Array(size)));
-  const gain = biasGain !== 1 && { beta: { kind: 'float', value: biasGain } as const };
-  const wide = graph.node('Gemm', [input, weights, bias], { transB: int(1), ...gain });
+  const gains: Attributes = {
+    ...(weightGain !== 1 && { alpha: { kind: 'float', value: weightGain } }),
+    ...(biasGain !== 1 && { beta: { kind: 'float', value: biasGain } }),
+  };
+  const wide = graph.node('Gemm', [input, weights, bias], { transB: int(1), ...gains });
   const deep = addMlp(
     graph,
     { input: isPlain ? input : scaled(graph, features), widths: [width, ...hidden, size], output: 'deep' },
