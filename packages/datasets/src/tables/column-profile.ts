@@ -38,6 +38,12 @@ export class ColumnProfile {
   readonly #spellings = new Map<Cell, { rows: number; readonly patients: Patient[] }>();
   #count = 0;
   #stride = 1;
+  /** A value of fewer patients is rare. */
+  readonly patientsMin: number;
+
+  constructor(patientsMin: number = publishedPatientsMin) {
+    this.patientsMin = patientsMin;
+  }
 
   add(cell: Cell, mark: DecimalMark, patient: Patient): void {
     this.rows++;
@@ -46,7 +52,7 @@ export class ColumnProfile {
     const spelling = isMinus ? '-' : cell;
     const seen = this.#spellings.get(spelling) ?? { rows: 0, patients: [] };
     if (seen.rows++ === 0 && this.hasAllValues) this.#spellings.set(spelling, seen);
-    if (seen.patients.length < publishedPatientsMin && !seen.patients.includes(patient))
+    if (seen.patients.length < this.patientsMin && !seen.patients.includes(patient))
       seen.patients.push(patient);
     if (isMinus) return;
     const isSampled = this.#count++ % this.#stride === 0;
@@ -90,7 +96,7 @@ export class ColumnProfile {
       return {
         name: typeof cell === 'number' || areQuantities ? key : cell.normalize('NFC').replace(/\s+/g, ' '),
         rows: group.reduce((sum, [, { rows }]) => sum + rows, 0),
-        isRare: new Set(group.flatMap(([, { patients }]) => patients)).size < publishedPatientsMin,
+        isRare: new Set(group.flatMap(([, { patients }]) => patients)).size < this.patientsMin,
       };
     }).sort(
       ({ name: one }, { name: other }) =>

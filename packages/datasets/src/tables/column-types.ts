@@ -4,22 +4,11 @@ import { missingCodesOf } from '@murmuration/base/internal';
 import { inferredCategoriesMax, numericClassesMax, publishedPatientsMin } from '../defaults.ts';
 import { boundOf, unsavedFormula } from './cells.ts';
 import { isIdentifierName, isIndexName, isNamedAs } from './column-names.ts';
-import { ColumnProfile, type ProfiledCell, type ProfiledValue } from './column-profile.ts';
+import type { ColumnProfile, ProfiledCell, ProfiledValue } from './column-profile.ts';
 import { momentsOf, quantileOf, suspectedCodesIn, withoutOutliers } from './distribution.ts';
 import { looksLikeIdentifiers } from './patients.ts';
 
-export interface TypeRules<Profile> {
-  createProfile(): Profile;
-  /** The column, or why it is left out. */
-  columnOf(name: string, profile: Profile): TableColumn | string;
-  /** The label, or why the column cannot be one. */
-  labelOf(name: string, profile: Profile, onRareClass?: (warning: string) => void): TableLabel | string;
-}
-
 const fewPatients = `fewer than ${publishedPatientsMin} patients`;
-
-const areOfFewPatients = (cells: readonly ProfiledCell[]): boolean =>
-  new Set(cells.map(({ patient }) => patient)).size < publishedPatientsMin;
 
 const sortedValuesOf = (cells: readonly ProfiledCell[]): readonly number[] =>
   cells.map(({ value }) => value).sort((one, other) => one - other);
@@ -30,7 +19,9 @@ interface Quantity {
 }
 
 /** Mean and standard deviation without codes and outliers, rounded to the deviation's first digit. Absent for few patients. */
-function quantityOf({ sample }: ColumnProfile): Quantity | undefined {
+function quantityOf({ sample, patientsMin }: ColumnProfile): Quantity | undefined {
+  const areOfFewPatients = (cells: readonly ProfiledCell[]): boolean =>
+    new Set(cells.map(({ patient }) => patient)).size < patientsMin;
   const all = sample.filter(({ value }) => Number.isFinite(value));
   const codes = suspectedCodesIn(sortedValuesOf(all.filter(({ cell }) => boundOf(cell) === undefined)));
   const missing = codes
@@ -42,7 +33,7 @@ function quantityOf({ sample }: ColumnProfile): Quantity | undefined {
   const median = quantileOf(sorted, 0.5);
   // The deviation would disclose the values of the few who differ.
   const isFlat = areOfFewPatients(cells.filter(({ value }) => value !== median));
-  const values = isFlat ? [median] : withoutOutliers(sorted, publishedPatientsMin - 1);
+  const values = isFlat ? [median] : withoutOutliers(sorted, patientsMin - 1);
   const { mean, deviation, skewness } = momentsOf(values);
   const tail = Math.max(quantileOf(values, 0.995) - mean, mean - quantileOf(values, 0.005));
   const scale = Number((Math.max(deviation, tail / tableClip) || Math.abs(mean) || 1).toPrecision(1));
@@ -67,7 +58,7 @@ function isNumeric({ sample, numbers }: ColumnProfile, values: readonly Profiled
   return areMost && values.every(({ name, isRare }) => isRare || !(words.has(name) || boundOf(name)));
 }
 
-export const date =
+const date =
   /^(\d{4}[-/.]\d\d?[-/.]\d\d?|\d\d?[-/.]\d\d?[-/.]\d{2,4}|\d\d?[- ]?\p{L}{3,9}\.?[- ]?\d{2,4}|\p{L}{3,9}\.? \d\d?, \d{4})($|[T ,])|^\d{4}-\d\d$|^\d\d?:\d\d|^(19|20)\d\d(0[1-9]|1[0-2])[0-3]\d$/u;
 
 /** Integers that hardly repeat, and count up or have one length, as measurements do not. */
@@ -92,7 +83,8 @@ function reasonOfMany(profile: ColumnProfile, repeats: boolean): string {
 
 const rowsOf = (values: readonly ProfiledValue[]): number => values.reduce((sum, { rows }) => sum + rows, 0);
 
-function columnOf(name: string, profile: ColumnProfile): TableColumn | string {
+/** The column, or why it is left out. */
+export function columnOf(name: string, profile: ColumnProfile): TableColumn | string {
   const isCoded = hasCodes(name, profile);
   const [values, cells] = [profile.values(isCoded), profile.sample.map(({ cell }) => cell)];
   const [{ numbers }, count] = [profile, rowsOf(values)];
@@ -138,7 +130,8 @@ function areCounts(name: string, values: readonly ProfiledValue[]): boolean {
   );
 }
 
-function labelOf(
+/** The label, or why the column cannot be one. */
+export function labelOf(
   name: string,
   profile: ColumnProfile,
   onRareClass?: (warning: string) => void,
@@ -172,9 +165,3 @@ function labelOf(
   }
   return { name, classes: values.map((value) => value.name) };
 }
-
-export const columnTypes: TypeRules<ColumnProfile> = {
-  createProfile: () => new ColumnProfile(),
-  columnOf,
-  labelOf,
-};

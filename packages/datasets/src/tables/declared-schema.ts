@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { schemaBytesMax } from '../defaults.ts';
 import { decodeText } from '../documents/encodings/decode-text.ts';
 import { inOneLine, reasonOf } from '../errors.ts';
-import { inferFromExample, type SchemaOptions, type TableSchema } from './infer-schema.ts';
+import { inferSchema, type SchemaOptions, type TableSchema } from './infer-schema.ts';
 import { columnKeyOf } from './sheet.ts';
 
 const name = z.union([z.string(), z.number(), z.boolean()]).transform((value) => String(value).trim());
@@ -136,7 +136,9 @@ export const declaresSchema = async (path: string): Promise<boolean> =>
 /** Reads a declared schema, or infers one from an example table. Throws `EngineError` `bad-data-path`. */
 export async function readSchema(path: string, options: SchemaOptions): Promise<TableSchema> {
   const text = await declarationIn(path);
-  return text === undefined ? inferFromExample(path, options) : declaredSchema(path, text, options);
+  return text === undefined
+    ? inferSchema([path], { ...options, isExample: true })
+    : declaredSchema(path, text, options);
 }
 
 /** A TOML string. Control characters are escaped, so that it can be printed. */

@@ -1,13 +1,11 @@
 /** The schema that a table's own rows suggest. */
 import { type ClassMap, EngineError, type TableColumn, type TableLabel } from '@murmuration/base';
-import type { TableReading } from '@murmuration/base/internal';
 import { madeUpRowsMax } from '../defaults.ts';
 import { isIndexName, namesTotals } from './column-names.ts';
-import type { ColumnProfile } from './column-profile.ts';
-import { columnTypes, type TypeRules } from './column-types.ts';
-import { format6Types } from './format-6-types.ts';
+import { ColumnProfile } from './column-profile.ts';
+import { columnOf, labelOf } from './column-types.ts';
 import { classRenamer } from './label-encoding.ts';
-import { PatientFinder, type Patients } from './patients.ts';
+import { PatientFinder } from './patients.ts';
 import { type Notation, readRows } from './read-rows.ts';
 import { type Cells, columnKeyOf } from './sheet.ts';
 
@@ -19,8 +17,8 @@ export interface SchemaOptions {
   readonly classMap?: ClassMap | undefined;
   /** The privacy unit, whose column is left out. */
   readonly unit?: string | undefined;
-  /** That of the run which gets the schema. Only with 2 are patients found, and values of fewer than five left out. */
-  readonly reading?: TableReading;
+  /** Whether all peers may know the table. */
+  readonly isExample?: boolean;
   /** With it, a class of fewer than five patients is reported and not refused. */
   readonly onRareClass?: (warning: string) => void;
 }
@@ -42,47 +40,36 @@ export interface TableSchema {
   readonly isMadeUp?: true;
 }
 
-const wantedBy = ({ label, reading }: SchemaOptions): Parameters<typeof readRows>[1] => ({
-  names: label === undefined ? [] : [label],
-  needsAll: true,
-  reading,
-});
-
-async function cohortIn(
-  paths: readonly string[],
-  options: SchemaOptions,
-): Promise<{ readonly rows: number; readonly patients: Patients | undefined }> {
-  const [{ unit }, wanted] = [options, wantedBy(options)];
+/** Throws `EngineError` `bad-data-path`. Columns that some file lacks are left out. */
+export async function inferSchema(paths: readonly string[], options: SchemaOptions): Promise<TableSchema> {
+  const { label, classes, unit } = options;
+  const found = new Map<string, { readonly name: string; readonly profile: ColumnProfile; files: number }>();
+  const labelKey = label === undefined ? undefined : columnKeyOf(label);
+  const renamed = classRenamer(options.classMap);
+  const wanted = { names: label === undefined ? [] : [label], needsAll: true, reading: 2 } as const;
   const finder = new PatientFinder(unit === undefined || isIndexName(unit) ? undefined : unit, wanted.names);
-  let rows = 0;
+  let length = 0;
   await readRows(paths, wanted, (header) => {
     const note = finder.takerOf(header);
     return {
       malformed: () => undefined,
       row(cells) {
-        rows++;
-        note?.(cells);
+        length++;
+        note(cells);
       },
     };
   });
-  return { rows, patients: finder.find() };
-}
-
-async function inferBy<Profile extends Pick<ColumnProfile, 'add'>>(
-  { createProfile, columnOf, labelOf }: TypeRules<Profile>,
-  paths: readonly string[],
-  options: SchemaOptions,
-  patients?: Patients,
-): Promise<TableSchema> {
-  const { label, classes, unit } = options;
-  const found = new Map<string, { readonly name: string; readonly profile: Profile; files: number }>();
-  const labelKey = label === undefined ? undefined : columnKeyOf(label);
-  const renamed = classRenamer(options.classMap);
+  const isMadeUp = options.isExample && length <= madeUpRowsMax;
+  const patients = finder.find();
   let [files, rows] = [0, 0];
-  await readRows(paths, wantedBy(options), (header) => {
+  await readRows(paths, wanted, (header) => {
     files++;
     const columns = Array.from(Map.groupBy(header.names, columnKeyOf), ([key, [name = '']]) => {
-      const column = found.get(key) ?? { name, profile: createProfile(), files: 0 };
+      const column = found.get(key) ?? {
+        name,
+        profile: new ColumnProfile(isMadeUp ? 1 : undefined),
+        files: 0,
+      };
       found.set(key, column);
       column.files++;
       const at = name === '' ? header.names.indexOf(name) : header.indexOf(name);
@@ -127,24 +114,11 @@ async function inferBy<Profile extends Pick<ColumnProfile, 'add'>>(
       ? { name: own.name, classes: [...classes] }
       : labelOf(own.name, own.profile, options.onRareClass));
   const patient = patients && patients.count < rows && { patient: patients.column };
-  if (typeof inferred !== 'string') return { columns, label: inferred, ...patient, leftOut };
+  if (typeof inferred !== 'string')
+    return { columns, label: inferred, ...patient, leftOut, ...(isMadeUp && { isMadeUp }) };
   throw new EngineError(
     `Cannot predict ${JSON.stringify(label)}: in ${paths.join(', ')} that column ${inferred}. ` +
       'Choose another --label, or declare the classes with --classes.',
     { code: 'bad-data-path' },
   );
-}
-
-/** Throws `EngineError` `bad-data-path`. Columns that some file lacks are left out. */
-export async function inferSchema(paths: readonly string[], options: SchemaOptions): Promise<TableSchema> {
-  if (!options.reading) return inferBy(format6Types, paths, options);
-  return inferBy(columnTypes, paths, options, (await cohortIn(paths, options)).patients);
-}
-
-/** As `inferSchema`, of a table that all peers may know. */
-export async function inferFromExample(path: string, options: SchemaOptions): Promise<TableSchema> {
-  if (!options.reading) return inferSchema([path], options);
-  const { rows, patients } = await cohortIn([path], options);
-  if (rows > madeUpRowsMax) return inferBy(columnTypes, [path], options, patients);
-  return { ...(await inferBy(format6Types, [path], options, patients)), isMadeUp: true };
 }

@@ -31,7 +31,7 @@ const gridOf = (columns, length = 180) => [
 ];
 const csv = (t, columns, length) =>
   saved(t, gridOf({ ...columns, died: columns.died ?? died }, length).join('\n'));
-const inferred = (paths) => inferSchema(paths, { label: 'died', reading: 2 });
+const inferred = (paths) => inferSchema(paths, { label: 'died' });
 const runOf = async (paths) => ({ kind: 'table', reading: 2, ...(await inferred(paths)) });
 const earlier = {
   kind: 'table',
@@ -274,25 +274,6 @@ test('merged cells are filled and durations are hours, without changing privacy 
   assert.deepEqual(marks.marks, (await encodeTable(paths, earlier, { unit: 'row' })).marks.marks);
 });
 
-test('inferSchema without reading gives a schema by which a run of format 6 reads every row', async (t) => {
-  const paths = csv(t, {
-    ward: (row) => (row < 4 ? 'burns' : cycle('north', 'south')(row)),
-    crp: (row) => (row % 3 ? 5 + (row % 20) : '<5'),
-    lab: (row) => (row % 10 ? lab(row) : -999),
-    died: (row) => (row === 9 ? 'moved' : died(row)),
-  });
-  for (const { columns, label } of [
-    await inferSchema(paths, { label: 'died' }),
-    await readSchema(paths[0], { label: 'died' }),
-  ]) {
-    const data = { kind: 'table', columns, label };
-    assert.deepEqual(
-      [columns.length, (await encodeTable(paths, data)).rows, formatFor({ data })],
-      [3, 180, 6],
-    );
-  }
-});
-
 test('formatFor gives format 7 to each table setting that format 6 lacks', () => {
   const number = { name: 'days', center: 1, scale: 1 };
   for (const setting of [
@@ -307,7 +288,7 @@ test('formatFor gives format 7 to each table setting that format 6 lacks', () =>
 
 test('readSchema keeps the rare values of a made-up example, and not those of a cohort', async (t) => {
   const columns = { lab, ward: (row) => (row ? 'north' : 'burns'), died: cycle('no', 'yes') };
-  const read = (rows) => readSchema(csv(t, columns, rows)[0], { label: 'died', reading: 2 });
+  const read = (rows) => readSchema(csv(t, columns, rows)[0], { label: 'died' });
   assert.deepEqual((await read(4)).columns[1].categories, ['burns', 'north']);
   assert.deepEqual((await read(31)).columns[1].categories, ['north']);
   await assert.rejects(inferred(csv(t, columns, 4)), /fewer than 5 patients/);

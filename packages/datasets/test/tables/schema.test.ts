@@ -35,53 +35,42 @@ const cohort = [
   .join('\n');
 
 test('inferSchema keeps numbers and categories, and leaves out what identifies people', async (t) => {
-  assert.deepEqual(
-    await inferSchema([saved(t, 'a.csv', cohort)], { reading: 2, label: 'Outcome', unit: 'family' }),
-    {
-      columns: [
-        { name: 'age', type: 'number', center: 60, scale: 10 },
-        { name: 'pain "level"', type: 'category', categories: ['None', 'severe'] },
-      ],
-      label: { name: 'outcome', classes: ['1', '2', '10'] },
-      patient: 'family',
-      leftOut: [
-        { name: '', reason: 'row number' },
-        { name: 'PatientID', reason: 'identifier' },
-        { name: 'family', reason: 'privacy unit' },
-        { name: 'serial', reason: 'identifier' },
-        { name: 'code', reason: 'identifier' },
-        { name: 'seen', reason: 'date' },
-        { name: 'birth_date', reason: 'date' },
-        { name: 'note', reason: 'free text' },
-        { name: 'site', reason: 'constant' },
-      ],
-    },
-  );
+  assert.deepEqual(await inferSchema([saved(t, 'a.csv', cohort)], { label: 'Outcome', unit: 'family' }), {
+    columns: [
+      { name: 'age', type: 'number', center: 60, scale: 10 },
+      { name: 'pain "level"', type: 'category', categories: ['None', 'severe'] },
+    ],
+    label: { name: 'outcome', classes: ['1', '2', '10'] },
+    patient: 'family',
+    leftOut: [
+      { name: '', reason: 'row number' },
+      { name: 'PatientID', reason: 'identifier' },
+      { name: 'family', reason: 'privacy unit' },
+      { name: 'serial', reason: 'identifier' },
+      { name: 'code', reason: 'identifier' },
+      { name: 'seen', reason: 'date' },
+      { name: 'birth_date', reason: 'date' },
+      { name: 'note', reason: 'free text' },
+      { name: 'site', reason: 'constant' },
+    ],
+  });
 });
 
 test('inferSchema makes a regression of many numbers, and needs declared classes for a single value', async (t) => {
   const paths = [saved(t, 'a.csv', cohort)];
-  assert.deepEqual((await inferSchema(paths, { reading: 2, label: 'age' })).label, {
+  assert.deepEqual((await inferSchema(paths, { label: 'age' })).label, {
     name: 'age',
     center: 60,
     scale: 10,
   });
-  await assert.rejects(inferSchema(paths, { reading: 2, label: 'site' }), {
-    message: /only one value.*--classes/,
-  });
+  await assert.rejects(inferSchema(paths, { label: 'site' }), { message: /only one value.*--classes/ });
   const classes = ['south', 'north'];
-  assert.deepEqual((await inferSchema(paths, { reading: 2, label: 'site', classes })).label, {
-    name: 'site',
-    classes,
-  });
+  assert.deepEqual((await inferSchema(paths, { label: 'site', classes })).label, { name: 'site', classes });
 });
 
 const inferredOf = (t: TestContext, rows: readonly string[], last = '') => {
   const lines = Array.from({ length: 60 }, (_, row) => `${rows[row % rows.length]},${row % 29}.5\n`);
-  return inferSchema([saved(t, 'a.csv', `value,cost\n${lines.join('')}${last}`)], {
-    reading: 2,
-    label: 'cost',
-  });
+  return inferSchema([saved(t, 'a.csv', `value,cost\n${lines.join('')}${last}`)], { label: 'cost' });
 };
 const categories = (...names: string[]) => [{ name: 'value', type: 'category', categories: names }];
 
@@ -103,7 +92,7 @@ test('inferSchema takes no category from a last row of totals', async (t) => {
 });
 
 test('readSchema reads what formatSchema prints, also as PowerShell saves it', async (t) => {
-  const schema = await readSchema(saved(t, 'a.csv', cohort), { reading: 2, label: 'outcome' });
+  const schema = await readSchema(saved(t, 'a.csv', cohort), { label: 'outcome' });
   const path = saved(t, 'schema.txt', Buffer.from(`\ufeff${formatSchema(schema)}`, 'utf16le'));
   assert.deepEqual(await readSchema(path, {}), { ...schema, leftOut: [] });
 });

@@ -60,7 +60,6 @@ export async function describeTable(options: DescribeTableOptions): Promise<Desc
   const wanted = {
     ...settings,
     label,
-    reading: 2,
     onRareClass: (warning: string) => warnings.push(warning),
   } as const;
   const schema: TableSchema = saved

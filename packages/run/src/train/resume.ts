@@ -34,7 +34,7 @@ async function hasSchema(run: RunConfig, request: Request): Promise<boolean> {
   const given = await readSchema(
     file,
     // Classes are passed so that the label is not inferred again.
-    { ...schemaWishOf(request), reading, ...(!isDeclared && { label: label.name, classes: [] }) },
+    { ...schemaWishOf(request), ...(!isDeclared && { label: label.name, classes: [] }) },
   );
   if (!hasLabel(run, given.label?.name)) return false;
   // An encoder takes only its classes from a schema.
@@ -42,7 +42,9 @@ async function hasSchema(run: RunConfig, request: Request): Promise<boolean> {
   const [ours, theirs] = pair.map((each) => new Map(each.map((column) => [foldName(column.name), column])));
   if (isDeclared)
     return isDeepStrictEqual([ours, label, patient], [theirs, given.label ?? label, given.patient]);
-  return isDeepStrictEqual(new Set(ours?.keys()), new Set(theirs?.keys()));
+  if (reading) return isDeepStrictEqual(new Set(ours?.keys()), new Set(theirs?.keys()));
+  const present = [...given.columns, ...given.leftOut].map(({ name }) => foldName(name));
+  return new Set(ours?.keys()).isSubsetOf(new Set(present));
 }
 
 /** What the request asks for that this run is not. */

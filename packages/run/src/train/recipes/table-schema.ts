@@ -18,7 +18,6 @@ export const schemaWishOf = (request: Request): Parameters<typeof inferSchema>[1
   classes: request.classes,
   classMap: request.classMap ?? undefined,
   unit: privacyUnitOf(request),
-  reading: 2,
 });
 
 /** Reads the founder's table before the run exists, since the remedy may be another schema. Throws as `encodeTable`. */
