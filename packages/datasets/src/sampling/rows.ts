@@ -46,6 +46,21 @@ export function splitRows(rows: number, seed: string): RowSplit {
 }
 
 /**
+ * As `splitRows`, stratified by a label. By chance alone, the training rows of a table with 200 events would have a prevalence
+ * that is 2 % off, and so would every predicted risk.
+ */
+export function splitByLabels(rows: number, labelOf: (row: number) => number, seed: string): RowSplit {
+  const { training, heldOut, rowOf } = splitRows(rows, seed);
+  const shuffled = new Uint32Array(rows).map((_, index) => rowOf(index));
+  const sorted = shuffled.toSorted((one, other) => labelOf(one) - labelOf(other));
+  const isHeld = new Uint8Array(rows);
+  for (let index = 0; index < heldOut; index++)
+    isHeld[sorted[Math.floor(((index + 0.5) * rows) / heldOut)] as number] = 1;
+  const order = shuffled.sort((one, other) => (isHeld[other] as number) - (isHeld[one] as number));
+  return { training, heldOut, rowOf: (index) => order[index] as number };
+}
+
+/**
  * Holds out all rows of a tenth of the patients, and at least one, whatever the order of the rows. `marks` has each
  * row's patient. Throws `DataError` `too-little-data` for a single patient.
  */

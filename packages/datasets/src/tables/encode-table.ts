@@ -10,7 +10,7 @@ import { type Cell, isMissing } from './cells.ts';
 import { isIndexName, namesTotals } from './column-names.ts';
 import { type ColumnReport, ColumnSummary } from './column-summary.ts';
 import { durationEncodingOf } from './duration-encoding.ts';
-import { type EncodingContext, type InputPart, numberReader } from './encodings.ts';
+import { type EncodingContext, type InputPart, numberReader, type RowValues } from './encodings.ts';
 import { featuresOf } from './features.ts';
 import { MissingDurations, repeatedPatientsInWords } from './follow-up.ts';
 import { labelEncodingOf } from './label-encoding.ts';
@@ -34,6 +34,8 @@ export interface EncodedTable {
   readonly rows: number;
   /** One for each model input. */
   readonly columns: readonly Column[];
+  /** The index of each row's class, or its scaled number. */
+  readonly labels: RowValues | undefined;
   readonly skipped: SkippedSamples | undefined;
   /** Present with a privacy unit. */
   readonly marks: RowMarks | undefined;
@@ -230,6 +232,7 @@ export async function encodeTable(
     columns: columnsOf(parts, rows).map((column) =>
       classes && column.input === 'targets' ? withCounts(column, classes) : column,
     ),
+    labels: encodings[0]?.values,
     skipped,
     marks,
     patients,

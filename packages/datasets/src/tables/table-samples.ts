@@ -4,7 +4,6 @@ import type { SamplesReport } from '../batches/reports.ts';
 import type { Column } from '../batches/rows/column.ts';
 import type { RowMarks } from '../batches/rows/row-marks.ts';
 import { readRowData } from '../batches/rows/row-samples.ts';
-
 import { type EncodedTable, encodeTable } from './encode-table.ts';
 
 /** What a site is shown of its own table. */
@@ -41,6 +40,7 @@ export const tableReader = {
       },
       marksOf:
         from.unit === undefined ? undefined : async (columns) => tables.get(columns)?.marks as RowMarks,
+      labelsOf: (columns) => schema.reading && tables.get(columns)?.labels,
       groupsOf: (columns) => tables.get(columns)?.groups,
       patientsOf: (columns) => tables.get(columns)?.patients?.marks,
     });

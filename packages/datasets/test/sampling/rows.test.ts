@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fc } from '../../../../test/properties.ts';
 import { createPermutation } from '../../src/sampling/permutation.ts';
-import { createRowSampler, splitRows } from '../../src/sampling/rows.ts';
+import { createRowSampler, splitByLabels, splitRows } from '../../src/sampling/rows.ts';
 
 const range = (length: number): number[] => Array.from({ length }, (_, index) => index);
 const sorted = (values: readonly number[]): number[] => values.toSorted((left, right) => left - right);
@@ -69,4 +69,15 @@ test('splitRows and createRowSampler refuse too few rows and bad positions', () 
   assert.throws(() => splitRows(0.5, 's'), { code: 'bad-input' });
   for (const position of [-1, 0.5, Number.NaN])
     assert.throws(() => createRowSampler(splitRows(10, 's'), { seed: 's', position }), { code: 'bad-input' });
+});
+
+test('splitByLabels holds out a tenth of each class, by the seed', () => {
+  const held = ['a', 'b', 'c', 'd'].map((seed) => {
+    const { heldOut, rowOf } = splitByLabels(1_000, (row) => Number(row < 70), seed);
+    const order = Array.from({ length: 1_000 }, (_, index) => rowOf(index));
+    const events = order.slice(0, heldOut).filter((row) => row < 70);
+    assert.deepEqual([new Set(order).size, heldOut, events.length], [1_000, 100, 7]);
+    return events.sort().join();
+  });
+  assert.equal(new Set(held).size, 4);
 });

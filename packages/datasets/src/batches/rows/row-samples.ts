@@ -5,7 +5,13 @@
 
 import { type DataSettings, dataDefaults, EngineError } from '@murmuration/base';
 import { DataError } from '../../errors.ts';
-import { createRowSampler, type RowSplit, splitByPatients, splitRows } from '../../sampling/rows.ts';
+import {
+  createRowSampler,
+  type RowSplit,
+  splitByLabels,
+  splitByPatients,
+  splitRows,
+} from '../../sampling/rows.ts';
 import type { UnitCount } from '../../split/count-units.ts';
 import { createInput, type Inputs } from '../inputs.ts';
 import type { EvaluationBatch, EvaluationRequest, RunData, SkippedSamples } from '../samples.ts';
@@ -58,6 +64,8 @@ interface RowsInit extends DataSettings {
     /** Present for files that are only evaluated on. */
     request?: EvaluationRequest,
   ) => readonly Column[] | Promise<readonly Column[]>;
+  /** Each row's label, where a split by row is stratified. */
+  readonly labelsOf?: (columns: readonly Column[]) => { get(row: number): number } | undefined;
   /** Each row's patient, where some have several rows. */
   readonly patientsOf?: (columns: readonly Column[]) => BigUint64Array | undefined;
   /** The same for confidence intervals, also where the rows are not split by it. */
@@ -102,7 +110,9 @@ export async function readRowData(init: RowsInit): Promise<RunData> {
   function splitOf({ columns, count }: Rows, from: readonly string[]): RowSplit {
     try {
       const patients = init.patientsOf?.(columns);
-      return patients ? splitByPatients(patients, splitSeed) : splitRows(count, splitSeed);
+      if (patients) return splitByPatients(patients, splitSeed);
+      const labels = init.labelsOf?.(columns);
+      return labels ? splitByLabels(count, (row) => labels.get(row), splitSeed) : splitRows(count, splitSeed);
     } catch (error) {
       if (!(error instanceof DataError)) throw error;
       throw new EngineError(
