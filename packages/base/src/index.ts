@@ -23,7 +23,7 @@ export * from './half-precision.ts';
 export * from './layout.ts';
 export * from './local-settings.ts';
 export * from './merkle.ts';
-export * from './metrics/description.ts';
+export { type MetricName, metricNames, metricValues } from './metrics/description.ts';
 export * from './nickname.ts';
 export * from './random.ts';
 export * from './role-needs.ts';

@@ -1,5 +1,7 @@
 /** A run and its peer as numbers, in the text format that Prometheus reads. */
-import { metricNames, metricValues } from '@murmuration/base';
+
+import { metricValues } from '@murmuration/base';
+import { allMetricNames } from '@murmuration/base/metrics/internal';
 import type { RunPicture } from '@murmuration/run';
 
 type Labels = Readonly<Record<string, string>>;
@@ -62,7 +64,7 @@ const metrics: readonly Metric[] = [
   },
   {
     name: 'murmur_held_out_metric',
-    help: `Metrics of the shared model on the validation split, or on the evaluation set in the set label. The label metric is one of ${metricNames.join(', ')}`,
+    help: `Metrics of the shared model on the validation split, or on the evaluation set in the set label. The label metric is one of ${allMetricNames.join(', ')}`,
     type: 'gauge',
     values: ({ status }) => [
       ...metricValues(status?.heldOut ?? {}).map(([metric, value]) => [{ metric }, value] as const),

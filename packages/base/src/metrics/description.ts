@@ -4,15 +4,12 @@
  */
 import type { Curve, Interval, Uncertainty } from './uncertainty.ts';
 
-/** The metrics that are single numbers, in the order in which they are shown. */
-export const metricNames = [
-  'accuracy',
-  'balancedAccuracy',
-  'f1',
-  'auc',
-  'rmse',
-  'mae',
-  'r2',
+/** The main metrics of classifiers and regressions, in the order in which they are shown. */
+export const metricNames = ['accuracy', 'balancedAccuracy', 'f1', 'auc', 'rmse', 'mae', 'r2'] as const;
+
+/** Every metric that is a single number. */
+export const allMetricNames = [
+  ...metricNames,
   'concordance',
   'brier',
   'calibrationSlope',
@@ -20,7 +17,7 @@ export const metricNames = [
   'meanPredicted',
   'meanObserved',
 ] as const;
-export type MetricName = (typeof metricNames)[number];
+export type MetricName = (typeof allMetricNames)[number];
 
 interface MetricTraits {
   readonly label: string;
@@ -209,7 +206,7 @@ export function describeMetrics(report: { readonly [Kind in MetricKind]?: Result
       ? 'The intervals assume independent samples. They are too narrow if a patient has several.'
       : 'Rows with the same identifier form a cluster, and the intervals use cluster-robust standard errors.';
   return {
-    metrics: metricNames.flatMap((name) => {
+    metrics: allMetricNames.flatMap((name) => {
       const value = result[name];
       return value === undefined
         ? []

@@ -5,7 +5,7 @@
 
 import { join } from 'node:path';
 import type { RunConfig } from '@murmuration/base';
-import { metricNames } from '@murmuration/base';
+import { allMetricNames } from '@murmuration/base/metrics/internal';
 import {
   evaluationSets,
   knownResults,
@@ -95,7 +95,7 @@ class Curves {
   }
 
   #metrics(where: string, set: string | undefined): readonly Scalar[] {
-    return metricNames.flatMap((name) => {
+    return allMetricNames.flatMap((name) => {
       const tag = `${name}/${where}`;
       const points = metricCurve(this.#store, { name, set }, this.#log.nextStep(tag));
       return points.map(({ round: step, value }) => ({ tag, step, value, timeMs: Date.now() }));
