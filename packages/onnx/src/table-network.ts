@@ -17,7 +17,7 @@ export const tableHiddenWidths: readonly number[] = [64];
 const architectures = {
   plain: { hidden: tableHiddenWidths, mlpShare: 0.1, weightGain: 1, biasGain: 1 },
   private: { hidden: tableHiddenWidths, mlpShare: 0.1, weightGain: 1, biasGain: 2 },
-  piecewise: { hidden: [32, 32], mlpShare: 0.5, weightGain: 2, biasGain: 3 },
+  piecewise: { hidden: [32, 32], mlpShare: 0.5, weightGain: 1.5, biasGain: 3 },
 } as const;
 
 export type TableArchitecture = keyof typeof architectures;

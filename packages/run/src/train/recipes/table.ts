@@ -35,7 +35,6 @@ const regularized: Recipe = {
   learningRate: 0.025,
   warmupRounds: 2,
   decaySamples: 1_000,
-  delta: { ...supervisedDeltas, momentsEvery: 1 },
   openEnded: { kind: 'cosine', floor: 0.01, floorRound: 120, restarts: true },
 };
 
