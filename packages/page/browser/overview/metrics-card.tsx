@@ -1,4 +1,9 @@
-import { type DescribedMetric, describeMetrics, drawCurve, metricKindOf } from '@murmuration/base/metrics/internal';
+import {
+  type DescribedMetric,
+  describeMetrics,
+  drawCurve,
+  metricKindOf,
+} from '@murmuration/base/metrics/internal';
 import { h } from 'preact';
 import type { ViewProps } from '../view-props.ts';
 import type { Words } from '../words.ts';
@@ -9,9 +14,7 @@ type Classification = NonNullable<Report['classification']>;
 
 /** The newest metrics on the validation split and on each evaluation set. A public dashboard has no status, so none. */
 export const reportsIn = (status: Status | undefined): readonly Report[] =>
-  [...(status?.heldOut ? [status.heldOut] : []), ...(status?.sets ?? [])].filter(
-    metricKindOf
-  );
+  [...(status?.heldOut ? [status.heldOut] : []), ...(status?.sets ?? [])].filter(metricKindOf);
 
 interface TableProps {
   readonly classification: Classification;
@@ -98,7 +101,13 @@ function TopConfusions({ classification, words: { texts, number } }: TableProps)
 }
 
 /** A metric without a translation keeps its English label. */
-function Stat({ metric, words }: { readonly metric: DescribedMetric; readonly words: Words }): preact.JSX.Element {
+function Stat({
+  metric,
+  words,
+}: {
+  readonly metric: DescribedMetric;
+  readonly words: Words;
+}): preact.JSX.Element {
   const { texts, say, share, decimal, language } = words;
   const { label, value, interval, positiveClass, average } = metric;
   const quantity = (each: number): string => each.toLocaleString(language, { maximumSignificantDigits: 4 });
@@ -110,7 +119,11 @@ function Stat({ metric, words }: { readonly metric: DescribedMetric; readonly wo
       <dt>{positiveClass === undefined ? averaged : say(texts.metrics.f1Of, { name: positiveClass })}</dt>
       <dd>
         <strong>{value === null ? '–' : format(value)}</strong>
-        {interval && <small class="quiet">{say(texts.metrics.interval, { low: format(interval[0]), high: format(interval[1]) })}</small>}
+        {interval && (
+          <small class="quiet">
+            {say(texts.metrics.interval, { low: format(interval[0]), high: format(interval[1]) })}
+          </small>
+        )}
       </dd>
     </div>
   );
@@ -138,9 +151,13 @@ export function MetricsCard({
       </div>
       <div class="figures">
         <dl class="stats">
-{metrics.map((metric) => <Stat key={metric.name} metric={metric} words={words} />)}
+          {metrics.map((metric) => (
+            <Stat key={metric.name} metric={metric} words={words} />
+          ))}
         </dl>
-        {curves.map((curve) => drawCurve<preact.ComponentChild>(h, curve, texts.metrics.curves[curve.kind], words.language))}
+        {curves.map((curve) =>
+          drawCurve<preact.ComponentChild>(h, curve, texts.metrics.curves[curve.kind], words.language),
+        )}
         {classification && (
           <div class="errors">
             <Errors classification={classification} words={words} />

@@ -108,7 +108,8 @@ function warningInWords(warning: Warning, { heard: { picture }, words }: ViewPro
       const facts = { peer: listed([warning.peer], picture.peers), weight: share(warning.weight) };
       return `${say(warnings['low-weight'], facts)} ${warnings[warning.cause]}`;
     }
-case 'large-peer-absent': return say(warnings[warning.kind], { peer: listed([warning.peer], picture.peers) });
+    case 'large-peer-absent':
+      return say(warnings[warning.kind], { peer: listed([warning.peer], picture.peers) });
     case 'damaged':
     case 'low-recall':
       return say(warnings[warning.kind], { share: share(warning.share) });
