@@ -56,6 +56,7 @@ const rules: Readonly<Record<string, Rule>> = {
     ],
   },
   tokenizer: { layer: 1, doors: ['node:fs'] },
+  secure: { layer: 1, doors: ['node:crypto', 'node:buffer'] },
   budget: { layer: 2, doors: ['node:fs', 'node:crypto', 'node:zlib'] },
   trainer: { layer: 2, doors: ['node:child_process', 'node:net', 'node:fs', 'node:os'] },
   checkpoints: { layer: 3, doors: ['node:fs'] },

@@ -1,0 +1,12 @@
+/** Of two sites, each would subtract its own vector from the sum. */
+export const sitesMin = 3;
+/** Twenty sites that are each online 99 % of the time are all online 82 % of it. */
+export const sitesMax = 20;
+/** In one run: the cohort, 25 Newton steps and the metrics fit. */
+export const sumsMax = 32;
+/** In one vector: 512 KiB. */
+export const valuesMax = 65_536;
+export const queryBytesMax = 16_384;
+export const statementBytesMax: number = 8 * valuesMax + queryBytesMax + 1_024;
+/** Each vector ends in 128 masked zero bits, so masks that do not cancel cause an error and not a wrong sum. */
+export const checkValues = 2;
