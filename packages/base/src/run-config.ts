@@ -304,6 +304,8 @@ const runConfigSchema = z.strictObject({
    * No rule reads it. Absent: they train on their data as they are.
    */
   fineTuning: z.strictObject({ replay: positive }).exactOptional(),
+  /** The peers, sorted, whose statistics are added by secure aggregation. Deltas are not masked, and no rule of the ledger reads it. */
+  sites: z.array(peerId).min(3).max(20).exactOptional(),
   /** How many founders must sign an invitation. */
   invitationSignatures: z.int().min(1).max(64),
   membership: z.strictObject({
@@ -410,6 +412,7 @@ function problemBetween(run: RunConfig): string | undefined {
     problemOfMembership(run) ??
     problemOfWeights(run) ??
     problemOfEvaluation(run) ??
+    problemOfSites(run) ??
     problemOfPart(run)
   );
 }
@@ -423,6 +426,7 @@ type FormatSettings = {
     | 'evaluation'
     | 'trusted'
     | 'partOf'
+    | 'sites'
     | 'fineTuning']?: unknown;
 } & {
   readonly delta?: Partial<RunConfigInput['delta']>;
@@ -455,7 +459,7 @@ const isLaterTable = (data: FormatSettings['data']): boolean =>
 export function formatFor(settings: FormatSettings): RunConfig['protocol'] {
   if (settings.fineTuning || settings.aggregation?.weights === 'samples') return fineTuningVersion;
   const { spares, privacy, scores, evaluation, trusted, partOf, delta, data, initial } = settings;
-  if (isLaterTable(data)) return fineTuningVersion;
+  if (settings.sites || isLaterTable(data)) return fineTuningVersion;
   const { rule = 'mean', before, liars, weights } = settings.aggregation ?? {};
   const hasNames = data?.kind === 'table' || (data?.kind === 'arrays' && data.classes !== undefined);
   if (
@@ -532,6 +536,15 @@ function problemOfMembership({ quorum, membership, trusted }: RunConfig): string
 function problemOfEvaluation({ evaluation }: RunConfig): string | undefined {
   const names = evaluation?.sets.map(({ name }) => name) ?? [];
   return new Set(names).size < names.length ? 'evaluation.sets: expected different names' : undefined;
+}
+
+function problemOfSites({ sites, data, privacy }: RunConfig): string | undefined {
+  if (!sites) return undefined;
+  if (sites.some((site, at) => site <= (sites[at - 1] ?? '')))
+    return 'sites: expected different peers, sorted';
+  return data.kind !== 'table' || privacy
+    ? 'sites: expected a table, and no differential privacy'
+    : undefined;
 }
 
 /** A part's name is typed in commands and API requests, by people in any country. */

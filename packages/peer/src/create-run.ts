@@ -114,6 +114,8 @@ export interface RunOptions {
   readonly trusted?: RunConfigInput['trusted'];
   /** Of a pretrained language model: replay and study material. */
   readonly fineTuning?: RunConfigInput['fineTuning'];
+  /** The sites of secure aggregation. */
+  readonly sites?: readonly string[];
   /** Sets that members measure the common model on, after so many rounds each. */
   readonly evaluation?: { readonly every: number; readonly sets: readonly EvaluationSetFile[] };
   readonly kappa?: number;
@@ -286,6 +288,7 @@ function runAround(
     aggregation,
     ...(options.scores && { scores: options.scores }),
     ...(options.trusted && { trusted: options.trusted }),
+    ...(options.sites && { sites: options.sites.toSorted() }),
     ...(options.fineTuning && { fineTuning: options.fineTuning }),
     ...(evaluation && { evaluation: { every: evaluation.every, sets: evaluation.sets.map(nameSet) } }),
     outer: [{ fromRound: 0, step: chosen.outerStep }],

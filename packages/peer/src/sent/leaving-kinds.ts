@@ -152,7 +152,7 @@ export const leavingKinds = {
     hasLines: false,
     fields: {
       unrelated: [
-        'protocol nonce name batch quorum founders spares invitationSignatures lateHeights snapshotEvery rounds partOf fineTuning.replay',
+        'protocol nonce name batch quorum founders spares invitationSignatures lateHeights snapshotEvery rounds sites partOf fineTuning.replay',
         within('model', 'graph bytes frozen.tensors frozen.values frozen.bytes'),
         within('data', 'kind context tokenizer reading patient'),
         within('data.tokenizer', 'file bytes vocabulary begin end chat'),
