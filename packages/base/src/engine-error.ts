@@ -13,6 +13,8 @@ export type EngineErrorCode =
   | 'bad-samples'
   /** Training or evaluation was requested without data. */
   | 'no-data'
+  /** The engine does not hold the model whose metrics were requested. */
+  | 'other-model'
   /** The model's graph cannot be loaded or run. */
   | 'bad-graph'
   /** The tokenizer is missing, damaged, unsupported or does not match the model. */

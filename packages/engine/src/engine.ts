@@ -3,6 +3,7 @@
 import type { Cid, ComputeSettings, FactError } from '@murmuration/base';
 import type { ReadingProgress, SamplesReport, TextsReport } from '@murmuration/datasets';
 import type { Evaluator, ExportOptions } from '@murmuration/evaluator';
+import type { SiteAnswers } from '@murmuration/evaluator/internal';
 import type { EncodedDelta, ReplicatedParameters } from '@murmuration/parameters';
 import type {
   DeviceChoice,
@@ -74,7 +75,7 @@ export interface EngineState {
 }
 
 /** One child process serves all three interfaces, in the order of their calls. */
-export interface Engine extends ReplicatedParameters, LocalTrainer, Evaluator {
+export interface Engine extends ReplicatedParameters, LocalTrainer, Evaluator, SiteAnswers {
   /**
    * Loads the checkpoint, or θ₀ from the run's seed at block `genesis`. Throws `EngineError` `bad-initial-state` when
    * θ₀ is not the run's.

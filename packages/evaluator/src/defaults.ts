@@ -85,3 +85,6 @@ export const importanceColumnsMax = 500;
 
 /** Rows in one forward pass: enough to hide the cost of the call. */
 export const importanceBatch = 256;
+
+/** Rows in a batch of a secure sum. It is fixed, since the rounding of the loss depends on it. */
+export const summedBatchRows = { table: 256, text: 4 } as const;

@@ -1,6 +1,6 @@
 import { textSettingsOf } from '@murmuration/base';
 import { shareFiles } from '@murmuration/datasets';
-import { copyVector, currentLocal, type Head, valuesAt } from '@murmuration/parameters';
+import { copyVector, currentLocal, type Head, nameOfVector, valuesAt } from '@murmuration/parameters';
 import type { RunModel, TrainerParts, TrainingState } from '@murmuration/training';
 import {
   certifiesStatistics,
@@ -14,6 +14,7 @@ import type { GenerationOptions } from './generation.ts';
 import { gradientsOfLearner, gradientsOfTrainer, type HeldOutGradients } from './held-out-gradient.ts';
 import { CopyOnWrite, type HeldParameters } from './held-parameters.ts';
 import { createInference } from './inference.ts';
+import { type SiteAnswers, siteAnswers } from './sites/site-answers.ts';
 import type { ExportOptions } from './write-exported-model.ts';
 
 export interface EvaluatorParts
@@ -22,7 +23,7 @@ export interface EvaluatorParts
   readonly init: TrainingInit;
 }
 
-interface ServedEvaluator extends Evaluator {
+interface ServedEvaluator extends Evaluator, SiteAnswers {
   generate(prompt: string, options: GenerationOptions): Promise<string>;
   exportOnnx(path: string, options?: ExportOptions): Promise<void>;
   /** Must be called before θ changes. */
@@ -103,6 +104,10 @@ export function serveEvaluator(
     inference.kept(held, () => firstParameters(init, runModel));
 
   return {
+    ...siteAnswers(init.run, parts, {
+      name: () => nameOfVector(state().head.runner, state().head.parameters).cid,
+      copy: () => copyOf('common'),
+    }),
     async evaluate(options = {}) {
       const { data, parameters = 'common', bytesMax, withImportance } = options;
       const isTrainedOn =

@@ -34,6 +34,8 @@ export interface SampleFiles extends DataSettings {
   readonly learnsPrompts?: boolean | undefined;
   /** Whether a small data set of text becomes study material. */
   readonly studies?: boolean | undefined;
+  /** Whether a table keeps its `exactRows`. */
+  readonly withExactRows?: boolean | undefined;
   /** Only so much text is read, for a look at its beginning. */
   readonly bytesMax?: number | undefined;
   /** Hears how far text is read. */

@@ -79,6 +79,16 @@ export interface RunData {
   batches(request: EvaluationRequest): Promise<EvaluationBatches>;
   /** What rows there are; absent for text, and when there is nothing to train on. */
   readonly samples?: SamplesReport | undefined;
+  /** Of a table in a run with secure aggregation: the label, the columns other than text, and the duration, as they were read. */
+  readonly exactRows?:
+    | {
+        readonly count: number;
+        readonly variables: number;
+        /** A number, or the index of a category. NaN if it is missing. */
+        valueAt(variable: number, row: number): number;
+        readonly patients: BigUint64Array | undefined;
+      }
+    | undefined;
   /** What was found in text files; absent for other samples, and when there is nothing to train on. */
   readonly report?: TextsReport | undefined;
   /** Nothing can be read afterwards; absent where nothing is open. */

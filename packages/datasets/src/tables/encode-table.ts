@@ -2,7 +2,7 @@
 import { classNamesOf, type DataSettings, EngineError, type SettingsOf } from '@murmuration/base';
 import type { Column } from '../batches/rows/column.ts';
 import { countOf, type RowMarks } from '../batches/rows/row-marks.ts';
-import type { SkippedSamples } from '../batches/samples.ts';
+import type { RunData, SkippedSamples } from '../batches/samples.ts';
 import { unitFieldOf } from '../batches/unit-samples.ts';
 import { tableCellsMax } from '../defaults.ts';
 import { noUnitInWords, readUnit } from '../split/unit-value.ts';
@@ -11,6 +11,7 @@ import { isIndexName, namesTotals } from './column-names.ts';
 import { type ColumnReport, ColumnSummary } from './column-summary.ts';
 import { durationEncodingOf } from './duration-encoding.ts';
 import { type EncodingContext, type InputPart, numberReader, type RowValues } from './encodings.ts';
+import { exactColumnsOf } from './exact-columns.ts';
 import { featuresOf } from './features.ts';
 import { MissingDurations, repeatedPatientsInWords } from './follow-up.ts';
 import { labelEncodingOf } from './label-encoding.ts';
@@ -28,9 +29,10 @@ export interface TableOptions extends DataSettings, EncodingContext {
   readonly isTestSet?: boolean;
   /** The column that identifies a patient, if the schema names none. It may be absent. */
   readonly patient?: string | undefined;
+  readonly withExactRows?: boolean | undefined;
 }
 
-export interface EncodedTable {
+export interface EncodedTable extends Pick<RunData, 'exactRows'> {
   readonly rows: number;
   /** One for each model input. */
   readonly columns: readonly Column[];
@@ -129,6 +131,7 @@ export async function encodeTable(
     encodings.push(durationEncodingOf(duration, reading));
     summaries.push(new ColumnSummary(duration, reading));
   }
+  const exact = options.withExactRows ? exactColumnsOf(schema, encodings) : [];
   const readLabel = reading && 'scale' in label ? numberReader(label, reading) : undefined;
   const finder = new PatientFinder(schema.patient ?? options.patient, names);
   const warnings: string[] = [];
@@ -181,6 +184,10 @@ export async function encodeTable(
           );
         }
         notePatient?.(cells);
+        for (const { index, set } of exact) {
+          const at = positions[index] as number;
+          set?.(rows, cells[at] ?? '', notations[at] as Notation);
+        }
         for (const [index, at] of positions.entries())
           summaries[index]?.add(cells[at] ?? '', notations[at] as Notation);
         if (++rows * names.length > tableCellsMax)
@@ -233,6 +240,14 @@ export async function encodeTable(
       classes && column.input === 'targets' ? withCounts(column, classes) : column,
     ),
     labels: encodings[0]?.values,
+    ...(options.withExactRows && {
+      exactRows: {
+        count: rows,
+        variables: exact.length,
+        valueAt: (variable, row) => exact[variable]?.values.get(row) as number,
+        patients: patients?.marks,
+      },
+    }),
     skipped,
     marks,
     patients,

@@ -33,13 +33,20 @@ export interface Encoding {
 
 const blockRows = 4_096;
 
-/** A float32 for each row, which grows without being copied. */
+/** A number for each row, which grows without being copied. */
 export class RowValues {
-  readonly #blocks: Float32Array[] = [];
+  readonly #blocks: (Float32Array | Float64Array)[] = [];
+  readonly #Block: new (
+    length: number,
+  ) => Float32Array | Float64Array;
+
+  constructor(Block: Float32ArrayConstructor | Float64ArrayConstructor = Float32Array) {
+    this.#Block = Block;
+  }
 
   set(row: number, value: number): void {
     const index = Math.floor(row / blockRows);
-    this.#blocks[index] ??= new Float32Array(blockRows);
+    this.#blocks[index] ??= new this.#Block(blockRows);
     this.#blocks[index][row % blockRows] = value;
   }
 

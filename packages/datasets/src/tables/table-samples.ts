@@ -29,6 +29,7 @@ export const tableReader = {
           ...from,
           field: request?.field ?? from.field,
           unit,
+          withExactRows: from.withExactRows && !request,
           patient: unit === undefined && from.unit !== 'row' ? from.unit : undefined,
           isTestSet: request?.part === 'all',
         });
@@ -46,6 +47,7 @@ export const tableReader = {
     });
     return {
       ...data,
+      exactRows: own?.exactRows,
       samples: data.samples && { ...data.samples, ...(own && remarksOn(own)), isTable: true },
     };
   },

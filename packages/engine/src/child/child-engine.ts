@@ -42,6 +42,7 @@ const pulls: Readonly<Partial<Record<Work, 'parameters' | 'all'>>> = {
   evaluate: 'parameters',
   evaluateKept: 'parameters',
   evaluateSets: 'parameters',
+  answerQuery: 'parameters',
   forward: 'parameters',
   generate: 'parameters',
   exportOnnx: 'parameters',

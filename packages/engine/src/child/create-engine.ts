@@ -48,6 +48,8 @@ const callNames: { readonly [Call in EngineCall]: true } = {
   evaluate: true,
   evaluateKept: true,
   evaluateSets: true,
+  answerQuery: true,
+  rowsDigest: true,
   forward: true,
   generate: true,
   exportOnnx: true,

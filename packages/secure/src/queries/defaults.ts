@@ -1,0 +1,29 @@
+/** All sites must agree on these, so they are part of the run format. */
+
+/** In scales from the center: far beyond the model's range, so that a skewed column keeps its mean. */
+export const sumClip = 64;
+/** Sums of squares of clipped values then fit for 2²⁷ rows. */
+export const fractionBits = 24;
+/** On each side of a column's center. A bin is at least a twentieth of the scale, so they cover the model's range. */
+export const sideBins = 121;
+/** A level of one row would put that whole row into the Hessian. */
+export const levelRowsMin = 5;
+/** Rows beyond the number of coefficients. */
+export const freedomMin = 20;
+/** Their Hessian fits into a vector, and their description into a query. */
+export const termsMax = 350;
+export const newtonStepsMax = 25;
+/** Of the squared Newton decrement: no coefficient would move by more than 3·10⁻⁸ standard errors. */
+export const convergedDecrement = 1e-15;
+/** Below it, a variance that still grows belongs to an infinite coefficient. */
+export const separatedDecrement = 1e-7;
+/** A term is collinear if those before it leave less than this share of its sum of squares. */
+export const pivotShareMin = 1e-10;
+/** Risks from 10⁻⁷ on are told apart. */
+export const logitMax = 16;
+/** Ties within a bin cause the error of the AUC, and a small validation set has few pairs to average them out. */
+export const scoreBinsMax = 16_384;
+/** Of all classes' histograms together. */
+export const scoreCellsMax = 50_000;
+/** Their confusion matrix fits beside the histograms. */
+export const classesMax = 100;
