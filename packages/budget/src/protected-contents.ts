@@ -1,12 +1,9 @@
-/** What the ledger knows of the contents of protected paths: sketches of their last versions, and the marks of budgets. */
-import { hash, randomUUID } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { removeFile, writeWholeFile } from '@murmuration/files';
 import { linksOf } from './cohorts.ts';
 import { collectionIds, readCollections } from './collections.ts';
 import { namesOf } from './data-paths.ts';
-import { BudgetError, diskError } from './errors.ts';
+import { diskError } from './errors.ts';
 import {
   findByBytes,
   guaranteesIn,
@@ -14,30 +11,7 @@ import {
   protectedPaths,
   unlinkedPaths,
 } from './protected-paths.ts';
-
-/** Of each path, at up to a few MB each. The records of older versions are still known by their marks. */
-const versionsMax = 8;
-
-/** Sorted hashes by kind. */
-type Sketch = Readonly<Record<string, BigUint64Array>>;
-
-const nameOf = (text: string): string => hash('sha256', text).slice(0, 32);
-
-function readSketch(path: string): Sketch {
-  try {
-    return JSON.parse(readFileSync(path, 'utf8'), (_, value) =>
-      typeof value === 'string'
-        ? new BigUint64Array(new Uint8Array(Buffer.from(value, 'base64')).buffer)
-        : value,
-    );
-  } catch (cause) {
-    throw new BudgetError(
-      `${path}: this file of the privacy ledger is damaged. Delete it, then start the peer that uses the data with --privacy.`,
-      { code: 'disk', path },
-      { cause },
-    );
-  }
-}
+import { keepSketch, nameOf, readSketch, type Sketch, versionsIn } from './sketch-files.ts';
 
 /** All methods throw `BudgetError` `disk`. */
 export class ProtectedContents {
@@ -72,18 +46,12 @@ export class ProtectedContents {
 
   /** Keeps one sketch for these paths together. */
   keep(data: readonly string[], sketch: Sketch): void {
-    const text = JSON.stringify(sketch, (_, value) =>
-      value instanceof BigUint64Array ? Buffer.from(value.slice().buffer).toString('base64') : value,
-    );
     const folders = namesOf(data).map((path) => this.#folderOf(path));
     const [first] = folders;
     if (first === undefined) return;
     try {
       for (const folder of folders) mkdirSync(folder, { recursive: true, mode: 0o700 });
-      const file = join(first, `${nameOf(text)}.json`);
-      if (!existsSync(file))
-        writeWholeFile(file, text, { temporary: join(first, randomUUID()), mode: 0o600 });
-      for (const old of versionsIn(first).slice(versionsMax)) removeFile(old);
+      keepSketch(first, sketch);
     } catch (error) {
       throw diskError(error, this.#ledger);
     }
@@ -127,10 +95,3 @@ export class ProtectedContents {
     return join(this.#ledger, 'sketches', nameOf(path));
   }
 }
-
-/** The newest first. */
-const versionsIn = (folder: string): readonly string[] =>
-  (existsSync(folder) ? readdirSync(folder) : [])
-    .filter((name) => name.endsWith('.json'))
-    .map((name) => join(folder, name))
-    .sort((a, b) => statSync(b).mtimeMs - statSync(a).mtimeMs);

@@ -21,6 +21,7 @@ import { ProtectedData } from './privacy/protected-data.ts';
 import { RunningPeer } from './running-peer.ts';
 import { loggedCalls } from './session/logged.ts';
 import { invitationSetting } from './session/sessions.ts';
+import { checkOwnSites } from './sums/check-sites.ts';
 
 /** Starts a peer; resolves as soon as it listens. Everything after that is told by events. */
 export async function createPeer(init: PeerInit, components: PeerComponents = {}): Promise<Peer> {
@@ -60,6 +61,7 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
   const save = (change: Partial<PeerConfigInput>): void =>
     putJson(store, configSetting, { ...savedConfig(store), ...change });
   try {
+    checkOwnSites(config, store.identity.peer);
     const { privacyNewCohort: newCohort, privacySpent: spent } = init;
     const protectedData = new ProtectedData(
       { config, waives: init.config.privacy === null, newCohort, spent, onEvent: components.onEvent },
@@ -69,6 +71,7 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
     const peer = new RunningPeer({
       runId,
       config,
+      newCohort,
       serves: init.serves ?? false,
       hasNewSets: init.config.evaluate !== undefined,
       privacyBefore: saved.privacy ?? null,

@@ -243,3 +243,12 @@ export const studyPatience = {
 
 /** Measuring what a fine-tuned model has kept takes as long as two steps. */
 export const keptEveryMs: number = 10 * minute;
+
+/** An inventory of 32 transcripts and 20 statements has under 6 kB. */
+export const inventoryBytesMax = 8_192;
+/** Nothing is pulled for so long from a neighbor whose blob was not what its inventory promised. */
+export const badInventoryMs: number = 30 * second;
+/** Chunks of secure aggregation that the egress log can still name; a peer holds 1,500 at most. */
+export const sumPartsMax = 4_096;
+/** A site that has not answered for so long is reported. Its engine may have to start first. */
+export const siteMissingMs: number = 5 * second;

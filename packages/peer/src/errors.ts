@@ -38,6 +38,10 @@ export class PeerError extends FactError<
   | 'privacy-asked'
   /** The peer would train without differential privacy on data that a peer on this machine protects. */
   | 'data-protected'
+  /** Secure aggregation: the list of sites is missing, invalid or not the run's, or is combined with differential privacy. */
+  | 'bad-sites'
+  /** Secure aggregation: the data have changed, or were summed with other sites. */
+  | 'data-summed'
   /** The spent privacy budget is unknown: the peer was restored, or its privacy ledger is missing. */
   | 'spending-unknown'
   /** The engine would train without the configured differential privacy. */

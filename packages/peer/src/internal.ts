@@ -7,4 +7,5 @@ export { type Outcome, outcomeOf } from './outcome.ts';
 export { inheritStepsWithoutNoise, whyLocalPartIsUncovered } from './privacy/inherited-steps.ts';
 export { whyDataAreProtected } from './privacy/why-protected.ts';
 export { bestReplay } from './releases/best-replay.ts';
+export { checkOwnSites, readSites } from './sums/check-sites.ts';
 export { storedTranscripts } from './sums/stored-transcripts.ts';

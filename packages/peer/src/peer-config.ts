@@ -56,6 +56,8 @@ const peerConfigSchema = z.strictObject({
   /** What starts it, in words: in the place of `python3`, or before a program of one's own. */
   launch: z.array(z.string()).min(1).nullable().default(null),
   ...privacySettings,
+  /** The peer ids of all sites of secure aggregation, as this peer's owner has checked them. */
+  sites: z.array(z.string().min(1)).optional(),
   /**
    * Of a founder: lets the run end once so many rounds have brought no lower loss on held-out data; `null`: never.
    */

@@ -33,6 +33,8 @@ import { type LoopDelay, measureLoopDelay } from './session/loop-delay.ts';
 import type { WantedEnd } from './session/run-end.ts';
 import type { Session } from './session/session.ts';
 import { Sessions } from './session/sessions.ts';
+import { FrozenRows } from './sums/frozen-rows.ts';
+import { Study } from './sums/study.ts';
 
 interface RunningPeerInit extends EntryInit {
   /** Whether it goes on after the run's end. */
@@ -41,6 +43,8 @@ interface RunningPeerInit extends EntryInit {
   readonly hasNewSets: boolean;
   /** What the owner says of the limits at this start, if anything. */
   readonly limits: LimitsChange | undefined;
+  /** Whether the owner declares a new cohort at this start. */
+  readonly newCohort: boolean | undefined;
   /** That of a closed run. */
   readonly secret: Uint8Array | undefined;
   readonly store: Store;
@@ -81,6 +85,8 @@ export class RunningPeer implements Peer {
   readonly #sessions: Sessions;
   readonly #status: StatusReporter;
   readonly #finish: { resolve: () => void; reject: (error: unknown) => void };
+  readonly #rows: FrozenRows;
+  #study: Study | undefined;
   #network: Network | undefined;
   #run: RunConfig | undefined;
   /** Kept here, because each new session needs it. */
@@ -101,7 +107,8 @@ export class RunningPeer implements Peer {
     this.#init = init;
     this.#store = store;
     this.#commands = new CommandReader(store.directory);
-    this.#sent = new SentNotes(store);
+    this.#sent = new SentNotes(store, (part) => this.#study?.exchange.blobs.wholeOf(part));
+    this.#rows = new FrozenRows(init);
     this.#policy = new PolicyWatch(init, store);
     const network = (): Network | undefined => this.#network;
     const run = (): RunConfig | undefined => this.#run;
@@ -129,6 +136,7 @@ export class RunningPeer implements Peer {
       signal: this.#abort.signal,
       onEvent: this.#onEvent,
       onContribution: (contribution) => this.#wait.noteContribution(contribution),
+      checkRows: (digest) => this.#rows.check(digest),
       onOpen: () => this.#loopDelay.reset(),
       onFailure,
     });
@@ -140,6 +148,7 @@ export class RunningPeer implements Peer {
       met: this.#met,
       wait: this.#wait,
       loopDelay: this.#loopDelay,
+      secure: () => this.#study?.status,
       network,
       run,
       onEvent: this.#onEvent,
@@ -151,6 +160,7 @@ export class RunningPeer implements Peer {
       signal: this.#abort.signal,
       network,
       view,
+      study: () => this.#study,
       finish: resolve,
     };
     this.on((event) => {
@@ -170,9 +180,14 @@ export class RunningPeer implements Peer {
   async start(): Promise<void> {
     const { admission, released, classOrder, keeper, nicknames } = this.#notices;
     this.#network = await openNetwork(this.#init, {
+      blobs: { openBlob: async (cid) => this.#study?.exchange.blobs.open(cid) ?? this.#store.openBlob(cid) },
       onMessage: (from, bytes) => this.#hear(from, bytes),
       notices: joinNotices(
         admission.notices,
+        {
+          list: () => this.#study?.exchange.list() ?? [],
+          take: (from, notices) => this.#study?.exchange.take(from, notices) ?? true,
+        },
         released.notices,
         classOrder.notices,
         keeper.notices,
@@ -291,9 +306,27 @@ export class RunningPeer implements Peer {
       throw error;
     });
     this.#init.remember();
+    await this.#openStudy(run, network);
     const steps = this.#sessions.current?.privacy?.stepsWithoutNoise;
     if (steps) this.#onEvent({ kind: 'trained-without-noise', steps });
     await this.#lookForFasterTrainer();
+  }
+
+  async #openStudy({ sites, data }: RunConfig, network: Network): Promise<void> {
+    if (!sites || data.kind !== 'table') return;
+    this.#study = await Study.open(
+      { runId: this.#runId, data, sites },
+      {
+        store: this.#store,
+        network,
+        signal: this.#abort.signal,
+        rows: trainsWith(this.#config) ? this.#rows : undefined,
+        session: () => this.#session,
+        onEvent: this.#onEvent,
+        onFailure: (error) => this.#fail(error),
+      },
+    );
+    this.#study.look();
   }
 
   /** Only for those who have let the peer choose. */
@@ -343,6 +376,7 @@ export class RunningPeer implements Peer {
     this.#limits.look();
     this.#notices.released.look();
     this.#notices.nicknames.look();
+    this.#study?.look();
     if (this.#network) this.#sent.noteTraffic(this.#network.traffic());
     if (this.#session) this.#releases.runNeeds(this.#session.view.format);
     await this.#sessions.look(this.#wantedEnd);

@@ -232,6 +232,11 @@ const withDataAndPrivacyOptions = (command: Command): Command =>
       collect,
     )
     .option('--no-evaluate', 'evaluate on the validation split only (default)')
+    .option(
+      '--sites <file>',
+      "secure aggregation of a table's statistics, regression and final metrics, but not of training deltas: the peer " +
+        'ids of all 3 to 20 sites, one per line',
+    )
     .optionsGroup('Differential privacy (with --privacy):')
     .option(
       '--privacy-units <count>',
@@ -242,7 +247,7 @@ const withDataAndPrivacyOptions = (command: Command): Command =>
     .option(
       '--privacy-new-cohort',
       'give the data its own privacy budget, because it is about other people than the earlier data of ' +
-        'this peer or path',
+        'this peer or path; with --sites, allow data that another run has summed',
     )
     .option(
       '--privacy-spent <epsilon>',
@@ -387,6 +392,7 @@ export interface PeerOptions extends LimitOptions, DataOptions, ComputeSettings 
   readonly allow?: string | false;
   /** `false`: none; absent: the promise of the last time. */
   readonly privacy?: Guarantee | false;
+  readonly sites?: string;
   readonly privacyUnits?: number;
   readonly privacyNewCohort?: boolean;
   readonly privacySpent?: number;

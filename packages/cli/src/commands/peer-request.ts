@@ -1,4 +1,5 @@
 import { computeSettingsOf } from '@murmuration/base';
+import { readSites } from '@murmuration/peer/internal';
 import type { PeerRequest } from '@murmuration/run';
 import { limitsChangeOf } from '../words/limits-from-words.ts';
 import { dataSettingsIn, type PeerOptions } from './options.ts';
@@ -37,6 +38,7 @@ export const peerRequestOf = (options: PeerOptions): PeerRequest => ({
   announce: options.announce,
   tls: tlsOf(options),
   privacy: orNone(options.privacy),
+  sites: options.sites === undefined ? undefined : readSites(options.sites),
   privacyUnits: options.privacyUnits,
   privacyNewCohort: options.privacyNewCohort,
   privacySpent: options.privacySpent,

@@ -26,7 +26,9 @@ export function logStalls(peer: Peer, store: string, view: PeerView): void {
     if (current?.text !== text) current = { text, sinceMs: lookedMs, isLogged: false };
     if (!stall || current.isLogged || lookedMs - current.sinceMs < delayOf(stall)) return;
     current.isLogged = true;
-    for (const line of lines) view.tell(line, stall.kind === 'too-few-peers' ? 'info' : 'warning');
+    const isExpected =
+      stall.kind === 'too-few-peers' || (stall.kind === 'sites-missing' && stall.weight !== 'bad');
+    for (const line of lines) view.tell(line, isExpected ? 'info' : 'warning');
   }
 
   peer.on(async (event) => {

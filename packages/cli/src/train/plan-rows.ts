@@ -12,6 +12,7 @@ import type { TrainingPlan } from '@murmuration/run';
 import { printable } from '../terminal/text-width.ts';
 import { counted, formatBytes, formatCount, formatDuration } from '../words/format.ts';
 import { classesInWords, splitInWords } from '../words/samples-in-words.ts';
+import { maskedParts, unmaskedParts } from '../words/sites-in-words.ts';
 import type { StatusRow } from '../words/status-rows.ts';
 import { replayParts, studyParts } from '../words/study-in-words.ts';
 
@@ -127,6 +128,8 @@ function trainingRows({ run, data, estimate }: TrainingPlan): Rows {
         `${formatBytes(estimate.memoryBytes)} of memory`,
       ],
     start: trusted?.minPeers && [`once ${counted(trusted.minPeers, 'peer')} with data joined`],
+    masked: run.sites && maskedParts,
+    unmasked: run.sites && unmaskedParts,
     average: weights === 'samples' && [
       'weighted by sample count',
       'peers share theirs, rounded to two digits',

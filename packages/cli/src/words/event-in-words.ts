@@ -10,6 +10,7 @@ import { newPromiseInWords, openStepsInWords } from './privacy-in-words.ts';
 import { isolationInWords, rendezvousInWords } from './rendezvous-in-words.ts';
 import { runPartInWords } from './run-part-in-words.ts';
 import { samplesInWords } from './samples-in-words.ts';
+import { sitesInWords, summedInWords } from './sites-in-words.ts';
 
 type EventOf<Kind extends PeerEvent['kind']> = Extract<PeerEvent, { kind: Kind }>;
 
@@ -230,6 +231,12 @@ export function eventInWords(event: PeerEvent): string | undefined {
       return newPromiseInWords(event);
     case 'spending-unknown':
       return 'THE PRIVACY BUDGET MAY BE SPENT TWICE: this is a backup or copy from murmur 0.5.0, without the privacy ledger of its original. If the original trained after the backup, stop now, and start once with --privacy-spent and the last ε of the original';
+    case 'sites':
+      return sitesInWords(event.sites.length);
+    case 'summed':
+      return summedInWords(event);
+    case 'sum-failed':
+      return event.reason;
     case 'trained-without-noise':
       return `the privacy guarantee does not cover ${openStepsInWords(event.steps)}`;
     case 'rests':

@@ -7,6 +7,7 @@ export type Level = 'info' | 'warning' | 'error';
 export function levelOf(event: PeerEvent): Level {
   switch (event.kind) {
     case 'conflict':
+    case 'sum-failed':
       return 'error';
     case 'diverged':
       return event.again ? 'error' : 'warning';

@@ -61,6 +61,11 @@ export function stallInWords(stall: Stall, store: string, isRunning = true): rea
         `no other peer has been connected${sinceInWords(stall.sinceMs)}: no round is certified here`,
         'check that this machine is online and that the other peers run, or join with a newer link',
       ];
+    case 'sites-missing':
+      return [
+        `secure aggregation is waiting for ${stall.peers.length === 1 ? 'the site' : 'the sites'} ${stall.peers.join(', ')}`,
+        'a sum needs all sites: each one joins with `murmur join LINK --data FILE --sites FILE`, or resumes with `murmur start`',
+      ];
     case 'too-few-peers':
       return [
         `${waitingForPeers(stall.missing)}: training starts once ${stall.minPeers} with data ${stall.minPeers === 1 ? 'is' : 'are'} online`,

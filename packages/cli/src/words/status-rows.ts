@@ -120,6 +120,15 @@ export const trafficParts = ({ traffic }: PeerStatus): readonly string[] => [
   `${formatBytes(traffic.received)} received`,
 ];
 
+export const secureParts = ({ secure }: PeerStatus): readonly string[] =>
+  secure
+    ? [
+        `${secure.sites}`,
+        `secure sums: ${secure.complete ? 'complete' : `${secure.sums} so far`}`,
+        'deltas are not masked',
+      ]
+    : [];
+
 const row = (name: string, parts: readonly string[]): readonly StatusRow[] =>
   parts.length === 0 ? [] : [{ name, parts }];
 
@@ -137,6 +146,7 @@ export function statusRows(status: PeerStatus, certifiedMs?: number): readonly S
     ...row('training', [...trainingParts(status), ...trainerParts(status)]),
     ...row('val loss', validationParts(status)),
     ...row('metrics', newestMetrics(status)),
+    ...row('sites', secureParts(status)),
     traffic,
   ];
 }

@@ -148,7 +148,7 @@ export function Notices(props: ViewProps): preact.JSX.Element {
       {findings.map((finding) => (
         <div key={finding.kind} class={`finding ${finding.weight}`}>
           <p>{inWords(finding, { isPublic: !store, goesOn }, words)}</p>
-          {finding.kind === 'members-missing' && finding.stops && (
+          {(finding.kind === 'sites-missing' || (finding.kind === 'members-missing' && finding.stops)) && (
             <p>
               {words.texts.now.waitsFor} {listed(finding.peers, peers)}
             </p>

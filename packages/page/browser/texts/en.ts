@@ -45,6 +45,8 @@ export const en = {
     stops: 'The run has no quorum and cannot certify rounds until enough members reconnect.',
     reopen: 'If the missing members are gone for good, stop this peer and recover the run without them:',
     anew: 'If the missing members are gone for good, create a new run from the shared model:',
+    'sites-missing':
+      'Secure aggregation is paused: a sum needs all sites. Ask the missing sites to join, or to start their peers.',
     'too-few-peers': {
       one: 'Waiting for one more peer with data (needed at the start: {peers}). Share the link of the run. Observers and paused peers do not count.',
       other:

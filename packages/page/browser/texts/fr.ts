@@ -42,6 +42,8 @@ export const fr: Texts = {
     reopen:
       "Si les membres absents sont partis définitivement, arrêtez ce pair et rétablissez l'entraînement sans eux :",
     anew: 'Si les membres absents sont partis définitivement, créez un nouvel entraînement à partir du modèle partagé :',
+    'sites-missing':
+      'L’agrégation sécurisée est en pause : une somme exige tous les sites. Demandez aux sites absents de démarrer leur pair.',
     'too-few-peers': {
       one: 'En attente d’un autre pair avec des données (requis au départ : {peers}). Partagez le lien. Les observateurs et les pairs en pause ne comptent pas.',
       other:

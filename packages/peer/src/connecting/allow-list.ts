@@ -5,14 +5,31 @@ import { allowFileBytesMax } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
 
 /** The peer ids in a text. Throws `PeerError` `bad-settings` that names the first line that is none. */
-export function parseAllowList(text: string, path: string): ReadonlySet<PeerId> {
+export const parseAllowList = (text: string, path: string): ReadonlySet<PeerId> =>
+  new Set(peersIn(text, path));
+
+/** Reads another list in this format, once and with its repetitions. Throws as `parseAllowList`. */
+export const readPeerList = (path: string, name: string): PeerId[] =>
+  peersIn(readList(changingText(path, allowFileBytesMax), path, name) ?? '', path);
+
+function readList(text: ChangingText, path: string, name: string): string | undefined {
+  try {
+    return text.read();
+  } catch (cause) {
+    throw new PeerError(
+      `Cannot read ${name}: ${(cause as Error).message}`,
+      { code: 'bad-settings', path },
+      { cause },
+    );
+  }
+}
+
+function peersIn(text: string, path: string): PeerId[] {
   const lines = text.split(/\r\n|\r|\n/).map((line) => line.replace(/#.*/, '').trim());
-  return new Set(
-    lines.flatMap((line, index) => {
-      if (line !== '') checkLine(line, `${path}, line ${index + 1}`);
-      return line === '' ? [] : [line as PeerId];
-    }),
-  );
+  return lines.flatMap((line, index) => {
+    if (line !== '') checkLine(line, `${path}, line ${index + 1}`);
+    return line === '' ? [] : [line as PeerId];
+  });
 }
 
 function checkLine(line: string, place: string): void {
@@ -51,21 +68,9 @@ export class AllowList {
 
   /** Whether the file has changed; then it counts. Throws `PeerError` `bad-settings`, and the list stays as it was. */
   refresh(): boolean {
-    const text = this.#read();
+    const text = readList(this.#text, this.path, 'the allowlist');
     if (text === undefined) return false;
     this.#peers = parseAllowList(text, this.path);
     return true;
-  }
-
-  #read(): string | undefined {
-    try {
-      return this.#text.read();
-    } catch (cause) {
-      throw new PeerError(
-        `Cannot read the allowlist: ${(cause as Error).message}`,
-        { code: 'bad-settings', path: this.path },
-        { cause },
-      );
-    }
   }
 }

@@ -293,6 +293,12 @@ export type PeerEvent =
   | { readonly kind: 'privacy'; readonly guarantee: Guarantee | null; readonly before: Guarantee | null }
   /** This peer trained `steps` steps without differential privacy, which its guarantee does not cover. */
   | { readonly kind: 'trained-without-noise'; readonly steps: number }
+  /** The run has secure aggregation of statistics over these sites. Training deltas are not masked. */
+  | { readonly kind: 'sites'; readonly sites: readonly PeerId[] }
+  /** A sum over all sites is stored. Step 0 is the cohort; `complete`: it is the last, with the model's metrics. */
+  | { readonly kind: 'summed'; readonly step: number; readonly complete: boolean }
+  /** The sites' masks do not cancel. */
+  | { readonly kind: 'sum-failed'; readonly reason: string }
   /**
    * The data directory is a backup or copy from version 0.5.0, and lacks the privacy budget that its original spent
    * afterward.

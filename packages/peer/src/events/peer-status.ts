@@ -36,6 +36,13 @@ export interface PeerStatus {
     /** How many of them it still waits for; absent if none. */
     readonly peersMissing?: number;
   };
+  /** Of a run with secure aggregation: its finished sums, and the sites that the next one has been waiting for. */
+  readonly secure?: {
+    readonly sites: number;
+    readonly sums: number;
+    readonly complete: boolean;
+    readonly missing: readonly PeerId[];
+  };
   readonly epoch: number;
   readonly view: number;
   /** Height of the newest final block, and of the newest applied one. */

@@ -31,12 +31,17 @@ export function checkWay(directory: string, way: Way): void {
 /** What is known before a peer says a word to others. Throws `PeerError` `forbidden`. */
 export function checkPeer(
   policy: Policy,
-  { runId, config }: { readonly runId: Cid; readonly config: Pick<PeerConfig, 'data' | 'role' | 'privacy'> },
+  {
+    runId,
+    config,
+  }: { readonly runId: Cid; readonly config: Pick<PeerConfig, 'data' | 'role' | 'privacy' | 'sites'> },
 ): void {
   const { runs, privacy, ways } = policy.values;
   if (runs && !runs.includes(runId)) throw forbidden(policy, 'runs', `run ${runId} is not approved`);
   if (!trainsWith(config)) return;
   if (ways && !ways.includes('train')) throw forbidden(policy, 'ways', '"train" is not allowed');
+  if (ways && config.sites && !ways.includes('sums'))
+    throw forbidden(policy, 'ways', '"sums", the masked statistics of --sites, is not allowed');
   if (!privacy || (config.privacy && isAtLeast(config.privacy, privacy))) return;
   const promise = config.privacy ? `only ${guaranteeInWords(config.privacy)}` : 'no privacy guarantee';
   throw forbidden(policy, 'privacy', `this peer would train with ${promise} (--privacy)`);

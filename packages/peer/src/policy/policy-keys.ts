@@ -4,8 +4,8 @@ import { PrivacyError, parseGuarantee } from '@murmuration/privacy';
 import { z } from 'zod';
 import type { PeerLimits } from '../limits/peer-limits.ts';
 
-/** Ways on which something can leave: `train` is to take part in a run, `serve` to answer other machines. */
-export const ways = ['train', 'serve', 'export', 'backup'] as const;
+/** Ways on which something can leave: `train` is to take part in a run, `serve` to answer other machines, `sums` secure aggregation. */
+export const ways = ['train', 'serve', 'export', 'backup', 'sums'] as const;
 export type Way = (typeof ways)[number];
 
 /** Text that a function reads without complaint, as what it gives. */
@@ -90,6 +90,6 @@ privacy = "epsilon=8,delta=1e-6,unit=document"
 hours = [20, 7]
 megabytes_a_day = 2_000
 
-# Allowed kinds of egress: train (start, join), serve (to other machines), export, backup.
+# Allowed kinds of egress: train (start, join), serve (to other machines), export, backup, sums (--sites).
 ways = ["train", "backup"]
 `;

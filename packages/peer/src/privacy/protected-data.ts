@@ -88,9 +88,10 @@ export class ProtectedData {
     this.#own = ownFolder(store.directory);
     const { config, newCohort, spent } = init;
     const guarantee = trainsWith(config) ? config.privacy : null;
-    if (!guarantee && (newCohort || spent !== undefined))
+    const isCohortStray = newCohort && !config.sites;
+    if (!guarantee && (isCohortStray || spent !== undefined))
       throw new PeerError(
-        `${newCohort ? '--privacy-new-cohort' : '--privacy-spent'} applies only to a peer that trains with ` +
+        `${isCohortStray ? '--privacy-new-cohort' : '--privacy-spent'} applies only to a peer that trains with ` +
           'differential privacy. Add --privacy.',
         { code: 'bad-settings' },
       );
@@ -137,9 +138,12 @@ export class ProtectedData {
     const found = await findProtected(ledgers, data, dataSettingsOf(this.#init.config));
     if (!found) return;
     const copy = found.copy === undefined ? '' : ` (${found.copy} has the contents of one of its files)`;
+    const remedy = this.#init.config.sites
+      ? 'The exact sums of --sites would void its guarantee. Use other data'
+      : `Add --privacy ${found.privacy}`;
     throw new PeerError(
       `${found.path} is protected by differential privacy${copy}, and this peer would train on it without ` +
-        `noise. Add --privacy ${found.privacy}, or --privacy none to train without protection.`,
+        `noise. ${remedy}, or --privacy none to train without protection.`,
       { code: 'data-protected', path: found.path },
     );
   }

@@ -7,6 +7,7 @@ import type { PeerListener } from '../events/listeners.ts';
 import type { PeerConfig } from '../peer-config.ts';
 import { checkAskedPrivacy } from '../privacy/asked-privacy.ts';
 import { invitationSetting } from '../session/sessions.ts';
+import { checkRunSites } from '../sums/check-sites.ts';
 
 export interface EntryInit {
   readonly runId: Cid;
@@ -60,8 +61,10 @@ function checkOwnInvitation(run: RunConfig, { runId, store }: EntryInit): void {
 
 /** Throws `PeerError` unless the peer's settings and invitation fit the run. Saves and reports a changed privacy guarantee. */
 export function checkEntry(run: RunConfig, init: EntryInit, onEvent: PeerListener): void {
+  checkRunSites(run, init.config);
   checkPatience(run, init);
   checkAskedPrivacy(run, init.config);
   tellPrivacy(init, onEvent);
   checkOwnInvitation(run, init);
+  if (run.sites) onEvent({ kind: 'sites', sites: run.sites });
 }

@@ -3,17 +3,19 @@ import { lingerMs, newcomerLingerMs, servingBytesMin, servingLingerMs } from '..
 import type { Session } from '../session/session.ts';
 import type { Sessions } from '../session/sessions.ts';
 import { sleep } from '../sleep.ts';
+import type { Study } from '../sums/study.ts';
 
 interface LingeringPeer {
   readonly sessions: Pick<Sessions, 'current' | 'isReloading'>;
   readonly signal: AbortSignal;
   network(): Pick<Network, 'uplink' | 'connected'> | undefined;
   view(): Session['view'] | undefined;
+  study?(): Pick<Study, 'status' | 'exchange'> | undefined;
   /** Not called if the run resumes. */
   finish(): void;
 }
 
-/** Stays for those who are behind or still downloading, and in a converged run for a newcomer that is still on its way to its first round. */
+/** Stays for the last secure sum, for those who are behind or still downloading, and in a converged run for a newcomer that is still on its way to its first round. */
 export async function linger(round: number, peer: LingeringPeer, waitedMs: number = lingerMs): Promise<void> {
   const { sessions, signal } = peer;
   const servedBytes = (): number => peer.network()?.uplink().servedBytes ?? 0;
@@ -23,6 +25,9 @@ export async function linger(round: number, peer: LingeringPeer, waitedMs: numbe
   if (isServing && waitedMs < servingLingerMs) return linger(round, peer, waitedMs + lingerMs);
   const mayResume = sessions.isReloading && peer.view()?.phase !== 'ended';
   if (mayResume && !signal.aborted) return linger(round, peer, waitedMs);
+  const study = signal.aborted ? undefined : peer.study?.();
+  if (study && !study.status.complete) return linger(round, peer, waitedMs);
+  if (study?.exchange.isAhead && waitedMs < newcomerLingerMs) return linger(round, peer, waitedMs + lingerMs);
   const session = signal.aborted ? undefined : sessions.current;
   if (!session || session.view.phase === 'ended') return peer.finish();
   const { head, members, guests = [] } = session.view;

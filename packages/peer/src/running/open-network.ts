@@ -14,10 +14,10 @@ interface OpenNetworkInit {
   readonly store: Store;
 }
 
-/** Opens the peer's network node, which serves blobs and the ledger from its store. */
+/** Opens the peer's network node, which serves the ledger from its store. */
 export function openNetwork(
   { runId, config, secret, store }: OpenNetworkInit,
-  handlers: Omit<NetworkComponents, 'blobs' | 'ledger'>,
+  handlers: Omit<NetworkComponents, 'ledger'>,
 ): Promise<Network> {
   const { listen, announce, tls, mdns, mapPort, dht } = config;
   const open = (addresses: readonly string[]): Promise<Network> =>
@@ -36,7 +36,6 @@ export function openNetwork(
         knownAddresses: knownAddresses(store),
       },
       {
-        blobs: store,
         ledger: {
           entries: (from, countMax, bytesMax, opening) =>
             opening

@@ -25,6 +25,7 @@ interface StatusComponents {
   readonly loopDelay: Pick<LoopDelay, 'p99Ms'>;
   network(): Pick<Network, 'connected' | 'neighbours' | 'surroundings' | 'traffic'> | undefined;
   run(): RunConfig | undefined;
+  secure?(): PeerStatus['secure'];
   onEvent(event: PeerEvent): void;
 }
 
@@ -51,7 +52,8 @@ export class StatusReporter {
     if (event.kind === 'contributed' && this.#config.privacy) this.tell(true);
     if (event.kind === 'final-metrics' || event.kind === 'isolated') this.tell(true);
     if (event.kind === 'certified') this.#contributors = event.authors.length;
-    if (event.kind === 'converged' || event.kind === 'ended') this.saveAtNextTick();
+    if (event.kind === 'converged' || event.kind === 'ended' || event.kind === 'summed')
+      this.saveAtNextTick();
   }
 
   saveAtNextTick(): void {
@@ -78,6 +80,7 @@ export class StatusReporter {
     const members = view?.members ?? [];
     const trusted = run?.trusted;
     const converged = session?.hasConverged ?? false;
+    const secure = this.#components.secure?.();
     return {
       peer,
       run: run?.name ?? '',
@@ -92,6 +95,7 @@ export class StatusReporter {
           ...(view?.peersMissing && { peersMissing: view.peersMissing }),
         },
       }),
+      ...(secure && { secure }),
       epoch: view?.epoch ?? 0,
       view: view?.view ?? 0,
       round: view?.final.height ?? 0,

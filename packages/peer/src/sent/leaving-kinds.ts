@@ -77,6 +77,25 @@ export const leavingKinds = {
       statistics: 'running means and variances of batch normalization; never sent with --privacy',
     },
   },
+  masked: {
+    what: "this site's mask key and masked statistics, for secure aggregation",
+    hasLines: true,
+    fields: {
+      unrelated: 'run site serial key signature',
+      public: within('answer', 'step query context'),
+      unprotected: 'answer.masked',
+    },
+    notes: {
+      'answer.masked':
+        'only the sum over all sites can be read, and it is exact; only with --sites, which refuses --privacy',
+    },
+  },
+  sum: {
+    what: "all sites' masked statistics for one query, which add up to their exact sum",
+    hasLines: true,
+    fields: { unprotected: 'bytes' },
+    notes: { bytes: 'only in runs with --sites' },
+  },
   state: {
     what: 'the shared model after a round',
     hasLines: true,
@@ -304,11 +323,14 @@ export const leavingKinds = {
     fields: { unrelated: 'bytes run from count opening state' },
   },
   notice: {
-    what: "founders' exclusions and releases, peers' nicknames, a hash of class names, and lists of parts and their keepers",
+    what: "founders' exclusions and releases, peers' nicknames, a hash of class names, and lists of parts, their keepers and secure sums",
     hasLines: false,
     fields: {
       unrelated: `run refused ${within('notices', 'run founder peer state number signature reviewed note nickname keepers offers stays')}`,
-      public: within('notices', 'height block tensors values'),
+      public: within(
+        'notices',
+        'height block tensors values transcripts statements.site statements.serial statements.key statements.blob',
+      ),
       unprotected: 'notices.classOrder notices.holds',
     },
     notes: {

@@ -36,13 +36,16 @@ const hasLines = (kind: string): boolean =>
 
 export class SentNotes {
   readonly #store: NoteStore;
+  readonly #inMemory: ((part: Cid) => Blob | undefined) | undefined;
   /** The run's own files, by their names. */
   #files: ReadonlyMap<string, LeavingKind>;
   /** What blobs are that were served lately. */
   readonly #blobs = new Map<Cid, Blob>();
   #counted: Traffic['byProtocol'] = {};
 
-  constructor(store: NoteStore) {
+  /** `inMemory` knows the blobs that are not in the store. */
+  constructor(store: NoteStore, inMemory?: (part: Cid) => Blob | undefined) {
+    this.#inMemory = inMemory;
     this.#store = store;
     this.#files = new Map([[String(store.runId), 'settings']]);
   }
@@ -100,6 +103,8 @@ export class SentNotes {
 
   /** The blob that a part belongs to. */
   #blob(part: Cid, bytes: Uint8Array): Blob {
+    const held = this.#inMemory?.(part);
+    if (held) return held;
     const whole = this.#store.wholeOf(part) ?? { cid: part, size: bytes.length, isSnapshot: false };
     const known = this.#blobs.get(whole.cid);
     if (known && known.kind !== 'relay') return known;

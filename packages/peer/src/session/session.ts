@@ -90,6 +90,8 @@ export interface SessionComponents {
   onBudgetSpent?(): void;
   /** A delta was announced, by this peer or another. */
   onContribution?(contribution: Contribution): void;
+  /** At a site of secure aggregation: gets the digest of each engine's rows, and throws if they must not be used. */
+  readonly checkRows?: ((digest: string) => Promise<void>) | undefined;
   /** Ends the engine's start, which may take hours. */
   readonly signal: AbortSignal;
   /** Resolves when nobody else uses the engine's checkpoint. */
@@ -153,10 +155,17 @@ export class Session {
       onSaving: (progress) => components.onEvent({ kind: 'saving', ...progress }),
       onExit: fail,
     };
+    async function checkRows(engine: Engine): Promise<void> {
+      if (init.run.sites && trainsWith(config)) await components.checkRows?.(await engine.rowsDigest());
+    }
     const first = await begin();
     const resting = createRestingEngine(first, async () => {
       const next = await begin();
       await next.open(genesisBlockId(runId));
+      await checkRows(next).catch(async (error: unknown) => {
+        await next.close();
+        throw error;
+      });
       return next;
     });
     const { engine } = resting;
@@ -165,6 +174,7 @@ export class Session {
       const state = await engine.open(genesisBlockId(runId));
       if (early) throw early;
       checkKept(config, state);
+      await checkRows(engine);
       if (init.hasNewSets) await checkSets(engine, config);
       session = new Session(init, components, resting, state);
       await session.#loop.start();
@@ -323,6 +333,18 @@ export class Session {
 
   get hasConverged(): boolean {
     return this.#end.hasConverged;
+  }
+
+  /** The last round, while the run has ended or converged and the engine stands there. */
+  get finalRound(): number | undefined {
+    const { phase, head, final } = this.view;
+    const isOver = phase === 'ended' || (this.hasConverged && this.#end.isIdle);
+    return isOver && head.height === final.height && !this.#loop.isBusy ? head.height : undefined;
+  }
+
+  /** Absent where the engine has no data, or has stopped. */
+  get rows(): Pick<Engine, 'answerQuery'> | undefined {
+    return this.#trains && !this.#abort.signal.aborted ? this.#engine : undefined;
   }
 
   /** Whether this peer has data on which it has not stopped improving. */

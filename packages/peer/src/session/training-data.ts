@@ -12,7 +12,7 @@ export interface TrainingDataInit {
   readonly paths: readonly string[];
   /** Whether the peer used them before an upgrade: if all their files are skipped, it still votes. */
   readonly isInherited?: boolean;
-  readonly run: Pick<RunConfig, 'data'>;
+  readonly run: Pick<RunConfig, 'data' | 'sites'>;
   /** Repeats what a start checks of the data, and throws if they must not be trained on. */
   check(): Promise<void>;
 }
@@ -71,7 +71,8 @@ export class TrainingData {
 
   /** To be called now and then; true when the next session is due. */
   async look(): Promise<boolean> {
-    if (!(await this.#watch.look())) return false;
+    // The sums of secure aggregation must all be of the same rows.
+    if (this.#init.run.sites || !(await this.#watch.look())) return false;
     this.#noteChange();
     return true;
   }
@@ -105,6 +106,7 @@ export class TrainingData {
   /** Whether a change of the files, or an upgrade, explains the error that would end the peer. Then the next session can open. */
   async excuses(error: unknown): Promise<boolean> {
     const { limits, signal, onEvent } = this.#components;
+    if (this.#init.run.sites) return false;
     const isOfEngine = error instanceof EngineError;
     const isOfUpgrade = this.#init.isInherited && isOfEngine && Number(error.facts.skippedFiles) > 0;
     if (signal.aborted || (this.#state === 'first' && !isOfUpgrade) || !this.isUsable) return false;

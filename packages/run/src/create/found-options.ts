@@ -88,6 +88,7 @@ export async function foundOptions(
     ...(options.address && { addresses: options.address }),
     closed: options.closed,
     ...(options.trusted && { trusted: options.trusted }),
+    ...(options.sites && { sites: options.sites }),
     ...(options.fineTuning && { fineTuning: options.fineTuning }),
     ...(options.askPrivacy && { privacy: options.askPrivacy }),
     ...(sets && { evaluation: { every: options.evaluateEvery, sets } }),

@@ -31,6 +31,8 @@ interface Kinds {
   };
   /** A trusted run has not started: so many of its `minPeers` training peers are missing. */
   readonly 'too-few-peers': { readonly missing: number; readonly minPeers: number } & RequiredPrivacy;
+  /** Secure aggregation waits for these sites: a sum needs all of them. */
+  readonly 'sites-missing': { readonly peers: readonly PeerId[] };
   /** No member sends deltas, so no round is certified. */
   readonly 'no-trainer': {
     /** This peer, the only one that could train, is an `observer` or `resting`; or the others have sent none for long. */
@@ -169,6 +171,11 @@ function lackOfWork(facts: Facts, { status }: SavedStatus): Finding | undefined 
 const heldBy = ({ heldSince }: Facts): readonly Finding[] =>
   heldSince === undefined ? [] : [{ kind: 'held', weight: 'notice', round: heldSince }];
 
+const missingSites = ({ status: { secure } }: SavedStatus): readonly Finding[] =>
+  secure?.missing.length
+    ? [{ kind: 'sites-missing', weight: secure.sums > 0 ? 'bad' : 'notice', peers: secure.missing }]
+    : [];
+
 function findingsOfRunning(facts: Facts, saved: SavedStatus): readonly Finding[] {
   const { status } = saved;
   const alone = aloneOf(saved);
@@ -224,7 +231,8 @@ function findingsOfRunning(facts: Facts, saved: SavedStatus): readonly Finding[]
 export function findingsOf(facts: Facts): readonly Finding[] {
   const { isRunning, saved } = facts;
   if (!isRunning) {
-    if (saved?.status.phase === 'ended') return [...heldBy(facts), { kind: 'ended', weight: 'good' }];
+    if (saved?.status.phase === 'ended' && saved.status.secure?.complete !== false)
+      return [...heldBy(facts), { kind: 'ended', weight: 'good' }];
     // Whoever was missing when the peer was stopped is so still, as far as anybody knows here.
     const missing = saved?.status.phase === 'running' ? missingOf(saved, facts) : undefined;
     return [
@@ -233,7 +241,9 @@ export function findingsOf(facts: Facts): readonly Finding[] {
       ...heldBy(facts),
     ];
   }
-  const found = saved ? findingsOfRunning(facts, saved) : [{ kind: 'starting', weight: 'notice' } as const];
+  const found = saved
+    ? [...missingSites(saved), ...findingsOfRunning(facts, saved)]
+    : [{ kind: 'starting', weight: 'notice' } as const];
   const order: readonly Weight[] = ['bad', 'notice', 'good'];
   return found.length === 0
     ? [{ kind: 'well', weight: 'good' }]

@@ -2,11 +2,18 @@
 import type { Finding } from './findings.ts';
 
 /** The most specific cause first. */
-const stallKinds = ['members-missing', 'alone', 'too-few-peers', 'no-trainer', 'stalled'] as const;
+const stallKinds = [
+  'members-missing',
+  'alone',
+  'sites-missing',
+  'too-few-peers',
+  'no-trainer',
+  'stalled',
+] as const;
 
 export type Stall = Extract<Finding, { kind: (typeof stallKinds)[number] }>;
 
-/** `undefined` while the run progresses, and after it has ended or converged. */
+/** `undefined` while the run progresses, and after it has ended or converged and made its secure sums. */
 export const stallOf = (findings: readonly Finding[]): Stall | undefined =>
   stallKinds
     .flatMap((kind) => findings.filter((finding): finding is Stall => finding.kind === kind))

@@ -14,6 +14,7 @@ import { checkedDraft } from '../govern/found.ts';
 import { rememberBaseModel } from './base-model.ts';
 import { balancedWeights } from './recipes/balanced-weights.ts';
 import type { PlanFacts } from './recipes/plan-facts.ts';
+import { checkSitesRequest, checkSitesTable } from './recipes/sites.ts';
 import { termsOf } from './recipes/terms.ts';
 import { type TaskName, taskNameOf, tasks } from './tasks/tasks.ts';
 
@@ -56,6 +57,7 @@ function checkBeforeDownload(request: Request, task: TaskName): void {
 export async function planNewRun(request: Request, workspace: string): Promise<NewRun> {
   const task = taskNameOf(request);
   checkBeforeDownload(request, task);
+  checkSitesRequest(request, task === 'table' || task === 'survival');
   const terms = { ...termsOf(request), ...(request.model && { name: runNameOf(request.model) }) };
   const {
     model,
@@ -65,6 +67,7 @@ export async function planNewRun(request: Request, workspace: string): Promise<N
     trunk,
     found = foundWith,
   } = await tasks[task].prepare(request, workspace);
+  checkSitesTable(request, model);
   const classWeights =
     request.classWeights === 'balanced' ? await balancedWeights(model, request) : request.classWeights;
   const weights = classWeights && { classWeights };

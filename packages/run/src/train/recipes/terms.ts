@@ -20,7 +20,7 @@ const overlapSteps = 0;
 
 /** Who takes part and for how long: friends with the link, until the run converges, unless the founder says otherwise. */
 export function termsOf(request: Request): Recipe {
-  const { strangers, quorum, minPeers, rounds } = request;
+  const { strangers, quorum, sites, minPeers = sites?.length, rounds } = request;
   const isTrusted = !strangers && quorum !== 'byzantine';
   if (minPeers && !isTrusted)
     throw badOption(

@@ -1,0 +1,59 @@
+/** A peer's figures enter a sum only with the sites that its owner has listed. */
+import type { PeerId, RunConfig } from '@murmuration/base';
+import { problemOfSites } from '@murmuration/secure';
+import { readPeerList } from '../connecting/allow-list.ts';
+import { PeerError } from '../errors.ts';
+import { type PeerConfig, trainsWith } from '../peer-config.ts';
+
+type SiteConfig = Pick<PeerConfig, 'sites' | 'privacy' | 'data' | 'role'>;
+
+const refusal = (reason: string): PeerError =>
+  new PeerError(`Cannot use secure aggregation: ${reason}`, { code: 'bad-sites' });
+
+const withPrivacy = (): PeerError =>
+  refusal(
+    'its sums are exact, and would void the guarantee of --privacy. Omit --privacy, or use a run without --sites.',
+  );
+
+/** The file of `--sites`. Throws `PeerError` `bad-settings`. */
+export const readSites = (path: string): PeerId[] => readPeerList(path, 'the list of sites');
+
+/** What needs no run. `self` is absent where the peer has no key yet. Throws `PeerError` `bad-sites`. */
+export function checkOwnSites(config: SiteConfig, self: PeerId | undefined): void {
+  const { sites, privacy } = config;
+  if (!sites) return;
+  const problem = problemOfSites(sites);
+  if (problem) throw refusal(`${problem}. Correct the list in --sites.`);
+  if (privacy) throw withPrivacy();
+  if (trainsWith(config) && !(self && sites.includes(self)))
+    throw refusal(
+      `this peer has data, but --sites does not list its id${self ? `, ${self}` : ''}. Pass the --store for which ` +
+        '`murmur id` printed a listed id, or --observer to take part without data.',
+    );
+}
+
+/** Throws `PeerError` `bad-sites`. */
+export function checkRunSites({ sites }: Pick<RunConfig, 'sites'>, config: SiteConfig): void {
+  if (!config.sites) {
+    if (!sites || !trainsWith(config)) return;
+    if (config.privacy) throw withPrivacy();
+    throw refusal(
+      `this run adds up the statistics of ${sites.length} sites, and this peer has no list of them. Get each site's id ` +
+        'from that site directly, not from the coordinator, and pass them with --sites FILE.',
+    );
+  }
+  if (!sites)
+    throw refusal(
+      'this run was created without --sites, so nothing in it is masked. Ask its founder for a run with --sites, or omit the option.',
+    );
+  const [ours, theirs] = [new Set(config.sites), new Set<string>(sites)];
+  const differences = [
+    ...[...theirs.difference(ours)].map((site) => `only the run lists ${site}`),
+    ...[...ours.difference(theirs)].map((site) => `only --sites lists ${site}`),
+  ];
+  if (differences.length > 0)
+    throw refusal(
+      `the run has another list of sites (${differences.join('; ')}). Invented sites could unmask this one. ` +
+        'Check the ids with the other sites directly, then correct the file or ask for a new run.',
+    );
+}

@@ -1,0 +1,155 @@
+/**
+ * Secure aggregation at one peer of a run with sites. `SecureSums` has the state, and `SumExchange` copies it between
+ * neighbors. The study stores each finished sum and derives the next query. At a site, it has the engine answer that query,
+ * once `FrozenRows` has recorded on which rows.
+ */
+import { type Cid, encodeCbor, type PeerId, runDigest, type SettingsOf } from '@murmuration/base';
+import { readLedgerEntry } from '@murmuration/protocol';
+import { isComplete, nextQuery, type Query, SecureError, SecureSums } from '@murmuration/secure';
+import { type Store, verifySignature } from '@murmuration/store';
+import { siteMissingMs } from '../defaults.ts';
+import type { PeerEvent } from '../events/peer-event.ts';
+import type { PeerStatus } from '../events/peer-status.ts';
+import type { Session } from '../session/session.ts';
+import type { FrozenRows } from './frozen-rows.ts';
+import { storedTranscripts, storeTranscript } from './stored-transcripts.ts';
+import { SumExchange, type SumExchangeComponents } from './sum-exchange.ts';
+
+interface StudyInit {
+  readonly runId: Cid;
+  readonly data: SettingsOf<'table'>;
+  readonly sites: readonly PeerId[];
+}
+
+interface StudyComponents extends Pick<SumExchangeComponents, 'network' | 'signal'> {
+  readonly store: Pick<Store, 'identity' | 'entries' | 'getSetting' | 'putSetting'>;
+  /** Absent at a peer without data, which only relays. */
+  readonly rows: Pick<FrozenRows, 'approveAnswer'> | undefined;
+  session(): Pick<Session, 'finalRound' | 'rows' | 'hasFailed'> | undefined;
+  onEvent(event: PeerEvent): void;
+  onFailure(error: unknown): void;
+}
+
+/** The open step, and the final round as far as it is known. It has no query while the metrics wait for that round. */
+interface Turn {
+  readonly step: number;
+  readonly round: number | undefined;
+  readonly query: Query | undefined;
+  readonly sinceMs: number;
+}
+
+export class Study {
+  readonly exchange: SumExchange;
+  readonly #init: StudyInit;
+  readonly #components: StudyComponents;
+  readonly #sums: SecureSums;
+  #stored: number;
+  #turn: Turn | undefined;
+  #answered: Turn | undefined;
+  #isAnswering = false;
+  #hasBadMasks = false;
+
+  static async open(init: StudyInit, components: StudyComponents): Promise<Study> {
+    return new Study(init, components, await storedTranscripts(components.store));
+  }
+
+  private constructor(init: StudyInit, components: StudyComponents, transcripts: readonly Uint8Array[]) {
+    const { store, rows, network, signal } = components;
+    this.#init = init;
+    this.#components = components;
+    this.#sums = new SecureSums(
+      { run: runDigest(init.runId), sites: init.sites, verify: verifySignature },
+      rows && store.identity,
+    );
+    for (const transcript of transcripts) this.#sums.takeTranscript(transcript);
+    this.#stored = transcripts.length;
+    this.exchange = new SumExchange(store.identity.peer, {
+      sums: this.#sums,
+      network,
+      signal,
+      onTaken: () => this.#advance(),
+      onError: (error) => this.#fail(error),
+    });
+  }
+
+  get status(): NonNullable<PeerStatus['secure']> {
+    const { sums, missing } = this.#sums;
+    const turn = this.#turn;
+    const isOverdue = turn?.query && performance.now() - turn.sinceMs > siteMissingMs;
+    return {
+      sites: this.#init.sites.length,
+      sums: sums.length,
+      complete: isComplete(sums),
+      missing: isOverdue ? missing : [],
+    };
+  }
+
+  /** To be called now and then. */
+  look(): void {
+    this.#advance();
+    this.exchange.look();
+  }
+
+  #advance(): void {
+    const { store, signal, onEvent } = this.#components;
+    if (signal.aborted) return;
+    const { sums, statements } = this.#sums;
+    for (const { step, transcript } of sums.slice(this.#stored)) {
+      storeTranscript(store, step, transcript);
+      this.#stored = step + 1;
+      onEvent({ kind: 'summed', step, complete: isComplete(sums.slice(0, step + 1)) });
+    }
+    this.exchange.publish();
+    const turn = this.#currentTurn();
+    // Until all sites are there nothing can leave, and an owner may still correct its data.
+    if (statements.length === this.#init.sites.length && turn !== this.#answered && !this.#isAnswering)
+      this.#answer(turn).catch((error: unknown) => this.#fail(error));
+  }
+
+  #currentTurn(): Turn {
+    const { store, session } = this.#components;
+    const { sums } = this.#sums;
+    const round = session()?.finalRound;
+    if (this.#turn?.step === sums.length && this.#turn.round === round) return this.#turn;
+    const [entry] = round === undefined ? [] : store.entries(round, 1);
+    const final = entry && {
+      round: entry.height,
+      tensors: readLedgerEntry(entry.bytes, this.#init.runId).tensors,
+    };
+    const query = nextQuery(this.#init.data, sums, final);
+    this.#turn = { step: sums.length, round: final?.round, query, sinceMs: performance.now() };
+    return this.#turn;
+  }
+
+  async #answer(turn: Turn): Promise<void> {
+    const { rows, signal, session } = this.#components;
+    const asked = session();
+    const engine = asked?.rows;
+    if (!rows || !engine || !turn.query) return;
+    let vector: BigInt64Array;
+    this.#isAnswering = true;
+    try {
+      vector = await engine.answerQuery(turn.query);
+      await rows.approveAnswer();
+    } catch (error) {
+      // The next look asks the next engine, or about the next model.
+      if (signal.aborted || asked.hasFailed || asked !== session() || turn !== this.#currentTurn()) return;
+      throw error;
+    } finally {
+      this.#isAnswering = false;
+    }
+    this.#answered = turn;
+    this.#sums.answer(turn.step, encodeCbor(turn.query), vector);
+    this.#advance();
+  }
+
+  /** Another site's wrong masks stop the sum, and not this peer. */
+  #fail(error: unknown): void {
+    const { onEvent, onFailure } = this.#components;
+    if (!(error instanceof SecureError && error.code === 'bad-masks')) onFailure(error);
+    else if (!this.#hasBadMasks) {
+      this.#hasBadMasks = true;
+      onEvent({ kind: 'sum-failed', reason: error.message });
+    }
+  }
+}
