@@ -88,3 +88,5 @@ export const importanceBatch = 256;
 
 /** Rows in a batch of a secure sum. It is fixed, since the rounding of the loss depends on it. */
 export const summedBatchRows = { table: 256, text: 4 } as const;
+/** A classifier's summed rows are replayed in memory, at about 100 bytes each. More get only the loss. */
+export const summedRowsMax: number = 2 ** 23;

@@ -2,3 +2,4 @@
 export { type PredictionHead, predictionHeadOf } from './metrics/prediction-head.ts';
 export { risksOf } from './metrics/survival-tally.ts';
 export type { SiteAnswers } from './sites/site-answers.ts';
+export { type SummedMetrics, summedMetrics } from './sites/summed-metrics.ts';

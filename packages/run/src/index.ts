@@ -151,6 +151,8 @@ export { openChat } from './chat/open-chat.ts';
 // Use: evaluate, predict, generate and export.
 
 export { countClasses } from './prepare/count-classes.ts';
+export { evaluateAllSites } from './use/all-sites/evaluate-all-sites.ts';
+export type { AllSitesOptions, AllSitesResults } from './use/all-sites/results.ts';
 export type { CertifiedModel, CommonModel } from './use/common-model.ts';
 export { evaluate } from './use/eval/evaluate.ts';
 export type { EvaluatedSet, EvaluateSetsOptions, SetProgress } from './use/evaluate-sets.ts';

@@ -14,5 +14,6 @@ export { classWeightRange, type NamedWeights, type RunSettings, settingDefaults 
 export { knownOf, type TrainingOptions, trainingRequest } from './create/training-request.ts';
 export { outcomeWarnings } from './monitor/outcome-warnings.ts';
 export { startPeer } from './train/open-training.ts';
+export { resultSections } from './use/all-sites/result-sections.ts';
 export { metricRows } from './use/metrics-in-words.ts';
 export { outcomeRows } from './use/outcome-in-words.ts';

@@ -5,7 +5,14 @@ export { answerCohort, type Cohort } from './queries/cohort.ts';
 export { answerRegression } from './queries/newton-sums.ts';
 export type { PooledRegression } from './queries/regression.ts';
 export { ScoreSums } from './queries/score-sums.ts';
-export { isComplete, nextQuery, problemOfQueries, type Query, readSums } from './queries/sequence.ts';
+export {
+  type Findings,
+  isComplete,
+  nextQuery,
+  problemOfQueries,
+  type Query,
+  readSums,
+} from './queries/sequence.ts';
 export { SecureSums } from './sums/secure-sums.ts';
 export { type Consortium, problemOfSites, supersedes } from './sums/statement.ts';
 export { openTranscript, type Sum } from './sums/transcript.ts';

@@ -4,6 +4,7 @@ import {
   type EvaluatedSet,
   type EvaluateOptions,
   evaluate,
+  evaluateAllSites,
   evaluateSets,
   limitInWords,
   partOperations,
@@ -13,6 +14,7 @@ import {
 import { outcomeRows, outcomeWarnings } from '@murmuration/run/internal';
 import { type Command, Option } from 'commander';
 import { CliError } from '../errors.ts';
+import { allSitesView } from '../terminal/all-sites-view.ts';
 import { metricsParagraphs } from '../terminal/metrics-view.ts';
 import { formatTable } from '../terminal/table.ts';
 import { printable } from '../terminal/text-width.ts';
@@ -46,6 +48,7 @@ interface EvalOptions extends TextSettings, Pick<DataOptions, 'mapClass'> {
   readonly evaluation?: string[];
   readonly report?: string;
   readonly all?: boolean;
+  readonly allSites?: boolean;
   readonly heldOut?: boolean;
   readonly threads: number;
 }
@@ -114,6 +117,12 @@ async function partsFor(options: EvalOptions, line: TimedLine): Promise<readonly
   );
 }
 
+async function showAllSites({ store: directory, report, json }: EvalOptions): Promise<void> {
+  const results = await evaluateAllSites({ directory, report });
+  console.log(json ? JSON.stringify(results) : allSitesView(results));
+  if (report && !json) console.log(`\nwrote ${printable(report)}`);
+}
+
 async function runEval(options: EvalOptions): Promise<void> {
   const {
     store,
@@ -131,7 +140,8 @@ async function runEval(options: EvalOptions): Promise<void> {
   } = options;
   if (model && !data && !evaluation)
     throw new CliError('--model requires --data or --evaluation.', { code: 'bad-option' });
-  if (report !== undefined && !data) throw new CliError('--report requires --data.', { code: 'bad-option' });
+  if (report !== undefined && !data)
+    throw new CliError('--report requires --data or --all-sites.', { code: 'bad-option' });
   const part: EvaluateOptions['part'] = all ? 'all' : heldOut ? 'held-out' : undefined;
   const place = model
     ? { file: (await downloadModels({ model })).model }
@@ -221,6 +231,12 @@ export function addEval(program: Command): void {
         'also write an offline HTML page with the cohort, metrics, ROC and calibration curves, and importances',
       ).conflicts(['model', 'evaluation']),
     )
+    .addOption(
+      new Option(
+        '--all-sites',
+        "show the results of secure aggregation: all sites' cohort, regression and validation metrics",
+      ).conflicts(['data', 'model', 'evaluation', 'best', 'part', 'all', 'heldOut', 'mapClass']),
+    )
     .option('--threads <count>', 'CPU threads', wholeNumber(1, 256), 1)
     .addHelpText(
       'after',
@@ -228,9 +244,10 @@ export function addEval(program: Command): void {
 Examples:
   murmur eval --store my-run --data texts/fr --data texts/hi
   murmur eval --store my-run --data test.csv --report study.html
+  murmur eval --store my-run --all-sites --report study.html
   murmur eval --store my-run --evaluation fluency --evaluation arc.jsonl
 
 To compare models, evaluate them on data that none of them was trained on.`,
     )
-    .action(runEval);
+    .action((options: EvalOptions) => (options.allSites ? showAllSites : runEval)(options));
 }

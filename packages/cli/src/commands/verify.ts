@@ -25,7 +25,7 @@ export function addVerify(program: Command): void {
     .summary('audit the ledger, or check a proof')
     .description(
       'Audit a ledger by replaying it from the first block: check signatures and certificates, and ' +
-        'recompute the parameters.',
+        'recompute the parameters. With secure aggregation, also repeat the additions and check each query.',
     )
     .option(
       '--from <link>',
@@ -48,7 +48,7 @@ Examples:
 Each block must follow from the previous one. If all deltas are available, as on
 an --archive peer, the parameters are recomputed from the first round. Otherwise
 they are recomputed from a snapshot, and earlier rounds rely on the members'
-certificates. The exit code is 1 if a block is invalid.`,
+certificates. The exit code is 1 if a block or a secure sum is invalid.`,
     )
     .action(async (options: VerifyOptions) => {
       if (options.proof !== undefined) await verifyProof(options.proof, options);
@@ -85,6 +85,13 @@ function replayedInWords({ replayed, height, checkpoint }: Verification): string
   return `${ranges.join('; ')}${isWhole ? '' : '; the other blocks rely on certificates, because their deltas were pruned'}`;
 }
 
+function sumsInWords({ sums }: Verification): string {
+  if (!sums) return 'not checked: verify a data directory with --store';
+  if ('fault' in sums) return printable(sums.fault);
+  const valid = `${sums.valid} valid: signatures, additions and queries`;
+  return sums.pending.length > 0 ? `${valid}; not summed yet: ${sums.pending.join(', ')}` : valid;
+}
+
 function tell(verification: Verification, { json, parameters }: VerifyOptions): void {
   const {
     run,
@@ -99,8 +106,10 @@ function tell(verification: Verification, { json, parameters }: VerifyOptions): 
     uncovered,
     replayed,
     openings,
+    sums,
   } = verification;
-  if (fault) process.exitCode = exitCodes.failure;
+  const follows = !fault && !(sums && 'fault' in sums);
+  if (!follows) process.exitCode = exitCodes.failure;
   if (json) {
     const facts = {
       checkpoint,
@@ -112,9 +121,10 @@ function tell(verification: Verification, { json, parameters }: VerifyOptions): 
       uncovered,
       replayed,
       openings,
+      sums,
       fault: fault ?? null,
     };
-    console.log(JSON.stringify({ run: runId, follows: !fault, ...facts }));
+    console.log(JSON.stringify({ run: runId, follows, ...facts }));
     return;
   }
   console.log(`run         ${printable(run.name)}, ${runId}`);
@@ -128,6 +138,7 @@ function tell(verification: Verification, { json, parameters }: VerifyOptions): 
     );
   for (const opening of openings) console.log(`recovered   ${openingInWords(opening)}`);
   if (parameters && height > checkpoint) console.log(`parameters  ${replayedInWords(verification)}`);
+  if (run.sites) console.log(`sums        ${sumsInWords(verification)}`);
   if (uncovered > 0 && !fault)
     console.log(`(${uncovered} later blocks have no certificate yet and are not counted)`);
   console.log(

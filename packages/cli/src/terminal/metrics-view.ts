@@ -18,7 +18,7 @@ const short = (name: string): string => fitWidth(printable(name), nameColumnsMax
 const whole = (count: number): string => count.toLocaleString('en');
 const decimal = (value: number | null | undefined): string => value?.toFixed(4) ?? '–';
 
-function summaryLines(report: MetricsReport): readonly string[] {
+export function summaryLines(report: MetricsReport): readonly string[] {
   const rows = metricRows(report, 4).map((row) => ({
     ...row,
     interval: row.interval && `(${row.interval})`,

@@ -2,6 +2,7 @@ import type { Cid, RunConfig } from '@murmuration/base';
 import type { LedgerSource, LedgerVerdict } from '@murmuration/peer';
 import { processUsing } from '@murmuration/store';
 import type { RunLink } from '../join/run-link.ts';
+import type { SumsVerdict } from './verify-sums.ts';
 
 /** Whose ledger: that of a folder, whose peer may be running, or what the peers of a link serve. */
 export type LedgerPlace = { readonly directory: string } | { readonly link: RunLink };
@@ -19,6 +20,8 @@ export type VerifyOptions = LedgerPlace & {
 export interface Verification extends LedgerVerdict {
   readonly run: RunConfig;
   readonly runId: Cid;
+  /** Of a run with secure aggregation, where a directory is verified. */
+  readonly sums?: SumsVerdict;
 }
 
 async function openSource(options: VerifyOptions): Promise<LedgerSource> {
@@ -42,7 +45,9 @@ export async function verify(options: VerifyOptions): Promise<Verification> {
       ...(parameters !== undefined && { replay: parameters }),
       onProgress: ({ height }) => onProgress?.(height, source.height),
     });
-    return { run: source.run, runId: source.runId, ...withLooseEnd(verdict, grows) };
+    const { verifySums } = await import('./verify-sums.ts');
+    const sums = source.run.sites && 'directory' in options && (await verifySums(options.directory));
+    return { run: source.run, runId: source.runId, ...withLooseEnd(verdict, grows), ...(sums && { sums }) };
   } finally {
     await source.close();
   }

@@ -5,7 +5,8 @@ import { type Cells, h, type Markup, table } from './html.ts';
 
 type Summary = TableReport['summaries'][number];
 
-const suppressed = 'suppressed';
+export const suppressed = 'suppressed';
+export const suppressionNote: string = `Counts of fewer than about ${shownPatientsMin} patients are suppressed, with those that would reveal them.`;
 
 /** Counts with their shares. The next smallest are suppressed with the small ones, which the total would reveal. */
 export function countsInWords(counts: readonly number[], rowsPerPatient: number): readonly string[] {

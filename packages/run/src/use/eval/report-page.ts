@@ -4,11 +4,12 @@ import type { RunConfig } from '@murmuration/base';
 import { type Curve, describeMetrics, drawCurve } from '@murmuration/base/metrics/internal';
 import type { TableReport } from '@murmuration/datasets';
 import { notableClippedShare } from '@murmuration/datasets/internal';
+import type { MetricsReport } from '@murmuration/peer';
 import { metricRows } from '../metrics-in-words.ts';
 import type { EvaluatedData } from '../use-model.ts';
-import { cohortTable, countsInWords } from './cohort-table.ts';
-import { preciseSamplesMin, shownPatientsMin } from './defaults.ts';
-import { h, htmlDocument, type Markup, table } from './html.ts';
+import { cohortTable, countsInWords, suppressionNote } from './cohort-table.ts';
+import { preciseSamplesMin } from './defaults.ts';
+import { type Cells, h, htmlDocument, type Markup, table } from './html.ts';
 
 export interface ReportedData extends EvaluatedData {
   /** Whether these are files that the peer trains on. */
@@ -17,7 +18,7 @@ export interface ReportedData extends EvaluatedData {
   readonly cohort: TableReport | undefined;
 }
 
-interface Study {
+export interface Study {
   readonly run: RunConfig;
   readonly runId: string;
   readonly round: number;
@@ -27,8 +28,8 @@ interface Study {
 
 const whole = (count: number): string => count.toLocaleString('en');
 const heading = (text: string): Markup => h('h3', {}, text);
-const note = (text: string): Markup => h('p', { class: 'note' }, text);
-const cautions = (...texts: readonly (string | false | undefined)[]): readonly Markup[] =>
+export const note = (text: string): Markup => h('p', { class: 'note' }, text);
+export const cautions = (...texts: readonly (string | false | undefined)[]): readonly Markup[] =>
   texts.flatMap((text) => (text ? [h('p', { class: 'caution' }, text)] : []));
 
 function clippingOf({ count, summaries }: TableReport, rowsPerPatient: number): string | undefined {
@@ -99,9 +100,7 @@ function cohortOf(result: ReportedData): readonly Markup[] {
           ),
         ]
       : []),
-    note(
-      `Counts of fewer than about ${shownPatientsMin} patients are suppressed, with those that would reveal them.`,
-    ),
+    note(suppressionNote),
   ];
 }
 
@@ -110,7 +109,7 @@ const captionOf = ({ kind }: Curve): string =>
     ? 'ROC curve: the diagonal is chance. '
     : 'Calibration: samples are grouped by quantiles of the prediction, bars are 95 % confidence intervals, and the diagonal is perfect calibration. ';
 
-function performanceOf(result: ReportedData): readonly Markup[] {
+export function performanceOf(result: MetricsReport & { readonly loss: number | null }): readonly Markup[] {
   const { curves, methods } = describeMetrics(result);
   const rows = metricRows(result).map((row) => [row.label, row.value || '–', row.interval || '–', row.note]);
   const caption = h('figcaption', {}, ...curves.map(captionOf));
@@ -118,7 +117,7 @@ function performanceOf(result: ReportedData): readonly Markup[] {
     heading('Performance'),
     table(
       ['Metric', 'Estimate', '95 % CI', 'Note'],
-      [...rows, ['loss', result.loss.toFixed(3), '–', 'as defined for training']],
+      [...rows, ['loss', result.loss?.toFixed(3) ?? '–', '–', 'as defined for training']],
     ),
     note(
       [
@@ -162,7 +161,11 @@ const runLabel = 'Murmuration run';
 export const isReportPage = (content: Buffer): boolean =>
   content.includes(h('th', { scope: 'row' }, runLabel).html);
 
-export function reportPage({ run, runId, round, isPrivate, results }: Study): string {
+export function studyPage(
+  { run, runId }: Pick<Study, 'run' | 'runId'>,
+  fact: Cells,
+  ...body: readonly Markup[]
+): string {
   const title = `Evaluation report: ${run.name}`;
   return htmlDocument(
     title,
@@ -171,10 +174,18 @@ export function reportPage({ run, runId, round, isPrivate, results }: Study): st
       [],
       [
         [runLabel, h('code', {}, runId)],
-        ['Round', whole(round)],
+        fact,
         ...(run.data.kind === 'table' ? [['Label', run.data.label.name]] : []),
       ],
     ),
+    ...body,
+  );
+}
+
+export function reportPage({ round, isPrivate, results, ...study }: Study): string {
+  return studyPage(
+    study,
+    ['Round', whole(round)],
     ...cautions(
       round === 0 && 'No round is certified yet: this is the initial model.',
       isPrivate &&

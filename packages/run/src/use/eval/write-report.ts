@@ -18,13 +18,8 @@ import { isReportPage, type ReportedData, reportPage } from './report-page.ts';
 const filesOf = (paths: readonly string[]): string[] =>
   paths.flatMap((path) => (existsSync(path) ? path : globSync(path)));
 
-/** Runs before the evaluation. Throws `RunError` `bad-option`, `no-folder`, and `PeerError` `forbidden`, `no-best`. */
-export async function checkReport(
-  path: string,
-  { run, store }: OfflineRun,
-  options: EvaluateOptions,
-): Promise<void> {
-  const { directory } = options;
+/** Throws `RunError` `bad-option`, `no-folder`. */
+export function checkReportPath(path: string): void {
   const problem = `Cannot write the report ${path}`;
   if (!/\.html?$/i.test(path) || (existsSync(path) && !statSync(path).isFile()))
     throw badOption(`${problem}: it must be an HTML file. Pass a name such as study.html.`);
@@ -34,6 +29,32 @@ export async function checkReport(
     );
   if (!existsSync(dirname(path)))
     throw new RunError(`${problem}: its folder does not exist. Create it.`, { code: 'no-folder', path });
+}
+
+/** Also notes it in the egress log. Throws `EngineError` `disk`. */
+export function saveReport(
+  directory: string,
+  file: { readonly path: string; readonly round?: number },
+  page: string,
+): void {
+  const { path } = file;
+  try {
+    writeWholeFile(path, page, { temporary: `${path}.new` });
+  } catch (error) {
+    throw diskError(error, 'write', path);
+  }
+  noteFile(directory, 'report', file);
+}
+
+/** Runs before the evaluation. Throws `RunError` `bad-option`, `no-folder`, and `PeerError` `forbidden`, `no-best`. */
+export async function checkReport(
+  path: string,
+  { run, store }: OfflineRun,
+  options: EvaluateOptions,
+): Promise<void> {
+  const { directory } = options;
+  const problem = `Cannot write the report ${path}`;
+  checkReportPath(path);
   if (taskTraitsOf(run.data).metrics === 'none')
     throw badOption(`${problem}: a language model has none of its metrics. Omit --report.`);
   checkWay(directory, 'export');
@@ -83,10 +104,5 @@ export async function writeReport(
   }
   const isPrivate = hasHadPrivacy(store) || Boolean(run.privacy?.asked);
   const page = reportPage({ run, runId: store.runId ?? '', round, isPrivate, results });
-  try {
-    writeWholeFile(path, page, { temporary: `${path}.new` });
-  } catch (error) {
-    throw diskError(error, 'write', path);
-  }
-  noteFile(options.directory, 'report', { path, round });
+  saveReport(options.directory, { path, round }, page);
 }

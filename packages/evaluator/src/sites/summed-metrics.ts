@@ -1,0 +1,91 @@
+/** Metrics from all sites' sums. Each counted row is replayed at the center of its bin, so the definitions are those of one site's metrics. */
+import type { SettingsOf } from '@murmuration/base';
+import type { Scaling } from '@murmuration/base/internal';
+import type { ScoreSums } from '@murmuration/secure';
+import { summedRowsMax } from '../defaults.ts';
+import { ClassificationTally } from '../metrics/classification-tally.ts';
+import type { Classification, Regression } from '../metrics/metrics.ts';
+import type { Metrics } from '../metrics/metrics-tally.ts';
+import { rocAuc } from '../metrics/roc-auc.ts';
+
+export interface SummedMetrics extends Pick<Metrics, 'classification' | 'regression'> {
+  /** The validation rows of all sites. */
+  readonly measured: number;
+  /** `null` if the model has diverged. */
+  readonly loss: number | null;
+}
+
+/** Each index as often as it was counted. */
+const repeated = (counts: Float64Array): readonly number[] =>
+  [...counts].flatMap((count, index) => Array<number>(count).fill(index));
+
+function ofTwoClasses(classes: readonly string[], sums: ScoreSums): Classification | undefined {
+  const tally = new ClassificationTally(classes);
+  for (const [target, histogram] of sums.histograms.flat().entries())
+    for (const bin of repeated(histogram)) tally.add(Float32Array.of(0, sums.logitAt(bin)), target);
+  return tally.result();
+}
+
+function ofManyClasses(classes: readonly string[], sums: ScoreSums, rows: number): Classification {
+  const tally = new ClassificationTally(classes, 0);
+  const zeros = new Float32Array(classes.length);
+  for (const cell of repeated(sums.confusion))
+    tally.add(zeros.with(cell % classes.length, 1), Math.floor(cell / classes.length));
+  const aucs = sums.histograms
+    .map(([others, own]) => {
+      const negatives = repeated(others);
+      const bins = negatives.concat(repeated(own));
+      return rocAuc(
+        bins.map((_, row) => Number(row >= negatives.length)),
+        1,
+        (row) => bins[row] as number,
+      ).value;
+    })
+    .filter(Number.isFinite);
+  const { aucOmitted, ...counted } = tally.result() as Classification;
+  return {
+    ...counted,
+    brier: (sums.moments[0] as number) / rows,
+    ...(aucs.length > 0
+      ? { auc: aucs.reduce((sum, auc) => sum + auc) / aucs.length }
+      : { aucOmitted: 'one-class' }),
+  };
+}
+
+function ofNumbers({ center, scale }: Scaling, { moments }: ScoreSums, rows: number): Regression {
+  const [mse = 0, mae = 0, predicted = 0, observed = 0, predictedSquare = 0, observedSquare = 0] =
+    moments.map((sum) => sum / rows);
+  const covariance = (predictedSquare + observedSquare - mse) / 2 - predicted * observed;
+  const [ofPredicted, ofObserved] = [predictedSquare - predicted ** 2, observedSquare - observed ** 2];
+  const exceedsRounding = (variance: number): boolean => variance * rows > 1e-5;
+  return {
+    rmse: scale * Math.sqrt(mse),
+    mae: scale * mae,
+    r2: exceedsRounding(ofObserved) ? 1 - mse / ofObserved : Number(mse === 0),
+    calibrationSlope: exceedsRounding(ofPredicted) ? covariance / ofPredicted : null,
+    calibrationIntercept: scale * (observed - predicted),
+    meanPredicted: center + scale * predicted,
+    meanObserved: center + scale * observed,
+  };
+}
+
+/** A site may have falsified them. */
+const areCountsOf = (rows: number, counts: readonly number[]): boolean =>
+  counts.every((count) => Number.isInteger(count) && count >= 0) &&
+  counts.reduce((sum, count) => sum + count) === rows;
+
+export function summedMetrics({ label, survival }: SettingsOf<'table'>, sums: ScoreSums): SummedMetrics {
+  const [measured = 0, loss = 0, diverged = 0] = sums.totals;
+  if (diverged > 0 || measured < 1) return { measured, loss: null };
+  const totals = { measured, loss: loss / measured };
+  if (survival) return totals;
+  if ('scale' in label) return { ...totals, regression: ofNumbers(label, sums, measured) };
+  const tables = [[...sums.confusion], ...sums.histograms.map(([others, own]) => [...others, ...own])];
+  if (measured > summedRowsMax || !tables.every((counts) => areCountsOf(measured, counts))) return totals;
+  const classification = (label.classes.length === 2 ? ofTwoClasses : ofManyClasses)(
+    label.classes,
+    sums,
+    measured,
+  );
+  return { ...totals, ...(classification && { classification }) };
+}
