@@ -30,7 +30,7 @@ import { shortName, withNickname } from '../words/peer-names.ts';
 import { privacyInWords } from '../words/privacy-in-words.ts';
 import { rulesInWords } from '../words/rules-in-words.ts';
 import { stallInWords } from '../words/stall-in-words.ts';
-import { roleInWords } from '../words/status-rows.ts';
+import { roleInWords, secureParts } from '../words/status-rows.ts';
 import { warningsInWords } from '../words/warnings-in-words.ts';
 import { withJson, withStore } from './options.ts';
 
@@ -113,10 +113,16 @@ function workLines(status: PeerStatus, timeMs: number, isRunning: boolean): stri
       : `step ${step}, ${lossInWords(loss, unit)}${speed}`;
   return [
     ['training', work],
+    ...(status.secure ? [['sites', secureParts(status).join(', ')]] : []),
     ...(status.privacy ? [['privacy', privacyInWords(status.privacy)]] : []),
     ...(status.privacy || status.trains === false
       ? []
-      : [['privacy', 'none: deltas can reveal the training data (see murmur start --privacy)']]),
+      : [
+          [
+            'privacy',
+            `none: deltas can reveal the training data${status.secure ? '' : ' (see murmur start --privacy)'}`,
+          ],
+        ]),
     ...(isRunning && status.rests ? [['paused', restReason(status.rests)]] : []),
     ...(heldOut ? [['validation', heldOutInWords(heldOut, unit)], ...metricsLines(heldOut)] : []),
     ...(heldOut?.recall === undefined

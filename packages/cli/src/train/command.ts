@@ -63,6 +63,8 @@ Examples:
   murmur train --data cohort.csv --label died --duration days --horizon 1825
   # a coordinator without data, which waits for three sites
   murmur train --observer --schema example.csv --label outcome --min-peers 3
+  # secure aggregation of the sites' statistics; deltas are not masked
+  murmur train --observer --schema example.csv --label died --sites sites.txt
   # a text classifier
   murmur train distilbert/distilbert-base-uncased --data notes.csv --label topic
   # images, one folder per class: a small CNN, or your own model
