@@ -7,10 +7,18 @@ import type { IdentifyResult } from '@libp2p/interface';
 import { multiaddr } from '@multiformats/multiaddr';
 import { decodeCbor, decodeRunConfig, type PeerId, type RunConfig } from '@murmuration/base';
 import { decodeDelta, deltaLimits, encodeDelta } from '@murmuration/delta';
-import type { Outgoing } from '@murmuration/network';
+import { blobAskedFor, type Outgoing } from '@murmuration/network';
 import { createPeer, type Peer, type PeerInit } from '@murmuration/peer';
 import type { Testimony } from '@murmuration/protocol';
-import { checkpointLink, openSent, parseRunLink, readSent } from '@murmuration/run';
+import {
+  checkpointLink,
+  join as joinRun,
+  openSent,
+  parseRunLink,
+  peerOf,
+  readSent,
+  train,
+} from '@murmuration/run';
 import { planOf, seeded, simulate } from '@murmuration/simulator';
 import { openStore } from '@murmuration/store';
 import { startPeer, startPeers, startRogue, type TestPeer, until } from '../packages/network/test/peers.ts';
@@ -23,6 +31,9 @@ import {
 } from '../packages/peer/src/sent/leaving-kinds.ts';
 import { SentNotes } from '../packages/peer/src/sent/note-sent.ts';
 import { createTinyRun, loopback } from '../packages/peer/test/tiny-run.ts';
+import { slowTest } from './thorough.ts';
+import { enterFolder, peerOptions } from './train/local-peer.ts';
+import { writeSiteTable } from './train/site-tables.ts';
 
 /** Fields by their kinds. */
 type Fields = Map<string, Set<string>>;
@@ -269,6 +280,38 @@ test('with --privacy a peer says what was spent, and its tokens and loss are the
     line.kind === 'contribution' ? (line.spent ?? Number.NaN) : [],
   );
   assert.ok(spent.length >= 4 && spent.every((value, index) => value > (spent[index - 1] ?? 0)), `${spent}`);
+});
+
+slowTest('every field of secure aggregation is listed, and the book has each masked statement', async (t) => {
+  const peers: Peer[] = [];
+  t.after(() => Promise.all(peers.map((peer) => peer.stop())));
+  enterFolder(t);
+  const sites = ['a', 'b', 'c'].map(peerOf);
+  function site(directory: string) {
+    writeSiteTable(directory);
+    return { ...peerOptions, directory, data: [`${directory}.csv`], sites };
+  }
+  const sent: Outgoing[] = [];
+  const { link, peer } = await train({
+    ...site('a'),
+    label: 'outcome',
+    rounds: 3,
+    onSend: (message) => sent.push(message),
+  });
+  peers.push(peer);
+  for (const name of ['b', 'c']) peers.push((await joinRun(link, site(name))).peer);
+  await until('all sums are made', () => peers.every((each) => each.status().secure?.complete));
+  const { lines } = readSent({ directory: 'a' });
+  const fields: Fields = new Map();
+  for (const { protocol, bytes, request } of sent) {
+    if (ownProtocols[protocol] === 'notice') takeApart(decodeCbor(bytes), 'notice', '', fields);
+    const blob = ownProtocols[protocol] === 'relay' && request && partsIn(bytes.subarray(1));
+    if (blob?.site !== peer.id) continue;
+    takeApart({ ...blob, answer: blob.answer && { ...blob.answer, query: null } }, 'masked', '', fields);
+    assert.ok(lines.some(({ kind, name }) => kind === 'masked' && name === blobAskedFor(request)));
+  }
+  assertListed(fields);
+  assert.ok(fields.get('masked')?.has('answer.masked') && fields.get('notice')?.has('notices.transcripts'));
 });
 
 test('every protocol that a peer speaks is listed, and what it says of itself and of its copies', async (t) => {

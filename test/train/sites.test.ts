@@ -1,0 +1,121 @@
+import assert from 'node:assert/strict';
+import { copyFileSync, existsSync, writeFileSync } from 'node:fs';
+import { type TestContext, test } from 'node:test';
+import { noteProtected } from '@murmuration/budget';
+import { readSites } from '@murmuration/peer/internal';
+import { join, peerOf, planTraining, train } from '@murmuration/run';
+import { openStore } from '@murmuration/store';
+import { checkRunSites } from '../../packages/peer/src/sums/check-sites.ts';
+import { FrozenRows } from '../../packages/peer/src/sums/frozen-rows.ts';
+import { enterFolder, peerOptions } from './local-peer.ts';
+import { writeSiteTable } from './site-tables.ts';
+
+const privacy = { epsilon: 8, delta: 1e-6, unit: 'document' };
+
+function prepare(t: TestContext) {
+  const ledger = `${enterFolder(t)}/ledger`;
+  process.env.MURMUR_PRIVACY_LEDGER = ledger;
+  t.after(() => delete process.env.MURMUR_PRIVACY_LEDGER);
+  for (const name of ['a', 'example']) writeSiteTable(name);
+  const sites = ['a', 'b', 'c'].map(peerOf);
+  return {
+    ledger,
+    sites,
+    hub: { ...peerOptions, role: 'observer', schema: 'example.csv', label: 'outcome', sites },
+  };
+}
+
+test('train with sites waits for all of them, and refuses what it cannot mask', async (t) => {
+  const { sites, hub } = prepare(t);
+  const { run } = await planTraining(hub);
+  assert.deepEqual([run.sites, run.trusted?.minPeers, run.protocol], [sites.toSorted(), 3, 7]);
+  for (const [change, message] of [
+    [{ sites: [] }, /3 sites or more/],
+    [{ sites: sites.slice(1) }, /3 sites or more/],
+    [{ sites: [...sites, sites[0]] }, /listed twice/],
+    [{ sites: [...sites, 'nobody'] }, /sites\.3/],
+    [{ privacy }, /void the guarantee of --privacy/],
+    [{ askPrivacy: { asked: null } }, /--ask-privacy/],
+    [{ strangers: true }, /untrusted/],
+    [{ minPeers: 2 }, /Omit --min-peers/],
+    [{ model: 'owner/name' }, /only tables/],
+    [{ role: 'guest', data: ['a.csv'] }, /does not list its id/],
+  ])
+    await assert.rejects(train({ ...hub, ...change }), { message });
+  assert.ok(!existsSync(hub.directory));
+});
+
+test('a peer with data joins only with the list of the run, and with data that may be summed', async (t) => {
+  const { ledger, sites, hub } = prepare(t);
+  const { link, peer } = await train(hub);
+  const site = { ...peerOptions, directory: 'a', data: ['a.csv'], sites };
+  const refused = (change: object, code: string, message: RegExp) =>
+    assert.rejects(async () => (await join(link, { ...site, ...change })).peer.finished, { code, message });
+  try {
+    await refused(
+      { sites: sites.with(2, peer.id) },
+      'bad-sites',
+      new RegExp(`only the run lists ${sites[2]}`),
+    );
+    await refused({ sites: undefined }, 'bad-sites', /has no list/);
+    await refused({ directory: 'stranger' }, 'bad-sites', /does not list its id/);
+    await refused({ privacy }, 'bad-sites', /--privacy/);
+    writeFileSync('b/policy.toml', 'ways = ["train"]');
+    await refused({ directory: 'b' }, 'forbidden', /"sums"/);
+    noteProtected(ledger, site.data, privacy);
+    await refused({}, 'data-protected', /exact sums/);
+  } finally {
+    await peer.stop();
+  }
+  assert.throws(() => checkRunSites({}, site), /created without --sites/);
+});
+
+test('readSites reads files of Windows editors, and names a bad line', (t) => {
+  const { sites } = prepare(t);
+  for (const encoding of ['utf8', 'utf16le'] as const) {
+    writeFileSync('sites.txt', `\ufeff${sites.join(' # Zürich\r\n\r\n')}`, encoding);
+    assert.deepEqual(readSites('sites.txt'), sites);
+  }
+  assert.throws(() => readSites('a.csv'), /a\.csv, line 1/);
+  assert.throws(() => readSites('none.txt'), /Cannot read the list of sites/);
+});
+
+test('FrozenRows refuses other rows in a run, and other rows or sites in a new one until the owner agrees', async (t) => {
+  const { sites } = prepare(t);
+  async function answer({
+    runId = 'first',
+    digest = '01',
+    file = 'a.csv',
+    list = sites,
+    newCohort = false,
+    answers = true,
+  }) {
+    const store = openStore({ directory: runId });
+    try {
+      const rows = new FrozenRows({
+        runId,
+        config: { data: [file], sites: list },
+        newCohort,
+        store,
+        checkData: async () => undefined,
+      });
+      await rows.check(digest);
+      if (answers) await rows.approveAnswer();
+    } finally {
+      store.close();
+    }
+  }
+  await answer({ digest: '00', answers: false });
+  await answer({});
+  await assert.rejects(answer({ digest: '02', newCohort: true }), /changed during this run/);
+  await answer({ runId: 'repeated' });
+  const list = [...sites, peerOf('d')];
+  await assert.rejects(answer({ runId: 'wider', list }), /another list of sites/);
+  await answer({ runId: 'wider', list, file: 'example.csv', digest: '03' });
+  writeSiteTable('a', 199);
+  copyFileSync('a.csv', 'copy.csv');
+  const later = { runId: 'later', digest: '02', file: 'copy.csv' };
+  await assert.rejects(answer(later), /other rows.*--privacy-new-cohort/);
+  await answer({ ...later, newCohort: true, answers: false });
+  await answer(later);
+});
