@@ -21,6 +21,7 @@ const questions: Readonly<Record<string, () => Promise<Question>>> = {
   finetune: () => import('./bench/finetune/index.ts'),
   friends: () => import('./bench/friends/index.ts'),
   knowledge: () => import('./bench/knowledge/index.ts'),
+  secure: () => import('./bench/secure/index.ts'),
   tables: () => import('./bench/tables/index.ts'),
   consortium: () => import('./bench/consortium/index.ts'),
   rivals: () => import('./bench/rivals/index.ts'),

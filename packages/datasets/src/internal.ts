@@ -2,6 +2,7 @@
 
 export { reportAsStudied } from './batches/text/text-report.ts';
 export { notableClippedShare } from './defaults.ts';
+export { splitByLabels } from './sampling/rows.ts';
 export { studied } from './study/defaults.ts';
 export { type ColumnReport, ColumnSummary } from './tables/column-summary.ts';
 export { columnKeyOf } from './tables/sheet.ts';

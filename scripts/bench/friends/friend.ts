@@ -81,6 +81,12 @@ export class Friend {
     return this.#child?.pid;
   }
 
+  /** Waits for its peer to exit. Throws unless it succeeds. */
+  async ended(): Promise<void> {
+    const code = await until(() => this.#child?.exitCode ?? this.#child?.signalCode ?? undefined);
+    if (code !== 0) throw new Error(`a peer ended with code ${code}:\n${this.#output}`);
+  }
+
   async stop(signal: NodeJS.Signals = 'SIGINT'): Promise<void> {
     if (this.#child && this.#signal(signal)) await once(this.#child, 'exit');
   }
