@@ -78,7 +78,7 @@ export function summedMetrics({ label, survival }: SettingsOf<'table'>, sums: Sc
   const [measured = 0, loss = 0, diverged = 0] = sums.totals;
   if (diverged > 0 || measured < 1) return { measured, loss: null };
   const totals = { measured, loss: loss / measured };
-  if (survival) return totals;
+  if (survival || ('scale' in label && !sums.moments.some(Boolean))) return totals;
   if ('scale' in label) return { ...totals, regression: ofNumbers(label, sums, measured) };
   const tables = [[...sums.confusion], ...sums.histograms.map(([others, own]) => [...others, ...own])];
   if (measured > summedRowsMax || !tables.every((counts) => areCountsOf(measured, counts))) return totals;

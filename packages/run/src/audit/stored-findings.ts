@@ -1,5 +1,6 @@
-import { digestOfCid } from '@murmuration/base';
+import { runDigest } from '@murmuration/base';
 import { storedTranscripts } from '@murmuration/peer/internal';
+import { readLedgerEntry } from '@murmuration/protocol';
 import { type Findings, openTranscript, readSums, SecureError } from '@murmuration/secure';
 import { type Store, verifySignature } from '@murmuration/store';
 import { runOf } from '../run-of.ts';
@@ -14,11 +15,19 @@ export async function storedFindings(
   const { run, runId } = await runOf(store);
   const { sites, data } = run;
   if (!sites || data.kind !== 'table') return undefined;
-  const consortium = { run: digestOfCid(runId), sites, verify: verifySignature };
+  const consortium = { run: runDigest(runId), sites, verify: verifySignature };
   const sums = (await storedTranscripts(store)).map((transcript) => openTranscript(consortium, transcript));
   if (sums.some(({ step }, at) => step !== at))
     throw new SecureError('The stored sums are out of order. Restore the data directory from a backup.', {
       code: 'bad-message',
     });
-  return { ...readSums(data, sums), sums: sums.length };
+  const findings = readSums(data, sums);
+  const { model } = findings;
+  const [entry] = model ? store.entries(model.round, 1) : [];
+  if (model && entry?.height === model.round && readLedgerEntry(entry.bytes, runId).tensors !== model.tensors)
+    throw new SecureError(
+      `The summed metrics are not of the model that this peer's ledger has for round ${model.round}. Compare the sites' state roots with \`murmur verify\`.`,
+      { code: 'bad-message' },
+    );
+  return { ...findings, sums: sums.length };
 }

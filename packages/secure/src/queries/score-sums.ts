@@ -67,7 +67,7 @@ export class ScoreSums {
     const [rows, classes] = [targets.length, this.#classes];
     const isValid = Number.isFinite(loss) && (predictions?.every(Number.isFinite) ?? true);
     addAt(this.totals, 0, rows, isValid && rows * within(sumClip * sumClip, loss), !isValid && rows);
-    if (!isValid || !predictions) return;
+    if (!isValid || predictions?.length !== rows * (classes || 1)) return;
     for (const [row, target] of targets.entries())
       if (classes === 0) this.#addNumber(predictions[row] as number, target);
       else this.#addClass([...predictions.subarray(row * classes, (row + 1) * classes)], target);

@@ -21,28 +21,20 @@ const omissions: Readonly<Partial<Record<string, string>>> = {
   collinear: 'A collinear term follows from those above it, and is left out.',
 };
 
-function cellsOf({
-  omitted,
-  estimate = 0,
-  standardError = 0,
-  interval,
-  oddsRatio,
-  oddsRatioInterval,
-}: Coefficient): readonly string[] {
-  if (omitted) return [omitted, '', ''];
+function cellsOf(term: Coefficient): readonly string[] {
+  const { column, omitted, estimate = 0, standardError = 0, interval, oddsRatio, oddsRatioInterval } = term;
+  if (omitted) return [omitted];
+  const cells = [rounded(estimate), rounded(standardError, 3)];
   const range = (oddsRatioInterval ?? interval ?? []).map((bound) => rounded(bound)).join(' to ');
-  return [
-    rounded(estimate),
-    rounded(standardError, 3),
-    oddsRatio === undefined ? range : `${rounded(oddsRatio)} (${range})`,
-  ];
+  if (oddsRatio === undefined) return [...cells, range];
+  return column === null ? cells : [...cells, rounded(oddsRatio), range];
 }
 
 function rowsOf(term: Coefficient, before: Coefficient | undefined): readonly (readonly string[])[] {
   const name = term.column ?? '(intercept)';
   if (term.level === undefined) return [[name, ...cellsOf(term)]];
   const row = [indent + (term.level ?? '(missing)'), ...cellsOf(term)];
-  return before?.column === term.column ? [row] : [[name, '', '', ''], row];
+  return before?.column === term.column ? [row] : [[name], row];
 }
 
 export function regressionSection(
@@ -60,11 +52,11 @@ export function regressionSection(
   return {
     ...heading,
     table: [
-      ['Term', 'Coefficient', 'SE', isLinear ? '95 % CI' : 'Odds ratio (95 % CI)'],
+      ['Term', 'Coefficient', 'SE', ...(isLinear ? ['95 % CI'] : ['Odds ratio', '95 % CI of OR'])],
       ...coefficients.flatMap((term, at) => rowsOf(term, coefficients[at - 1])),
     ],
     notes: [
-      `Fitted to all ${whole(rows)} rows, apart from the trained model, without a penalty or a term for the site. Coefficients are per unit of their column.`,
+      `Fitted to all ${whole(rows)} rows, independently of the trained model, without a penalty or a term for the site. Coefficients are per unit of their column.`,
       ...(coefficients.some(({ level }) => level === null)
         ? ["Missing values have an indicator, and a missing number counts as its column's mean."]
         : []),

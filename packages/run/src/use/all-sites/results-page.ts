@@ -14,7 +14,14 @@ function markupOf(section: Section): readonly Markup[] {
   return [
     h('h2', {}, section.title),
     ...cautions(...(section.cautions ?? [])),
-    ...(header ? [table(header, rows.map(cellsOf))] : []),
+    ...(header
+      ? [
+          table(
+            header,
+            rows.map((row) => cellsOf(header.map((_, at) => row[at] ?? ''))),
+          ),
+        ]
+      : []),
     note(section.notes.join(' ')),
     ...(section.metrics ? performanceOf(section.metrics) : []),
   ];

@@ -4,7 +4,7 @@ import type { AllSitesResults } from './results.ts';
 export interface Section {
   readonly title: string;
   readonly cautions?: readonly string[];
-  /** The header comes first. A row whose name starts with `indent` is a level of the column above it. */
+  /** The header comes first, and rows may be shorter. A row whose name starts with `indent` is a level of the column above it. */
   readonly table?: readonly (readonly string[])[];
   readonly metrics?: AllSitesResults['metrics'];
   readonly notes: readonly string[];
