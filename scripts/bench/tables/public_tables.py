@@ -15,6 +15,8 @@ SITE_SIZES = (10, 3, 1)
 
 
 class Table(NamedTuple):
+    """Where a table comes from, and what is predicted."""
+
     source: str
     kind: str
     label: str
@@ -72,6 +74,7 @@ TUNING = {
 
 
 def download(source: str) -> pd.DataFrame:
+    """Reads PACKAGE/NAME."""
     package, name = source.split("/")
     if package == "sklearn":
         return getattr(datasets, f"load_{name}")(as_frame=True).frame
@@ -83,6 +86,7 @@ def download(source: str) -> pd.DataFrame:
 
 
 def rows_of(table: Table) -> pd.DataFrame:
+    """The predictors and the outcome."""
     frame = download(table.source).drop(columns=table.dropped.split(), errors="ignore")
     # The rivals know no more about a column than a CSV file shows.
     frame = pd.read_csv(StringIO(frame.to_csv(index=False)))

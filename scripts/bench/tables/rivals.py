@@ -22,6 +22,7 @@ from sklearn.preprocessing import OneHotEncoder, StandardScaler
 
 
 def features(table: Table, train: pd.DataFrame, test: pd.DataFrame) -> tuple[np.ndarray, np.ndarray]:
+    """Imputed, standardized and one-hot, as fitted on the training rows."""
     numbers = make_pipeline(SimpleImputer(strategy="median", add_indicator=True), StandardScaler())
     encoder = make_column_transformer(
         (numbers, make_column_selector(dtype_include="number")),
@@ -32,6 +33,7 @@ def features(table: Table, train: pd.DataFrame, test: pd.DataFrame) -> tuple[np.
 
 
 def linear(table: Table, train: pd.DataFrame, test: pd.DataFrame) -> np.ndarray:
+    """Predictions of ridge, logistic or Cox regression."""
     known, new = features(table, train, test)
     if table.kind == "number":
         return Ridge().fit(known, train[table.label]).predict(new)
@@ -43,6 +45,7 @@ def linear(table: Table, train: pd.DataFrame, test: pd.DataFrame) -> np.ndarray:
 
 
 def boosted(table: Table, train: pd.DataFrame, test: pd.DataFrame) -> np.ndarray:
+    """Predictions of XGBoost, which stops early on a tenth of the rows."""
     known, new = features(table, train, test)
     is_number = table.kind == "number"
     target = train[table.label].to_numpy() if is_number else pd.factorize(train[table.label], sort=True)[0]
@@ -55,6 +58,7 @@ def boosted(table: Table, train: pd.DataFrame, test: pd.DataFrame) -> np.ndarray
 
 
 def figure(table: Table, test: pd.DataFrame, predicted: np.ndarray) -> float:
+    """The concordance index, RMSE or log loss."""
     if table.kind == "survival":
         return concordance_index(test.time, -predicted, test.event)
     if table.kind == "number":
@@ -63,6 +67,7 @@ def figure(table: Table, test: pd.DataFrame, predicted: np.ndarray) -> float:
 
 
 def ours(table: Table, test: pd.DataFrame, folder: Path) -> np.ndarray:
+    """What `murmur predict` wrote."""
     predicted = pd.read_csv(folder / "predicted.csv")
     if table.kind == "classes":
         names = [f"probability_{name}" for name in sorted(test[table.label].unique())]
@@ -71,6 +76,7 @@ def ours(table: Table, test: pd.DataFrame, folder: Path) -> np.ndarray:
 
 
 def score(table: Table, folder: Path) -> dict[str, float]:
+    """Each model's figure on the test set."""
     *sites, test = split(table).values()
     pooled = pd.concat(sites)
     predicted = {
@@ -96,6 +102,7 @@ def write(table: Table, folder: Path) -> list[str]:
 
 
 def main(verb: str, names: str, folder: str) -> object:
+    """NAMES is `reported`, `tuning`, or names with commas."""
     tables = REPORTED | TUNING
     if verb == "score":
         return score(tables[names], Path(folder))
