@@ -58,7 +58,7 @@ const groups: Readonly<Record<string, readonly ((program: Command) => void)[]>> 
     addAlone,
   ],
   'Monitor and audit:': [addStatus, addPage, addDoctor, addLog, addSent, addVerify, addProve],
-  'Manage this peer:': [
+  'Manage this peer, or a run that you founded:': [
     addPause,
     addResume,
     addLimits,
@@ -68,8 +68,12 @@ const groups: Readonly<Record<string, readonly ((program: Command) => void)[]>> 
     addPolicy,
     addId,
     addLeave,
+    addInvite,
+    addExclude,
+    addExtend,
+    addRelease,
+    addRecover,
   ],
-  'Manage a run (founders):': [addInvite, addExclude, addExtend, addRelease, addRecover],
   'Tools:': [addData, addModel, addTrainer, addSimulate, addCompletion],
 };
 

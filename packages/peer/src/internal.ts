@@ -4,6 +4,7 @@ export { rendezvousHosts } from '@murmuration/network/internal';
 export { consentedNodes, rendezvousOf } from './connecting/rendezvous.ts';
 export { getJson, putJson } from './json-settings.ts';
 export { type Outcome, outcomeOf } from './outcome.ts';
+export { allWays } from './policy/policy-keys.ts';
 export { inheritStepsWithoutNoise, whyLocalPartIsUncovered } from './privacy/inherited-steps.ts';
 export { whyDataAreProtected } from './privacy/why-protected.ts';
 export { bestReplay } from './releases/best-replay.ts';

@@ -1,4 +1,5 @@
-import { limitsOfPolicy, type PolicyKey, type PolicyValues, ways } from '@murmuration/peer';
+import { limitsOfPolicy, type PolicyKey, type PolicyValues } from '@murmuration/peer';
+import { allWays } from '@murmuration/peer/internal';
 import { guaranteeInWords } from '@murmuration/privacy';
 import type { PolicyReport } from '@murmuration/run';
 import { formatBytes, formatMoment } from './format.ts';
@@ -18,7 +19,7 @@ const words: Words = {
   megabytes_a_day: (megabytes) =>
     `sends at most ${formatBytes(1e6 * megabytes)} a day: ${formatBytes(limitsOfPolicy({ megabytes_a_day: megabytes }).upBytesPerSecond ?? 0)}/s`,
   ways: (allowed) =>
-    `allowed: ${listed(allowed)}; forbidden: ${ways.filter((way) => !allowed.includes(way)).join(', ') || 'nothing'}`,
+    `allowed: ${listed(allowed)}; forbidden: ${allWays.filter((way) => !allowed.includes(way)).join(', ') || 'nothing'}`,
 };
 
 /** One rule, as people say it. */

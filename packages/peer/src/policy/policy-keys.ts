@@ -5,8 +5,10 @@ import { z } from 'zod';
 import type { PeerLimits } from '../limits/peer-limits.ts';
 
 /** Ways on which something can leave: `train` is to take part in a run, `serve` to answer other machines, `sums` secure aggregation. */
-export const ways = ['train', 'serve', 'export', 'backup', 'sums'] as const;
-export type Way = (typeof ways)[number];
+export const ways = ['train', 'serve', 'export', 'backup'] as const;
+/** With the masked statistics of a run with `sites`. */
+export const allWays = [...ways, 'sums'] as const;
+export type Way = (typeof allWays)[number];
 
 /** Text that a function reads without complaint, as what it gives. */
 const readBy = <Value>(read: (text: string) => Value, what: string) =>
@@ -46,7 +48,7 @@ export const policySchema = z.strictObject({
     .tuple([hour, hour], 'expected two hours, as in [20, 7]')
     .refine(([from, to]) => from % 24 !== to % 24, 'expected two different hours'),
   megabytes_a_day: z.number('expected a number').min(10),
-  ways: listOf(z.enum(ways), `expected a list of ${ways.join(', ')}`),
+  ways: listOf(z.enum(allWays), `expected a list of ${allWays.join(', ')}`),
 });
 
 export type PolicyKey = keyof z.infer<typeof policySchema>;
