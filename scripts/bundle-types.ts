@@ -11,7 +11,7 @@ interface TypesInit {
 
 /** In `from '…'`, `import '…'` and `import('…')`. */
 const specifierPattern = /(\bfrom\s*|\bimport\s*\(?\s*)(['"])([^'"]+)\2/g;
-const ownPackage = /^@murmuration\/([^/]+)(?:\/([^/]+))?$/;
+const ownPackage = /^@murmuration\/([^/]+)(?:\/(.+))?$/;
 
 /** Writes `<into>/<package>/…d.ts`; each package must have been compiled. */
 export function writeTypes({ root, into, libraries }: TypesInit): void {
