@@ -7,6 +7,7 @@ import { join, peerOf, planTraining, train } from '@murmuration/run';
 import { openStore } from '@murmuration/store';
 import { checkRunSites } from '../../packages/peer/src/sums/check-sites.ts';
 import { FrozenRows } from '../../packages/peer/src/sums/frozen-rows.ts';
+import { recordMetricsQuery } from '../../packages/peer/src/sums/measured-models.ts';
 import { enterFolder, peerOptions } from './local-peer.ts';
 import { writeSiteTable } from './site-tables.ts';
 
@@ -80,7 +81,7 @@ test('readSites reads files of Windows editors, and names a bad line', (t) => {
   assert.throws(() => readSites('none.txt'), /Cannot read the list of sites/);
 });
 
-test('FrozenRows refuses other rows in a run, and other rows or sites in a new one until the owner agrees', async (t) => {
+test('FrozenRows refuses other rows in a run, and the same data in a new one until the owner agrees', async (t) => {
   const { sites } = prepare(t);
   async function answer({
     runId = 'first',
@@ -108,7 +109,7 @@ test('FrozenRows refuses other rows in a run, and other rows or sites in a new o
   await answer({ digest: '00', answers: false });
   await answer({});
   await assert.rejects(answer({ digest: '02', newCohort: true }), /changed during this run/);
-  await answer({ runId: 'repeated' });
+  await assert.rejects(answer({ runId: 'repeated' }), /another validation split/);
   const list = [...sites, peerOf('d')];
   await assert.rejects(answer({ runId: 'wider', list }), /another list of sites/);
   await answer({ runId: 'wider', list, file: 'example.csv', digest: '03' });
@@ -118,4 +119,18 @@ test('FrozenRows refuses other rows in a run, and other rows or sites in a new o
   await assert.rejects(answer(later), /other rows.*--privacy-new-cohort/);
   await answer({ ...later, newCohort: true, answers: false });
   await answer(later);
+});
+
+test('recordMetricsQuery refuses a fourth model across restarts', (t) => {
+  prepare(t);
+  function record(model: number): void {
+    const store = openStore({ directory: 'site' });
+    try {
+      recordMetricsQuery(store, Uint8Array.of(model));
+    } finally {
+      store.close();
+    }
+  }
+  for (const model of [1, 1, 2, 3, 1]) record(model);
+  assert.throws(() => record(4), { code: 'data-summed' });
 });

@@ -538,10 +538,11 @@ function problemOfEvaluation({ evaluation }: RunConfig): string | undefined {
   return new Set(names).size < names.length ? 'evaluation.sets: expected different names' : undefined;
 }
 
-function problemOfSites({ sites, data, privacy }: RunConfig): string | undefined {
+function problemOfSites({ sites, data, privacy, scores }: RunConfig): string | undefined {
   if (!sites) return undefined;
   if (sites.some((site, at) => site <= (sites[at - 1] ?? '')))
     return 'sites: expected different peers, sorted';
+  if (scores) return "sites: expected no scores, which publish measurements on one site's data";
   return data.kind !== 'table' || privacy
     ? 'sites: expected a table, and no differential privacy'
     : undefined;

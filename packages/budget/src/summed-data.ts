@@ -30,15 +30,11 @@ export class SummedData {
       .find((use) => use.run === run && use.peer === peer)?.digest;
   }
 
-  /** Another run on these or overlapping data, unless one had the same rows and sites: its sums only repeat. */
-  conflictWith(
-    { run, sites, digest, paths }: Use,
-    sharesContents: (known: Sketch) => boolean,
-  ): Use | undefined {
+  /** Another run on these or overlapping data. Even the same rows conflict: each run has its own validation split. */
+  conflictWith({ run, digest, paths }: Use, sharesContents: (known: Sketch) => boolean): Use | undefined {
     const others = this.#uses()
       .read()
       .filter((use) => use.run !== run);
-    if (others.some((use) => use.digest === digest && use.sites.join() === sites.join())) return undefined;
     const overlaps = overlapWith(paths);
     return others.findLast(
       (use) =>

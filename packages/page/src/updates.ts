@@ -63,7 +63,7 @@ function publicFinding(finding: Finding): Finding {
   return { ...others, cause: 'no-deltas', invite: [] };
 }
 
-/** `isPrivate`: whether the peer trains with differential privacy. */
+/** `isPrivate`: whether the peer trains with differential privacy, or its run has sites. */
 function publicOf(
   {
     estimate,

@@ -252,3 +252,5 @@ export const badInventoryMs: number = 30 * second;
 export const sumPartsMax = 4_096;
 /** A site that has not answered for so long is reported. Its engine may have to start first. */
 export const siteMissingMs: number = 5 * second;
+/** A site answers for the metrics of several models, since a late delta may move the converged round. */
+export const measuredModelsMax = 3;

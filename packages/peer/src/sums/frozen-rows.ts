@@ -56,7 +56,7 @@ export class FrozenRows {
       if (earlier)
         throw new PeerError(
           `Cannot use secure aggregation on ${config.data.join(', ')}: run ${earlier.run} has summed these or overlapping data ` +
-            `(${earlier.paths[0]}) with ${earlier.sites.join() === use.sites.join() ? 'other rows or columns' : 'another list of sites'}. ` +
+            `(${earlier.paths[0]}) with ${earlier.sites.join() === use.sites.join() ? 'another validation split, and possibly other rows or columns' : 'another list of sites'}. ` +
             "The difference of two sums can reveal a site or a person. If the data's owner accepts that, pass --privacy-new-cohort once.",
           { code: 'data-summed', run: earlier.run },
         );

@@ -12,6 +12,7 @@ import type { PeerEvent } from '../events/peer-event.ts';
 import type { PeerStatus } from '../events/peer-status.ts';
 import type { Session } from '../session/session.ts';
 import type { FrozenRows } from './frozen-rows.ts';
+import { recordMetricsQuery } from './measured-models.ts';
 import { storedTranscripts, storeTranscript } from './stored-transcripts.ts';
 import { SumExchange, type SumExchangeComponents } from './sum-exchange.ts';
 
@@ -122,7 +123,7 @@ export class Study {
   }
 
   async #answer(turn: Turn): Promise<void> {
-    const { rows, signal, session } = this.#components;
+    const { store, rows, signal, session } = this.#components;
     const asked = session();
     const engine = asked?.rows;
     if (!rows || !engine || !turn.query) return;
@@ -139,7 +140,9 @@ export class Study {
       this.#isAnswering = false;
     }
     this.#answered = turn;
-    this.#sums.answer(turn.step, encodeCbor(turn.query), vector);
+    const query = encodeCbor(turn.query);
+    if (turn.query.kind === 'metrics') recordMetricsQuery(store, query);
+    this.#sums.answer(turn.step, query, vector);
     this.#advance();
   }
 

@@ -103,7 +103,7 @@ export interface RunWatch {
   look(): RunPicture;
   /** From a round on; measurements, which come later than their rounds, from `measuredFrom` up to `measuredTo`. */
   curves(from?: number, measuredFrom?: number, measuredTo?: number): LearningCurves;
-  /** Whether the peer trains with noise: then others should not see what it measures on its data. */
+  /** Whether the peer trains with noise or its run has sites: then others should not see what it measures on its data. */
   isPrivate(): boolean;
   /** The common model and the peer's model alone, on each evaluation set; the same list while nothing is new. */
   sets(): readonly SetCurves[];
@@ -317,7 +317,7 @@ class FolderWatch implements RunWatch {
   }
 
   isPrivate(): boolean {
-    return hasHadPrivacy(this.#store);
+    return hasHadPrivacy(this.#store) || this.run.sites !== undefined;
   }
 
   sets(): readonly SetCurves[] {

@@ -1,6 +1,6 @@
 /** The first sum: rows and patients, then each variable's counts by category, or its moments and histogram. */
 import type { Scaling } from '@murmuration/base/internal';
-import { sideBins, sumClip } from './defaults.ts';
+import { levelRowsMin, sideBins, sumClip } from './defaults.ts';
 import { addAt, fromFixedPoint, toFixedPoint, within } from './fixed-point.ts';
 import { type SiteRows, scaled, type Table, type Variable, variablesOf } from './variables.ts';
 
@@ -88,6 +88,24 @@ function quartilesOf(scaling: Scaling, histogram: Float64Array, count: number): 
   return bins.map((bin) => Number(((middle + bin) * resolution).toPrecision(15)));
 }
 
+/** The columns from `readCohort` in which all but a few rows may have one value. The mark is no part of the results. */
+export const nearlyConstant: WeakSet<CohortColumn> = new WeakSet();
+
+/** Whether few rows lie outside the fullest bin, and so few could cause all `variation`, which is in squared scales. */
+function isNearlyConstant(scaling: Scaling, histogram: Float64Array, variation: number): boolean {
+  const fullest = histogram.indexOf(Math.max(...histogram));
+  const others = histogram.with(fullest, 0);
+  const inside = levelRowsMin - 1 - others.reduce((sum, rows) => sum + rows, 0);
+  if (inside < 0) return false;
+  const width = binsOf(scaling).resolution / scaling.scale;
+  const variationMax = others.with(fullest, inside).reduce((sum, rows, bin) => {
+    const isOpenEnded = [bin, fullest].some((each) => Math.abs(each - sideBins) === sideBins);
+    const distance = isOpenEnded ? 2 * sumClip : (Math.abs(bin - fullest) + 1) * width;
+    return sum + rows * distance * distance;
+  }, 0);
+  return variation <= variationMax;
+}
+
 function columnOf(variable: Variable, part: Float64Array, rows: number): CohortColumn {
   const { name } = variable;
   if ('categories' in variable)
@@ -102,7 +120,7 @@ function columnOf(variable: Variable, part: Float64Array, rows: number): CohortC
   const variation = squares - sum * mean;
   // Twenty sites' rounding leaves up to this much of a constant column.
   const varies = count > 1 && variation > 1e-6 * (1 + 2 * Math.abs(mean)) + 1e-10 * squares;
-  return {
+  const column = {
     name,
     missing: rows - count,
     ...(others === 0 && {
@@ -116,6 +134,8 @@ function columnOf(variable: Variable, part: Float64Array, rows: number): CohortC
       clipped,
     },
   };
+  if (others > 0 && isNearlyConstant(variable, part.subarray(moments), variation)) nearlyConstant.add(column);
+  return column;
 }
 
 export function readCohort(data: Table, sum: BigInt64Array): Cohort {

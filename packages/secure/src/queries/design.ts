@@ -1,6 +1,6 @@
 /** The terms of the regression. They follow from the settings and the cohort's sum, which every site has. */
 import { taskKindOf } from '@murmuration/base/internal';
-import type { Cohort, CohortColumn } from './cohort.ts';
+import { type Cohort, type CohortColumn, nearlyConstant } from './cohort.ts';
 import { levelRowsMin } from './defaults.ts';
 import { type Table, type Variable, variablesOf } from './variables.ts';
 
@@ -34,14 +34,11 @@ export function familyOf(data: Table): 'linear' | 'logistic' | undefined {
 export const possibleTermsOf = ({ columns }: Table): number =>
   columns.reduce((sum, column) => sum + (column.type === 'category' ? column.categories.length : 2), 1);
 
-function numberTerm(
-  { name: column, numbers, categories, missing }: CohortColumn,
-  at: number,
-  rows: number,
-): CodedTerm {
+function numberTerm(summary: CohortColumn, at: number, rows: number): CodedTerm {
+  const { name: column, numbers, categories, missing } = summary;
   if (!numbers?.std) return { column, omitted: 'constant' };
   const counts = categories?.map(({ count }) => count) ?? [rows - missing];
-  return Math.min(...counts) < levelRowsMin
+  return Math.min(...counts) < levelRowsMin || nearlyConstant.has(summary)
     ? { column, omitted: 'rare' }
     : { column, coding: [at, numbers.mean, numbers.std] };
 }

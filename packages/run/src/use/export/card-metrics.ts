@@ -14,11 +14,11 @@ export interface CardMetrics {
 
 /**
  * Of the engine's round, on the samples that the peer evaluates during training. Data that cannot be read any more have
- * none, and neither has a peer or a run with differential privacy.
+ * none, and neither has a peer or a run with differential privacy or secure aggregation.
  */
 export async function cardMetrics({ run, store, engine, round }: OfflineRun): Promise<CardMetrics> {
   const peer = await import('@murmuration/peer');
-  if (round === 0 || peer.hasHadPrivacy(store) || run.privacy?.asked) return {};
+  if (round === 0 || peer.hasHadPrivacy(store) || run.privacy?.asked || run.sites) return {};
   const saved = peer.savedConfig(store);
   const { data = [], evaluate = [] } = saved;
   const metrics: MeasuredMetrics[] = [];

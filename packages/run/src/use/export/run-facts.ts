@@ -36,7 +36,7 @@ export interface RunFacts {
   readonly privacy?: AskedPrivacy | undefined;
   /**
    * What the folder's peer measured on data that nobody trains on, at this round or the last one before it; a peer that
-   * trains with noise keeps that to itself.
+   * trains with noise, or is a site of secure aggregation, keeps that to itself.
    */
   readonly heldOut: MeasuredRound | undefined;
   /** Of a classifier or a regression after this very round; absent too in a run that requires differential privacy. */
@@ -56,9 +56,10 @@ async function notesOf(
   const { hasHadPrivacy, knownEnd, measuredRounds } = await import('@murmuration/peer');
   const store = openStore({ directory, readOnly: true });
   try {
-    const heldOut = hasHadPrivacy(store)
-      ? undefined
-      : measuredRounds(store).findLast(({ round }) => round <= height);
+    const heldOut =
+      hasHadPrivacy(store) || run.sites
+        ? undefined
+        : measuredRounds(store).findLast(({ round }) => round <= height);
     const { stateEvaluation } = await import('../../audit/evaluations-of.ts');
     const evaluation = stateEvaluation(store, run, height);
     const { outcomeOf } = await import('@murmuration/peer/internal');

@@ -1,0 +1,35 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { answerCohort, readCohort } from '../../src/queries/cohort.ts';
+import { termsOf } from '../../src/queries/design.ts';
+import type { SiteRows, Table } from '../../src/queries/variables.ts';
+
+function omitted(scale: number, valueIn: (row: number) => number): string | undefined {
+  const data = {
+    kind: 'table',
+    label: { name: 'y', classes: ['a', 'b'] },
+    columns: [{ name: 'x', type: 'number', center: 0, scale }],
+  } as unknown as Table;
+  const rows = { count: 500, valueAt: (at, row) => (at === 0 ? row % 2 : valueIn(row)) } as SiteRows;
+  return termsOf(data, readCohort(data, answerCohort(data, rows)))[0]?.omitted;
+}
+
+test('termsOf omits a number that differs in fewer than 5 rows, and keeps one whose scale is too wide', () => {
+  assert.equal(
+    omitted(1, (row) => (row < 4 ? 2 : 1)),
+    'rare',
+  );
+  assert.equal(
+    omitted(1, (row) => (row < 5 ? 2 : 1)),
+    undefined,
+  );
+  for (const scale of [1, 2000])
+    assert.equal(
+      omitted(scale, (row) => (row === 0 ? 40 : 0)),
+      'rare',
+    );
+  assert.equal(
+    omitted(2000, (row) => row % 50),
+    undefined,
+  );
+});
