@@ -97,7 +97,7 @@ export async function play(job: Job, directory: string): Promise<Outcome> {
       '--data',
       pathOf(job, 'test'),
     );
-    const [, steps, batch] = /(\d+) per round · batch (\d+)/.exec(founder.output) ?? [];
+    const [, batch, steps] = /batch (\d+).*?(\d+) steps? each/s.exec(founder.output) ?? [];
     return {
       score: job.kind === 'table' ? classification.auc : classification.accuracy,
       rounds: round,
