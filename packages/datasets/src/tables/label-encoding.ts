@@ -1,7 +1,7 @@
 import { type ClassMap, namesInWords, type TableLabel } from '@murmuration/base';
-import type { TableReading } from '@murmuration/base/internal';
+import type { Scaling, TableReading } from '@murmuration/base/internal';
 import { type Cell, categoryIndexer } from './cells.ts';
-import { type Encoding, numberReader, RowValues } from './encodings.ts';
+import { type Encoding, type InputPart, numberReader, RowValues } from './encodings.ts';
 
 /** Returns a function from a local label to the name that `--map-class` gives it, or to itself. */
 export function classRenamer(map: ClassMap = {}): (cell: Cell) => Cell {
@@ -10,6 +10,15 @@ export function classRenamer(map: ClassMap = {}): (cell: Cell) => Cell {
   const indexOf = categoryIndexer(Object.keys(map));
   return (cell) => names[indexOf(cell) ?? -1] ?? cell;
 }
+
+const numberPart = (input: string, values: RowValues): InputPart => ({
+  input,
+  type: 'float32',
+  width: 1,
+  write(row, target, at) {
+    target[at] = values.get(row);
+  },
+});
 
 /** The input `targets`: the index of a class as int64 [batch], or a scaled number as float32 [batch, 1]. */
 export function labelEncodingOf(label: TableLabel, classMap?: ClassMap, reading?: TableReading): Encoding {
@@ -43,15 +52,20 @@ export function labelEncodingOf(label: TableLabel, classMap?: ClassMap, reading?
       values.set(row, ((read(cell, notation) ?? Number.NaN) - label.center) / label.scale);
       return Number.isFinite(values.get(row));
     },
-    parts: [
-      {
-        input: 'targets',
-        type: 'float32',
-        width: 1,
-        write(row, target, at) {
-          target[at] = values.get(row);
-        },
-      },
-    ],
+    parts: [numberPart('targets', values)],
+  };
+}
+
+/** The input `durations` of a survival model: the time to the event or to censoring, as float32 [batch, 1]. */
+export function durationEncodingOf(duration: Scaling, reading: TableReading): Encoding {
+  const read = numberReader(duration, reading);
+  const values = new RowValues();
+  return {
+    expected: 'a duration of 0 or more',
+    set(row, cell, notation) {
+      values.set(row, read(cell, notation) ?? Number.NaN);
+      return Number.isFinite(values.get(row)) && values.get(row) >= 0;
+    },
+    parts: [numberPart('durations', values)],
   };
 }
