@@ -8,6 +8,7 @@ import {
   profiledCells,
   publishedPatientsMin,
 } from '../defaults.ts';
+import { isTooMany } from '../documents/formats/row-check.ts';
 import { boundOf, type Cell, categoryIndexer, isMissing, numberOf } from './cells.ts';
 import { momentsOf, quantileOf, suspectedCodesIn, withoutOutliers } from './distribution.ts';
 import { clippedTo, numberReader } from './encodings.ts';
@@ -132,10 +133,11 @@ export class ColumnSummary {
     return `${this.#invalid.inWords(this.#rows)}, expected ${expected}`;
   }
 
-  /** Present if the column has many cells and none is valid, as with `male` for `M`. */
-  get mismatch(): string | undefined {
+  /** Present if the column has no valid cell and over `shareMax` invalid ones, as with `male` for `M`. */
+  mismatch(shareMax: number | undefined): string | undefined {
     if (this.#known > 0 || this.#invalid.count < judgedValuesMin) return undefined;
-    return `column ${JSON.stringify(this.#column.name)} ${this.#invalidInWords}`;
+    const first = `column ${JSON.stringify(this.#column.name)} ${this.#invalidInWords}`;
+    return isTooMany({ count: this.#invalid.count, of: this.#rows, first }, shareMax) ? first : undefined;
   }
 
   #fits(sorted: readonly number[], { center, scale }: Scaling): boolean {

@@ -215,8 +215,8 @@ export async function encodeTable(
       code: 'too-little-data',
       rows,
     });
-  const mismatches = summaries.flatMap((summary) => summary?.mismatch ?? []);
-  if (mismatches.length > 0 && !field && !isTestSet && options.badRowsMax !== 1)
+  const mismatches = summaries.flatMap((summary) => summary?.mismatch(options.badRowsMax) ?? []);
+  if (mismatches.length > 0 && !field && !isTestSet)
     throw new EngineError(
       `Cannot use ${paths.join(', ')}: ${mismatches.join('; ')}. Correct these cells. ` +
         'To keep the rows with missing values there, empty the cells or pass --bad-rows 100.',

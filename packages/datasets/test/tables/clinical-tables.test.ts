@@ -181,6 +181,12 @@ test('a column without any known category is refused with a remedy that keeps it
     assert.equal((await encodeTable(paths, schema, options)).rows, 180);
 });
 
+test('a column without a valid cell is accepted within --bad-rows', async (t) => {
+  const paths = csv(t, { lab: (row) => (row < 20 ? 'pending' : '') }, 2_000);
+  assert.match(await warningsOf(paths, declared), /"pending"/);
+  await assert.rejects(encodeTable(paths, declared, { badRowsMax: 0.005 }), /"pending"/);
+});
+
 test('rare categories of many columns make one warning', async (t) => {
   const cell = (row) => (row ? 'usual' : 'rare');
   const paths = csv(t, { a: cell, b: cell, c: cell, d: cell });
