@@ -3,10 +3,12 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { createRandom, type SettingsOf } from '@murmuration/base';
+import { prepareTraining } from '@murmuration/autodiff';
+import { createRandom, peerIdOf, type SettingsOf } from '@murmuration/base';
 import { noteProtected } from '@murmuration/budget';
 import { createInput, encodeTable } from '@murmuration/datasets';
 import { type Model, tableMlp, withRawColumns, writeModel } from '@murmuration/onnx';
+import { createRun, freshNonce } from '@murmuration/peer';
 import { describeTable } from '@murmuration/run';
 import { InferenceSession, Tensor } from 'onnxruntime-node';
 import { runMurmur } from '../packages/cli/test/murmur-process.ts';
@@ -193,4 +195,22 @@ test('describeTable gives a schema to edit despite a rare class, with a warning'
     [{ name: 'died', classes: ['no', 'yes'] }, undefined],
   );
   assert.match(String(table?.warnings), /fewer than 5 patients with "yes"/);
+});
+
+test('a run reads the columns of describeTable as they were inferred, and declared ones as format 6', async (t) => {
+  const paths = [saved(t, `${cohortOf('a')}44,rare,1\n45,rarer,0\n`)];
+  async function runOf(schema?: string) {
+    const table = await describeTable({ paths, label: 'outcome', schema });
+    const { columns, label } = JSON.parse(JSON.stringify(table?.schema));
+    const data = { kind: 'table', columns, label } as const;
+    const { model: graph, parameters } = prepareTraining(tableMlp(data, createRandom('table')), {
+      loss: { kind: 'cross-entropy' },
+      trains: { kind: 'all' },
+    });
+    const founders = [peerIdOf(new Uint8Array(32))];
+    return createRun({ name: 'table', nonce: freshNonce(), founders, model: { graph, parameters, data } })
+      .run;
+  }
+  assert.equal((await encodeTable(paths, (await runOf()).data)).rows, 32);
+  assert.equal((await runOf(saved(t, '[columns]\nward = ["a0"]\noutcome = [0, 1]'))).protocol, 6);
 });

@@ -1,4 +1,11 @@
 /** For our other packages only: any release may change these. */
 
-export { areCodes, minusSigns, missingCodesOf, type Scaling, type TableReading } from './table-codes.ts';
+export {
+  areCodes,
+  minusSigns,
+  missingCodesOf,
+  type Scaling,
+  type TableReading,
+  withColumnsReading,
+} from './table-codes.ts';
 export { type TaskKind, type TaskTraits, taskKindOf, taskTraitsOf } from './task-kind.ts';

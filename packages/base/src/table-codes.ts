@@ -4,6 +4,13 @@ import { type SettingsOf, tableClip } from './sample-kinds.ts';
 /** Absent in runs of format 6. */
 export type TableReading = SettingsOf<'table'>['reading'];
 
+/** Moves `reading` from the columns of `describeTable` to the table's settings, where a run has it. */
+export function withColumnsReading<Data extends { readonly columns: readonly object[] }>(data: Data): Data {
+  if (!data.columns.some((column) => 'reading' in column)) return data;
+  const columns = data.columns.map(({ reading: _, ...column }: { reading?: TableReading }) => column);
+  return { ...data, reading: 2, columns };
+}
+
 export interface Scaling {
   readonly center: number;
   readonly scale: number;

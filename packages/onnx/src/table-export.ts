@@ -1,6 +1,12 @@
 /** A trained table model with its preprocessing, which `tables/encodings.ts` in `datasets` does for training. */
 import { type SettingsOf, type TableColumn, tableClip } from '@murmuration/base';
-import { areCodes, minusSigns, missingCodesOf, type TableReading } from '@murmuration/base/internal';
+import {
+  areCodes,
+  minusSigns,
+  missingCodesOf,
+  type TableReading,
+  withColumnsReading,
+} from '@murmuration/base/internal';
 import { createGraphBuilder, type GraphBuilder } from './graph-builder.ts';
 import { ml, texts } from './label-encoder.ts';
 import { int, ints, type Model, type ValueInfo } from './model.ts';
@@ -93,7 +99,8 @@ function featuresOf(graph: GraphBuilder, column: TableColumn, reading: TableRead
  * strings, of which unknown ones count as missing. It returns the class name and `probabilities`, or the value in the
  * label's unit.
  */
-export function withRawColumns(trained: Model, schema: SettingsOf<'table'>): Model {
+export function withRawColumns(trained: Model, settings: SettingsOf<'table'>): Model {
+  const schema = withColumnsReading(settings);
   const inputs = schema.columns.map(
     ({ name, type }): ValueInfo =>
       type === 'number'

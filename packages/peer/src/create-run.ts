@@ -15,6 +15,7 @@ import {
   sizeDefaults,
   type TokenizerFile,
 } from '@murmuration/base';
+import { withColumnsReading } from '@murmuration/base/internal';
 import { deltaBytesMax, statisticsCount } from '@murmuration/delta';
 import { type GptConfig, gpt, type Model, parametersOf, writeModel } from '@murmuration/onnx';
 import {
@@ -241,19 +242,20 @@ function runAround(
   };
   const byzantineQuorum = Math.floor((2 * founders.length) / 3) + 1;
   const origin = model.isRandom ? ({ random: true } as const) : {};
+  const data = model.data.kind === 'table' ? withColumnsReading(model.data) : model.data;
   const run = parseRunConfig({
     protocol: formatFor({
       ...options,
       aggregation,
       delta: shared,
-      data: model.data,
+      data,
       model: frozen ? { frozen } : {},
       initial: { ...origin, parameters },
     }),
     nonce,
     name: options.name,
     model: { graph: graphId, bytes: graph.length, ...(frozen ? { frozen } : {}) },
-    data: model.data,
+    data,
     batch: chosen.batch,
     initial: {
       tensors: names[0],

@@ -18,6 +18,7 @@ export interface DescribeTableOptions extends DataSettings {
 /** The report is absent without a label. */
 export interface DescribedTable extends Partial<TableReport> {
   readonly kind: 'table';
+  /** Inferred columns also have `reading`, so that a run from `createRun` reads its table as inference did. */
   readonly schema: TableSchema;
   /** Why a peer would not start. */
   readonly refusal?: string;
@@ -50,7 +51,7 @@ export async function describeTable(options: DescribeTableOptions): Promise<Desc
   const { paths, directory, label, schema: file } = options;
   const saved = directory === undefined ? undefined : await savedIn(directory);
   if (!saved && label === undefined && file === undefined) return undefined;
-  const { inferSchema, readSchema, reportTable } = await import('@murmuration/datasets');
+  const { declaresSchema, inferSchema, readSchema, reportTable } = await import('@murmuration/datasets');
   const settings = {
     ...(saved && dataSettingsOf(saved)),
     ...dataSettingsOf(options),
@@ -62,16 +63,20 @@ export async function describeTable(options: DescribeTableOptions): Promise<Desc
     label,
     onRareClass: (warning: string) => warnings.push(warning),
   } as const;
-  const schema: TableSchema = saved
+  const found: TableSchema = saved
     ? { columns: saved.data.columns, label: saved.data.label, ...patientOf(saved.data), leftOut: [] }
     : await (file === undefined ? inferSchema(paths, wanted) : readSchema(file, wanted));
+  const needsReading = saved ? saved.data.reading : file === undefined || !(await declaresSchema(file));
+  const schema = needsReading
+    ? { ...found, columns: found.columns.map((column) => ({ ...column, reading: 2 })) }
+    : found;
   if (!schema.label) return { kind: 'table', schema };
   try {
     const data: SettingsOf<'table'> = saved?.data ?? {
       kind: 'table',
       reading: 2,
       ...patientOf(schema),
-      columns: [...schema.columns],
+      columns: [...found.columns],
       label: schema.label,
     };
     const report = await reportTable(paths, data, settings);
