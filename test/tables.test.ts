@@ -9,7 +9,7 @@ import { noteProtected } from '@murmuration/budget';
 import { createInput, encodeTable } from '@murmuration/datasets';
 import { type Model, tableMlp, withRawColumns, writeModel } from '@murmuration/onnx';
 import { createRun, freshNonce } from '@murmuration/peer';
-import { describeTable } from '@murmuration/run';
+import { describeTable, planTraining } from '@murmuration/run';
 import { InferenceSession, Tensor } from 'onnxruntime-node';
 import { runMurmur } from '../packages/cli/test/murmur-process.ts';
 import { privacyLedger } from '../packages/peer/src/privacy/ledger-folder.ts';
@@ -213,4 +213,20 @@ test('a run reads the columns of describeTable as they were inferred, and declar
   }
   assert.equal((await encodeTable(paths, (await runOf()).data)).rows, 32);
   assert.equal((await runOf(saved(t, '[columns]\nward = ["a0"]\noutcome = [0, 1]'))).protocol, 6);
+});
+
+test('a new run keeps the rows and the index of a rare class, without its name', async (t) => {
+  const data = [
+    saved(t, `ward,icd\n${'north,250.1\nsouth,V45\n'.repeat(20)}north,250.10\nnorth,kuru\nsouth,typo\n`),
+  ];
+  const request = { directory: temporaryFolder(t), data, label: 'icd', classMap: { typo: 'kuru' } };
+  for (const classWeights of ['balanced', [['kuru', 9]]]) {
+    const { run, classMap } = await planTraining({ ...request, classWeights });
+    assert.doesNotMatch(JSON.stringify(run.data), /kuru|250\.10/);
+    const [targets] = (await encodeTable(data, run.data, { classMap })).columns;
+    assert.deepEqual(
+      targets.classes.map(({ name, count }) => `${name} ${count}`),
+      ['250.1 20', 'rare-1 1', 'rare-2 2', 'V45 20'],
+    );
+  }
 });

@@ -2,6 +2,7 @@
 
 export {
   areCodes,
+  isNeutralClass,
   minusSigns,
   missingCodesOf,
   type Scaling,

@@ -134,7 +134,7 @@ function areCounts(name: string, values: readonly ProfiledValue[]): boolean {
 export function labelOf(
   name: string,
   profile: ColumnProfile,
-  onRareClass?: (warning: string) => void,
+  onRareClass?: (problem: string, rare: readonly string[]) => void,
 ): TableLabel | string {
   const isCoded = hasCodes(name, profile);
   const values = profile.values(isCoded);
@@ -159,9 +159,7 @@ export function labelOf(
   if (rare.length > 0) {
     const problem = `has ${fewPatients} with ${namesInWords(rare)}, and all peers would see that value (--map-class LABEL=CLASS merges classes)`;
     if (!onRareClass) return problem;
-    onRareClass(
-      `Column ${JSON.stringify(name)} ${problem}. Training needs --classes or --schema to accept it.`,
-    );
+    onRareClass(`Column ${JSON.stringify(name)} ${problem}.`, rare);
   }
   return { name, classes: values.map((value) => value.name) };
 }

@@ -20,7 +20,7 @@ export interface SchemaOptions {
   /** Whether all peers may know the table. */
   readonly isExample?: boolean;
   /** With it, a class of fewer than five patients is reported and not refused. */
-  readonly onRareClass?: (warning: string) => void;
+  readonly onRareClass?: (problem: string, rare: readonly string[]) => void;
 }
 
 export interface LeftColumn {

@@ -1,5 +1,5 @@
 import { type ClassMap, namesInWords, type TableLabel } from '@murmuration/base';
-import type { Scaling, TableReading } from '@murmuration/base/internal';
+import { isNeutralClass, type Scaling, type TableReading } from '@murmuration/base/internal';
 import { type Cell, categoryIndexer } from './cells.ts';
 import { type Encoding, type InputPart, numberReader, RowValues } from './encodings.ts';
 
@@ -29,7 +29,14 @@ export function labelEncodingOf(label: TableLabel, classMap?: ClassMap, reading?
       values,
       expected: `one of the run's classes (${namesInWords(label.classes)})`,
       set(row, cell) {
-        const index = indexOf(renamed(cell));
+        const name = renamed(cell);
+        // A map of the rare code 250.10 also matches the class 250.1.
+        const isOwn =
+          reading &&
+          isNeutralClass(String(name)) &&
+          label.classes.includes(String(cell)) &&
+          !classMap?.[cell];
+        const index = indexOf(isOwn ? cell : name);
         values.set(row, index ?? 0);
         return index !== undefined;
       },

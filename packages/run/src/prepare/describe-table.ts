@@ -61,7 +61,8 @@ export async function describeTable(options: DescribeTableOptions): Promise<Desc
   const wanted = {
     ...settings,
     label,
-    onRareClass: (warning: string) => warnings.push(warning),
+    onRareClass: (problem: string) =>
+      warnings.push(`${problem} \`train\` shares it only with --classes or a declared --schema.`),
   } as const;
   const found: TableSchema = saved
     ? { columns: saved.data.columns, label: saved.data.label, ...patientOf(saved.data), leftOut: [] }

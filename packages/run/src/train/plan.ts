@@ -14,6 +14,7 @@ import { checkedDraft } from '../govern/found.ts';
 import { rememberBaseModel } from './base-model.ts';
 import { balancedWeights } from './recipes/balanced-weights.ts';
 import type { PlanFacts } from './recipes/plan-facts.ts';
+import { mappedName } from './recipes/rare-classes.ts';
 import { checkSitesRequest, checkSitesTable } from './recipes/sites.ts';
 import { termsOf } from './recipes/terms.ts';
 import { type TaskName, taskNameOf, tasks } from './tasks/tasks.ts';
@@ -68,8 +69,11 @@ export async function planNewRun(request: Request, workspace: string): Promise<N
     found = foundWith,
   } = await tasks[task].prepare(request, workspace);
   checkSitesTable(request, model);
+  const { classMap } = facts;
   const classWeights =
-    request.classWeights === 'balanced' ? await balancedWeights(model, request) : request.classWeights;
+    request.classWeights === 'balanced'
+      ? await balancedWeights(model, { ...request, ...(classMap && { classMap }) })
+      : request.classWeights?.map(([name, weight]) => [mappedName(name, classMap), weight] as const);
   const weights = classWeights && { classWeights };
   const chosen = { ...terms, ...recipe, ...request, ...fixed, ...weights };
   refuseIdleSettings(request, withDefaults(chosen));

@@ -12,6 +12,7 @@ import { settingsOf } from '../run-of.ts';
 import { isBaseModel } from './base-model.ts';
 import { runNameOf, type TrainingPlan } from './plan.ts';
 import { isLink } from './recipes/choose-trunk.ts';
+import { resumedClassMap } from './recipes/rare-classes.ts';
 import { schemaWishOf } from './recipes/table-schema.ts';
 
 function hasModel(run: RunConfig, { directory, model, name, part }: Request): boolean {
@@ -83,5 +84,6 @@ export async function planResumedRun(request: Request): Promise<TrainingPlan | u
       request,
       `Warning: ignoring ${ignored.map(flagOf).join(', ')}: the run in ${directory} keeps the settings it was created with. Pass another --store to create a new run.`,
     );
-  return { task: 'resume', model: run.name, run };
+  const classMap = resumedClassMap(request);
+  return { task: 'resume', model: run.name, run, ...(classMap && { classMap }) };
 }

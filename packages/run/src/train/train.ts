@@ -76,7 +76,8 @@ export async function train({ onPlan, ...given }: TrainOptions): Promise<Trainin
   onPlan?.(plan);
   const nodes = firstRendezvous(request, plan.task);
   const rendezvous = nodes.length > 0 && { bootstrap: [...(request.bootstrap ?? []), ...nodes] };
-  const peer = await startPeer({ ...peerRequestOf(request), ...rendezvous }).catch(fail);
+  const mapped = plan.classMap && { classMap: plan.classMap };
+  const peer = await startPeer({ ...peerRequestOf(request), ...rendezvous, ...mapped }).catch(fail);
   const link = formatRunWord(await currentLink(directory));
   return { plan, link, peer: withFinish(peer, peer.finished.catch(fail)) };
 }

@@ -1,4 +1,5 @@
 import type { FrozenBits, Trainable } from '@murmuration/autodiff';
+import type { ClassMap } from '@murmuration/base';
 
 /** What a task has found and chosen, beyond the settings that its run stores. */
 export interface PlanFacts {
@@ -19,6 +20,8 @@ export interface PlanFacts {
   readonly leftOut?: readonly { readonly name: string; readonly reason: string }[];
   /** Present if this peer's rows are split by patient. */
   readonly patients?: { readonly column: string; readonly count: number };
+  /** Present if rare classes have neutral names in the run. It replaces the request's map, and stays with this peer. */
+  readonly classMap?: ClassMap;
   /** For this machine. */
   readonly estimate?: { readonly seconds: number; readonly memoryBytes: number };
 }

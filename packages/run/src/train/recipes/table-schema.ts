@@ -1,6 +1,12 @@
 /** Where the schema of a new run comes from. All peers see it, so it never comes from private data. */
 
-import { dataSettingsOf, type SettingsOf, type TableLabel } from '@murmuration/base';
+import {
+  type ClassMap,
+  dataSettingsOf,
+  namesInWords,
+  type SettingsOf,
+  type TableLabel,
+} from '@murmuration/base';
 import { encodeTable, inferSchema, readSchema, type TableSchema } from '@murmuration/datasets';
 import { settledDataPaths } from '../../create/data-paths.ts';
 import { exampleTableOf, privacyUnitOf, whyExampleIsPrivate, whyPrivate } from '../../create/private-data.ts';
@@ -8,6 +14,7 @@ import { notify } from '../../create/progress.ts';
 import type { Request } from '../../create/request.ts';
 import { badOption } from '../../errors.ts';
 import type { PlanFacts } from './plan-facts.ts';
+import { chainedMaps, mappedName, neutralNamesOf } from './rare-classes.ts';
 
 const remedy =
   'Pass --schema FILE with a declared schema, or with an example table that all peers may know. ' +
@@ -24,9 +31,11 @@ export const schemaWishOf = (request: Request): Parameters<typeof inferSchema>[1
 export async function checkTable(
   request: Request,
   data: SettingsOf<'table'>,
-): Promise<Pick<PlanFacts, 'patients'>> {
-  if (!request.data) return {};
-  const options = { ...dataSettingsOf(request), unit: privacyUnitOf(request) };
+  classMap: ClassMap | undefined,
+): Promise<Pick<PlanFacts, 'patients' | 'classMap'>> {
+  const mapped = classMap ? { classMap } : {};
+  if (!request.data) return mapped;
+  const options = { ...dataSettingsOf(request), ...mapped, unit: privacyUnitOf(request) };
   const { rows, skipped, patients, warnings } = await encodeTable(
     settledDataPaths(request.data),
     data,
@@ -35,12 +44,17 @@ export async function checkTable(
   if (skipped)
     notify(request, `Warning: Skipped ${skipped.count} of ${rows + skipped.count} rows: ${skipped.first}.`);
   for (const warning of warnings) notify(request, `Warning: ${warning}`);
-  return patients ? { patients: { column: patients.column, count: patients.count } } : {};
+  return patients ? { ...mapped, patients: { column: patients.column, count: patients.count } } : mapped;
 }
 
 /** From `--schema`, or else from `--data`. Throws `RunError` `bad-option` if that would disclose private data. */
-export async function schemaOf(request: Request): Promise<TableSchema & { readonly label: TableLabel }> {
-  const wanted = schemaWishOf(request);
+export async function schemaOf(
+  request: Request,
+): Promise<TableSchema & { readonly label: TableLabel; readonly classMap?: ClassMap }> {
+  const rare: string[] = [];
+  const onRareClass = (_: string, names: readonly string[]): void => void rare.push(...names);
+  // A survival model finds its event by name.
+  const wanted = { ...schemaWishOf(request), ...(request.duration === undefined && { onRareClass }) };
   const [file] = request.schema === undefined ? [] : settledDataPaths([request.schema], '--schema');
   if (file === undefined && !request.data)
     throw badOption(`The run needs a schema, and there is no --data to infer it from. ${remedy}`);
@@ -62,5 +76,19 @@ export async function schemaOf(request: Request): Promise<TableSchema & { readon
       request,
       `${file} is so short that it counts as made up: all peers see its categories, also those of a single row.`,
     );
-  return { ...schema, label: schema.label };
+  const { label } = schema;
+  if (rare.length === 0 || !('classes' in label)) return { ...schema, label };
+  const neutral = neutralNamesOf(label.classes, rare);
+  const renamed = (names: readonly string[]): string[] => names.map((name) => mappedName(name, neutral));
+  notify(
+    request,
+    `Warning: Column ${JSON.stringify(label.name)} has too few patients with ${namesInWords(rare)} to share that name. ` +
+      `All rows are kept, but the run, its predictions and exports have ${namesInWords(renamed(rare))} instead, and other sites with such rows need --map-class LABEL=CLASS. ` +
+      'To share the real names, create the run with --classes.',
+  );
+  return {
+    ...schema,
+    label: { ...label, classes: renamed(label.classes) },
+    classMap: chainedMaps(request.classMap ?? {}, neutral),
+  };
 }

@@ -1,4 +1,4 @@
-import { dataSettingsOf } from '@murmuration/base';
+import { type ClassMap, dataSettingsOf } from '@murmuration/base';
 import { findTextColumn } from '@murmuration/datasets';
 import { settledDataPaths } from '../../create/data-paths.ts';
 import { exampleTableOf, isPrivateRun, privacyUnitOf, whyPrivate } from '../../create/private-data.ts';
@@ -28,7 +28,11 @@ const encoderDefaults = {
 
 async function classesAndPatientOf(
   request: Request,
-): Promise<{ readonly classes: readonly string[]; readonly patient?: string | undefined }> {
+): Promise<{
+  readonly classes: readonly string[];
+  readonly patient?: string | undefined;
+  readonly classMap?: ClassMap | undefined;
+}> {
   const isDeclared = request.schema !== undefined && (await exampleTableOf(request)) === undefined;
   if (request.classes && !isDeclared) return { classes: request.classes };
   const remedy = 'Name the classes with --classes A,B.';
@@ -39,8 +43,8 @@ async function classesAndPatientOf(
     throw badOption(
       `Cannot read the class names from --data: ${reason}, and all peers would see them without noise. ${remedy}`,
     );
-  const { label, patient } = await schemaOf(request);
-  if ('classes' in label) return { classes: label.classes, patient };
+  const { label, patient, classMap } = await schemaOf(request);
+  if ('classes' in label) return { classes: label.classes, patient, classMap };
   throw badOption(
     `Cannot predict ${JSON.stringify(label.name)}: it contains measurements, and an encoder predicts classes. Choose another --label, or name the classes with --classes A,B.`,
   );
@@ -66,11 +70,11 @@ async function prepare(request: Request & { readonly model: string }): Promise<P
       `Cannot use --label with ${model}: a text classifier starts from the Hugging Face name or folder of an encoder. ` +
         'For a table of numbers and categories, omit the model.',
     );
-  const { classes, patient: found } = await classesAndPatientOf(request);
+  const { classes, patient: found, classMap } = await classesAndPatientOf(request);
   const label = { name, classes: [...classes] };
   const text = await textColumnOf(request, label);
   const rules = { reading: 2, ...(found && found !== text && { patient: found }) } as const;
-  const split = await checkTable(request, { kind: 'table', ...rules, columns: [], label });
+  const split = await checkTable(request, { kind: 'table', ...rules, columns: [], label }, classMap);
   const use = { ...trainingUse({ ...request, train }), isEncoder: true };
   const { path, name: modelName } = await resolveModel(model, use, request);
   const usual = isPrivateRun(request) ? encoderDefaults.privateContext : encoderDefaults.context;
