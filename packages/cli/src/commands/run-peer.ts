@@ -45,8 +45,9 @@ export async function runPeer(options: PeerOptions, start: PeerStart): Promise<v
   let status: PeerStatus | undefined;
   const onEvent = (event: PeerEvent): void => {
     if (event.kind === 'status') status = event.status;
-    if (view) view.show(preparation.withoutShown(event));
-    else process.stdout.write(`${JSON.stringify(event)}\n`);
+    const news = preparation.withoutShown(event);
+    if (!view) process.stdout.write(`${JSON.stringify(event)}\n`);
+    else if (news) view.show(news);
   };
   const stopping = new AbortController();
   const preparation = createPreparationView(stopping);

@@ -13,8 +13,8 @@ export interface Following {
 
 export interface PreparationView {
   readonly following: Following;
-  /** A peer's event without the warnings that were shown as notices. */
-  withoutShown(event: PeerEvent): PeerEvent;
+  /** A peer's event without the warnings that were shown as notices; absent if nothing else is left. */
+  withoutShown(event: PeerEvent): PeerEvent | undefined;
   close(): void;
 }
 
@@ -49,6 +49,8 @@ export function createPreparationView(stopping: AbortController = new AbortContr
   return {
     following: { signal: stopping.signal, onProgress },
     withoutShown(event) {
+      if (event.kind === 'samples-skipped' && notices.values().some((notice) => notice.includes(event.first)))
+        return undefined;
       if (event.kind !== 'samples') return event;
       const { warnings: all = [], ...report } = event;
       const warnings = all.filter((warning) => !notices.has(`Warning: ${warning}`));

@@ -6,7 +6,11 @@ test('withoutShown drops a warning that was a notice, until the data are read ag
   t.mock.method(console, 'error', () => undefined);
   const { following, withoutShown } = createPreparationView();
   following.onProgress({ kind: 'notice', message: 'Warning: shown' });
+  following.onProgress({ kind: 'notice', message: 'Warning: Skipped 1 of 9 rows: row 2.' });
+  const skipped = { kind: 'samples-skipped', count: 1, first: 'row 2' } as const;
+  assert.equal(withoutShown(skipped), undefined);
   const event = { kind: 'samples', count: 9, warnings: ['shown', 'new'] } as const;
   assert.deepEqual(withoutShown(event), { ...event, warnings: ['new'] });
   assert.deepEqual(withoutShown(event), event);
+  assert.equal(withoutShown(skipped), skipped);
 });
