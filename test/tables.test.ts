@@ -230,3 +230,11 @@ test('a new run keeps the rows and the index of a rare class, without its name',
     );
   }
 });
+
+test('describeTable checks a duration as training does, and keeps it in the schema', async (t) => {
+  const paths = [saved(t, `${cohortOf('a').replace('age', 'days')},a0,1\n`)];
+  const table = await describeTable({ paths, label: 'outcome', duration: 'days' });
+  assert.match(String(table?.skipped?.first), /the duration "days" is missing/);
+  assert.equal(table?.schema.columns[0]?.name, 'days');
+  await assert.rejects(describeTable({ paths, duration: 'days' }), /--label/);
+});

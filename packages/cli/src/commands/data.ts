@@ -10,6 +10,7 @@ import { printable } from '../terminal/text-width.ts';
 import { counted, formatBytes, formatCount } from '../words/format.ts';
 import { unitsInWords } from '../words/units-in-words.ts';
 import { downloadModels } from './download-models.ts';
+import { classNames } from './init-options.ts';
 import { type DataOptions, dataSettingsIn, guaranteeOf, withDataOptions, withJson } from './options.ts';
 
 interface ShowOptions extends DataOptions {
@@ -17,6 +18,8 @@ interface ShowOptions extends DataOptions {
   readonly store?: string;
   readonly tokenizer?: string;
   readonly label?: string;
+  readonly duration?: string;
+  readonly classes?: readonly string[];
   readonly schema?: string;
   readonly privacy?: Guarantee;
 }
@@ -56,6 +59,14 @@ Example:
       ).conflicts('store'),
     )
     .addOption(
+      new Option('--duration <column>', 'time to the event in --label, or to censoring').conflicts('store'),
+    )
+    .addOption(
+      new Option('--classes <names>', 'classes of --label, separated by commas')
+        .argParser(classNames)
+        .conflicts('store'),
+    )
+    .addOption(
       new Option('--schema <file>', 'check a table against this schema or example table').conflicts('store'),
     );
   withDataOptions(show)
@@ -82,11 +93,11 @@ The exit code is 1 if there is no text, or if a peer would reject the data.`,
 
 async function showData(
   paths: string[],
-  { json, store, privacy, label, schema, ...how }: ShowOptions,
+  { json, store, privacy, label, duration, classes, schema, ...how }: ShowOptions,
 ): Promise<void> {
   const { describeRows, describeTable, describeTexts } = await import('@murmuration/run');
   const source = { paths, directory: store, unit: privacy?.unit };
-  const table = await describeTable({ ...source, ...dataSettingsIn(how), label, schema });
+  const table = await describeTable({ ...source, ...dataSettingsIn(how), label, duration, classes, schema });
   if (table) {
     if (json) console.log(JSON.stringify(table));
     else (await import('./print-table.ts')).printTable(table);

@@ -60,7 +60,7 @@ function askedPrivacy(text: string): NonNullable<RunConfigInput['privacy']> {
   return { asked: /(^|,)\s*unit\s*=/.test(text) ? { ...asked, unit } : asked };
 }
 
-function classNames(text: string): string[] {
+export function classNames(text: string): string[] {
   const { data } = classesSchema.safeParse(text.split(',').map((name) => name.trim()));
   if (!data) throw new InvalidArgumentError('Expected two or more different names, separated by commas.');
   return data;

@@ -1,6 +1,7 @@
 import { type DataSettings, dataSettingsOf, EngineError, type SettingsOf } from '@murmuration/base';
 import type { TableReport, TableSchema } from '@murmuration/datasets';
 import { openStore } from '@murmuration/store';
+import { badOption } from '../errors.ts';
 import { runOf } from '../run-of.ts';
 
 export interface DescribeTableOptions extends DataSettings {
@@ -9,6 +10,10 @@ export interface DescribeTableOptions extends DataSettings {
   readonly directory?: string | undefined;
   /** The column to predict. */
   readonly label?: string | undefined;
+  /** The column with the time to the event in `label`, or to censoring. */
+  readonly duration?: string | undefined;
+  /** The label's classes, in their order. */
+  readonly classes?: readonly string[] | undefined;
   /** The path of a declared schema or an example table. */
   readonly schema?: string | undefined;
   /** The privacy unit. */
@@ -45,12 +50,17 @@ async function savedIn(directory: string): Promise<Saved | undefined> {
 
 /**
  * A table's schema, and what a peer would make of its rows. Absent unless a label, a schema or the run asks for a table.
- * Throws `EngineError` `bad-data-path` if there is no schema to be had.
+ * Throws `EngineError` `bad-data-path` if there is no schema to be had, and `RunError` `bad-option` for an unusable event or duration.
  */
 export async function describeTable(options: DescribeTableOptions): Promise<DescribedTable | undefined> {
-  const { paths, directory, label, schema: file } = options;
+  const { paths, directory, label, duration, classes, schema: file } = options;
   const saved = directory === undefined ? undefined : await savedIn(directory);
-  if (!saved && label === undefined && file === undefined) return undefined;
+  if (!saved && label === undefined && file === undefined) {
+    if ((duration ?? classes) === undefined) return undefined;
+    throw badOption(
+      'Cannot use --duration or --classes without a label. Name its column with --label COLUMN.',
+    );
+  }
   const { declaresSchema, inferSchema, readSchema, reportTable } = await import('@murmuration/datasets');
   const settings = {
     ...(saved && dataSettingsOf(saved)),
@@ -61,6 +71,7 @@ export async function describeTable(options: DescribeTableOptions): Promise<Desc
   const wanted = {
     ...settings,
     label,
+    classes,
     onRareClass: (problem: string) =>
       warnings.push(`${problem} \`train\` shares it only with --classes or a declared --schema.`),
   } as const;
@@ -73,13 +84,17 @@ export async function describeTable(options: DescribeTableOptions): Promise<Desc
     : found;
   if (!schema.label) return { kind: 'table', schema };
   try {
-    const data: SettingsOf<'table'> = saved?.data ?? {
+    let data: SettingsOf<'table'> = saved?.data ?? {
       kind: 'table',
       reading: 2,
       ...patientOf(schema),
       columns: [...found.columns],
       label: schema.label,
     };
+    if (duration !== undefined && !saved) {
+      const { withDuration } = await import('./with-duration.ts');
+      data = withDuration(data, schema.leftOut, { duration, classes });
+    }
     const report = await reportTable(paths, data, settings);
     warnings.push(...(report.warnings ?? []));
     return { kind: 'table', schema, ...report, ...(warnings.length > 0 && { warnings }) };
