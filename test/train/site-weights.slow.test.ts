@@ -75,3 +75,22 @@ test('train predicts the risk of a rare outcome with privacy', async (t) => {
   t.diagnostic(`the risk is ${risk}`);
   assert.ok(Math.abs(risk - 0.05) < 0.015, `expected a risk of 0.05, got ${risk}`);
 });
+
+test('train predicts the pooled risk where a small site has most of the deaths', async (t) => {
+  enterFolder(t);
+  writeFileSync('schema.json', JSON.stringify(schema));
+  const large = await train({
+    ...peerOptions,
+    data: writeSite('large', 2_800, 60),
+    schema: 'schema.json',
+    minPeers: 2,
+  });
+  const small = await join(large.link, {
+    ...peerOptions,
+    directory: 'small',
+    data: writeSite('small', 200, 150),
+  });
+  await Promise.all([large.peer.finished, small.peer.finished]);
+  const [{ loss }] = await evaluate({ directory: 'peer', data: writeSite('test', 20, 20) });
+  assert.ok(Math.abs(Math.exp(-loss) - 0.07) < 0.007, `expected a risk of 0.07, got ${Math.exp(-loss)}`);
+});

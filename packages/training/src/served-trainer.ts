@@ -175,9 +175,22 @@ export class ServedTrainer {
       ignored,
       divisor,
       mayStep,
+      shareOf: (samples) => this.#weighMoments(samples),
       replay: this.#parts.replay,
     });
     return trainer ? trainer.waits.around(training, () => learner.discard()) : training;
+  }
+
+  /** Returns this peer's share of all samples, where second moments are shared. */
+  #weighMoments(samples: number): number {
+    const { init, data, protection } = this.#parts;
+    const { moments } = this.#state;
+    const count = protection ? protection.plannedUnits : data.samples?.count;
+    if (!moments || !count || init.run.inner.optimizer.kind !== 'adamw' || init.run.data.kind === 'text')
+      return 1;
+    const share = Math.min(1, count / samples);
+    moments.weigh?.(share);
+    return share;
   }
 
   /**

@@ -31,7 +31,7 @@ export interface PrivacyState {
   readonly stepsWithoutNoise: number;
 }
 
-export interface Protection {
+export interface Protection extends Pick<PrivacyState, 'plannedUnits'> {
   readonly budget: Budget;
   readonly rate: number;
   readonly units: UnitData;
@@ -127,6 +127,7 @@ export function openProtection(init: {
       budget,
       rate,
       units,
+      plannedUnits,
       lotSize,
       divisor: isWeighted ? weightedDivisor(run.inner.clipNorm, rate * plannedUnits) : lotSize,
       terms: `${guaranteeInWords(guarantee)}${mechanism}${data} ${init.dataRevision ?? ''}`,

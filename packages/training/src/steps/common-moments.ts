@@ -7,6 +7,9 @@
  * So now and then each delta says its author's second moments, in few numbers (`factored-moments.ts`), and every peer
  * goes on from the mean of what was said since they were due. They are no part of θ: a peer that has not heard all of
  * them trains on with what it has.
+ *
+ * Where sites are weighted by samples, a small one with another prevalence has far larger gradients than the mean. They
+ * would grow its denominator between exchanges, and it would lose weight. So its squared gradients count only by its share.
  */
 
 import type { PeerId, RunConfig } from '@murmuration/base';
@@ -28,9 +31,11 @@ export interface SecondMoments {
   factor(): Float32Array | undefined;
   /** Goes on from a weighted sum of factors. */
   replace(sum: Float32Array, weight: number): void;
+  /** From now on, squared gradients enter with this factor. */
+  weigh?(share: number): void;
 }
 
-export interface CommonMoments {
+export interface CommonMoments extends Pick<SecondMoments, 'weigh'> {
   /** Whether a delta from this height should have them. */
   areDue(height: number): boolean;
   /** What a delta from this height says: nothing, unless it is the first since moments were due. */
@@ -77,11 +82,29 @@ function momentsOf(
   if (!second || settings.kind === 'sgd') return undefined;
   /** What Adam's bias correction divides moments by. */
   const biasOf = (beta: number): number => 1 - beta ** optimizer.step;
+  let share = 1;
+  /** The factors to which this peer's weighted squares have been added since a step. */
+  let base: { readonly step: number; readonly factors: Float32Array } | undefined;
+  const rebase = (): void => {
+    base = share < 1 ? { step: optimizer.step, factors: factorMoments(second, tensors, 1) } : undefined;
+  };
   return {
     get areKnown() {
       return optimizer.step > 0;
     },
-    factor: () => factorMoments(second, tensors, 1 / biasOf(settings.beta2)),
+    weigh(next) {
+      if (next === share) return;
+      share = next;
+      rebase();
+    },
+    factor() {
+      const factors = factorMoments(second, tensors, 1 / biasOf(settings.beta2));
+      if (!base || base.step > optimizer.step) return factors;
+      const left = settings.beta2 ** (optimizer.step - base.step) / biasOf(settings.beta2);
+      return base.factors.map(
+        (old, at) => left * old + Math.max(0, (factors[at] as number) - left * old) / share,
+      );
+    },
     replace(sum, weight) {
       multiplyFactors(sum, tensors, biasOf(settings.beta2) / weight, second);
       if (!first) return;
@@ -90,6 +113,7 @@ function momentsOf(
       const factor = biasOf(settings.beta2) / biasOf(settings.beta1) ** 2;
       for (let i = 0; i < second.length; i++)
         second[i] = Math.max(second[i] as number, factor * (first[i] as number) ** 2);
+      rebase();
     },
   };
 }
@@ -130,6 +154,7 @@ export function createCommonMoments(
 
   return {
     areDue,
+    weigh: (share) => own.weigh?.(share),
     say(height) {
       const factors = own.areKnown && areDue(height) ? own.factor() : undefined;
       if (factors) saidAt = height;

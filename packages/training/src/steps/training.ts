@@ -39,6 +39,8 @@ interface TrainingInit extends TrainingContext {
   readonly ignored?: number | undefined;
   /** Absent where all micro-batches count alike. */
   readonly divisor?: LossDivisor | undefined;
+  /** The factor of this peer's squared gradients in Adam's second moments, given all peers' samples; 1 unless given. */
+  readonly shareOf?: ((samples: number) => number) | undefined;
   /** Asked before each micro-batch; always unless given. */
   readonly mayStep?: (() => boolean) | undefined;
 }
@@ -77,7 +79,12 @@ function weigh({ run, learner, divisor, counters }: TrainingInit): Blend | undef
   return { kept: factorOf(before) / collected, added: factorOf(weight) };
 }
 
-async function advance(init: TrainingInit, learningRate: number, decayFactor: number): Promise<Outcome> {
+async function advance(
+  init: TrainingInit,
+  learningRate: number,
+  decayFactor: number,
+  share: number,
+): Promise<Outcome> {
   const { run, learner, source, tokensPerByte = 1, counters, tell } = init;
   await source.fill(learner.inputs);
   const blend = weigh(init);
@@ -93,7 +100,10 @@ async function advance(init: TrainingInit, learningRate: number, decayFactor: nu
   if (!Number.isFinite(mean) || !Number.isFinite(norm)) return skip(init);
   if (counters.skippedInRow > 0)
     tell({ kind: 'steps-skipped', count: counters.skipped, step: counters.step });
-  await learner.update(learningRate * counters.rateShare, norm, decayFactor);
+  // Clipping scales the gradient by the share's root, and the rate makes up for that in Adam's numerator.
+  const root = Math.sqrt(share);
+  const clipped = share < 1 ? Math.max(norm, run.inner.clipNorm) / root : norm;
+  await learner.update((learningRate * counters.rateShare) / root, clipped, decayFactor * root);
   counters.step++;
   counters.stepsSinceEncode++;
   counters.lossSum += mean;
@@ -117,6 +127,7 @@ export function createTraining(init: TrainingInit): Training {
     plan({ steps, round, samples }) {
       const learningRate = learningRateAt(run, round);
       const decayFactor = samples ? Math.sqrt((run.inner.decaySamples ?? samples) / samples) : 1;
+      const share = (samples && init.shareOf?.(samples)) || 1;
       let startedMs = 0;
       let reportedMs = 0;
       let done = 0;
@@ -140,7 +151,7 @@ export function createTraining(init: TrainingInit): Training {
         async slice() {
           if (stopped || done >= steps || init.mayStep?.() === false) return true;
           if (startedMs === 0) startedMs = reportedMs = performance.now();
-          const outcome = await advance(init, learningRate, decayFactor);
+          const outcome = await advance(init, learningRate, decayFactor, share);
           const unpadded = unpaddedTokens(init);
           tokens += unpadded ?? 0;
           if (unpadded !== undefined && outcome !== 'skipped' && outcome !== 'stuck')
