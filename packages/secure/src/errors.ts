@@ -14,3 +14,9 @@ export class SecureError extends FactError<
 
 export const badMessage = (problem: string): SecureError =>
   new SecureError(`Invalid message of secure aggregation: ${problem}.`, { code: 'bad-message' });
+
+export const badMasks = (): SecureError =>
+  new SecureError(
+    'Cannot add the masked vectors: the masks do not cancel, so a site does not follow the protocol. Check that all sites run the same version of murmur.',
+    { code: 'bad-masks' },
+  );

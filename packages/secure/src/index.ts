@@ -1,5 +1,13 @@
 /** Secure aggregation: sums over a fixed list of sites, of which nobody sees one site's part. */
-export { sitesMax, sitesMin, statementBytesMax, sumsMax, valuesMax } from './defaults.ts';
+export {
+  maskedParametersMax,
+  sitesMax,
+  sitesMin,
+  statementBytesMax,
+  stepExtras,
+  sumsMax,
+  valuesMax,
+} from './defaults.ts';
 export { SecureError } from './errors.ts';
 export { answerCohort, type Cohort } from './queries/cohort.ts';
 export { answerRegression } from './queries/newton-sums.ts';
@@ -15,4 +23,5 @@ export {
 } from './queries/sequence.ts';
 export { SecureSums } from './sums/secure-sums.ts';
 export { type Consortium, problemOfSites, supersedes } from './sums/statement.ts';
+export { StepSums } from './sums/step-sums.ts';
 export { openTranscript, type Sum } from './sums/transcript.ts';

@@ -57,6 +57,18 @@ export class MaskKey {
   }
 }
 
+export function maskBytesOf(
+  secret: Uint8Array,
+  context: Uint8Array,
+  pair: readonly [PeerId, PeerId],
+  bytes: number,
+): Uint8Array {
+  const info = ['murmuration/1/mask', ...pair.toSorted()].join('\0');
+  const key = new Uint8Array(hkdfSync('sha256', secret, context, info, 32));
+  // A key expands one mask only, so counter and nonce are zero.
+  return createCipheriv('chacha20', key, new Uint8Array(16)).update(new Uint8Array(bytes));
+}
+
 /** What `self` adds for its pair with `other`, who adds the negative. */
 export function maskOf(
   secret: Uint8Array,
@@ -64,11 +76,6 @@ export function maskOf(
   [self, other]: readonly [PeerId, PeerId],
   length: number,
 ): BigInt64Array {
-  const info = ['murmuration/1/mask', ...[self, other].sort()].join('\0');
-  const key = new Uint8Array(hkdfSync('sha256', secret, context, info, 32));
-  // A key expands one mask only, so counter and nonce are zero.
-  const mask = valuesIn(
-    createCipheriv('chacha20', key, new Uint8Array(16)).update(new Uint8Array(8 * length)),
-  );
+  const mask = valuesIn(maskBytesOf(secret, context, [self, other], 8 * length));
   return self < other ? mask : mask.map((value) => -value);
 }

@@ -13,18 +13,14 @@ import {
   type Answer,
   areEqual,
   type Consortium,
-  problemOfSites,
+  checkSites,
   readStatement,
+  type Site,
   type Statement,
   signStatement,
   supersedes,
 } from './statement.ts';
 import { contextOf, openTranscript, type Sum, sumOf } from './transcript.ts';
-
-interface Site {
-  readonly peer: PeerId;
-  sign(bytes: Uint8Array): Uint8Array;
-}
 
 export class SecureSums {
   readonly #consortium: Consortium;
@@ -38,12 +34,7 @@ export class SecureSums {
 
   /** Without `self`, the peer only relays. Throws `SecureError` `bad-sites`. */
   constructor(consortium: Consortium, self?: Site, key: MaskKey = new MaskKey()) {
-    const isStranger = self && !consortium.sites.includes(self.peer);
-    const problem = isStranger ? `${self.peer} is not listed` : problemOfSites(consortium.sites);
-    if (problem)
-      throw new SecureError(`Cannot use secure aggregation: ${problem}. Correct the list of sites.`, {
-        code: 'bad-sites',
-      });
+    checkSites(consortium, self);
     this.#consortium = consortium;
     this.#self = self;
     this.#key = key;

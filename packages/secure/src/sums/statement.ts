@@ -3,7 +3,7 @@ import { Buffer } from 'node:buffer';
 import { decodeCbor, encodeCbor, type PeerId } from '@murmuration/base';
 import { z } from 'zod';
 import { checkValues, queryBytesMax, sitesMax, sitesMin, statementBytesMax, sumsMax } from '../defaults.ts';
-import { badMessage } from '../errors.ts';
+import { badMessage, SecureError } from '../errors.ts';
 
 export interface Consortium {
   /** The digest of the run's id. */
@@ -21,6 +21,20 @@ export function problemOfSites(sites: readonly string[]): string | undefined {
     : undefined;
 }
 
+export interface Site {
+  readonly peer: PeerId;
+  sign(bytes: Uint8Array): Uint8Array;
+}
+
+/** Throws `SecureError` `bad-sites`. */
+export function checkSites({ sites }: Consortium, self: Site | undefined): void {
+  const problem = self && !sites.includes(self.peer) ? `${self.peer} is not listed` : problemOfSites(sites);
+  if (problem)
+    throw new SecureError(`Cannot use secure aggregation: ${problem}. Correct the list of sites.`, {
+      code: 'bad-sites',
+    });
+}
+
 export const bytesOf = (fits: (length: number) => boolean): z.ZodType<Uint8Array> =>
   z.custom<Uint8Array>((value) => value instanceof Uint8Array && fits(value.length));
 
@@ -34,7 +48,7 @@ const statementSchema = z.strictObject({
   key: digest,
   answer: z
     .strictObject({
-      step: z.int().min(0).lt(sumsMax),
+      step: z.int().min(0),
       query: bytesOf((length) => length <= queryBytesMax),
       context: digest,
       masked: bytesOf((length) => length % 8 === 0 && length > 8 * checkValues),
@@ -75,9 +89,14 @@ export function decoded<Value>(schema: z.ZodType<Value>, bytes: Uint8Array): Val
 }
 
 /** Throws `SecureError` `bad-message`. */
-export function readStatement({ run, sites, verify }: Consortium, bytes: Uint8Array): Statement {
-  if (bytes.length > statementBytesMax) throw badMessage('it is too long');
+export function readStatement(
+  { run, sites, verify }: Consortium,
+  bytes: Uint8Array,
+  max: { readonly bytes: number; readonly steps: number } = { bytes: statementBytesMax, steps: sumsMax },
+): Statement {
+  if (bytes.length > max.bytes) throw badMessage('it is too long');
   const { signature, ...terms } = decoded(statementSchema, bytes);
+  if ((terms.answer?.step ?? 0) >= max.steps) throw badMessage('it is malformed');
   if (!areEqual(terms.run, run)) throw badMessage('it is of another run');
   if (!sites.includes(terms.site)) throw badMessage('its sender is not a listed site');
   if (!verify(terms.site, signedBytes(terms), signature)) throw badMessage(`${terms.site} did not sign it`);

@@ -2,7 +2,7 @@
 import { encodeCbor, sha256 } from '@murmuration/base';
 import { z } from 'zod';
 import { checkValues } from '../defaults.ts';
-import { badMessage, SecureError } from '../errors.ts';
+import { badMasks, badMessage } from '../errors.ts';
 import { addTo, valuesIn } from './masks.ts';
 import {
   type Answer,
@@ -40,11 +40,7 @@ export function sumOf(consortium: Consortium, statements: readonly Statement[]):
   if (answers.length < statements.length) return undefined;
   const total = new BigInt64Array(first.masked.length / 8);
   for (const { masked } of answers) addTo(total, valuesIn(masked));
-  if (total.subarray(-checkValues).some(Boolean))
-    throw new SecureError(
-      'Cannot add the masked vectors: the masks do not cancel, so a site does not follow the protocol. Check that all sites run the same version of murmur.',
-      { code: 'bad-masks' },
-    );
+  if (total.subarray(-checkValues).some(Boolean)) throw badMasks();
   return {
     step: first.step,
     query: first.query,
