@@ -1,5 +1,5 @@
 import { cidOf, peerIdOf } from './digest.ts';
-import type { RunConfigInput } from './run-config.ts';
+import type { RunConfigInput } from './run-schema.ts';
 
 const named = (text: string): string => cidOf(new TextEncoder().encode(text));
 

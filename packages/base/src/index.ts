@@ -27,8 +27,24 @@ export { type MetricName, metricNames, metricValues } from './metrics/descriptio
 export * from './nickname.ts';
 export * from './random.ts';
 export * from './role-needs.ts';
+export { problemOfPartName } from './run-checks.ts';
 export * from './run-config.ts';
 export * from './run-defaults.ts';
+export { formatFor } from './run-format.ts';
+export {
+  type AggregationRuleName,
+  aggregationRules,
+  type EvaluationKind,
+  evaluationKinds,
+  evaluationSetsMax,
+  kappaMax,
+  type Preparation,
+  preparations,
+  type RunConfig,
+  type RunConfigInput,
+  type StatisticsLayer,
+  unitBytesMax,
+} from './run-schema.ts';
 export {
   classNamesOf,
   type SampleKind,

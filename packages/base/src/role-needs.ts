@@ -1,5 +1,6 @@
 /** What a peer needs of its machine, by its role and the sizes of the run's model. */
-import { frozenBytes, type RunConfig } from './run-config.ts';
+import { frozenBytes } from './run-config.ts';
+import type { RunConfig } from './run-schema.ts';
 
 /** `training` runs the inner steps in its own engine, `external-trainer` has a program such as PyTorch run them. */
 export type Role = 'observer' | 'external-trainer' | 'training';

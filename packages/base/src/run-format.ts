@@ -1,0 +1,71 @@
+import { hasDigestLists } from './blob.ts';
+import type { RunConfig, RunConfigInput } from './run-schema.ts';
+import {
+  claimsVersion,
+  fineTuningVersion,
+  protocolVersion,
+  sparesVersion,
+  strangersVersion,
+  trustedVersion,
+} from './version.ts';
+
+/** What decides about the format of a run. */
+type FormatSettings = {
+  readonly [Key in
+    | 'spares'
+    | 'privacy'
+    | 'scores'
+    | 'evaluation'
+    | 'trusted'
+    | 'partOf'
+    | 'sites'
+    | 'fineTuning']?: unknown;
+} & {
+  readonly delta?: Partial<RunConfigInput['delta']>;
+  readonly data?: RunConfigInput['data'];
+  readonly model?: Partial<RunConfigInput['model']>;
+  readonly initial?: Partial<RunConfigInput['initial']>;
+  readonly aggregation?: {
+    readonly [Key in 'rule' | 'before' | 'liars' | 'weights']?: unknown;
+  };
+};
+
+/** The largest number that settings before format 6 can have. */
+const earlierCountMax = 2 ** 31;
+
+/** Whether a run has a blob or a count that earlier formats cannot carry. */
+function isLarge({ model, initial, delta }: FormatSettings): boolean {
+  const { values = 0, bytes = 4 * values } = model?.frozen ?? {};
+  const blobs = [4 * (initial?.parameters ?? 0), bytes];
+  const counts = [values, delta?.blobBytesMax ?? 0, delta?.moments?.values ?? 0];
+  return blobs.some(hasDigestLists) || counts.some((each) => each > earlierCountMax);
+}
+
+/** Whether a table has a setting that format 6 lacks. */
+const isLaterTable = (data: FormatSettings['data']): boolean =>
+  data?.kind === 'table' &&
+  ((data.reading ?? data.patient ?? data.survival) !== undefined ||
+    [data.label, ...data.columns].some((column) => 'missing' in column || 'nonnegative' in column));
+
+/** The format that a run is founded with: that of the newest thing in its settings. */
+export function formatFor(settings: FormatSettings): RunConfig['protocol'] {
+  if (settings.fineTuning || settings.aggregation?.weights === 'samples') return fineTuningVersion;
+  const { spares, privacy, scores, evaluation, trusted, partOf, delta, data, initial } = settings;
+  if (settings.sites || isLaterTable(data)) return fineTuningVersion;
+  const { rule = 'mean', before, liars, weights } = settings.aggregation ?? {};
+  const hasNames = data?.kind === 'table' || (data?.kind === 'arrays' && data.classes !== undefined);
+  if (
+    trusted ||
+    partOf ||
+    delta?.localFrom ||
+    delta?.statistics ||
+    hasNames ||
+    initial?.random ||
+    isLarge(settings)
+  )
+    return trustedVersion;
+  const isForStrangers = rule !== 'mean' || [before, liars, weights, scores, evaluation].some(Boolean);
+  if (isForStrangers) return strangersVersion;
+  if (privacy) return claimsVersion;
+  return spares ? sparesVersion : protocolVersion;
+}
