@@ -1,17 +1,19 @@
 import assert from 'node:assert/strict';
 import { copyFileSync, existsSync, writeFileSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
-import { noteProtected } from '@murmuration/budget';
+import { parseRunConfig } from '@murmuration/base';
 import { readSites } from '@murmuration/peer/internal';
-import { join, peerOf, planTraining, train } from '@murmuration/run';
+import { evaluateAllSites, join, peerOf, planTraining, train } from '@murmuration/run';
 import { openStore } from '@murmuration/store';
 import { checkRunSites } from '../../packages/peer/src/sums/check-sites.ts';
 import { FrozenRows } from '../../packages/peer/src/sums/frozen-rows.ts';
 import { recordMetricsQuery } from '../../packages/peer/src/sums/measured-models.ts';
+import { until } from '../until.ts';
 import { enterFolder, peerOptions } from './local-peer.ts';
 import { writeSiteTable } from './site-tables.ts';
 
 const privacy = { epsilon: 8, delta: 1e-6, unit: 'document' };
+const text = { schema: undefined, label: undefined };
 
 function prepare(t: TestContext) {
   const ledger = `${enterFolder(t)}/ledger`;
@@ -20,7 +22,6 @@ function prepare(t: TestContext) {
   for (const name of ['a', 'example']) writeSiteTable(name);
   const sites = ['a', 'b', 'c'].map(peerOf);
   return {
-    ledger,
     sites,
     hub: { ...peerOptions, role: 'observer', schema: 'example.csv', label: 'outcome', sites },
   };
@@ -35,19 +36,47 @@ test('train with sites waits for all of them, and refuses what it cannot mask', 
     [{ sites: sites.slice(1) }, /3 sites or more/],
     [{ sites: [...sites, sites[0]] }, /listed twice/],
     [{ sites: [...sites, 'nobody'] }, /sites\.3/],
-    [{ privacy }, /void the guarantee of --privacy/],
+    [{ trainer: ['torch'] }, /Omit --trainer/],
+    [{ scores: 'weigh' }, /Omit --scores/],
     [{ askPrivacy: { asked: null } }, /--ask-privacy/],
     [{ strangers: true }, /untrusted/],
     [{ minPeers: 2 }, /Omit --min-peers/],
-    [{ model: 'owner/name' }, /only tables/],
+    [{ ...text, parts: 0.25 }, /with parts/],
+    [{ ...text, width: 256, layers: 6 }, /limit is 4,000,000.*download 3\d MB.*upload 11\d MB/],
     [{ role: 'guest', data: ['a.csv'] }, /does not list its id/],
   ])
     await assert.rejects(train({ ...hub, ...change }), { message });
   assert.ok(!existsSync(hub.directory));
 });
 
+test('the settings of a run with sites are refused where a site would be exposed', async (t) => {
+  const { run } = await planTraining(prepare(t).hub);
+  const { trusted, ...untrusted } = run;
+  assert.throws(() => parseRunConfig(untrusted), /trusted/);
+  for (const change of [
+    { scores: { weigh: false } },
+    { privacy: { asked: null } },
+    { partOf: run.model.graph },
+    { delta: { ...run.delta, localFrom: 1 } },
+    { initial: { ...run.initial, parameters: 4_000_001 } },
+  ])
+    assert.throws(() => parseRunConfig({ ...run, ...change }), /sites: expected/);
+});
+
+test("a founder's privacy is asked of all sites, and such a run waits for no exact sum", async (t) => {
+  const { hub } = prepare(t);
+  const { plan, peer } = await train({ ...hub, privacy });
+  try {
+    assert.deepEqual(plan.run.privacy, { asked: privacy });
+    await until('the study is complete', () => peer.status().secure?.complete);
+    await assert.rejects(evaluateAllSites(hub), /would void its privacy guarantee/);
+  } finally {
+    await peer.stop();
+  }
+});
+
 test('a peer with data joins only with the list of the run, and with data that may be summed', async (t) => {
-  const { ledger, sites, hub } = prepare(t);
+  const { sites, hub } = prepare(t);
   const { link, peer } = await train(hub);
   const site = { ...peerOptions, directory: 'a', data: ['a.csv'], sites };
   const refused = (change: object, code: string, message: RegExp) =>
@@ -60,11 +89,10 @@ test('a peer with data joins only with the list of the run, and with data that m
     );
     await refused({ sites: undefined }, 'bad-sites', /has no list/);
     await refused({ directory: 'stranger' }, 'bad-sites', /does not list its id/);
-    await refused({ privacy }, 'bad-sites', /--privacy/);
     writeFileSync('b/policy.toml', 'ways = ["train"]');
     await refused({ directory: 'b' }, 'forbidden', /"sums"/);
-    noteProtected(ledger, site.data, privacy);
-    await refused({}, 'data-protected', /exact sums/);
+    await refused({ privacy }, 'bad-sites', /--sites and --privacy.*--privacy none/);
+    await refused({}, 'data-protected', /without noise/);
   } finally {
     await peer.stop();
   }
@@ -90,12 +118,13 @@ test('FrozenRows refuses other rows in a run, and the same data in a new one unt
     list = sites,
     newCohort = false,
     answers = true,
+    privacy = null,
   }) {
     const store = openStore({ directory: runId });
     try {
       const rows = new FrozenRows({
         runId,
-        config: { data: [file], sites: list },
+        config: { data: [file], sites: list, privacy },
         newCohort,
         store,
         checkData: async () => undefined,
@@ -119,6 +148,8 @@ test('FrozenRows refuses other rows in a run, and the same data in a new one unt
   await assert.rejects(answer(later), /other rows.*--privacy-new-cohort/);
   await answer({ ...later, newCohort: true, answers: false });
   await answer(later);
+  await answer({ runId: 'private', privacy });
+  await assert.rejects(answer({ runId: 'private', privacy, digest: '02' }), /changed during this run/);
 });
 
 test('recordMetricsQuery refuses a fourth model across restarts', (t) => {

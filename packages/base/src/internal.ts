@@ -1,5 +1,6 @@
 /** For our other packages only: any release may change these. */
 
+export { maskedParametersMax, maskedTraffic } from './masked-size.ts';
 export {
   areCodes,
   isNeutralClass,

@@ -1,3 +1,4 @@
+import { maskedParametersMax } from './masked-size.ts';
 import { formatFor } from './run-format.ts';
 import { type RunConfig, signersMax } from './run-schema.ts';
 
@@ -87,13 +88,25 @@ function problemOfEvaluation({ evaluation }: RunConfig): string | undefined {
   return new Set(names).size < names.length ? 'evaluation.sets: expected different names' : undefined;
 }
 
-function problemOfSites({ sites, data, privacy, scores }: RunConfig): string | undefined {
+function problemOfSites({
+  sites,
+  privacy,
+  scores,
+  trusted,
+  delta,
+  partOf,
+  initial,
+}: RunConfig): string | undefined {
   if (!sites) return undefined;
   if (sites.some((site, at) => site <= (sites[at - 1] ?? '')))
     return 'sites: expected different peers, sorted';
   if (scores) return "sites: expected no scores, which publish measurements on one site's data";
-  return data.kind !== 'table' || privacy
-    ? 'sites: expected a table, and no differential privacy'
+  if (!trusted) return 'sites: expected a trusted run, since a site can falsify a sum';
+  if (delta.localFrom || partOf) return 'sites: expected a model without parts';
+  if (privacy?.asked === null)
+    return 'sites: expected a privacy guarantee that is asked of all sites, or none';
+  return initial.parameters > maskedParametersMax
+    ? `sites: expected at most ${maskedParametersMax} trainable parameters, got ${initial.parameters}`
     : undefined;
 }
 

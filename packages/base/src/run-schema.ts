@@ -292,7 +292,7 @@ export const runConfigSchema = z.strictObject({
    * No rule reads it. Absent: they train on their data as they are.
    */
   fineTuning: z.strictObject({ replay: positive }).exactOptional(),
-  /** The peers, sorted, whose statistics are added by secure aggregation. Deltas are not masked, and no rule of the ledger reads it. */
+  /** The peers, sorted, whose gradients and statistics are added by secure aggregation. No rule of the ledger reads it. */
   sites: z.array(peerId).min(3).max(20).exactOptional(),
   /** How many founders must sign an invitation. */
   invitationSignatures: z.int().min(1).max(64),

@@ -11,7 +11,7 @@ import type {
 import { generalQuiz, inputsOfSamples } from '@murmuration/datasets';
 import type { EvaluationSet, MeasuredModel, SetResult } from '@murmuration/evaluations';
 import type { ValueInfo } from '@murmuration/onnx';
-import type { OpenedRun, RunModel, Schedule } from '@murmuration/training';
+import type { OpenedRun, Schedule } from '@murmuration/training';
 import {
   createForwardProgram,
   createPackedLoss,
@@ -26,6 +26,7 @@ import { createEvaluation } from './evaluation.ts';
 import type { Evaluation } from './evaluator.ts';
 import { createGeneration, type GenerationOptions } from './generation.ts';
 import type { HeldParameters } from './held-parameters.ts';
+import { fixedBatch } from './metrics/fixed-batch.ts';
 import { createMeasuringPass, type MeasuringPass } from './metrics/measuring-pass.ts';
 import { importanceFor } from './metrics/permutation-importance.ts';
 import { createSetEvaluation } from './set-evaluation.ts';
@@ -48,10 +49,6 @@ export interface Inference {
   generate(parameters: HeldParameters, prompt: string, options: GenerationOptions): Promise<string>;
   exportOnnx(path: string, parameters: Float32Array, options?: ExportOptions): Promise<void>;
 }
-
-/** The batch size of a graph that takes no other. */
-const fixedBatch = ({ inputs }: RunModel): number | undefined =>
-  inputs.map(({ shape }) => shape?.[0]).find((size) => typeof size === 'number');
 
 const shapesIn = (declared: readonly ValueInfo[], shapeOf: (value: ValueInfo) => unknown): string =>
   declared.map((value) => `${value.name} [${shapeOf(value)}]`).join(', ');

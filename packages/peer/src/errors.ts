@@ -38,7 +38,7 @@ export class PeerError extends FactError<
   | 'privacy-asked'
   /** The peer would train without differential privacy on data that a peer on this machine protects. */
   | 'data-protected'
-  /** Secure aggregation: the list of sites is missing, invalid or not the run's, or is combined with differential privacy. */
+  /** Secure aggregation: the list of sites is missing, invalid or not the run's, or is combined with an option that the run cannot have. */
   | 'bad-sites'
   /** Secure aggregation: the data have changed, or were summed with other sites. */
   | 'data-summed'

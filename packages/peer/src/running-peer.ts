@@ -1,5 +1,6 @@
 import type { Cid, PeerId, RunConfig } from '@murmuration/base';
 import { joinNotices, type Network, type OnSend, type Verdict } from '@murmuration/network';
+import { summedDataOf } from '@murmuration/secure';
 import type { Store } from '@murmuration/store';
 import { findFasterTrainer } from '@murmuration/trainer';
 import { CommandReader } from './commands/commands.ts';
@@ -312,15 +313,16 @@ export class RunningPeer implements Peer {
     await this.#lookForFasterTrainer();
   }
 
-  async #openStudy({ sites, data }: RunConfig, network: Network): Promise<void> {
-    if (!sites || data.kind !== 'table') return;
+  async #openStudy(run: RunConfig, network: Network): Promise<void> {
+    if (!run.sites) return;
     this.#study = await Study.open(
-      { runId: this.#runId, data, sites },
+      { runId: this.#runId, data: summedDataOf(run), sites: run.sites },
       {
         store: this.#store,
         network,
         signal: this.#abort.signal,
         rows: trainsWith(this.#config) ? this.#rows : undefined,
+        missingInTraining: () => [],
         session: () => this.#session,
         onEvent: this.#onEvent,
         onFailure: (error) => this.#fail(error),
@@ -333,7 +335,7 @@ export class RunningPeer implements Peer {
   async #lookForFasterTrainer(): Promise<void> {
     const device = this.#session?.device;
     const { trainer } = this.#config;
-    if (device?.wish !== 'auto' || trainer || !trainsWith(this.#config)) return;
+    if (device?.wish !== 'auto' || trainer || this.#run?.sites || !trainsWith(this.#config)) return;
     const faster = await findFasterTrainer({ speed: device.speed ?? 1, signal: this.#abort.signal });
     if (faster && !this.#abort.signal.aborted) this.#onEvent({ kind: 'faster-trainer', ...faster });
   }

@@ -21,6 +21,7 @@ export {
   type Query,
   readSums,
 } from './queries/sequence.ts';
+export { type SummedSettings, scoredClassesOf, summedDataOf } from './queries/summed-settings.ts';
 export { SecureSums } from './sums/secure-sums.ts';
 export { type Consortium, problemOfSites, supersedes } from './sums/statement.ts';
 export { StepSums } from './sums/step-sums.ts';

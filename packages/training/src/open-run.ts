@@ -59,7 +59,7 @@ export async function openRun(
       // A part is chosen by its loss on the prompt.
       learnsPrompts: run.partOf !== undefined,
       studies: run.fineTuning !== undefined,
-      withExactRows: run.sites !== undefined,
+      withExactRows: run.sites !== undefined && !run.privacy,
       onReading,
       onMissing: (files) => tell({ kind: 'files-missing', count: files.length, first: files[0] ?? '' }),
       unit,

@@ -88,6 +88,8 @@ function replayedInWords({ replayed, height, checkpoint }: Verification): string
 function sumsInWords({ sums }: Verification): string {
   if (!sums) return 'not checked: verify a data directory with --store';
   if ('fault' in sums) return printable(sums.fault);
+  if (sums.valid + sums.pending.length === 0)
+    return 'none to check: this run sums only gradients, which are not stored';
   const valid = `${sums.valid} valid: signatures, additions and queries`;
   return sums.pending.length > 0 ? `${valid}; not summed yet: ${sums.pending.join(', ')}` : valid;
 }

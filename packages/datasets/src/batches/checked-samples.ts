@@ -112,6 +112,7 @@ export const withCheckedSamples = (
 ): RunData => ({
   sampleShapes: data.sampleShapes,
   samples: data.samples,
+  ...(data.digest && { digest: data.digest }),
   report: data.report,
   filesRead: () => data.filesRead?.(),
   tokensPerByte: data.tokensPerByte,

@@ -89,6 +89,8 @@ export interface RunData {
         readonly patients: BigUint64Array | undefined;
       }
     | undefined;
+  /** Of the samples and their split, in hex; absent when there is nothing to train on. */
+  digest?(): Promise<string>;
   /** What was found in text files; absent for other samples, and when there is nothing to train on. */
   readonly report?: TextsReport | undefined;
   /** Nothing can be read afterwards; absent where nothing is open. */

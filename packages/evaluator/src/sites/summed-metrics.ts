@@ -1,7 +1,5 @@
-/** Metrics from all sites' sums. Each counted row is replayed at the center of its bin, so the definitions are those of one site's metrics. */
-import type { SettingsOf } from '@murmuration/base';
 import type { Scaling } from '@murmuration/base/internal';
-import type { ScoreSums } from '@murmuration/secure';
+import { type ScoreSums, type SummedSettings, scoredClassesOf } from '@murmuration/secure';
 import { summedRowsMax } from '../defaults.ts';
 import { ClassificationTally } from '../metrics/classification-tally.ts';
 import type { Classification, Regression } from '../metrics/metrics.ts';
@@ -74,18 +72,16 @@ const areCountsOf = (rows: number, counts: readonly number[]): boolean =>
   counts.every((count) => Number.isInteger(count) && count >= 0) &&
   counts.reduce((sum, count) => sum + count) === rows;
 
-export function summedMetrics({ label, survival }: SettingsOf<'table'>, sums: ScoreSums): SummedMetrics {
+export function summedMetrics(data: SummedSettings, sums: ScoreSums): SummedMetrics {
   const [measured = 0, loss = 0, diverged = 0] = sums.totals;
   if (diverged > 0 || measured < 1) return { measured, loss: null };
   const totals = { measured, loss: loss / measured };
-  if (survival || ('scale' in label && !sums.moments.some(Boolean))) return totals;
-  if ('scale' in label) return { ...totals, regression: ofNumbers(label, sums, measured) };
+  if (data.kind === 'table' && 'scale' in data.label && sums.moments.some(Boolean))
+    return { ...totals, regression: ofNumbers(data.label, sums, measured) };
+  const classes = scoredClassesOf(data);
+  if (classes.length === 0) return totals;
   const tables = [[...sums.confusion], ...sums.histograms.map(([others, own]) => [...others, ...own])];
   if (measured > summedRowsMax || !tables.every((counts) => areCountsOf(measured, counts))) return totals;
-  const classification = (label.classes.length === 2 ? ofTwoClasses : ofManyClasses)(
-    label.classes,
-    sums,
-    measured,
-  );
+  const classification = (classes.length === 2 ? ofTwoClasses : ofManyClasses)(classes, sums, measured);
   return { ...totals, ...(classification && { classification }) };
 }

@@ -138,12 +138,9 @@ export class ProtectedData {
     const found = await findProtected(ledgers, data, dataSettingsOf(this.#init.config));
     if (!found) return;
     const copy = found.copy === undefined ? '' : ` (${found.copy} has the contents of one of its files)`;
-    const remedy = this.#init.config.sites
-      ? 'The exact sums of --sites would void its guarantee. Use other data'
-      : `Add --privacy ${found.privacy}`;
     throw new PeerError(
       `${found.path} is protected by differential privacy${copy}, and this peer would train on it without ` +
-        `noise. ${remedy}, or --privacy none to train without protection.`,
+        `noise. Add --privacy ${found.privacy}, or --privacy none to train without protection.`,
       { code: 'data-protected', path: found.path },
     );
   }

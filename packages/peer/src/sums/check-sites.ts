@@ -5,26 +5,24 @@ import { readPeerList } from '../connecting/allow-list.ts';
 import { PeerError } from '../errors.ts';
 import { type PeerConfig, trainsWith } from '../peer-config.ts';
 
-type SiteConfig = Pick<PeerConfig, 'sites' | 'privacy' | 'data' | 'role'>;
+type SiteConfig = Pick<PeerConfig, 'sites' | 'trainer' | 'data' | 'role'>;
 
 const refusal = (reason: string): PeerError =>
   new PeerError(`Cannot use secure aggregation: ${reason}`, { code: 'bad-sites' });
-
-const withPrivacy = (): PeerError =>
-  refusal(
-    'its sums are exact, and would void the guarantee of --privacy. Omit --privacy, or use a run without --sites.',
-  );
 
 /** The file of `--sites`. Throws `PeerError` `bad-settings`. */
 export const readSites = (path: string): PeerId[] => readPeerList(path, 'the list of sites');
 
 /** What needs no run. `self` is absent where the peer has no key yet. Throws `PeerError` `bad-sites`. */
 export function checkOwnSites(config: SiteConfig, self: PeerId | undefined): void {
-  const { sites, privacy } = config;
+  const { sites, trainer } = config;
   if (!sites) return;
   const problem = problemOfSites(sites);
   if (problem) throw refusal(`${problem}. Correct the list in --sites.`);
-  if (privacy) throw withPrivacy();
+  if (trainer)
+    throw refusal(
+      'an external trainer takes its own optimizer steps, so its gradients cannot be masked. Omit --trainer.',
+    );
   if (trainsWith(config) && !(self && sites.includes(self)))
     throw refusal(
       `this peer has data, but --sites does not list its id${self ? `, ${self}` : ''}. Pass the --store for which ` +
@@ -33,12 +31,19 @@ export function checkOwnSites(config: SiteConfig, self: PeerId | undefined): voi
 }
 
 /** Throws `PeerError` `bad-sites`. */
-export function checkRunSites({ sites }: Pick<RunConfig, 'sites'>, config: SiteConfig): void {
+export function checkRunSites(
+  { sites, privacy }: Pick<RunConfig, 'sites' | 'privacy'>,
+  config: SiteConfig & Pick<PeerConfig, 'privacy'>,
+): void {
+  if (sites && config.privacy && trainsWith(config) && !privacy?.asked)
+    throw refusal(
+      "this run's sums have no noise, and would void the guarantee of --privacy. Ask its founder for a run with " +
+        '--sites and --privacy, or take part without a guarantee: --privacy none.',
+    );
   if (!config.sites) {
     if (!sites || !trainsWith(config)) return;
-    if (config.privacy) throw withPrivacy();
     throw refusal(
-      `this run adds up the statistics of ${sites.length} sites, and this peer has no list of them. Get each site's id ` +
+      `this run adds up the gradients of ${sites.length} sites, and this peer has no list of them. Get each site's id ` +
         'from that site directly, not from the coordinator, and pass them with --sites FILE.',
     );
   }

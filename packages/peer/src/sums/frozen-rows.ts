@@ -1,6 +1,7 @@
 /**
  * The rules against differencing: two sums that differ by a row, or by a site, reveal it. The data directory records the
- * rows of this run. The privacy ledger records those of all runs on this machine, and outlasts a restore.
+ * rows of this run. The privacy ledger records those of all runs on this machine, and outlasts a restore. With
+ * differential privacy, the budget bounds what several runs reveal together.
  */
 import { type Cid, dataSettingsOf } from '@murmuration/base';
 import { SummedData } from '@murmuration/budget/internal';
@@ -19,7 +20,7 @@ export interface FrozenRowsInit {
   /** The owner accepts that these data were summed in another run. */
   readonly newCohort?: boolean | undefined;
   readonly store: Pick<Store, 'identity' | 'getSetting' | 'putSetting'>;
-  /** Throws if a privacy budget protects the data. */
+  /** Throws if a privacy budget protects the data, and this peer adds no noise. */
   checkData(): Promise<void>;
 }
 
@@ -43,16 +44,18 @@ export class FrozenRows {
     const recorded = [getJson<string>(store, setting), ledger.digestIn(run, peer)];
     if ([this.#digest, ...recorded].some((known) => known !== undefined && known !== digest))
       throw new PeerError(
-        `Cannot continue secure aggregation: the rows of ${config.data.join(', ')} have changed during this run, and two ` +
+        `Cannot continue secure aggregation: the data in ${config.data.join(', ')} have changed during this run, and two ` +
           'sums would reveal the change. Restore the data and their options, or agree on a new run with all sites.',
         { code: 'data-summed' },
       );
     const sketch = await sketchData(config.data, dataSettingsOf(config));
     const use = { run, peer, digest, sites: (config.sites ?? []).toSorted(), paths: config.data };
-    const isApproved = newCohort || recorded.some(Boolean);
+    const isApproved = (newCohort && !config.privacy) || recorded.some(Boolean);
     const checkOtherRuns = (): void => {
       const earlier =
-        !isApproved && ledger.conflictWith(use, (known) => sketch.fileSharing(known) !== undefined);
+        !isApproved &&
+        !config.privacy &&
+        ledger.conflictWith(use, (known) => sketch.fileSharing(known) !== undefined);
       if (earlier)
         throw new PeerError(
           `Cannot use secure aggregation on ${config.data.join(', ')}: run ${earlier.run} has summed these or overlapping data ` +
@@ -73,7 +76,7 @@ export class FrozenRows {
     if (isApproved) this.#record();
   }
 
-  /** Before each answer. The rows are recorded durably when it resolves. */
+  /** Before each answer, and a session's first masked gradient. The rows are recorded durably when it resolves. */
   async approveAnswer(): Promise<void> {
     await this.#init.checkData();
     this.#record?.();

@@ -3,9 +3,16 @@
  * neighbors. The study stores each finished sum and derives the next query. At a site, it has the engine answer that query,
  * once `FrozenRows` has recorded on which rows.
  */
-import { type Cid, encodeCbor, type PeerId, runDigest, type SettingsOf } from '@murmuration/base';
+import { type Cid, encodeCbor, type PeerId, runDigest } from '@murmuration/base';
 import { readLedgerEntry } from '@murmuration/protocol';
-import { isComplete, nextQuery, type Query, SecureError, SecureSums } from '@murmuration/secure';
+import {
+  isComplete,
+  nextQuery,
+  type Query,
+  SecureError,
+  SecureSums,
+  type SummedSettings,
+} from '@murmuration/secure';
 import { type Store, verifySignature } from '@murmuration/store';
 import { siteMissingMs } from '../defaults.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
@@ -18,7 +25,8 @@ import { SumExchange, type SumExchangeComponents } from './sum-exchange.ts';
 
 interface StudyInit {
   readonly runId: Cid;
-  readonly data: SettingsOf<'table'>;
+  /** Absent in a run without exact sums. */
+  readonly data: SummedSettings | undefined;
   readonly sites: readonly PeerId[];
 }
 
@@ -27,6 +35,7 @@ interface StudyComponents extends Pick<SumExchangeComponents, 'network' | 'signa
   /** Absent at a peer without data, which only relays. */
   readonly rows: Pick<FrozenRows, 'approveAnswer'> | undefined;
   session(): Pick<Session, 'finalRound' | 'rows' | 'hasFailed'> | undefined;
+  missingInTraining(): readonly PeerId[];
   onEvent(event: PeerEvent): void;
   onFailure(error: unknown): void;
 }
@@ -60,7 +69,7 @@ export class Study {
     this.#components = components;
     this.#sums = new SecureSums(
       { run: runDigest(init.runId), sites: init.sites, verify: verifySignature },
-      rows && store.identity,
+      init.data && rows && store.identity,
     );
     for (const transcript of transcripts) this.#sums.takeTranscript(transcript);
     this.#stored = transcripts.length;
@@ -80,20 +89,21 @@ export class Study {
     return {
       sites: this.#init.sites.length,
       sums: sums.length,
-      complete: isComplete(sums),
-      missing: isOverdue ? missing : [],
+      complete: !this.#init.data || isComplete(sums),
+      missing: [...new Set([...(isOverdue ? missing : []), ...this.#components.missingInTraining()])],
     };
   }
 
   /** To be called now and then. */
   look(): void {
+    if (!this.#init.data) return;
     this.#advance();
     this.exchange.look();
   }
 
   #advance(): void {
     const { store, signal, onEvent } = this.#components;
-    if (signal.aborted) return;
+    if (signal.aborted || !this.#init.data) return;
     const { sums, statements } = this.#sums;
     for (const { step, transcript } of sums.slice(this.#stored)) {
       storeTranscript(store, step, transcript);
@@ -117,7 +127,7 @@ export class Study {
       round: entry.height,
       tensors: readLedgerEntry(entry.bytes, this.#init.runId).tensors,
     };
-    const query = nextQuery(this.#init.data, sums, final);
+    const query = this.#init.data && nextQuery(this.#init.data, sums, final);
     this.#turn = { step: sums.length, round: final?.round, query, sinceMs: performance.now() };
     return this.#turn;
   }

@@ -1,20 +1,21 @@
 import { runDigest } from '@murmuration/base';
 import { storedTranscripts } from '@murmuration/peer/internal';
 import { readLedgerEntry } from '@murmuration/protocol';
-import { type Findings, openTranscript, readSums, SecureError } from '@murmuration/secure';
+import { type Findings, openTranscript, readSums, SecureError, summedDataOf } from '@murmuration/secure';
 import { type Store, verifySignature } from '@murmuration/store';
 import { runOf } from '../run-of.ts';
 
 /**
  * Checks the signatures of a peer's secure sums, repeats the additions, and derives each query from the sums before it.
- * `undefined` for a run without sites. Throws `SecureError`.
+ * `undefined` for a run without exact sums. Throws `SecureError`.
  */
 export async function storedFindings(
   store: Store,
 ): Promise<(Findings & { readonly sums: number }) | undefined> {
   const { run, runId } = await runOf(store);
-  const { sites, data } = run;
-  if (!sites || data.kind !== 'table') return undefined;
+  const { sites } = run;
+  const data = summedDataOf(run);
+  if (!sites || !data) return undefined;
   const consortium = { run: runDigest(runId), sites, verify: verifySignature };
   const sums = (await storedTranscripts(store)).map((transcript) => openTranscript(consortium, transcript));
   if (sums.some(({ step }, at) => step !== at))

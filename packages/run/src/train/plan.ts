@@ -15,7 +15,7 @@ import { rememberBaseModel } from './base-model.ts';
 import { balancedWeights } from './recipes/balanced-weights.ts';
 import type { PlanFacts } from './recipes/plan-facts.ts';
 import { mappedName } from './recipes/rare-classes.ts';
-import { checkSitesRequest, checkSitesTable } from './recipes/sites.ts';
+import { checkSitesModel, checkSitesRequest, withSharedPrivacy } from './recipes/sites.ts';
 import { termsOf } from './recipes/terms.ts';
 import { type TaskName, taskNameOf, tasks } from './tasks/tasks.ts';
 
@@ -55,10 +55,11 @@ function checkBeforeDownload(request: Request, task: TaskName): void {
     );
 }
 
-export async function planNewRun(request: Request, workspace: string): Promise<NewRun> {
+export async function planNewRun(given: Request, workspace: string): Promise<NewRun> {
+  const request = withSharedPrivacy(given);
   const task = taskNameOf(request);
   checkBeforeDownload(request, task);
-  checkSitesRequest(request, task === 'table' || task === 'survival');
+  checkSitesRequest(request);
   const terms = { ...termsOf(request), ...(request.model && { name: runNameOf(request.model) }) };
   const {
     model,
@@ -68,8 +69,8 @@ export async function planNewRun(request: Request, workspace: string): Promise<N
     trunk,
     found = foundWith,
   } = await tasks[task].prepare(request, workspace);
-  checkSitesTable(request, model);
   const { classMap } = facts;
+  checkSitesModel(request, model);
   const classWeights =
     request.classWeights === 'balanced'
       ? await balancedWeights(model, { ...request, ...(classMap && { classMap }) })

@@ -18,6 +18,8 @@ export interface CohortColumn {
     readonly resolution: number;
     /** Values that count as 64 scales from the schema's center, since they lie beyond. */
     readonly clipped: number;
+    /** All but a few rows may have one value. */
+    readonly nearlyConstant?: true;
   };
 }
 
@@ -88,9 +90,6 @@ function quartilesOf(scaling: Scaling, histogram: Float64Array, count: number): 
   return bins.map((bin) => Number(((middle + bin) * resolution).toPrecision(15)));
 }
 
-/** The columns from `readCohort` in which all but a few rows may have one value. The mark is no part of the results. */
-export const nearlyConstant: WeakSet<CohortColumn> = new WeakSet();
-
 /** Whether few rows lie outside the fullest bin, and so few could cause all `variation`, which is in squared scales. */
 function isNearlyConstant(scaling: Scaling, histogram: Float64Array, variation: number): boolean {
   const fullest = histogram.indexOf(Math.max(...histogram));
@@ -120,7 +119,7 @@ function columnOf(variable: Variable, part: Float64Array, rows: number): CohortC
   const variation = squares - sum * mean;
   // Twenty sites' rounding leaves up to this much of a constant column.
   const varies = count > 1 && variation > 1e-6 * (1 + 2 * Math.abs(mean)) + 1e-10 * squares;
-  const column = {
+  return {
     name,
     missing: rows - count,
     ...(others === 0 && {
@@ -132,10 +131,10 @@ function columnOf(variable: Variable, part: Float64Array, rows: number): CohortC
       quartiles: quartilesOf(variable, part.subarray(moments), count),
       resolution: binsOf(variable).resolution,
       clipped,
+      ...(others > 0 &&
+        isNearlyConstant(variable, part.subarray(moments), variation) && { nearlyConstant: true }),
     },
   };
-  if (others > 0 && isNearlyConstant(variable, part.subarray(moments), variation)) nearlyConstant.add(column);
-  return column;
 }
 
 export function readCohort(data: Table, sum: BigInt64Array): Cohort {

@@ -1,6 +1,6 @@
 /** The terms of the regression. They follow from the settings and the cohort's sum, which every site has. */
 import { taskKindOf } from '@murmuration/base/internal';
-import { type Cohort, type CohortColumn, nearlyConstant } from './cohort.ts';
+import type { Cohort, CohortColumn } from './cohort.ts';
 import { levelRowsMin } from './defaults.ts';
 import { type Table, type Variable, variablesOf } from './variables.ts';
 
@@ -38,7 +38,7 @@ function numberTerm(summary: CohortColumn, at: number, rows: number): CodedTerm 
   const { name: column, numbers, categories, missing } = summary;
   if (!numbers?.std) return { column, omitted: 'constant' };
   const counts = categories?.map(({ count }) => count) ?? [rows - missing];
-  return Math.min(...counts) < levelRowsMin || nearlyConstant.has(summary)
+  return Math.min(...counts) < levelRowsMin || numbers.nearlyConstant
     ? { column, omitted: 'rare' }
     : { column, coding: [at, numbers.mean, numbers.std] };
 }

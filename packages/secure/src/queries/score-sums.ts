@@ -1,7 +1,8 @@
 /** The last sum: what the final model predicts for the validation rows. Of a survival model it has only the loss. */
+
 import { logitMax, scoreBinsMax, scoreCellsMax, sumClip } from './defaults.ts';
 import { addAt, fromFixedPoint, toFixedPoint, within } from './fixed-point.ts';
-import type { Table } from './variables.ts';
+import { type SummedSettings, scoredClassesOf } from './summed-settings.ts';
 
 export class ScoreSums {
   readonly #vector: Float64Array;
@@ -16,8 +17,8 @@ export class ScoreSums {
   /** Of each class, or of the second of two: histograms of its log-odds in the other rows, and in its own. */
   readonly histograms: readonly (readonly [others: Float64Array, own: Float64Array])[];
 
-  constructor({ label, survival }: Table, sum?: BigInt64Array) {
-    const classes = 'classes' in label && !survival ? label.classes.length : 0;
+  constructor(data: SummedSettings, sum?: BigInt64Array) {
+    const classes = scoredClassesOf(data).length;
     const scored = classes === 2 ? 1 : classes;
     const bins = Math.min(scoreBinsMax, Math.floor(scoreCellsMax / (2 * scored)));
     this.#classes = classes;
@@ -70,7 +71,8 @@ export class ScoreSums {
     if (!isValid || predictions?.length !== rows * (classes || 1)) return;
     for (const [row, target] of targets.entries())
       if (classes === 0) this.#addNumber(predictions[row] as number, target);
-      else this.#addClass([...predictions.subarray(row * classes, (row + 1) * classes)], target);
+      else if (target >= 0 && target < classes)
+        this.#addClass([...predictions.subarray(row * classes, (row + 1) * classes)], target);
   }
 
   answer(): BigInt64Array {

@@ -1,4 +1,5 @@
-/** A run's sums are a fixed sequence: the cohort, the regression's steps where one applies, and one model's metrics. */
+/** A run's sums are a fixed sequence: a table's cohort, the regression's steps where one applies, and one model's metrics. */
+
 import { type Cid, decodeCbor, encodeCbor } from '@murmuration/base';
 import { z } from 'zod';
 import { valuesMax } from '../defaults.ts';
@@ -11,6 +12,7 @@ import { familyOf, possibleTermsOf } from './design.ts';
 import { type RegressionQuery, regressionLengthOf } from './newton-sums.ts';
 import { type PooledRegression, regress } from './regression.ts';
 import { ScoreSums } from './score-sums.ts';
+import type { SummedSettings } from './summed-settings.ts';
 import type { Table } from './variables.ts';
 
 interface FinalModel {
@@ -51,7 +53,7 @@ function modelOf({ query }: Answered): FinalModel | undefined {
 }
 
 /** Replays the sequence. Throws `SecureError` `bad-message` if a query does not follow from the sums before it. */
-export function readSums(data: Table, sums: readonly Answered[]): Findings {
+export function readSums(data: SummedSettings, sums: readonly Answered[]): Findings {
   let step = 0;
   const unexpected = (): Error =>
     badMessage(`sum ${step + 1} does not answer the query that follows from the sums before it`);
@@ -62,6 +64,20 @@ export function readSums(data: Table, sums: readonly Answered[]): Findings {
     return values;
   }
 
+  function takeMetrics(): Findings {
+    const last = sums[step];
+    if (!last) return { pending: ['metrics'] };
+    const model = modelOf(last);
+    if (!model) throw unexpected();
+    const scores = new ScoreSums(
+      data,
+      take({ kind: 'metrics', ...model }, new ScoreSums(data).answer().length),
+    );
+    if (step < sums.length) throw unexpected();
+    return { model: { ...model, scores }, pending: [] };
+  }
+
+  if (data.kind !== 'table') return takeMetrics();
   if (sums.length === 0)
     return {
       next: { kind: 'cohort' },
@@ -72,20 +88,15 @@ export function readSums(data: Table, sums: readonly Answered[]): Findings {
   let asked = asking.next();
   while (!asked.done && step < sums.length) asked = asking.next(take(asked.value, regressionLengthOf(data)));
   if (!asked.done) return { cohort, next: asked.value, pending: ['regression', 'metrics'] };
-  const last = sums[step];
-  if (!last) return { cohort, regression: asked.value, pending: ['metrics'] };
-  const model = modelOf(last);
-  if (!model) throw unexpected();
-  const scores = new ScoreSums(
-    data,
-    take({ kind: 'metrics', ...model }, new ScoreSums(data).answer().length),
-  );
-  if (step < sums.length) throw unexpected();
-  return { cohort, regression: asked.value, model: { ...model, scores }, pending: [] };
+  return { cohort, regression: asked.value, ...takeMetrics() };
 }
 
 /** `undefined` when all is summed, or while the metrics wait for `final`. Throws as `readSums`. */
-export function nextQuery(data: Table, sums: readonly Answered[], final?: FinalModel): Query | undefined {
+export function nextQuery(
+  data: SummedSettings,
+  sums: readonly Answered[],
+  final?: FinalModel,
+): Query | undefined {
   const { next, model } = readSums(data, sums);
   return (
     next ?? (final && !model ? { kind: 'metrics', round: final.round, tensors: final.tensors } : undefined)

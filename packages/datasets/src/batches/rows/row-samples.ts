@@ -17,6 +17,7 @@ import { createInput, type Inputs } from '../inputs.ts';
 import type { EvaluationBatch, EvaluationRequest, RunData, SkippedSamples } from '../samples.ts';
 import { largestGroupOf, type UnitData } from '../unit-samples.ts';
 import { type Column, closeAll, type Rows, readRow } from './column.ts';
+import { digestOfRows } from './row-digest.ts';
 import { countOf, type RowMarks } from './row-marks.ts';
 import { type RowUnits, sampleUnits, splitByUnits } from './row-units.ts';
 
@@ -254,6 +255,7 @@ export async function readRowData(init: RowsInit): Promise<RunData> {
 
   return {
     ...(units && { units: () => units }),
+    ...(rows && { digest: () => digestOfRows(rows) }),
     samples: rows && {
       count: rows.count,
       classes: rows.columns.find(({ classes }) => classes)?.classes,

@@ -21,6 +21,7 @@ import { trainedFilesIn, withLongInWindows } from './inherited-data.ts';
 import { withLearnedPrompts } from './learned-prompts.ts';
 import { shareFiles } from './shared-files.ts';
 import { withStudyMaterial } from './studied-text.ts';
+import { digestOfCorpus } from './text-digest.ts';
 import { evaluationBatches } from './text-evaluation.ts';
 import { type PlannedText, planText } from './text-report.ts';
 import { textUnits } from './text-units.ts';
@@ -164,6 +165,7 @@ export async function readTextData(init: TextDataInit): Promise<RunData> {
 
   return {
     ...(units && { units: () => units }),
+    ...(corpus && { digest: async () => digestOfCorpus(corpus) }),
     sampleShapes: corpus && { tokens: [context], targets: [context] },
     tokensPerByte: corpus && corpus.training.textTokens / corpus.training.bytes,
     tokenFile() {

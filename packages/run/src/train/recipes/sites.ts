@@ -2,7 +2,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SettingsOf } from '@murmuration/base';
-import type { RunModel } from '@murmuration/peer';
+import { maskedParametersMax, maskedTraffic } from '@murmuration/base/internal';
+import { type RunModel, sizesOfModel } from '@murmuration/peer';
 import { checkOwnSites } from '@murmuration/peer/internal';
 import { problemOfQueries } from '@murmuration/secure';
 import type { Request } from '../../create/request.ts';
@@ -11,18 +12,21 @@ import { peerOf } from '../../operate/peer-of.ts';
 
 const refusal = (reason: string): Error => badOption(`Cannot use secure aggregation: ${reason}`);
 
+/** With sites, the founder's guarantee is asked of all. */
+export const withSharedPrivacy = (request: Request): Request =>
+  request.sites && request.privacy ? { askPrivacy: { asked: request.privacy }, ...request } : request;
+
 /** Throws `RunError` `bad-option`, `PeerError` `bad-sites`. */
-export function checkSitesRequest(request: Request, isOfTable: boolean): void {
-  const { sites, directory, privacy = null, data = [], role = 'guest', minPeers } = request;
+export function checkSitesRequest(request: Request): void {
+  const { sites, directory, trainer = null, data = [], role = 'guest', minPeers, scores = 'none' } = request;
   if (!sites) return;
-  if (!isOfTable)
+  if (request.part || request.parts)
+    throw refusal('it does not support models with parts. Train a model without parts, or omit --sites.');
+  if (request.askPrivacy?.asked === null)
     throw refusal(
-      'it supports only tables of numbers and categories. Pass a table with --label and no model, or omit --sites.',
+      'either all sites train with differential privacy, or none. Name a guarantee, as in --ask-privacy epsilon=8, or omit that option.',
     );
-  if (request.askPrivacy)
-    throw refusal(
-      'its sums are exact, and would void the guarantee of --ask-privacy. Omit that option, or --sites.',
-    );
+  if (scores !== 'none') throw refusal("scores publish measurements on one site's data. Omit --scores.");
   if (request.strangers || request.quorum === 'byzantine')
     throw refusal(
       'a site can falsify a sum unnoticed, so it does not suit untrusted peers. Omit --strangers and --quorum byzantine, or --sites.',
@@ -30,13 +34,25 @@ export function checkSitesRequest(request: Request, isOfTable: boolean): void {
   if (minPeers !== undefined && minPeers !== sites.length)
     throw refusal(`the run waits for all ${sites.length} sites, not for ${minPeers}. Omit --min-peers.`);
   checkOwnSites(
-    { sites, privacy, data, role },
+    { sites, trainer, data, role },
     existsSync(join(directory, 'key')) ? peerOf(directory) : undefined,
   );
 }
 
+const whole = (count: number): string => Math.round(count).toLocaleString('en-US');
+
 /** Throws `RunError` `bad-option`. */
-export function checkSitesTable({ sites }: Request, { data }: RunModel): void {
-  const problem = sites && data.kind === 'table' && problemOfQueries(data as SettingsOf<'table'>);
+export function checkSitesModel({ sites, askPrivacy }: Request, model: RunModel): void {
+  if (!sites) return;
+  const { parameters } = sizesOfModel(model);
+  const { site, relay } = maskedTraffic(parameters, sites.length);
+  if (parameters > maskedParametersMax)
+    throw refusal(
+      `the model has ${whole(parameters)} trainable parameters, and the limit is ${whole(maskedParametersMax)}. ` +
+        `In every step each site would download ${whole(site / 1e6)} MB, and a relaying coordinator would upload ${whole(relay / 1e6)} MB. ` +
+        'Choose a smaller model, or train less of it, as with --train lora:r=4.',
+    );
+  const { data } = model;
+  const problem = !askPrivacy && data.kind === 'table' && problemOfQueries(data as SettingsOf<'table'>);
   if (problem) throw refusal(`${problem}. Declare fewer columns or categories with --schema.`);
 }

@@ -1,5 +1,7 @@
+import type { RunConfig } from '@murmuration/base';
 import { summedMetrics } from '@murmuration/evaluator/internal';
 import { checkWay } from '@murmuration/peer';
+import { summedDataOf } from '@murmuration/secure';
 import { openStore } from '@murmuration/store';
 import { storedFindings } from '../../audit/stored-findings.ts';
 import { badOption, RunError } from '../../errors.ts';
@@ -9,26 +11,35 @@ import { checkReportPath, saveReport } from '../eval/write-report.ts';
 import type { AllSitesOptions, AllSitesResults } from './results.ts';
 import { resultsPage } from './results-page.ts';
 
-function checkReport(path: string, directory: string, { cohort }: AllSitesResults): void {
+function checkReport(path: string, directory: string, { cohort, metrics }: AllSitesResults): void {
   checkReportPath(path);
   checkWay(directory, 'export');
-  if (cohort && cohort.patients >= summarizedPatientsMin) return;
-  const cause = cohort
-    ? `with fewer than ${summarizedPatientsMin} patients it could reveal their values. Omit --report.`
-    : 'nothing is summed yet. Start all sites; `murmur status` names the missing ones.';
+  const patients = cohort?.patients ?? metrics?.measured;
+  if (patients && patients >= summarizedPatientsMin) return;
+  const cause =
+    patients !== undefined
+      ? `with fewer than ${summarizedPatientsMin} patients it could reveal their values. Omit --report.`
+      : 'nothing is summed yet. Start all sites; `murmur status` names the missing ones.';
   throw new RunError(`Cannot write the report ${path}: ${cause}`, { code: 'no-data' });
+}
+
+function whyNoSums({ sites, privacy }: RunConfig): string {
+  if (!sites)
+    return "this run has no secure aggregation. Evaluate this site's rows with --data, or start a new run with `murmur train --sites`.";
+  const cause = privacy
+    ? 'exact statistics would void its privacy guarantee'
+    : 'metrics are summed only for tables, and for classifiers of up to 100 classes';
+  return `this run sums only gradients, because ${cause}. Evaluate on a test set with --data.`;
 }
 
 export async function readResults({ directory, report }: AllSitesOptions): Promise<AllSitesResults> {
   const store = openStore({ directory, readOnly: true });
   try {
     const { run, runId } = await runOf(store);
-    const { sites = [], data } = run;
+    const { sites = [] } = run;
+    const data = summedDataOf(run);
     const findings = await storedFindings(store);
-    if (!findings || data.kind !== 'table')
-      throw badOption(
-        "Cannot evaluate across sites: this run has no secure aggregation. Evaluate this site's rows with --data, or start a new run with `murmur train --sites`.",
-      );
+    if (!findings || !data) throw badOption(`Cannot evaluate across sites: ${whyNoSums(run)}`);
     const { pending, cohort, regression, model } = findings;
     const metrics = model && { round: model.round, ...summedMetrics(data, model.scores) };
     const results = { sites, pending, cohort, regression, metrics };

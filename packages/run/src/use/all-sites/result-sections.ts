@@ -6,8 +6,9 @@ import { regressionSection } from './regression-section.ts';
 import type { AllSitesResults } from './results.ts';
 import { type Section, whole } from './section.ts';
 
-function metricsSection(metrics: NonNullable<Section['metrics']>, { rows, patients }: Cohort): Section {
+function metricsSection(metrics: NonNullable<Section['metrics']>, cohort: Cohort | undefined): Section {
   const { round, measured, loss, classification, regression } = metrics;
+  const { rows = measured, patients = measured } = cohort ?? {};
   const title = `Model of round ${whole(round)}: ${whole(measured)} validation rows`;
   if (loss === null) return { title, notes: ['No metrics: the model has diverged.'] };
   if (measured * patients < summarizedPatientsMin * rows)
@@ -54,10 +55,10 @@ export const resultSections = ({
       title: `Secure aggregation over ${sites.length} sites`,
       cautions: pendingInWords(pending),
       notes: [
-        "Each site's part of these sums is masked. Training deltas are not masked. The sums have no noise, and every peer has them unsuppressed.",
+        "Each site's part of these sums is masked. The sums have no noise, and every peer has them unsuppressed.",
       ],
     },
     cohort && cohortSection(cohort),
     cohort && regression && regressionSection(regression, cohort),
-    cohort && metrics && metricsSection(metrics, cohort),
+    metrics && metricsSection(metrics, cohort),
   ].filter((section) => section !== undefined);
