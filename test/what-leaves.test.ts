@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import type { IdentifyResult } from '@libp2p/interface';
 import { multiaddr } from '@multiformats/multiaddr';
-import { decodeCbor, decodeRunConfig, type PeerId, type RunConfig } from '@murmuration/base';
+import { cidOf, decodeCbor, decodeRunConfig, type PeerId, type RunConfig } from '@murmuration/base';
 import { decodeDelta, deltaLimits, encodeDelta } from '@murmuration/delta';
 import { blobAskedFor, type Outgoing } from '@murmuration/network';
 import { createPeer, type Peer, type PeerInit } from '@murmuration/peer';
@@ -305,12 +305,19 @@ slowTest('every field of secure aggregation is listed, and the book has each mas
   const fields: Fields = new Map();
   for (const { protocol, bytes, request } of sent) {
     if (ownProtocols[protocol] === 'notice') takeApart(decodeCbor(bytes), 'notice', '', fields);
+    if (ownProtocols[protocol] === 'masked') {
+      const message = decodeCbor(bytes);
+      takeApart(message, request ? 'masked' : 'question', '', fields);
+      const isLogged = lines.some(({ kind, name }) => kind === 'masked' && name === cidOf(bytes, 'raw'));
+      assert.equal(isLogged, message.site === peer.id);
+    }
     const blob = ownProtocols[protocol] === 'relay' && request && partsIn(bytes.subarray(1));
     if (blob?.site !== peer.id) continue;
     takeApart({ ...blob, answer: blob.answer && { ...blob.answer, query: null } }, 'masked', '', fields);
     assert.ok(lines.some(({ kind, name }) => kind === 'masked' && name === blobAskedFor(request)));
   }
   assertListed(fields);
+  assert.ok(fields.get('question')?.has('site'));
   assert.ok(fields.get('masked')?.has('answer.masked') && fields.get('notice')?.has('notices.transcripts'));
 });
 

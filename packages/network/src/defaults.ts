@@ -4,6 +4,7 @@ import { blobChunkBytes, hour, KiB, MiB, minute, second } from '@murmuration/bas
 export const blobProtocol = '/murmuration/blob/1';
 export const ledgerProtocol = '/murmuration/ledger/1';
 export const noticeProtocol = '/murmuration/notice/1';
+export const feedProtocol = '/murmuration/feed/1';
 export const dhtProtocol = '/murmuration/kad/1';
 export const meetingProtocol = '/murmuration/meet/1';
 export const copyProtocol = '/murmuration/copy/1';
@@ -204,6 +205,16 @@ export const piecesWaitingMin = 256;
 export const lookupBytes: number = 4 * KiB;
 /** An idle served stream is closed after this long. */
 export const servedIdleMs: number = 1 * minute;
+
+/** A request for a feed names a run and a site. */
+export const feedRequestBytesMax = 256;
+/** Pause after all sources of a feed have failed or declined. A new connection ends it. */
+export const feedRetryMs: Readonly<Record<'first' | 'longest', number>> = {
+  first: 0.1 * second,
+  longest: 2 * second,
+};
+/** A follower may read nothing for this long: under a download limit it waits off the windows of all its feeds. */
+export const feedStallMs: number = 10 * minute;
 
 /** Broken messages of one peer that are forgiven; then it is refused for a while. */
 export const offencesMax = 5;

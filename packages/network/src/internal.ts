@@ -1,4 +1,5 @@
 /** For our other packages only: any release may change these. */
+export type { FeedNetwork } from './feeds/feeds.ts';
 export { isUnanswered } from './rendezvous/isolation.ts';
 export {
   defaultRendezvous,

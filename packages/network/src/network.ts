@@ -39,6 +39,9 @@ import { createBlobProtocol } from './exchange/blob-server.ts';
 import { createLedgerProtocol } from './exchange/ledger-exchange.ts';
 import { createNoticeProtocol } from './exchange/notice-exchange.ts';
 import { Pulls } from './exchange/pulls.ts';
+import { FeedFollower } from './feeds/feed-follower.ts';
+import { FeedServer } from './feeds/feed-server.ts';
+import type { FeedComponents, FeedNetwork, Feeds } from './feeds/feeds.ts';
 import { RunGossip } from './gossip/gossip.ts';
 import { MeshWatch } from './gossip/mesh-watch.ts';
 import type { Network, NetworkComponents, NetworkInit } from './interface.ts';
@@ -67,7 +70,7 @@ const slower = (measured: number | undefined, allowed: number | undefined): numb
 const ofPeers = (addresses: readonly string[]): readonly string[] =>
   addresses.filter((address) => !isRendezvousNode(address));
 
-class RunNetwork implements Network {
+class RunNetwork implements FeedNetwork {
   readonly peer: PeerId;
   readonly #node: Node;
   readonly #limits: NetworkLimits;
@@ -83,6 +86,9 @@ class RunNetwork implements Network {
   readonly #surroundings: SurroundingsWatch;
   readonly #redial: Redial;
   readonly #copies: RequestProtocol;
+  readonly #feedComponents: FeedComponents;
+  #feedServer: FeedServer | undefined;
+  #followers: readonly FeedFollower[] = [];
   #rendezvous: Rendezvous | undefined;
   #lostPeerMs = performance.now();
 
@@ -128,6 +134,7 @@ class RunNetwork implements Network {
       muteMs,
       onConnect: (peer) => {
         void this.#meetings.introduce(peer).catch(() => undefined);
+        for (const follower of this.#followers) follower.met(peer);
         components.onConnect?.(peer);
       },
       onRelease: (peer, release) => components.onRelease?.(peer, release),
@@ -135,9 +142,20 @@ class RunNetwork implements Network {
         this.#discovery.hurry();
         this.#rendezvous?.hurry?.();
         this.#lostPeerMs = performance.now();
+        this.#feedServer?.look();
         components.onDisconnect?.(peer);
       },
     });
+    this.#feedComponents = {
+      runId: init.runId,
+      node,
+      conduct: parts.conduct,
+      limits: parts.limits,
+      onSend: components.onSend,
+      peers: this.#peers,
+      meter: parts.meter,
+      signal: parts.stopping.signal,
+    };
     this.#discovery = new Discovery(init.runId, {
       node,
       peers: this.#peers,
@@ -301,6 +319,19 @@ class RunNetwork implements Network {
   fetchState: Network['fetchState'] = (peer, height, options) =>
     this.#pulls.fetchState(peer, height, options);
   exchangeNotices: Network['exchangeNotices'] = (peer) => this.#pulls.exchangeNotices(peer);
+
+  async carryFeeds(feeds: Feeds): Promise<void> {
+    this.#feedServer = new FeedServer(feeds, this.#feedComponents);
+    await this.#feedServer.start();
+    this.#followers = feeds.sites
+      .filter((site) => site !== this.peer)
+      .map((site) => new FeedFollower(site, feeds, this.#feedComponents));
+    this.#node.addEventListener('connection:open', ({ detail }) => {
+      const peer = detail.remotePeer.toString() as PeerId;
+      if (this.#peers.has(peer)) for (const follower of this.#followers) follower.met(peer);
+    });
+    for (const follower of this.#followers) void follower.run();
+  }
 
   limitRates({ upBytesPerSecond, downBytesPerSecond }: Rates): void {
     this.#meter.up.limit(upBytesPerSecond);

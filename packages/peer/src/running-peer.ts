@@ -1,7 +1,7 @@
-import type { Cid, PeerId, RunConfig } from '@murmuration/base';
+import { type Cid, type PeerId, type RunConfig, runDigest } from '@murmuration/base';
 import { joinNotices, type Network, type OnSend, type Verdict } from '@murmuration/network';
-import { summedDataOf } from '@murmuration/secure';
-import type { Store } from '@murmuration/store';
+import { StepSums, stepExtras, summedDataOf } from '@murmuration/secure';
+import { type Store, verifySignature } from '@murmuration/store';
 import { findFasterTrainer } from '@murmuration/trainer';
 import { CommandReader } from './commands/commands.ts';
 import { Copies } from './connecting/copies.ts';
@@ -35,6 +35,7 @@ import type { WantedEnd } from './session/run-end.ts';
 import type { Session } from './session/session.ts';
 import { Sessions } from './session/sessions.ts';
 import { FrozenRows } from './sums/frozen-rows.ts';
+import { exchangeSteps } from './sums/step-exchange.ts';
 import { Study } from './sums/study.ts';
 
 interface RunningPeerInit extends EntryInit {
@@ -88,6 +89,7 @@ export class RunningPeer implements Peer {
   readonly #finish: { resolve: () => void; reject: (error: unknown) => void };
   readonly #rows: FrozenRows;
   #study: Study | undefined;
+  #steps: StepSums | undefined;
   #network: Network | undefined;
   #run: RunConfig | undefined;
   /** Kept here, because each new session needs it. */
@@ -298,6 +300,7 @@ export class RunningPeer implements Peer {
     this.#releases.runNeeds(run.protocol);
     checkEntry(run, this.#init, this.#onEvent);
     this.#abort.signal.throwIfAborted();
+    await this.#openSteps(run, network);
     await this.#notices.keeper.open(run, this.limits());
     const runId = this.#runId;
     const onWait = (): void => this.#onEvent({ kind: 'waiting', for: 'checkpoint' });
@@ -311,6 +314,16 @@ export class RunningPeer implements Peer {
     const steps = this.#sessions.current?.privacy?.stepsWithoutNoise;
     if (steps) this.#onEvent({ kind: 'trained-without-noise', steps });
     await this.#lookForFasterTrainer();
+  }
+
+  async #openSteps({ sites, initial }: RunConfig, network: Network): Promise<void> {
+    if (!sites) return;
+    this.#steps = new StepSums(
+      { run: runDigest(this.#runId), sites, verify: verifySignature },
+      initial.parameters + stepExtras,
+      trainsWith(this.#config) ? this.#store.identity : undefined,
+    );
+    await exchangeSteps(this.#steps, network, (error) => this.#fail(error));
   }
 
   async #openStudy(run: RunConfig, network: Network): Promise<void> {

@@ -79,7 +79,7 @@ export function createHandler(
 }
 
 /** The bytes as they are, or piece by piece as the line is free. */
-async function* paced(
+export async function* paced(
   bytes: Uint8ArrayList,
   rate: ByteRate | undefined,
   signal: AbortSignal,

@@ -41,7 +41,7 @@ export function checkPeer(
   if (!trainsWith(config)) return;
   if (ways && !ways.includes('train')) throw forbidden(policy, 'ways', '"train" is not allowed');
   if (ways && config.sites && !ways.includes('sums'))
-    throw forbidden(policy, 'ways', '"sums", the masked statistics of --sites, is not allowed');
+    throw forbidden(policy, 'ways', '"sums", the masked gradients and statistics of --sites, is not allowed');
   if (!privacy || (config.privacy && isAtLeast(config.privacy, privacy))) return;
   const promise = config.privacy ? `only ${guaranteeInWords(config.privacy)}` : 'no privacy guarantee';
   throw forbidden(policy, 'privacy', `this peer would train with ${promise} (--privacy)`);

@@ -6,7 +6,7 @@ import type { PeerLimits } from '../limits/peer-limits.ts';
 
 /** Ways on which something can leave: `train` is to take part in a run, `serve` to answer other machines, `sums` secure aggregation. */
 export const ways = ['train', 'serve', 'export', 'backup'] as const;
-/** With the masked statistics of a run with `sites`. */
+/** With the masked gradients and statistics of a run with `sites`. */
 export const allWays = [...ways, 'sums'] as const;
 export type Way = (typeof allWays)[number];
 

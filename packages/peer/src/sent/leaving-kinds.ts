@@ -78,23 +78,23 @@ export const leavingKinds = {
     },
   },
   masked: {
-    what: "this site's mask key and masked statistics, for secure aggregation",
+    what: "this site's mask keys and masked gradients and statistics, for secure aggregation",
     hasLines: true,
     fields: {
       unrelated: 'run site serial key signature',
       public: within('answer', 'step query context'),
-      unprotected: 'answer.masked',
+      noised: 'answer.masked',
     },
     notes: {
       'answer.masked':
-        'only the sum over all sites can be read, and it is exact; only with --sites, which refuses --privacy',
+        'only with --sites; only the sum over all sites can be read. Without --privacy, that sum is exact: gradients, losses and statistics',
     },
   },
   sum: {
     what: "all sites' masked statistics for one query, which add up to their exact sum",
     hasLines: true,
     fields: { unprotected: 'bytes' },
-    notes: { bytes: 'only in runs with --sites' },
+    notes: { bytes: 'only in runs with --sites; never sent with --privacy' },
   },
   state: {
     what: 'the shared model after a round',
@@ -313,14 +313,14 @@ export const leavingKinds = {
     },
   },
   relay: {
-    what: 'deltas and lists relayed for other peers',
+    what: 'deltas, lists and masked vectors relayed for other peers',
     hasLines: false,
     fields: { public: 'bytes' },
   },
   question: {
     what: 'requests for data that this peer lacks',
     hasLines: false,
-    fields: { unrelated: 'bytes run from count opening state' },
+    fields: { unrelated: 'bytes run from count opening state site' },
   },
   notice: {
     what: "founders' exclusions and releases, peers' nicknames, a hash of class names, and lists of parts, their keepers and secure sums",
@@ -422,6 +422,7 @@ export const ownProtocols: Readonly<Record<string, LeavingKind>> = {
   '/murmuration/blob/1': 'relay',
   '/murmuration/ledger/1': 'ledger',
   '/murmuration/notice/1': 'notice',
+  '/murmuration/feed/1': 'masked',
   '/murmuration/meet/1': 'meeting',
   '/murmuration/copy/1': 'copy',
   hyperdht: 'rendezvous',

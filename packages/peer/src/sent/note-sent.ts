@@ -41,6 +41,8 @@ export class SentNotes {
   #files: ReadonlyMap<string, LeavingKind>;
   /** What blobs are that were served lately. */
   readonly #blobs = new Map<Cid, Blob>();
+  /** A statement goes to every follower, and is hashed once. */
+  readonly #names = new WeakMap<Uint8Array, Cid>();
   #counted: Traffic['byProtocol'] = {};
 
   /** `inMemory` knows the blobs that are not in the store. */
@@ -81,6 +83,7 @@ export class SentNotes {
   thingsIn({ protocol, bytes, request }: Outgoing): Thing[] {
     if (protocol === 'gossip') return (decodeCbor(bytes) as Uint8Array[]).map((one) => this.#statement(one));
     const kind = ownProtocols[protocol] ?? protocol;
+    if (kind === 'masked') return [{ ...this.#fed(bytes, request), bytes: bytes.length }];
     const isQuestion = (kind === 'relay' && bytes.length === 1) || request === undefined;
     if (kind !== 'relay')
       return [{ kind: kind === 'ledger' && isQuestion ? 'question' : kind, bytes: bytes.length }];
@@ -99,6 +102,16 @@ export class SentNotes {
       bytes: bytes.length,
       name: hasLine ? cidOfDigest(hashBytes(bytes), 'dag-cbor') : undefined,
     };
+  }
+
+  /** A message of a site's feed. */
+  #fed(bytes: Uint8Array, request: Uint8Array | undefined): Blob {
+    if (!request) return { kind: 'question' };
+    const { site } = decodeCbor(request) as { readonly site: string };
+    if (site !== this.#store.identity.peer) return { kind: 'relay' };
+    const name = this.#names.get(bytes) ?? cidOfDigest(hashBytes(bytes), 'raw');
+    this.#names.set(bytes, name);
+    return { kind: 'masked', name, size: bytes.length };
   }
 
   /** The blob that a part belongs to. */

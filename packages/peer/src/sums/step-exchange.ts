@@ -1,0 +1,26 @@
+import type { Network } from '@murmuration/network';
+import type { FeedNetwork } from '@murmuration/network/internal';
+import { SecureError, type StepSums } from '@murmuration/secure';
+
+/** Carries the statements of masked training between peers, until the network stops. */
+export function exchangeSteps(
+  steps: StepSums,
+  network: Network,
+  onError: (error: unknown) => void,
+): Promise<void> {
+  return (network as FeedNetwork).carryFeeds({
+    sites: steps.sites,
+    bytesMax: steps.bytesMax,
+    statementsOf: (site) => steps.statementsOf(site),
+    changed: () => steps.changed(),
+    take(site, bytes) {
+      try {
+        steps.take(site, bytes);
+        return true;
+      } catch (error) {
+        if (!(error instanceof SecureError && error.code === 'bad-message')) onError(error);
+        return false;
+      }
+    },
+  });
+}
