@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { evaluateAllSites, join, peerOf, train, verify } from '@murmuration/run';
+import { until } from '../until.ts';
 import { kinds, writeInputs } from './kinds.ts';
 import { enterFolder, peerOptions } from './local-peer.ts';
 
@@ -23,7 +24,12 @@ for (const name of ['images', 'encoder', 'fine-tune'])
     const site = { ...peerOptions, directory: 'a', data: ['train'], sites, privacyNewCohort: true };
     const { link, peer } = await train({ ...site, ...kind.job, ...kind.quick, rounds: 2 });
     const others = await Promise.all(['b', 'c'].map((directory) => join(link, { ...site, directory })));
-    await Promise.all([peer, ...others.map((other) => other.peer)].map(({ finished }) => finished));
+    const peers = [peer, ...others.map((other) => other.peer)];
+    const isDone = ({ phase, secure }) => phase === 'ended' && secure?.complete;
+    await Promise.race([
+      until('all sites are done', () => peers.every((each) => isDone(each.status()))),
+      ...peers.map(({ finished }) => finished),
+    ]).finally(() => Promise.all(peers.map((each) => each.stop())));
 
     assert.deepEqual((await verify({ directory: 'b' })).sums.pending, []);
     if (name === 'fine-tune') await assert.rejects(evaluateAllSites(site), /sums only gradients/);
@@ -32,7 +38,15 @@ for (const name of ['images', 'encoder', 'fine-tune'])
       assert.ok(metrics.classification && metrics.measured % 3 === 0 && existsSync('study.html'));
     }
 
-    const resume = async () => (await train({ ...site, data: ['copy'] })).peer.finished;
+    async function resume(): Promise<void> {
+      const opened = Promise.withResolvers<void>();
+      const job = await train({
+        ...site,
+        data: ['copy'],
+        onEvent: ({ kind }) => kind === 'opened' && opened.resolve(),
+      });
+      await Promise.race([opened.promise, job.peer.finished]).finally(() => job.peer.stop());
+    }
     cpSync('train', 'copy', { recursive: true });
     await resume();
     removeSample('copy');

@@ -5,6 +5,7 @@ export { temperatureDefault } from './use/use-model.ts';
 /** They load the runtime. */
 export const chatOperations = (): Promise<typeof import('./chat/model-chat.ts')> =>
   import('./chat/model-chat.ts');
+export { summedDataOf } from '@murmuration/secure';
 export { settledDataPaths } from './create/data-paths.ts';
 export { adapterDeltas, adapterOptimizer, adapterOptions, optimizers } from './create/defaults.ts';
 export { type InitializedRun, initRun } from './create/init-run.ts';

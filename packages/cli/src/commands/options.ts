@@ -234,7 +234,7 @@ const withDataAndPrivacyOptions = (command: Command): Command =>
     .option('--no-evaluate', 'evaluate on the validation split only (default)')
     .option(
       '--sites <file>',
-      "secure aggregation of a table's statistics, regression and final metrics, but not of training deltas: the peer " +
+      'secure aggregation of gradients, statistics and final metrics: the peer ' +
         'ids of all 3 to 20 sites, one per line',
     )
     .optionsGroup('Differential privacy (with --privacy):')

@@ -63,7 +63,7 @@ Examples:
   murmur train --data cohort.csv --label died --duration days --horizon 1825
   # a coordinator without data, which waits for three sites
   murmur train --observer --schema example.csv --label outcome --min-peers 3
-  # secure aggregation of the sites' statistics; deltas are not masked
+  # secure aggregation: nobody sees one site's gradients or statistics
   murmur train --observer --schema example.csv --label died --sites sites.txt
   # a text classifier
   murmur train distilbert/distilbert-base-uncased --data notes.csv --label topic

@@ -8,11 +8,12 @@ import {
   type TableLabel,
   tokenizerFileOf,
 } from '@murmuration/base';
+import { maskedTraffic } from '@murmuration/base/internal';
 import type { TrainingPlan } from '@murmuration/run';
+import { summedDataOf } from '@murmuration/run/internal';
 import { printable } from '../terminal/text-width.ts';
 import { counted, formatBytes, formatCount, formatDuration } from '../words/format.ts';
 import { classesInWords, splitInWords } from '../words/samples-in-words.ts';
-import { maskedParts, unmaskedParts } from '../words/sites-in-words.ts';
 import type { StatusRow } from '../words/status-rows.ts';
 import { replayParts, studyParts } from '../words/study-in-words.ts';
 
@@ -128,15 +129,49 @@ function trainingRows({ run, data, estimate }: TrainingPlan): Rows {
         `${formatBytes(estimate.memoryBytes)} of memory`,
       ],
     start: trusted?.minPeers && [`once ${counted(trusted.minPeers, 'peer')} with data joined`],
-    masked: run.sites && maskedParts,
-    unmasked: run.sites && unmaskedParts,
     average: weights === 'samples' && [
       'weighted by sample count',
-      'peers share theirs, rounded to two digits',
+      run.sites ? 'only the total is shared' : 'peers share theirs, rounded to two digits',
     ],
     peers: trusted && [
-      `anyone with the link ${weights ? 'can train' : 'has equal weight'}`,
+      run.sites
+        ? 'anyone with the link can read the sums'
+        : `anyone with the link ${weights ? 'can train' : 'has equal weight'}`,
       'share it only with peers you trust',
+    ],
+  };
+}
+
+function siteRows({ task, run, data, classWeights }: TrainingPlan): Rows {
+  if (!run.sites) return {};
+  const summed = summedDataOf(run);
+  const asked = run.privacy?.asked;
+  const { site, relay } = maskedTraffic(run.initial.parameters, run.sites.length);
+  return {
+    masked: [
+      "each site's gradients",
+      'loss',
+      'sample count',
+      summed?.kind === 'table' && 'statistics',
+      summed && 'final metrics',
+    ],
+    unmasked: [
+      'the sums',
+      'timing',
+      run.data.kind !== 'text' &&
+        `the ${run.data.kind === 'table' ? 'schema' : 'class names'}${asked ? '' : " (even if from the founder's data)"}`,
+      classWeights && 'the class weights',
+      task === 'fine-tune' && data && !asked && 'these settings (chosen from the size and kind of your data)',
+      task === 'pretrain' &&
+        tokenizerFileOf(run.data) &&
+        'the vocabulary (with the frequent words of its texts)',
+    ],
+    privacy: asked
+      ? [`ε ≤ ${asked.epsilon} at every site`, 'no exact statistics or metrics']
+      : ['without --privacy the sums can reveal records'],
+    traffic: [
+      `a site downloads ${formatBytes(site)} a step`,
+      `a relaying coordinator uploads ${formatBytes(relay)}`,
     ],
   };
 }
@@ -148,6 +183,7 @@ export const planRows = (plan: TrainingPlan, isPrivate: boolean): readonly Statu
     ...dataRows(plan),
     ...fineTuningRows(plan, isPrivate),
     ...trainingRows(plan),
+    ...siteRows(plan),
   })
     .map(([name, parts]) => ({
       name,

@@ -1,14 +1,5 @@
-/** What secure aggregation hides of a site, and what it does not. */
-export const maskedParts = ['cohort statistics', 'regression', "the final model's metrics"] as const;
-export const unmaskedParts = [
-  'training deltas',
-  'training loss',
-  'rounded row counts',
-  'an inferred schema',
-] as const;
-
 export const sitesInWords = (count: number): string =>
-  `secure aggregation over ${count} sites. Masked: ${maskedParts.join(', ')}. NOT masked: ${unmaskedParts.join(', ')}`;
+  `secure aggregation over ${count} sites: gradients are masked, and every step needs all sites`;
 
 export function summedInWords({
   step,

@@ -124,8 +124,8 @@ export const secureParts = ({ secure }: PeerStatus): readonly string[] =>
   secure
     ? [
         `${secure.sites}`,
-        `secure sums: ${secure.complete ? 'complete' : `${secure.sums} so far`}`,
-        'deltas are not masked',
+        'gradients are masked',
+        ...(secure.sums > 0 ? [`exact sums: ${secure.complete ? 'complete' : `${secure.sums} so far`}`] : []),
       ]
     : [];
 

@@ -10,7 +10,7 @@ import type { PeerEvent } from '../events/peer-event.ts';
 
 interface ClassOrderInit {
   readonly self: PeerId;
-  /** The hash depends on the data, so a peer with differential privacy only receives. */
+  /** The hash depends on the data, so a peer with differential privacy or secure aggregation only receives. */
   readonly sends: boolean;
 }
 

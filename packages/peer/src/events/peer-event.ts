@@ -293,9 +293,9 @@ export type PeerEvent =
   | { readonly kind: 'privacy'; readonly guarantee: Guarantee | null; readonly before: Guarantee | null }
   /** This peer trained `steps` steps without differential privacy, which its guarantee does not cover. */
   | { readonly kind: 'trained-without-noise'; readonly steps: number }
-  /** The run has secure aggregation of statistics over these sites. Training deltas are not masked. */
+  /** The run has secure aggregation over these sites. */
   | { readonly kind: 'sites'; readonly sites: readonly PeerId[] }
-  /** A sum over all sites is stored. Step 0 is the cohort; `complete`: it is the last, with the model's metrics. */
+  /** A sum over all sites is stored. Of a table, step 0 is the cohort; `complete`: it is the last, with the model's metrics. */
   | { readonly kind: 'summed'; readonly step: number; readonly complete: boolean }
   /** The sites' masks do not cancel. */
   | { readonly kind: 'sum-failed'; readonly reason: string }

@@ -36,7 +36,7 @@ export interface PeerStatus {
     /** How many of them it still waits for; absent if none. */
     readonly peersMissing?: number;
   };
-  /** Of a run with secure aggregation: its finished sums, and the sites that the next one has been waiting for. */
+  /** Of a run with secure aggregation: its finished exact sums, and the sites that a sum or a training step has been waiting for. */
   readonly secure?: {
     readonly sites: number;
     readonly sums: number;

@@ -39,7 +39,10 @@ export function createPeerNotices(
   const keeper = new OwnKeeper(config, { store, network, onEvent, onFailure });
   const heightAtStart = store.lastHeight() ?? 0;
   const classOrder = new ClassOrderCheck(
-    { self: store.identity.peer, sends: trainsWith(config) && !config.privacy && !hasHadPrivacy(store) },
+    {
+      self: store.identity.peer,
+      sends: trainsWith(config) && !config.privacy && !config.sites && !hasHadPrivacy(store),
+    },
     {
       network,
       // An observer's labels train nothing.

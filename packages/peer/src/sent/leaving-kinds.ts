@@ -338,7 +338,7 @@ export const leavingKinds = {
       'notices.holds':
         'the parts whose weights this directory has, which shows what its owner trains or uses',
       'notices.classOrder':
-        'a hash of the image labels, from which common names can be guessed; only in runs without class names, and never with --privacy',
+        'a hash of the image labels, from which common names can be guessed; only in runs without class names, and never with --privacy or --sites',
     },
   },
   meeting: {

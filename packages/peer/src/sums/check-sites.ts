@@ -5,7 +5,7 @@ import { readPeerList } from '../connecting/allow-list.ts';
 import { PeerError } from '../errors.ts';
 import { type PeerConfig, trainsWith } from '../peer-config.ts';
 
-type SiteConfig = Pick<PeerConfig, 'sites' | 'trainer' | 'data' | 'role'>;
+type SiteConfig = Pick<PeerConfig, 'sites' | 'trainer' | 'patience' | 'data' | 'role'>;
 
 const refusal = (reason: string): PeerError =>
   new PeerError(`Cannot use secure aggregation: ${reason}`, { code: 'bad-sites' });
@@ -15,13 +15,17 @@ export const readSites = (path: string): PeerId[] => readPeerList(path, 'the lis
 
 /** What needs no run. `self` is absent where the peer has no key yet. Throws `PeerError` `bad-sites`. */
 export function checkOwnSites(config: SiteConfig, self: PeerId | undefined): void {
-  const { sites, trainer } = config;
+  const { sites, trainer, patience } = config;
   if (!sites) return;
   const problem = problemOfSites(sites);
   if (problem) throw refusal(`${problem}. Correct the list in --sites.`);
   if (trainer)
     throw refusal(
       'an external trainer takes its own optimizer steps, so its gradients cannot be masked. Omit --trainer.',
+    );
+  if (patience)
+    throw refusal(
+      "--patience would publish when this site's validation loss stops improving. Omit it: without --rounds, the run stops early by a masked vote.",
     );
   if (trainsWith(config) && !(self && sites.includes(self)))
     throw refusal(

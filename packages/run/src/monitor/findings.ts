@@ -171,9 +171,15 @@ function lackOfWork(facts: Facts, { status }: SavedStatus): Finding | undefined 
 const heldBy = ({ heldSince }: Facts): readonly Finding[] =>
   heldSince === undefined ? [] : [{ kind: 'held', weight: 'notice', round: heldSince }];
 
-const missingSites = ({ status: { secure } }: SavedStatus): readonly Finding[] =>
+const missingSites = ({ status: { secure, round } }: SavedStatus): readonly Finding[] =>
   secure?.missing.length
-    ? [{ kind: 'sites-missing', weight: secure.sums > 0 ? 'bad' : 'notice', peers: secure.missing }]
+    ? [
+        {
+          kind: 'sites-missing',
+          weight: secure.sums > 0 || round > 0 ? 'bad' : 'notice',
+          peers: secure.missing,
+        },
+      ]
     : [];
 
 function findingsOfRunning(facts: Facts, saved: SavedStatus): readonly Finding[] {

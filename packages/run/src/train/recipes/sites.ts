@@ -34,7 +34,7 @@ export function checkSitesRequest(request: Request): void {
   if (minPeers !== undefined && minPeers !== sites.length)
     throw refusal(`the run waits for all ${sites.length} sites, not for ${minPeers}. Omit --min-peers.`);
   checkOwnSites(
-    { sites, trainer, data, role },
+    { sites, trainer, patience: request.patience ?? null, data, role },
     existsSync(join(directory, 'key')) ? peerOf(directory) : undefined,
   );
 }

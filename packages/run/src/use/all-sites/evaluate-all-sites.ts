@@ -2,7 +2,7 @@ import type { AllSitesOptions, AllSitesResults } from './results.ts';
 
 /**
  * Reads what a run's sites have summed. The peer needs no data, and may be running. Throws `RunError` `bad-option` for a
- * run without secure aggregation, and `no-data` for a report of too few patients.
+ * run without exact sums, and `no-data` for a report of too few patients.
  */
 export async function evaluateAllSites(options: AllSitesOptions): Promise<AllSitesResults> {
   const { readResults } = await import('./read-results.ts');

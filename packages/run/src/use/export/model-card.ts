@@ -150,6 +150,12 @@ function trainingTable({ facts, storage }: Pick<CardInit, 'facts' | 'storage'>):
     ...outcomeRows(facts.outcome),
     ...outcomeWarnings(facts.outcome, true).map(({ kind }) => ['**warning**', warnings[kind]] as const),
     [
+      'secure aggregation',
+      facts.sites
+        ? `over ${facts.sites} sites; it does not limit what the model reveals of its training data`
+        : undefined,
+    ],
+    [
       'differential privacy',
       privacy &&
         `ε ≤ ${privacy.epsilon}, δ ≤ ${privacy.delta.toExponential()} per ${privacy.unit === undefined ? 'privacy unit' : inMarkdown(privacy.unit)} in a peer's data, as declared by the peers`,

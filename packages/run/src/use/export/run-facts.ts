@@ -34,6 +34,8 @@ export interface RunFacts {
   readonly loss: number | undefined;
   /** What all work of the run promises to the people in its authors' data, where the run asks for that. */
   readonly privacy?: AskedPrivacy | undefined;
+  /** How many sites trained with secure aggregation. */
+  readonly sites?: number;
   /**
    * What the folder's peer measured on data that nobody trains on, at this round or the last one before it; a peer that
    * trains with noise, or is a site of secure aggregation, keeps that to itself.
@@ -41,7 +43,7 @@ export interface RunFacts {
   readonly heldOut: MeasuredRound | undefined;
   /** Of a classifier or a regression after this very round; absent too in a run that requires differential privacy. */
   readonly metrics?: readonly MeasuredMetrics[];
-  /** Of a fine-tuned language model, up to this round; absent with differential privacy, as `metrics`. */
+  /** Of a fine-tuned language model, up to this round; absent with differential privacy or secure aggregation, as `metrics`. */
   readonly outcome?: Outcome | undefined;
   /** What members found on the run's evaluation sets, and whether founders released the state. */
   readonly evaluation?: StateEvaluation | undefined;
@@ -63,7 +65,8 @@ async function notesOf(
     const { stateEvaluation } = await import('../../audit/evaluations-of.ts');
     const evaluation = stateEvaluation(store, run, height);
     const { outcomeOf } = await import('@murmuration/peer/internal');
-    const outcome = hasHadPrivacy(store) || run.privacy?.asked ? undefined : outcomeOf(store, height);
+    const outcome =
+      hasHadPrivacy(store) || run.privacy?.asked || run.sites ? undefined : outcomeOf(store, height);
     return {
       heldOut,
       ...(outcome && { outcome }),
@@ -151,6 +154,7 @@ export async function runFactsOf(
     }),
     loss,
     privacy: run.privacy?.asked ?? undefined,
+    ...(run.sites && { sites: run.sites.length }),
     ...(await notesOf(directory, run, height)),
   };
 }
