@@ -5,24 +5,16 @@ import { readdirSync, readFileSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { settingsOf } from '@murmuration/run';
-import { flagOf } from '../../packages/run/src/create/settings.ts';
 import { slowTest } from '../thorough.ts';
 import { torchPython } from '../torch-python.ts';
 import { secret } from '../train/datasets.ts';
 import { initialLoss, kinds, writeInputs } from '../train/kinds.ts';
-import { createSite } from './site.ts';
+import { commandOf, createSite } from './site.ts';
 
 /** The rows that `npm test` runs. */
 const quickRows = ['plain local-part', 'private table'];
 /** A peer trains a few more rounds before a signal stops it, so the loss may rise by this share of what it has gained. */
 const drift = 0.1;
-
-const commandOf = ({ part, model = '', ...settings }) =>
-  [
-    part ? 'part found' : 'train',
-    model,
-    ...Object.entries(settings).map(([key, value]) => `${flagOf(key)} ${value}`),
-  ].join(' ');
 
 async function checkPromises(t: TestContext, name: string, isPrivate: boolean): Promise<void> {
   const kind = kinds[name];

@@ -1,4 +1,5 @@
 /** A user's folder with a privacy ledger of its own, and the commands typed in it. */
+
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { on } from 'node:events';
@@ -6,9 +7,17 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { TestContext } from 'node:test';
 import { exitOf, murmur } from '../../packages/cli/test/murmur-process.ts';
+import { flagOf } from '../../packages/run/src/create/settings.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
 const peerOptions = '--listen /ip4/127.0.0.1/tcp/0 --no-mdns --on-battery --threads 1';
+
+export const commandOf = ({ part, model = '', ...settings }) =>
+  [
+    part ? 'part found' : 'train',
+    model,
+    ...Object.entries(settings).map(([key, value]) => `${flagOf(key)} ${value}`),
+  ].join(' ');
 
 export function createSite(t: TestContext) {
   const running = new Set<number>();

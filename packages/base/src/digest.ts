@@ -3,8 +3,8 @@ import { sha256 as nobleSha256 } from '@noble/hashes/sha2.js';
 import { base58btc } from 'multiformats/bases/base58';
 import { CID } from 'multiformats/cid';
 import { create as createMultihash } from 'multiformats/hashes/digest';
+import { compare } from 'uint8arrays/compare';
 import { concat } from 'uint8arrays/concat';
-import { equals } from 'uint8arrays/equals';
 import { FactError } from './errors.ts';
 
 /** A CIDv1 (sha2-256) in base32 text: the name of a blob (codec raw) or of a block or config (dag-cbor). */
@@ -139,7 +139,7 @@ export function decodeCbor(bytes: Uint8Array, itemsMax: number = Number.POSITIVE
     if (itemsMax < bytes.length && countItems(bytes, itemsMax) > itemsMax)
       throw new Error(`more than ${itemsMax} values`);
     const value: unknown = dagCbor.decode(bytes);
-    if (!equals(dagCbor.encode(value), bytes)) throw new Error('not the canonical encoding');
+    if (compare(dagCbor.encode(value), bytes) !== 0) throw new Error('not the canonical encoding');
     return value;
   } catch (cause) {
     throw new DigestError(

@@ -103,6 +103,8 @@ function problemOfSites({
   if (scores) return "sites: expected no scores, which publish measurements on one site's data";
   if (!trusted) return 'sites: expected a trusted run, since a site can falsify a sum';
   if (delta.localFrom || partOf) return 'sites: expected a model without parts';
+  if (delta.moments || delta.shift)
+    return 'sites: expected no shift and no shared moments, since all sites have one optimizer';
   if (privacy?.asked === null)
     return 'sites: expected a privacy guarantee that is asked of all sites, or none';
   return initial.parameters > maskedParametersMax

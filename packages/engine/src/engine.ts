@@ -9,6 +9,7 @@ import type {
   DeviceChoice,
   LocalTrainer,
   PrivacyState,
+  SiteTrainer,
   StepParts,
   TrainingInit,
   TrainingTrouble,
@@ -75,7 +76,7 @@ export interface EngineState {
 }
 
 /** One child process serves all three interfaces, in the order of their calls. */
-export interface Engine extends ReplicatedParameters, LocalTrainer, Evaluator, SiteAnswers {
+export interface Engine extends ReplicatedParameters, LocalTrainer, Evaluator, SiteAnswers, SiteTrainer {
   /**
    * Loads the checkpoint, or θ₀ from the run's seed at block `genesis`. Throws `EngineError` `bad-initial-state` when
    * θ₀ is not the run's.

@@ -254,3 +254,5 @@ export const sumPartsMax = 4_096;
 export const siteMissingMs: number = 5 * second;
 /** A site answers for the metrics of several models, since a late delta may move the converged round. */
 export const measuredModelsMax = 3;
+/** Masked training waits so long for the engine to apply the newest blocks, before it asks again. */
+export const engineBehindMs = 50;

@@ -139,6 +139,7 @@ export class RunningPeer implements Peer {
       signal: this.#abort.signal,
       onEvent: this.#onEvent,
       onContribution: (contribution) => this.#wait.noteContribution(contribution),
+      masking: () => this.#steps && { sums: this.#steps, approveAnswer: () => this.#rows.approveAnswer() },
       checkRows: (digest) => this.#rows.check(digest),
       onOpen: () => this.#loopDelay.reset(),
       onFailure,
@@ -327,7 +328,7 @@ export class RunningPeer implements Peer {
   }
 
   async #openStudy(run: RunConfig, network: Network): Promise<void> {
-    if (!run.sites) return;
+    if (!run.sites || !this.#steps) return;
     this.#study = await Study.open(
       { runId: this.#runId, data: summedDataOf(run), sites: run.sites },
       {
@@ -335,7 +336,7 @@ export class RunningPeer implements Peer {
         network,
         signal: this.#abort.signal,
         rows: trainsWith(this.#config) ? this.#rows : undefined,
-        missingInTraining: () => [],
+        steps: this.#steps,
         session: () => this.#session,
         onEvent: this.#onEvent,
         onFailure: (error) => this.#fail(error),

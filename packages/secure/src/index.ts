@@ -25,4 +25,5 @@ export { type SummedSettings, scoredClassesOf, summedDataOf } from './queries/su
 export { SecureSums } from './sums/secure-sums.ts';
 export { type Consortium, problemOfSites, supersedes } from './sums/statement.ts';
 export { StepSums } from './sums/step-sums.ts';
+export { decodeStep, encodeStep } from './sums/step-vector.ts';
 export { openTranscript, type Sum } from './sums/transcript.ts';

@@ -52,6 +52,7 @@ export { createLearner } from './steps/create-learner.ts';
 export { estimateTraining, type TrainingEstimate, type TrainingSizes } from './steps/estimate-training.ts';
 export type { Learner } from './steps/learner.ts';
 export { type StepParts, waysToStep } from './steps/step-parts.ts';
+export type { SiteGradient, SiteTrainer } from './steps/summed-steps.ts';
 export { freshCounters, type TrainingCounters, unchargedStepsOf } from './steps/training-context.ts';
 export { whenDoubled } from './steps/when-doubled.ts';
 export type { OpenedTrainer } from './trainer/open-trainer.ts';

@@ -13,6 +13,7 @@ import { createCommonMoments } from './steps/common-moments.ts';
 import { createLearner } from './steps/create-learner.ts';
 import { createReplay } from './steps/replay.ts';
 import { partedRun, type StepParts, waysToStep } from './steps/step-parts.ts';
+import { SummedSteps } from './steps/summed-steps.ts';
 import { openTrainer } from './trainer/open-trainer.ts';
 import { unitsByTrainer } from './trainer/trainer-unit-program.ts';
 import type { TrainingInit } from './training-init.ts';
@@ -20,7 +21,10 @@ import type { TrainingTrouble } from './trouble.ts';
 
 /** What makes the steps, before there are parameters. */
 export interface PreparedTrainer
-  extends Pick<TrainerParts, 'learner' | 'replay' | 'trainer' | 'stepParts' | 'lots' | 'protection'> {
+  extends Pick<
+    TrainerParts,
+    'learner' | 'summed' | 'replay' | 'trainer' | 'stepParts' | 'lots' | 'protection'
+  > {
   readonly device: DeviceChoice;
   /** An engine that does not train gets θ_local and optimizer state only to keep those of its checkpoint. */
   memoryFor(
@@ -31,7 +35,7 @@ export interface PreparedTrainer
 const megabytes = (bytes: number): number => Math.ceil(bytes / 1e6);
 
 /** Without data there is none of it. */
-interface MadeLearner extends Partial<LearnerWithLots>, Pick<TrainerParts, 'replay'> {
+interface MadeLearner extends Partial<LearnerWithLots>, Pick<TrainerParts, 'replay' | 'summed'> {
   readonly optimizer?: OptimizerMemory;
   readonly stepParts?: StepParts;
 }
@@ -155,7 +159,8 @@ export async function prepareTrainer(
       run.fineTuning &&
       packed &&
       (await createReplay(init, { ...parts, packed, sizes, tokenizer }, run.fineTuning.replay));
-    return { ...placed, replay, optimizer, stepParts };
+    const summed = run.sites && new SummedSteps(run, placed.learner, optimizer);
+    return { ...placed, learner: summed?.learner ?? placed.learner, summed, replay, optimizer, stepParts };
   };
   const recomputes = init.checkpointActivations || frozen.isLarge;
   const ways = sampleShapes ? waysToStep(runModel, run, recomputes, protection !== undefined) : [];

@@ -1,5 +1,6 @@
+import { randomUUID } from 'node:crypto';
 import { classesOf } from '@murmuration/autodiff';
-import { EngineError, runDigest } from '@murmuration/base';
+import { assert, type Cid, EngineError, runDigest } from '@murmuration/base';
 import { taskTraitsOf } from '@murmuration/base/internal';
 import type { RunData, SampleSource } from '@murmuration/datasets';
 import {
@@ -24,6 +25,7 @@ import type { Learner, SharedVectors } from './steps/learner.ts';
 import { lossDivisorOf } from './steps/loss-divisor.ts';
 import type { Replay } from './steps/replay.ts';
 import { partedRun, partedSource, type StepParts } from './steps/step-parts.ts';
+import type { SiteGradient, SummedGradient, SummedSteps } from './steps/summed-steps.ts';
 import { createTraining, type Training } from './steps/training.ts';
 import { type TrainingContext, type TrainingCounters, unchargedStepsOf } from './steps/training-context.ts';
 import type { OpenedTrainer } from './trainer/open-trainer.ts';
@@ -37,6 +39,8 @@ export interface TrainerParts {
   readonly data: RunData;
   /** Absent when there is nothing to train on, or a trainer does it. */
   readonly learner?: Learner | undefined;
+  /** At a site of secure aggregation. */
+  readonly summed?: SummedSteps | undefined;
   readonly replay?: Replay | undefined;
   /** The program that makes the steps in its place, or computes the gradients of its private steps. */
   readonly trainer?: OpenedTrainer | undefined;
@@ -60,6 +64,8 @@ export interface TrainingState {
   readonly moments: CommonMoments | undefined;
 }
 
+const nothingUnsent = { stepsSinceEncode: 0, lossSum: 0, moreTokens: 0 } as const;
+
 /** `LocalTrainer` in the engine's process. Whoever holds it makes the state durable after `encode`. */
 export class ServedTrainer {
   /** Copies of θ_local and of the optimizer's state elsewhere: on a device, or with a trainer. */
@@ -80,7 +86,10 @@ export class ServedTrainer {
     this.#queue = new TrainingQueue(schedule);
     this.#firstPosition = position;
     if (!learner && !trainer) return;
-    this.#source = lots ?? data.source({ seed: `${init.runId}/${init.self}`, position });
+    assert(!init.run.sites || parts.summed, 'a site steps only by sums');
+    // A site that repeated a batch after a crash would cancel out of the difference of two sums.
+    const seed = parts.summed ? randomUUID() : `${init.runId}/${init.self}`;
+    this.#source = lots ?? data.source({ seed, position });
     this.#training = this.#source && this.#trainingOn(this.#source);
     if (this.#training) this.#startUnder(protection?.terms);
   }
@@ -99,6 +108,37 @@ export class ServedTrainer {
     return job.result();
   }
 
+  beginSummedSteps(): Cid {
+    const { head } = this.#state;
+    // The noisy count of units leaves before the first step.
+    this.#parts.protection?.pay(0);
+    this.#reset(true);
+    this.#summed.keep();
+    return head.position.block;
+  }
+
+  async siteGradient(): Promise<SiteGradient> {
+    const { protection } = this.#parts;
+    const { counters } = this.#state;
+    Object.assign(counters, nothingUnsent);
+    const progress = await this.train({ steps: 1, round: 0 });
+    Object.assign(counters, nothingUnsent);
+    const budget = protection && { spent: protection.pay(1), stepsLeft: protection.budget.stepsLeft };
+    if (!budget) counters.stepsWithoutNoise++;
+    return { gradient: this.#summed.takeGradient(), loss: budget ? 0 : progress.loss, progress, budget };
+  }
+
+  stepBySum(sum: SummedGradient): Promise<void> {
+    // As a job, so that no block is applied in the middle of it.
+    const slice = (): Promise<boolean> => this.#summed.step(sum).then(() => true);
+    return this.#parts.schedule.start({ activity: 'training', slice });
+  }
+
+  get #summed(): SummedSteps {
+    assert(this.#parts.summed, 'the peer is a site');
+    return this.#parts.summed;
+  }
+
   pause(): Promise<void> {
     return this.#queue.stop();
   }
@@ -115,22 +155,32 @@ export class ServedTrainer {
         base: from.base,
         head: head.position.block,
       });
-    const { init, reader, runModel, protection } = this.#parts;
+    const { init, reader, runModel, protection, summed } = this.#parts;
     const { run, runId, self } = init;
+    const { steps } = run.round;
+    const ofAll = summed && {
+      ...counters,
+      stepsSinceEncode: steps,
+      lossSum: steps * summed.loss,
+      moreTokens: 0,
+    };
+    if (summed) giveUpTrained(head, false);
+    summed?.restore();
     try {
-      return encodeTrained(head, counters, reader, {
+      return encodeTrained(head, ofAll ?? counters, reader, {
         run,
         runDigest: runDigest(runId),
         self,
         moments,
         kept: runModel.kept,
         k: from.k ?? run.delta.k,
-        pay: protection?.pay,
+        pay: protection && (summed ? () => protection.budget.spent : protection.pay),
       });
     } catch (error) {
       if (error instanceof EngineError && error.code === 'not-finite') this.#training?.giveUp();
       throw error;
     } finally {
+      summed?.restore();
       this.vectors?.push('parameters');
     }
   }
@@ -141,6 +191,7 @@ export class ServedTrainer {
     const { init, protection } = this.#parts;
     // A private peer normalizes by the shared statistics. Others start from them, and again after a snapshot or an undo.
     if (protection || head.newest === undefined || !block) adoptStatistics(head, init.run);
+    this.#parts.summed?.restore();
     this.vectors?.push('parameters');
     if (block && this.#state.moments?.hear(block.height, block.moments)) this.vectors?.push('moments');
   }
@@ -155,7 +206,8 @@ export class ServedTrainer {
       counters,
       report,
       tell,
-      reset: (again) => this.#reset(again),
+      // A site's own samples must not change the common optimizer.
+      reset: (again) => (this.#parts.summed ? learner?.discard() : this.#reset(again)),
       timeUse: this.#parts.schedule.timeUse,
     };
     if (!learner)
@@ -211,11 +263,9 @@ export class ServedTrainer {
     const fresh = {
       terms,
       isProtected: false,
-      stepsSinceEncode: 0,
+      ...nothingUnsent,
       unchargedSteps: 0,
-      lossSum: 0,
       stepLossSum: 0,
-      moreTokens: 0,
     };
     Object.assign(counters, fresh satisfies Partial<TrainingCounters>);
   }

@@ -208,6 +208,9 @@ export function serveEngine(parts: Parts): ServedEngine {
         saver.noteChange();
       }
     },
+    beginSummedSteps: () => required().trainer.beginSummedSteps(),
+    siteGradient: () => required().trainer.siteGradient(),
+    stepBySum: (sum) => required().trainer.stepBySum(sum),
     pause: () => opened?.trainer.pause(),
     encode(from) {
       const engine = required();

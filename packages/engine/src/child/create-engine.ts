@@ -32,6 +32,9 @@ interface Waiting {
 const callNames: { readonly [Call in EngineCall]: true } = {
   open: true,
   train: true,
+  beginSummedSteps: true,
+  siteGradient: true,
+  stepBySum: true,
   pause: true,
   encode: true,
   validate: true,

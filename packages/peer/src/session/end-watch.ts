@@ -28,7 +28,7 @@ interface EndWatchInit {
   readonly measures: boolean;
   /** What the run's samples are; text unless given. */
   readonly samples?: SampleSettings | undefined;
-  readonly run: Pick<RunConfig, 'quorum' | 'fineTuning'>;
+  readonly run: Pick<RunConfig, 'quorum' | 'fineTuning' | 'sites'>;
 }
 
 interface EndWatchComponents {
@@ -93,10 +93,10 @@ export class EndWatch {
     else this.#components.onEvent(event);
   }
 
-  /** Whether the run has converged, and this peer has nothing to add. */
+  /** Whether the run has converged, and this peer has nothing to add. A site never trains alone. */
   get isIdle(): boolean {
     const { view, stopping } = this.#components;
-    return view().converged === true && !stopping?.isUnfinished;
+    return view().converged === true && (this.#init.run.sites !== undefined || !stopping?.isUnfinished);
   }
 
   /** Whether it is idle, and the model is on the disk. */

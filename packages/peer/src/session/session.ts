@@ -4,6 +4,7 @@
  * The network and the store outlive it. If the engine dies, the peer ends its session and opens the next one from the
  * store, by the same path as after a crash of the whole process.
  */
+
 import {
   type Cid,
   hasGivenWeights,
@@ -16,6 +17,7 @@ import {
   createEngine,
   type EncodedDelta,
   type Engine,
+  type EngineError,
   type EngineInit,
   type EngineState,
 } from '@murmuration/engine';
@@ -45,6 +47,7 @@ import type { TrainerStatus } from '../events/peer-status.ts';
 import { type PeerConfig, trainsWith } from '../peer-config.ts';
 import { inheritedStepsIn } from '../privacy/inherited-steps.ts';
 import { PrivacyWatch } from '../privacy/privacy-watch.ts';
+import { MaskedTraining, type MaskedTrainingComponents } from '../sums/masked-training.ts';
 import { noteDataRead } from './data-read.ts';
 import { DeltaScores } from './delta-scores.ts';
 import { earlyStoppingOf } from './early-stopping.ts';
@@ -92,6 +95,8 @@ export interface SessionComponents {
   onContribution?(contribution: Contribution): void;
   /** At a site of secure aggregation: gets the digest of each engine's rows, and throws if they must not be used. */
   readonly checkRows?: ((digest: string) => Promise<void>) | undefined;
+  /** In a run with sites. */
+  readonly masking?: Pick<MaskedTrainingComponents, 'sums' | 'approveAnswer'> | undefined;
   /** Ends the engine's start, which may take hours. */
   readonly signal: AbortSignal;
   /** Resolves when nobody else uses the engine's checkpoint. */
@@ -121,6 +126,7 @@ export class Session {
   readonly #testimony: TestimonyNotes;
   readonly #scores: DeltaScores;
   readonly #evaluation: RunEvaluation;
+  readonly #masked: MaskedTraining | undefined;
   readonly #replica: Replica;
   readonly #loop: RoundLoop;
   readonly #abort = new AbortController();
@@ -196,12 +202,13 @@ export class Session {
     this.#init = init;
     this.#components = components;
     this.#engine = engine;
+    const stopping = earlyStoppingOf(init, state, components.store);
     this.#end = new EndWatch(
       { config: init.config, run: init.run, measures: init.measures, samples: init.run.data },
       {
         store: components.store,
         resting,
-        stopping: earlyStoppingOf(init, state, components.store),
+        stopping,
         view: () => this.#replica.view,
         isBusy: () => this.#loop.isBusy,
         wake: () => this.restChanged(),
@@ -249,6 +256,21 @@ export class Session {
       },
     );
     this.#replica = loggedReplica(replica);
+    if (components.masking && this.#trains)
+      this.#masked = new MaskedTraining(init.run, state, {
+        ...components.masking,
+        engine,
+        store,
+        signal: this.#abort.signal,
+        view: () => this.#replica.view,
+        rests: () => components.rests?.() ?? false,
+        isImproving: () => stopping?.isUnfinished ?? true,
+        onGradient: ({ progress, budget }) => {
+          this.noteProgress(progress);
+          if (budget) this.#privacy.noteDelta(budget);
+        },
+        onEvent: components.onEvent,
+      });
     this.#loop = new RoundLoop(
       {
         run: init.run,
@@ -261,7 +283,7 @@ export class Session {
       {
         replica: this.#replica,
         parameters: engine,
-        trainer: engine,
+        trainer: this.#masked ?? engine,
         storage: storageOf(store),
         transport: transportOf(network),
         clock: systemClock,
@@ -272,20 +294,31 @@ export class Session {
 
   #hooks(state: EngineState): Hooks {
     const components = this.#components;
+    const onBudgetSpent = (): void => {
+      this.#privacy.noteSpent();
+      components.onBudgetSpent?.();
+    };
     return {
       onRestored: () => this.#tellOpened(state),
-      onStarted: () => this.#end.measureStart(),
+      onStarted: () => {
+        this.#end.measureStart();
+        this.#masked
+          ?.run()
+          .catch((error: EngineError) =>
+            error.code === 'budget-spent' ? onBudgetSpent() : this.#loop.fail(error),
+          );
+      },
       beforeEffect: (effect) => this.#noteEffect(effect),
-      onHandled: () => this.#evaluation.look(),
+      onHandled: () => {
+        this.#evaluation.look();
+        this.#masked?.look();
+      },
       onSettled: (block) => this.#end.settled(block).then(() => this.#evaluation.settled(block)),
       onCatchUp: components.onEvent,
       rests: () => components.rests?.() ?? false,
       isIdle: () => this.#end.isIdle,
-      onProgress: (progress) => this.noteProgress(progress),
-      onBudgetSpent: () => {
-        this.#privacy.noteSpent();
-        components.onBudgetSpent?.();
-      },
+      onProgress: (progress) => this.#masked || this.noteProgress(progress),
+      onBudgetSpent,
       claimOf: (delta) => {
         this.#privacy.noteDelta(delta);
         return this.#privacy.claimOf(delta);
@@ -397,6 +430,7 @@ export class Session {
   /** The owner has the peer rest, or train again. */
   restChanged(): void {
     this.#loop.restChanged();
+    this.#masked?.look();
   }
 
   noteProgress(progress: TrainProgress): void {
@@ -479,7 +513,7 @@ export class Session {
       steps,
       loss: saidLoss(delta),
     });
-    return testimony;
+    return testimony && { ...testimony, ...this.#masked?.testimony };
   }
 
   #noteEffect(effect: Effect): void {

@@ -48,6 +48,7 @@ export interface SessionsComponents {
   readonly onEvent: (event: PeerEvent) => void;
   readonly onOpen: () => void;
   readonly onContribution?: SessionComponents['onContribution'];
+  masking?(): SessionComponents['masking'];
   readonly checkRows?: SessionComponents['checkRows'];
   /** What no other session would mend. */
   readonly onFailure: (error: unknown) => void;
@@ -216,6 +217,7 @@ export class Sessions {
     const interim = new InterimSession(() => this.#openInterim(init, components));
     const session = await Session.open(init, {
       ...components,
+      masking: this.#components.masking?.(),
       checkRows: this.#components.checkRows,
       whenFree: () => interim.stop(),
       onEvent: (event) => {

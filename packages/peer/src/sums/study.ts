@@ -11,6 +11,7 @@ import {
   type Query,
   SecureError,
   SecureSums,
+  type StepSums,
   type SummedSettings,
 } from '@murmuration/secure';
 import { type Store, verifySignature } from '@murmuration/store';
@@ -35,7 +36,7 @@ interface StudyComponents extends Pick<SumExchangeComponents, 'network' | 'signa
   /** Absent at a peer without data, which only relays. */
   readonly rows: Pick<FrozenRows, 'approveAnswer'> | undefined;
   session(): Pick<Session, 'finalRound' | 'rows' | 'hasFailed'> | undefined;
-  missingInTraining(): readonly PeerId[];
+  readonly steps: Pick<StepSums, 'missing' | 'changed'>;
   onEvent(event: PeerEvent): void;
   onFailure(error: unknown): void;
 }
@@ -56,6 +57,8 @@ export class Study {
   #stored: number;
   #turn: Turn | undefined;
   #answered: Turn | undefined;
+  /** The next change of the training's sums, and since when it is awaited. */
+  #awaited: { readonly change: Promise<void>; readonly sinceMs: number } | undefined;
   #isAnswering = false;
   #hasBadMasks = false;
 
@@ -90,7 +93,7 @@ export class Study {
       sites: this.#init.sites.length,
       sums: sums.length,
       complete: !this.#init.data || isComplete(sums),
-      missing: [...new Set([...(isOverdue ? missing : []), ...this.#components.missingInTraining()])],
+      missing: [...new Set([...(isOverdue ? missing : []), ...this.#missingInTraining()])],
     };
   }
 
@@ -99,6 +102,14 @@ export class Study {
     if (!this.#init.data) return;
     this.#advance();
     this.exchange.look();
+  }
+
+  #missingInTraining(): readonly PeerId[] {
+    const { steps, session } = this.#components;
+    const change = steps.changed();
+    if (this.#awaited?.change !== change) this.#awaited = { change, sinceMs: performance.now() };
+    const isOverdue = performance.now() - this.#awaited.sinceMs > siteMissingMs;
+    return isOverdue && session()?.finalRound === undefined ? steps.missing : [];
   }
 
   #advance(): void {

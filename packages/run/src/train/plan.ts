@@ -2,6 +2,7 @@
  * The planner. Settings are merged here, each overriding those before it: the defaults of `init`, the terms of membership
  * and length, the task's recipe, the request, and what the model fixes.
  */
+
 import { peerIdOf, type RunConfig } from '@murmuration/base';
 import { modelNameOf } from '@murmuration/checkpoints';
 import { foundOptions, foundWith } from '../create/found-options.ts';
@@ -13,6 +14,7 @@ import { badOption } from '../errors.ts';
 import { checkedDraft } from '../govern/found.ts';
 import { rememberBaseModel } from './base-model.ts';
 import { balancedWeights } from './recipes/balanced-weights.ts';
+import { maskedRecipe } from './recipes/masked.ts';
 import type { PlanFacts } from './recipes/plan-facts.ts';
 import { mappedName } from './recipes/rare-classes.ts';
 import { checkSitesModel, checkSitesRequest, withSharedPrivacy } from './recipes/sites.ts';
@@ -76,7 +78,13 @@ export async function planNewRun(given: Request, workspace: string): Promise<New
       ? await balancedWeights(model, { ...request, ...(classMap && { classMap }) })
       : request.classWeights?.map(([name, weight]) => [mappedName(name, classMap), weight] as const);
   const weights = classWeights && { classWeights };
-  const chosen = { ...terms, ...recipe, ...request, ...fixed, ...weights };
+  const usual = { ...terms, ...recipe };
+  const chosen = {
+    ...(request.sites ? maskedRecipe(usual, model.data.kind === 'text') : usual),
+    ...request,
+    ...fixed,
+    ...weights,
+  };
   refuseIdleSettings(request, withDefaults(chosen));
   const options = await foundOptions(chosen, model, trunk);
   request.signal?.throwIfAborted();

@@ -4,6 +4,7 @@
  *
  * When a key changes, a new chain begins. A site is at most one sum ahead of another, so its last two statements suffice.
  */
+import { hash } from 'node:crypto';
 import { assert, encodeCbor, type PeerId, sha256 } from '@murmuration/base';
 import { chainsPerKeyMax, checkValues } from '../defaults.ts';
 import { badMasks, badMessage } from '../errors.ts';
@@ -38,6 +39,8 @@ export class StepSums {
   readonly #held = new Map<PeerId, readonly Statement[]>();
   /** The sets of keys that have had a chain with our key. A second one would repeat its masks. */
   readonly #usedKeys = new Set<string>();
+  /** With each other site, in this chain. */
+  readonly #secrets = new Map<PeerId, Uint8Array>();
   #key: MaskKey;
   #chain = 0;
   #own: { readonly answer: Answer; readonly length: number; sum?: Int32Array } | undefined;
@@ -90,14 +93,15 @@ export class StepSums {
   answer(start: string, vector: Int32Array): void {
     const [self, last] = [this.#self?.peer, this.#own];
     assert(self && this.chain !== undefined && (!last || last.sum), 'a site answers after the previous sum');
-    const before = last?.sum ? [last.answer.context, sha256(new Uint8Array(last.sum.buffer))] : [];
+    const before = last?.sum ? [last.answer.context, hash('sha256', last.sum, 'buffer')] : [];
     const asked = { step: last ? last.answer.step + 1 : 0, query: sha256(encodeCbor([start, ...before])) };
     const context = contextOf(this.#consortium, this.#newest(), asked);
     const masked = new Int32Array(paddedLength(vector.length));
     masked.set(vector);
     for (const { site, key } of this.#newest()) {
       if (site === self) continue;
-      const secret = this.#key.secretWith(key) as Uint8Array;
+      const secret = this.#secrets.get(site) ?? (this.#key.secretWith(key) as Uint8Array);
+      this.#secrets.set(site, secret);
       addWords(masked, maskBytesOf(secret, context, [self, site], masked.byteLength), self < site ? 1 : -1);
     }
     this.#own = {
@@ -122,7 +126,6 @@ export class StepSums {
   take(site: PeerId, bytes: Uint8Array): void {
     const statement = readStatement(this.#consortium, bytes, { bytes: this.bytesMax, steps: Infinity });
     if (statement.site !== site || site === this.#self?.peer) throw badMessage('it is of another site');
-    if (!this.#key.secretWith(statement.key)) throw badMessage(`the key of ${site} has low order`);
     this.#hold(statement);
   }
 
@@ -153,6 +156,8 @@ export class StepSums {
     const last = this.#held.get(statement.site)?.at(-1);
     const continues = last && areEqual(last.key, statement.key);
     if (continues && statement.serial <= last.serial) return;
+    if (!continues && !this.#key.secretWith(statement.key))
+      throw badMessage(`the key of ${statement.site} has low order`);
     this.#held.set(statement.site, continues ? [last, statement] : [statement]);
     if (!continues) this.#beginChain();
     this.#change.resolve();
@@ -162,6 +167,7 @@ export class StepSums {
   #beginChain(): void {
     const keys = sha256(encodeCbor(this.#newest().map(({ key }) => key))).join();
     this.#chain++;
+    this.#secrets.clear();
     this.#own = undefined;
     if (this.#usedKeys.has(keys) || this.#usedKeys.size >= chainsPerKeyMax) this.renew();
     else this.#usedKeys.add(keys);

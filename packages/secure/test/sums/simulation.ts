@@ -1,8 +1,10 @@
-/** Real sites on a network that a test controls, and a checker that has every message and the colluders' secrets. */
+/** Real sites on a network that a test controls. */
+
 import { generateKeyPairSync, sign, verify } from 'node:crypto';
 import { createRandom, sha256 } from '@murmuration/base';
-import { addTo, MaskKey, maskOf, valuesIn } from '../../src/sums/masks.ts';
+import { MaskKey } from '../../src/sums/masks.ts';
 import { SecureSums } from '../../src/sums/secure-sums.ts';
+import { Checker } from './checker.ts';
 
 const identities = new Map(
   Array.from({ length: 21 }, (_, index) => [`site ${index}`, generateKeyPairSync('ed25519')]),
@@ -18,19 +20,12 @@ export const consortiumOf = (count: number) => ({
   verify: (peer, bytes, signature) => verify(null, bytes, identities.get(peer).publicKey, signature),
 });
 
-/** Plain values are small, and masked ones are not. */
-const isPlain = (values: BigInt64Array) => values.every((value) => value > -(2n ** 40n) && value < 2n ** 40n);
-
-export class Simulation {
-  readonly consortium;
+export class Simulation extends Checker {
   readonly random;
   readonly peers: SecureSums[] = [];
-  /** Every statement that was ever signed, and the secret behind each key. */
-  readonly seen = new Set();
-  readonly keys = new Map<string, MaskKey>();
 
   constructor(count: number, seed = 'sums') {
-    this.consortium = consortiumOf(count);
+    super(consortiumOf(count));
     this.random = createRandom(seed);
     for (let site = 0; site < count; site++) this.restart(site);
   }
@@ -74,52 +69,5 @@ export class Simulation {
       for (const site of sites) this.copy(this.peers[site], hub);
       for (const site of sites) this.copy(hub, this.peers[site]);
     }
-  }
-
-  /** An answer without the masks that the colluders know, for each choice among their keys. */
-  #stripped({ site, key, answer }, colluders: readonly string[]): BigInt64Array[] {
-    return colluders.reduce(
-      (vectors, colluder) => {
-        const used = new Set(
-          [...this.seen]
-            .filter((each) => each.site === colluder)
-            .map((each) => this.keys.get(each.key.join())),
-        );
-        return [...used].flatMap((secret) =>
-          vectors.map((vector) => {
-            const rest = maskOf(secret.secretWith(key), answer.context, [colluder, site], vector.length);
-            addTo(rest, vector);
-            return rest;
-          }),
-        );
-      },
-      [valuesIn(answer.masked)],
-    );
-  }
-
-  /** What the sites from `honest` on learn beyond a sum of all others: from one answer, or the sum or difference of two. */
-  leaks(honest: number): string[] {
-    const colluders = this.consortium.sites.slice(honest);
-    const answers = [...this.seen]
-      .filter(({ site, answer }) => answer && !colluders.includes(site))
-      .flatMap((each) => this.#stripped(each, colluders).map((values) => ({ ...each, values })));
-    const found = new Set<string>();
-    for (const one of answers) {
-      if (isPlain(one.values)) found.add(`the vector of ${one.site}`);
-      for (const other of answers) {
-        const difference = one.values.map((value, at) => value - other.values[at]);
-        if (isPlain(difference) && difference.some(Boolean)) found.add(`a difference at ${one.site}`);
-        const isAgreed =
-          honest === 2 &&
-          `${one.answer.step} ${one.answer.query}` === `${other.answer.step} ${other.answer.query}`;
-        if (
-          one.site !== other.site &&
-          !isAgreed &&
-          isPlain(one.values.map((value, at) => value + other.values[at]))
-        )
-          found.add('a partial sum');
-      }
-    }
-    return [...found];
   }
 }

@@ -97,7 +97,7 @@ export function openProtection(init: {
       );
     const rate = Math.min(1, lotSize / count);
     // A small site that stopped before the others would have no weight in the final model.
-    const stepsMax = isWeighted ? Infinity : plannedPassesMax / rate;
+    const stepsMax = isWeighted || run.sites ? Infinity : plannedPassesMax / rate;
     return { rate, steps: Math.ceil(Math.min(run.rounds * run.round.steps, stepsMax)) };
   }
   try {

@@ -3,7 +3,7 @@
  * one micro-batch, so that calls are served also in the middle of a step that averages many; what the step has so far
  * is part of the checkpoint.
  */
-import { tokensPerStep } from '@murmuration/base';
+import { type RunConfig, tokensPerStep } from '@murmuration/base';
 import type { SampleSource } from '@murmuration/datasets';
 import { learningRateAt } from '@murmuration/parameters';
 import { progressMs, rateRise, skippedStepsMax } from '../defaults.ts';
@@ -114,6 +114,10 @@ async function advance(
   return mean;
 }
 
+/** Of the weight decay, with so many samples at all peers together. */
+export const decayFactorOf = ({ inner }: RunConfig, samples: number | undefined): number =>
+  samples ? Math.sqrt((inner.decaySamples ?? samples) / samples) : 1;
+
 /** Trains the local parameters. */
 export function createTraining(init: TrainingInit): Training {
   const { run, counters, report, timeUse } = init;
@@ -126,8 +130,8 @@ export function createTraining(init: TrainingInit): Training {
     giveUp: () => void giveUp(init),
     plan({ steps, round, samples }) {
       const learningRate = learningRateAt(run, round);
-      const decayFactor = samples ? Math.sqrt((run.inner.decaySamples ?? samples) / samples) : 1;
       const share = (samples && init.shareOf?.(samples)) || 1;
+      const decayFactor = decayFactorOf(run, samples);
       let startedMs = 0;
       let reportedMs = 0;
       let done = 0;

@@ -8,6 +8,8 @@ export interface SupervisedRecipes {
   readonly usual: Recipe;
   /** Replaces usual settings in a run with differential privacy. */
   readonly private: Recipe;
+  /** Replaces usual settings with secure aggregation. */
+  readonly masked?: Recipe;
 }
 
 export const supervisedDeltas = { momentsEvery: 4, feedback: 1, ahead: 0 } as const;
@@ -39,5 +41,6 @@ export const supervisedRecipe = (recipes: SupervisedRecipes, request: Request): 
   ...shared,
   ...weightsOf(request),
   ...recipes.usual,
+  ...(request.sites && recipes.masked),
   ...(isPrivateRun(request) ? recipes.private : unclipped),
 });

@@ -10,7 +10,13 @@ import type { PreparedTask, Task } from './task.ts';
 
 const recipes: SupervisedRecipes = {
   usual: { name: 'image classifier', batch: 64, learningRate: 3e-3, k: 512, bits: 2 },
-  private: { accumulate: 4, learningRate: 6e-3, rounds: 200 },
+  private: { steps: 1, accumulate: 4, learningRate: 6e-3, rounds: 200 },
+  masked: {
+    steps: 4,
+    learningRate: 4e-3,
+    openEnded: { kind: 'cosine', floor: 0.03, floorRound: 240 },
+    adamw: { kind: 'adamw', beta1: 0.9, beta2: 0.99, epsilon: 1e-8 },
+  },
 };
 
 function matches(request: Request): boolean {
