@@ -1,6 +1,8 @@
 /** Three sites type one command each. The first listens on port 443; the others can only reach it through a proxy. */
-import { readdirSync } from 'node:fs';
+
+import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { peerOf } from '@murmuration/run';
 import { createFirewall, hubName, type Machine } from '../../../test/harness/firewall/firewall.ts';
 import { Friend, until } from '../friends/friend.ts';
 
@@ -13,6 +15,8 @@ export interface Job {
   /** Has the data of each site, the test set, and for a table an example. */
   readonly data: string;
   readonly isPrivate: boolean;
+  /** With secure aggregation. */
+  readonly isMasked?: boolean;
   /** For `murmur train`; the benchmark's figures are without any. */
   readonly settings: readonly string[];
 }
@@ -74,9 +78,13 @@ export async function play(job: Job, directory: string): Promise<Outcome> {
   };
   const sites = [firewall.hub, ...firewall.sites].map(siteOn);
   const [founder, ...others] = sites as [Friend, ...Friend[]];
+  const list = join(directory, 'sites.txt');
+  if (job.isMasked)
+    writeFileSync(list, names.map((name) => peerOf(join(directory, name, 'murmuration-peer'))).join('\n'));
   const own = (site: Friend): readonly string[] => [
     ...['--data', pathOf(job, names[sites.indexOf(site)] as string)],
     ...(job.isPrivate ? ['--privacy', guarantee] : []),
+    ...(job.isMasked ? ['--sites', list] : []),
     // As in a terminal, where a peer stays after the end.
     '--no-until-end',
   ];

@@ -42,5 +42,9 @@ export function writeSites(python: string, kind: Kind, folder: string): void {
   runScript(python, 'write_sites.py', kind, folder, ...sources);
 }
 
+/** The test score of training in one place, at the best learning rate. */
+export const trainPooled = (python: string, kind: Kind, folder: string, samples: number): number =>
+  Number(runScript(python, 'networks.py', kind, folder, `${samples}`));
+
 export const trainRivals = (python: string, kind: Kind, folder: string, samples: number): Rivals =>
   JSON.parse(runScript(python, 'rivals.py', kind, folder, `${samples}`)) as Rivals;

@@ -1,11 +1,16 @@
-/** Question `secure`: do masked sums give the results of pooling the sites' tables? See README.md. */
+/** Question `secure`: do masked sums give the results of pooling the sites' data? See README.md. */
+
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { removeTree } from '@murmuration/files';
+import { whyNoFirewall } from '../../../test/harness/firewall/firewall.ts';
+import { installFlower } from '../consortium/python.ts';
 import { ask, flags, rivals, setUp } from '../tables/setup.ts';
+import { simulatedSitesMax } from './simulated-sites.ts';
 import { runStudy } from './study.ts';
+import { compareTraining } from './training.ts';
 
 interface Errors {
   readonly coefficientError: number;
@@ -15,6 +20,8 @@ interface Errors {
 
 export async function bench(options: readonly string[]): Promise<object> {
   const { values } = parseArgs({ args: [...options], options: flags });
+  const obstacle = whyNoFirewall();
+  if (obstacle) throw new Error(`This benchmark ${obstacle}`);
   const directory = mkdtempSync(join(tmpdir(), 'murmuration-secure-'));
   try {
     const { murmur, python } = setUp(directory, values);
@@ -40,11 +47,20 @@ export async function bench(options: readonly string[]): Promise<object> {
           .join(', ')}`,
       );
     }
+    const tools = { murmur, python: values.python ?? installFlower(join(directory, 'torch')) };
+    const table = await compareTraining('table', tools, folders);
+    const images = await compareTraining('images', tools, folders);
     return {
-      equalRoots: tables.every(({ equalRoots }) => equalRoots),
+      equalRoots: [...tables, table, images].every(({ equalRoots }) => equalRoots),
       coefficientError: Math.max(...tables.map(({ coefficientError }) => coefficientError)),
       aucError: Math.max(...tables.flatMap(({ aucError }) => aucError ?? [])),
+      tableGap: table.pooled - table.masked,
+      imagesGap: images.pooled - images.masked,
+      timeRatio: Math.max(table.timeRatio, images.timeRatio),
+      sitesMax: simulatedSitesMax(),
       tables,
+      table,
+      images,
     };
   } finally {
     removeTree(directory);
