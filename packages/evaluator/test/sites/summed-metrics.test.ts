@@ -12,9 +12,12 @@ const noise = () => (random.below(1e6) - random.below(1e6)) / 5e5;
 const binary = { classes: ['no', 'yes'] };
 
 function summed(label, rows, change = (values) => values) {
-  const sums = new ScoreSums({ label });
+  const sums = new ScoreSums({ kind: 'table', label });
   for (const [target, ...predictions] of rows) sums.add([target], 0.5, Float32Array.from(predictions));
-  return summedMetrics({ label }, new ScoreSums({ label }, change(sums.answer())));
+  return summedMetrics(
+    { kind: 'table', label },
+    new ScoreSums({ kind: 'table', label }, change(sums.answer())),
+  );
 }
 
 function assertNear(actual, expected, tolerance) {
