@@ -256,3 +256,5 @@ export const siteMissingMs: number = 5 * second;
 export const measuredModelsMax = 3;
 /** Masked training waits so long for the engine to apply the newest blocks, before it asks again. */
 export const engineBehindMs = 50;
+/** It repeats a round whose delta is zero or not finite, with other samples. */
+export const roundAttemptsMax = 3;

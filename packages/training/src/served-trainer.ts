@@ -74,7 +74,7 @@ export class ServedTrainer {
   readonly #state: TrainingState;
   readonly #queue: TrainingQueue;
   readonly #source: SampleSource | undefined;
-  readonly #training: Training | undefined;
+  #training: Training | undefined;
   readonly #firstPosition: number;
 
   /** `position`: where the samples go on. */
@@ -87,9 +87,7 @@ export class ServedTrainer {
     this.#firstPosition = position;
     if (!learner && !trainer) return;
     assert(!init.run.sites || parts.summed, 'a site steps only by sums');
-    // A site that repeated a batch after a crash would cancel out of the difference of two sums.
-    const seed = parts.summed ? randomUUID() : `${init.runId}/${init.self}`;
-    this.#source = lots ?? data.source({ seed, position });
+    this.#source = lots ?? data.source({ seed: `${init.runId}/${init.self}`, position });
     this.#training = this.#source && this.#trainingOn(this.#source);
     if (this.#training) this.#startUnder(protection?.terms);
   }
@@ -108,13 +106,17 @@ export class ServedTrainer {
     return job.result();
   }
 
-  beginSummedSteps(): Cid {
-    const { head } = this.#state;
+  beginSummedSteps(block: Cid): Cid | undefined {
+    const { data, lots, protection } = this.#parts;
+    if (block !== this.#state.head.position.block) return undefined;
     // The noisy count of units leaves before the first step.
-    this.#parts.protection?.pay(0);
+    protection?.pay(0);
+    // A site that repeated its batches would cancel out of the difference of two sums.
+    const source = lots ?? data.source({ seed: randomUUID(), position: 0 });
+    this.#training = source && this.#trainingOn(source);
     this.#reset(true);
     this.#summed.keep();
-    return head.position.block;
+    return block;
   }
 
   async siteGradient(): Promise<SiteGradient> {

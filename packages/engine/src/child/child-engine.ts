@@ -208,7 +208,7 @@ export function serveEngine(parts: Parts): ServedEngine {
         saver.noteChange();
       }
     },
-    beginSummedSteps: () => required().trainer.beginSummedSteps(),
+    beginSummedSteps: (block) => required().trainer.beginSummedSteps(block),
     siteGradient: () => required().trainer.siteGradient(),
     stepBySum: (sum) => required().trainer.stepBySum(sum),
     pause: () => opened?.trainer.pause(),

@@ -5,6 +5,7 @@
  * The round loop sees an ordinary trainer, whose `train` waits for the chain. The chain does not wait for the loop's orders:
  * after a crash, a site that has sent its delta must repeat the round's steps with the others.
  */
+
 import { EventEmitter, once } from 'node:events';
 import { EngineError, type RunConfig } from '@murmuration/base';
 import type { EncodedDelta, Engine, EngineState, LocalTrainer, TrainProgress } from '@murmuration/engine';
@@ -12,7 +13,8 @@ import type { ReplicaView } from '@murmuration/protocol';
 import { decodeStep, encodeStep, SecureError, type StepSums } from '@murmuration/secure';
 import type { Store } from '@murmuration/store';
 import type { SiteGradient, SiteTrainer } from '@murmuration/training';
-import { engineBehindMs } from '../defaults.ts';
+import { engineBehindMs, roundAttemptsMax } from '../defaults.ts';
+import { PeerError } from '../errors.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
 import { recordedTotal, recordTotal } from './total-weight.ts';
 
@@ -41,6 +43,7 @@ export class MaskedTraining implements LocalTrainer {
   /** The chain has taken the steps for the block of this height. */
   #reached = 0;
   #flags = { isImproving: true, isSpent: false };
+  #failedHeights: readonly number[] = [];
   #progress: TrainProgress | undefined;
   /** The steps that the round loop has ordered. */
   readonly #ordered: { step: number; stepsSinceEncode: number };
@@ -107,7 +110,16 @@ export class MaskedTraining implements LocalTrainer {
     if (this.#reached <= from.baseHeight)
       throw new EngineError('expected the steps of this round', { code: 'nothing-to-encode' });
     return this.#components.engine.encode(from).catch((error: unknown) => {
-      // The same steps would fail again.
+      this.#failedHeights = [
+        ...this.#failedHeights.filter((height) => height === from.baseHeight),
+        from.baseHeight,
+      ];
+      if (this.#failedHeights.length >= roundAttemptsMax)
+        throw new PeerError(
+          `Cannot continue masked training: round ${from.baseHeight + 1} gave no usable update ${roundAttemptsMax} times. Create a run with another --learning-rate.`,
+          { code: 'bad-settings' },
+          { cause: error },
+        );
       this.#components.sums.renew();
       throw error;
     });
@@ -141,11 +153,13 @@ export class MaskedTraining implements LocalTrainer {
   }
 
   async #trainChain(hasEnded: () => boolean): Promise<void> {
-    const { engine, store, view, approveAnswer, isImproving, onGradient } = this.#components;
-    const { clipNorm } = this.#run.inner;
+    const { sums, engine, store, view, approveAnswer, isImproving, onGradient } = this.#components;
+    const range = { sites: sums.sites.length, bound: this.#run.inner.clipNorm };
     await approveAnswer();
-    while ((await engine.beginSummedSteps()) !== view().head.block)
+    while ((await engine.beginSummedSteps(view().head.block)) !== view().head.block) {
+      if (hasEnded()) return;
       await new Promise((resolve) => setTimeout(resolve, engineBehindMs));
+    }
     const { head, schedule } = view();
     const hasMoved = (): boolean => hasEnded() || view().head.block !== head.block;
     const [samples] = (await this.#add(head.block, Int32Array.of(this.#weight), hasMoved)) ?? [];
@@ -162,13 +176,9 @@ export class MaskedTraining implements LocalTrainer {
         this.#progress = own.progress;
         onGradient(own);
         const figures = { ...own, isImproving: isImproving(), isSpent: own.budget?.stepsLeft === 0 };
-        const sum = await this.#add(
-          head.block,
-          encodeStep(figures, this.#weight / samples, clipNorm),
-          hasEnded,
-        );
+        const sum = await this.#add(head.block, encodeStep(figures, this.#weight / samples, range), hasEnded);
         if (!sum) return;
-        const { gradient, loss, ...flags } = decodeStep(sum, clipNorm);
+        const { gradient, loss, ...flags } = decodeStep(sum, range);
         this.#flags = flags;
         await engine.stepBySum({ gradient, loss, samples, round: (schedule?.round ?? head.height) + rounds });
       }

@@ -10,24 +10,32 @@ export interface StepFigures {
   readonly isSpent: boolean;
 }
 
-/** What a value at its bound becomes. The weights add up to 1, so a sum stays within 32 bits. */
-const fullScale = 2 ** 30;
+export interface StepRange {
+  readonly sites: number;
+  /** Of a weighted coordinate. It is the same for all sites, or a saturated sum would show their weights. */
+  readonly bound: number;
+}
+
 const lossMax = 1_024;
 
-/** Each coordinate is clamped to ±`bound`. */
+/** What a value at its bound becomes, so that a sum stays within 32 bits. */
+const fullScaleOf = (sites: number): number => Math.floor(2 ** 31 / (sites + 1));
+
 export function encodeStep(
   { gradient, loss, isImproving, isSpent }: StepFigures,
   weight: number,
-  bound: number,
+  { sites, bound }: StepRange,
 ): Int32Array {
   const vector = new Int32Array(gradient.length + stepExtras);
-  const fixed = (share: number): number => Math.round(weight * fullScale * Math.max(-1, Math.min(1, share)));
+  const fullScale = fullScaleOf(sites);
+  const fixed = (share: number): number => Math.round(fullScale * Math.max(-1, Math.min(1, weight * share)));
   for (let at = 0; at < gradient.length; at++) vector[at] = fixed((gradient[at] as number) / bound);
   vector.set([fixed(loss / lossMax), Number(isImproving), Number(isSpent)], gradient.length);
   return vector;
 }
 
-export function decodeStep(sum: Int32Array, bound: number): StepFigures {
+export function decodeStep(sum: Int32Array, { sites, bound }: StepRange): StepFigures {
+  const fullScale = fullScaleOf(sites);
   const gradient = new Float32Array(sum.length - stepExtras);
   for (let at = 0; at < gradient.length; at++) gradient[at] = ((sum[at] as number) * bound) / fullScale;
   const [loss = 0, improving, spent] = sum.subarray(-stepExtras);

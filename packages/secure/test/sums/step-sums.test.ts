@@ -118,14 +118,15 @@ test('sites that crash at any moment reach the plain sums', () => {
   assert.ok(wrong === 0 && crashes > 5, `${wrong} wrong sums after ${crashes} crashes`);
 });
 
-test('encodeStep gives the weighted mean, also of values beyond the bound', () => {
+test('encodeStep gives the weighted mean, and saturates alike at all weights', () => {
   const figures = (value: number) => ({
     gradient: Float32Array.of(value, 1e9, -Infinity),
     loss: value,
     isImproving: value > 1,
     isSpent: false,
   });
-  const other = encodeStep(figures(3), 0.25, 4);
-  const sum = encodeStep(figures(1), 0.75, 4).map((value, at) => value + other[at]);
-  assert.deepEqual(decodeStep(sum, 4), { ...figures(1.5), gradient: Float32Array.of(1.5, 4, -4) });
+  const range = { sites: 3, bound: 4 };
+  const other = encodeStep(figures(3), 0.25, range);
+  const sum = encodeStep(figures(1), 0.75, range).map((value, at) => value + other[at]);
+  assert.deepEqual(decodeStep(sum, range), { ...figures(1.5), gradient: Float32Array.of(1.5, 8, -8) });
 });

@@ -4,7 +4,7 @@
  *
  * Blocks do not move these parameters. A delta is their distance from θ, so θ follows them, whatever compression has left out.
  */
-import { assert, type Cid, type RunConfig } from '@murmuration/base';
+import { assert, type Cid, EngineError, type RunConfig } from '@murmuration/base';
 import { learningRateAt } from '@murmuration/parameters';
 import type { TrainProgress } from '../local-trainer.ts';
 import type { Optimizer } from '../optimizers/optimizer.ts';
@@ -12,7 +12,7 @@ import type { Learner } from './learner.ts';
 import { decayFactorOf } from './training.ts';
 
 export interface SiteGradient {
-  /** The mean over a step's samples; zero if none was finite. */
+  /** The mean over a step's samples. */
   readonly gradient: Float32Array;
   /** 0 with differential privacy. */
   readonly loss: number;
@@ -31,9 +31,9 @@ export interface SummedGradient {
 
 /** The calls of an engine at a site. */
 export interface SiteTrainer {
-  /** Begins at θ with a fresh optimizer, and returns θ's block. */
-  beginSummedSteps(): Promise<Cid>;
-  /** Throws `EngineError` `budget-spent`. */
+  /** Begins at θ with a fresh optimizer, and returns the block, if θ is that block's. */
+  beginSummedSteps(block: Cid): Promise<Cid | undefined>;
+  /** Throws `EngineError` `budget-spent`, `not-finite`. */
   siteGradient(): Promise<SiteGradient>;
   stepBySum(sum: SummedGradient): Promise<void>;
 }
@@ -87,7 +87,13 @@ export class SummedSteps {
 
   takeGradient(): Float32Array {
     assert(this.#parameters, 'summed steps have begun');
-    const gradient = this.#gradient ?? new Float32Array(this.#parameters.length);
+    const gradient = this.#gradient;
+    // With zeros in its place, the sum would be that of the other sites.
+    if (!gradient)
+      throw new EngineError(
+        "Cannot continue masked training: this site's gradients are not finite. Check the data with `murmur data show`, or create a run with a lower --learning-rate.",
+        { code: 'not-finite' },
+      );
     this.#gradient = undefined;
     return gradient;
   }

@@ -10,6 +10,8 @@ export interface SupervisedRecipes {
   readonly private: Recipe;
   /** Replaces usual settings with secure aggregation. */
   readonly masked?: Recipe;
+  /** Replaces private ones. */
+  readonly maskedPrivate?: Recipe;
 }
 
 export const supervisedDeltas = { momentsEvery: 4, feedback: 1, ahead: 0 } as const;
@@ -41,6 +43,6 @@ export const supervisedRecipe = (recipes: SupervisedRecipes, request: Request): 
   ...shared,
   ...weightsOf(request),
   ...recipes.usual,
-  ...(request.sites && recipes.masked),
   ...(isPrivateRun(request) ? recipes.private : unclipped),
+  ...(request.sites && (isPrivateRun(request) ? recipes.maskedPrivate : recipes.masked)),
 });

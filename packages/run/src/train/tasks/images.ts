@@ -8,15 +8,19 @@ import { folderOf, imagesIn, settleClasses } from '../recipes/image-classes.ts';
 import { type SupervisedRecipes, supervisedRecipe } from '../recipes/supervised.ts';
 import type { PreparedTask, Task } from './task.ts';
 
+/** Summed gradients have no error feedback to act as momentum. */
+const adamw = { kind: 'adamw', beta1: 0.9, beta2: 0.99, epsilon: 1e-8 } as const;
+
 const recipes: SupervisedRecipes = {
   usual: { name: 'image classifier', batch: 64, learningRate: 3e-3, k: 512, bits: 2 },
-  private: { steps: 1, accumulate: 4, learningRate: 6e-3, rounds: 200 },
+  private: { accumulate: 4, learningRate: 6e-3, rounds: 200 },
   masked: {
     steps: 4,
     learningRate: 4e-3,
     openEnded: { kind: 'cosine', floor: 0.03, floorRound: 240 },
-    adamw: { kind: 'adamw', beta1: 0.9, beta2: 0.99, epsilon: 1e-8 },
+    adamw,
   },
+  maskedPrivate: { learningRate: 0.02, adamw },
 };
 
 function matches(request: Request): boolean {
