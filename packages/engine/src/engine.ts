@@ -76,7 +76,7 @@ export interface EngineState {
 }
 
 /** One child process serves all three interfaces, in the order of their calls. */
-export interface Engine extends ReplicatedParameters, LocalTrainer, Evaluator, SiteAnswers, SiteTrainer {
+export interface Engine extends ReplicatedParameters, LocalTrainer, Evaluator {
   /**
    * Loads the checkpoint, or θ₀ from the run's seed at block `genesis`. Throws `EngineError` `bad-initial-state` when
    * θ₀ is not the run's.
@@ -96,3 +96,6 @@ export interface Engine extends ReplicatedParameters, LocalTrainer, Evaluator, S
   /** The child's process id. */
   readonly pid: number;
 }
+
+/** What `createEngine` returns, beyond its public interface. */
+export type SiteEngine = Engine & SiteAnswers & SiteTrainer;

@@ -21,6 +21,7 @@ import {
   type EngineInit,
   type EngineState,
 } from '@murmuration/engine';
+import type { SiteEngine } from '@murmuration/engine/internal';
 import type { Network, Verdict } from '@murmuration/network';
 import {
   baseOf,
@@ -117,7 +118,7 @@ function checkKept(config: PeerConfig, { privacy }: EngineState): void {
 export class Session {
   readonly #init: SessionInit;
   readonly #components: SessionComponents;
-  readonly #engine: Engine;
+  readonly #engine: SiteEngine;
   readonly #end: EndWatch;
   readonly #device: DeviceChoice;
   readonly #stepParts: StepParts | undefined;
@@ -162,7 +163,8 @@ export class Session {
       onExit: fail,
     };
     async function checkRows(engine: Engine): Promise<void> {
-      if (init.run.sites && trainsWith(config)) await components.checkRows?.(await engine.rowsDigest());
+      if (init.run.sites && trainsWith(config))
+        await components.checkRows?.(await (engine as SiteEngine).rowsDigest());
     }
     const first = await begin();
     const resting = createRestingEngine(first, async () => {
@@ -198,7 +200,7 @@ export class Session {
     resting: RestingEngine,
     state: EngineState,
   ) {
-    const { engine } = resting;
+    const engine = resting.engine as SiteEngine;
     this.#init = init;
     this.#components = components;
     this.#engine = engine;
@@ -376,7 +378,7 @@ export class Session {
   }
 
   /** Absent where the engine has no data, or has stopped. */
-  get rows(): Pick<Engine, 'answerQuery'> | undefined {
+  get rows(): Pick<SiteEngine, 'answerQuery'> | undefined {
     return this.#trains && !this.#abort.signal.aborted ? this.#engine : undefined;
   }
 
