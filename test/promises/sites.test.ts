@@ -40,9 +40,9 @@ async function checkPromises(t: TestContext, kind, isPrivate: boolean): Promise<
   const lossesOf = ({ stdout }) =>
     stdout
       .match(/^.*"contributed".*$/gm)
-      .slice(-3)
+      .slice(0, 2)
       .map((line) => JSON.parse(line).loss);
-  for (const exit of exits) assert.deepEqual(lossesOf(exit), lossesOf(exits[0]));
+  for (const { exit } of [killed, lost]) assert.deepEqual(lossesOf(await exit), lossesOf(exits[0]));
   assert.equal(lossesOf(exits[0]).some(Boolean), !isPrivate);
   assert.ok(
     readSent({ directory: join(south.folder, 'peer') }).lines.filter(({ kind }) => kind === 'masked').length >

@@ -120,7 +120,9 @@ function workLines(status: PeerStatus, timeMs: number, isRunning: boolean): stri
       : [
           [
             'privacy',
-            `none: deltas can reveal the training data${status.secure ? '' : ' (see murmur start --privacy)'}`,
+            status.secure
+              ? 'none: the sums over all sites can reveal records'
+              : 'none: deltas can reveal the training data (see murmur start --privacy)',
           ],
         ]),
     ...(isRunning && status.rests ? [['paused', restReason(status.rests)]] : []),

@@ -129,7 +129,9 @@ export function limitsInWords({ limits, paused, isRunning, rests, costs }: Limit
 }
 
 /** What `murmur pause` and `murmur resume` have done. */
-export function pauseInWords({ paused, isRunning, costs }: LimitsReport): string[] {
+export function pauseInWords({ paused, isRunning, costs }: LimitsReport, isSite = false): string[] {
+  if (paused && isSite)
+    return ['Training is paused at all sites until `murmur resume`: every step needs this one.'];
   if (paused)
     return [
       isRunning

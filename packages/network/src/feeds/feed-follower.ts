@@ -58,6 +58,7 @@ export class FeedFollower {
         });
       }
       this.#source = undefined;
+      this.#feeds.lose(this.#site);
       if (performance.now() - begunMs > feedRetryMs.longest) pauseMs = feedRetryMs.first;
       await waitAtMost(pauseMs, this.#attempt.signal);
       pauseMs = this.#attempt.signal.aborted

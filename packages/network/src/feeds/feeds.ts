@@ -17,6 +17,8 @@ export interface Feeds {
   statementsOf(site: PeerId): readonly Uint8Array[];
   /** False for an invalid statement. */
   take(site: PeerId, bytes: Uint8Array): boolean;
+  /** No peer serves this site's feed at the moment. */
+  lose(site: PeerId): void;
   /** Resolves at the next change. */
   changed(): Promise<void>;
 }

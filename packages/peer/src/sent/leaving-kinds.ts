@@ -65,7 +65,7 @@ export const leavingKinds = {
     },
   },
   delta: {
-    what: "this peer's compressed model update",
+    what: "this peer's compressed model update; with --sites, made from all sites' sums",
     hasLines: true,
     fields: {
       unrelated: 'header.runDigest header.base header.author settings.k settings.bits delta.length',
@@ -78,7 +78,7 @@ export const leavingKinds = {
     },
   },
   masked: {
-    what: "this site's mask keys and masked gradients and statistics, for secure aggregation",
+    what: "this site's mask keys and masked vectors, for secure aggregation",
     hasLines: true,
     fields: {
       unrelated: 'run site serial key signature',

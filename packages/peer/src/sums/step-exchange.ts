@@ -12,6 +12,7 @@ export function exchangeSteps(
     sites: steps.sites,
     bytesMax: steps.bytesMax,
     statementsOf: (site) => steps.statementsOf(site),
+    lose: (site) => steps.lose(site),
     changed: () => steps.changed(),
     take(site, bytes) {
       try {

@@ -144,6 +144,7 @@ function lackOfWork(facts: Facts, { status }: SavedStatus): Finding | undefined 
   const { wait, trusted, rests, trains, role, members, connected, round } = status;
   const privacy = facts.privacy === undefined ? {} : { privacy: facts.privacy };
   const { peersMissing: missing, minPeers = 1 } = trusted ?? {};
+  if (status.secure) return undefined;
   if (missing && (minPeers > 1 || !rests))
     return { kind: 'too-few-peers', weight: 'notice', missing, minPeers, ...privacy };
   const works = trains && !rests;

@@ -41,6 +41,7 @@ export class StepSums {
   readonly #usedKeys = new Set<string>();
   /** With each other site, in this chain. */
   readonly #secrets = new Map<PeerId, Uint8Array>();
+  readonly #unreachable = new Set<PeerId>();
   #key: MaskKey;
   #chain = 0;
   #own: { readonly answer: Answer; readonly length: number; sum?: Int32Array } | undefined;
@@ -64,9 +65,10 @@ export class StepSums {
     return this.#held.size === this.sites.length ? this.#chain : undefined;
   }
 
-  /** The sites without a key, or else those that lack this site's newest answer; at a relay, the furthest one. */
+  /** The unreachable sites, or else those that lack this site's newest answer; at a relay, the furthest one. */
   get missing(): readonly PeerId[] {
-    if (this.chain === undefined) return this.sites.filter((site) => !this.#held.has(site));
+    const absent = this.sites.filter((site) => !this.#held.has(site) || this.#unreachable.has(site));
+    if (absent.length > 0) return absent;
     const newest = this.#newest();
     const [furthest] = newest
       .flatMap(({ answer }) => answer ?? [])
@@ -127,6 +129,12 @@ export class StepSums {
     const statement = readStatement(this.#consortium, bytes, { bytes: this.bytesMax, steps: Infinity });
     if (statement.site !== site || site === this.#self?.peer) throw badMessage('it is of another site');
     this.#hold(statement);
+    this.#unreachable.delete(site);
+  }
+
+  /** Until its next statement. Its last one may have reached only some sites, and the others are not at fault. */
+  lose(site: PeerId): void {
+    this.#unreachable.add(site);
   }
 
   changed(): Promise<void> {

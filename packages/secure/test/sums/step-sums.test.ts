@@ -73,6 +73,17 @@ test('a missing site is named, also by a relay, and nobody answers twice meanwhi
   assert.throws(() => answer(0), /after the previous sum/);
 });
 
+test('a site that dies after reaching one other is named alone', () => {
+  const { peers, answer, send } = sitesOf(3);
+  for (const site of peers.keys()) answer(site, { to: site === 2 ? [0] : undefined });
+  assert.ok(peers[0].sum());
+  answer(0);
+  peers[0].lose('site 2');
+  assert.deepEqual(peers[0].missing, ['site 2']);
+  send(2);
+  assert.deepEqual(peers[0].missing, ['site 1', 'site 2']);
+});
+
 test('sites on two sides of a fork give no sum', () => {
   const { checker, peers, answer } = sitesOf(3);
   for (const site of peers.keys()) answer(site, { start: site === 1 ? 'fork' : 'genesis' });

@@ -42,7 +42,7 @@ export function checkSitesRequest(request: Request): void {
 const whole = (count: number): string => Math.round(count).toLocaleString('en-US');
 
 /** Throws `RunError` `bad-option`. */
-export function checkSitesModel({ sites, askPrivacy }: Request, model: RunModel): void {
+export function checkSitesModel({ sites, askPrivacy, model: pretrained }: Request, model: RunModel): void {
   if (!sites) return;
   const { parameters } = sizesOfModel(model);
   const { site, relay } = maskedTraffic(parameters, sites.length);
@@ -50,7 +50,9 @@ export function checkSitesModel({ sites, askPrivacy }: Request, model: RunModel)
     throw refusal(
       `the model has ${whole(parameters)} trainable parameters, and the limit is ${whole(maskedParametersMax)}. ` +
         `In every step each site would download ${whole(site / 1e6)} MB, and a relaying coordinator would upload ${whole(relay / 1e6)} MB. ` +
-        'Choose a smaller model, or train less of it, as with --train lora:r=4.',
+        (pretrained
+          ? 'Choose a smaller model, or train less of it, as with --train lora:r=4.'
+          : 'Choose a smaller model; for a table, declare fewer columns or categories.'),
     );
   const { data } = model;
   const problem = !askPrivacy && data.kind === 'table' && problemOfQueries(data as SettingsOf<'table'>);
