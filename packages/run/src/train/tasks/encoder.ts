@@ -26,9 +26,7 @@ const encoderDefaults = {
   fullLearningRate: 5e-5,
 } as const;
 
-async function classesAndPatientOf(
-  request: Request,
-): Promise<{
+async function classesAndPatientOf(request: Request): Promise<{
   readonly classes: readonly string[];
   readonly patient?: string | undefined;
   readonly classMap?: ClassMap | undefined;
