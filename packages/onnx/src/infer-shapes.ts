@@ -3,6 +3,7 @@ import { describeNode } from './describe-node.ts';
 import { canonicalDimension, unknown } from './dimension.ts';
 import { OnnxError } from './errors.ts';
 import type { Graph, Model, Node, ValueInfo } from './model.ts';
+import { createSignatures } from './node-signatures.ts';
 import { type KnownValue, knownTensor } from './shape-rules/rule.ts';
 import { shapeRuleOf } from './shape-rules/table.ts';
 
@@ -57,22 +58,33 @@ function inferBody(
 
 function inferGraph(graph: Graph, scope: Scope, depth: number): void {
   for (const tensor of graph.initializers) scope.own.set(tensor.name, knownTensor(tensor));
-  for (const node of graph.nodes)
-    inferAt(node, scope, depth).forEach((value, index) => {
+  const signatureOf = createSignatures();
+  const inferred = new Map<string | undefined, readonly KnownValue[]>();
+  for (const node of graph.nodes) {
+    const signature = signatureOf(node, inputsOf(node, scope));
+    const values = inferred.get(signature) ?? inferAt(node, scope, depth);
+    if (signature !== undefined) inferred.set(signature, values);
+    values.forEach((value, index) => {
       const output = node.outputs[index];
       if (output) scope.own.set(output, value);
     });
+  }
 }
+
+const inputsOf = (node: Node, known: KnownValues): readonly (KnownValue | undefined)[] =>
+  node.inputs.map((input) => {
+    if (input === '') return undefined;
+    const value = known.get(input);
+    if (value) return value;
+    throw new OnnxError(`${describeNode(node)}: input ${input} is not defined before this node`, {
+      code: 'invalid-model',
+      input,
+    });
+  });
 
 function inferAt(node: Node, known: KnownValues, depth: number): readonly KnownValue[] {
   const where = describeNode(node);
-  const inputs = node.inputs.map((input) => (input === '' ? undefined : known.get(input)));
-  const missing = node.inputs.find((input, index) => input !== '' && !inputs[index]);
-  if (missing !== undefined)
-    throw new OnnxError(`${where}: input ${missing} is not defined before this node`, {
-      code: 'invalid-model',
-      input: missing,
-    });
+  const inputs = inputsOf(node, known);
   const rule = shapeRuleOf(node);
   if (!rule) return node.outputs.map(() => ({ type: inputs[0]?.type ?? 'float32' }));
   const values = rule({

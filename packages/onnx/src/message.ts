@@ -167,14 +167,34 @@ export function decodeModel(
   }
 }
 
-function encodeInto(writer: BinaryWriter, type: string, message: Message): void {
-  for (const [key, field] of Object.entries(schema[type] ?? {})) {
+const numberedFields: ReadonlyMap<string, readonly (readonly [number, Field])[]> = new Map(
+  Object.entries(schema).map(([type, fields]) => [
+    type,
+    Object.entries(fields).map(([key, field]) => [Number(key), field] as const),
+  ]),
+);
+
+/** The fields on the way to the weights. These are copied once, into the result, and never pass through a writer. */
+const bulkFields: ReadonlySet<string> = new Set(['graph', 'initializer', 'rawData']);
+
+const lengthOf = (pieces: readonly Uint8Array[]): number =>
+  pieces.reduce((sum, { length }) => sum + length, 0);
+
+/** With `pieces`, each bulk field goes there, after what the writer holds. */
+function encodeInto(writer: BinaryWriter, type: string, message: Message, pieces?: Uint8Array[]): void {
+  for (const [number, field] of numberedFields.get(type) ?? []) {
     const value = message[field.name];
-    const number = Number(key);
     if (value === undefined || field.type === 'refused') continue;
     const values = field.repeated ? (value as readonly unknown[]) : [value];
     for (const item of values) {
-      if (typeof field.type === 'object') {
+      if (pieces && bulkFields.has(field.name)) {
+        const inner =
+          typeof field.type === 'object'
+            ? piecesOf(field.type.message, item as Message)
+            : [item as Uint8Array];
+        pieces.push(writer.tag(number, WireType.LengthDelimited).uint32(lengthOf(inner)).finish());
+        for (const piece of inner) pieces.push(piece);
+      } else if (typeof field.type === 'object') {
         writer.tag(number, WireType.LengthDelimited).fork();
         encodeInto(writer, field.type.message, item as Message);
         writer.join();
@@ -186,9 +206,21 @@ function encodeInto(writer: BinaryWriter, type: string, message: Message): void 
   }
 }
 
+function piecesOf(type: string, message: Message): readonly Uint8Array[] {
+  const writer = new BinaryWriter();
+  const pieces: Uint8Array[] = [];
+  encodeInto(writer, type, message, pieces);
+  return [...pieces, writer.finish()];
+}
+
 /** Encodes a `Model` message; fields in the order of their numbers, so equal models give equal bytes. */
 export function encodeModel(message: Message): Uint8Array {
-  const writer = new BinaryWriter();
-  encodeInto(writer, 'Model', message);
-  return writer.finish();
+  const pieces = piecesOf('Model', message);
+  const bytes = new Uint8Array(lengthOf(pieces));
+  let offset = 0;
+  for (const piece of pieces) {
+    bytes.set(piece, offset);
+    offset += piece.length;
+  }
+  return bytes;
 }
