@@ -89,6 +89,7 @@ const rules: Readonly<Record<string, Rule>> = {
       'it-',
       'ws',
       'hyperdht',
+      'sodium-native',
       'node:dns',
       'node:events',
       'node:stream',

@@ -1,16 +1,55 @@
+/// <reference path="./sodium-native.d.ts" />
 import { xsalsa20 } from '@noble/ciphers/salsa.js';
 
 const blockBytes = 64;
 
+/** Encrypts the bytes at a position of the stream into a copy. Positions follow each other without a gap. */
+type Cipher = (bytes: Uint8Array, position: number) => Uint8Array;
+
+export interface Sodium {
+  readonly crypto_stream_xor_STATEBYTES: number;
+  crypto_stream_xor_init(state: Uint8Array, nonce: Uint8Array, key: Uint8Array): void;
+  crypto_stream_xor_update(state: Uint8Array, into: Uint8Array, bytes: Uint8Array): void;
+}
+
+/** Resolves to nothing where the native module does not load. */
+export const loadSodium = (): Promise<Sodium | undefined> =>
+  import('sodium-native').then(
+    (loaded) => loaded.default,
+    () => undefined,
+  );
+
+function nativeCipher(key: Uint8Array, nonce: Uint8Array, library: Sodium): Cipher {
+  const state = new Uint8Array(library.crypto_stream_xor_STATEBYTES);
+  library.crypto_stream_xor_init(state, nonce, key);
+  return (bytes) => {
+    const result = new Uint8Array(bytes.length);
+    if (bytes.length > 0) library.crypto_stream_xor_update(state, result, bytes);
+    return result;
+  };
+}
+
+/** Throws beyond 256 GiB, where the library's block counter ends. */
+const portableCipher =
+  (key: Uint8Array, nonce: Uint8Array): Cipher =>
+  (bytes, position) => {
+    const skipped = position % blockBytes;
+    const padded = new Uint8Array(skipped + bytes.length);
+    padded.set(bytes, skipped);
+    xsalsa20(key, nonce, padded, padded, Math.floor(position / blockBytes));
+    return padded.subarray(skipped);
+  };
+
 /** XSalsa20 over one direction of a connection, in pieces of any length. */
 export class Keystream {
-  readonly #key: Uint8Array;
-  readonly #nonce: Uint8Array;
+  readonly #cipher: Cipher;
   #position = 0;
 
-  constructor(key: Uint8Array, nonce: Uint8Array) {
-    this.#key = Uint8Array.from(key);
-    this.#nonce = Uint8Array.from(nonce);
+  /** With `sodium` it gives the same bytes, faster. */
+  constructor(key: Uint8Array, nonce: Uint8Array, sodium?: Sodium) {
+    this.#cipher = sodium
+      ? nativeCipher(key, nonce, sodium)
+      : portableCipher(Uint8Array.from(key), Uint8Array.from(nonce));
   }
 
   /** Bytes so far. */
@@ -18,13 +57,10 @@ export class Keystream {
     return this.#position;
   }
 
-  /** Encrypts or decrypts the next bytes, into a copy. Throws beyond 256 GiB, where the library's block counter ends. */
+  /** Encrypts or decrypts the next bytes, into a copy. */
   apply(bytes: Uint8Array): Uint8Array {
-    const skipped = this.#position % blockBytes;
-    const padded = new Uint8Array(skipped + bytes.length);
-    padded.set(bytes, skipped);
-    xsalsa20(this.#key, this.#nonce, padded, padded, Math.floor(this.#position / blockBytes));
+    const result = this.#cipher(bytes, this.#position);
     this.#position += bytes.length;
-    return padded.subarray(skipped);
+    return result;
   }
 }

@@ -8,7 +8,7 @@ import { AbstractMultiaddrConnection, byteStream, type SendResult } from '@libp2
 import type { Uint8ArrayList } from 'uint8arraylist';
 import { protectedBytesMax, protectTimeoutMs, secretLength } from '../defaults.ts';
 import { NetworkError } from '../errors.ts';
-import { Keystream } from './keystream.ts';
+import { Keystream, loadSodium, type Sodium } from './keystream.ts';
 
 const nonceLength = 24;
 
@@ -59,16 +59,21 @@ class ProtectedConnection extends AbstractMultiaddrConnection {
 
 async function protect(
   secret: Uint8Array,
+  loading: Promise<Sodium | undefined>,
   connection: MultiaddrConnection,
   options: AbortOptions = { signal: AbortSignal.timeout(protectTimeoutMs) },
 ): Promise<MultiaddrConnection> {
   const ours = crypto.getRandomValues(new Uint8Array(nonceLength));
   const stream = byteStream(connection);
-  const [theirs] = await Promise.all([
+  const [sodium, theirs] = await Promise.all([
+    loading,
     stream.read({ bytes: nonceLength, ...options }),
     stream.write(ours, options),
   ]);
-  const [incoming, outgoing] = [new Keystream(secret, theirs.subarray()), new Keystream(secret, ours)];
+  const [incoming, outgoing] = [
+    new Keystream(secret, theirs.subarray(), sodium),
+    new Keystream(secret, ours, sodium),
+  ];
   return new ProtectedConnection(stream.unwrap(), incoming, outgoing);
 }
 
@@ -82,8 +87,9 @@ export function privateNetwork(secret: Uint8Array): () => ConnectionProtector {
       code: 'bad-secret',
       length: secret.length,
     });
+  const loading = loadSodium();
   // libp2p protects the transport's own connection, before any other layer.
   return () => ({
-    protect: (connection, options) => protect(secret, connection as MultiaddrConnection, options),
+    protect: (connection, options) => protect(secret, loading, connection as MultiaddrConnection, options),
   });
 }

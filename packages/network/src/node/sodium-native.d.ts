@@ -1,0 +1,4 @@
+declare module 'sodium-native' {
+  const sodium: import('./keystream.ts').Sodium;
+  export default sodium;
+}
