@@ -1,5 +1,6 @@
 /** For our other packages only: any release may change these. */
 
+export { type ByteQuantizer, createByteQuantizer, doubles } from './byte-quantizer.ts';
 export { maskedParametersMax, maskedTraffic } from './masked-size.ts';
 export {
   areCodes,

@@ -56,6 +56,7 @@ export interface Values {
   readonly shape: readonly number[];
   /** Returns nothing unless they are stored so. */
   readNibbles?(): NibbleMatrix | undefined;
+  readBytes?(): ByteMatrix | undefined;
   /** Row by row, read anew each time. */
   read(): Float32Array;
   /** Whole rows from the index of a value on; absent where only all can be read. */
@@ -66,4 +67,10 @@ export interface Values {
 export interface CheckpointTensor extends Values {
   /** How it is stored: `float32`, `float16`, `bfloat16`, or a name such as `Q4_1`. */
   readonly storage: string;
+}
+
+/** A matrix on 8 bits, in arrays that the reader may change. Each 32 numbers of a row share a scale of half precision. */
+export interface ByteMatrix {
+  readonly numbers: Int8Array;
+  readonly scales: Uint16Array;
 }

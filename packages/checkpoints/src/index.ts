@@ -9,6 +9,7 @@
 
 export { checkArchitecture, weightShapes } from './check-header.ts';
 export type {
+  ByteMatrix,
   Checkpoint,
   CheckpointAdapter,
   CheckpointTensor,

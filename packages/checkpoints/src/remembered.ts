@@ -112,11 +112,12 @@ export interface TrainedWeights {
   readonly adapters?: readonly CheckpointAdapter[];
 }
 
-const asTensor = ({ shape, read, readNibbles }: Values): CheckpointTensor => ({
+const asTensor = ({ shape, read, readNibbles, readBytes }: Values): CheckpointTensor => ({
   shape,
   storage: 'float32',
   read,
   ...(readNibbles && { readNibbles }),
+  ...(readBytes && { readBytes }),
 });
 
 /**

@@ -1,6 +1,6 @@
 import { exportModel, type TrainedWeights, trainedWeights } from '@murmuration/autodiff';
 import type { Cid } from '@murmuration/base';
-import type { NibbleMatrix } from '@murmuration/checkpoints';
+import type { ByteMatrix, NibbleMatrix } from '@murmuration/checkpoints';
 import { openRunTokenizer } from '@murmuration/datasets';
 import { readVector } from '@murmuration/files';
 import type { Model } from '@murmuration/onnx';
@@ -40,6 +40,8 @@ export interface StoredModel {
   weightsAt(state: CommonState): TrainedWeights;
   /** A frozen weight as it is stored, if that is on 4 bits. */
   nibblesOf(name: string): NibbleMatrix | undefined;
+  /** The same for 8 bits. */
+  bytesOf(name: string): ByteMatrix | undefined;
   /** The same as a model to use elsewhere, adapters merged. */
   exportAt(state: CommonState): Model;
 }
@@ -64,6 +66,7 @@ export function createStoredModel(
     }),
     weightsAt: ({ parameters }) => trainedWeights(runModel.model, { parameters, frozen }),
     nibblesOf: frozen.nibbles,
+    bytesOf: frozen.bytes,
     exportAt: ({ parameters }) => exportModel(runModel.model, { parameters, frozen, merge: true }),
   };
 }

@@ -5,6 +5,8 @@
  */
 
 import { fromHalf, toHalf } from '@murmuration/base';
+import { type ByteQuantizer, createByteQuantizer, doubles } from '@murmuration/base/internal';
+import { addDoubles, binary, simd } from '@murmuration/base/wasm-code';
 import { blockLength } from '../defaults.ts';
 import { batchLength, createNibbleKernels, gridCount, type NibbleKernels } from './nibble-kernels.ts';
 
@@ -29,37 +31,38 @@ const bitsOf = (values: Float32Array): Int32Array =>
 const magnitude = new Float32Array(1);
 const magnitudeBits = bitsOf(magnitude);
 
-/** Magnitudes are ordered as their bits are, with NaN above all: integers are compared without a branch. */
-function largestIn(bits: Int32Array, start: number, end: number): number {
+/** The largest absolute value; NaN if there is one. Magnitudes are ordered as their bits are, with NaN above all. */
+export function largestMagnitude(values: Float32Array): number {
+  const bits = bitsOf(values);
   let largest = 0;
-  for (let i = start; i < end; i++) {
-    const excess = (((bits[i] as number) & 0x7fff_ffff) - largest) | 0;
-    largest = (largest + (excess & ~(excess >> 31))) | 0;
+  for (let i = 0; i < bits.length; i++) {
+    const each = (bits[i] as number) & 0x7fff_ffff;
+    if (each > largest) largest = each;
   }
   magnitudeBits[0] = largest;
   return magnitude[0] as number;
 }
 
-/** The largest absolute value; NaN if there is one. */
-export const largestMagnitude = (values: Float32Array): number => largestIn(bitsOf(values), 0, values.length);
+const divideDoubles = binary(simd(0xf3));
+let quantize: ByteQuantizer | undefined;
 
 export function toBytes(values: Float32Array): ByteBlocks {
-  const bits = bitsOf(values);
+  // As `Math.round`: a quotient lies within ±191, and is a tie or far from one.
+  quantize ??= createByteQuantizer({
+    place: (pair, scale) => addDoubles(divideDoubles(pair, scale), doubles(256.5)),
+    origin: 256,
+  });
   const numbers = new Int8Array(values.length);
   const scales = new Uint16Array(values.length / blockLength);
-  for (let block = 0; block < scales.length; block++) {
-    const start = block * blockLength;
-    const end = start + blockLength;
-    const half = toHalf(largestIn(bits, start, end) / 127);
+  const unscaled: number[] = [];
+  quantize(values, numbers, (largest, block) => {
+    const half = toHalf(largest / 127);
     const scale = fromHalf(half);
     scales[block] = half;
-    if (scale === 0 || !Number.isFinite(scale)) continue;
-    for (let i = start; i < end; i++) {
-      // As `Math.round`, at a fraction of its time: a quotient lies within ±191, and is a tie or far from one.
-      const number = (((values[i] as number) / scale + 256.5) | 0) - 256;
-      numbers[i] = clamp(number, -127, 127);
-    }
-  }
+    if (scale === 0 || !Number.isFinite(scale)) unscaled.push(block);
+    return scale;
+  });
+  for (const block of unscaled) numbers.fill(0, block * blockLength, (block + 1) * blockLength);
   return { numbers, scales };
 }
 

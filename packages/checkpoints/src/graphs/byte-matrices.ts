@@ -2,7 +2,12 @@
  * Matrices on 8 bits: a quarter of the memory, and about half the time for each token, since reading the weights is what
  * takes it. Every 32 values along the inputs have a scale; the largest of them is ±127.
  */
+
+import { fromHalves } from '@murmuration/base';
+import { type ByteQuantizer, createByteQuantizer, doubles } from '@murmuration/base/internal';
+import { addDoubles, multiplyDoubles } from '@murmuration/base/wasm-code';
 import { type GraphBuilder, int, microsoft } from '@murmuration/onnx';
+import type { ByteMatrix, CheckpointTensor } from '../checkpoint.ts';
 import type { Matrices, MatricesInit, MatrixShape } from './matrices.ts';
 
 export const block = 32;
@@ -19,30 +24,63 @@ interface Quantized {
   readonly scales: Float32Array;
 }
 
-/** A matrix [outputs, inputs] in blocks. */
-export function toBytes(weight: Float32Array, inputs: number): Quantized {
-  const outputs = weight.length / inputs;
+/** Values that are read at a time. A whole matrix in float32 costs more in page faults than in arithmetic. */
+const pieceLength = 2 ** 18;
+
+let quantize: ByteQuantizer | undefined;
+
+/** A matrix [outputs, inputs] in blocks. `readRows` fills an array with the rows from the index of a value on. */
+function quantizeRows(
+  readRows: (from: number, into: Float32Array) => void,
+  outputs: number,
+  inputs: number,
+): Quantized {
+  quantize ??= createByteQuantizer({
+    place: (pair, factor) =>
+      addDoubles(addDoubles(multiplyDoubles(pair, factor), doubles(zero)), doubles(0.5)),
+    origin: zero,
+  });
   const blocks = Math.ceil(inputs / block);
-  const values = new Uint8Array(outputs * blocks * block).fill(zero);
+  const width = blocks * block;
+  const values = new Uint8Array(outputs * width);
   const scales = new Float32Array(outputs * blocks);
-  for (let row = 0, index = 0; row < outputs; row++)
-    for (let start = 0; start < inputs; start += block, index++) {
-      const from = row * inputs + start;
-      const to = from + Math.min(block, inputs - start);
-      let largest = 0;
-      for (let at = from; at < to; at++) {
-        const value = weight[at] as number;
-        if (value > largest) largest = value;
-        else if (-value > largest) largest = -value;
-      }
-      if (largest === 0) continue;
-      scales[index] = largest / most;
-      const factor = most / largest;
-      const shift = index * block - from;
-      // Stored as whole numbers, which rounds down.
-      for (let at = from; at < to; at++) values[shift + at] = (weight[at] as number) * factor + zero + 0.5;
-    }
+  const rowsMax = Math.min(outputs, Math.ceil(pieceLength / width));
+  const piece = new Float32Array(rowsMax * width);
+  for (let first = 0; first < outputs; first += rowsMax) {
+    const rows = Math.min(rowsMax, outputs - first);
+    readRows(first * inputs, piece.subarray(0, rows * inputs));
+    if (width > inputs)
+      for (let row = rows - 1; row >= 0; row--)
+        piece
+          .copyWithin(row * width, row * inputs, (row + 1) * inputs)
+          .fill(0, row * width + inputs, (row + 1) * width);
+    quantize(piece.subarray(0, rows * width), values.subarray(first * width), (largest, index) => {
+      scales[first * blocks + index] = largest / most;
+      return largest === 0 ? 0 : most / largest;
+    });
+  }
   return { values, scales };
+}
+
+/** A matrix [outputs, inputs] in blocks. */
+export const toBytes = (weight: Float32Array, inputs: number): Quantized =>
+  quantizeRows(
+    (from, into) => into.set(weight.subarray(from, from + into.length)),
+    weight.length / inputs,
+    inputs,
+  );
+
+function asUnsigned({ numbers: { buffer, byteOffset, length }, scales }: ByteMatrix): Quantized {
+  const words = new Int32Array(buffer, byteOffset, length / 4);
+  for (let at = 0; at < words.length; at++) words[at] = (words[at] as number) ^ 0x8080_8080;
+  return { values: new Uint8Array(buffer, byteOffset, length), scales: fromHalves(scales) };
+}
+
+function bytesOf(tensor: CheckpointTensor, { from, to, inputsFirst }: MatrixShape): Quantized {
+  if (inputsFirst) return toBytes(transposed(tensor.read(), from, to), from);
+  const stored = from % block === 0 ? tensor.readBytes?.() : undefined;
+  if (stored) return asUnsigned(stored);
+  return tensor.readRange ? quantizeRows(tensor.readRange, to, from) : toBytes(tensor.read(), from);
 }
 
 /** The same matrix the other way round. */
@@ -86,16 +124,12 @@ export function blockProduct(
 /** A table that is also a head is stored once. */
 export function byteMatrices({ graph, weights }: MatricesInit): Matrices {
   const known = new Map<string, Stored>();
-  function store(name: string, { from, to, inputsFirst }: MatrixShape): Stored {
+  function store(name: string, shape: MatrixShape): Stored {
     const before = known.get(name);
     if (before) return before;
-    const given = weights.read(name, inputsFirst ? [from, to] : [to, from]);
-    const stored = storeBlocks(
-      graph,
-      name,
-      to,
-      toBytes(inputsFirst ? transposed(given, from, to) : given, from),
-    );
+    const { from, to, inputsFirst } = shape;
+    const tensor = weights.claim(name, inputsFirst ? [from, to] : [to, from]);
+    const stored = storeBlocks(graph, name, to, bytesOf(tensor, shape));
     known.set(name, stored);
     return stored;
   }

@@ -17,7 +17,7 @@ export interface Weights {
   /** The same as 4 bits, if it is stored so. */
   readNibbles(name: string, shape: readonly number[]): NibbleMatrix | undefined;
   /** Checks a weight and counts it as taken, without reading it. Throws as `take`. */
-  claim(name: string, shape: readonly number[]): void;
+  claim(name: string, shape: readonly number[]): CheckpointTensor;
   /** Names of the weights that nobody took. */
   left(): readonly string[];
 }

@@ -110,7 +110,7 @@ export async function readCommonModel(
         const weights = new Map(
           [...plain].map(([name, values]) => [
             name,
-            { ...values, readNibbles: () => stored.nibblesOf(name) },
+            { ...values, readNibbles: () => stored.nibblesOf(name), readBytes: () => stored.bytesOf(name) },
           ]),
         );
         const found = checkpointIn(

@@ -22,7 +22,7 @@ import {
   type RememberingModelInit,
   type Writer,
 } from '@murmuration/writer';
-import { type CertifiedModel, type CommonModel, readCommonModel } from './common-model.ts';
+import type { CertifiedModel, CommonModel } from './common-model.ts';
 
 /** Where the model is: with the peer of a folder, or in a file that `exportModel` wrote. */
 export type ModelPlace = { readonly directory: string } | { readonly file: string };
@@ -231,6 +231,7 @@ export async function followModel(
   // Whoever has none hears that before anything else.
   await loadRuntime();
   if ('file' in place) return openFile(place.file, { threads, exact });
+  const { readCommonModel } = await import('./common-model.ts');
   const model = new FollowedModel(await readCommonModel(place.directory, { best }), {
     threads,
     exact,

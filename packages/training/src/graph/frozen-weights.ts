@@ -7,7 +7,7 @@ import {
   storedLayout,
 } from '@murmuration/autodiff';
 import { createLayout } from '@murmuration/base';
-import type { NibbleMatrix } from '@murmuration/checkpoints';
+import type { ByteMatrix, NibbleMatrix } from '@murmuration/checkpoints';
 import type { NamedFile } from '@murmuration/files';
 import type { Model } from '@murmuration/onnx';
 import type { Tensor } from 'onnxruntime-node';
@@ -26,6 +26,8 @@ export interface FrozenWeights extends FrozenValues {
   tensor(name: string): Float32Array;
   /** One weight as it is stored, if that is on 4 bits. */
   nibbles(name: string): NibbleMatrix | undefined;
+  /** The same for 8 bits. */
+  bytes(name: string): ByteMatrix | undefined;
   /** A graph that reads them as `feeds` has them, in the place of one that reads float32. */
   readBy(model: Model): Model;
   readonly feeds: Readonly<Record<string, Tensor>>;
@@ -82,6 +84,15 @@ export function openFrozenWeights(
     const [pairs, halves, zeros] = stored as [Uint8Array, Uint8Array, Uint8Array];
     return { pairs, scales: new Uint16Array(halves.buffer, halves.byteOffset, halves.length / 2), zeros };
   }
+  function bytes(name: string): ByteMatrix | undefined {
+    if (weights.find((weight) => weight.name === name)?.bits !== 8) return undefined;
+    const stored = (parts.get(name) ?? []).map((part) => bytesAt(part.offset, part.bytes));
+    const [numbers, halves] = (blob ? stored.map((view) => new Uint8Array(view)) : stored) as [
+      Uint8Array,
+      Uint8Array,
+    ];
+    return { numbers: new Int8Array(numbers.buffer), scales: new Uint16Array(halves.buffer) };
+  }
   function load(): FrozenWeights['feeds'] {
     const whole = blob ?? (file as NamedFile).readAll();
     blob = whole;
@@ -90,6 +101,7 @@ export function openFrozenWeights(
   return {
     tensor,
     nibbles,
+    bytes,
     file,
     isLarge: createLayout(weights).length > largeFrozenValues,
     get unloadedBytes() {
