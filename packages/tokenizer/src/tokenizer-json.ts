@@ -48,7 +48,8 @@ export function parseTokenizerJson(file: Uint8Array): TokenizerJson {
 /** The text of each token, added ones included, by its id. */
 export function listTokens({ model: { vocab }, added_tokens: added = [] }: TokenizerJson): TokenTexts {
   const texts: (string | undefined)[] = Array.isArray(vocab) ? vocab.map(([text]) => text) : [];
-  if (!Array.isArray(vocab)) for (const [text, id] of Object.entries(vocab)) texts[id] = text;
+  if (!Array.isArray(vocab))
+    for (const text of Object.keys(vocab)) texts[(vocab as Record<string, number>)[text] as number] = text;
   for (const { id, content } of added) texts[id] = content;
   return texts;
 }

@@ -22,7 +22,8 @@ export interface BytePairSettings {
  * @param isOfBytes Words are text, and symbols its bytes in UTF-8. Otherwise symbols are characters.
  */
 export function createBytePairModel(settings: BytePairSettings, isOfBytes: boolean): Model {
-  const ids = new Map(Object.entries(settings.vocab));
+  const ids = new Map<string, number>();
+  for (const text of Object.keys(settings.vocab)) ids.set(text, settings.vocab[text] as number);
   const merger = new SymbolMerger(readMerges(settings, ids));
   const { addSymbols, areApart } = isOfBytes
     ? symbolsOfBytes(ids, merger)

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { EngineError, nameBlob, type SampleSettings, tokenizerFileOf } from '@murmuration/base';
-import { diskError } from '@murmuration/files';
+import { diskError, sha256 } from '@murmuration/files';
 import { byteTokenizer, openTokenizer, type Tokenizer } from '@murmuration/tokenizer';
 
 function readFile(path: string): Uint8Array {
@@ -27,7 +27,7 @@ export function openRunTokenizer(data: SampleSettings, path: string | undefined)
     );
   if (path === undefined) throw bad(`no file was provided for blob ${file}.`);
   const bytes = readFile(path);
-  if (nameBlob(bytes).cid !== file) throw bad(`${path} does not match the hash ${file}.`);
+  if (nameBlob(bytes, sha256).cid !== file) throw bad(`${path} does not match the hash ${file}.`);
   let tokenizer: Tokenizer;
   try {
     tokenizer = openTokenizer({ file: bytes, ...marks });
