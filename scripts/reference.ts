@@ -12,12 +12,13 @@ import { openSources } from './surface/sources.ts';
 const root = join(import.meta.dirname, '..');
 const { values } = parseArgs({ options: { check: { type: 'boolean' } } });
 const notice = '<!-- Generated from the source code by `npm run reference`. Do not edit. -->';
+const program = await createProgram();
 
 function generatePages(): Record<string, readonly string[]> {
   const sources = openSources(root);
   try {
     return {
-      cli: cliPage(createProgram()),
+      cli: cliPage(program),
       events: eventsPage(sources),
       metrics: metricsPage(sources),
       errors: errorsPage(sources),

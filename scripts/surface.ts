@@ -22,7 +22,7 @@ const { values } = parseArgs({
 });
 
 async function findSurface(): Promise<Surface> {
-  const commands = commandLines(createProgram());
+  const commands = commandLines(await createProgram());
   const runs = await realRuns();
   const sources = openSources(root);
   try {

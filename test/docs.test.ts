@@ -53,8 +53,8 @@ describe('the documentation', () => {
     assert.deepEqual(broken, []);
   });
 
-  test('names only commands and options that exist', () => {
-    const program = createProgram();
+  test('names only commands and options that exist', async () => {
+    const program = await createProgram();
     const unknown = pages.flatMap((page) =>
       commandLinesOf(page).flatMap(([name, ...words]) => {
         const group = program.commands.find((each) => each.name() === name);

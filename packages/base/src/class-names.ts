@@ -1,5 +1,5 @@
 /** The classes of a classifier belong to its run, by name, so that no two sites can number them differently. */
-import { z } from 'zod';
+import * as z from 'zod';
 
 /** Case, outer spaces and Unicode composition do not distinguish names of classes, columns or categories. */
 export const foldName = (name: string): string => name.normalize('NFC').trim().toLowerCase();

@@ -3,7 +3,7 @@
  * and default. Options on the way from the command line to the code that uses it extend the group's type and pass the
  * group on with its `…SettingsOf`, so they name no single setting. A key is also the key in the saved configuration.
  */
-import { z } from 'zod';
+import * as z from 'zod';
 
 /**
  * Which text of a file is read. These are part of the cache key of token files, so each must be unset by default:

@@ -3,7 +3,7 @@
  * that would change one number is in another run. Schedules are tables: nothing here needs a logarithm or a cosine
  * where it feeds the state root.
  */
-import { z } from 'zod';
+import * as z from 'zod';
 import { blobSizeMax } from './blob.ts';
 import { samplesSchema } from './sample-kinds.ts';
 import { cid, count, largeCount, peerId } from './schemas.ts';

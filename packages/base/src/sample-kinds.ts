@@ -1,5 +1,5 @@
 /** What runs can train on. `@murmuration/engine` has a reader for each kind. */
-import { z } from 'zod';
+import * as z from 'zod';
 import { classesSchema, nameSchema, namesSchema } from './class-names.ts';
 import { cid, count } from './schemas.ts';
 

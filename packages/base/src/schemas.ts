@@ -1,5 +1,5 @@
 /** Checks of values that occur in several parts of a run's settings. */
-import { z } from 'zod';
+import * as z from 'zod';
 import { blobSizeMax } from './blob.ts';
 import { type Cid, type PeerId, parseCid, publicKeyOf } from './digest.ts';
 

@@ -1,4 +1,4 @@
-import { FactError } from '@murmuration/base';
+import { FactError } from '@murmuration/base/start/internal';
 import { type Command, CommanderError } from 'commander';
 import { exitCodes } from './exit-codes.ts';
 import { printError } from './print-error.ts';
@@ -22,7 +22,7 @@ async function run(argv: readonly string[], onCommand: (command: Command) => voi
     return;
   }
   const { createProgram, refuseBeginning } = await import('./program.ts');
-  const program = createProgram();
+  const program = await createProgram(argv);
   refuseBeginning(program, argv);
   await program.hook('preAction', (_, command) => onCommand(command)).parseAsync(argv, { from: 'user' });
 }

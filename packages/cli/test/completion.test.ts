@@ -10,7 +10,7 @@ import { fishScript } from '../src/completion/fish.ts';
 import { zshScript } from '../src/completion/zsh.ts';
 import { createProgram } from '../src/program.ts';
 
-const tree = commandTree(createProgram());
+const tree = commandTree(await createProgram());
 const lacks = (shell: string): string | false =>
   spawnSync(shell, ['--version']).error ? `${shell} is not installed` : false;
 

@@ -5,7 +5,7 @@ import { createProgram } from '../src/program.ts';
 import { textWidth } from '../src/terminal/text-width.ts';
 
 const columns = 80;
-const program = createProgram();
+const program = await createProgram();
 
 const below = (command: Command): readonly Command[] =>
   command.commands.flatMap((inner) => [inner, ...below(inner)]);

@@ -1,5 +1,5 @@
 /** What a model is measured on, by its kind. */
-import { z } from 'zod';
+import * as z from 'zod';
 import { choicesMax, continuationBytes, continuationBytesMax, patternsMax } from './defaults.ts';
 
 const text = z.string().min(1);

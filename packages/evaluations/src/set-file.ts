@@ -3,7 +3,7 @@
  * from differently saved files has the same bytes, and so the same name in a run.
  */
 import { describeIssues } from '@murmuration/base';
-import { z } from 'zod';
+import * as z from 'zod';
 import { EvaluationError } from './errors.ts';
 import { type EvaluationSet, itemSchemas, type SetKind } from './evaluation-set.ts';
 import { createPattern } from './patterns.ts';

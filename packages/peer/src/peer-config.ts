@@ -1,6 +1,6 @@
 import { computeSettings, dataSettings, describeIssues, problemOfNickname } from '@murmuration/base';
 import type { Store } from '@murmuration/store';
-import { z } from 'zod';
+import * as z from 'zod';
 import { defaults, evaluationSetsMax } from './defaults.ts';
 import { PeerError } from './errors.ts';
 import { getJson } from './json-settings.ts';

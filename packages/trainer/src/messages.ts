@@ -1,5 +1,5 @@
 /** What peer and trainer say to each other: PROTOCOL.md explains it. */
-import { z } from 'zod';
+import * as z from 'zod';
 import { lineLengthMax, wordsMax } from './defaults.ts';
 import { TrainerError } from './errors.ts';
 

@@ -85,7 +85,6 @@ async function runAlone({ store, json, threads }: AloneOptions): Promise<void> {
 
 export function addAlone(program: Command): void {
   withJson(withStore(program.command('alone')))
-    .summary('train a local-only baseline to compare with the shared model')
     .description(
       "Train a local-only baseline: the run's initial model on this peer's data alone. Compare its loss " +
         'with that of the shared model.',

@@ -17,7 +17,6 @@ interface BackupCommandOptions {
 export function addBackup(program: Command): void {
   withJson(withStore(program.command('backup')))
     .argument('<file>', 'backup file to write')
-    .summary('back up a peer to one file')
     .description("Back up a peer's data directory to one file, for `murmur restore`.")
     .option('--key-only', "back up only the peer's key and the run link (a few kB)", false)
     .option('--replace', 'replace an earlier backup of this peer once the new one is complete', false)

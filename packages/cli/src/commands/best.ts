@@ -34,7 +34,6 @@ function print(found: BestRound): void {
 
 export function addBest(program: Command): void {
   withJson(withStore(program.command('best')))
-    .summary('show the validation loss by round, and the best round')
     .description("Show this peer's validation loss by round, and the round with the lowest loss.")
     .addHelpText(
       'after',

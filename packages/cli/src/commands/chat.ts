@@ -47,7 +47,6 @@ function someText(text: string): string {
 
 export function addChat(program: Command): void {
   withNewestModel(program.command('chat'))
-    .summary('chat with the model in the terminal')
     .description('Chat with the shared model as of the latest certified round, or with another model.')
     .option('--system <text>', 'system prompt')
     .option('--temperature <value>', 'sampling temperature; 0 is greedy decoding', decimalNumber(0, 10), 0.8)

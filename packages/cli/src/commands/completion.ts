@@ -13,7 +13,6 @@ export function addCompletion(program: Command): void {
   program
     .command('completion')
     .addArgument(new Argument('<shell>', 'shell to complete in').choices(Object.keys(scripts)))
-    .summary('print a shell completion script')
     .description('Print a completion script for bash, zsh or fish. It completes commands, options and files.')
     .addHelpText(
       'after',

@@ -27,7 +27,6 @@ interface ShowOptions extends DataOptions {
 export function addData(program: Command): void {
   const data = program
     .command('data')
-    .summary('preview training data: formats, tokens, skipped files')
     .description('Inspect training data before a peer trains on it.')
     .addHelpText(
       'after',

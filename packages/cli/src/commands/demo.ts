@@ -17,7 +17,6 @@ interface DemoCommandOptions {
 
 export function addDemo(program: Command): void {
   withJson(program.command('demo'))
-    .summary('run a demo with four peers on this machine (about 4 minutes)')
     .description(
       'Train one model with four peers on this machine, each with text in its own language. Takes about ' +
         'four minutes.',

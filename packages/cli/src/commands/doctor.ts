@@ -45,7 +45,6 @@ const marks: Readonly<Record<Verdict, string>> = { good: 'ok', poor: 'poor', bad
 
 export function addDoctor(program: Command): void {
   withJson(withStore(program.command('doctor')))
-    .summary('diagnose NAT, connectivity and hardware problems')
     .description(
       'Check whether this peer can take part in a run: reachability (NAT, port forwarding), ' +
         'connections, the progress of the run, clock, disk, memory and GPU. Suggests a fix for each problem.',

@@ -193,7 +193,6 @@ async function runEval(options: EvalOptions): Promise<void> {
 
 export function addEval(program: Command): void {
   const command = withJson(withBest(withStore(program.command('eval'))))
-    .summary('evaluate the model on data, benchmarks or prompt tests')
     .description(
       'Evaluate the shared model: bits per byte on text, loss on other data (lower is better for both), ' +
         'and scores on multiple-choice benchmarks and prompt tests. A classifier also gets accuracy, F1, AUC ' +

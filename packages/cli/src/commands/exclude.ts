@@ -21,7 +21,6 @@ function inWords({ peer, excluded, by, needed }: ExclusionState, readmit: boolea
 export function addExclude(program: Command): void {
   withJson(withStore(program.command('exclude')))
     .argument('<peer id>', 'peer to exclude')
-    .summary('ban a peer from the run, or readmit it')
     .description('Exclude a peer from the run, or readmit it. For founders only.')
     .option('--readmit', 'lift the exclusion, so that the peer can connect again', false)
     .addHelpText(

@@ -53,7 +53,6 @@ function dtypeOption(): Option {
 export function addExport(program: Command): void {
   withJson(withBest(withStore(program.command('export'))))
     .argument('[path]', 'output folder, or a file that ends in .onnx or .gguf', 'model.onnx')
-    .summary('export the model: safetensors, LoRA adapters, GGUF or ONNX')
     .description(
       'Export the shared model as a Hugging Face folder (safetensors), PEFT LoRA adapters, a GGUF file, ' +
         'a folder for Ollama, or ONNX.',

@@ -12,7 +12,6 @@ interface ExtendCommandOptions {
 
 export function addExtend(program: Command): void {
   withJson(withStore(program.command('extend')))
-    .summary('change the last round of the run')
     .description('Change the last round of the run, before or after the run has ended. For founders only.')
     .requiredOption(
       '--rounds <count>',

@@ -15,7 +15,6 @@ interface GenerateOptions extends ModelOptions {
 
 export function addGenerate(program: Command): void {
   withJson(withModel(program.command('generate')))
-    .summary('generate text from a prompt')
     .description('Generate text that continues a prompt, with the shared model or another model.')
     .option('--prompt <text>', 'prompt to continue', '')
     .option('--bytes <count>', 'length of the generated text, in bytes', wholeNumber(1, 65_536), 200)

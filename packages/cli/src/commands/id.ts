@@ -11,7 +11,6 @@ interface IdOptions {
 
 export function addId(program: Command): void {
   withJson(withStore(program.command('id')))
-    .summary("print this peer's id")
     .description(
       "Print this peer's id, and create its key if there is none. A founder needs the id to invite the " +
         'peer or to name it as a co-founder.',

@@ -24,7 +24,6 @@ const adapterDefaultsText = `--learning-rate ${adapterOptions.learningRate}, --s
 
 export function addInit(program: Command): void {
   withInitOptions(program.command('init'))
-    .summary('create a run with full control over model and settings')
     .description(
       'Create a run: write its settings to a new data directory and print its link. Without --model, ' +
         'the run trains a transformer from scratch. For fine-tuning with automatic settings, use `murmur ' +

@@ -14,7 +14,6 @@ interface InviteCommandOptions {
 export function addInvite(program: Command): void {
   withJson(withStore(program.command('invite')))
     .argument('<peer id>', 'peer to invite, as `murmur id` prints it')
-    .summary('invite a peer to become a member')
     .description(
       'Sign an invitation that makes a peer a member, and print the link to send to it. For founders only.',
     )

@@ -6,7 +6,6 @@ import { type PeerOptions, savedOptionsNote, withPeerOptions } from './options.t
 export function addJoin(program: Command): void {
   withPeerOptions(program.command('join'))
     .argument('<link...>', 'run link, as printed by `murmur train`, `murmur start` or `murmur link`')
-    .summary('join a run by its link and train on your own data')
     .description(
       'Join a run and train on your own data. Your files stay on this machine. The model updates and ' +
         'statistics that the peer sends can reveal their content, unless you pass --privacy (see `murmur ' +

@@ -21,7 +21,6 @@ interface LeaveOptions {
 
 export function addLeave(program: Command): void {
   withStore(program.command('leave'))
-    .summary('leave the run')
     .description(
       'Leave the run: ask the other members to retire this member. The data directory is kept unless ' +
         'you pass --delete.',

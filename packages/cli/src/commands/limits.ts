@@ -6,7 +6,6 @@ import { withJson, withLimitOptions, withStore } from './options.ts';
 
 export function addLimits(program: Command): void {
   withLimitOptions(withJson(withStore(program.command('limits'))))
-    .summary('show or set limits on memory, disk, bandwidth and hours')
     .description("Show or change a peer's resource limits, and show their effect on training.")
     .addHelpText(
       'after',

@@ -13,7 +13,6 @@ interface LinkOptions {
 
 export function addLink(program: Command): void {
   withJson(withStore(program.command('link')))
-    .summary('print the link that others join with')
     .description(
       'Print the link that others join the run with. It contains the addresses of reachable peers.',
     )

@@ -30,7 +30,6 @@ interface LogOptions {
 
 export function addLog(program: Command): void {
   withJson(withStore(program.command('log')))
-    .summary('show contributions and membership changes by round')
     .description('Show the ledger: the contributions to each certified round, and the membership changes.')
     .option('--peer <id>', 'show only this peer: its id, or the end of its id')
     .option('--from <round>', 'first round to show', wholeNumber(1, 2 ** 31))

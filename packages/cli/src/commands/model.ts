@@ -15,7 +15,6 @@ function collectSize(text: string, earlier: Readonly<Record<string, number>> = {
 export function addModel(program: Command): void {
   const model = program
     .command('model')
-    .summary('inspect a model and check its gradients')
     .description('Inspect a model before you train or share it.')
     .addHelpText(
       'after',

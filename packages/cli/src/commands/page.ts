@@ -128,7 +128,6 @@ export function addPage(program: Command): void {
       'run to follow as an observer; anyone who reaches that dashboard can view it (default: the run in ' +
         '--store)',
     )
-    .summary('open the web dashboard')
     .description('Open the web dashboard of your own peer, or serve a public dashboard of any run.')
     .addOption(
       new Option(

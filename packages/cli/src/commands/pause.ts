@@ -12,7 +12,6 @@ const isSite = (store: string): Promise<boolean> =>
 
 export function addPause(program: Command): void {
   withJson(withStore(program.command('pause')))
-    .summary('pause training')
     .description('Pause training until `murmur resume`. The peer keeps voting and serving other peers.')
     .addHelpText(
       'after',

@@ -26,7 +26,6 @@ async function showPolicy({ store, json, example }: PolicyOptions): Promise<void
 
 export function addPolicy(program: Command): void {
   withJson(withStore(program.command('policy')))
-    .summary("show what the peer's policy.toml allows")
     .description(
       'Show what policy.toml in the data directory allows: runs, models, privacy guarantees, hours and ' +
         'egress.',

@@ -14,7 +14,6 @@ interface ProveOptions {
 
 export function addProve(program: Command): void {
   withJson(withStore(program.command('prove')))
-    .summary("write a proof of a peer's share of the training")
     .description(
       "Write a proof of one peer's share of the certified tokens, which a third party can verify offline.",
     )

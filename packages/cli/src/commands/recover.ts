@@ -65,7 +65,6 @@ export function addRecover(program: Command): void {
       '[statement]',
       "recovery statement that another founder's `murmur recover` printed (default: create one)",
     )
-    .summary('recover a run that has lost its quorum')
     .description(
       'Recover a run that has lost its quorum. More than two thirds of the founders must sign a ' +
         'recovery statement, or one of two founders and a spare key.',

@@ -18,7 +18,6 @@ interface ReleaseCommandOptions {
 
 export function addRelease(program: Command): void {
   withJson(withStore(program.command('release')))
-    .summary('sign an evaluated round as a model release')
     .description(
       'Sign the model of an evaluated round as a release, together with its evaluation results. For ' +
         'founders only.',

@@ -13,7 +13,6 @@ interface RestoreCommandOptions {
 export function addRestore(program: Command): void {
   withJson(withStore(program.command('restore')))
     .argument('<file>', 'backup file written by `murmur backup`')
-    .summary('restore a peer from a backup')
     .description('Restore a peer from a backup. --store must name a new or empty directory.')
     .addHelpText(
       'after',

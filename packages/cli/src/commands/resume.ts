@@ -5,7 +5,6 @@ import { withJson, withStore } from './options.ts';
 
 export function addResume(program: Command): void {
   withJson(withStore(program.command('resume')))
-    .summary('resume training after a pause')
     .description('Resume training after `murmur pause`. To restart a stopped peer, use `murmur start`.')
     .addHelpText(
       'after',

@@ -62,7 +62,6 @@ async function printSent(options: SentCommandOptions): Promise<void> {
 export function addSent(program: Command): void {
   withJson(withStore(program.command('sent')))
     .argument('[hash]', 'show one entry in detail: its hash, or a unique prefix')
-    .summary('show the egress log: everything this peer has sent')
     .description('Show the egress log: what this peer has sent, when, how many bytes, and to how many peers.')
     .option('--since <time>', 'show only entries since this time: 2h, 7d or 2026-03-09', (text) =>
       momentFromWords(text),

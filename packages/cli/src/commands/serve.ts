@@ -108,7 +108,6 @@ async function serve(options: ServeOptions): Promise<void> {
 
 export function addServe(program: Command): void {
   withJson(withNewestModel(program.command('serve')))
-    .summary('serve an OpenAI-compatible inference API')
     .description(
       'Serve an OpenAI-compatible inference API for the shared model as of the latest certified round, ' +
         'or for another model.',

@@ -200,7 +200,6 @@ function tellStatus(options: ServiceOptions): void {
 export function addService(program: Command): void {
   const service = program
     .command('service')
-    .summary('run a peer as a background service')
     .description(
       'Run a peer as a service that starts automatically, with systemd, launchd or the Windows Task ' +
         'Scheduler.',

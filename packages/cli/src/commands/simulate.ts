@@ -1,11 +1,11 @@
 import type { Command } from 'commander';
 import { CliError } from '../errors.ts';
+import { hasSimulator } from '../has-simulator.ts';
 import { withJson } from './options.ts';
 import type { SimulateOptions } from './run-simulation.ts';
 
 export function addSimulate(program: Command): void {
-  withJson(program.command('simulate', { hidden: !isInstalled() }))
-    .summary('simulate the protocol with many peers')
+  withJson(program.command('simulate', { hidden: !hasSimulator() }))
     .description('Run a scenario with many simulated peers in virtual time, and draw its timeline.')
     .argument('[scenario]', 'a name from --list, a JSON file with a scenario, or inline JSON')
     .option('--seed <seed>', 'random seed (default: 0)')
@@ -21,16 +21,6 @@ Examples:
       const { runSimulation } = await import('./run-simulation.ts').catch(explainMissing);
       runSimulation(name, options);
     });
-}
-
-/** The simulator serves those who work on the protocol: a clone has it, the installed command does not. */
-function isInstalled(): boolean {
-  try {
-    import.meta.resolve('@murmuration/simulator');
-    return true;
-  } catch {
-    return false;
-  }
 }
 
 function explainMissing(cause: NodeJS.ErrnoException): never {

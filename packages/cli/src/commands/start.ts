@@ -14,7 +14,6 @@ export const withPatience = (command: Command): Command =>
 
 export function addStart(program: Command): void {
   withPatience(withPeerOptions(program.command('start')))
-    .summary('start a peer, or resume it from its last checkpoint')
     .description(
       'Start the peer of a data directory: resume from the last certified round, or begin a run that ' +
         '`murmur init` created.',

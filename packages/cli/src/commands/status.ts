@@ -178,7 +178,6 @@ async function showKeeper(error: unknown, directory: string, json: boolean): Pro
 
 export function addStatus(program: Command): void {
   withJson(withStore(program.command('status')))
-    .summary('show the state of the run and of this peer')
     .description(
       'Show the state of the run and of this peer: round, members, loss, privacy budget and traffic. ' +
         'Works while the peer is running.',

@@ -16,7 +16,6 @@ const torchOptions = {
 export function addTrainer(program: Command): void {
   program
     .command('trainer')
-    .summary("print the path of the PyTorch trainer's Python package")
     .description(
       "Print the path of the PyTorch trainer's Python package, to install it on the other nodes of a " +
         'cluster.',

@@ -22,7 +22,6 @@ interface VerifyOptions {
 
 export function addVerify(program: Command): void {
   withJson(withStore(program.command('verify')))
-    .summary('audit the ledger, or check a proof')
     .description(
       'Audit a ledger by replaying it from the first block: check signatures and certificates, and ' +
         'recompute the parameters. With secure aggregation, also repeat the additions and check each query.',

@@ -7,7 +7,6 @@ import { addOffer, addWithdraw } from './offer.ts';
 export function addPart(program: Command): void {
   const part = program
     .command('part')
-    .summary('build a model larger than any peer from parts')
     .description(
       'Build one model from a frozen trunk and a part for each language, field or institution. A part adds ' +
         'neurons to every feed-forward layer, and is a run of its own: a peer holds the trunk and one part.',

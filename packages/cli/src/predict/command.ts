@@ -54,7 +54,6 @@ async function runPredict({ store, json, out, ...options }: Options, signal: Abo
 
 export function addPredict(program: Command): void {
   withJson(withBest(withStore(program.command('predict'))))
-    .summary('predict classes or values for new rows, texts or images')
     .description(
       'Apply a classifier or a regression to new data, which need no labels. Prints CSV with one row for each ' +
         'input row or image: its identifier, the prediction, and the probability of each class.',

@@ -37,7 +37,6 @@ export function addTrain(program: Command): void {
       '[model]',
       'a Hugging Face name, a model folder, or a GGUF or ONNX file; omit it to train a small model from scratch, or to resume',
     )
-    .summary('train on text, tables or images, and print a link for others')
     .description(
       'Fine-tune a language model or train one from scratch, or train a classifier or a regression on a table, text or images. ' +
         'Prints a link with which others join and train on their own data.',

@@ -2,7 +2,7 @@
 import { readFile, stat } from 'node:fs/promises';
 import { EngineError, namesInWords, namesSchema, type TableColumn, type TableLabel } from '@murmuration/base';
 import { parse } from 'smol-toml';
-import { z } from 'zod';
+import * as z from 'zod';
 import { schemaBytesMax } from '../defaults.ts';
 import { decodeText } from '../documents/encodings/decode-text.ts';
 import { inOneLine, reasonOf } from '../errors.ts';

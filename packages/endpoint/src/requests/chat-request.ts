@@ -1,7 +1,7 @@
 import type { Tokenizer, Turn } from '@murmuration/tokenizer';
 import { Refusal } from '@murmuration/web';
 import { promptOfTurns } from '@murmuration/writer';
-import { z } from 'zod';
+import * as z from 'zod';
 import { topLogprobsMax } from '../defaults.ts';
 import { message, turnOf } from './messages.ts';
 import { choicesOf, type Order } from './order.ts';

@@ -1,7 +1,7 @@
 import type { Tokenizer } from '@murmuration/tokenizer';
 import { Refusal } from '@murmuration/web';
 import { type Prompt, promptOfText } from '@murmuration/writer';
-import { z } from 'zod';
+import * as z from 'zod';
 import { choicesMax, completionTokensDefault, topLogprobsMax } from '../defaults.ts';
 import { choicesOf, type Order } from './order.ts';
 import { readFields } from './read-fields.ts';

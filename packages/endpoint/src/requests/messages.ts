@@ -1,7 +1,7 @@
 /** The messages of a chat request, as turns. */
 
 import type { ToolCall, Turn } from '@murmuration/tokenizer';
-import { z } from 'zod';
+import * as z from 'zod';
 import { checkNesting } from './nesting.ts';
 
 const roles = { error: 'expected "system", "developer", "user", "assistant" or "tool"' };

@@ -1,6 +1,6 @@
 /** The fields that both kinds of requests share. */
 import { randomUUID } from 'node:crypto';
-import { z } from 'zod';
+import * as z from 'zod';
 import { choicesMax, penaltyMax, stopsMax, temperatureDefault, temperatureMax } from '../defaults.ts';
 import type { Order } from './order.ts';
 

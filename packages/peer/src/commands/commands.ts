@@ -11,7 +11,7 @@ import { type ChangingText, changingText, writeWholeFile } from '@murmuration/fi
 import { withLock } from '@murmuration/store';
 import { fromString } from 'uint8arrays/from-string';
 import { toString as textOf } from 'uint8arrays/to-string';
-import { z } from 'zod';
+import * as z from 'zod';
 import { jsonCommandBytesMax, signedFileBytesMax } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
 import type { OwnersWish, PeerLimits } from '../limits/peer-limits.ts';

@@ -1,7 +1,7 @@
 /** What a `policy.toml` can say. Each key is optional: what is not there is not restricted. */
 import { DigestError, parseCid, publicKeyOf } from '@murmuration/base';
 import { PrivacyError, parseGuarantee } from '@murmuration/privacy';
-import { z } from 'zod';
+import * as z from 'zod';
 import type { PeerLimits } from '../limits/peer-limits.ts';
 
 /** Ways on which something can leave: `train` is to take part in a run, `serve` to answer other machines, `sums` secure aggregation. */

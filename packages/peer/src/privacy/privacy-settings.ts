@@ -1,5 +1,5 @@
 import { guaranteeInWords, PrivacyError, parseGuarantee } from '@murmuration/privacy';
-import { z } from 'zod';
+import * as z from 'zod';
 
 const guaranteeSchema = z
   .strictObject({ epsilon: z.number(), delta: z.number(), unit: z.string() })

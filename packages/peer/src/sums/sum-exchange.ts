@@ -13,7 +13,7 @@ import {
   supersedes,
 } from '@murmuration/secure';
 import { equals } from 'uint8arrays/equals';
-import { z } from 'zod';
+import * as z from 'zod';
 import { badInventoryMs, inventoryBytesMax } from '../defaults.ts';
 import { SumBlobs } from './sum-blobs.ts';
 

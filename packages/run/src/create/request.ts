@@ -1,7 +1,7 @@
 /** A request has only what its user chose: an absent value means "choose for me", or "as saved" for a peer's options. */
 import { describeIssues, problemOfPartName } from '@murmuration/base';
 import type { PeerComponents, PeerConfigInput, PeerInit } from '@murmuration/peer';
-import { z } from 'zod';
+import * as z from 'zod';
 import { badOption } from '../errors.ts';
 import type { Following } from './progress.ts';
 import { type Defined, settingsSchema } from './settings.ts';

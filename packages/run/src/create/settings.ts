@@ -11,7 +11,7 @@ import {
   second,
   sizeDefaults,
 } from '@murmuration/base';
-import { z } from 'zod';
+import * as z from 'zod';
 import { contextDefault } from '../prepare/model-from-file.ts';
 import type { ChosenSet } from '../use/named-sets.ts';
 import { adapterOptions, type InnerSettings } from './defaults.ts';

@@ -10,7 +10,7 @@ import {
 } from '@murmuration/peer';
 import { rendezvousOf } from '@murmuration/peer/internal';
 import { openStore, StoreError } from '@murmuration/store';
-import { z } from 'zod';
+import * as z from 'zod';
 import { settledDataPaths } from '../create/data-paths.ts';
 import { notify } from '../create/progress.ts';
 import type { PeerRequest } from '../create/request.ts';

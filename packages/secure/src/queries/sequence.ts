@@ -1,7 +1,7 @@
 /** A run's sums are a fixed sequence: a table's cohort, the regression's steps where one applies, and one model's metrics. */
 
 import { type Cid, decodeCbor, encodeCbor } from '@murmuration/base';
-import { z } from 'zod';
+import * as z from 'zod';
 import { valuesMax } from '../defaults.ts';
 import { badMessage } from '../errors.ts';
 import { areEqual } from '../sums/statement.ts';

@@ -1,7 +1,7 @@
 /** The one message that a site signs: its mask key, and its masked answer to the open query. */
 import { Buffer } from 'node:buffer';
 import { decodeCbor, encodeCbor, type PeerId } from '@murmuration/base';
-import { z } from 'zod';
+import * as z from 'zod';
 import { checkValues, queryBytesMax, sitesMax, sitesMin, statementBytesMax, sumsMax } from '../defaults.ts';
 import { badMessage, SecureError } from '../errors.ts';
 

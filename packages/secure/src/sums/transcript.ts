@@ -1,6 +1,6 @@
 /** A finished sum: one statement of every site, in the order of the list. Anybody can repeat the addition. */
 import { encodeCbor, sha256 } from '@murmuration/base';
-import { z } from 'zod';
+import * as z from 'zod';
 import { checkValues } from '../defaults.ts';
 import { badMasks, badMessage } from '../errors.ts';
 import { addTo, valuesIn } from './masks.ts';

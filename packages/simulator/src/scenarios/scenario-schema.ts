@@ -3,7 +3,7 @@
  * asks for all the memory there is, and every peer that is spoken of exists.
  */
 import { describeIssues, RunConfigError, type RunConfigInput } from '@murmuration/base';
-import { z } from 'zod';
+import * as z from 'zod';
 import { attackNames } from '../attacks/attacks.ts';
 import { SimulatorError } from '../errors.ts';
 import { createKeys } from '../keys.ts';
