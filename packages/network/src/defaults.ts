@@ -254,6 +254,9 @@ export const streamWindowBytes: number = 2 * MiB;
 export const streamBufferBytes: number = 4 * MiB;
 export const streamsPerConnectionMax = 256;
 
+/** Received bytes that are worth a window update. Far below yamux's first window of 256 KiB, so no sender waits for it. */
+export const windowUpdateBytesMin: number = 16 * KiB;
+
 /**
  * Neighbours in a run's mesh: how many a peer takes, below how many it takes more, and how many it has at most. Every
  * message passes a peer about as often as it has neighbours; with six of them it reaches 500 peers in four steps, and

@@ -1,4 +1,6 @@
+import { hash } from 'node:crypto';
 import { type GossipsubOpts, StrictSign } from '@libp2p/gossipsub';
+import { RPC } from '@libp2p/gossipsub/message';
 import { createPeerScoreParams, createTopicScoreParams } from '@libp2p/gossipsub/score';
 import { second } from '@murmuration/base';
 import {
@@ -26,6 +28,8 @@ const decayOver = (memoryMs: number): number => 0.01 ** (second / memoryMs);
  */
 export const gossipOptions = (topic: string): Partial<GossipsubOpts> => ({
   globalSignaturePolicy: StrictSign,
+  // Every neighbour forwards a copy. Without this, each copy's signature is verified before it is dropped.
+  fastMsgIdFn: (message) => hash('sha256', RPC.Message.encode(message), 'base64'),
   allowedTopics: [topic],
   allowPublishToZeroTopicPeers: true,
   emitSelf: false,

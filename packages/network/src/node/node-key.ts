@@ -1,3 +1,4 @@
+import { createPrivateKey, sign } from 'node:crypto';
 import { generateKeyPairFromSeed } from '@libp2p/crypto/keys';
 import type { PrivateKey } from '@libp2p/interface';
 import { NetworkError } from '../errors.ts';
@@ -9,5 +10,13 @@ export async function nodeKey(seed: Uint8Array): Promise<PrivateKey> {
       code: 'bad-seed',
       length: seed.length,
     });
-  return generateKeyPairFromSeed('Ed25519', seed);
+  const key = await generateKeyPairFromSeed('Ed25519', seed);
+  const [d, x] = [
+    Buffer.from(seed).toString('base64url'),
+    Buffer.from(key.publicKey.raw).toString('base64url'),
+  ];
+  // libp2p imports the key for each signature, which costs more than signing.
+  const imported = createPrivateKey({ format: 'jwk', key: { kty: 'OKP', crv: 'Ed25519', d, x } });
+  key.sign = (bytes) => sign(null, bytes.subarray(), imported);
+  return key;
 }

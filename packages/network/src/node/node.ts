@@ -6,7 +6,6 @@ import type { Connection, ConnectionGater, Libp2p, PeerInfo, PrivateKey, Upgrade
 import { type KadDHT, kadDHT, passthroughMapper } from '@libp2p/kad-dht';
 import { mdns } from '@libp2p/mdns';
 import { type Ping, ping } from '@libp2p/ping';
-import { yamux } from '@libp2p/yamux';
 import type { Cid, Release } from '@murmuration/base';
 import { createLibp2p } from 'libp2p';
 import { parseAddress } from '../addresses/address.ts';
@@ -23,9 +22,6 @@ import {
   providerCleanupMs,
   providerMs,
   rememberedMax,
-  streamBufferBytes,
-  streamsPerConnectionMax,
-  streamWindowBytes,
   waitingDialsMax,
   walkPaths,
 } from '../defaults.ts';
@@ -35,6 +31,7 @@ import { formatAgent } from './agent.ts';
 import { BoundedDatastore } from './bounded-datastore.ts';
 import { gossipOptions } from './gossip-options.ts';
 import { guardedGossip } from './guarded-gossip.ts';
+import { createMuxer } from './muxer.ts';
 import type { NodeStart } from './node-start.ts';
 import { privateNetwork } from './private-network.ts';
 import type { TrafficMeter } from './traffic.ts';
@@ -118,20 +115,7 @@ async function createNode(init: NodeInit): Promise<Node> {
     },
     transports: transports(limits.connectionsMax, init.tls),
     connectionEncrypters: [noise()],
-    streamMuxers: [
-      () =>
-        init.meter.metered(
-          yamux({
-            maxInboundStreams: streamsPerConnectionMax,
-            maxOutboundStreams: streamsPerConnectionMax,
-            streamOptions: {
-              maxStreamWindowSize: streamWindowBytes,
-              maxReadBufferLength: streamBufferBytes,
-              maxWriteBufferLength: streamBufferBytes,
-            },
-          })(),
-        ),
-    ],
+    streamMuxers: [() => createMuxer(init.meter)],
     connectionManager: {
       maxConnections: limits.connectionsMax + limits.memberPlaces,
       inboundConnectionThreshold: limits.inboundPerHostMax,

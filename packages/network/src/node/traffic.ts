@@ -1,13 +1,12 @@
 /**
- * Counts bytes where they enter and leave the streams. The multiplexer's factory is wrapped: each stream that a
+ * Counts bytes where they enter and leave the streams. Each stream that the
  * multiplexer makes or accepts gets its two lowest methods, `sendData` and `onData`, counted before anybody reads
  * from it. (A listener for `message` events would be the documented way, but the first listener makes a stream
  * deliver what it holds, and what the protocol's own handler should have read is lost.)
  * libp2p's own metrics replace methods of the streams in the same way; they would see transports that bring their own
  * streams, too, but not the negotiation of a protocol.
  */
-import type { MultiaddrConnection, StreamMuxer, StreamMuxerFactory } from '@libp2p/interface';
-import { AbstractStream, AbstractStreamMuxer } from '@libp2p/utils';
+import type { AbstractStream } from '@libp2p/utils';
 import { ByteRate } from './byte-rate.ts';
 
 /** What crossed the streams so far. */
@@ -52,28 +51,6 @@ export class TrafficMeter {
       onData(data);
     };
     stream.addEventListener('close', () => this.#close(stream), { once: true });
-  }
-
-  /** Wraps a multiplexer's factory so that all its streams are tracked. */
-  metered(factory: StreamMuxerFactory): StreamMuxerFactory {
-    const createStreamMuxer = (connection: MultiaddrConnection): StreamMuxer => {
-      const muxer = factory.createStreamMuxer(connection);
-      if (!(muxer instanceof AbstractStreamMuxer))
-        throw new TypeError('expected a multiplexer of @libp2p/utils');
-      const onCreateStream = muxer.onCreateStream.bind(muxer);
-      const onRemoteStream = muxer.onRemoteStream.bind(muxer);
-      muxer.onCreateStream = (options) => {
-        const stream: unknown = onCreateStream(options);
-        if (stream instanceof AbstractStream) this.track(stream);
-        return stream as AbstractStream;
-      };
-      muxer.onRemoteStream = (stream) => {
-        if (stream instanceof AbstractStream) this.track(stream);
-        onRemoteStream(stream);
-      };
-      return muxer;
-    };
-    return { ...factory, protocol: factory.protocol, createStreamMuxer };
   }
 
   traffic(): Traffic {
