@@ -233,6 +233,7 @@ async function putBlob(
 }
 
 function prune(init: BlobsInit, index: BlobIndex): void {
+  if (index.blobBytes() <= init.blobBytesMax) return;
   const pinned = index.pinnedBytes();
   const uncounted = pinned > init.blobBytesMax ? pinned - pinnedShareMax * init.blobBytesMax : 0;
   let bytes = index.blobBytes() - uncounted;

@@ -1,3 +1,4 @@
+import { readFileSync, statSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import {
   blobChunkBytes,
@@ -8,7 +9,7 @@ import {
   nameChunks,
 } from '@murmuration/base';
 import type { IndexedFile } from './blob-index.ts';
-import { hashSliceBytes } from './defaults.ts';
+import { hashSliceBytes, syncReadBytesMax } from './defaults.ts';
 import { storeErrorOf } from './errors.ts';
 import { hashBytes } from './identity.ts';
 
@@ -18,6 +19,7 @@ export const isLost = (error: unknown): boolean =>
 
 /** The whole file, every chunk of it hashed and compared; `undefined` if it is gone, cut, longer or changed. */
 export async function readWhole(file: IndexedFile, digests: Uint8Array): Promise<Uint8Array | undefined> {
+  if (file.size <= syncReadBytesMax) return readSmall(file, digests);
   const bytes = new Uint8Array(file.size);
   const intact = await withFile(file.path, async (handle) => {
     if ((await handle.stat()).size !== file.size) return false;
@@ -53,6 +55,20 @@ export async function nameInSlices(bytes: Uint8Array): Promise<NamedBlob> {
 const chunkIn = (bytes: Uint8Array, position: number): Uint8Array =>
   bytes.subarray(position * blobChunkBytes, (position + 1) * blobChunkBytes);
 
+const hasDigest = (bytes: Uint8Array, digest: Uint8Array): boolean =>
+  hashBytes(bytes).every((byte, index) => byte === digest[index]);
+
+function readSmall({ path, size }: IndexedFile, digest: Uint8Array): Uint8Array | undefined {
+  try {
+    if (statSync(path).size !== size) return undefined;
+    const bytes = new Uint8Array(readFileSync(path));
+    return hasDigest(bytes, digest) ? bytes : undefined;
+  } catch (error) {
+    if (isLost(error)) return undefined;
+    throw storeErrorOf(error, path);
+  }
+}
+
 async function readInto(
   handle: FileHandle,
   bytes: Uint8Array,
@@ -60,7 +76,7 @@ async function readInto(
   digest: Uint8Array,
 ): Promise<boolean> {
   const { bytesRead } = await handle.read(bytes, 0, bytes.length, position * blobChunkBytes);
-  return bytesRead === bytes.length && hashBytes(bytes).every((byte, index) => byte === digest[index]);
+  return bytesRead === bytes.length && hasDigest(bytes, digest);
 }
 
 async function withFile(path: string, check: (handle: FileHandle) => Promise<boolean>): Promise<boolean> {

@@ -80,3 +80,6 @@ export const readersKnownMax = 10_000;
 
 /** Ledger entries read at once: some 0.5 MB. */
 export const entriesPerPage = 256;
+
+/** A blob up to this size is read synchronously: four trips through the thread pool cost more than the read. */
+export const syncReadBytesMax: number = 16 * KiB;
