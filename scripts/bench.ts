@@ -20,6 +20,7 @@ const questions: Readonly<Record<string, () => Promise<Question>>> = {
   convergence: () => import('./bench/convergence/index.ts'),
   finetune: () => import('./bench/finetune/index.ts'),
   friends: () => import('./bench/friends/index.ts'),
+  startup: () => import('./bench/startup/index.ts'),
   knowledge: () => import('./bench/knowledge/index.ts'),
   secure: () => import('./bench/secure/index.ts'),
   tables: () => import('./bench/tables/index.ts'),

@@ -28,9 +28,10 @@ const npm = (args: readonly string[], cwd: string): string =>
   });
 
 /** Returns the path of the package's archive in `folder`. */
-export function packInto(folder: string): string {
+export function packInto(folder: string, checkout: string = root): string {
   mkdirSync(folder, { recursive: true });
-  const name = npm(['pack', '--silent', '--pack-destination', folder], root).trim().split('\n').at(-1) ?? '';
+  const name =
+    npm(['pack', '--silent', '--pack-destination', folder], checkout).trim().split('\n').at(-1) ?? '';
   return join(folder, name);
 }
 
