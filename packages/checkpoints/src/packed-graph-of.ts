@@ -15,11 +15,15 @@ export interface AdapterNames extends Pick<CheckpointAdapter, 'weight' | 'scale'
  * The decoder of a training model that was made of `graphOf`, for packed sequences (`graphs/packed-texts.ts` lists the
  * inputs), with output `logits` [1, predictions, vocabulary]. Weights are the same inputs and initializers as in the given
  * model; adapters are the inputs that `adapterInputs` names. Returns nothing for any other model, and for one
- * with linear attention.
+ * with linear attention unless `isSingle` promises one sequence at a time.
  */
 export function packedGraphOf(
   model: Model,
-  { context, adapters }: { readonly context: number; readonly adapters: readonly AdapterNames[] },
+  {
+    context,
+    adapters,
+    isSingle,
+  }: { readonly context: number; readonly adapters: readonly AdapterNames[]; readonly isSingle?: boolean },
 ): Model | undefined {
   if (!isFromCheckpoint(model)) return undefined;
   const { inputs, initializers } = model.graph;
@@ -38,7 +42,9 @@ export function packedGraphOf(
   try {
     const source = { ...checkpoint, tokenizer: undefined };
     const use = { texts: { packed: context }, lastOnly: false, bits: 32 } as const;
-    const { graph, ...rest } = buildDecoder(source, decoderIn(source), use);
+    const decoder = decoderIn(source);
+    if (!isSingle && decoder.layers.some(({ linear }) => linear)) return undefined;
+    const { graph, ...rest } = buildDecoder(source, decoder, use);
     const used = new Set(graph.initializers.map(({ name }) => name));
     const isWeight = ({ name }: { readonly name: string }): boolean =>
       used.has(name) && checkpoint.tensors.has(name);

@@ -1,6 +1,6 @@
 /** What a language model would answer, from one forward pass over the right answers instead of generating. */
 import type { Inputs } from '@murmuration/datasets';
-import { type Predict, passesOf, passTokensMax, sequencesIn } from '@murmuration/training';
+import { type Predict, passesOf, sequencesIn } from '@murmuration/training';
 import { confidenceMin } from './defaults.ts';
 
 /** Of one token of an answer. */
@@ -30,10 +30,10 @@ export async function predictAnswers(
   predict: Predict,
   parameters: Float32Array,
   inputs: Inputs,
-  ignored: number,
+  { ignored, tokensMax }: { readonly ignored: number; readonly tokensMax: number },
 ): Promise<Answers> {
   const answers: Prediction[][] = [];
-  for (const pass of passesOf(sequencesIn(inputs, ignored), ignored, passTokensMax)) {
+  for (const pass of passesOf(sequencesIn(inputs, ignored), ignored, tokensMax)) {
     const rows = await predict(parameters, pass);
     const width = rows.length / pass.counted;
     const all = Array.from(pass.inputs.targets?.data as BigInt64Array, (target, at) =>

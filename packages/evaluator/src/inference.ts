@@ -97,7 +97,7 @@ export function createInference(
     packed &&
     (async (parameters: Float32Array, inputs: Inputs): Promise<Answers> => {
       predictor ??= createPredictor(packed, init);
-      return predictAnswers(await predictor, parameters, inputs, packed.ignored);
+      return predictAnswers(await predictor, parameters, inputs, packed);
     });
 
   /** Made when first needed; evaluation and generation each have their part of the graph. */

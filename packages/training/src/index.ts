@@ -7,7 +7,7 @@
  * const runModel = readRunModel(graph, run);
  */
 
-export { errorTailBytes, passTokensMax } from './defaults.ts';
+export { errorTailBytes } from './defaults.ts';
 export { resolveDevice } from './device/resolve-device.ts';
 export { checkRun } from './graph/check-run.ts';
 export { createPredictor, type Predict } from './graph/distributions.ts';

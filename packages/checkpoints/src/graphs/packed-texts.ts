@@ -1,11 +1,11 @@
-import { int } from '@murmuration/onnx';
-import { CheckpointError } from '../errors.ts';
+import { float32Tensor, int, tensorAttribute } from '@murmuration/onnx';
 import { float32Code, hidden, type Span, type SpanInit, sizeOf } from './span.ts';
 
 /**
  * Sequences packed into one row, without padding: `tokens` [1, tokens], `positions` [tokens], `visible` [tokens, tokens],
  * true where the row's token attends to the column's, and `predicting` [predictions], the tokens whose logits are wanted.
- * Rotary embeddings that depend on the length take at least `context` for it, as in padded rows.
+ * Rotary embeddings that depend on the length take at least `context` for it, as in padded rows. A recurrent
+ * state does not branch: a decoder that has one takes a single sequence.
  */
 export function packedTexts({ graph, once }: SpanInit, context: number): Span {
   const tokens = graph.input('tokens', 'int64', [1, 'tokens']);
@@ -40,12 +40,12 @@ export function packedTexts({ graph, once }: SpanInit, context: number): Span {
     positionsIn: (table) => graph.node('Gather', [table, positions], { axis: int(0) }),
     lookBack: (_, x) => (lag) =>
       graph.node('Mul', [graph.node('Gather', [x, rowBefore(lag)]), hasBefore(lag)]),
-    stateOf() {
-      throw new CheckpointError(
-        'Cannot pack sequences: a recurrent state does not branch. Use padded rows.',
-        { code: 'unfit' },
-      );
-    },
+    stateOf: (_, sizes) => ({
+      first: graph.node('ConstantOfShape', [graph.int64s([1, ...sizes])], {
+        value: tensorAttribute(float32Tensor('', [0])),
+      }),
+      keep: () => undefined,
+    }),
     predicting: graph.input('predicting', 'int64', ['predictions']),
     sight: {
       mask: (window) =>

@@ -2,6 +2,7 @@
 import { adaptersOf, classesOf } from '@murmuration/autodiff';
 import { adapterInputs, packedGraphOf } from '@murmuration/checkpoints';
 import { type Graph, type Model, pruneModel, renameGraph } from '@murmuration/onnx';
+import { passTokensMax } from '../defaults.ts';
 import type { RunModel } from './run-model.ts';
 
 /** Inputs are the weights and those of a `Pass`; the output is `loss`. */
@@ -10,6 +11,8 @@ export interface PackedModel {
   /** The target of padding and of tokens that are not learned; −1 where all are learned. */
   readonly ignored: number;
   readonly vocabulary: number;
+  /** Of a pass with several sequences. 1 with linear attention, whose state would cross them. */
+  readonly tokensMax: number;
 }
 
 const borders: readonly string[] = ['logits', 'targets', 'loss'];
@@ -33,7 +36,8 @@ export function packedModelOf(runModel: RunModel, context: number): PackedModel 
   const classes = classesOf(model);
   if (!classes) return undefined;
   const adapters = adaptersOf(model);
-  const decoder = packedGraphOf(model, { context, adapters });
+  const shared = packedGraphOf(model, { context, adapters });
+  const decoder = shared ?? packedGraphOf(model, { context, adapters, isSingle: true });
   const loss = decoder && lossOf(model);
   if (!decoder || !loss) return undefined;
   const names = new Map(
@@ -48,6 +52,7 @@ export function packedModelOf(runModel: RunModel, context: number): PackedModel 
   return {
     ignored: classes.ignore ?? -1,
     vocabulary: classes.count,
+    tokensMax: shared ? passTokensMax : 1,
     model: {
       ...decoder,
       graph: {

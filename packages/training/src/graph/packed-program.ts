@@ -93,7 +93,7 @@ export async function createPackedTraining(init: PackedTrainingInit): Promise<Tr
   const [batch = 1, context = 1] = shape;
   const training = differentiateModel(packed.model, init);
   const integers = createIntegerWeights(init);
-  const longest = Math.min(batch * context, Math.max(context, passTokensMax));
+  const longest = Math.min(batch * context, Math.max(context, packed.tokensMax));
   refuseHuge(fixDimensions(training, { tokens: longest, predictions: longest }), {
     ...init,
     ...(stepBytesMax !== undefined && { stepBytesMax: stepBytesMax - integers.bytes - gradient.byteLength }),
@@ -124,7 +124,7 @@ export async function createPackedTraining(init: PackedTrainingInit): Promise<Tr
         await add(runRow, paddedRow(sequence, packed.ignored, context), sequence.counted);
       }
       const others = sequences.filter((each) => !isFull(each));
-      for (const pass of passesOf(others, packed.ignored, passTokensMax))
+      for (const pass of passesOf(others, packed.ignored, packed.tokensMax))
         await add(runPacked, pass.inputs, pass.counted);
       if (counted === 0) gradient.fill(0);
       return lossSum / Math.max(1, counted);
@@ -153,7 +153,7 @@ export async function createPackedLoss({
       });
       const sequences = sequencesIn(inputs, packed.ignored);
       let lossSum = 0;
-      for (const pass of passesOf(sequences, packed.ignored, passTokensMax)) {
+      for (const pass of passesOf(sequences, packed.ignored, packed.tokensMax)) {
         const { loss } = await runSession(session, { ...weights, ...tensorsOf(pass.inputs) }, ['loss']);
         lossSum += pass.counted * ((loss as Tensor).data[0] as number);
       }

@@ -5,7 +5,7 @@
  */
 import { inputsOfSamples, replaySample } from '@murmuration/datasets';
 import type { Tokenizer } from '@murmuration/tokenizer';
-import { passTokensMax, replayedPerStep } from '../defaults.ts';
+import { replayedPerStep } from '../defaults.ts';
 import { createPredictor, distillationModel } from '../graph/distributions.ts';
 import { firstParameters } from '../graph/first-weights.ts';
 import { createIntegerWeights } from '../graph/integer-weights.ts';
@@ -54,7 +54,7 @@ export async function createReplay(init: TrainingInit, parts: ReplayParts, weigh
     const sum = optimizer.sum ?? optimizer.gradient;
     const scale = (weight * learner.collected) / countedIn(sequences);
     await learner.pull('all');
-    for (const pass of passesOf(sequences, -1, passTokensMax)) {
+    for (const pass of passesOf(sequences, -1, packed.tokensMax)) {
       const teacher = {
         type: 'float32',
         shape: [1, pass.counted, packed.vocabulary],

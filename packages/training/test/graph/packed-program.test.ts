@@ -30,6 +30,7 @@ const architectures = [
   'ministral3',
   'apertus',
   'lfm2',
+  'qwen3_5',
   'gemma4',
 ];
 const cases = [
