@@ -17,11 +17,11 @@ const newOperators: ReadonlySet<string> = new Set(['Attention', 'RMSNormalizatio
 /**
  * A model of the canonical form, labelled with the opset in which onnxruntime runs it: 23, or 21 where one of its
  * operators has no kernel in opset 22 and none is newer than 21. Between 21 and 23 no operator changed its meaning, so
- * that the nodes stay as they are.
+ * that the nodes stay as they are. `prefersOld` asks for 21 wherever the model allows it.
  */
-export function withRunnableOpset(model: Model): Model {
+export function withRunnableOpset(model: Model, prefersOld = false): Model {
   const operators = allNodes(model).flatMap(({ domain, operator }) => (domain === '' ? [operator] : []));
-  const needsOld = operators.some((operator) => withoutNewKernel.has(operator));
+  const needsOld = prefersOld || operators.some((operator) => withoutNewKernel.has(operator));
   const needsNew = operators.some((operator) => newOperators.has(operator));
   const opset = needsOld && !needsNew ? completeOpset : canonicalOpset;
   return model.opsets[''] === opset ? model : { ...model, opsets: { ...model.opsets, '': opset } };

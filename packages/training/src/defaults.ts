@@ -52,7 +52,7 @@ export const trialRuns = 3;
 /** A device that has not answered after this long does not work: shaders and drivers load in seconds. */
 export const trialTimeoutMs: number = 60 * second;
 
-/** `auto` takes a device whose products of matrices are so many times as fast as the CPU's. */
+/** `auto` takes a device whose products of matrices, and then its steps, are so many times as fast as the CPU's. */
 export const deviceSpeedMin = 1.5;
 
 /**
@@ -63,6 +63,15 @@ export const deviceErrorMax = 0.02;
 
 /** Steps on a device whose gradients are compared before it is trusted. */
 export const comparedSteps = 3;
+
+/** Steps that are timed on a device and on the CPU. */
+export const timedSteps = 2;
+
+/** Tokens of a random text in those steps, however large the batch is: attention needs a few. */
+export const trialTokensMin = 16;
+
+/** `auto` measures again after this long: drivers change, and a GPU may have been busy. */
+export const deviceChoiceMs: number = 7 * 24 * 60 * minute;
 
 /** Authors whose second moments go into a mean. */
 export const momentAuthorsMax = 256;

@@ -8,7 +8,8 @@
  */
 
 export { errorTailBytes } from './defaults.ts';
-export { resolveDevice } from './device/resolve-device.ts';
+export { rememberDevice, rememberedDevice } from './device/remembered-device.ts';
+export { measureDevices, resolveDevice } from './device/resolve-device.ts';
 export { checkRun } from './graph/check-run.ts';
 export { createPredictor, type Predict } from './graph/distributions.ts';
 export { checkSeeded, firstParameters, frozenWeights, seededPieces } from './graph/first-weights.ts';

@@ -2,6 +2,7 @@ import { EngineError, MiB } from '@murmuration/base';
 import { sizeInputs } from '@murmuration/datasets';
 import { machineMemory } from '@murmuration/machine';
 import type { Head, ShardRunner } from '@murmuration/parameters';
+import { rememberDevice, rememberedDevice } from './device/remembered-device.ts';
 import type { OpenedRun } from './open-run.ts';
 import { createOptimizer, type OptimizerMemory, withoutState } from './optimizers/optimizer.ts';
 import { createLearnerByUnits, type LearnerWithLots } from './private/create-private-learner.ts';
@@ -10,7 +11,7 @@ import type { PrivateRandomness } from './private/secret-random.ts';
 import type { DeviceChoice } from './runtime/devices.ts';
 import type { TrainerParts, TrainingState } from './served-trainer.ts';
 import { createCommonMoments } from './steps/common-moments.ts';
-import { createLearner } from './steps/create-learner.ts';
+import { createLearner, deviceFailure } from './steps/create-learner.ts';
 import { createReplay } from './steps/replay.ts';
 import { partedRun, type StepParts, waysToStep } from './steps/step-parts.ts';
 import { SummedSteps } from './steps/summed-steps.ts';
@@ -128,6 +129,8 @@ export async function prepareTrainer(
   }
   if (protection) warnOfMiscount(protection.state(), tell);
   const stepBytesMax = stepMemoryOf(init, layout.length, frozen);
+  const onDevice = init.device.name !== 'cpu';
+  const isTimed = onDevice && rememberedDevice(init)?.name === init.device.name;
   const make = async (stepParts: StepParts): Promise<MadeLearner> => {
     const { batch, inner } = partedRun(run, stepParts);
     // A lot of units takes any number of micro-batches.
@@ -154,7 +157,7 @@ export async function prepareTrainer(
           batch,
           sampleShapes,
         })
-      : await createLearner({ ...parts, packed, sizes });
+      : await createLearner({ ...parts, packed, sizes, isTimed });
     const replay =
       run.fineTuning &&
       packed &&
@@ -166,8 +169,11 @@ export async function prepareTrainer(
   const ways = sampleShapes ? waysToStep(runModel, run, recomputes, protection !== undefined) : [];
   const made = stepsElsewhere
     ? { optimizer: stepsElsewhere.memory }
-    : await firstThatFits(ways.slice(init.waysPassed), make, init);
+    : await firstThatFits(ways.slice(init.waysPassed), make, init).catch((error: unknown) => {
+        throw onDevice ? deviceFailure(error) : error;
+      });
   const { optimizer, ...placed }: MadeLearner = made;
+  if (onDevice && !isTimed && placed.device) rememberDevice(init, placed.device);
   return {
     ...placed,
     trainer,

@@ -148,7 +148,7 @@ function machineInWords(
       name: 'device',
       verdict: device.verdict,
       text: device.name === undefined ? device.reason : `${device.name}: ${device.reason}`,
-      details: [],
+      details: device.measured ?? [],
     },
     ...(pytorch
       ? [{ name: 'pytorch', verdict: pytorch.verdict, text: pytorchInWords(pytorch), details: [] }]

@@ -18,6 +18,8 @@ import {
   cleanUpTrainer,
   errorTailBytes,
   loadRuntime,
+  rememberDevice,
+  rememberedDevice,
   resolveDevice,
 } from '@murmuration/training';
 import { callsMax, closeSilenceMs } from '../defaults.ts';
@@ -245,14 +247,30 @@ class EngineProcess {
     this.#ready = undefined;
     for (const { reject } of this.#waiting.values()) reject(this.#ended);
     this.#waiting.clear();
-    if (!this.#closing && wasReady) this.#init.onExit?.(this.#ended);
+    if (this.#closing || !wasReady) return;
+    if (this.#device.name !== 'cpu') leaveDevice(this.#init, this.#device, this.#ended);
+    this.#init.onExit?.(this.#ended);
   }
 }
 
 /** What a process is started with: nobody's folder but its own. */
 type ProcessInit = Omit<EngineInit, 'isReader'> & Pick<ChildInit, 'reads'>;
 
-/** A process that has read graph and data, on the device of the choice or, when that ends the process, on the CPU. */
+/** The CPU in place of a device that failed, which `auto` remembers. */
+function leaveDevice(init: ProcessInit, { wish, name }: DeviceChoice, error: EngineError): DeviceChoice {
+  const reason =
+    error.code === 'engine-died'
+      ? `the engine process crashed on ${name} (${error.facts.reason})`
+      : `${name} is not used: ${error.message}`;
+  const choice = { wish, name: 'cpu', reason } as const;
+  rememberDevice(init, choice);
+  return choice;
+}
+
+/**
+ * A process that has read graph and data. If its device fails, a new one starts on the CPU: only the end of a process
+ * frees all that a driver holds.
+ */
 async function startProcess(init: ProcessInit, device: DeviceChoice): Promise<EngineProcess> {
   const child = new EngineProcess(init, device);
   try {
@@ -262,10 +280,9 @@ async function startProcess(init: ProcessInit, device: DeviceChoice): Promise<En
     await child.close().catch(() => undefined);
     if (init.signal?.aborted)
       throw new EngineError('The engine was stopped before it was ready.', { code: 'closed' });
-    const { code, facts } = error as EngineError;
-    if (code !== 'engine-died' || device.name === 'cpu') throw error;
-    const reason = `the engine process crashed on ${device.name} (${facts.reason})`;
-    return startProcess(init, { wish: device.wish, name: 'cpu', reason });
+    const failure = error as EngineError;
+    if (device.name === 'cpu' || !['engine-died', 'device-failed'].includes(failure.code)) throw error;
+    return startProcess(init, leaveDevice(init, device, failure));
   }
 }
 
@@ -286,10 +303,12 @@ function folderOf({ isReader = false, ...init }: EngineInit): ProcessInit & { le
 }
 
 /** Where the engine makes inner steps; where it makes none nothing is tried. */
-async function deviceOf({ device: wish = 'cpu', data, trainer }: EngineInit): Promise<DeviceChoice> {
+async function deviceOf(init: EngineInit): Promise<DeviceChoice> {
+  const { device: wish = 'cpu', data, trainer, privacy } = init;
   if (data.length === 0) return { wish, name: 'cpu', reason: 'not training' };
   if (trainer) return { wish, name: 'cpu', reason: 'an external trainer is in use' };
-  return resolveDevice(wish);
+  if (privacy && wish !== 'cpu') return { wish, name: 'cpu', reason: 'DP-SGD steps run on the CPU' };
+  return (wish === 'auto' && rememberedDevice(init)) || resolveDevice(wish);
 }
 
 /**

@@ -28,7 +28,7 @@ interface Recipe extends Pick<EngineInit, 'trainer' | 'device'> {
 const text =
   'What is the name of the river in that town? It is the Aare, and it flows to a lake. You can swim in it for an hour with the ducks.';
 
-function prepare({ trains, readsWindows, replay = 2 }: Recipe, folder: string) {
+export function prepare({ trains, readsWindows, replay = 2 }: Recipe, folder: string) {
   const write = (name: string, content: Uint8Array | string): string => {
     writeFileSync(join(folder, name), content);
     return join(folder, name);

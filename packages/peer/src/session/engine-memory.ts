@@ -37,8 +37,9 @@ export function lessMemory(
   memory: EngineMemory,
   lastBytes: number,
 ): EngineMemory | undefined {
-  const { reason, tookTooMuch, bytes } = error.facts;
-  if (memory.needs !== undefined) return undefined;
+  const { reason, tookTooMuch, bytes, device = 'cpu' } = error.facts;
+  // What a GPU took says nothing about the CPU, which follows it.
+  if (memory.needs !== undefined || device !== 'cpu') return undefined;
   if (error.code === 'too-much-memory') return { ...memory, needs: Number(bytes) + peerMemoryBytes };
   const isSuspect = reason === 'SIGKILL' && lastBytes > memorySuspectShare * memory.bytesMax;
   if (error.code !== 'engine-died' || !(tookTooMuch || isSuspect)) return undefined;

@@ -30,3 +30,8 @@ test('lessMemory says what a peer would need that cannot train', () => {
   assert.ok((less?.needs ?? 0) > 2.2e9);
   assert.equal(engineMemory({}, less, 16e9).needs, undefined);
 });
+
+test('lessMemory keeps the largest step for the CPU after a GPU took too much', () => {
+  const { code, facts } = died('it held 3 GB', true);
+  assert.equal(lessMemory({ code, facts: { ...facts, device: 'webgpu' } }, engineMemory({}), 0), undefined);
+});

@@ -60,6 +60,8 @@ export interface MachineDiagnosis {
     readonly verdict: Verdict;
     readonly name?: DeviceChoice['name'];
     readonly reason: string;
+    /** A line for the processor, and one with each device's speed; absent without a GPU. */
+    readonly measured?: readonly string[];
   };
   /** What `murmur start --trainer torch` would find. */
   readonly pytorch?: { readonly verdict: Verdict } & PyTorch;

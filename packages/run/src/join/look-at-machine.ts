@@ -3,7 +3,7 @@ import { machineMemory } from '@murmuration/machine';
 import { machineRoom, misfitInWords, roleOf, savedConfig, shortfallOf } from '@murmuration/peer';
 import { diskOf, folderBytes } from '@murmuration/store';
 import { isTorch, lookForPyTorch } from '@murmuration/trainer';
-import { resolveDevice } from '@murmuration/training';
+import { measureDevices } from '@murmuration/training';
 import { runOf } from '../run-of.ts';
 import type { Folder, MachineDiagnosis } from './diagnosis.ts';
 
@@ -68,8 +68,9 @@ async function lookAtDevice(folder: Folder | undefined): Promise<MachineDiagnosi
   const inUse = folder?.isRunning ? folder.last?.status.device : undefined;
   try {
     const wish = (folder && savedConfig(folder.store).device) ?? 'auto';
-    const { name, reason } = inUse ?? (await resolveDevice(wish));
-    return { verdict: 'good', name, reason };
+    const { measured, ...found } = await measureDevices(wish);
+    const { name, reason } = inUse ?? found;
+    return { verdict: 'good', name, reason, ...(measured.length > 0 && { measured }) };
   } catch (error) {
     if (!(error instanceof EngineError)) throw error;
     return { verdict: 'bad', reason: error.message };

@@ -8,13 +8,8 @@ import { EngineError } from '@murmuration/base';
 import { createGraphBuilder, type Model, writeModel } from '@murmuration/onnx';
 import type { InferenceSession, Tensor } from 'onnxruntime-node';
 import { createTensor, ownErrorsOnly, runtime } from '../runtime/load-runtime.ts';
-import { rewriteForWebgpu } from './webgpu-graph.ts';
-
-/** Channels stay where they are: moving them to the end breaks graphs with Resize in this version of onnxruntime. */
-export const webgpuProvider: InferenceSession.WebGpuExecutionProviderOption = {
-  name: 'webgpu',
-  preferredLayout: 'NCHW',
-};
+import { webgpuProvider } from '../runtime/provider-session.ts';
+import { rewriteForWebgpu } from '../runtime/webgpu-graph.ts';
 
 /** A place of a flat vector that is one tensor of a graph. */
 export interface VectorPart {

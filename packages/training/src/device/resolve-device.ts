@@ -1,11 +1,12 @@
 /**
  * Which device an engine trains on. A device counts when onnxruntime has its backend and a process of its own got the
  * right products of matrices from it; `auto` also wants them faster than the CPU's, which a driver that only imitates a
- * graphics processor is not.
+ * graphics processor is not. The run's own step decides after that (check-device.ts).
  */
 
 import { fork } from 'node:child_process';
 import { existsSync } from 'node:fs';
+import { availableParallelism, cpus } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { acceleratorNames } from '@murmuration/base';
 import { deviceSpeedMin, trialSizes, trialTimeoutMs } from '../defaults.ts';
@@ -64,9 +65,11 @@ const factsHere = async (): Promise<DeviceFacts> => ({
 
 /** Why a device does not start, and what helps where that is known. */
 function startFailure(device: AcceleratorName, reason: string): string {
-  if (device === 'cuda' && /load shared library/.test(reason))
+  const library = /([\w.-]+): cannot open shared object/.exec(reason)?.[1];
+  if (device === 'cuda' && (library || /load shared library/.test(reason)))
     return (
-      'cuda failed to start: it needs CUDA 12, cuDNN 9, and the libraries that ONNXRUNTIME_NODE_INSTALL=true ' +
+      `cuda failed to start${library ? ` without ${library}` : ''}: ` +
+      'it needs CUDA 13, cuDNN 9, and the libraries that ONNXRUNTIME_NODE_INSTALL=true ' +
       'downloads (see docs/guides/gpus-and-clusters.md); --trainer torch needs only PyTorch'
     );
   if (/Failed to get a WebGPU adapter/.test(reason))
@@ -107,4 +110,25 @@ export async function resolveDevice(wish: DeviceWish, given?: DeviceFacts): Prom
   return result.kind === 'failed'
     ? { wish, name: 'cpu', reason: startFailure(wish, result.reason) }
     : { wish, name: wish, reason: 'as requested' };
+}
+
+/** `resolveDevice`, and lines for a report: the machine, and each device's speed. There are none without a GPU. */
+export async function measureDevices(
+  wish: DeviceWish,
+  given?: DeviceFacts,
+): Promise<DeviceChoice & { readonly measured: readonly string[] }> {
+  const facts = given ?? (await factsHere());
+  const results = new Map<AcceleratorName, TrialResult>();
+  for (const name of acceleratorNames)
+    if (facts.backends.includes(name) && facts.hasGraphics)
+      results.set(name, await facts.attempt(name, trialSizes.speed));
+  const lines = [...results].map(([name, result]) =>
+    result.kind === 'failed'
+      ? startFailure(name, result.reason)
+      : `${name}: ${result.gflops?.toFixed(1)} GFLOPS in float32, ${result.speed.toFixed(2)} times the speed of the CPU`,
+  );
+  const cpu = `cpu: ${cpus()[0]?.model}, ${availableParallelism()} threads, ${process.platform} ${process.arch}`;
+  const known: DeviceFacts = { ...facts, attempt: async (name) => results.get(name) as TrialResult };
+  const choice = await resolveDevice(wish, wish === 'auto' ? known : facts);
+  return { ...choice, measured: lines.length > 0 ? [cpu, ...lines] : [] };
 }

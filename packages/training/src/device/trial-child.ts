@@ -57,7 +57,7 @@ async function attempt(device: AcceleratorName, size: number): Promise<TrialResu
       kind: 'failed',
       reason: `matrix multiplication gave a wrong result: expected a mean of ${expected}, got ${mean}`,
     };
-  return { kind: 'ran', speed: cpuMs / deviceMs };
+  return { kind: 'ran', speed: cpuMs / deviceMs, gflops: (2 * trialProducts * size ** 3) / deviceMs / 1e6 };
 }
 
 const wanted = acceleratorNames.find((name) => name === process.argv[2]);

@@ -31,8 +31,6 @@ export interface FrozenWeights extends FrozenValues {
   /** A graph that reads them as `feeds` has them, in the place of one that reads float32. */
   readBy(model: Model): Model;
   readonly feeds: Readonly<Record<string, Tensor>>;
-  /** All as float32, for devices that get them once. */
-  floats(): Record<string, Tensor>;
 }
 
 /**
@@ -112,9 +110,5 @@ export function openFrozenWeights(
       feeds ??= load();
       return feeds;
     },
-    floats: () =>
-      Object.fromEntries(
-        weights.map(({ name, shape }) => [name, createTensor('float32', tensor(name), shape)]),
-      ),
   };
 }

@@ -5,6 +5,7 @@ import type { Model } from '@murmuration/onnx';
 import type { Tensor } from 'onnxruntime-node';
 import { fullRowShare, passTokensMax } from '../defaults.ts';
 import { createTensor } from '../runtime/load-runtime.ts';
+import { createProviderSession } from '../runtime/provider-session.ts';
 import { createInPlaceSession, createSession, runSession } from '../runtime/session.ts';
 import { createIntegerWeights, type IntegerWeights } from './integer-weights.ts';
 import type { PackedModel } from './packed-model.ts';
@@ -47,17 +48,20 @@ export interface PassInit extends ProgramInit {
 /** A session for passes of any size. The function that it returns writes the graph's outputs into `fetches`. */
 export async function loadPackedSession(
   given: Model,
-  { runModel, frozen, threads, freesMemory = frozen.isLarge }: ProgramInit,
+  init: ProgramInit,
   integers?: IntegerWeights,
 ): Promise<(parameters: Float32Array, inputs: Inputs, fetches: Record<string, Tensor>) => Promise<void>> {
+  const { runModel, frozen, threads, freesMemory = frozen.isLarge, provider = 'cpu' } = init;
   const { model: rewritten, feeds } = integers ? await integers.readBy(given) : { model: given, feeds: {} };
-  const model = frozen.readBy(rewritten);
-  const session = await createInPlaceSession(model, threads, {}, { optimize: false, freesMemory });
+  const model = provider === 'cpu' ? frozen.readBy(rewritten) : rewritten;
+  const session = await (provider === 'cpu'
+    ? createInPlaceSession(model, threads, {}, { optimize: false, freesMemory })
+    : createProviderSession(model, provider, init));
   const names = model.graph.inputs.map(({ name }) => name);
   return (parameters, inputs, fetches) => {
     const all = {
       ...viewTensors(parameters, runModel.layout),
-      ...frozen.feeds,
+      ...(provider === 'cpu' && frozen.feeds),
       ...feeds,
       ...tensorsOf(inputs),
     };
@@ -86,7 +90,7 @@ export function mix(mean: Float32Array, part: Float32Array, share: number): void
     mean[i] = (1 - share) * (mean[i] as number) + share * (part[i] as number);
 }
 
-/** As `createTrainingProgram`, on the CPU. */
+/** As `createTrainingProgram`, without padding. */
 export async function createPackedTraining(init: PackedTrainingInit): Promise<TrainingProgram> {
   const { packed, gradient, sizes, stepBytesMax } = init;
   const shape = sizes.shapes.tokens ?? [];

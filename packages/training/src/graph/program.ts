@@ -44,8 +44,10 @@ export interface ProgramInit {
   readonly runModel: RunModel;
   readonly frozen: FrozenWeights;
   readonly threads: number;
-  /** Whether a packed session frees its activations after each pass; by default only that of a large model does. */
+  /** Whether a training or packed session frees its activations after each pass; by default only that of a large model does. */
   readonly freesMemory?: boolean;
+  /** Where a training graph runs; on the CPU unless given. */
+  readonly provider?: DeviceName;
 }
 
 /** Tensors over the parts of a vector. */
@@ -95,24 +97,24 @@ export async function createTrainingProgram(
     TrainingGraphInit & {
       readonly parameters: Float32Array;
       readonly gradient: Float32Array;
-      /** Where the graph runs. */
-      readonly provider: DeviceName;
     },
 ): Promise<TrainingProgram> {
-  const { runModel, frozen, parameters, gradient, sizes, threads, provider } = init;
+  const { runModel, frozen, parameters, gradient, sizes, threads, provider = 'cpu' } = init;
   const onProcessor = provider === 'cpu';
   const graph = createTrainingGraph(onProcessor ? await forProcessor(init, frozen) : init);
   const { model: whole, inputs, feeds, drawMasks } = graph;
   const short = skipFinalReshapes(whole);
   const model = onProcessor ? frozen.readBy(short) : short;
   const session = onProcessor
-    ? await createInPlaceSession(model, threads, sizes.sizes, { freesMemory: frozen.isLarge })
-    : await createProviderSession(model, provider, sizes.sizes);
+    ? await createInPlaceSession(model, threads, sizes.sizes, {
+        freesMemory: init.freesMemory ?? frozen.isLarge,
+      })
+    : await createProviderSession(model, provider, init, sizes.sizes);
   const loss = new Float32Array(1);
   const wanted = model.graph.inputs.map(({ name }) => name);
   const allFeeds = wantedBy(wanted, {
     ...viewTensors(parameters, runModel.layout),
-    ...(onProcessor ? frozen.feeds : frozen.floats()),
+    ...(onProcessor && frozen.feeds),
     ...feeds,
   });
   const fetches = {

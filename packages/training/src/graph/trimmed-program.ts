@@ -7,7 +7,7 @@ import { differentiateModel, refuseHuge, type TrainingGraphInit } from './traini
 import { groupByLength, inputsOfGroup } from './trimmed-rows.ts';
 
 /**
- * As `createTrainingProgram`, for an encoder on the CPU: a batch is computed in passes over texts of similar length.
+ * As `createTrainingProgram`, for an encoder: a batch is computed in passes over texts of similar length.
  * The loss must be a mean over the rows.
  */
 export async function createTrimmedTraining(

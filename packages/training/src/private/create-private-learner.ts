@@ -67,10 +67,5 @@ export async function createLearnerByUnits(
     lotSize: protection.divisor,
     randomness,
   });
-  const reason = 'DP-SGD steps run on the CPU';
-  return {
-    learner,
-    lots,
-    device: trainer || device.name === 'cpu' ? device : { ...device, name: 'cpu', reason },
-  };
+  return { learner, lots, device };
 }

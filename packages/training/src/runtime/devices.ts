@@ -33,5 +33,6 @@ export function oneLine(text: string): string {
 
 /** What a device did with the trial's products of matrices. */
 export type TrialResult =
-  /** How many times as fast as the CPU. */
-  { readonly kind: 'ran'; readonly speed: number } | { readonly kind: 'failed'; readonly reason: string };
+  /** How many times as fast as the CPU, and its own rate in GFLOPS. */
+  | { readonly kind: 'ran'; readonly speed: number; readonly gflops?: number }
+  | { readonly kind: 'failed'; readonly reason: string };

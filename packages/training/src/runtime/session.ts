@@ -31,19 +31,23 @@ function reshapedIn(model: Model): readonly ValueInfo[] {
   });
 }
 
-async function loadSession(
+export async function loadSession(
   model: Model,
   threads: number,
   dimensions: Readonly<Record<string, number>>,
   disabledOptimizers: readonly string[] | 'all',
-  { freesMemory = false, weightsFolder }: SessionOptions,
+  {
+    freesMemory = false,
+    weightsFolder,
+    provider = 'cpu',
+  }: SessionOptions & { readonly provider?: InferenceSession.ExecutionProviderConfig },
 ): Promise<InferenceSession> {
   const { InferenceSession } = runtime();
   try {
     return await InferenceSession.create(
       writeModelWithShapes(model, disabledOptimizers === 'all' ? reshapedIn(model) : []),
       {
-        executionProviders: ['cpu'],
+        executionProviders: [provider],
         intraOpNumThreads: threads,
         interOpNumThreads: 1,
         executionMode: 'sequential',
@@ -104,7 +108,10 @@ export interface InPlaceSession {
 }
 
 /** Merging equal nodes would hold what is computed again on purpose; folding would store zeros of a table's size. */
-const optimizersAgainstMemory = ['CommonSubexpressionElimination', 'ConstantFolding'];
+export const optimizersAgainstMemory: readonly string[] = [
+  'CommonSubexpressionElimination',
+  'ConstantFolding',
+];
 /** It loses a computed shape when it joins two Reshapes, as private steps on 8-bit weights have them. */
 const brokenOptimizers = ['ReshapeFusion'];
 

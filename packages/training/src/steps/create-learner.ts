@@ -1,19 +1,20 @@
-/** Makes the learner of a run on the chosen device, or on the CPU when the device does not take the run. */
+/** Makes the learner of a run on the chosen device. */
 
-import { createRandom, EngineError, type ParameterLayout, type RunConfig } from '@murmuration/base';
+import { EngineError, type ParameterLayout, type RunConfig } from '@murmuration/base';
 import { isEncoderGraph } from '@murmuration/checkpoints';
 import { machineMemory } from '@murmuration/machine';
-import { comparedSteps, deviceErrorMax, integerShareMax } from '../defaults.ts';
+import { deviceSpeedMin, integerShareMax } from '../defaults.ts';
+import { compareLearners, timeSteps } from '../device/check-device.ts';
 import { createDeviceLearner } from '../device/device-learner.ts';
 import type { FrozenWeights } from '../graph/frozen-weights.ts';
+import { createIntegerWeights } from '../graph/integer-weights.ts';
 import type { PackedModel } from '../graph/packed-model.ts';
 import { createPackedTraining } from '../graph/packed-program.ts';
-import { createTrainingProgram } from '../graph/program.ts';
-import type { RunModel } from '../graph/run-model.ts';
+import { createTrainingProgram, type ProgramInit, type TrainingProgram } from '../graph/program.ts';
 import { createTrainingGraph, type TrainingGraphInit } from '../graph/training-graph.ts';
 import { createTrimmedTraining } from '../graph/trimmed-program.ts';
 import type { Optimizer } from '../optimizers/optimizer.ts';
-import { type DeviceChoice, type DeviceName, oneLine } from '../runtime/devices.ts';
+import { type DeviceChoice, oneLine } from '../runtime/devices.ts';
 import { createHostLearner, type Learner } from './learner.ts';
 
 /** A learner, and where it works. */
@@ -26,102 +27,28 @@ export interface PlacedLearner {
 export interface LearnerInit extends TrainingGraphInit {
   readonly inner: RunConfig['inner'];
   readonly frozen: FrozenWeights;
-  /** Used on the CPU where the run has one. */
+  /** Used where the run has one. */
   readonly packed?: PackedModel | undefined;
   readonly optimizer: Optimizer;
   readonly threads: number;
   readonly device: DeviceChoice;
+  /** Whether an earlier start has found the device faster. */
+  readonly isTimed?: boolean;
 }
 
-/** Small parameters of either sign; running statistics are 1, so that a variance is none that cannot be. */
-function fillParameters(parameters: Float32Array, { averages }: RunModel): void {
-  const random = createRandom('trial');
-  for (let i = 0; i < parameters.length; i++) parameters[i] = (random.unit() - 0.5) / 4;
-  for (const { start, end } of averages) parameters.fill(1, start, end);
+/** Checkpointing is asked for to save memory. */
+export const integerBytesOf = ({ checkpointActivations }: LearnerInit): number =>
+  checkpointActivations ? 0 : integerShareMax * machineMemory().bytes;
+
+function createProgram(given: LearnerInit & ProgramInit, integerBytesMax: number): Promise<TrainingProgram> {
+  const { packed, optimizer, runModel } = given;
+  const init = { ...given, parameters: optimizer.parameters, gradient: optimizer.gradient };
+  if (isEncoderGraph(runModel.model)) return createTrimmedTraining(init);
+  return packed ? createPackedTraining({ ...init, packed, integerBytesMax }) : createTrainingProgram(init);
 }
 
-/** Numbers between −1 and 1; indices stay 0, which every table has. */
-function fillInputs({ inputs }: Learner): void {
-  const random = createRandom('trial');
-  for (const { data } of Object.values(inputs))
-    if (data instanceof Float32Array) for (let i = 0; i < data.length; i++) data[i] = 2 * random.unit() - 1;
-}
-
-const normOf = (values: Float32Array): number =>
-  Math.sqrt(values.reduce((sum, value) => sum + value * value, 0));
-
-/**
- * The tensor of a gradient that is furthest from what is right, and its error as a share of its norm. What is near zero
- * beside the largest tensor is measured by a hundredth of that: exact arithmetic may give zero there.
- */
-function worstTensor(
-  values: Float32Array,
-  expected: Float32Array,
-  { slots }: ParameterLayout,
-): { readonly name: string; readonly error: number } {
-  const tensors = slots.map(({ name, offset, length }) => {
-    const right = expected.subarray(offset, offset + length);
-    const difference = right.map((value, index) => value - (values[offset + index] as number));
-    return { name, norm: normOf(right), difference: normOf(difference) };
-  });
-  const largest = Math.max(...tensors.map(({ norm }) => norm));
-  const errors = tensors.map(({ name, norm, difference }) => ({
-    name,
-    error: difference / Math.max(norm, largest / 100),
-  }));
-  const [worst] = errors.toSorted((left, right) => (left.error <= right.error ? 1 : -1));
-  return errors.find(({ error }) => Number.isNaN(error)) ?? (worst as (typeof errors)[number]);
-}
-
-/**
- * Takes a few steps by arbitrary values on both, and forgets them. Throws `EngineError` `device-failed` when the
- * gradients differ: kernels of a device can be wrong without a word, some only from the second run on, when their
- * buffers have been used before.
- */
-export async function compareLearners(
-  learner: Learner,
-  host: Learner,
-  { optimizer, runModel }: Pick<LearnerInit, 'optimizer' | 'runModel'>,
-): Promise<void> {
-  fillParameters(optimizer.parameters, runModel);
-  const gradient = optimizer.sum ?? optimizer.gradient;
-  for (const each of [learner, host]) fillInputs(each);
-  await host.collect(0);
-  const expected = gradient.slice();
-  const canTell = Number.isFinite(optimizer.gradientNorm());
-  optimizer.discard();
-  for (let step = 0; step < comparedSteps; step++) {
-    fillParameters(optimizer.parameters, runModel);
-    learner.push(step === 0 ? 'all' : 'parameters');
-    await learner.collect(0);
-    await learner.pull('all');
-    const { name, error } = worstTensor(gradient, expected, runModel.layout);
-    if (canTell && !(error <= deviceErrorMax))
-      throw new EngineError(
-        `the gradient of ${name} on the device differs from the CPU's (relative error ${error.toPrecision(2)})`,
-        { code: 'device-failed', error, parameter: name },
-      );
-    await learner.update(0, await learner.gradientNorm());
-  }
-  optimizer.step = 0;
-  for (const state of Object.values(optimizer.states)) state.fill(0);
-  learner.push('all');
-}
-
-/** A device's gradient is checked against the CPU's, which must be exact. Checkpointing is asked for to save memory. */
-export const integerBytesOf = ({ device, checkpointActivations }: LearnerInit): number =>
-  device.name !== 'cpu' || checkpointActivations ? 0 : integerShareMax * machineMemory().bytes;
-
-async function createHost(init: LearnerInit, provider: DeviceName): Promise<Learner> {
-  const { parameters, gradient } = init.optimizer;
-  const { packed } = init;
-  if (provider === 'cpu' && isEncoderGraph(init.runModel.model))
-    return createHostLearner(await createTrimmedTraining({ ...init, parameters, gradient }), init.optimizer);
-  const program = await (packed && provider === 'cpu'
-    ? createPackedTraining({ ...init, packed, parameters, gradient, integerBytesMax: integerBytesOf(init) })
-    : createTrainingProgram({ ...init, parameters, gradient, provider }));
-  return createHostLearner(program, init.optimizer);
-}
+const createHost = async (init: LearnerInit & ProgramInit, integerBytesMax = 0): Promise<Learner> =>
+  createHostLearner(await createProgram(init, integerBytesMax), init.optimizer);
 
 /** All of them as float32, since a device gets them once. */
 function flatWeights({ slots, length }: ParameterLayout, frozen: FrozenWeights): Float32Array {
@@ -145,19 +72,40 @@ function createRemote(init: LearnerInit): Promise<Learner> {
 }
 
 /**
- * WebGPU's learner keeps parameters and states on the device; for other devices gradients come down and the optimizer
- * steps on the host. Throws `EngineError` `bad-graph`.
+ * A laptop's GPU shares the host's memory, so its float32 weights count, beside the CPU's integer copies. For graphs of
+ * one size, WebGPU's learner keeps parameters and states on the device, and a copy of the frozen weights on the host.
+ */
+async function createOnDevice(init: LearnerInit): Promise<Learner> {
+  const { device, runModel, packed, stepBytesMax = machineMemory().bytes } = init;
+  const isRemote = device.name === 'webgpu' && !packed && !isEncoderGraph(runModel.model);
+  const integers = packed && createIntegerWeights({ ...init, packed, integerBytesMax: integerBytesOf(init) });
+  const weightBytes = (isRemote ? 8 : 4) * runModel.frozen.length + (integers?.bytes ?? 0);
+  const placed = { ...init, provider: device.name, stepBytesMax: stepBytesMax - weightBytes };
+  return isRemote ? createRemote(placed) : createHost(placed);
+}
+
+/** Any error on the way to a device's learner, as the error after which the engine starts again on the CPU. */
+export const deviceFailure = (cause: unknown): EngineError =>
+  new EngineError(oneLine((cause as Error).message), { code: 'device-failed' }, { cause });
+
+/**
+ * Throws `EngineError` `bad-graph`, `too-much-memory`, and `device-failed` for a device that is wrong or, with `auto`,
+ * not clearly faster than the CPU. `auto` never makes a step smaller for a device's sake.
  */
 export async function createLearner(init: LearnerInit): Promise<PlacedLearner> {
   const { device } = init;
-  const host = await createHost(init, 'cpu');
-  if (device.name === 'cpu') return { learner: host, device };
-  try {
-    const learner = await (device.name === 'webgpu' ? createRemote(init) : createHost(init, device.name));
-    await compareLearners(learner, host, init);
-    return { learner, device };
-  } catch (error) {
-    if (!(error instanceof EngineError) || error.code !== 'device-failed') throw error;
-    return { learner: host, device: { wish: device.wish, name: 'cpu', reason: oneLine(error.message) } };
-  }
+  if (device.name === 'cpu') return { learner: await createHost(init, integerBytesOf(init)), device };
+  const reference = { ...init, freesMemory: true };
+  const exact = await createHost(reference);
+  const needsTiming = device.wish === 'auto' && !init.isTimed;
+  const usual = needsTiming && init.packed ? await createHost(reference, integerBytesOf(init)) : exact;
+  const learner = await createOnDevice(init).catch((error: unknown) => {
+    throw device.wish === 'auto' ? deviceFailure(error) : error;
+  });
+  await compareLearners(learner, exact, init);
+  if (!needsTiming) return { learner, device };
+  const speed = (await timeSteps(usual, init)) / (await timeSteps(learner, init));
+  const reason = `a training step runs at ${speed.toFixed(2)} times the speed of the CPU`;
+  if (speed < deviceSpeedMin) throw new EngineError(reason, { code: 'device-failed' });
+  return { learner, device: { ...device, reason } };
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type DeviceFacts, resolveDevice } from '../../src/device/resolve-device.ts';
+import { type DeviceFacts, measureDevices, resolveDevice } from '../../src/device/resolve-device.ts';
 import type { TrialResult } from '../../src/runtime/devices.ts';
 
 /** A machine whose devices do as the table says; what it lacks is not offered. */
@@ -106,4 +106,18 @@ test('resolveDevice cuts the reason of a driver that says much behind a word', a
   const { reason } = await resolveDevice('webgpu', facts);
   assert.match(reason, /^webgpu failed to start: (No supported adapters\. )+(No |No supported )?…$/);
   assert.ok(reason.length < 400);
+});
+
+test('measureDevices tries each device once, and reports its speed or its missing library', async () => {
+  const facts = machine({
+    cuda: failed('Failed to load library a.so with error: libcublasLt.so.13: cannot open shared object file'),
+    dml: { kind: 'ran', speed: 3, gflops: 300 },
+    webgpu: { kind: 'ran', speed: 2, gflops: 200 },
+  });
+  const { name, measured } = await measureDevices('auto', facts);
+  assert.deepEqual([name, facts.attempts], ['dml', ['cuda', 'dml', 'webgpu']]);
+  assert.match(
+    measured.join('\n'),
+    /^cpu: .*\ncuda .*libcublasLt.so.13: it needs CUDA 13.*\ndml: 300.0 GFLOPS.*\nwebgpu: 200/,
+  );
 });

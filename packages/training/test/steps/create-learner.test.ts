@@ -2,12 +2,18 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { sizeInputs } from '@murmuration/datasets';
 import { settingOf } from '../../../../test/run-setting.ts';
+import { readFixture } from '../../../../test/tiny-checkpoints.ts';
 import { classifier } from '../../../../test/tiny-classifier.ts';
+import { compareLearners } from '../../src/device/check-device.ts';
 import { openFrozenWeights } from '../../src/graph/frozen-weights.ts';
 import { readRunModel } from '../../src/graph/run-model.ts';
+import { differentiateModel } from '../../src/graph/training-graph.ts';
 import { createOptimizer } from '../../src/optimizers/optimizer.ts';
-import { compareLearners, createLearner } from '../../src/steps/create-learner.ts';
+import { modelFor } from '../../src/runtime/provider-session.ts';
+import { createSession } from '../../src/runtime/session.ts';
+import { createLearner } from '../../src/steps/create-learner.ts';
 import type { Learner } from '../../src/steps/learner.ts';
+import { openModel } from '../graph/open-model.ts';
 
 const { graph, run } = settingOf(classifier({ dropout: 0.2, normalized: true }), {
   data: { kind: 'arrays' },
@@ -55,4 +61,34 @@ test('compareLearners refuses a learner with one wrong tensor in its gradient', 
     code: 'device-failed',
     message: /gradient of wide on the device differs from the CPU's/,
   });
+});
+
+const llama = () =>
+  openModel(
+    readFixture('llama').checkpoint,
+    { trains: { kind: 'lora', rank: 2 } },
+    { batch: 2, context: 32 },
+  );
+
+test('compareLearners refuses a graph without RoPE', async () => {
+  const opened = llama();
+  const optimizer = createOptimizer({ ...opened.runModel, inner: run.inner, threads: 1 });
+  const init = { ...opened, optimizer, inner: run.inner, device: { wish: 'cpu', name: 'cpu', reason: '' } };
+  const { model } = init.packed;
+  const nodes = model.graph.nodes.map((node) =>
+    node.operator === 'RotaryEmbedding'
+      ? { ...node, operator: 'Identity', domain: '', inputs: node.inputs.slice(0, 1) }
+      : node,
+  );
+  const packed = { ...init.packed, model: { ...model, graph: { ...model.graph, nodes } } };
+  const [wrong, right] = [await createLearner({ ...init, packed }), await createLearner(init)];
+  await compareLearners(right.learner, right.learner, init);
+  await assert.rejects(compareLearners(wrong.learner, right.learner, init), { code: 'device-failed' });
+});
+
+test("modelFor gives DirectML a language model's step as a valid graph of opset 21", async () => {
+  const init = llama();
+  const model = modelFor('dml', differentiateModel(init.packed.model, init));
+  assert.equal(model.opsets[''], 21);
+  await createSession(model, 1, {}, { optimize: false });
 });

@@ -1,6 +1,6 @@
 /** Runs in a process of its own, which has a driver for WebGPU: see webgpu.test.ts. */
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { createRandom, exampleRun, type ParameterLayout, type RunConfigInput } from '@murmuration/base';
 import { sizeInputs } from '@murmuration/datasets';
 import { gpt, initializeParameters, type Model } from '@murmuration/onnx';
@@ -10,7 +10,10 @@ import {
   createOptimizer,
   type Optimizer,
   openFrozenWeights,
+  openRun,
   readRunModel,
+  rememberDevice,
+  rememberedDevice,
 } from '@murmuration/training';
 import { block, createSetting, genesis, peer, settingOf } from '../../../../../test/run-setting.ts';
 import { temporaryFolder } from '../../../../../test/temporary-folder.ts';
@@ -18,7 +21,7 @@ import { isThorough, sampleOf } from '../../../../../test/thorough.ts';
 import { classifier } from '../../../../../test/tiny-classifier.ts';
 import { createEngine } from '../../../src/index.ts';
 import { executionOf, french } from '../../setting.ts';
-import { distanceOf, replayedSteps } from '../replayed-steps.ts';
+import { distanceOf, prepare, replayedSteps } from '../replayed-steps.ts';
 import { convolutional, recurrent, rewritten } from './models.ts';
 
 type Inner = RunConfigInput['inner'];
@@ -247,3 +250,60 @@ if (isThorough)
     t.diagnostic(`${distance} from the CPU`);
     assert.ok(distance < 1e-3);
   });
+
+async function withLora(t: TestContext, wish: 'cpu' | 'webgpu' | 'auto', more = {}) {
+  const directory = temporaryFolder(t);
+  const { setting, ...files } = prepare({ trains: { kind: 'lora', rank: 2 } }, directory);
+  const opened = await openRun(
+    { ...setting, ...files, directory, data: [], self: peer(1), threads: 1 },
+    assert.fail,
+  );
+  const optimizer = createOptimizer({ ...opened.runModel, inner: setting.run.inner, threads: 1 });
+  const { learner } = await createLearner({
+    ...opened,
+    inner: setting.run.inner,
+    optimizer,
+    threads: 1,
+    noiseSeed: '',
+    checkpointActivations: false,
+    sizes: sizeInputs(opened.runModel.inputs, 2, tokens),
+    device: { wish, name: wish === 'cpu' ? 'cpu' : 'webgpu', reason: '' },
+    ...more,
+  });
+  optimizer.parameters.set(optimizer.parameters.map((_, index) => Math.sin(index) / 16));
+  return { learner, optimizer };
+}
+
+if (isThorough) {
+  test("Learner on WebGPU gives the CPU's LoRA gradient for packed rows of any length", async (t) => {
+    const [host, device] = [await withLora(t, 'cpu'), await withLora(t, 'webgpu')];
+    for (const length of [16, 1, 11]) {
+      for (const { learner } of [host, device]) {
+        fill(learner, length, 40);
+        (learner.inputs.targets.data as BigInt64Array).fill(-100n, length);
+        await learner.collect(0);
+      }
+      assertClose(device.optimizer.gradient, host.optimizer.gradient, `the gradient of ${length} tokens`);
+    }
+  });
+
+  test('createLearner with auto refuses a device whose step is slower, unless it was timed before', async (t) => {
+    await assert.rejects(withLora(t, 'auto'), { code: 'device-failed', message: /step runs at/ });
+    await withLora(t, 'auto', { isTimed: true });
+  });
+
+  test('Engine with auto remembers the CPU after its process died on a device', async (t) => {
+    const setting = createSetting({
+      model: { context: 16, width: 16, layers: 1 },
+      run: { batch: 4, data: { kind: 'text', tokenizer: 'bytes', context: 16 } },
+    });
+    const init = { ...setting, self: peer(1), directory: temporaryFolder(t), data: [french], threads: 1 };
+    rememberDevice(init, { wish: 'auto', name: 'webgpu', reason: 'it was faster' });
+    const { promise: exited, resolve: onExit } = Promise.withResolvers();
+    const engine = await createEngine({ ...init, niceness: 0, device: 'auto', onExit });
+    const { device } = await engine.open(genesis);
+    process.kill(engine.pid, 'SIGKILL');
+    await exited;
+    assert.deepEqual([device.name, rememberedDevice(init)?.name], ['webgpu', 'cpu']);
+  });
+}

@@ -10,7 +10,7 @@ import { childOptions } from '@murmuration/training';
 import { isThorough } from '../../../../../test/thorough.ts';
 import { swiftshader } from './swiftshader.ts';
 
-const timeoutMs = 240_000;
+const timeoutMs = isThorough ? 480_000 : 240_000;
 
 test('WebGPU on SwiftShader computes what the CPU computes', {
   skip: swiftshader ? false : 'no SwiftShader here: node scripts/swiftshader.ts fetches it',
@@ -31,5 +31,5 @@ test('WebGPU on SwiftShader computes what the CPU computes', {
   const code = await new Promise((resolve) => child.once('close', (exit, signal) => resolve(signal ?? exit)));
   assert.equal(code, 0, output);
   const passed = Number(/^# pass (\d+)$/m.exec(output)?.[1]);
-  assert.equal(passed, isThorough ? 12 : 4, output);
+  assert.equal(passed, isThorough ? 15 : 4, output);
 });

@@ -1,0 +1,45 @@
+/** What `auto` has measured for a run on this machine. It is a cache: without it the devices are tried again. */
+import { hash } from 'node:crypto';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { cpus, hostname } from 'node:os';
+import { join } from 'node:path';
+import { acceleratorNames, thisRelease } from '@murmuration/base';
+import { makeFolder } from '@murmuration/files';
+import { deviceChoiceMs } from '../defaults.ts';
+import type { DeviceChoice } from '../runtime/devices.ts';
+import type { TrainingInit } from '../training-init.ts';
+
+type Conditions = Pick<
+  TrainingInit,
+  'directory' | 'runId' | 'threads' | 'memoryMaxBytes' | 'checkpointActivations'
+>;
+
+const pathOf = ({ directory }: Conditions): string => join(directory, 'device.json');
+
+function keyOf({ runId, threads, memoryMaxBytes, checkpointActivations }: Conditions): string {
+  const machine = [hostname(), cpus()[0]?.model, thisRelease.version];
+  return hash('sha256', JSON.stringify([machine, runId, threads, memoryMaxBytes, checkpointActivations]));
+}
+
+/** Nothing if the choice is old, or was made under other conditions. */
+export function rememberedDevice(conditions: Conditions): DeviceChoice | undefined {
+  try {
+    const { key, atMs, choice } = JSON.parse(readFileSync(pathOf(conditions), 'utf8'));
+    const holds = key === keyOf(conditions) && Math.abs(Date.now() - atMs) < deviceChoiceMs;
+    return holds && ['cpu', ...acceleratorNames].includes(choice.name) ? choice : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** A device that was asked for by name is tried at every start. */
+export function rememberDevice(conditions: Conditions, choice: DeviceChoice): void {
+  if (choice.wish !== 'auto') return;
+  try {
+    makeFolder(conditions.directory, 0o700);
+    const text = JSON.stringify({ key: keyOf(conditions), atMs: Date.now(), choice });
+    writeFileSync(pathOf(conditions), text, { mode: 0o600 });
+  } catch {
+    // A full disk is reported where it matters.
+  }
+}
