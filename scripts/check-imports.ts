@@ -116,6 +116,7 @@ const rules: Readonly<Record<string, Rule>> = {
       'node:child_process',
       'node:crypto',
       'node:fs',
+      'node:module',
       'node:os',
       'node:readline',
       'node:stream',

@@ -37,6 +37,7 @@ export const environmentVariables: string = `## Environment variables
 - \`HF_HUB_OFFLINE=1\` or \`TRANSFORMERS_OFFLINE=1\`: use only cached models.
 - \`HF_HUB_DOWNLOAD_TIMEOUT\`: the seconds without data after which a request fails.
 - \`HTTPS_PROXY\`, \`NO_PROXY\`, \`NODE_EXTRA_CA_CERTS\`: connect to peers and download models [through a proxy](../guides/firewalls-and-proxies.md).
-- \`XDG_CACHE_HOME\`: on Linux, also the location of the texts that \`murmur demo\` downloads.
+- \`XDG_CACHE_HOME\`: on Linux, also the location of the texts that \`murmur demo\` downloads, and of V8's compile cache
+  (\`murmuration/compiled\`; macOS: in \`~/Library/Caches\`). \`NODE_DISABLE_COMPILE_CACHE=1\` turns that cache off.
 - \`NO_COLOR\`, \`CI\` or \`TERM=dumb\`: print plain log lines instead of a live display.
 - \`DEBUG\`: write debug logs to standard error, for example \`DEBUG=murmuration:peer:*,murmuration:network:*,libp2p:tcp\`.`;

@@ -1,5 +1,6 @@
 import { FactError } from '@murmuration/base/start/internal';
 import { type Command, CommanderError } from 'commander';
+import { useCompileCache } from './compile-cache.ts';
 import { exitCodes } from './exit-codes.ts';
 import { printError } from './print-error.ts';
 import { systemErrorInWords, withRemedy } from './words/remedy.ts';
@@ -21,6 +22,7 @@ async function run(argv: readonly string[], onCommand: (command: Command) => voi
     tellOverview();
     return;
   }
+  useCompileCache();
   const { createProgram, refuseBeginning } = await import('./program.ts');
   const program = await createProgram(argv);
   refuseBeginning(program, argv);

@@ -1,10 +1,11 @@
+import { getCompileCacheDir } from 'node:module';
 import { youngObjectsMiB } from '../defaults.ts';
 import { withoutTelemetry } from './telemetry.ts';
 
 /** How a child process that loads onnxruntime is started: to be spread into the options of `fork`. */
 export const childSettings = (): { execArgv: string[]; env: NodeJS.ProcessEnv } => ({
   execArgv: childOptions(process.execArgv),
-  env: { ...process.env, ...withoutTelemetry },
+  env: { NODE_COMPILE_CACHE: getCompileCacheDir(), ...process.env, ...withoutTelemetry },
 });
 
 /**
