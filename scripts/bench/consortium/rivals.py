@@ -17,7 +17,17 @@ from flwr.common import Code, FitIns, FitRes, Status, ndarrays_to_parameters, pa
 from flwr.server import Server, SimpleClientManager
 from flwr.server.client_proxy import ClientProxy
 from flwr.server.strategy import FedAvg
-from networks import BATCH, POOLED_RATES, Data, create_network, read_images, read_table, score, step, train_central
+from networks import (
+    BATCH,
+    POOLED_RATES,
+    Data,
+    create_network,
+    read_images,
+    read_table,
+    score,
+    step,
+    train_central,
+)
 from torch import nn
 from write_sites import SITES
 

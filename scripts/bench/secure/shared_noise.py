@@ -13,7 +13,7 @@ import torch
 from torch import nn
 
 sys.path.append(str(Path(__file__).parents[1] / "consortium"))
-from networks import Data, create_network, read_images, score  # noqa: E402
+from networks import Data, create_network, read_images, score
 
 SITES, COLLUDERS, LOT, STEPS, TRAINED = 8, 2, 256, 200, 13_500
 # The noise multiplier of murmur's accountant for these lots and steps, at epsilon 8 and delta 1e-6.
@@ -66,7 +66,9 @@ def main(folder: Path, trials: list[str]) -> None:
     for trial in trials:
         mode, rate = trial.split(":")
         network = train(data, test, mode, float(rate))
-        print(f"{trial} validation {score(network, validation):.3f} test {score(network, test):.3f}", flush=True)
+        print(
+            f"{trial} validation {score(network, validation):.3f} test {score(network, test):.3f}", flush=True
+        )
 
 
 if __name__ == "__main__":
