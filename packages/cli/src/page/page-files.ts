@@ -58,7 +58,8 @@ export async function servedPage(store: string): Promise<string | undefined> {
   const address = addressOf(store);
   if (!address?.hash) return undefined;
   try {
-    const headers = { authorization: `Bearer ${address.hash.slice(1)}` };
+    // A kept connection may be to an earlier page on the same port.
+    const headers = { connection: 'close', authorization: `Bearer ${address.hash.slice(1)}` };
     const { ok } = await fetch(`${address.origin}/metrics`, { headers, signal: AbortSignal.timeout(2_000) });
     return ok ? address.href : undefined;
   } catch {
