@@ -13,24 +13,31 @@ LEVEL_ROWS_MIN = 5
 
 
 def design_of(frame: pd.DataFrame, columns: list[dict]) -> np.ndarray:
+    """Builds the design matrix by the study's rules."""
     terms = [np.ones(len(frame))]
     for column in columns:
         cells = frame[column["name"]]
         if column["type"] == "number":
             terms.append(cells.astype(float).fillna(cells.astype(float).mean()))
         else:
-            terms += [cells == name for name in column["categories"] if (cells == name).sum() >= LEVEL_ROWS_MIN][1:]
+            terms += [
+                cells == name for name in column["categories"] if (cells == name).sum() >= LEVEL_ROWS_MIN
+            ][1:]
         if cells.isna().sum() >= LEVEL_ROWS_MIN:
             terms.append(cells.isna())
     return np.column_stack(terms)
 
 
 def auc_of(folder: Path, validation: dict[str, list[int]], outcome: pd.Series, positive: str) -> float:
-    predicted = pd.concat({site: pd.read_csv(folder / f"{site}-predicted.csv").iloc[rows] for site, rows in validation.items()})
+    """Scores the sites' predictions for their validation rows."""
+    predicted = pd.concat(
+        {site: pd.read_csv(folder / f"{site}-predicted.csv").iloc[rows] for site, rows in validation.items()}
+    )
     return roc_auc_score(outcome[predicted.index], predicted[f"probability_{positive}"])
 
 
 def main(folder: Path) -> dict:
+    """Returns the errors of the study in a folder."""
     study = json.loads((folder / "study.json").read_text())
     frame = pd.concat({site: pd.read_csv(folder / f"{site}.csv", dtype=str) for site in study["validation"]})
     label, design = study["schema"]["label"], design_of(frame, study["schema"]["columns"])
@@ -44,7 +51,9 @@ def main(folder: Path) -> dict:
         fit = sm.OLS(frame[label["name"]].astype(float), design).fit()
     terms = [term for term in study["regression"]["coefficients"] if "omitted" not in term]
     ours = [[term["estimate"], term["standardError"], *term["interval"]] for term in terms]
-    return figures | {"coefficientError": np.abs(np.column_stack([fit.params, fit.bse, fit.conf_int()]) - ours).max()}
+    return figures | {
+        "coefficientError": np.abs(np.column_stack([fit.params, fit.bse, fit.conf_int()]) - ours).max()
+    }
 
 
 if __name__ == "__main__":

@@ -50,6 +50,8 @@ async function printSent(options: SentCommandOptions): Promise<void> {
     return;
   }
   console.log(`\n${sentByKind(lines)}`);
+  if (lines.some(({ kind }) => kind === 'masked'))
+    console.log('deltas are computed only from the sums over all sites');
   if (to !== undefined) console.log('summed entries include what other peers received in the same hours');
   const things = lines.filter(({ name }) => name !== undefined);
   const shown = sinceMs === undefined && to === undefined ? things.slice(-lastShown) : things;

@@ -65,7 +65,7 @@ export const leavingKinds = {
     },
   },
   delta: {
-    what: "this peer's compressed model update; with --sites, made from all sites' sums",
+    what: "this peer's compressed model update",
     hasLines: true,
     fields: {
       unrelated: 'header.runDigest header.base header.author settings.k settings.bits delta.length',
@@ -73,12 +73,13 @@ export const leavingKinds = {
       constant: 'statistics',
     },
     notes: {
+      'delta.values': 'with --sites, computed only from the sums over all sites',
       'settings.k': "depends on the bandwidth and the machine's speed",
       statistics: 'running means and variances of batch normalization; never sent with --privacy',
     },
   },
   masked: {
-    what: "this site's mask keys and masked vectors, for secure aggregation",
+    what: "this site's mask keys and masked vectors",
     hasLines: true,
     fields: {
       unrelated: 'run site serial key signature',
@@ -313,7 +314,7 @@ export const leavingKinds = {
     },
   },
   relay: {
-    what: 'deltas, lists and masked vectors relayed for other peers',
+    what: "other peers' deltas, lists and masked vectors",
     hasLines: false,
     fields: { public: 'bytes' },
   },

@@ -3,9 +3,8 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { TestContext } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { peerOf, readSent } from '@murmuration/run';
-import { slowTest } from '../thorough.ts';
 import { torchPython } from '../torch-python.ts';
 import { initialLoss, kinds, writeInputs } from '../train/kinds.ts';
 import { commandOf, createSite } from './site.ts';
@@ -71,7 +70,7 @@ async function checkPromises(t: TestContext, kind, isPrivate: boolean): Promise<
 
 for (const name of ['table', 'images', 'fine-tune'])
   for (const isPrivate of [false, true])
-    slowTest(
+    test(
       `masked ${isPrivate ? 'private' : 'plain'} ${name}`,
       { skip: torchPython.skip, timeout: 400_000 },
       (t) => checkPromises(t, kinds[name], isPrivate),
