@@ -258,3 +258,5 @@ export const measuredModelsMax = 3;
 export const engineBehindMs = 50;
 /** It repeats a round whose delta is zero or not finite, with other samples. */
 export const roundAttemptsMax = 3;
+/** A site that is online may take this long for a step before it is named as missing. */
+export const siteSlowMs: number = 60 * second;

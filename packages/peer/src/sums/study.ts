@@ -15,7 +15,7 @@ import {
   type SummedSettings,
 } from '@murmuration/secure';
 import { type Store, verifySignature } from '@murmuration/store';
-import { siteMissingMs } from '../defaults.ts';
+import { siteMissingMs, siteSlowMs } from '../defaults.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
 import type { PeerStatus } from '../events/peer-status.ts';
 import type { Session } from '../session/session.ts';
@@ -36,7 +36,7 @@ interface StudyComponents extends Pick<SumExchangeComponents, 'network' | 'signa
   /** Absent at a peer without data, which only relays. */
   readonly rows: Pick<FrozenRows, 'approveAnswer'> | undefined;
   session(): Pick<Session, 'finalRound' | 'rows' | 'hasFailed'> | undefined;
-  readonly steps: Pick<StepSums, 'missing' | 'changed'>;
+  readonly steps: Pick<StepSums, 'absent' | 'missing' | 'changed'>;
   onEvent(event: PeerEvent): void;
   onFailure(error: unknown): void;
 }
@@ -108,7 +108,8 @@ export class Study {
     const { steps, session } = this.#components;
     const change = steps.changed();
     if (this.#awaited?.change !== change) this.#awaited = { change, sinceMs: performance.now() };
-    const isOverdue = performance.now() - this.#awaited.sinceMs > siteMissingMs;
+    const isOverdue =
+      performance.now() - this.#awaited.sinceMs > (steps.absent.length > 0 ? siteMissingMs : siteSlowMs);
     return isOverdue && session()?.finalRound === undefined ? steps.missing : [];
   }
 

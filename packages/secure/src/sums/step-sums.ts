@@ -65,10 +65,13 @@ export class StepSums {
     return this.#held.size === this.sites.length ? this.#chain : undefined;
   }
 
-  /** The unreachable sites, or else those that lack this site's newest answer; at a relay, the furthest one. */
+  get absent(): readonly PeerId[] {
+    return this.sites.filter((site) => !this.#held.has(site) || this.#unreachable.has(site));
+  }
+
+  /** The absent sites, or else those that lack this site's newest answer; at a relay, the furthest one. */
   get missing(): readonly PeerId[] {
-    const absent = this.sites.filter((site) => !this.#held.has(site) || this.#unreachable.has(site));
-    if (absent.length > 0) return absent;
+    if (this.absent.length > 0) return this.absent;
     const newest = this.#newest();
     const [furthest] = newest
       .flatMap(({ answer }) => answer ?? [])
