@@ -12,7 +12,8 @@ import { putRoundMetrics } from '../../packages/peer/src/session/round-metrics.t
 import type { Contribution } from '../../packages/protocol/src/block.ts';
 import { type Announcement, encodeList, listCid } from '../../packages/protocol/src/ledger/block-record.ts';
 import { encodeEntry } from '../../packages/protocol/src/ledger/entry.ts';
-import { genesisState, nextState, stateRootOf } from '../../packages/protocol/src/ledger/next-state.ts';
+import { genesisState } from '../../packages/protocol/src/ledger/genesis-state.ts';
+import { nextState, stateRootOf } from '../../packages/protocol/src/ledger/next-state.ts';
 import { encodeState } from '../../packages/protocol/src/ledger/state-bytes.ts';
 import { encodeHeader } from '../../packages/protocol/src/statements/header.ts';
 import { contributionBody, encodeSigned } from '../../packages/protocol/src/statements/statement.ts';

@@ -2,6 +2,7 @@
 
 export { type ByteQuantizer, createByteQuantizer, doubles } from './byte-quantizer.ts';
 export { maskedParametersMax, maskedTraffic } from './masked-size.ts';
+export { genesisHeightOf, originOf, skippedRoundsOf } from './run-lineage.ts';
 export {
   areCodes,
   isNeutralClass,

@@ -123,6 +123,26 @@ const statisticsLayerSchema = z.strictObject({
 });
 export type StatisticsLayer = z.infer<typeof statisticsLayerSchema>;
 
+/** Where a successor begins (R602). */
+const followsSchema = z.strictObject({
+  /** The predecessor, and the first run of the chain. */
+  run: cid,
+  origin: cid,
+  /** Of the genesis block: one above `block`, the predecessor's last. */
+  height: count,
+  block: cid,
+  /** θ and the encoded ledger state at genesis. */
+  tensors: cid,
+  state: z.base64url(),
+  /** Of a roll-back: the round that `tensors` are from. */
+  back: z.int().min(0).exactOptional(),
+  /** Rounds up to `height` that are amendments, or were rolled back. */
+  skipped: count,
+  excluded: z.array(peerId).max(1_024),
+  /** The hash of the network's secret, once an amendment has chosen one. */
+  secret: cid.exactOptional(),
+});
+
 export const runConfigSchema = z.strictObject({
   /** The format of the run. A setting that is added, taken away or means something else makes a new one. */
   protocol: z.literal([
@@ -294,6 +314,8 @@ export const runConfigSchema = z.strictObject({
   fineTuning: z.strictObject({ replay: positive }).exactOptional(),
   /** The peers, sorted, whose gradients and statistics are added by secure aggregation. No rule of the ledger reads it. */
   sites: z.array(peerId).min(3).max(20).exactOptional(),
+  /** Absent unless the run amends another. */
+  follows: followsSchema.exactOptional(),
   /** How many founders must sign an invitation. */
   invitationSignatures: z.int().min(1).max(64),
   membership: z.strictObject({

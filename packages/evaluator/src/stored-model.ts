@@ -6,6 +6,7 @@ import { readVector } from '@murmuration/files';
 import type { Model } from '@murmuration/onnx';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import { firstParameters, frozenWeights, readRunModel, type TrainingInit } from '@murmuration/training';
+import { amendedGenesis } from '@murmuration/training/internal';
 
 /** What an engine's folder is read by; the same as for the engine itself. */
 export type StoredModelInit = Pick<
@@ -54,16 +55,21 @@ export function createStoredModel(
   const runModel = readRunModel(init.graph, init.run);
   const frozen = frozenWeights(init, runModel);
   const initialState = (): CommonState => ({ height: 0, parameters: firstParameters(init, runModel) });
+  const stateIn: StoredModel['stateIn'] = ({ path, tensors, height }) => ({
+    height,
+    parameters: readVector(path, runModel.layout.length, tensors),
+  });
+  function genesisState(): CommonState {
+    const amended = amendedGenesis(init);
+    return amended ? stateIn(amended) : initialState();
+  }
   return {
     model: runModel.model,
     tokenizer: openRunTokenizer(init.run.data, init.tokenizer),
     stateAt: (heightMax, isCertified = () => true) =>
-      savedState(runModel.layout.length, heightMax, isCertified) ?? initialState(),
+      savedState(runModel.layout.length, heightMax, isCertified) ?? genesisState(),
     initialState,
-    stateIn: ({ path, tensors, height }) => ({
-      height,
-      parameters: readVector(path, runModel.layout.length, tensors),
-    }),
+    stateIn,
     weightsAt: ({ parameters }) => trainedWeights(runModel.model, { parameters, frozen }),
     nibblesOf: frozen.nibbles,
     bytesOf: frozen.bytes,

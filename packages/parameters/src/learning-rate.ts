@@ -24,10 +24,17 @@ function shareAt(schedule: Schedule, round: number, warmupRounds: number, rounds
 /**
  * The rate of a round's inner steps: a line up to the peak over `warmupRounds`, then what the run's schedule says:
  * the peak, half a cosine down to the floor at `floorRound` or the run's last round, or the peak and a line down over the last
- * `decayRounds`. It feeds local work only, so its last bit may differ between machines.
+ * `decayRounds`. A roll-back repeats the warm-up.
+ * It feeds local work only, so its last bit may differ between machines.
  */
-export function learningRateAt(run: Pick<RunConfig, 'inner' | 'rounds'>, round: number): number {
+export function learningRateAt(run: Pick<RunConfig, 'inner' | 'rounds' | 'follows'>, round: number): number {
   const { learningRate, schedule, warmupRounds } = run.inner;
-  if (round < warmupRounds) return (learningRate * (round + 1)) / (warmupRounds + 1);
-  return learningRate * shareAt(schedule, round, warmupRounds, run.rounds);
+  // A schedule that restarts counts its rounds from the amendment.
+  const { skipped = 0, height = 0, back } = (!('restarts' in schedule) && run.follows) || {};
+  const warmed = Math.max(0, round - (back === undefined ? skipped : height));
+  const rate =
+    round - skipped < warmupRounds
+      ? learningRate
+      : learningRate * shareAt(schedule, round - skipped, warmupRounds, run.rounds - skipped);
+  return warmed < warmupRounds ? (rate * (warmed + 1)) / (warmupRounds + 1) : rate;
 }

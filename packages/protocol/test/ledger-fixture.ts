@@ -1,7 +1,8 @@
 /** Short ledgers with the state root and the weights of every block. The one of format 5 also runs on release 2af499b. */
 import { cidOf, encodeCbor, exampleRun, type PeerId, type RunConfig, sha256 } from '@murmuration/base';
 import { type BlockId, type Contribution, scoredPlaces, scoreOf } from '@murmuration/protocol';
-import { genesisState, nextState, stateRootOf } from '../src/ledger/next-state.ts';
+import { genesisState } from '../src/ledger/genesis-state.ts';
+import { nextState, stateRootOf } from '../src/ledger/next-state.ts';
 import { encodeState } from '../src/ledger/state-bytes.ts';
 import { type LedgerState, weightContext } from '../src/state.ts';
 import type { Scores, Testimony } from '../src/statements/testimony.ts';

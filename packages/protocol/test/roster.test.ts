@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { PeerId } from '@murmuration/base';
 import { createInvitation, type Report, signInvitation } from '@murmuration/protocol';
 import { fc } from '../../../test/properties.ts';
-import { genesisState } from '../src/ledger/next-state.ts';
+import { genesisState } from '../src/ledger/genesis-state.ts';
 import { type Change, checkChanges } from '../src/ledger/roster-change.ts';
 import type { Member } from '../src/roster.ts';
 import { chooseVoters, mayGrowTo, quorumOf } from '../src/roster.ts';

@@ -25,7 +25,8 @@ import {
 } from '@murmuration/protocol';
 import { buildRecord, genesisRecord } from '../src/ledger/block-record.ts';
 import { encodeEntry } from '../src/ledger/entry.ts';
-import { genesisState, nextState, stateRootOf } from '../src/ledger/next-state.ts';
+import { genesisState } from '../src/ledger/genesis-state.ts';
+import { nextState, stateRootOf } from '../src/ledger/next-state.ts';
 import { reopened } from '../src/ledger/opened-record.ts';
 import { changeOf, encodeChange } from '../src/ledger/roster-change.ts';
 import { type Certificate, encodeCertificate } from '../src/statements/certificate.ts';

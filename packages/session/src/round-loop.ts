@@ -5,7 +5,9 @@
  * One event's way: gossip, a timer, a fetched blob or an engine's answer goes to the pump, which hands it to the replica
  * and has the loop perform the effects. Those that need the engine join the lane; their answers come back as events.
  */
+
 import type { PeerId, RunConfig } from '@murmuration/base';
+import { genesisHeightOf } from '@murmuration/base/internal';
 import type { EncodedDelta, EngineState } from '@murmuration/engine';
 import { type Effect, problemOfClaim, type ReplicaEvent, type Verdict } from '@murmuration/protocol';
 import { Cancellation } from './cancellation.ts';
@@ -162,7 +164,7 @@ export class RoundLoop {
   }
 
   *#start(): Task {
-    const { checkpoint, trains, baseHeight = 0, opening, invitation } = this.#init;
+    const { run, checkpoint, trains, baseHeight = genesisHeightOf(run), opening, invitation } = this.#init;
     const { storage, transport } = this.#ports;
     for (const { blob, bytes } of checkpoint.sent) yield storage.putBlob(blob, bytes);
     const { height: replayable, snapshot } = storage.replayable?.() ?? {};

@@ -9,6 +9,7 @@
  * without a row, which the next start removes. The rename and the row's commit happen without a pause between them, so
  * that no other call sees one without the other.
  */
+
 import { renameSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { type Cid, digestOfCid, nameChunks } from '@murmuration/base';
@@ -27,6 +28,7 @@ import {
 import { copyDurably, flushFile, stageFile } from './durable-file.ts';
 import { StoreError, storeErrorOf } from './errors.ts';
 import { hashBytes } from './identity.ts';
+import { genesisHeightIn } from './lineage.ts';
 import { SnapshotReaders } from './snapshot-readers.ts';
 
 /** Bytes to serve, read piecewise. */
@@ -163,7 +165,8 @@ export function createBlobs(first: BlobsInit, database: Database): Blobs {
     },
     newestSnapshot() {
       const file = index.newestSnapshot();
-      return file && { path: file.path, tensors: file.cid, height: file.height };
+      if (!file || file.height < (genesisHeightIn(database) ?? 0)) return undefined;
+      return { path: file.path, tensors: file.cid, height: file.height };
     },
     async openBlob(cid) {
       const file = index.find(cid);

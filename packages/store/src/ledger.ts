@@ -2,6 +2,8 @@ import type { Cid } from '@murmuration/base';
 import type { Database, Row } from './database.ts';
 import { entriesPerPage, statesKept } from './defaults.ts';
 import { StoreError } from './errors.ts';
+import { factOf, putFact } from './facts.ts';
+import { createLineage, genesisHeightIn, type Lineage, lineageIn } from './lineage.ts';
 
 /** Keys of what belongs to a recovery, and not to the regular chain. */
 const recoveryPrefix = 'recovery/';
@@ -40,12 +42,15 @@ export interface Entries {
   putEntry(entry: StoredEntry): void;
   /** At most `countMax` entries and `bytesMax` bytes, starting with `fromHeight`; none if that height is not stored. */
   entries(fromHeight: number, countMax: number, bytesMax?: number): StoredEntry[];
+  /** The same, but also of the runs that this one amends. An amendment's height has no entry, and ends the list. */
+  chainEntries(fromHeight: number, countMax: number, bytesMax?: number): StoredEntry[];
   /** All entries from a height on (absent: from the first one), as far as each follows the one before. */
   everyEntry(fromHeight?: number): Iterable<StoredEntry>;
   /** Keeps what the ledger says after a block; the newest `statesKept` by height stay. */
   putState(height: number, bytes: Uint8Array): void;
   state(height: number): Uint8Array | undefined;
   firstHeight(): number | undefined;
+  /** Of an amended run without entries: that of its genesis. */
   lastHeight(): number | undefined;
   /**
    * After an install: the next entry will be that of `nextHeight`. Entries from there on are dropped, and earlier ones
@@ -81,7 +86,7 @@ export interface Metrics {
 }
 
 /** The part of a store that lives in `ledger.sqlite` alone. */
-export interface Ledger extends Records, Entries, Settings, Metrics {
+export interface Ledger extends Records, Entries, Settings, Metrics, Lineage {
   readonly runId: Cid | undefined;
   /** Binds the folder to a run; throws `StoreError` `other-run` if it has another. */
   bindRun(runId: Cid): void;
@@ -99,23 +104,8 @@ const equal = (a: Uint8Array, b: Uint8Array): boolean =>
 const rowsAtMost = (count: number): number =>
   Math.max(0, Math.min(Math.floor(count), Number.MAX_SAFE_INTEGER));
 
-type Fact = 'run' | 'peer' | 'nextHeight' | 'voteKey' | 'mark' | 'marking' | 'sentSince';
-
 /** Keys in the order of heights. */
 const stateKey = (height: number): string => `state/${String(height).padStart(10, '0')}`;
-
-/** A fact about the folder itself, such as the run and the peer that it belongs to. */
-export function factOf(database: Database, name: Fact): string | number | undefined {
-  return (database.row('SELECT value FROM facts WHERE name = ?', name)?.value ?? undefined) as
-    | string
-    | number
-    | undefined;
-}
-
-/** Replaces a fact about the folder. */
-export function putFact(database: Database, name: Fact, value: string | number): void {
-  database.run('INSERT OR REPLACE INTO facts (name, value) VALUES (?, ?)', name, value);
-}
 
 /** Records, entries, settings and metrics in the database of the folder `directory`. Methods throw `StoreError`. */
 export function createLedger(database: Database, directory: string): Ledger {
@@ -126,7 +116,7 @@ export function createLedger(database: Database, directory: string): Ledger {
     },
     bindRun(run) {
       const bound = runId();
-      if (bound === run) return;
+      if (lineageIn(database).some((each) => each.runId === run)) return;
       if (bound !== undefined)
         throw new StoreError(`${directory} belongs to run ${bound}, not to run ${run}.`, {
           code: 'other-run',
@@ -136,6 +126,7 @@ export function createLedger(database: Database, directory: string): Ledger {
         });
       putFact(database, 'run', run);
     },
+    ...createLineage(database),
     ...recordsIn(database),
     ...entriesIn(database),
     ...statesIn(database),
@@ -165,28 +156,34 @@ const recordsIn = (database: Database): Records => ({
 function entriesIn(database: Database): Omit<Entries, 'putState' | 'state'> {
   const heightOf = (row: Row | undefined): number | undefined =>
     (row?.height ?? undefined) as number | undefined;
+  const floor = (): number => genesisHeightIn(database) ?? -1;
+  const chainEntries: Entries['entries'] = (fromHeight, countMax, bytesMax = Number.POSITIVE_INFINITY) =>
+    readEntries(database, fromHeight, countMax, bytesMax);
+  const entries: Entries['entries'] = (fromHeight, ...limits) =>
+    fromHeight > floor() ? chainEntries(fromHeight, ...limits) : [];
   const lastHeight = (): number | undefined =>
-    heightOf(database.row('SELECT max(height) AS height FROM entries'));
+    heightOf(database.row('SELECT max(height) AS height FROM entries WHERE height > ?', floor()));
   const firstHeight = (): number | undefined =>
-    heightOf(database.row('SELECT min(height) AS height FROM entries'));
+    heightOf(database.row('SELECT min(height) AS height FROM entries WHERE height > ?', floor()));
   return {
     putEntry: (entry) => database.atomically(() => putEntry(database, entry, lastHeight())),
-    entries: (fromHeight, countMax, bytesMax = Number.POSITIVE_INFINITY) =>
-      readEntries(database, fromHeight, countMax, bytesMax),
+    entries,
+    chainEntries,
     *everyEntry(fromHeight = firstHeight() ?? 1) {
       for (let height = fromHeight; ; ) {
-        const page = readEntries(database, height, entriesPerPage, Number.POSITIVE_INFINITY);
+        const page = entries(height, entriesPerPage);
         if (page.length === 0) return;
         yield* page;
         height += page.length;
       }
     },
     firstHeight,
-    lastHeight,
+    lastHeight: () => lastHeight() ?? genesisHeightIn(database),
     resetLedger: (nextHeight) =>
       database.atomically(() => {
         const last = lastHeight();
-        if (last !== undefined && last + 1 < nextHeight) database.run('DELETE FROM entries');
+        if (last !== undefined && last + 1 < nextHeight)
+          database.run('DELETE FROM entries WHERE height > ?', floor());
         else database.run('DELETE FROM entries WHERE height >= ?', nextHeight);
         putFact(database, 'nextHeight', nextHeight);
       }),

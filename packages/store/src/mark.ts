@@ -16,7 +16,7 @@ import type { Database } from './database.ts';
 import { markBytesMax } from './defaults.ts';
 import { writeFileDurably } from './durable-file.ts';
 import { StoreError } from './errors.ts';
-import { factOf, putFact } from './ledger.ts';
+import { factOf, putFact } from './facts.ts';
 
 /** Linux' numbers of file systems that make inode numbers up at each mount: FAT, exFAT, FUSE, 9p. */
 const madeUpInodes: readonly number[] = [0x4d44, 0x2011bab0, 0x65735546, 0x01021997];

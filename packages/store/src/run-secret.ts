@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { removeFile } from '@murmuration/files';
 import { writeFileDurably } from './durable-file.ts';
 import { StoreError, storeErrorOf } from './errors.ts';
 
@@ -27,7 +26,5 @@ export function readRunSecret(directory: string): Uint8Array | undefined {
 
 /** Keeps the secret; durable when it returns. */
 export function writeRunSecret(directory: string, secret: Uint8Array): void {
-  const path = pathOf(directory);
-  removeFile(path);
-  writeFileDurably(path, `${Buffer.from(secret).toString('hex')}\n`);
+  writeFileDurably(pathOf(directory), `${Buffer.from(secret).toString('hex')}\n`);
 }

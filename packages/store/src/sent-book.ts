@@ -13,7 +13,7 @@ import {
   sentLinesKept,
   spentKnownMax,
 } from './defaults.ts';
-import { factOf } from './ledger.ts';
+import { factOf } from './facts.ts';
 
 /** Something that is about to leave. */
 export interface Sending {

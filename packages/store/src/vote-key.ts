@@ -2,8 +2,8 @@ import { join } from 'node:path';
 import type { PeerId } from '@murmuration/base';
 import { removeFile } from '@murmuration/files';
 import type { Database } from './database.ts';
+import { factOf, putFact } from './facts.ts';
 import { createKeyFile, type Identity, readIdentity } from './identity.ts';
-import { factOf, putFact } from './ledger.ts';
 
 /** The Ed25519 key that a peer's votes are signed with. */
 export interface VoteKey {

@@ -1,6 +1,6 @@
 import { classesOf } from '@murmuration/autodiff';
 import { classNamesOf, dataSettingsOf, EngineError, problemOfClassMap } from '@murmuration/base';
-import { taskTraitsOf } from '@murmuration/base/internal';
+import { originOf, taskTraitsOf } from '@murmuration/base/internal';
 import { contextIn } from '@murmuration/checkpoints';
 import {
   openRunTokenizer,
@@ -36,7 +36,7 @@ export async function openRun(
   tell: (trouble: TrainingTrouble) => void,
   onReading?: (progress: ReadingProgress) => void,
 ): Promise<OpenedRun> {
-  const { run, runId, privacy, unit = privacy?.guarantee.unit } = init;
+  const { run, privacy, unit = privacy?.guarantee.unit } = init;
   const problem = problemOfClassMap(classNamesOf(run.data), init.classMap);
   if (problem) throw new EngineError(problem, { code: 'bad-data-path' });
   const read = readRunModel(init.graph, run);
@@ -48,7 +48,7 @@ export async function openRun(
       ...dataSettingsOf(init),
       trainedOn: init.trainedOn,
       inherited: init.inherited,
-      splitSeed: runId,
+      splitSeed: originOf(init),
       batch: run.batch,
       inputs: runModel.inputs,
       rules: valueRulesOf(runModel),

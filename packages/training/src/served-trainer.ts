@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { classesOf } from '@murmuration/autodiff';
 import { assert, type Cid, EngineError, runDigest } from '@murmuration/base';
-import { taskTraitsOf } from '@murmuration/base/internal';
+import { originOf, taskTraitsOf } from '@murmuration/base/internal';
 import type { RunData, SampleSource } from '@murmuration/datasets';
 import {
   adoptStatistics,
@@ -87,7 +87,7 @@ export class ServedTrainer {
     this.#firstPosition = position;
     if (!learner && !trainer) return;
     assert(!init.run.sites || parts.summed, 'a site steps only by sums');
-    this.#source = lots ?? data.source({ seed: `${init.runId}/${init.self}`, position });
+    this.#source = lots ?? data.source({ seed: `${originOf(init)}/${init.self}`, position });
     this.#training = this.#source && this.#trainingOn(this.#source);
     if (this.#training) this.#startUnder(protection?.terms);
   }

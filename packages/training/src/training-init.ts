@@ -12,7 +12,12 @@ export interface TrainingInit extends DataSettings, Omit<ComputeSettings, 'devic
   /**
    * Files that hold the run's weights, as the blobs `run.initial.tensors` (a run without seed) and `run.model.frozen`.
    */
-  readonly weights?: { readonly initial?: string | undefined; readonly frozen?: string | undefined };
+  readonly weights?: {
+    readonly initial?: string | undefined;
+    readonly frozen?: string | undefined;
+    /** Of an amended run: the blob `run.follows.tensors`. */
+    readonly amended?: string | undefined;
+  };
   /** The file that holds the run's tokenizer, if it names one. */
   readonly tokenizer?: string | undefined;
   /**

@@ -7,7 +7,7 @@ import { createEngine, type Engine, type EngineInit } from '@murmuration/engine'
 import type { CreatedRun } from '@murmuration/peer';
 import type { TrainProgress } from '@murmuration/training';
 import { runFiles } from '../../../packages/peer/src/session/run-files.ts';
-import { genesisState } from '../../../packages/protocol/src/ledger/next-state.ts';
+import { genesisState } from '../../../packages/protocol/src/ledger/genesis-state.ts';
 import { decide } from '../convergence/methods.ts';
 import { peerOf } from '../convergence/plan.ts';
 import { blockAt } from '../convergence/world.ts';

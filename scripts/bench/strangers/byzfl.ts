@@ -13,7 +13,7 @@ import {
 import { initializeParameters, parametersOf, writeModel } from '@murmuration/onnx';
 import { planBlock } from '../../../packages/parameters/src/execution.ts';
 import { applyBlock, settleBlock } from '../../../packages/parameters/src/parameters.ts';
-import { genesisState } from '../../../packages/protocol/src/ledger/next-state.ts';
+import { genesisState } from '../../../packages/protocol/src/ledger/genesis-state.ts';
 import { decide } from '../convergence/methods.ts';
 import { peerOf } from '../convergence/plan.ts';
 import { blockAt } from '../convergence/world.ts';

@@ -19,7 +19,7 @@ import { standingFactor } from '@murmuration/protocol';
 import { prepareCorpus } from '../../../packages/cli/src/demo/corpus.ts';
 import type { Inputs } from '../../../packages/datasets/src/batches/inputs.ts';
 import type { EncodedDelta } from '../../../packages/parameters/src/parameters.ts';
-import { genesisState } from '../../../packages/protocol/src/ledger/next-state.ts';
+import { genesisState } from '../../../packages/protocol/src/ledger/genesis-state.ts';
 import type { Standing } from '../../../packages/protocol/src/ledger/standings.ts';
 import { attacks } from '../../../packages/simulator/src/attacks/attacks.ts';
 import { decide, makeBlock, type Offer } from '../convergence/methods.ts';

@@ -2,17 +2,18 @@
  * Combines the replicated parameters, the local trainer and the evaluator over one state, which this file opens and
  * saves. All three are served by one process, in the order of their calls.
  */
-import { type Cid, EngineError } from '@murmuration/base';
-import { type EvaluatorParts, serveEvaluator } from '@murmuration/evaluator';
 
+import { type Cid, EngineError } from '@murmuration/base';
+import { genesisHeightOf } from '@murmuration/base/internal';
+import { type EvaluatorParts, serveEvaluator } from '@murmuration/evaluator';
 import {
   createObserverHead,
   errorFeedbackOf,
+  type Head,
   holdParameters,
   nameOfVector,
   withTraining,
 } from '@murmuration/parameters';
-
 import type { PreparedTrainer } from '@murmuration/training';
 import { freshCounters, ServedTrainer, type TrainerParts, type TrainingState } from '@murmuration/training';
 import { deltasRemembered } from '../defaults.ts';
@@ -25,6 +26,7 @@ import { fillFirstParameters } from '../shards/first-parameters.ts';
 import type { VectorPlace } from '../shards/place-vectors.ts';
 import { CheckpointSaver } from './checkpoint-saver.ts';
 import { type Bookmarks, describeEngine, hasTrainingState, restoreEngine } from './engine-checkpoint.ts';
+import { inheritCheckpoint } from './inherit-checkpoint.ts';
 import { continueAfter, isAfter, type LastDelta } from './last-delta.ts';
 
 type Work = EngineCall | 'saveIfDue';
@@ -91,17 +93,26 @@ interface Opened extends TrainingState {
 
 function restore(parts: Parts, genesis: Cid): TrainingState & Bookmarks & { readonly isSaved: boolean } {
   const { init, runModel, runner, allocate } = parts;
-  const loaded = parts.checkpoints.load();
+  const { run } = init;
+  const loaded = parts.checkpoints.load(run.follows !== undefined);
+  const isSaved = loaded?.run === init.runId;
+  function toGenesis(head: Head): void {
+    fillFirstParameters(head, init, runModel);
+    head.position = { block: genesis, height: genesisHeightOf(run) };
+  }
   try {
     const common = createObserverHead(allocate(), genesis, errorFeedbackOf(init.run), runner);
-    if (!loaded) fillFirstParameters(common, init, runModel);
+    if (!isSaved) toGenesis(common);
     const { optimizer, moments, local, borrower } = parts.memoryFor(
       loaded !== undefined && hasTrainingState(loaded, runModel),
     );
     const head = local ? withTraining({ ...common, borrower }, local, allocate) : common;
     const state = { head, optimizer, moments, counters: freshCounters() };
-    const bookmarks = loaded ? restoreEngine(loaded, state) : { samplerPosition: 0, disowned: [] };
-    return { ...state, ...bookmarks, isSaved: loaded !== undefined };
+    if (!loaded) return { ...state, samplerPosition: 0, disowned: [], isSaved };
+    const bookmarks = isSaved
+      ? restoreEngine(loaded, state)
+      : inheritCheckpoint(loaded, state, { run, runModel, toGenesis: () => toGenesis(head) });
+    return { ...state, ...bookmarks, isSaved };
   } finally {
     loaded?.close();
   }
@@ -110,7 +121,7 @@ function restore(parts: Parts, genesis: Cid): TrainingState & Bookmarks & { read
 function open(parts: Parts, genesis: Cid): Opened {
   const { init, checkpoints, lastDeltas } = parts;
   const state = restore(parts, genesis);
-  const found = lastDeltas.load();
+  const found = lastDeltas.load(init.run.follows !== undefined);
   found?.close();
   const last = found?.state as LastDelta | undefined;
   const isOutdated = last !== undefined && isAfter(last, state.counters);

@@ -72,7 +72,8 @@ export function describeEngine(
  * Fills the parts from a checkpoint. Where a trainer made the steps before, or makes them now,
  * there are no optimizer's states on one side: it begins afresh.
  */
-export function restoreEngine({ state, arrays }: LoadedCheckpoint, parts: TrainingState): Bookmarks {
+export function restoreEngine(loaded: LoadedCheckpoint, parts: TrainingState): Bookmarks {
+  const { state, arrays } = loaded;
   const saved = state as SavedState;
   const { head, optimizer, counters } = parts;
   const names = Object.keys(optimizer.states);
@@ -90,9 +91,15 @@ export function restoreEngine({ state, arrays }: LoadedCheckpoint, parts: Traini
   optimizer.collected = optimizer.sum && isSame ? saved.optimizer.collected : 0;
   restoreHead(head, saved.head, arrays);
   parts.moments?.restore(saved.moments, arrays);
+  const bookmarks = restoreCounters(loaded, counters);
+  if (optimizer.collected === 0) counters.stepLossSum = 0;
+  return bookmarks;
+}
+
+export function restoreCounters({ state }: LoadedCheckpoint, counters: TrainingCounters): Bookmarks {
+  const saved = state as SavedState;
   // Earlier versions did not count them: there all steps were.
   Object.assign(counters, { stepsWithoutNoise: saved.counters.step }, saved.counters);
-  if (optimizer.collected === 0) counters.stepLossSum = 0;
   return { samplerPosition: saved.samplerPosition, disowned: saved.disowned ?? [] };
 }
 
@@ -118,18 +125,18 @@ export function checkpointSteps(directory: string, runId: Cid): number | undefin
 }
 
 /** Steps up to the newest checkpoint that were trained without differential privacy, sent or not. */
-export function checkpointStepsWithoutNoise(directory: string, runId: Cid): number {
-  const found = readCheckpoint(directory, runId);
+export function checkpointStepsWithoutNoise(directory: string): number {
+  const found = readCheckpoint(directory);
   found?.close();
   if (!found) return 0;
   const { terms, stepsWithoutNoise, stepsSinceEncode } = (found.state as SavedState).counters;
   return stepsWithoutNoise + (terms ? 0 : stepsSinceEncode);
 }
 
-/** The block that the newest checkpoint in an engine's folder stands at; `undefined` where there is none. */
+/** The block that the newest checkpoint in an engine's folder stands at; `undefined` where this run has none. */
 export function checkpointPosition(directory: string, runId: Cid): BlockPosition | undefined {
-  const found = readCheckpoint(directory, runId);
+  const found = readCheckpoint(directory);
   found?.close();
-  const saved = found?.state as SavedState | undefined;
+  const saved = found?.run === runId ? (found.state as SavedState) : undefined;
   return (saved?.head as Pick<Head, 'position'> | undefined)?.position;
 }

@@ -18,8 +18,8 @@ export const noLocalPart = (directory: string): EngineError =>
 export async function openStoredModel(init: StoredModelInit): Promise<StoredModel> {
   const { run, runId, directory } = init;
   const stored = createStoredModel(init, (length, heightMax, isCertified) => {
-    const found = readCheckpoint(directory, runId);
-    if (!found) return undefined;
+    const found = readCheckpoint(directory, run.follows ? undefined : runId);
+    if (found?.run !== runId) return void found?.close();
     const head = createObserverHead(new Float32Array(length), run.initial.tensors, errorFeedbackOf(run));
     try {
       restoreHeadAlone(found, head);

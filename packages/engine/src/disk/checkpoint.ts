@@ -19,6 +19,7 @@ import {
 
 /** Each array is read when it is asked for: all together take several times the memory of the parameters. */
 export interface LoadedCheckpoint {
+  readonly run: string;
   readonly state: unknown;
   /** Of each array, in values. */
   readonly lengths: readonly number[];
@@ -27,8 +28,8 @@ export interface LoadedCheckpoint {
 }
 
 export interface Checkpoints {
-  /** The newest whole checkpoint. Throws `foreign-checkpoint` when it belongs to another run. */
-  load(): LoadedCheckpoint | undefined;
+  /** The newest whole checkpoint. Throws `foreign-checkpoint` when it belongs to another run, unless this one `inherits`. */
+  load(inherits?: boolean): LoadedCheckpoint | undefined;
   /** Durable when it returns. */
   save(contents: CheckpointContents, onProgress?: (progress: SavingProgress) => void): void;
   /** As `save`, but not on the disk yet: the file's path, for whoever flushes it meanwhile and then calls `flushed`. */
@@ -52,12 +53,17 @@ function syncFile(path: string): void {
   }
 }
 
-/** Throws `foreign-checkpoint` for one that belongs to another run. */
-function newestIn(directory: string, runId: Cid, kind: CheckpointKind): CheckpointFile | undefined {
+/** Throws `foreign-checkpoint` for one that belongs to another run, if a run is given. */
+function newestIn(
+  directory: string,
+  runId: Cid | undefined,
+  kind: CheckpointKind,
+): CheckpointFile | undefined {
   const files = namesOf(kind).flatMap((name) => openCheckpointFile(join(directory, name)) ?? []);
   const newest = files.sort((a, b) => b.facts.counter - a.facts.counter).find((file) => file.isWhole());
-  for (const file of files) if (file !== newest || file.facts.run !== runId) file.close();
-  if (newest && newest.facts.run !== runId)
+  const isForeign = runId !== undefined && newest?.facts.run !== runId;
+  for (const file of files) if (file !== newest || isForeign) file.close();
+  if (newest && isForeign)
     throw new EngineError(
       `Cannot resume from ${directory}: its checkpoint belongs to run ${newest.facts.run}, not to run ` +
         `${runId}. Use a separate data directory for each run.`,
@@ -66,7 +72,8 @@ function newestIn(directory: string, runId: Cid, kind: CheckpointKind): Checkpoi
   return newest;
 }
 
-const contentsOf = ({ facts: { state, lengths }, arrays, close }: CheckpointFile): LoadedCheckpoint => ({
+const contentsOf = ({ facts: { run, state, lengths }, arrays, close }: CheckpointFile): LoadedCheckpoint => ({
+  run,
   state,
   lengths,
   arrays,
@@ -79,7 +86,7 @@ const contentsOf = ({ facts: { state, lengths }, arrays, close }: CheckpointFile
  */
 export function readCheckpoint(
   directory: string,
-  runId: Cid,
+  runId?: Cid,
   kind: CheckpointKind = 'checkpoint',
 ): LoadedCheckpoint | undefined {
   const found = newestIn(directory, runId, kind) ?? newestIn(directory, runId, kind);
@@ -154,7 +161,7 @@ export const copyLastDelta = (directory: string, target: string): Promise<string
 
 /** Those of another engine: they are read, and nothing is written. */
 export const foreignCheckpoints = (directory: string, runId: Cid, kind: CheckpointKind): Checkpoints => ({
-  load: () => readCheckpoint(directory, runId, kind),
+  load: (inherits) => readCheckpoint(directory, inherits ? undefined : runId, kind),
   save: () => undefined,
   write: () => directory,
   flushed: () => undefined,
@@ -179,8 +186,8 @@ export function openCheckpoints(
   /** Written and perhaps not on the disk. */
   let unflushed: { readonly path: string; readonly size: number } | undefined;
 
-  function load(): LoadedCheckpoint | undefined {
-    const newest = newestIn(directory, runId, kind);
+  function load(inherits = false): LoadedCheckpoint | undefined {
+    const newest = newestIn(directory, inherits ? undefined : runId, kind);
     counter = newest?.facts.counter ?? 0;
     return newest && contentsOf(newest);
   }

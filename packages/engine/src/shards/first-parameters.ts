@@ -6,17 +6,19 @@ import {
   seededPieces,
   type TrainingInit,
 } from '@murmuration/training';
+import { amendedGenesis } from '@murmuration/training/internal';
 import { withNamedFile, writeValues } from './file-vectors.ts';
 
-/** Makes a head's θ the run's θ₀. Throws as `firstParameters`. */
+/** Makes a head's θ that of the run's genesis. Throws as `firstParameters`. */
 export function fillFirstParameters(
   { runner, parameters }: Head,
   init: TrainingInit,
   runModel: RunModel,
 ): void {
-  const { seed, tensors } = init.run.initial;
-  const path = init.weights?.initial;
-  if (seed !== undefined) {
+  const amended = amendedGenesis(init);
+  const { seed } = init.run.initial;
+  const { path, tensors } = amended ?? { ...init.run.initial, path: init.weights?.initial };
+  if (seed !== undefined && !amended) {
     let start = 0;
     for (const piece of seededPieces(runModel, seed)) {
       writeValues(parameters, start, piece);

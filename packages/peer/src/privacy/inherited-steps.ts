@@ -14,7 +14,7 @@ function sourceIn(directory: string) {
   const store = openStore({ directory, readOnly: true });
   const [{ privacy }, { runId }] = [savedConfig(store), store];
   store.close();
-  return { privacy, steps: runId ? checkpointStepsWithoutNoise(join(directory, 'engine'), runId) : 0 };
+  return { privacy, steps: runId ? checkpointStepsWithoutNoise(join(directory, 'engine')) : 0 };
 }
 
 /** Why the local part in `from` lacks differential privacy, or the guarantee that a new run would claim for it. */

@@ -183,6 +183,7 @@ export const leavingKinds = {
           'data.survival',
           'times horizon duration.name duration.center duration.scale duration.missing',
         ),
+        within('follows', 'run origin height block tensors state back skipped excluded secret'),
         within('initial', 'tensors parameters seed random'),
         within('inner', 'learningRate weightDecay decaySamples clipNorm warmupRounds accumulate'),
         within('inner.optimizer', 'kind beta1 beta2 epsilon momentum nesterov iterations rateOfVectors'),
@@ -327,7 +328,7 @@ export const leavingKinds = {
     what: "founders' exclusions and releases, peers' nicknames, a hash of class names, and lists of parts, their keepers and secure sums",
     hasLines: false,
     fields: {
-      unrelated: `run refused ${within('notices', 'run founder peer state number signature reviewed note nickname keepers offers stays')}`,
+      unrelated: `run refused ${within('notices', 'run founder peer state number signature reviewed note nickname keepers offers stays successor secret signatures.peer signatures.signature')}`,
       public: within(
         'notices',
         'height block tensors values transcripts statements.site statements.serial statements.key statements.blob',

@@ -1,6 +1,7 @@
 /** A block that connects to our chain, checked against its parent by every rule that needs no θ. */
 
 import { type Cid, cidOfDigest, encodeCbor, type PeerId, type RunConfig } from '@murmuration/base';
+import { genesisHeightOf } from '@murmuration/base/internal';
 import { equals } from 'uint8arrays/equals';
 import type { Block, BlockId, Contribution } from '../block.ts';
 import { recoveryBlocksMax } from '../defaults.ts';
@@ -23,7 +24,8 @@ import type { Opening } from '../statements/opening.ts';
 import { problemOfTestimony } from '../statements/testimony.ts';
 import type { EpochId } from '../statements/vote.ts';
 import { executionOf } from '../weights.ts';
-import { genesisState, nextState, stateRootOf } from './next-state.ts';
+import { genesisState } from './genesis-state.ts';
+import { nextState, stateRootOf } from './next-state.ts';
 import { type Change, checkChanges, decodeChange } from './roster-change.ts';
 
 /** An announcement as its author signed it, with what it says. */
@@ -58,18 +60,20 @@ export interface BlockRecord {
 export function genesisRecord({ run, runId, hash }: Rules): BlockRecord {
   const state = genesisState(run);
   const id = genesisBlockId(runId);
+  const height = genesisHeightOf(run);
+  const { tensors } = run.follows ?? run.initial;
   return {
     block: {
       id,
-      height: 0,
+      height,
       epoch: 0,
       view: -1,
       parent: id,
       proposer: run.founders[0] as PeerId,
       contributions: [],
-      tensors: run.initial.tensors,
-      stateRoot: stateRootOf(run.initial.tensors, state, hash),
-      execution: executionOf(weightContext(run, state), id, 0, []),
+      tensors,
+      stateRoot: stateRootOf(tensors, state, hash),
+      execution: executionOf(weightContext(run, state), id, height, []),
     },
     headerBytes: new Uint8Array(),
     announcements: [],

@@ -30,6 +30,12 @@ export function nextImproving(
     .map(([peer, since]) => ({ peer, height: since }));
 }
 
+/** A successor begins with its predecessor's tokens, and without recent blocks. */
+interface Progress extends ConvergencePart {
+  readonly tokens: number;
+  readonly recent?: readonly unknown[];
+}
+
 /** R141: Whether the run has trained, and nobody improves any more. */
-export const hasConverged = ({ improving, tokens }: ConvergencePart & { readonly tokens: number }): boolean =>
-  improving?.length === 0 && tokens > 0;
+export const hasConverged = ({ improving, tokens, recent }: Progress): boolean =>
+  improving?.length === 0 && tokens > 0 && recent?.length !== 0;

@@ -9,40 +9,12 @@ import type { Hash } from '../rules.ts';
 import { type Guest, keepGuests, type LedgerState, openEpoch, type RecentBlock } from '../state.ts';
 import { medianNorm } from '../weights.ts';
 import { nextImproving } from './convergence.ts';
-import { nextEvaluations, noEvaluations } from './evaluations.ts';
+import { nextEvaluations } from './evaluations.ts';
 import { applyChange, type Change } from './roster-change.ts';
 import { nextSampleCounts } from './sample-counts.ts';
-import { nextStandings, noStandings } from './standings.ts';
+import { nextStandings } from './standings.ts';
 import { nextTexts } from './texts.ts';
 import { restartsSchedule } from './warm-restarts.ts';
-
-export const genesisState = (run: RunConfig): LedgerState =>
-  openEpoch(run, {
-    epoch: 0,
-    members: run.founders.map((peer) => ({
-      peer,
-      key: peer,
-      renewed: 0,
-      keySince: 0,
-      since: 0,
-      contributed: 0,
-      voted: -1,
-      tokens: 0,
-    })),
-    voters: [],
-    guests: [],
-    convicted: [],
-    invitations: [],
-    norms: [],
-    tokens: 0,
-    recent: [],
-    recoveries: [],
-    ...(run.scores && { standings: noStandings }),
-    ...(run.evaluation && { evaluations: noEvaluations }),
-    ...(run.aggregation.weights === 'text' && { texts: [] }),
-    ...(run.aggregation.weights === 'samples' && { samples: [] }),
-    ...(run.trusted?.earlyStopping && { improving: [] }),
-  });
 
 /** Counts a round and its tokens for the guests among its authors. */
 function countGuests(

@@ -57,7 +57,8 @@ import {
 import type { EpochId } from '../statements/vote.ts';
 import { type AuditComponents, auditRules } from './audit.ts';
 import { genesisRecord } from './block-record.ts';
-import { genesisState, leafOf, type StatePart, stateLeafCounts } from './next-state.ts';
+import { genesisState } from './genesis-state.ts';
+import { leafOf, type StatePart, stateLeafCounts } from './next-state.ts';
 import { checkPart } from './state-bytes.ts';
 
 export const shareProofVersion = 1;

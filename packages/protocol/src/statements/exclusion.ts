@@ -96,10 +96,15 @@ export class Exclusions {
   }
 
   peers(): PeerId[] {
-    return [...this.#known.keys()].filter((peer) => this.has(peer));
+    const inherited = this.#init.run.follows?.excluded ?? [];
+    return [...new Set([...inherited, ...this.#known.keys()])].filter((peer) => this.has(peer));
   }
 
+  /** An amendment excludes in the name of all founders. */
   foundersAgainst(peer: PeerId): PeerId[] {
+    const { follows, founders } = this.#init.run;
+    if (follows?.excluded.includes(peer))
+      return founders.filter((founder) => this.lastOf(founder, peer)?.state !== 'readmitted');
     return [...(this.#known.get(peer) ?? [])]
       .filter(([, { exclusion }]) => exclusion.state === 'excluded')
       .map(([founder]) => founder);

@@ -15,6 +15,8 @@ type SignedKind =
   | 'offer'
   | 'nickname'
   | 'opening'
+  | 'amendment'
+  | 'succession'
   | 'leave'
   | 'rekey'
   | 'rekey-proof';

@@ -4,7 +4,8 @@ import { exampleRun, type PeerId, parseRunConfig, type RunConfig, strangersVersi
 import { type Contribution, scoredPlaces, scoreOf, standingFactor } from '@murmuration/protocol';
 import { fc } from '../../../../test/properties.ts';
 import { scoredEvery, standingFloor } from '../../src/defaults.ts';
-import { genesisState, nextState } from '../../src/ledger/next-state.ts';
+import { genesisState } from '../../src/ledger/genesis-state.ts';
+import { nextState } from '../../src/ledger/next-state.ts';
 import { decodeState, encodeState } from '../../src/ledger/state-bytes.ts';
 import type { LedgerState } from '../../src/state.ts';
 import { scoresMax } from '../../src/statements/testimony.ts';

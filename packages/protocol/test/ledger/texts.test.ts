@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { cidOf, encodeCbor, exampleRun, type PeerId } from '@murmuration/base';
 import type { Contribution } from '../../src/block.ts';
-import { genesisState, nextState } from '../../src/ledger/next-state.ts';
+import { genesisState } from '../../src/ledger/genesis-state.ts';
+import { nextState } from '../../src/ledger/next-state.ts';
 import { decodeState, encodeState } from '../../src/ledger/state-bytes.ts';
 import { createKey, createRun } from '../harness.ts';
 

@@ -10,7 +10,7 @@ import {
   openingPlacesMax,
   openingsMax,
 } from '../../src/defaults.ts';
-import { genesisState } from '../../src/ledger/next-state.ts';
+import { genesisState } from '../../src/ledger/genesis-state.ts';
 import { misplacedOpening, openedRecord, rivalVoters } from '../../src/ledger/opened-record.ts';
 import type { Machine } from '../../src/machine/machine.ts';
 import { noteOpening } from '../../src/machine/votes/known-openings.ts';

@@ -4,7 +4,8 @@ import { cidOf, encodeCbor, runDigest, runIdOf } from '@murmuration/base';
 import { genesisBlockId } from '@murmuration/protocol';
 import { fc } from '../../../../test/properties.ts';
 import { isThorough } from '../../../../test/thorough.ts';
-import { genesisState, nextState } from '../../src/ledger/next-state.ts';
+import { genesisState } from '../../src/ledger/genesis-state.ts';
+import { nextState } from '../../src/ledger/next-state.ts';
 import { changeOf, checkChanges } from '../../src/ledger/roster-change.ts';
 import {
   checkEvidence,

@@ -56,7 +56,7 @@ export async function exclude({ directory, peer, readmit = false }: ExcludeOptio
     const exclusions = loadExclusions(store, run);
     const last = exclusions.lastOf(founder, excluded);
     const state: ExclusionTerms['state'] = readmit ? 'readmitted' : 'excluded';
-    if ((last?.state ?? 'readmitted') !== state) {
+    if (exclusions.foundersAgainst(excluded).includes(founder) === readmit) {
       checkRoom(exclusions, founder, last === undefined);
       const number = Math.max(Date.now(), (last?.number ?? 0) + 1);
       const terms = {

@@ -42,6 +42,16 @@ export function initialFile({ run: { initial }, weights }: WeightsInit, { layout
   ).verifiedPath();
 }
 
+/** Where an amended run's θ at genesis is; `undefined` for other runs. Throws `EngineError` `missing-weights`. */
+export function amendedGenesis({
+  run: { follows },
+  weights,
+}: WeightsInit): { readonly path: string; readonly tensors: Cid; readonly height: number } | undefined {
+  if (!follows) return undefined;
+  if (weights?.amended === undefined) throw missing('parameters at its amendment', follows.tensors);
+  return { path: weights.amended, tensors: follows.tensors, height: follows.height };
+}
+
 /** A seeded θ₀ in order, for a vector that already exists. */
 export const seededPieces = ({ declarations }: RunModel, seed: string): Iterable<Float32Array> =>
   initialPieces(declarations, seed);

@@ -3,6 +3,7 @@
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { EngineError, type RunConfig } from '@murmuration/base';
+import { skippedRoundsOf } from '@murmuration/base/internal';
 import { type Budget, BudgetError, openBudget, type StepPlan } from '@murmuration/budget';
 import type { UnitData } from '@murmuration/datasets';
 import { type Guarantee, guaranteeInWords } from '@murmuration/privacy';
@@ -98,7 +99,10 @@ export function openProtection(init: {
     const rate = Math.min(1, lotSize / count);
     // A small site that stopped before the others would have no weight in the final model.
     const stepsMax = isWeighted || run.sites ? Infinity : plannedPassesMax / rate;
-    return { rate, steps: Math.ceil(Math.min(run.rounds * run.round.steps, stepsMax)) };
+    return {
+      rate,
+      steps: Math.ceil(Math.min((run.rounds - skippedRoundsOf(run)) * run.round.steps, stepsMax)),
+    };
   }
   try {
     const budget = openBudget({

@@ -83,6 +83,12 @@ function parseMessage(machine: Machine, bytes: Uint8Array): readonly Statement[]
     : reject('R3', 'statement of another run');
 }
 
+/** Whether a message is well-formed, and of another run. */
+export function isOfOtherRun(bytes: Uint8Array, runDigest: Uint8Array, hash: Hash): boolean {
+  const statements = read.get(bytes) ?? readMessage(bytes, hash);
+  return !('verdict' in statements) && statements.every(({ run }) => !equals(run, runDigest));
+}
+
 /** Judges one statement of this run. */
 export function receiveStatement(machine: Machine, statement: Statement): Judgement {
   const judge = judges[statement.kind] as (machine: Machine, statement: Statement) => Judgement;

@@ -5,7 +5,7 @@ import { type Effect, genesisBlockId, type Report, type VoteKey } from '@murmura
 import { isThorough } from '../../../../../test/thorough.ts';
 import { rekeyEvery } from '../../../src/defaults.ts';
 import { decodeEntry } from '../../../src/ledger/entry.ts';
-import { genesisState } from '../../../src/ledger/next-state.ts';
+import { genesisState } from '../../../src/ledger/genesis-state.ts';
 import { type Change, checkChanges, decodeChange, encodeChange } from '../../../src/ledger/roster-change.ts';
 import type { Member } from '../../../src/roster.ts';
 import type { Rules } from '../../../src/rules.ts';

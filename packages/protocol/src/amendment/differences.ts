@@ -1,0 +1,48 @@
+/** R605: How a successor's settings differ, and what a peer does about each difference. */
+import type { RunConfig } from '@murmuration/base';
+
+export interface SettingChange {
+  /** Such as `inner.learningRate`. */
+  readonly setting: string;
+  /** `null`: absent. */
+  readonly before: unknown;
+  readonly after: unknown;
+  /** Peers follow by themselves, after their owners' consent, or never. */
+  readonly follow: 'automatic' | 'consent' | 'never';
+}
+
+const derived = /^(protocol|follows|delta\.blobBytesMax|trusted\.minPeers)\b/;
+/** Data directories and checkpoints depend on these. */
+const fixed =
+  /^(model|data|initial|sites|partOf|snapshotEvery|inner\.optimizer\.kind|delta\.(shift|moments|statistics|localFrom))\b/;
+/** Any other setting needs consent, also one that is added later. */
+const automatic = /^(batch|inner|outer|round|rounds|delta\.(k|kMin|bits|feedback|ahead))\b/;
+
+function leavesOf(value: unknown, path: readonly string[] = []): [string, unknown][] {
+  return typeof value === 'object' && value !== null && !Array.isArray(value)
+    ? Object.entries(value).flatMap(([key, inner]) => leavesOf(inner, [...path, key]))
+    : [[path.join('.'), value ?? 'none']];
+}
+
+export function differencesOf(run: RunConfig, successor: RunConfig): readonly SettingChange[] {
+  const [before, after] = [new Map(leavesOf(run)), new Map(leavesOf(successor))];
+  return [...new Set([...before.keys(), ...after.keys()])]
+    .filter(
+      (setting) =>
+        !derived.test(setting) && JSON.stringify(before.get(setting)) !== JSON.stringify(after.get(setting)),
+    )
+    .map((setting) => ({
+      setting,
+      before: before.get(setting) ?? null,
+      after: after.get(setting) ?? null,
+      follow: fixed.test(setting) ? 'never' : automatic.test(setting) ? 'automatic' : 'consent',
+    }));
+}
+
+/** Why a run of this kind has no successor. */
+export function whyUnamendable({ sites, partOf, delta }: RunConfig): string | undefined {
+  if (sites)
+    return "it uses secure aggregation, and the difference of repeated sums could reveal a site's data";
+  if (partOf) return "it trains a part of a model, whose keepers know the part by this run's id";
+  return delta.localFrom ? 'each peer has a local part, whose earlier rounds nobody keeps' : undefined;
+}

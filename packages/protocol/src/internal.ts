@@ -1,0 +1,17 @@
+/** For our other packages only: any release may change these. */
+
+export { type Amendment, nameSecret, parseAmendment, type RollBack } from './amendment/amendment.ts';
+export { differencesOf, type SettingChange, whyUnamendable } from './amendment/differences.ts';
+export { hasQuorum, isAuthentic, type SigningKey, signedBy, signersOf } from './amendment/signatures.ts';
+export {
+  isSameSuccession,
+  type Succession,
+  Successions,
+  successionIn,
+  successionTo,
+} from './amendment/successions.ts';
+export { type Fork, successorOf } from './amendment/successor.ts';
+export { createWalk } from './ledger/audit.ts';
+export { genesisState } from './ledger/genesis-state.ts';
+export { encodeState } from './ledger/state-bytes.ts';
+export { isOfOtherRun } from './machine/receiving/receive.ts';

@@ -1,0 +1,3 @@
+/** For our other packages only: any release may change these. */
+
+export { amendedGenesis } from './graph/first-weights.ts';
