@@ -209,6 +209,9 @@ export const relayedMs: number = 45 * second;
 export const roundAuthorsMax = 1_024;
 export const listedGuestsMax = 4;
 
+/** Entries that are read between two snapshots to list the available rounds. */
+export const probedRoundsMax = 64;
+
 /** The length of a round that a new run's snapshots are planned for. */
 export const plannedRoundMs: number = 10 * second;
 /** A newcomer replays up to so many rounds after the snapshot, and every peer keeps their deltas. */

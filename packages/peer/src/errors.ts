@@ -12,6 +12,8 @@ export class PeerError extends FactError<
   | 'other-classes'
   /** No best round is available. */
   | 'no-best'
+  /** The requested round cannot be rebuilt from this data directory. */
+  | 'no-round'
   /** The requested release is not available. */
   | 'no-release'
   /** The data directory does not belong to a run yet. */

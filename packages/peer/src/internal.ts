@@ -2,6 +2,8 @@
 
 export { rendezvousHosts } from '@murmuration/network/internal';
 export { consentedNodes, rendezvousOf } from './connecting/rendezvous.ts';
+export { applyStored } from './history/apply-stored.ts';
+export { writeRound } from './history/write-round.ts';
 export { getJson, putJson } from './json-settings.ts';
 export { type Outcome, outcomeOf } from './outcome.ts';
 export { allWays } from './policy/policy-keys.ts';

@@ -52,6 +52,7 @@ export interface BlobIndex {
   eachOldest(visit: (file: IndexedFile, storedMs: number) => boolean): void;
   /** Snapshots beyond the `keep` highest. */
   surplusSnapshots(keep: number): IndexedFile[];
+  snapshotsAfter(height: number): IndexedFile[];
   /** What a copy of the folder goes on from: the newest snapshot first, then blobs; `all` of them, or only those since. */
   needed(all: boolean): IndexedFile[];
   /** Brings files and rows together again after a crash: files without a row go, and rows without a file. */
@@ -170,6 +171,8 @@ export function createBlobIndex(database: Database, directory: string): BlobInde
           keep,
         )
         .map(fileOf),
+    snapshotsAfter: (height) =>
+      database.rows(`SELECT ${columns} FROM blobs WHERE snapshot_height > ?`, height).map(fileOf),
     needed(all) {
       const snapshots = database.rows(
         `SELECT ${columns} FROM blobs WHERE snapshot_height IS NOT NULL ORDER BY snapshot_height DESC LIMIT 2`,

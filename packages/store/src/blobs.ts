@@ -27,9 +27,11 @@ import {
 } from './defaults.ts';
 import { copyDurably, flushFile, stageFile } from './durable-file.ts';
 import { StoreError, storeErrorOf } from './errors.ts';
+import { type History, HistoryIndex } from './history.ts';
 import { hashBytes } from './identity.ts';
 import { genesisHeightIn } from './lineage.ts';
 import { SnapshotReaders } from './snapshot-readers.ts';
+import { removeStatesAfter } from './state-file.ts';
 
 /** Bytes to serve, read piecewise. */
 export interface StoredBlob {
@@ -73,7 +75,7 @@ export interface Blobs {
   openBlob(cid: Cid): Promise<StoredBlob | undefined>;
   /**
    * Moves a state file into `snapshots/` as blob `tensors` with its chunks, which the caller has computed from the file
-   * (checked when they are served). The last `snapshotsKept` by height stay, of a large state one. Throws `bad-blob` if
+   * (checked when they are served). The last `snapshotsKept` by height stay, of a large state one, and those of the `History`. Throws `bad-blob` if
    * size or chunks do not make `tensors`. A pinned `tensors` becomes an ordinary blob instead, which
    * stays whatever its height.
    */
@@ -104,7 +106,7 @@ export interface BlobsInit {
 }
 
 /** Opens the files below the store's folder; unless read-only, what a crash left is removed first. */
-export function createBlobs(first: BlobsInit, database: Database): Blobs {
+export function createBlobs(first: BlobsInit, database: Database): Blobs & History {
   const init = { ...first };
   const index = createBlobIndex(database, init.directory);
   if (!init.readOnly) index.reconcile();
@@ -112,6 +114,14 @@ export function createBlobs(first: BlobsInit, database: Database): Blobs {
     init.now,
     Math.min(youngSnapshotsBytesMax, init.blobBytesMax * youngSnapshotsShare),
   );
+  const history = new HistoryIndex(database, index, init.readOnly);
+  const newestKept = (): number =>
+    (index.newestSnapshot()?.size ?? 0) > spareSnapshotBytesMax ? 1 : init.snapshotsKept;
+  function pruneSnapshots(): void {
+    const staying = history.thin(newestKept());
+    const surplus = index.surplusSnapshots(newestKept()).filter(({ path }) => !staying.includes(path));
+    readers.unused(surplus).forEach(index.remove);
+  }
 
   const intactOrGone = async (
     file: IndexedFile,
@@ -137,6 +147,18 @@ export function createBlobs(first: BlobsInit, database: Database): Blobs {
       requireWritable(init);
       init.blobBytesMax = bytesMax;
       prune(init, index);
+    },
+    pastRounds: () => history.rounds(),
+    historyBytes: () => index.surplusSnapshots(newestKept()).reduce((sum, { size }) => sum + size, 0),
+    limitHistory(bytesMax) {
+      requireWritable(init);
+      history.bytesMax = bytesMax;
+      pruneSnapshots();
+    },
+    forgetRounds(after) {
+      requireWritable(init);
+      history.forget(after);
+      removeStatesAfter(init.directory, after);
     },
     hasBlob: (cid) => wholeOf(cid) !== undefined,
     wholeOf,
@@ -179,8 +201,8 @@ export function createBlobs(first: BlobsInit, database: Database): Blobs {
       if (snapshot.isBlob) return prune(init, index);
       const adopted = index.find(snapshot.tensors);
       if (adopted) readers.noteAdopted(adopted);
-      const kept = snapshot.size > spareSnapshotBytesMax ? 1 : init.snapshotsKept;
-      readers.unused(index.surplusSnapshots(kept)).forEach(index.remove);
+      history.add(snapshot.tensors);
+      pruneSnapshots();
       database.run('DELETE FROM retained WHERE height <= ?', snapshot.height);
     },
     blobPath(cid) {

@@ -17,6 +17,9 @@ export const snapshotsKept = 2;
 /** Above this size the last but one stays only if somebody is downloading it. */
 export const spareSnapshotBytesMax: number = 64 * MiB;
 
+/** Snapshots at doubling ages: with one every 64 rounds, they span a million rounds. */
+export const historyKept = 16;
+
 /** An older snapshot of which somebody took a chunk in this time stays as well, up to so many. */
 export const snapshotReadMs: number = 2 * minute;
 export const snapshotsReadMax = 3;

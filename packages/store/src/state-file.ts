@@ -15,3 +15,9 @@ export function removeStates(directory: string, pattern: RegExp, stay: readonly 
   for (const name of readdirSync(directory))
     if (pattern.test(name) && !stay.includes(name)) removeFile(join(directory, name));
 }
+
+/** Removes the best and the evaluated states of later rounds. */
+export function removeStatesAfter(directory: string, round: number): void {
+  for (const name of readdirSync(directory))
+    if (Number(/^(?:best|evaluated)-(\d+)$/.exec(name)?.[1]) > round) removeFile(join(directory, name));
+}

@@ -10,6 +10,7 @@ import { type Downloads, openDownload, openDownloads } from './download.ts';
 import { StoreError, storeErrorOf } from './errors.ts';
 import { createEvaluatedStates, type EvaluatedStates } from './evaluated-states.ts';
 import { factOf, putFact } from './facts.ts';
+import type { History } from './history.ts';
 import { createKeyFile, type Identity, readIdentity } from './identity.ts';
 import { createLedger, type Ledger } from './ledger.ts';
 import { checkHeader } from './ledger-format.ts';
@@ -39,7 +40,7 @@ export interface StoreInit {
 }
 
 /** The opened folder of one peer. */
-export interface Store extends Ledger, Blobs, Downloads, BestStates, EvaluatedStates, SentBook {
+export interface Store extends Ledger, Blobs, History, Downloads, BestStates, EvaluatedStates, SentBook {
   readonly directory: string;
   readonly identity: Identity;
   /** What the peers of a closed run share; `undefined` for an open one. */

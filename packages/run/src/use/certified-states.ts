@@ -1,23 +1,11 @@
-/**
- * θ of the newest certified round in a folder whose peer may be running: the checkpoint or the newest snapshot, whichever
- * is later, and the deltas since.
- */
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Cid, EngineError, nameBlob, type RunConfig } from '@murmuration/base';
-import { deltaRules, execute, readDelta, statisticsIn } from '@murmuration/delta';
+import { type Cid, EngineError, type RunConfig } from '@murmuration/base';
 import { checkpointPosition } from '@murmuration/engine';
 import type { CommonState, StoredModel } from '@murmuration/evaluator';
 import { bestOf, isCertified, LedgerFollower, measuredRounds } from '@murmuration/peer';
-import { bestReplay } from '@murmuration/peer/internal';
+import { applyStored, bestReplay } from '@murmuration/peer/internal';
 import type { Block } from '@murmuration/protocol';
-import { hashBytes, type Store } from '@murmuration/store';
-
-function intactBlob(store: Store, blob: Cid): Uint8Array | undefined {
-  const path = store.blobPath(blob);
-  const bytes = path === undefined ? undefined : readFileSync(path);
-  return bytes && nameBlob(bytes, hashBytes).cid === blob ? bytes : undefined;
-}
+import type { Store } from '@murmuration/store';
 
 export class CertifiedStates {
   readonly #run: { readonly run: RunConfig; readonly runId: Cid };
@@ -82,26 +70,9 @@ export class CertifiedStates {
   ): CommonState {
     let { height } = state;
     for (const block of blocks) {
-      if (!this.#apply(block, state.parameters)) break;
+      if (!applyStored({ ...this.#run, store: this.#store }, block, state.parameters)) break;
       height = block.height;
     }
     return { ...state, height };
   }
-
-  /** False if a delta is missing. */
-  #apply({ execution }: Block, parameters: Float32Array): boolean {
-    const rules = deltaRules(this.#run.run, this.#run.runId);
-    const decoded = execution.inputs.flatMap((input) => {
-      const bytes = intactBlob(this.#store, input.blob);
-      return bytes ? [readDelta(bytes, rules, input)] : [];
-    });
-    if (decoded.length < execution.inputs.length) return false;
-    const deltas = decoded.map(({ delta }) => delta);
-    const statistics = statisticsIn(decoded, rules);
-    if (deltas.length > 0) execute(parameters, execution, deltas, { ...rules, statistics, hash: noHash });
-    return true;
-  }
 }
-
-/** Only the last state is compared with the ledger, and hashing θ is most of a round's work. */
-const noHash = (): Uint8Array => new Uint8Array(32);

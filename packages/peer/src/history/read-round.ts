@@ -1,0 +1,68 @@
+/** The common θ after any round that a store can rebuild. It only reads, so the peer may be running. */
+
+import { EngineError } from '@murmuration/base';
+import { nameVector } from '@murmuration/files';
+import type { Store } from '@murmuration/store';
+import { PeerError } from '../errors.ts';
+import { applyStored } from './apply-stored.ts';
+import { availableRounds } from './available-rounds.ts';
+import { type CertifiedRound, certifiedRound, type RoundSource, roundSources } from './round-sources.ts';
+import { blocksOf, type StoredRun, storedRuns } from './stored-runs.ts';
+
+/** `lost` if a block or a delta is missing: an older source would need it too. */
+async function replay(
+  stored: StoredRun,
+  source: RoundSource,
+  round: number,
+): Promise<Float32Array | 'damaged' | 'lost'> {
+  const state = await source.read().catch((error) => {
+    if (!(error instanceof EngineError)) throw error;
+  });
+  if (!state || state.height > round) return 'damaged';
+  if (state.height === round) return state.parameters;
+  for (const block of blocksOf(stored, state.height)) {
+    if (!applyStored(stored, block, state.parameters)) break;
+    if (block.height === round) return state.parameters;
+    await new Promise((resolve) => setImmediate(resolve));
+  }
+  return 'lost';
+}
+
+function noRound(store: Store, runs: readonly StoredRun[], round: number): PeerError {
+  const { directory } = store;
+  const last = store.lastHeight() ?? 0;
+  const isRound = Number.isInteger(round) && round >= 0 && round <= last;
+  const available = availableRounds(runs, isRound ? round : -1);
+  const cause = isRound
+    ? 'its deltas are pruned or damaged, or it was rolled back'
+    : `the latest certified round is ${last}`;
+  return new PeerError(
+    `${directory} does not have round ${round}: ${cause}. Available rounds: ${available}.`,
+    {
+      code: 'no-round',
+      directory,
+      round,
+      available,
+    },
+  );
+}
+
+/** The parameters have the hash that the ledger records. Throws `PeerError` `no-round`. */
+export async function readRound(
+  store: Store,
+  round: number,
+): Promise<CertifiedRound & { readonly parameters: Float32Array }> {
+  const runs = await storedRuns(store);
+  for (const stored of runs) {
+    const certified = certifiedRound(stored, round);
+    if (!certified) continue;
+    for (const source of roundSources(stored, round).toReversed()) {
+      if (source.round > round) continue;
+      const parameters = await replay(stored, source, round);
+      if (parameters === 'lost') break;
+      if (parameters !== 'damaged' && nameVector(parameters).cid === certified.tensors)
+        return { ...certified, parameters };
+    }
+  }
+  throw noRound(store, runs, round);
+}

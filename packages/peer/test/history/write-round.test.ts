@@ -1,0 +1,62 @@
+import assert from 'node:assert/strict';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { DatabaseSync } from 'node:sqlite';
+import { test } from 'node:test';
+import { nameBlob } from '@murmuration/base';
+import { readLedgerEntry } from '@murmuration/protocol';
+import { openStore } from '@murmuration/store';
+import { writeRound } from '../../src/history/write-round.ts';
+import { createPeer } from '../../src/index.ts';
+import { collectEvents, createTinyRun, loopback } from '../tiny-run.ts';
+
+test('writeRound', { timeout: 240_000 }, async (t) => {
+  const tiny = await createTinyRun({ rounds: 10, steps: 1, snapshotEvery: 4 });
+  const directory = tiny.store(0);
+  const { onEvent, until } = collectEvents();
+  const peer = await createPeer({ config: { directory, data: [tiny.text], ...loopback } }, { onEvent });
+  const store = openStore({ directory, readOnly: true });
+  t.after(async () => {
+    await peer.stop();
+    store.close();
+    tiny.remove();
+  });
+  await until('ended');
+  const blocks = [...store.everyEntry()].map(({ bytes }) => readLedgerEntry(bytes, tiny.runId));
+  const path = `${tiny.directory}/round`;
+  async function assertExact(round: number): Promise<void> {
+    assert.equal(await writeRound(store, round, path), blocks[round - 1].tensors);
+    assert.equal(nameBlob(readFileSync(path)).cid, blocks[round - 1].tensors);
+  }
+
+  await t.test('rebuilds every round beside the running peer', async () => {
+    for (const { height } of blocks) await assertExact(height);
+  });
+  await peer.stop();
+  rmSync(store.bestState()?.path ?? path);
+
+  await t.test('refuses what is no round', async () => {
+    for (const round of [11, -1, 1.5, Number.NaN])
+      await assert.rejects(writeRound(store, round, path), {
+        code: 'no-round',
+        message: /rounds: 0 to 10\.$/,
+      });
+  });
+
+  await t.test('replays past a damaged snapshot', async () => {
+    const snapshot = store.blobPath(blocks[7].tensors);
+    writeFileSync(snapshot, readFileSync(snapshot).fill(1, 0, 4));
+    await assertExact(8);
+  });
+
+  await t.test('lists the rounds that a pruned delta leaves', async () => {
+    rmSync(store.blobPath(blocks[1].contributions[0].blob));
+    await assert.rejects(writeRound(store, 3, path), /rounds: 0 to 1, 4 to 10\.$/);
+  });
+
+  await t.test('needs no ledger entry for a snapshot', async () => {
+    const database = new DatabaseSync(`${directory}/ledger.sqlite`);
+    database.exec('DELETE FROM entries WHERE height < 9');
+    database.close();
+    await assertExact(4);
+  });
+});
