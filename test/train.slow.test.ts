@@ -86,7 +86,7 @@ test('train takes the options of init over its own choices', async () => {
   const { rounds, batch, data, inner, trusted } = await settingsOf(at('given'));
   assert.deepEqual(
     [rounds, batch, data.kind === 'text' && data.context, inner.weightDecay, trusted],
-    [2, 3, 40, 0.5, { earlyStopping: false }],
+    [2, 3, 40, 0.5, { earlyStopping: false, alwaysOn: true }],
   );
 });
 

@@ -438,4 +438,10 @@ export const protocolMutants: readonly Mutant[] = [
       ),
     ],
   },
+  {
+    name: 'laptops vote beside an always-on peer',
+    breaks: 'G3',
+    plan: 'time-zones',
+    replacements: [replacing('protocol/src/machine/peers/always-on.ts', 'onlineAlwaysOn', () => () => [])],
+  },
 ];

@@ -13,6 +13,7 @@ interface Modules {
   'protocol/src/machine/chain/apply-blocks.ts': typeof import('../../packages/protocol/src/machine/chain/apply-blocks.ts');
   'protocol/src/machine/chain/finality.ts': typeof import('../../packages/protocol/src/machine/chain/finality.ts');
   'protocol/src/machine/chain/sync.ts': typeof import('../../packages/protocol/src/machine/chain/sync.ts');
+  'protocol/src/machine/peers/always-on.ts': typeof import('../../packages/protocol/src/machine/peers/always-on.ts');
   'protocol/src/machine/peers/budget.ts': typeof import('../../packages/protocol/src/machine/peers/budget.ts');
   'protocol/src/machine/publishing/rebroadcast.ts': typeof import('../../packages/protocol/src/machine/publishing/rebroadcast.ts');
   'protocol/src/machine/receiving/receive.ts': typeof import('../../packages/protocol/src/machine/receiving/receive.ts');

@@ -44,6 +44,7 @@ export const seeds: Readonly<Record<string, number>> = {
   'finalize signed after skip': 0,
   'announcements counted anew after a restart': 0,
   'votes of open views forgotten with a block': 0,
+  'laptops vote beside an always-on peer': 0,
   'the round loop reorders calls to the engine': 0,
   'the round loop publishes before it persists': 0,
 };

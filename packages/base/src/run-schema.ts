@@ -302,9 +302,16 @@ export const runConfigSchema = z.strictObject({
   /**
    * All peers trust each other: a guest's delta counts as much as a member's, none is clipped, and the voters are chosen
    * among those who train. `earlyStopping`: training pauses while no peer's validation loss improves. `minPeers`:
-   * training starts once so many training peers are online. Absent: 1.
+   * training starts once so many training peers are online. Absent: 1. `alwaysOn`: peers that are always on hold the
+   * votes, where there are any.
    */
-  trusted: z.strictObject({ earlyStopping: z.boolean(), minPeers: count.exactOptional() }).exactOptional(),
+  trusted: z
+    .strictObject({
+      earlyStopping: z.boolean(),
+      minPeers: count.exactOptional(),
+      alwaysOn: z.literal(true).exactOptional(),
+    })
+    .exactOptional(),
   /** The run trains a part of a larger model: the id of the trunk's settings. No rule reads it. */
   partOf: cid.exactOptional(),
   /**

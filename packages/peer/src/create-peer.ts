@@ -72,7 +72,7 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
       runId,
       config,
       newCohort,
-      serves: init.serves ?? false,
+      serves: init.serves ?? config.alwaysOn ?? false,
       hasNewSets: init.config.evaluate !== undefined,
       privacyBefore: saved.privacy ?? null,
       limits: init.limits,

@@ -26,6 +26,8 @@ const peerConfigSchema = z.strictObject({
   evaluate: z.array(z.string().min(1)).max(evaluationSetsMax).default([]),
   /** `guest` becomes a member once its invitation is certified; founders are members whatever they say here. */
   role: z.enum(['guest', 'observer']).default('guest'),
+  /** This machine stays online, and holds votes. Absent: only an observing founder, in a run without `minPeers`. */
+  alwaysOn: z.boolean().optional(),
   /** None: the peer dials others, and nobody can dial it. */
   listen: z.array(z.string().min(1)).default([...defaults.listen]),
   /** Where others reach this peer though it does not listen there. */

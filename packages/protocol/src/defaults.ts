@@ -347,3 +347,9 @@ export const partsMax = 1_024;
 
 /** An offer's proof grows by about 2 kB with each membership epoch of a small run. */
 export const offerBytesMax: number = 4 * MiB;
+
+/** After so many retransmissions without progress (4.75 s), voters that are online have sent their presence. */
+export const standInRepeats = 2;
+
+/** An empty block takes a round number, so a hand-over of seats first waits so long for a block with deltas. */
+export const handOverMs: number = 10 * second;

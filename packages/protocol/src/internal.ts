@@ -13,5 +13,6 @@ export {
 export { type Fork, successorOf } from './amendment/successor.ts';
 export { createWalk } from './ledger/audit.ts';
 export { genesisState } from './ledger/genesis-state.ts';
+export { mayRegainSeat } from './ledger/opened-record.ts';
 export { encodeState } from './ledger/state-bytes.ts';
 export { isOfOtherRun } from './machine/receiving/receive.ts';

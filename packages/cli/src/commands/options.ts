@@ -288,6 +288,11 @@ const withNetworkOptions = (command: Command): Command =>
   command
     .optionsGroup('Network:')
     .option(
+      '--always-on',
+      'this machine stays online: in a run of `murmur train` such peers hold the votes, so that the others can come and go (default: only a founder with --observer, without --min-peers)',
+    )
+    .option('--no-always-on', 'this machine may go offline')
+    .option(
       '--nickname <name>',
       `name that all peers of the run see beside this peer's id, up to ${nicknameLengthMax} characters`,
       nicknameOf,
@@ -405,6 +410,7 @@ export interface PeerOptions extends LimitOptions, DataOptions, ComputeSettings 
   readonly tlsKey?: string;
   /** Absent, as the next two: the choice of the last time. */
   readonly observer?: boolean;
+  readonly alwaysOn?: boolean;
   readonly mdns?: boolean;
   readonly rendezvous?: boolean;
   readonly rendezvousNode?: string[];

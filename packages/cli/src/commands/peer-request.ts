@@ -6,8 +6,10 @@ import { dataSettingsIn, type PeerOptions } from './options.ts';
 import { tlsOf } from './tls-options.ts';
 
 /** Programs and scripts wait for the end of the command; people see that it keeps running. */
-const endsWithRun = ({ untilEnd, json }: PeerOptions): boolean =>
-  untilEnd ?? (json || process.stdout.isTTY !== true);
+function servingOf({ untilEnd, json }: PeerOptions): Pick<PeerRequest, 'serves'> {
+  if (untilEnd !== undefined) return { serves: !untilEnd };
+  return !json && process.stdout.isTTY ? { serves: true } : {};
+}
 
 /** `--no-…` removes a saved value. */
 const orNone = <Value>(value: Value | false): Value | null => (value === false ? null : value);
@@ -28,7 +30,8 @@ function rendezvousOf({
 /** What the command line omits stays as it was saved. */
 export const peerRequestOf = (options: PeerOptions): PeerRequest => ({
   directory: options.store,
-  serves: !endsWithRun(options),
+  ...servingOf(options),
+  alwaysOn: options.alwaysOn,
   limits: limitsChangeOf(options),
   nickname: orNone(options.nickname),
   data: options.data,

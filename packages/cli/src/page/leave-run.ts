@@ -6,12 +6,12 @@ const stayMs = 5 * second;
 
 /**
  * A running peer says goodbye, and stops once the others count on it no more. Nobody counts on a guest, and nobody is left
- * to retire the last member: they stop at once.
+ * to retire a last member without an heir: they stop at once.
  */
 export function leaveRun(peer: Pick<Peer, 'id' | 'status' | 'on' | 'leave' | 'stop'>): void {
-  const { phase, role, members } = peer.status();
+  const { phase, role, members, connected, trusted } = peer.status();
   const stopSoon = (): void => void setTimeout(() => void peer.stop(), stayMs);
-  if (phase === 'ended' || role !== 'member' || members === 1) {
+  if (phase === 'ended' || role !== 'member' || (members === 1 && !(trusted?.hasHeirs && connected > 0))) {
     stopSoon();
     return;
   }

@@ -35,6 +35,10 @@ export interface PeerStatus {
     readonly minPeers?: number;
     /** How many of them it still waits for; absent if none. */
     readonly peersMissing?: number;
+    /** Always-on peers hold the votes, where there are any. */
+    readonly alwaysOn?: true;
+    /** The run has had other peers, and its last member can hand its vote to one of them. */
+    readonly hasHeirs?: true;
   };
   /** Of a run with secure aggregation: its finished exact sums, and the sites that a sum or a training step has been waiting for. */
   readonly secure?: {

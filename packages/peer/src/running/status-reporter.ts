@@ -92,6 +92,7 @@ export class StatusReporter {
           ...trusted,
           converged,
           contributors: this.#contributors,
+          ...(trusted.alwaysOn && view?.guests?.length && { hasHeirs: true }),
           ...(view?.peersMissing && { peersMissing: view.peersMissing }),
         },
       }),

@@ -197,7 +197,7 @@ export const leavingKinds = {
           'evaluation',
           'every sets.name sets.kind sets.file sets.bytes sets.limit.atMost sets.limit.atLeast',
         ),
-        'scores.weigh trusted.earlyStopping trusted.minPeers',
+        'scores.weigh trusted.earlyStopping trusted.minPeers trusted.alwaysOn',
         within('outer', 'fromRound step'),
         within('privacy', 'asked asked.epsilon asked.delta asked.unit'),
         within('membership', 'votersMax earnedAfter silentAfter stallMs'),
@@ -237,7 +237,7 @@ export const leavingKinds = {
     what: "this peer's progress and what it stores",
     hasLines: false,
     fields: {
-      unrelated: `kind signature ${within('body', 'run peer life count epoch view offers')}`,
+      unrelated: `kind signature ${within('body', 'run peer life count epoch view offers alwaysOn')}`,
       public: within('body', 'head final block holds opening'),
     },
   },

@@ -49,6 +49,7 @@ import { type PeerConfig, trainsWith } from '../peer-config.ts';
 import { inheritedStepsIn } from '../privacy/inherited-steps.ts';
 import { PrivacyWatch } from '../privacy/privacy-watch.ts';
 import { MaskedTraining, type MaskedTrainingComponents } from '../sums/masked-training.ts';
+import { isAlwaysOn } from './always-on.ts';
 import { noteDataRead } from './data-read.ts';
 import { DeltaScores } from './delta-scores.ts';
 import { earlyStoppingOf } from './early-stopping.ts';
@@ -246,7 +247,12 @@ export class Session {
         run: init.run,
         runId: init.runId,
         self: store.identity.peer,
-        role: init.role,
+        // An observer that has been always on may still have a seat.
+        role:
+          init.run.trusted?.alwaysOn && init.role === 'observer' && init.config.alwaysOn !== undefined
+            ? 'guest'
+            : init.role,
+        alwaysOn: isAlwaysOn(init.run, store.identity.peer, init.config),
         wallMs: Date.now(),
         ...(init.base && { base: init.base }),
       },

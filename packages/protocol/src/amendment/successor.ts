@@ -72,13 +72,16 @@ export function successorOf(
 ): RunConfig {
   const { run, runId } = predecessor;
   const { settings, rounds, excluded, back } = amendment;
+  const { trusted } = settings;
   const height = block.height + 1;
   const skipped = back ? back.skipped + height - back.round : skippedRoundsOf(run) + 1;
   const shift = skipped - skippedRoundsOf(run);
   const secret = amendment.secret ? nameSecret(amendment.secret) : run.follows?.secret;
   const successor = {
     ...settings,
-    ...(settings.trusted && state.tokens > 0 && { trusted: { ...settings.trusted, minPeers: 1 } }),
+    ...(trusted && {
+      trusted: { ...trusted, alwaysOn: true, ...(trusted.minPeers && state.tokens > 0 && { minPeers: 1 }) },
+    }),
     rounds: rounds ?? run.rounds + shift,
     follows: {
       run: runId,

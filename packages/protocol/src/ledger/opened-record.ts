@@ -1,4 +1,5 @@
 /** What an opening makes of the block that it goes on from. */
+
 import type { PeerId, RunConfig } from '@murmuration/base';
 import { recoveriesKept } from '../defaults.ts';
 import { mayCertify, memberOf } from '../roster.ts';
@@ -13,6 +14,7 @@ import {
   staleRekeyIn,
 } from '../statements/opening.ts';
 import type { BlockRecord } from './block-record.ts';
+import { withMember } from './roster-change.ts';
 
 /**
  * R414: Voters who could let the old epoch go on beside a founders' opening that only these peers have signed. In runs
@@ -27,6 +29,10 @@ export function rivalVoters(
   return spares && mayCertify(quorum, voters.length, others.length) ? others : [];
 }
 
+/** R153: Always-on peers may hold all seats, so an opening may list a founder that has none. */
+export const mayRegainSeat = ({ trusted, founders }: RunConfig, peer: PeerId): boolean =>
+  trusted?.alwaysOn === true && founders.includes(peer);
+
 /** Why an opening does not go on from this final block, or `undefined` when it does. */
 export function misplacedOpening(
   opening: Opening,
@@ -39,7 +45,9 @@ export function misplacedOpening(
   if (opening.epoch !== next.epoch || opening.opened !== next.opened)
     return 'recovery statement for another epoch';
   const entitled = (peer: PeerId): boolean =>
-    opening.authority === 'founders' ? memberOf(state, peer) !== undefined : state.voters.includes(peer);
+    opening.authority === 'founders'
+      ? memberOf(state, peer) !== undefined || (mayRegainSeat(run, peer) && !state.convicted.includes(peer))
+      : state.voters.includes(peer);
   if (!opening.listed.every(entitled)) return 'recovery statement that lists a peer that may not vote';
   const signers = opening.signatures.map(({ peer }) => peer);
   if (opening.authority === 'founders' && rivalVoters(run, state.voters, signers).length > 0)
@@ -48,8 +56,11 @@ export function misplacedOpening(
 }
 
 /** Founders keep whom they list and make guests of the others; survivors only vote without them. */
-export function stateAfterOpening(run: RunConfig, state: LedgerState, opening: Opening): LedgerState {
+export function stateAfterOpening(run: RunConfig, before: LedgerState, opening: Opening): LedgerState {
   const { authority, listed, height } = opening;
+  const state = listed
+    .filter((peer) => !memberOf(before, peer))
+    .reduce((current, peer) => withMember(current, peer, height), before);
   const recovery = { opening: openingName(opening), height, authority };
   const members = rekeyed(state.members, opening);
   const opened: LedgerState = {

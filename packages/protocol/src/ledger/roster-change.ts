@@ -4,7 +4,7 @@
  *
  *   admit   founders invited a peer, as a member or as a guest that is known from the start
  *   earned  a guest was in enough certified rounds, and is there (`crash` runs); together they make the roster odd;
- *           or a coordinator is back (trusted runs)
+ *           or a coordinator, an always-on peer or a leaver's heir gets a seat (trusted runs)
  *   leave   a member asked to go
  *   silent  a member was in none of the last rounds (`crash` runs), or gives up its seat (trusted runs)
  *   rekey   a member that may have forgotten what it signed votes by a new key from now on
@@ -95,7 +95,7 @@ const withoutMember = (state: LedgerState, peer: PeerId, height: number): Ledger
 };
 
 /** A member from the block of this height on. */
-const withMember = (state: LedgerState, peer: PeerId, height: number): LedgerState => {
+export const withMember = (state: LedgerState, peer: PeerId, height: number): LedgerState => {
   const tokens = state.guests.find((guest) => guest.peer === peer)?.tokens ?? 0;
   const key = { key: peer, renewed: 0, keySince: height };
   const member = { peer, ...key, since: height, contributed: height, voted: -1, tokens };
@@ -158,7 +158,7 @@ const earned: ChangeRule<'earned'> = {
     const { earnedAfter } = run.membership;
     const { rounds = 0, tokens } = state.guests.find((guest) => guest.peer === peer) ?? {};
     const isCoordinator = run.trusted && run.founders.includes(peer) && tokens === 0;
-    if (isCoordinator) return problemOfNewcomer(state, peer);
+    if (isCoordinator || run.trusted?.alwaysOn) return problemOfNewcomer(state, peer);
     if (earnedAfter === 0 || rounds < earnedAfter)
       return `block that admits a guest that has not earned membership (${rounds} certified rounds)`;
     return recentAuthors(state).has(peer)

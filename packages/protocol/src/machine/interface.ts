@@ -259,6 +259,8 @@ export interface ReplicaInit {
   readonly role: Role;
   /** The wall clock at the start, ms since 1970: it orders the lives of a peer whose records were put back. */
   readonly wallMs: number;
+  /** This peer stays online, so it asks for a seat in a run with `trusted.alwaysOn`. */
+  readonly alwaysOn?: boolean;
   /** Where the ledger begins that does not begin at genesis: what `openCheckpoint` gave. Then `ledger` follows it. */
   readonly base?: Uint8Array;
 }

@@ -163,7 +163,10 @@ function readContribution(body: unknown, bytes: Uint8Array, hash: Hash) {
 function readPresence(body: unknown) {
   const keys = 'run peer life count epoch view head final block holds opening'.split(' ');
   const hasOffer = (body as { readonly offers?: unknown } | null)?.offers !== undefined;
-  const fields = readFields(body, 'presence', hasOffer ? [...keys, 'offers'] : keys);
+  const alwaysOn = (body as { readonly alwaysOn?: unknown } | null)?.alwaysOn === true;
+  if (hasOffer) keys.push('offers');
+  if (alwaysOn) keys.push('alwaysOn');
+  const fields = readFields(body, 'presence', keys);
   const holds = bytesField(fields, 'holds', 0, holdsMax * prefixBytes);
   if (holds.length % prefixBytes !== 0)
     throw new ProtocolError(`presence.holds: expected a multiple of ${prefixBytes} bytes`, {
@@ -183,6 +186,7 @@ function readPresence(body: unknown) {
     ),
     opening: fields.values.opening === null ? null : cidField(fields, 'opening'),
     ...(hasOffer && { offers: wordField(fields, 'offers', ['training', 'votes']) }),
+    ...(alwaysOn && { alwaysOn }),
   };
   return { run: bytesField(fields, 'run', 32), presence, signer: presence.peer };
 }

@@ -39,6 +39,8 @@ export interface Presence {
   readonly opening: Cid | null;
   /** In a trusted run: to train before its start (R144), or to vote as a coordinator without a seat (R145). */
   readonly offers?: 'training' | 'votes';
+  /** It asks for a seat as an always-on peer (R150). */
+  readonly alwaysOn?: true;
 }
 
 export interface Proposal extends EpochId {

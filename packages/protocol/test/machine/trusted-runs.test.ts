@@ -1,17 +1,27 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { trustedVersion } from '@murmuration/base';
-import { type Bus, type BusPeer, createBus } from '../harness.ts';
+import { formatFor } from '@murmuration/base';
+import { createReplica } from '@murmuration/protocol';
+import { type Bus, type BusPeer, createBus, createKey } from '../harness.ts';
 
 const graceMs = 30_000;
 
 /** A founder and so many guests, connected to each other. */
-function friends(guests: number, more: { readonly minPeers?: number } = {}) {
+function friends(
+  guests: number,
+  more: { readonly minPeers?: number; readonly alwaysOn?: true } = {},
+  servers: number[] = [],
+) {
   const bus = createBus({
     members: 1,
     guests,
+    create: (init, components) =>
+      createReplica(
+        { ...init, alwaysOn: servers.some((index) => createKey(index + 1).peer === init.self) },
+        components,
+      ),
     run: {
-      protocol: trustedVersion,
+      protocol: formatFor({ trusted: more }),
       trusted: { earlyStopping: true, ...more },
       rounds: 100,
       round: { steps: 1, overlapSteps: 0, graceMs, durationMaxMs: graceMs, viewTimeoutMs: 1_500 },
@@ -286,3 +296,60 @@ for (const returns of [true, false])
     assert.ok(heightOf(founder) >= height + (returns ? 2 : 10));
     assert.equal(blocksOf(founder).at(-1)?.contributions.length, returns ? 2 : 1);
   });
+
+const seatsOf = ({ peers }: Bus) => peers.flatMap((peer, index) => (hasSeat(peer) ? [index] : []));
+
+test('R150 a run without the setting ignores that a peer is always on', () => {
+  const { bus } = friends(2, {}, [1]);
+  rounds(bus, 3);
+  assert.deepEqual(seatsOf(bus), [0, 1, 2]);
+});
+
+test('R151 two always-on peers get a third voter, and keep their seats in a converged run', () => {
+  const { bus, peers } = friends(4, { alwaysOn: true }, [3, 4]);
+  rounds(bus, 3);
+  rounds(bus, 1, bus.peers, false);
+  bus.wait(120_000);
+  assert.deepEqual(seatsOf(bus), [0, 3, 4]);
+  assert.equal(heightOf(peers[0]), 4);
+});
+
+test('R152 an always-on peer gets the seat of an idle run, and hands it back when it leaves', () => {
+  const { bus, peers } = friends(1, { alwaysOn: true }, [2]);
+  rounds(bus, 2, peers, false);
+  const server = bus.join(3);
+  connect(bus, server);
+  bus.wait(60_000);
+  assert.deepEqual(seatsOf(bus), [2]);
+  server.restart();
+  server.handle({ kind: 'leave' });
+  bus.wait(60_000);
+  assert.deepEqual(seatsOf(bus), [0]);
+  assert.equal(blocksOf(peers[0]).filter(({ contributions }) => contributions.length === 0).length, 2);
+  assert.ok(peers[0].replica.view.converged);
+});
+
+test('R152 one of two always-on peers leaves while the third voter is offline', () => {
+  const { bus, peers } = friends(2, { alwaysOn: true }, [1, 2]);
+  const [laptop, leaver, heir] = peers;
+  rounds(bus, 3);
+  closeLid(bus, laptop);
+  leaver.handle({ kind: 'leave' });
+  bus.wait(60_000);
+  assert.deepEqual(heir.replica.view.members, [heir.key.peer]);
+});
+
+test('R344 a peer catches up from a guest while no voter is online', () => {
+  const { bus, peers } = friends(2);
+  const [founder, ahead, behind] = peers;
+  rounds(bus, 3);
+  closeLid(bus, behind);
+  rounds(bus, 1, [founder, ahead]);
+  bus.wait(graceMs);
+  rounds(bus, 12, [founder, ahead]);
+  assert.ok(!hasSeat(ahead));
+  closeLid(bus, founder);
+  ahead.restart();
+  bus.wait(10_000);
+  assert.equal(heightOf(behind), heightOf(founder));
+});

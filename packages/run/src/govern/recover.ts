@@ -2,6 +2,7 @@
  * Founders reopen a run that has lost its quorum. The first makes an opening at its newest certified round and says who
  * goes on; each further founder or spare key signs it; a founder completes it, whose peer tells the others.
  */
+
 import { type Cid, type PeerId, publicKeyOf, type RunConfig } from '@murmuration/base';
 import {
   areSignaturesGood,
@@ -16,6 +17,7 @@ import {
   rivalVoters,
   signaturesMissing,
 } from '@murmuration/protocol';
+import { mayRegainSeat } from '@murmuration/protocol/internal';
 import { hashBytes, openStore, type Store, verifySignature } from '@murmuration/store';
 import { fromString } from 'uint8arrays/from-string';
 import { toString as toText } from 'uint8arrays/to-string';
@@ -86,7 +88,7 @@ export async function recover(options: RecoverOptions): Promise<Recovery> {
     const listed = options.listed ?? (isAlone ? [peer] : view.members);
     const unsigned = options.opening ? readOpening(options.opening) : newOpening(runId, view, listed);
     const opening = parseOpening(unsigned);
-    checkPlace(view, opening);
+    checkPlace(run, view, opening);
     const signing = [...new Set([...opening.signatures, ...signers].map((signer) => signer.peer))];
     checkSigners(run, opening, signing);
     checkRivals(run, view, opening, signing);
@@ -183,7 +185,7 @@ const planOf = (
 });
 
 /** A founder signs only what goes on from what it knows to be final. */
-function checkPlace({ final, opens, members }: ReplicaView, opening: Opening): void {
+function checkPlace(run: RunConfig, { final, opens, members }: ReplicaView, opening: Opening): void {
   if (opening.authority !== 'founders')
     throw new RunError(
       'Cannot sign the recovery statement: it was made by surviving members, not by founders.',
@@ -198,7 +200,7 @@ function checkPlace({ final, opens, members }: ReplicaView, opening: Opening): v
       }`,
       { code: 'other-run', expected: final.block, got: opening.fork },
     );
-  const stranger = opening.listed.find((peer) => !members.includes(peer));
+  const stranger = opening.listed.find((peer) => !members.includes(peer) && !mayRegainSeat(run, peer));
   if (stranger)
     throw new RunError(`Cannot keep ${stranger}: it is not a member of the run.`, {
       code: 'bad-option',

@@ -1,6 +1,8 @@
 /** How a run goes on that has lost members for good. */
+
 import type { PeerId, RunConfig } from '@murmuration/base';
 import { openersNeeded, rivalVoters } from '@murmuration/protocol';
+import { mayRegainSeat } from '@murmuration/protocol/internal';
 
 export interface WayOn {
   /** `reopen`: the same run, without those who are missing. `anew`: another run that begins with the common model. */
@@ -42,7 +44,8 @@ function anew({ data, trusted }: RunConfig): WayOn['commands'] {
 
 /** What the owner of a peer can do where too few members are left to certify rounds. */
 export function wayOnWithout(run: RunConfig, { self, members, missing }: Loss): WayOn {
-  const left = members.filter((peer) => !missing.includes(peer));
+  const seatless = run.founders.filter((peer) => mayRegainSeat(run, peer) && !members.includes(peer));
+  const left = [...members, ...seatless].filter((peer) => !missing.includes(peer));
   const signers = left.filter((peer) => run.founders.includes(peer));
   const needed = openersNeeded(run);
   const mayReopen =
@@ -50,7 +53,7 @@ export function wayOnWithout(run: RunConfig, { self, members, missing }: Loss): 
     signers.length + (run.spares?.length ?? 0) >= needed &&
     rivalVoters(run, members, signers).length === 0;
   if (!mayReopen) return { kind: 'anew', commands: anew(run) };
-  const keep = members.length === 2 ? [] : left.flatMap((peer) => ['--keep', peer]);
+  const keep = members.length === 2 && seatless.length === 0 ? [] : left.flatMap((peer) => ['--keep', peer]);
   const lacking = Math.max(0, needed - signers.length);
   const spare = Array.from({ length: lacking }, () => ['--spare', spareFile]).flat();
   return { kind: 'reopen', commands: [['recover', ...keep, ...spare], ['start']] };

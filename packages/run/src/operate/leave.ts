@@ -21,6 +21,8 @@ export interface LeaveOptions {
 
 /** A few rounds of a minute each: the next block carries the wish, and must become final. */
 export const leaveWaitMs: number = 3 * minute;
+/** So long the last member waits for a peer to connect that can take over its vote. */
+const heirWaitMs: number = 30 * second;
 /** How often the wait is told and looked at. */
 const lookEveryMs: number = 0.5 * second;
 /** The founders may have let the run go on while this peer was away: so long it listens for that. */
@@ -54,7 +56,7 @@ export async function leave(options: LeaveOptions): Promise<Farewell> {
     const waitedMs = performance.now() - startedMs;
     const status = peer.status();
     if (status.phase !== 'ended') runningMs = performance.now();
-    const outcome = outcomeOf(status, performance.now() - runningMs);
+    const outcome = outcomeOf(status, performance.now() - runningMs, waitedMs < Math.min(waitMs, heirWaitMs));
     if (outcome) done.resolve(outcome);
     else if (waitedMs > waitMs) done.reject(lateError(status, waitMs));
     else options.onWait?.(status, waitedMs);
@@ -86,11 +88,16 @@ async function stayFor(peer: Peer, signal: AbortSignal | undefined): Promise<voi
 }
 
 /** What a look at the peer tells, once it knows the newest blocks. */
-function outcomeOf({ phase, role, members }: PeerStatus, endedMs: number): Farewell | undefined {
+function outcomeOf(
+  { phase, role, members, connected, trusted }: PeerStatus,
+  endedMs: number,
+  isEarly: boolean,
+): Farewell | undefined {
   if (endedMs >= endKnownMs) return 'run-ended';
   if (phase !== 'running') return undefined;
   if (role !== 'member') return 'no-member';
-  return members === 1 ? 'last-member' : undefined;
+  const mayHandOver = trusted?.hasHeirs && (connected > 0 || isEarly);
+  return members === 1 && !mayHandOver ? 'last-member' : undefined;
 }
 
 const lateError = ({ members, membersConnected }: PeerStatus, waitMs: number): RunError =>

@@ -54,7 +54,7 @@ const unchecked = z
 /** With absolute paths, since the peer saves them. Throws for an unknown or invalid option, and for missing data. */
 export function peerInitOf(request: PeerRequest): PeerInit {
   const {
-    serves = false,
+    serves,
     limits = {},
     privacyNewCohort,
     privacySpent,
@@ -77,7 +77,7 @@ export function peerInitOf(request: PeerRequest): PeerInit {
     allow: allow && resolve(allow),
     tls: tls && { cert: resolve(tls.cert), ...(tls.key && { key: resolve(tls.key) }) },
   };
-  return { serves, limits, privacyNewCohort, privacySpent, config };
+  return { ...(serves !== undefined && { serves }), limits, privacyNewCohort, privacySpent, config };
 }
 
 /** Lets `peer.finished` include more work. Its failure is no unhandled rejection. */

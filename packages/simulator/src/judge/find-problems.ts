@@ -11,6 +11,7 @@ export function findProblems(
     goodputPercent = 0,
     commitMsMax,
     distanceMax,
+    stallMsMax,
     disputedMax = 0,
   }: Plan,
   outcome: Outcome,
@@ -35,7 +36,13 @@ export function findProblems(
     problems.push(
       `G3: expected θ within ${distanceMax} of the target of honest peers, got ${distance.toFixed(4)}`,
     );
-  const { commitMs } = outcome;
+  const { commitMs, finalAtMs } = outcome;
+  const stallMs = finalAtMs.reduce(
+    (most, atMs, height) => Math.max(most, atMs - (finalAtMs[height - 1] ?? atMs)),
+    0,
+  );
+  if (stallMsMax !== undefined && stallMs > stallMsMax)
+    problems.push(`G3: expected at most ${stallMsMax} ms between two rounds, got ${Math.round(stallMs)}`);
   const median = quantile(commitMs, 0.5);
   const mean = commitMs.reduce((sum, ms) => sum + ms, 0) / Math.max(1, commitMs.length);
   if (commitMsMax && (median > commitMsMax.median || mean > commitMsMax.mean))

@@ -38,6 +38,7 @@ function replicaOf(peer: SimPeer, setting: Setting): Replica {
       runId,
       self: peer.id,
       role: peer.role,
+      alwaysOn: peer.traits.alwaysOn ?? false,
       wallMs: peer.clock.now,
       ...(base && { base }),
     },

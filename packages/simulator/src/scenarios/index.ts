@@ -11,6 +11,7 @@ import { partitions } from './partitions.ts';
 import type { Plan } from './plan.ts';
 import { progress } from './progress.ts';
 import { recoveries } from './recoveries.ts';
+import { timeZones } from './time-zones.ts';
 
 export const plans: readonly Plan[] = [
   ...networks,
@@ -19,6 +20,7 @@ export const plans: readonly Plan[] = [
   ...recoveries,
   ...memberships,
   ...coordinators,
+  ...timeZones,
   ...endings,
   ...deceptions,
   ...attackPlans,

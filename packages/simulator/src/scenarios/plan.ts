@@ -19,6 +19,8 @@ export interface Plan {
   readonly convicts?: readonly number[];
   /** So much of the honest tokens must be in certified rounds, %. */
   readonly goodputPercent?: number;
+  /** The longest time between two certified rounds, ms. */
+  readonly stallMsMax?: number;
   /** Time from a round's last contribution to its certification, ms. */
   readonly commitMsMax?: { readonly median: number; readonly mean: number };
   /**

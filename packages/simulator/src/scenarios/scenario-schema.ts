@@ -42,6 +42,7 @@ const distribution: z.ZodType<Distribution> = z.union(
 );
 
 const traits: z.ZodType<Traits> = z.strictObject({
+  alwaysOn: z.boolean().exactOptional(),
   observes: z.boolean().exactOptional(),
   isHub: z.boolean().exactOptional(),
   slowMs: spanMs.exactOptional(),

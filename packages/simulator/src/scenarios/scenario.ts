@@ -13,6 +13,8 @@ export type Distribution =
 export interface Traits {
   /** It has no data: it votes and relays, and does not train. */
   readonly observes?: boolean;
+  /** It asks for a seat as an always-on peer. */
+  readonly alwaysOn?: boolean;
   /** All other peers can connect only to hubs, if there is one. Needs a mesh. */
   readonly isHub?: boolean;
   /** Added on the way to and from this peer, ms. */

@@ -22,7 +22,10 @@ function isOnline(machine: Machine, peer: PeerId): boolean {
 
 /** Whether this peer's presences offer votes. */
 export const offersToVote = (machine: Machine): boolean =>
-  !isMember(machine) && !machine.work.gone && isCoordinator(machine, machine.init.self);
+  !isMember(machine) &&
+  !machine.work.leaving &&
+  !machine.work.gone &&
+  isCoordinator(machine, machine.init.self);
 
 /** Those that are online, and have a seat or ask for one. */
 export const onlineCoordinators = (machine: Machine): readonly PeerId[] =>

@@ -1,8 +1,9 @@
 /** R144: Before its first certified work, a trusted run waits until `minPeers` peers are ready to train. */
+
 import type { PeerId } from '@murmuration/base';
 import type { Contribution } from '../../block.ts';
-import { longAgo, presentMs } from '../../defaults.ts';
 import { headOf, type Machine } from '../machine.ts';
+import { recentStanding } from './peer-activity.ts';
 
 /** How many authors the next block needs; 0 once training has started, and in other runs. */
 function authorsNeeded(machine: Machine): number {
@@ -14,12 +15,8 @@ function authorsNeeded(machine: Machine): number {
 export const offersToTrain = (machine: Machine): boolean =>
   authorsNeeded(machine) > 0 && machine.init.role !== 'observer' && !machine.round.rests;
 
-/** Whether a peer's newest presence offers training, is recent, and came after its last connection closed. */
-export function isReadyToTrain(machine: Machine, peer: PeerId): boolean {
-  const standing = machine.peers.standings.get(peer);
-  if (standing?.offers !== 'training' || machine.now >= standing.heardAt + presentMs) return false;
-  return standing.heardAt > (machine.votes.partedAt.get(peer) ?? longAgo);
-}
+export const isReadyToTrain = (machine: Machine, peer: PeerId): boolean =>
+  recentStanding(machine, peer)?.offers === 'training';
 
 /** How many more training peers the run waits for. */
 export function peersMissing(machine: Machine): number {

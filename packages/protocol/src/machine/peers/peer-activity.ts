@@ -4,10 +4,12 @@ import type { PeerId } from '@murmuration/base';
 import { derived, keepAtMost, once } from '../../collections.ts';
 import {
   failuresForgiven,
+  longAgo,
   membersMax,
   otherQuietMs,
   presencesCounted,
   presencesMax,
+  presentMs,
   strangerShare,
   syncRetryMaxMs,
   syncRetryMs,
@@ -48,6 +50,7 @@ export function notePresence(machine: Machine, presence: Presence): void {
     block,
     holds: holds.length > 0 ? [...before, holdingsIn(holds)].slice(-presencesCounted) : before,
     offers: presence.offers,
+    alwaysOn: presence.alwaysOn,
     failures: known?.failures ?? 0,
     retryAt: known && (!moved || known.failures >= failuresForgiven) ? known.retryAt : machine.now,
     heardAt: machine.now,
@@ -68,6 +71,13 @@ export function noteWord(machine: Machine, peer: PeerId): void {
   writable(machine).spokeAt.delete(peer);
   writable(machine).spokeAt.set(peer, machine.now);
   keepAtMost(writable(machine).spokeAt, membersMax);
+}
+
+/** A peer's newest presence, if it is recent and came after its last connection closed. */
+export function recentStanding(machine: Machine, peer: PeerId): PeerStanding | undefined {
+  const standing = machine.peers.standings.get(peer);
+  const since = Math.max(machine.now - presentMs, machine.votes.partedAt.get(peer) ?? longAgo);
+  return standing && standing.heardAt > since ? standing : undefined;
 }
 
 /** Whether a peer has said that it holds a contribution's delta. */
@@ -105,6 +115,7 @@ export function isRepeated(machine: Machine, presence: Presence): boolean {
   const { peer, life, epoch, view, head, block, holds, opening } = presence;
   const known = machine.peers.standings.get(peer);
   if (!known || opening !== openingOf(machine) || presence.offers || known.offers) return false;
+  if (presence.alwaysOn || known.alwaysOn) return false;
   const quietMs = votersOf(machine).includes(peer) ? voterQuietMs : otherQuietMs;
   return (
     known.life === life &&

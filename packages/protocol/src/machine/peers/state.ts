@@ -52,6 +52,7 @@ export interface PeerStanding {
   /** What its presences at that block name, one set each. */
   readonly holds: readonly ReadonlySet<string>[];
   readonly offers: Presence['offers'];
+  readonly alwaysOn: Presence['alwaysOn'];
   /** Syncs from this peer at this claimed height that brought nothing, and when to ask it again. */
   failures: number;
   retryAt: number;

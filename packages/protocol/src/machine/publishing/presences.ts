@@ -1,13 +1,23 @@
 /** What a peer says of itself: where it stands, and what it holds. */
 
 import { decodeCbor, encodeCbor, type PeerId } from '@murmuration/base';
+import { genesisHeightOf } from '@murmuration/base/internal';
 import { derived } from '../../collections.ts';
-import { farewellMs, holdingsDelayMs, holdsMax, spareDelayMs, spareShare } from '../../defaults.ts';
+import {
+  farewellMs,
+  holdingsDelayMs,
+  holdsMax,
+  spareDelayMs,
+  spareShare,
+  standInRepeats,
+} from '../../defaults.ts';
 import type { Presence } from '../../statements/statement.ts';
 import type { DurableRecord } from '../interface.ts';
 import { countsAsMember, epochOf, headOf, isMember, type Machine, openingOf, votersOf } from '../machine.ts';
+import { isAlwaysOn } from '../peers/always-on.ts';
 import { offersToVote } from '../peers/coordinators.ts';
 import { offersToTrain } from '../peers/first-peers.ts';
+import { recentStanding } from '../peers/peer-activity.ts';
 import { isSilent } from '../rounds/readiness.ts';
 import { keepForever, signPresence } from '../votes/own-signatures.ts';
 import { quorum } from '../votes/views.ts';
@@ -73,7 +83,16 @@ export const holdingsChanged = (machine: Machine): boolean =>
 
 /** Whether the next blocks may admit us, if we are there. Who earns membership shows that by its contributions. */
 export const asksForMembership = (machine: Machine): boolean =>
-  (!isMember(machine) && machine.work.invitation !== undefined) || offersToVote(machine);
+  (!isMember(machine) && (machine.work.invitation !== undefined || isAlwaysOn(machine))) ||
+  offersToVote(machine);
+
+/** R344: Whether the run stands still, and no voter that is online tells lagging peers of our final block. */
+export function standsInForVoters(machine: Machine): boolean {
+  const { height } = machine.chain.settled.block;
+  if (machine.speech.repeats < standInRepeats || height === genesisHeightOf(machine.rules.run)) return false;
+  const hasBlock = (voter: PeerId): boolean => (recentStanding(machine, voter)?.final ?? -1) >= height;
+  return !isVoter(machine) && !votersOf(machine).some(hasBlock);
+}
 
 /**
  * Says where we stand, and what we hold beside what we have said at this final block. Who neither votes nor is about to
@@ -81,7 +100,8 @@ export const asksForMembership = (machine: Machine): boolean =>
  */
 export function publishPresence(machine: Machine): void {
   const isAsked = isVoter(machine) || isFormerVoter(machine) || asksForMembership(machine);
-  if (isAsked || machine.provisional || offersToTrain(machine)) sendPresence(machine, worthSaying(machine));
+  if (isAsked || standsInForVoters(machine) || machine.provisional || offersToTrain(machine))
+    sendPresence(machine, worthSaying(machine));
 }
 
 export function sendPresence(machine: Machine, holds: readonly string[]): void {
@@ -106,6 +126,7 @@ export function sendPresence(machine: Machine, holds: readonly string[]): void {
     opening: openingOf(machine),
     ...(offersToTrain(machine) && { offers: 'training' }),
     ...(offersToVote(machine) && { offers: 'votes' }),
+    ...(isAlwaysOn(machine) && { alwaysOn: true }),
   };
   machine.out.statements.push(signPresence(machine, presence));
 }

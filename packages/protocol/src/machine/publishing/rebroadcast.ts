@@ -15,6 +15,7 @@ import {
 } from '../../defaults.ts';
 import { encodeList } from '../../ledger/block-record.ts';
 import { epochOf, headOf, isMember, type Machine, tipOf, votersOf } from '../machine.ts';
+import { isAlwaysOn } from '../peers/always-on.ts';
 import { offersToTrain } from '../peers/first-peers.ts';
 import { openEvidence, votesBy } from '../votes/accusations.ts';
 import { openingStatements } from '../votes/known-openings.ts';
@@ -22,7 +23,14 @@ import { ownProposal } from '../votes/own-signatures.ts';
 import { waitingOwn } from '../work/own-contributions.ts';
 import { ownRequests } from '../work/own-requests.ts';
 import { certificatesFrom } from './answers.ts';
-import { asksForMembership, isFormerVoter, isVoter, repeatPresence, worthSaying } from './presences.ts';
+import {
+  asksForMembership,
+  isFormerVoter,
+  isVoter,
+  repeatPresence,
+  standsInForVoters,
+  worthSaying,
+} from './presences.ts';
 import { writable } from './state.ts';
 
 /**
@@ -78,7 +86,8 @@ function hasItsTurn(machine: Machine): boolean {
 export function rebroadcast(machine: Machine): void {
   const isFormer = isFormerVoter(machine);
   const speaks = isFormer || !isCalm(machine) || hasItsTurn(machine) || machine.now >= showsItselfAt(machine);
-  if (speaks || offersToTrain(machine)) repeatPresence(machine);
+  if (speaks || offersToTrain(machine) || isAlwaysOn(machine) || standsInForVoters(machine))
+    repeatPresence(machine);
   const statements = machine.out.repeated;
   statements.push(...waitingOwn(machine).map(({ bytes }) => bytes));
   statements.push(...ownRequests(machine));

@@ -26,6 +26,8 @@ export function judgePresence(
   if (presence.final > presence.head) return reject('R21', 'presence at impossible heights');
   if (presence.offers && !machine.rules.run.trusted)
     return reject('R21', 'presence with an offer outside a trusted run');
+  if (presence.alwaysOn && !machine.rules.run.trusted?.alwaysOn)
+    return reject('R21', 'always-on presence in a run without that setting');
   const outrun = isOutrun(machine, presence);
   if (isVerified(machine, statement) || (outrun && !addsHoldings(machine, presence)))
     return ignore('R22', 'known presence');

@@ -33,6 +33,7 @@ import { goneFrom, isGone } from '../votes/view-patience.ts';
 import { stopView } from '../votes/views.ts';
 import { agreedEnd, endNow, isAtEnd } from '../work/endings.ts';
 import { admitsTrainer } from '../work/first-trainer.ts';
+import { handsOver } from '../work/hand-over.ts';
 import { keepPlan } from '../work/plan.ts';
 import { includable } from '../work/pool.ts';
 import { pausedUntil } from '../work/stragglers.ts';
@@ -65,7 +66,8 @@ function expectedInRecovery(machine: Machine, { height, listed }: Opening): read
 
 /**
  * Whether finality is so far behind, or an epoch so near its end, that there is nothing to wait for: nor is there where
- * the run has ended and founders let it go on, or where no member trains and one is invited.
+ * the run has ended and founders let it go on, where no member trains and one is invited, or where an idle run hands
+ * seats over.
  */
 export const isUrgent = (machine: Machine): boolean => {
   const head = headOf(machine);
@@ -73,7 +75,7 @@ export const isUrgent = (machine: Machine): boolean => {
   return (
     depth >= depthMax ||
     (depth > 0 && head.terminal) ||
-    (depth === 0 && (isAtEnd(machine) || admitsTrainer(machine)))
+    (depth === 0 && (isAtEnd(machine) || admitsTrainer(machine) || handsOver(machine)))
   );
 };
 

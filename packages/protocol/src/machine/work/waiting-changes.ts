@@ -14,6 +14,7 @@ import {
 import { parseRequest } from '../../statements/request.ts';
 import type { DurableRecord } from '../interface.ts';
 import { headOf, type Machine, tipOf } from '../machine.ts';
+import { knowsMembers, onlineAlwaysOn } from '../peers/always-on.ts';
 import { isCoordinator, onlineCoordinators } from '../peers/coordinators.ts';
 import { inOrder } from '../peers/lottery.ts';
 import { convictions } from '../votes/accusations.ts';
@@ -96,6 +97,27 @@ export const isReadyFor = (machine: Machine, { kind, peer }: Change): boolean =>
   kind !== 'admit' ||
   (machine.peers.standings.get(peer)?.final ?? -1) >= machine.chain.settled.block.height - keepUpBlocks;
 
+function nextSeats(
+  machine: Machine,
+  contributions: readonly Contribution[],
+  leaving: readonly PeerId[],
+): readonly Change[] {
+  const head = headOf(machine);
+  const { members, guests } = head.state;
+  return seatChanges(machine.rules.run, head.state, {
+    height: head.block.height + 1,
+    contributions,
+    silent: peersOf(silentIn(machine, head)),
+    earned: peersOf(earnedIn(machine, head).slice(0, changesMax)),
+    coordinators: onlineCoordinators(machine),
+    alwaysOn: onlineAlwaysOn(machine),
+    leaving,
+    connected: [...members, ...guests.filter(({ tokens }) => tokens > 0).toReversed()]
+      .map(({ peer }) => peer)
+      .filter((peer) => peer === machine.init.self || machine.peers.connected.has(peer)),
+  });
+}
+
 /** The changes that the next block on the head may carry in `bytesMax`: one per peer, sorted, only on a final head. */
 export function chooseChanges(
   machine: Machine,
@@ -116,23 +138,20 @@ export function chooseChanges(
     return true;
   };
   const end = agreedEnd(machine);
-  for (const change of [...(end ? [end] : []), ...convictions(machine), ...ownChanges(machine), ...signed])
-    if (isReadyFor(machine, change)) take([change]);
-  const silent = silentIn(machine, head);
-  const earned = earnedIn(machine, head).slice(0, changesMax);
-  const { run } = machine.rules;
-  if (run.trusted) {
-    const block = {
-      height,
-      contributions,
-      silent: peersOf(silent),
-      earned: peersOf(earned),
-      coordinators: onlineCoordinators(machine),
-    };
-    if (chosen.length === 0) take(seatChanges(run, head.state, block));
+  const { trusted } = machine.rules.run;
+  const asked = [...(end ? [end] : []), ...convictions(machine), ...ownChanges(machine), ...signed];
+  const leaves = asked.filter(({ kind }) => trusted?.alwaysOn && kind === 'leave').slice(0, 1);
+  if (leaves.length > 0 && knowsMembers(machine))
+    take([...leaves, ...nextSeats(machine, contributions, peersOf(leaves))]);
+  for (const change of asked)
+    if (isReadyFor(machine, change) && !(leaves.length > 0 && change.kind === 'leave')) take([change]);
+  if (trusted) {
+    if (chosen.length === 0 && (!trusted.alwaysOn || knowsMembers(machine)))
+      take(nextSeats(machine, contributions, []));
     return chosen;
   }
-  for (const change of silent) take([change]);
+  for (const change of silentIn(machine, head)) take([change]);
+  const earned = earnedIn(machine, head).slice(0, changesMax);
   for (let count = earned.length; count > 0 && !take(earned.slice(0, count)); count--);
   return chosen;
 }

@@ -32,7 +32,7 @@ export function termsOf(request: Request): Recipe {
   return {
     closed: !strangers,
     overlap: overlapSteps,
-    ...(isTrusted && { ...seats, trusted: { earlyStopping, ...(minPeers && { minPeers }) } }),
+    ...(isTrusted && { ...seats, trusted: { earlyStopping, alwaysOn: true, ...(minPeers && { minPeers }) } }),
     ...(isPrivate && { rounds: privateRounds }),
     ...(earlyStopping && { rounds: roundsMax }),
   };
