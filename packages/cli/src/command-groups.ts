@@ -140,6 +140,10 @@ export const commandGroups: Readonly<Record<string, Readonly<Record<string, List
       summary: 'ban a peer from the run, or readmit it',
       load: async () => (await import('./commands/exclude.ts')).addExclude,
     },
+    amend: {
+      summary: 'change the settings, secret or founders, or roll back',
+      load: async () => (await import('./commands/amend.ts')).addAmend,
+    },
     extend: {
       summary: 'change the last round of the run',
       load: async () => (await import('./commands/extend.ts')).addExtend,

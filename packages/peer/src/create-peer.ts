@@ -2,6 +2,7 @@ import { type Cid, runDigest } from '@murmuration/base';
 import { parseAddress } from '@murmuration/network';
 import { openStore, type Store, StoreError } from '@murmuration/store';
 import { loadRuntime } from '@murmuration/training';
+import { hasAmendedSecret, hasRun, linkedRun, pinLinkedRun } from './amendment/linked-run.ts';
 import { checkTrainer } from './check-trainer.ts';
 import { isPort } from './connecting/listen-addresses.ts';
 import { declinesRendezvous } from './connecting/rendezvous.ts';
@@ -68,19 +69,21 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
       store,
     );
     await protectedData.check();
+    const link = usableLink(store, runId, init);
     const peer = new RunningPeer({
-      runId,
+      runId: store.lineage()[0]?.runId ?? runId,
+      wantedRunId: link.amended ?? linkedRun(store) ?? store.runId ?? runId,
       config,
       newCohort,
       serves: init.serves ?? config.alwaysOn ?? false,
       hasNewSets: init.config.evaluate !== undefined,
       privacyBefore: saved.privacy ?? null,
       limits: init.limits,
-      secret: init.secret ?? store.runSecret,
+      secret: link.secret ?? store.runSecret,
       store,
       onSend: components.onSend,
       enter() {
-        enterRun(store, runId, init);
+        enterRun(store, runId, link);
         // A peer that is killed before its settings have proved to work must not come back open to everybody.
         const { allow, listen, announce, tls, mdns, role, rendezvousNodes, rendezvousServe } = init.config;
         save(
@@ -114,11 +117,22 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
 const given = <Settings extends object>(settings: Settings): Settings =>
   Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== undefined)) as Settings;
 
+type Link = Pick<PeerInit, 'amended' | 'invitation' | 'secret' | 'checkpoint'>;
+
+/** A link from before an amendment still starts the peer, but what it says of that run has lapsed. */
+function usableLink(store: Store, runId: Cid, link: Link): Link {
+  const named = link.amended ?? runId;
+  if (!hasRun(store, named)) return link;
+  const secret = hasAmendedSecret(store) ? undefined : link.secret;
+  return named === store.runId ? { ...link, secret } : { secret };
+}
+
 /** Makes a folder the run's, with what a link says. */
-function enterRun(store: Store, runId: Cid, { invitation, secret, checkpoint }: PeerInit): void {
+function enterRun(store: Store, runId: Cid, { amended, invitation, secret, checkpoint }: Link): void {
   if (secret) store.putRunSecret(secret);
   store.atomically(() => {
     store.bindRun(runId);
+    if (amended || secret) pinLinkedRun(store, amended);
     if (invitation) store.putSetting(invitationSetting, invitation);
     if (checkpoint) pinCheckpoint(store, checkpoint);
   });

@@ -55,7 +55,7 @@ export const linkAddressesOfOthersMax = 1;
 /** Others are in links if they were connected so long before the last of them, or later. */
 export const seenLatelyMs: number = 7 * 24 * hour;
 /** The settings of a run are a few hundred bytes; a long list of founders a few thousand. */
-export const runConfigBytesMax: number = 64 * KiB;
+export const runConfigBytesMax: number = 256 * KiB;
 /** A forward graph without weights; GPT-2's is about 300 kB. */
 export const graphBytesMax: number = 16 * MiB;
 /** The largest common `tokenizer.json` files have about 35 MB. */
@@ -263,3 +263,12 @@ export const engineBehindMs = 50;
 export const roundAttemptsMax = 3;
 /** A site that is online may take this long for a step before it is named as missing. */
 export const siteSlowMs: number = 60 * second;
+
+/** How often a peer looks for an amendment, and for its owner's answer to one. */
+export const amendmentEveryMs: number = second / 2;
+
+/** A peer that lacks an amended run's last round waits so long for it, rather than download the parameters. */
+export const lastRoundWaitMs: number = 10 * second;
+
+/** How long a peer waits for its neighbors' successions before it enters or leaves a run. */
+export const successionExchangeMs: number = 3 * second;

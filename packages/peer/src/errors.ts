@@ -24,6 +24,8 @@ export class PeerError extends FactError<
   | 'bad-checkpoint'
   /** This machine lacks the memory or the disk space for the peer's role in the run. */
   | 'machine-too-small'
+  /** An amendment cannot be signed or followed. */
+  | 'bad-amendment'
   /** The peer was stopped. */
   | 'stopped'
   /** No peer of the run responded in time. */

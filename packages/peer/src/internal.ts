@@ -1,6 +1,16 @@
 /** For our other packages only: any release may change these. */
 
 export { rendezvousHosts } from '@murmuration/network/internal';
+export {
+  alreadySigned,
+  forkAt,
+  noteAmendment,
+  ownAmendment,
+  signSuccession,
+  stagedPath,
+  stageRound,
+} from './amendment/own-amendment.ts';
+export { storedSuccessions } from './amendment/succession-notices.ts';
 export { consentedNodes, rendezvousOf } from './connecting/rendezvous.ts';
 export { applyStored } from './history/apply-stored.ts';
 export { writeRound } from './history/write-round.ts';

@@ -11,6 +11,8 @@ import type { PeerConfigInput } from './peer-config.ts';
 export interface PeerInit {
   /** Which run; absent: the one that the folder belongs to. */
   readonly runId?: Cid | undefined;
+  /** The successor that a link names. The peer follows the founders' amendments up to it before it trains. */
+  readonly amended?: Cid | undefined;
   readonly config: PeerConfigInput;
   /** dag-cbor bytes of an invitation bound to this peer. */
   readonly invitation?: Uint8Array | undefined;

@@ -1,8 +1,12 @@
 import { type Cid, type PeerId, type RunConfig, runDigest } from '@murmuration/base';
 import { joinNotices, type Network, type OnSend, type Verdict } from '@murmuration/network';
+import { isOfOtherRun } from '@murmuration/protocol/internal';
 import { StepSums, stepExtras, summedDataOf } from '@murmuration/secure';
-import { type Store, verifySignature } from '@murmuration/store';
+import { hashBytes, type Store, verifySignature } from '@murmuration/store';
 import { findFasterTrainer } from '@murmuration/trainer';
+import { Amendments } from './amendment/amendments.ts';
+import { linkedRun } from './amendment/linked-run.ts';
+import { withinRun } from './amendment/other-runs.ts';
 import { CommandReader } from './commands/commands.ts';
 import { Copies } from './connecting/copies.ts';
 import { DialNews } from './connecting/dial-news.ts';
@@ -16,7 +20,7 @@ import type { PeerEvent } from './events/peer-event.ts';
 import type { PeerStatus } from './events/peer-status.ts';
 import { RoundWaitWatch } from './events/round-wait.ts';
 import { fetchBase } from './fetching/fetch-checkpoint.ts';
-import { fetchRun } from './fetching/fetch-run.ts';
+import { fetchRun, fetchSettings } from './fetching/fetch-run.ts';
 import { LimitsWatch } from './limits/limits-watch.ts';
 import { checkMachineFits } from './limits/machine-fit.ts';
 import type { LimitsChange, PeerLimits } from './limits/peer-limits.ts';
@@ -39,6 +43,8 @@ import { exchangeSteps } from './sums/step-exchange.ts';
 import { Study } from './sums/study.ts';
 
 interface RunningPeerInit extends EntryInit {
+  /** `runId` is the first of a chain of amendments, and this the one that the peer is to train in. */
+  readonly wantedRunId: Cid;
   /** Whether it goes on after the run's end. */
   readonly serves: boolean;
   /** Whether the owner names evaluation sets at this start. */
@@ -65,7 +71,6 @@ interface RunningPeerInit extends EntryInit {
 export class RunningPeer implements Peer {
   readonly id: PeerId;
   readonly finished: Promise<void>;
-  readonly #runId: Cid;
   readonly #config: PeerConfig;
   readonly #init: RunningPeerInit;
   readonly #store: Store;
@@ -76,6 +81,11 @@ export class RunningPeer implements Peer {
   readonly #onEvent = (event: PeerEvent): void => this.#listeners.tell(event);
   readonly #abort = new AbortController();
   readonly #loopDelay: LoopDelay = measureLoopDelay();
+  /** Ends with the current run. */
+  #stay = new AbortController();
+  readonly #amendments: Amendments;
+  /** Settles when the store is not being moved. */
+  #arriving: Promise<void> | undefined;
   readonly #releases: OtherReleases;
   readonly #notices: PeerNotices;
   readonly #dials: DialNews;
@@ -92,6 +102,8 @@ export class RunningPeer implements Peer {
   #steps: StepSums | undefined;
   #network: Network | undefined;
   #run: RunConfig | undefined;
+  /** Absent before a run's files are here, and between two runs. */
+  #entered: Cid | undefined;
   /** Kept here, because each new session needs it. */
   #wantedEnd: WantedEnd | undefined;
   #intervals: NodeJS.Timeout[] = [];
@@ -99,20 +111,19 @@ export class RunningPeer implements Peer {
   #stopping: Promise<void> | undefined;
 
   constructor(init: RunningPeerInit) {
-    const { runId, config, store } = init;
+    const { config, store } = init;
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     this.finished = promise;
     this.finished.catch(() => undefined);
     this.#finish = { resolve, reject };
     this.id = store.identity.peer;
-    this.#runId = runId;
     this.#config = config;
     this.#init = init;
     this.#store = store;
     this.#commands = new CommandReader(store.directory);
     this.#sent = new SentNotes(store, (part) => this.#study?.exchange.blobs.wholeOf(part));
     this.#rows = new FrozenRows(init);
-    this.#policy = new PolicyWatch(init, store);
+    this.#policy = new PolicyWatch({ ...init, runId: init.wantedRunId }, store);
     const network = (): Network | undefined => this.#network;
     const run = (): RunConfig | undefined => this.#run;
     const view = (): Session['view'] | undefined => this.#status.view;
@@ -136,7 +147,6 @@ export class RunningPeer implements Peer {
       store,
       limits: this.#limits,
       releases: this.#releases,
-      signal: this.#abort.signal,
       onEvent: this.#onEvent,
       onContribution: (contribution) => this.#wait.noteContribution(contribution),
       masking: () => this.#steps && { sums: this.#steps, approveAnswer: () => this.#rows.approveAnswer() },
@@ -144,7 +154,16 @@ export class RunningPeer implements Peer {
       onOpen: () => this.#loopDelay.reset(),
       onFailure,
     });
+    this.#amendments = new Amendments({
+      store,
+      network,
+      signal: this.#abort.signal,
+      settingsOf: (runId) => this.#fetch(fetchSettings, runId, this.#abort.signal),
+      reconnect: () => this.#reconnect(),
+      onEvent: this.#onEvent,
+    });
     this.#status = new StatusReporter(config, {
+      amendment: () => this.#amendments.pending,
       store,
       sessions: this.#sessions,
       limits: this.#limits,
@@ -161,18 +180,19 @@ export class RunningPeer implements Peer {
     this.#notices = createPeerNotices(init, { store, network, run, view, onEvent: this.#onEvent, onFailure });
     const lingering = {
       sessions: this.#sessions,
-      signal: this.#abort.signal,
       network,
       view,
       study: () => this.#study,
-      finish: resolve,
     };
     this.on((event) => {
       // Whoever stops it now wants to go on with the same.
       if (event.kind === 'reading') init.remember();
       this.#status.handle(event);
+      if (event.kind === 'amended') this.#policy.moved(linkedRun(store) ?? event.runId);
+      const { signal } = this.#stay;
+      const finish = (): void => (signal.aborted || this.#amendments.isUnderWay ? undefined : resolve());
       if ((event.kind === 'ended' || event.kind === 'converged') && !init.serves)
-        void linger(event.round, lingering);
+        void linger(event.round, { ...lingering, signal, finish });
     });
     this.on((event) => this.#notices.classOrder.handle(event));
   }
@@ -181,35 +201,59 @@ export class RunningPeer implements Peer {
     return this.#sessions.current;
   }
 
-  async start(): Promise<void> {
+  get #runId(): Cid {
+    return this.#store.runId ?? this.#init.runId;
+  }
+
+  #connect(secret: Uint8Array | undefined): Promise<Network> {
     const { admission, released, classOrder, keeper, nicknames } = this.#notices;
-    this.#network = await openNetwork(this.#init, {
-      blobs: { openBlob: async (cid) => this.#study?.exchange.blobs.open(cid) ?? this.#store.openBlob(cid) },
-      onMessage: (from, bytes) => this.#hear(from, bytes),
-      notices: joinNotices(
-        admission.notices,
-        {
-          list: () => this.#study?.exchange.list() ?? [],
-          take: (from, notices) => this.#study?.exchange.take(from, notices) ?? true,
+    const entered = (): Cid | undefined => this.#entered;
+    return openNetwork(
+      { ...this.#init, secret },
+      {
+        blobs: {
+          openBlob: async (cid) => this.#study?.exchange.blobs.open(cid) ?? this.#store.openBlob(cid),
         },
-        released.notices,
-        classOrder.notices,
-        keeper.notices,
-        nicknames.notices,
-      ),
-      admits: (peer) => admission.admits(peer),
-      isMember: (peer) => this.#session?.view.members.includes(peer) ?? false,
-      canFollowLedger: () => this.#session?.canFollowLedger ?? false,
-      onDial: (report) => this.#dials.note(report),
-      onConnect: (peer) => this.#peerChanged(peer, 'connected'),
-      onDisconnect: (peer) => this.#peerChanged(peer, 'disconnected'),
-      onCopy: (copy) => this.#copies.note(copy),
-      onRelease: (peer, release) => this.#releases.met(peer, release),
-      onSend: (message) => {
-        this.#sent.note(message);
-        this.#init.onSend?.(message);
+        onMessage: (from, bytes) => this.#hear(from, bytes),
+        notices: joinNotices(
+          this.#amendments.known.notices,
+          withinRun(admission.notices, entered),
+          {
+            list: () => this.#study?.exchange.list() ?? [],
+            take: (from, notices) => this.#study?.exchange.take(from, notices) ?? true,
+          },
+          withinRun(released.notices, entered),
+          classOrder.notices,
+          keeper.notices,
+          nicknames.notices,
+        ),
+        admits: (peer) => admission.admits(peer),
+        isMember: (peer) => this.#session?.view.members.includes(peer) ?? false,
+        canFollowLedger: () => this.#session?.canFollowLedger ?? false,
+        onDial: (report) => this.#dials.note(report),
+        onConnect: (peer) => this.#peerChanged(peer, 'connected'),
+        onDisconnect: (peer) => this.#peerChanged(peer, 'disconnected'),
+        onCopy: (copy) => this.#copies.note(copy),
+        onRelease: (peer, release) => this.#releases.met(peer, release),
+        onSend: (message) => {
+          this.#sent.note(message);
+          this.#init.onSend?.(message);
+        },
       },
-    });
+    );
+  }
+
+  async #reconnect(): Promise<void> {
+    this.#saveAddresses();
+    await this.#network?.stop();
+    this.#network = await this.#connect(this.#store.runSecret);
+    this.#network.limitRates(this.limits());
+    this.#notices.admission.stop();
+    if (!this.#abort.signal.aborted) this.#notices.admission.start(this.#network);
+  }
+
+  async start(): Promise<void> {
+    this.#network = await this.#connect(this.#init.secret);
     this.#init.enter();
     const { port } = this.#network;
     if (port !== undefined) savePort(this.#store, port);
@@ -218,12 +262,12 @@ export class RunningPeer implements Peer {
     this.#dials.noteStart(this.#network.surroundings());
     this.#network.limitRates(this.limits());
     this.#limits.start();
-    admission.start(this.#network);
+    this.#notices.admission.start(this.#network);
     this.#intervals = [
       setInterval(() => void this.#tick().catch((error: unknown) => this.#fail(error)), statusEveryMs),
       setInterval(() => this.#saveAddressesOrFail(), saveAddressesEveryMs),
     ];
-    this.#enter().catch((error: unknown) => this.#fail(error));
+    this.#followRuns().catch((error: unknown) => this.#fail(error));
   }
 
   on(listener: PeerListener): () => void {
@@ -274,39 +318,73 @@ export class RunningPeer implements Peer {
     return this.#stopping;
   }
 
-  /** Gets the run's settings and graph, then opens the first session. */
-  async #enter(): Promise<void> {
+  /** Takes part in the folder's run, and then in each successor. */
+  async #followRuns(): Promise<never> {
+    for (;;) {
+      this.#arriving = this.#amendments.arrive();
+      await this.#arriving;
+      this.#abort.signal.throwIfAborted();
+      this.#stay = new AbortController();
+      const entering = this.#duringStay((signal) => this.#enter(signal));
+      await this.#amendments.whenEnded();
+      this.#stay.abort();
+      await entering;
+      await this.#sessions.close();
+      this.#abort.signal.throwIfAborted();
+      this.#entered = undefined;
+      this.#wantedEnd = undefined;
+    }
+  }
+
+  /** What an amendment interrupts is no failure. */
+  async #duringStay(work: (signal: AbortSignal) => Promise<void>): Promise<void> {
+    const { signal } = this.#stay;
+    await work(signal).catch((error: unknown) => signal.aborted || this.#fail(error));
+  }
+
+  #fetch<Fetched>(
+    fetch: (...parameters: Parameters<typeof fetchRun>) => Promise<Fetched>,
+    runId: Cid,
+    signal: AbortSignal,
+  ): Promise<Fetched> {
     const network = this.#network as Network;
-    const { run, graph } = await fetchRun(
-      this.#runId,
+    return fetch(
+      runId,
       {
         store: this.#store,
         network,
         // Later a peer that lacks room pauses training, and keeps voting.
         onSettings: (settings) => {
-          if (!this.#store.lastHeight()) checkMachineFits(settings, this.#config, this.#store.directory);
+          if (!this.#store.hasBlob(settings.model.graph) || !this.#store.lastHeight())
+            checkMachineFits(settings, this.#config, this.#store.directory);
         },
         onWait: (what) => this.#onEvent({ kind: 'waiting', for: what }),
         onProgress: (progress) => this.#onEvent({ kind: 'fetching', ...progress }),
       },
-      this.#abort.signal,
+      signal,
     ).catch((error: unknown) => {
       throw this.#releases.explain(error);
     });
+  }
+
+  /** Gets the run's settings and graph, then opens the first session. */
+  async #enter(signal: AbortSignal): Promise<void> {
+    const [network, runId] = [this.#network as Network, this.#runId];
+    const { run, graph } = await this.#fetch(fetchRun, runId, signal);
     this.#run = run;
+    this.#entered = runId;
     this.#notices.admission.open(run);
     this.#notices.released.open(run);
     this.#sent.open(this.#runId, run);
     this.#policy.open(run, graph);
     this.#releases.runNeeds(run.protocol);
-    checkEntry(run, this.#init, this.#onEvent);
-    this.#abort.signal.throwIfAborted();
+    checkEntry(run, { ...this.#init, runId }, this.#onEvent);
+    signal.throwIfAborted();
     await this.#openSteps(run, network);
     await this.#notices.keeper.open(run, this.limits());
-    const runId = this.#runId;
     const onWait = (): void => this.#onEvent({ kind: 'waiting', for: 'checkpoint' });
-    const base = await fetchBase({ run, runId }, { store: this.#store, network, onWait }, this.#abort.signal);
-    await this.#sessions.open({ run, graph, base, network }).catch((error: unknown) => {
+    const base = await fetchBase({ run, runId }, { store: this.#store, network, onWait }, signal);
+    await this.#sessions.open({ run, runId, graph, base, network, signal }).catch((error: unknown) => {
       if ((error as { code?: string }).code === 'bad-privacy') this.#init.withdraw();
       throw error;
     });
@@ -359,17 +437,23 @@ export class RunningPeer implements Peer {
     if (!this.#abort.signal.aborted) this.#finish.reject(error);
   }
 
-  #hear(from: PeerId, bytes: Uint8Array): Verdict | Promise<Verdict> {
+  async #hear(from: PeerId, bytes: Uint8Array): Promise<Verdict> {
     if (!this.#notices.admission.hears(from)) return ignored(from, bytes, 'its author is not admitted');
     if (this.#status.view?.members.includes(from)) this.#wait.noteMessageOfMember(from);
-    return this.#session?.receive(from, bytes) ?? ignored(from, bytes, 'the engine is not open yet');
+    const [session, runId] = [this.#session, this.#entered];
+    if (!session || !runId || this.#stay.signal.aborted)
+      return ignored(from, bytes, 'the engine is not open yet');
+    const verdict = await session.receive(from, bytes);
+    // Its author may be an amendment ahead or behind.
+    return verdict === 'reject' && isOfOtherRun(bytes, runDigest(runId), hashBytes) ? 'ignore' : verdict;
   }
 
   #peerChanged(peer: PeerId, kind: 'connected' | 'disconnected'): void {
     this.#met.note(peer, kind);
     if (this.#network && this.#reach.noteNeighbors(this.#network)) this.#saveAddressesOrFail();
     this.#onEvent({ kind, peer });
-    if (kind === 'connected') this.#notices.admission.met(peer);
+    if (kind === 'connected' && this.#entered) this.#notices.admission.met(peer);
+    else if (kind === 'connected') void this.#amendments.known.exchange([peer]);
     if (kind === 'disconnected') this.#wait.noteDisconnected(peer);
     if (kind === 'disconnected') this.#releases.lost(peer);
     this.#session?.peerChanged(peer, kind);
@@ -383,11 +467,13 @@ export class RunningPeer implements Peer {
     if (this.#policy.look()) this.#limitsChanged();
     this.#commands.poll({
       limits: (wish) => this.#limits.take(wish),
-      ending: (wanted) => {
-        this.#wantedEnd = wanted;
-      },
-      exclusions: (signed) => this.#notices.admission.take(signed),
-      releases: (signed) => this.#notices.released.take(signed),
+      ...(this.#entered && {
+        ending: (wanted) => {
+          this.#wantedEnd = wanted;
+        },
+        exclusions: (signed) => this.#notices.admission.take(signed),
+        releases: (signed) => this.#notices.released.take(signed),
+      }),
     });
     this.#limits.look();
     this.#notices.released.look();
@@ -395,7 +481,7 @@ export class RunningPeer implements Peer {
     this.#study?.look();
     if (this.#network) this.#sent.noteTraffic(this.#network.traffic());
     if (this.#session) this.#releases.runNeeds(this.#session.view.format);
-    await this.#sessions.look(this.#wantedEnd);
+    await this.#duringStay(() => this.#sessions.look(this.#wantedEnd));
   }
 
   #saveAddresses(): void {
@@ -421,11 +507,13 @@ export class RunningPeer implements Peer {
 
   async #stop(): Promise<void> {
     this.#abort.abort();
+    this.#stay.abort();
     for (const interval of this.#intervals) clearInterval(interval);
     this.#loopDelay.stop();
     this.#notices.admission.stop();
     this.#isSaving = true;
     await this.#sessions.stop();
+    await this.#arriving?.catch(() => undefined);
     this.#isSaving = false;
     if (this.#session) this.#status.tell(true);
     this.#saveAddresses();

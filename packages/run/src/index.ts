@@ -57,6 +57,10 @@ export { type OwnTexts, ownTexts } from './prepare/own-texts.ts';
 
 // Govern: create a run and sign the decisions of its founders.
 
+export { type AcceptOptions, acceptAmendment } from './amend/accept-amendment.ts';
+export type { AmendOptions, SignedAmendment } from './amend/amend.ts';
+export type { AmendmentPlan } from './amend/amendment-plan.ts';
+export { amend } from './amend/open-amend.ts';
 export { type ExcludeOptions, type ExclusionState, exclude } from './govern/exclude.ts';
 export { type ExtendOptions, type Extension, extend } from './govern/extend.ts';
 export { type FoundedRun, type FoundOptions, found } from './govern/found.ts';

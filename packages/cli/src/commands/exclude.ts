@@ -1,6 +1,7 @@
 import { type ExclusionState, exclude } from '@murmuration/run';
 import { processUsing } from '@murmuration/store';
 import type { Command } from 'commander';
+import { commandLine } from '../words/command-line.ts';
 import { withJson, withStore } from './options.ts';
 
 interface ExcludeCommandOptions {
@@ -33,9 +34,9 @@ Works while this peer is running, and the peer notifies the others. Past
 contributions of the excluded peer stay in the model. An excluded member is
 retired like any inactive member (\`murmur init --silent-after\`).
 
-An excluded peer can return under another peer id. Against that, use
-invitation-only membership (\`murmur init --earned-after 0\`) and an allowlist
-(\`murmur start --allow\`). Only \`murmur recover --keep\` can remove a founder.`,
+An excluded person can return under another peer id. \`murmur amend\` prevents
+that (--new-secret), undoes past contributions (--from-round), and can remove a
+founder (--without).`,
     )
     .action(async (peer: string, { store, json, readmit }: ExcludeCommandOptions) => {
       const state = await exclude({ directory: store, peer, readmit });
@@ -50,6 +51,11 @@ invitation-only membership (\`murmur init --earned-after 0\`) and an allowlist
           ? 'the running peer sends the change to the other peers'
           : 'the change is sent to the other peers when you run `murmur start`',
       );
+      if (!readmit)
+        console.log(
+          'Its past work stays in the model, and the link still admits a new peer id. To change both:\n  ' +
+            commandLine(['amend', '--store', store, '--from-round', 'ROUND', '--new-secret']),
+        );
       if (state.mayStall && !readmit)
         console.log(
           'Without that peer, too few members may be left to certify rounds. If the run stalls, stop this ' +

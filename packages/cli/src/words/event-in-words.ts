@@ -1,4 +1,5 @@
 import type { PeerEvent } from '@murmuration/peer';
+import { amendedInWords, pendingInWords } from './amendment-in-words.ts';
 import { dialInWords, reachableInWords } from './dial-in-words.ts';
 import { documentsInWords } from './documents-in-words.ts';
 import { resultsInWords } from './evaluations-in-words.ts';
@@ -190,6 +191,10 @@ export function eventInWords(event: PeerEvent): string | undefined {
       return undefined;
     case 'released':
       return `the founders have released the model after round ${event.round}: export it with \`murmur export --release\``;
+    case 'amended':
+      return amendedInWords(event);
+    case 'amendment-pending':
+      return pendingInWords(event);
     case 'withdrawn':
       return `the founders have withdrawn the release of round ${event.round}`;
     case 'engine-restarted':

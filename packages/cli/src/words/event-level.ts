@@ -42,6 +42,7 @@ export function levelOf(event: PeerEvent): Level {
     case 'convicted':
     case 'copied':
     case 'vote-key-renewed':
+    case 'amendment-pending':
     case 'withdrawn':
     case 'trained-without-noise':
     case 'spending-unknown':

@@ -5,9 +5,11 @@
  * The peer never removes a command, and handles each one again after a restart, so a crash loses none and handlers must
  * be idempotent. File names and formats are those of 0.5.0, whose peers and backups therefore stay compatible.
  */
+
 import { join } from 'node:path';
-import { describeIssues } from '@murmuration/base';
+import { type Cid, decodeCbor, describeIssues, encodeCbor, type RunConfig } from '@murmuration/base';
 import { type ChangingText, changingText, writeWholeFile } from '@murmuration/files';
+import type { Amendment, Succession } from '@murmuration/protocol/internal';
 import { withLock } from '@murmuration/store';
 import { fromString } from 'uint8arrays/from-string';
 import { toString as textOf } from 'uint8arrays/to-string';
@@ -17,16 +19,27 @@ import { PeerError } from '../errors.ts';
 import type { OwnersWish, PeerLimits } from '../limits/peer-limits.ts';
 import type { WantedEnd } from '../session/run-end.ts';
 
+/** What the owner has done about amendments of one run. */
+export interface OwnAmendment {
+  readonly run: Cid;
+  readonly approved?: Amendment;
+  readonly signed?: Succession;
+  /** The settings that `signed` names. */
+  readonly successor?: RunConfig;
+  readonly accepted?: Cid;
+}
+
 /** The value of each command. */
 export interface Commands {
   readonly limits: OwnersWish;
+  readonly amendment: OwnAmendment;
   readonly ending: WantedEnd;
   readonly exclusions: readonly Uint8Array[];
   readonly releases: readonly Uint8Array[];
 }
 
 type CommandName = keyof Commands;
-type Handlers = { readonly [Name in CommandName]: (value: Commands[Name]) => void };
+type Handlers = { readonly [Name in CommandName]?: (value: Commands[Name]) => void };
 
 interface Format<Value> {
   readonly bytesMax: number;
@@ -77,6 +90,11 @@ const limitsSchema: z.ZodType<PeerLimits> = z.object({
 const formats: { readonly [Name in CommandName]: Format<Commands[Name]> } = {
   limits: json(z.object({ limits: limitsSchema, paused: z.boolean() })),
   ending: json(z.strictObject({ rounds: z.int().min(1), number: z.int().min(0) })),
+  amendment: {
+    ...statements,
+    parse: (text) => decodeCbor(fromString(text.trim(), 'base64url'), text.length) as OwnAmendment,
+    format: (own) => `${textOf(encodeCbor(own), 'base64url')}\n`,
+  },
   exclusions: statements,
   releases: statements,
 };
@@ -92,8 +110,8 @@ export class CommandReader {
   /** Calls the handler of each command that has changed since the last poll. */
   poll(handlers: Handlers): void {
     const handle = <Name extends CommandName>(name: Name): void => {
-      const value = this.read(name);
-      if (value !== undefined) handlers[name](value);
+      const value = handlers[name] && this.read(name);
+      if (value !== undefined) handlers[name]?.(value);
     };
     for (const name of Object.keys(formats)) handle(name as CommandName);
   }

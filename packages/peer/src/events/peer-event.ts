@@ -2,14 +2,17 @@
  * The events of a running peer. `murmur start --json` prints one per line, so their fields never change.
  * `npm run reference` copies the comment on each variant to docs/reference/events.md.
  */
+
 import type { Cid, PeerId } from '@murmuration/base';
 import type { ReadingProgress, SamplesReport, TextsReport } from '@murmuration/datasets';
 import type { CheckpointPlan, SavingProgress } from '@murmuration/engine';
 import type { DialReport, Surroundings } from '@murmuration/network';
 import type { Guarantee } from '@murmuration/privacy';
 import type { NamedResult, Report } from '@murmuration/protocol';
+import type { SettingChange } from '@murmuration/protocol/internal';
 import type { FasterTrainer } from '@murmuration/trainer';
 import type { DeviceChoice, TrainingTrouble } from '@murmuration/training';
+import type { PendingAmendment } from '../amendment/pending-amendment.ts';
 import type { StartedCopy } from '../connecting/copies.ts';
 import type { PeerLimits, Rest } from '../limits/peer-limits.ts';
 import type { MeasuredRound } from '../measured-rounds.ts';
@@ -283,6 +286,16 @@ export type PeerEvent =
   | { readonly kind: 'released'; readonly round: number; readonly by: readonly PeerId[] }
   /** The peer of a part has entered the network of the model `trunk`, where it listens on `addresses`. */
   | { readonly kind: 'keeping'; readonly trunk: Cid; readonly addresses: readonly string[] }
+  /** The peer has moved to the successor run `runId`, which begins at `round`. `back` is the round of a roll-back. */
+  | {
+      readonly kind: 'amended';
+      readonly runId: Cid;
+      readonly round: number;
+      readonly back: number | null;
+      readonly changes: readonly SettingChange[];
+    }
+  /** The peer cannot follow an amendment yet. */
+  | ({ readonly kind: 'amendment-pending' } & PendingAmendment)
   /** Founders withdrew the release of `round`. */
   | { readonly kind: 'withdrawn'; readonly round: number; readonly by: readonly PeerId[] }
   /** The engine (the training process) died and was restarted. */

@@ -2,6 +2,7 @@ import type { PeerId } from '@murmuration/base';
 import type { Surroundings, Traffic } from '@murmuration/network';
 import type { Role } from '@murmuration/protocol';
 import type { DeviceChoice, StepParts, TimeUse } from '@murmuration/training';
+import type { PendingAmendment } from '../amendment/pending-amendment.ts';
 import type { StartedCopy } from '../connecting/copies.ts';
 import type { PeerLimits, Rest } from '../limits/peer-limits.ts';
 import type { HeldOutStatus } from '../measured-rounds.ts';
@@ -20,6 +21,8 @@ export interface TrainerStatus {
 
 /** Where a peer is, in all that a person or a program may want to know. */
 export interface PeerStatus {
+  /** Present while the peer cannot follow an amendment. */
+  readonly amendment?: PendingAmendment;
   readonly peer: PeerId;
   readonly run: string;
   readonly role: Role;

@@ -61,7 +61,7 @@ export async function fetchBase(
   const checkpoint = getJson<Checkpoint>(store, pinSetting);
   if (checkpoint) compareWithStore(init.runId, checkpoint, store);
   const kept = store.getSetting(baseSetting);
-  if (kept || !checkpoint || store.lastHeight() !== undefined) return kept;
+  if (kept || !checkpoint || store.firstHeight() !== undefined) return kept;
   components.onWait();
   const base = await askAll({ ...init, checkpoint }, components, signal);
   const { height, state, entries } = baseOf(init, base, hashBytes);

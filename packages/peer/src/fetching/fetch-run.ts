@@ -36,7 +36,7 @@ interface FilePart {
 }
 
 /** What a run has from files. */
-function filesOf({ initial, model, data, evaluation }: RunConfig): readonly FilePart[] {
+function filesOf({ initial, model, data, evaluation, follows }: RunConfig): readonly FilePart[] {
   const weights = (part: RunPart, cid: Cid, bytes: number): FilePart => ({
     part,
     cid,
@@ -51,6 +51,7 @@ function filesOf({ initial, model, data, evaluation }: RunConfig): readonly File
   }
   if (initial.seed === undefined)
     parts.push(weights('first weights', initial.tensors, 4 * initial.parameters));
+  if (follows) parts.push(weights('first weights', follows.tensors, 4 * initial.parameters));
   if (model.frozen) parts.push(weights('frozen weights', model.frozen.tensors, frozenBytes(model.frozen)));
   for (const { file, bytes } of evaluation?.sets ?? [])
     parts.push({ part: 'evaluation set', cid: file, bytes, bytesMax: setBytesMax });
@@ -145,6 +146,21 @@ function checkSize(what: RunPart, bytes: number, bytesMax: number): void {
     );
 }
 
+export async function fetchSettings(
+  runId: Cid,
+  components: FetchComponents,
+  signal: AbortSignal,
+): Promise<RunConfig> {
+  const settings = await readPart(
+    { part: 'run settings', cid: runId, bytes: runConfigBytesMax },
+    components,
+    signal,
+  );
+  if (!matchesCid(settings, runId))
+    throw new PeerError(`The run settings do not match the run id ${runId}.`, { code: 'bad-run', runId });
+  return decodeRunConfig(settings);
+}
+
 /**
  * The run's settings and its graph, from the store or from whoever has them; waits until somebody does. Afterwards its
  * files are in the store too. Throws `PeerError` `bad-run` for a run of which a part is too large or not what it
@@ -155,14 +171,7 @@ export async function fetchRun(
   components: FetchComponents,
   signal: AbortSignal,
 ): Promise<{ run: RunConfig; graph: Uint8Array }> {
-  const settings = await readPart(
-    { part: 'run settings', cid: runId, bytes: runConfigBytesMax },
-    components,
-    signal,
-  );
-  if (!matchesCid(settings, runId))
-    throw new PeerError(`The run settings do not match the run id ${runId}.`, { code: 'bad-run', runId });
-  const run = decodeRunConfig(settings);
+  const run = await fetchSettings(runId, components, signal);
   checkSize('model graph', run.model.bytes, graphBytesMax);
   const files = filesOf(run);
   for (const { part, bytes, bytesMax } of files) checkSize(part, bytes, bytesMax);

@@ -28,6 +28,30 @@ export function checkWay(directory: string, way: Way): void {
   if (policy && ways && !ways.includes(way)) throw forbidden(policy, 'ways', `"${way}" is not allowed`);
 }
 
+function checkRunId(policy: Policy, runId: Cid): void {
+  const { runs } = policy.values;
+  if (runs && !runs.includes(runId)) throw forbidden(policy, 'runs', `run ${runId} is not approved`);
+}
+
+function checkFounders(policy: Policy, run: RunConfig): void {
+  const { founders } = policy.values;
+  const stranger = founders && run.founders.find((founder) => !founders.includes(founder));
+  if (stranger) throw forbidden(policy, 'founders', `founder ${stranger} is not approved`);
+}
+
+/** Why a folder's policy does not allow a successor. Its `runs` never extend themselves. */
+export function whyForbidden(directory: string, runId: Cid, successor: RunConfig): string | undefined {
+  try {
+    const policy = readPolicy(directory);
+    if (policy) checkRunId(policy, runId);
+    if (policy) checkFounders(policy, successor);
+    return undefined;
+  } catch (error) {
+    if (error instanceof PeerError) return error.message;
+    throw error;
+  }
+}
+
 /** What is known before a peer says a word to others. Throws `PeerError` `forbidden`. */
 export function checkPeer(
   policy: Policy,
@@ -36,8 +60,8 @@ export function checkPeer(
     config,
   }: { readonly runId: Cid; readonly config: Pick<PeerConfig, 'data' | 'role' | 'privacy' | 'sites'> },
 ): void {
-  const { runs, privacy, ways } = policy.values;
-  if (runs && !runs.includes(runId)) throw forbidden(policy, 'runs', `run ${runId} is not approved`);
+  const { privacy, ways } = policy.values;
+  checkRunId(policy, runId);
   if (!trainsWith(config)) return;
   if (ways && !ways.includes('train')) throw forbidden(policy, 'ways', '"train" is not allowed');
   if (ways && config.sites && !ways.includes('sums'))
@@ -49,9 +73,8 @@ export function checkPeer(
 
 /** What the run's settings and model say. Throws `PeerError` `forbidden`. */
 export function checkRun(policy: Policy, run: RunConfig, graph: Uint8Array): void {
-  const { founders, operators, licences } = policy.values;
-  const stranger = founders && run.founders.find((founder) => !founders.includes(founder));
-  if (stranger) throw forbidden(policy, 'founders', `founder ${stranger} is not approved`);
+  const { operators, licences } = policy.values;
+  checkFounders(policy, run);
   if (!operators && !licences) return;
   const model = readModel(graph);
   const operator = operators && allNodes(model).find(({ operator: name }) => !operators.includes(name));

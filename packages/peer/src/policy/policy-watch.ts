@@ -20,7 +20,7 @@ export interface PolicyWatchInit {
 }
 
 export class PolicyWatch {
-  readonly #init: PolicyWatchInit;
+  #init: PolicyWatchInit;
   readonly #store: Pick<Store, 'getSetting' | 'putSetting' | 'noteSent'>;
   readonly #file: PolicyFile;
   #policy: Policy | undefined;
@@ -40,6 +40,12 @@ export class PolicyWatch {
   /** What the policy restricts that peers have limits for. */
   get limits(): PeerLimits {
     return this.#policy ? limitsOfPolicy(this.#policy.values) : {};
+  }
+
+  /** The folder has followed an amendment. */
+  moved(runId: Cid): void {
+    this.#init = { ...this.#init, runId };
+    this.#run = undefined;
   }
 
   /** The run's settings and model have come. Throws `PeerError` `forbidden`. */

@@ -40,7 +40,7 @@ export function openNetwork(
           entries: (from, countMax, bytesMax, opening) =>
             opening
               ? provisionalEntries(store.records(), opening, from, countMax)
-              : store.entries(from, countMax, bytesMax),
+              : store.chainEntries(from, countMax, bytesMax),
           state: (height) => store.state(height),
         },
         ...handlers,

@@ -25,6 +25,7 @@ interface StatusComponents {
   readonly loopDelay: Pick<LoopDelay, 'p99Ms'>;
   network(): Pick<Network, 'connected' | 'neighbours' | 'surroundings' | 'traffic'> | undefined;
   run(): RunConfig | undefined;
+  amendment?(): PeerStatus['amendment'];
   secure?(): PeerStatus['secure'];
   onEvent(event: PeerEvent): void;
 }
@@ -51,6 +52,8 @@ export class StatusReporter {
     // Before the delta leaves: `murmur status` shows its cost also after a crash.
     if (event.kind === 'contributed' && this.#config.privacy) this.tell(true);
     if (event.kind === 'final-metrics' || event.kind === 'isolated') this.tell(true);
+    if (event.kind === 'amendment-pending') this.tell(true);
+    if (event.kind === 'amended') this.saveAtNextTick();
     if (event.kind === 'certified') this.#contributors = event.authors.length;
     if (event.kind === 'converged' || event.kind === 'ended' || event.kind === 'summed')
       this.saveAtNextTick();
@@ -81,8 +84,10 @@ export class StatusReporter {
     const trusted = run?.trusted;
     const converged = session?.hasConverged ?? false;
     const secure = this.#components.secure?.();
+    const amendment = this.#components.amendment?.();
     return {
       peer,
+      ...(amendment && { amendment }),
       run: run?.name ?? '',
       role: view?.role ?? this.#config.role,
       trains: trainsWith(this.#config),

@@ -32,7 +32,6 @@ export const invitationSetting = 'invitation';
 
 /** What all sessions have in common. */
 export interface SessionsInit {
-  readonly runId: Cid;
   readonly config: PeerConfig;
   /** Whether the owner names evaluation sets at this start. */
   readonly hasNewSets: boolean;
@@ -44,7 +43,6 @@ export interface SessionsComponents {
   readonly store: Store;
   readonly limits: LimitsWatch;
   readonly releases: OtherReleases;
-  readonly signal: AbortSignal;
   readonly onEvent: (event: PeerEvent) => void;
   readonly onOpen: () => void;
   readonly onContribution?: SessionComponents['onContribution'];
@@ -57,6 +55,9 @@ export interface SessionsComponents {
 /** The run, once it is known. */
 export interface SessionsRun {
   readonly run: RunConfig;
+  readonly runId: Cid;
+  /** The peer stops, or the run was amended. */
+  readonly signal: AbortSignal;
   readonly graph: Uint8Array;
   readonly base: Uint8Array | undefined;
   readonly network: Network;
@@ -70,6 +71,7 @@ export class Sessions {
   #data: TrainingData | undefined;
   /** A session that is saving its checkpoint, to make way for the next. */
   #closing: Promise<void> | undefined;
+  #opening: Promise<void> | undefined;
   #reloads = 0;
   #memory: EngineMemory | undefined;
   #engineMemory = 0;
@@ -111,7 +113,7 @@ export class Sessions {
     );
     this.#data = new TrainingData(
       { paths: config.data, isInherited, run: run.run, check: checkData },
-      this.#components,
+      { ...this.#components, signal: run.signal },
     );
     await this.#openNext(run);
   }
@@ -119,6 +121,15 @@ export class Sessions {
   async stop(): Promise<void> {
     await this.#closing;
     await this.#current?.stop();
+  }
+
+  /** After the signal: resolves when no session uses the store, so that another run can be opened. */
+  async close(): Promise<void> {
+    await this.#opening?.catch(() => undefined);
+    this.#closing = this.stop();
+    await this.#closing;
+    this.#current = undefined;
+    this.#run = undefined;
   }
 
   leave(): void {
@@ -173,13 +184,14 @@ export class Sessions {
   }
 
   async #openNext(run: SessionsRun): Promise<void> {
-    await this.#open(run).catch((error: unknown) => this.#recover(error, run));
+    this.#opening = this.#open(run);
+    await this.#opening.catch((error: unknown) => this.#recover(error, run));
   }
 
   async #open(sessionsRun: SessionsRun): Promise<void> {
-    const { run, graph, base, network } = sessionsRun;
-    const { runId, config } = this.#init;
-    const { store, limits, releases, signal, onEvent, onOpen, onFailure } = this.#components;
+    const { run, runId, graph, base, network, signal } = sessionsRun;
+    const { config } = this.#init;
+    const { store, limits, releases, onEvent, onOpen, onFailure } = this.#components;
     signal.throwIfAborted();
     if (store.isRestored) this.#renewVoteKey('restored');
     const openedMs = performance.now();
@@ -227,7 +239,7 @@ export class Sessions {
       },
       onFailure: (error) => {
         if (performance.now() - openedMs > engineSteadyMs) this.#restarts = 0;
-        this.#recover(error, sessionsRun).catch(onFailure);
+        this.#recover(error, sessionsRun).catch((cause: unknown) => signal.aborted || onFailure(cause));
       },
     }).finally(async () => {
       await interim.stop();
@@ -274,8 +286,10 @@ export class Sessions {
    * vote key. Any other failure, or too many, ends the peer, unless changed data explain it.
    */
   async #recover(error: unknown, run: SessionsRun): Promise<void> {
+    const { signal } = run;
+    signal.throwIfAborted();
     this.#current = undefined;
-    const { signal, limits, onEvent } = this.#components;
+    const { limits, onEvent } = this.#components;
     const { code, message } = error as Error & { readonly code?: string };
     if (code === 'forgotten') {
       const waitMs = renewVoteKeyMs * (renewVoteKeyGrowth ** this.#renewals - 1);

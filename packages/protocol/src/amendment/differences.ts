@@ -1,5 +1,7 @@
 /** R605: How a successor's settings differ, and what a peer does about each difference. */
+
 import type { RunConfig } from '@murmuration/base';
+import { skippedRoundsOf } from '@murmuration/base/internal';
 
 export interface SettingChange {
   /** Such as `inner.learningRate`. */
@@ -14,9 +16,9 @@ export interface SettingChange {
 const derived = /^(protocol|follows|delta\.blobBytesMax|trusted\.minPeers)\b/;
 /** Data directories and checkpoints depend on these. */
 const fixed =
-  /^(model|data|initial|sites|partOf|snapshotEvery|inner\.optimizer\.kind|delta\.(shift|moments|statistics|localFrom))\b/;
+  /^(model|data|batch|initial|sites|partOf|snapshotEvery|inner\.optimizer\.kind|delta\.(shift|moments|statistics|localFrom))\b/;
 /** Any other setting needs consent, also one that is added later. */
-const automatic = /^(batch|inner|outer|round|rounds|delta\.(k|kMin|bits|feedback|ahead))\b/;
+const automatic = /^(inner|outer|round|rounds|delta\.(k|kMin|bits|feedback|ahead))\b/;
 
 function leavesOf(value: unknown, path: readonly string[] = []): [string, unknown][] {
   return typeof value === 'object' && value !== null && !Array.isArray(value)
@@ -26,6 +28,9 @@ function leavesOf(value: unknown, path: readonly string[] = []): [string, unknow
 
 export function differencesOf(run: RunConfig, successor: RunConfig): readonly SettingChange[] {
   const [before, after] = [new Map(leavesOf(run)), new Map(leavesOf(successor))];
+  // The last round moves by the skipped ones.
+  if (run.rounds - skippedRoundsOf(run) === successor.rounds - skippedRoundsOf(successor))
+    after.set('rounds', run.rounds);
   return [...new Set([...before.keys(), ...after.keys()])]
     .filter(
       (setting) =>

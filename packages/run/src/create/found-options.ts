@@ -12,7 +12,9 @@ import { beginStep } from './progress.ts';
 import type { Request } from './request.ts';
 import { type Recipe, type RunSettings, withDefaults } from './settings.ts';
 
-function scheduleOf(options: RunSettings): InnerSettings['schedule'] {
+export function scheduleOf(
+  options: Pick<RunSettings, 'schedule' | 'rounds' | 'decayRounds'>,
+): InnerSettings['schedule'] {
   const { floor } = runDefaults.inner.schedule;
   switch (options.schedule) {
     case 'constant':

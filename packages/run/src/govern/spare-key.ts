@@ -4,7 +4,7 @@
  */
 import { lstatSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { PeerId } from '@murmuration/base';
+import type { Cid, PeerId } from '@murmuration/base';
 import { flushFolderSync, writeWholeFile } from '@murmuration/files';
 import { type Opening, parseOpening } from '@murmuration/protocol';
 import { identityIn, newKeyText, spareHeading } from '@murmuration/store';
@@ -98,4 +98,16 @@ export function openSpare(path: string): Signer & Spare {
   } catch (error) {
     throw badFile(path, `the spare key is damaged (${(error as Error).message}). Restore the original file.`);
   }
+}
+
+/** A spare key amends each run with one founder only, who signs once. Durable when it returns. Throws `RunError` `bad-file`. */
+export function noteSuccessor(path: string, runId: Cid, founder: PeerId): void {
+  const text = read(path);
+  const [, earlier] = new RegExp(`^amended ${runId} with (\\w+)`, 'm').exec(text) ?? [];
+  if (earlier === undefined) write(path, `${text.trimEnd()}\namended ${runId} with ${founder}\n`);
+  else if (earlier !== founder)
+    throw badFile(
+      path,
+      `the spare key has already signed an amendment of this run with ${earlier}. Start this peer to follow that one.`,
+    );
 }

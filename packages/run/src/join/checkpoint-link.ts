@@ -26,7 +26,7 @@ export async function checkpointLink(directory: string): Promise<string> {
   try {
     const link = await linkOf(store);
     const { snapshotEvery } = (await runOf(store)).run;
-    const checkpoint = newestCheckpoint(store, link.runId, snapshotEvery);
+    const checkpoint = newestCheckpoint(store, link.amended ?? link.runId, snapshotEvery);
     if (!checkpoint)
       throw new RunError(
         `Cannot create a link with a trusted block: ${directory} has no snapshot yet. ` +

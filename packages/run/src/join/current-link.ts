@@ -23,7 +23,14 @@ export async function linkOf(store: Store, options: LinkAddressOptions = {}): Pr
       { code: 'no-store', directory },
     );
   const { addresses, ...reach } = linkAddresses(store, options);
-  return { runId, peers: addresses, ...(secret && { secret }), ...reach };
+  const origin = store.lineage()[0]?.runId ?? runId;
+  return {
+    runId: origin,
+    ...(origin !== runId && { amended: runId }),
+    peers: addresses,
+    ...(secret && { secret }),
+    ...reach,
+  };
 }
 
 /**

@@ -12,7 +12,7 @@ import type { RunLink } from './run-link.ts';
 const scheme = 'murmuration:';
 /** A link with 64 signatures and 32 addresses has about 14,000 characters. */
 const linkLengthMax = 32_768;
-const keys: readonly string[] = ['peer', 'invitation', 'checkpoint', 'secret'];
+const keys: readonly string[] = ['peer', 'invitation', 'checkpoint', 'secret', 'amended'];
 
 /** Multiaddrs stay readable: of what they are made of, a query needs nothing encoded but `%`, `+` and the like. */
 const inQuery = (text: string): string =>
@@ -22,8 +22,9 @@ const inQuery = (text: string): string =>
  * Writes a link as a URL that `parseRunLink` reads back. Throws `RunError` `bad-link` for addresses that are no
  * multiaddrs.
  */
-export function formatRunLink({ runId, peers, invitation, checkpoint, secret }: RunLink): string {
+export function formatRunLink({ runId, peers, invitation, checkpoint, secret, amended }: RunLink): string {
   const parts = peers.map((peer) => `peer=${inQuery(checkMultiaddr(peer))}`);
+  if (amended) parts.push(`amended=${amended}`);
   if (invitation) parts.push(`invitation=${Buffer.from(invitation).toString('base64url')}`);
   if (checkpoint) parts.push(`checkpoint=${formatCheckpoint(checkpoint)}`);
   if (secret) parts.push(`secret=${Buffer.from(secret).toString('base64url')}`);
@@ -64,8 +65,10 @@ export function parseRunUrl(text: string): RunLink {
     return value;
   };
   const [invitation, checkpoint, secret] = [only('invitation'), only('checkpoint'), only('secret')];
+  const amended = only('amended');
   return {
     runId,
+    ...(amended !== undefined && { amended: checked(() => parseCid(amended), 'amended=<run id>', amended) }),
     peers,
     ...(invitation === undefined ? {} : { invitation: decodeBytes('invitation', invitation) }),
     ...(checkpoint === undefined ? {} : { checkpoint: parseCheckpoint(checkpoint) }),

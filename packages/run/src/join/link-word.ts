@@ -39,6 +39,7 @@ type PackedPeer = readonly [key: Uint8Array | null, ...addresses: PackedAddress[
 interface PackedLink {
   /** Digest of the run's settings. */
   readonly r: Uint8Array;
+  readonly a?: Uint8Array;
   readonly p: readonly PackedPeer[];
   readonly i?: Uint8Array;
   readonly c?: readonly [height: number, block: Uint8Array];
@@ -48,9 +49,10 @@ interface PackedLink {
 const checksumOf = (bytes: Uint8Array): Uint8Array => sha256(bytes).slice(0, checksumLength);
 
 /** Writes a link as one word that `parseRunLink` reads back. Throws `RunError` `bad-link`. */
-export function formatRunWord({ runId, peers, invitation, checkpoint, secret }: RunLink): string {
+export function formatRunWord({ runId, peers, invitation, checkpoint, secret, amended }: RunLink): string {
   const packed: PackedLink = {
     r: digestOfCid(runId),
+    ...(amended && { a: digestOfCid(amended) }),
     p: packPeers(peers),
     ...(invitation && { i: invitation }),
     ...(checkpoint && { c: [checkpoint.height, digestOfCid(checkpoint.block)] }),
@@ -118,16 +120,18 @@ const isDigest = (value: unknown): value is Uint8Array =>
 
 /** What is whole is still anybody's: each part is checked. */
 function unpack(bytes: Uint8Array): RunLink {
-  const { r, p, i, c, s, ...more } = contentOf(bytes);
+  const { r, a, p, i, c, s, ...more } = contentOf(bytes);
   const [unknown] = Object.keys(more);
   if (unknown !== undefined)
     throw badLink('run, peers, invitation, checkpoint, secret', unknown, ofNewerMurmur);
   if (!isDigest(r)) throw badLink('the digest of a run', String(r));
+  if (a !== undefined && !isDigest(a)) throw badLink('the digest of an amended run', String(a));
   if (i !== undefined && !(i instanceof Uint8Array && i.length > 0))
     throw badLink('an invitation', String(i));
   if (s !== undefined && !isDigest(s)) throw badLink('a secret of 32 bytes', typeof s);
   return {
     runId: cidOfDigest(r),
+    ...(a && { amended: cidOfDigest(a) }),
     peers: unpackPeers(p),
     ...(i && { invitation: i }),
     ...(c !== undefined && { checkpoint: unpackCheckpoint(c) }),

@@ -32,6 +32,7 @@ export const smallFiles = [
   'exclusions',
   'releases',
   'ending',
+  'amendment',
   'limits',
   policyFile,
   'page-key',

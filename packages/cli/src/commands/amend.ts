@@ -1,0 +1,141 @@
+import {
+  type AmendmentPlan,
+  type AmendOptions,
+  acceptAmendment,
+  amend,
+  type SignedAmendment,
+} from '@murmuration/run';
+import { processUsing } from '@murmuration/store';
+import { type Command, Option } from 'commander';
+import { printError } from '../print-error.ts';
+import { confirm } from '../terminal/confirm.ts';
+import { changesInWords } from '../words/amendment-in-words.ts';
+import { commandLine } from '../words/command-line.ts';
+import { collect, decimalNumber, wholeNumber, withJson, withStore } from './options.ts';
+
+interface AmendCommandOptions extends Omit<AmendOptions, 'directory' | 'statement' | 'spares' | 'confirm'> {
+  readonly store: string;
+  readonly json: boolean;
+  readonly yes: boolean;
+  readonly accept?: boolean;
+  readonly spare?: readonly string[];
+}
+
+const planInWords = (plan: AmendmentPlan): string =>
+  [
+    `Amendment after round ${plan.round - 1}:`,
+    ...changesInWords(plan),
+    'applies the rules of this version; peers before 0.7.0 must update',
+  ].join('\n  ');
+
+const consequencesOf = (
+  { round, back, changes, excluded, newSecret }: AmendmentPlan,
+  isRunning: boolean,
+): readonly string[] =>
+  [
+    back !== null &&
+      `All peers lose their work after round ${back}. Exports and copies stay as they are. A peer that still has the unwanted data trains on them again, unless you exclude it with --without.`,
+    newSecret && 'All earlier links stop working. The other peers need the new link from you.',
+    excluded.length > 0 &&
+      !newSecret &&
+      'Without --new-secret, an excluded person can return under another peer id.',
+    changes.some(({ follow }) => follow === 'consent') &&
+      !newSecret &&
+      "Each peer's owner must agree with `murmur amend --accept`.",
+    back === null &&
+      !isRunning &&
+      `This peer is stopped. If others have trained beyond round ${round - 1}, that work is lost.`,
+  ].filter((line) => line !== false);
+
+function tellSigned(
+  { successor, statement, signed, needed, newSecret }: SignedAmendment,
+  store: string,
+  isRunning: boolean,
+): void {
+  if (!successor) {
+    printError(
+      `${signed.length} of ${needed} founders have signed. The next one runs \`murmur amend\` with this statement${newSecret ? ', which contains the new secret' : ''}:`,
+    );
+    console.log(statement);
+  } else if (newSecret) {
+    printError('Signed. The others run `murmur join` with this link, in their data directories:');
+    console.log(successor.link);
+  } else printError('Signed. Links stay valid.');
+  if (!isRunning)
+    printError(`The amendment needs this peer to run:\n  ${commandLine(['start', '--store', store])}`);
+}
+
+async function run(
+  statement: string | undefined,
+  { store, json, yes, accept, spare = [], ...wish }: AmendCommandOptions,
+): Promise<void> {
+  const isRunning = processUsing(store) !== undefined;
+  const review = async (plan: AmendmentPlan): Promise<boolean> => {
+    printError([planInWords(plan), ...(accept ? [] : consequencesOf(plan, isRunning))].join('\n'));
+    return yes || confirm(`${accept ? 'Accept' : 'Sign'} this? [y/N] `);
+  };
+  if (accept) {
+    const plan = await acceptAmendment({ directory: store, confirm: review });
+    return console.log(
+      json ? JSON.stringify(plan) : `Accepted. The peer follows ${isRunning ? 'now' : 'at its next start'}.`,
+    );
+  }
+  const done = await amend({
+    ...wish,
+    directory: store,
+    ...(statement !== undefined && { statement }),
+    spares: spare,
+    confirm: review,
+  });
+  if (json) console.log(JSON.stringify(done));
+  else tellSigned(done, store, isRunning);
+}
+
+export function addAmend(program: Command): void {
+  const command = program
+    .command('amend')
+    .argument('[statement]', "amendment that another founder's `murmur amend` printed")
+    .description(
+      "Change a run's settings, roll its model back, or replace its secret or founders. More than two thirds of the founders sign. Peers follow with their keys, data, credit and spent privacy budget.",
+    )
+    .option('--from-round <round>', 'roll the model back to this round', wholeNumber(0, 2 ** 31))
+    .option('--without <peer id>', 'exclude this peer, founder or spare key; repeatable', collect)
+    .option('--new-secret', 'replace the secret, so that earlier links stop working')
+    .option('--founder <peer id>', 'add a founder; repeatable', collect)
+    .option('--learning-rate <value>', 'peak learning rate', decimalNumber(1e-9, 10))
+    .addOption(
+      new Option('--schedule <name>', 'learning-rate schedule').choices(['constant', 'cosine', 'wsd']),
+    )
+    .option('--decay-rounds <count>', 'length of the decay of wsd', wholeNumber(1, 2 ** 31))
+    .option('--rounds <round>', 'last round of the run and of its schedule', wholeNumber(1, 2 ** 31))
+    .option('--weight-decay <value>', 'decoupled weight decay', decimalNumber(0, 10))
+    .option('--steps <count>', 'inner steps per peer and round', wholeNumber(1, 100_000))
+    .option('--accumulate <count>', 'micro-batches per step', wholeNumber(1, 1_024))
+    .option('--k <count>', 'values sent per chunk of 4,096', wholeNumber(1, 1_024))
+    .option('--bits <count>', 'bits per sent value: 1, 2, 4 or 8', wholeNumber(1, 8))
+    .option('--grace <seconds>', 'how long a round waits for a straggler', decimalNumber(0, 86_400))
+    .addOption(
+      new Option('--weights <basis>', "what a peer's weight follows").choices(['equal', 'text', 'samples']),
+    )
+    .option('--spare <file>', 'complete the quorum with this spare key; repeatable', collect);
+  const foundersOptions = command.options.map((option) => option.attributeName());
+  withJson(withStore(command))
+    .addOption(
+      new Option('--accept', "as any peer's owner: consent to the founders' amendment").conflicts(
+        foundersOptions,
+      ),
+    )
+    .option('--yes', 'skip the confirmation prompt', false)
+    .addHelpText(
+      'after',
+      `
+Examples:
+  murmur amend --learning-rate 0.001
+  murmur amend --from-round 64 --without 12D3KooW… --new-secret
+  murmur amend 'AbC…'  # each further founder reviews and signs
+
+Works while this peer is running. Without changes, it applies the rules of this
+version to an older run.`,
+    )
+    .action(run);
+}

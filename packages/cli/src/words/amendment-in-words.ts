@@ -1,0 +1,47 @@
+import type { PeerEvent, PeerStatus } from '@murmuration/peer';
+import type { AmendmentPlan } from '@murmuration/run';
+
+type Change = AmendmentPlan['changes'][number];
+
+const valueInWords = (value: unknown): string => (value === null ? 'none' : JSON.stringify(value));
+
+function changeInWords({ setting, before, after }: Change): readonly string[] {
+  if (setting !== 'founders' && setting !== 'spares')
+    return [`${setting}: ${valueInWords(before)} → ${valueInWords(after)}`];
+  const [old, next] = [new Set(before as string[] | null), new Set(after as string[] | null)];
+  return [
+    ...[...next.difference(old)].map((peer) => `${setting}: adds ${peer}`),
+    ...[...old.difference(next)].map((peer) => `${setting}: removes ${peer}`),
+  ];
+}
+
+/** One phrase for each thing that changes. */
+export const changesInWords = ({
+  back,
+  changes,
+  excluded = [],
+  newSecret,
+}: Partial<AmendmentPlan> & Pick<AmendmentPlan, 'back' | 'changes'>): readonly string[] => [
+  ...(back === null ? [] : [`rolls the model back to round ${back}`]),
+  ...changes.flatMap(changeInWords),
+  ...excluded.map((peer) => `excludes ${peer}`),
+  ...(newSecret ? ['replaces the secret'] : []),
+];
+
+export const amendedInWords = (event: Extract<PeerEvent, { kind: 'amended' }>): string =>
+  [`round ${event.round}: the founders amended the run`, ...changesInWords(event)].join('; ');
+
+export function pendingInWords({ needs, successors, problem }: NonNullable<PeerStatus['amendment']>): string {
+  switch (needs) {
+    case 'signatures':
+      return 'the amendment takes effect once the peers of the other signing founders are online; rounds until then are lost';
+    case 'consent':
+      return "training has stopped: the founders' amendment needs your consent. Review it with `murmur amend --accept`";
+    case 'link':
+      return 'training has stopped: the founders replaced the secret. Ask them for the new link, stop this peer, and run `murmur join` with that link and the same --store';
+    case 'choice':
+      return `training has stopped: the founders signed two amendments, ${successors.join(' and ')}. Ask them for the link of the valid one, stop this peer, and run \`murmur join\` with that link and the same --store`;
+    case 'policy':
+      return `training has stopped until the policy also allows the amended run. ${problem}`;
+  }
+}

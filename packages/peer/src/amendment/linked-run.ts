@@ -1,0 +1,47 @@
+/** A link names the first run of a chain, and the successor that was current when it was printed. */
+import type { Cid, RunConfig } from '@murmuration/base';
+import { nameSecret } from '@murmuration/protocol/internal';
+import type { Store } from '@murmuration/store';
+import { PeerError } from '../errors.ts';
+import { getJson, putJson } from '../json-settings.ts';
+import { storedSuccessions } from './succession-notices.ts';
+
+const setting = 'linked-run';
+
+export const hasRun = (store: Store, runId: Cid): boolean =>
+  store.lineage().some((each) => each.runId === runId);
+
+export const pinLinkedRun = (store: Store, runId: Cid | undefined): void =>
+  putJson(store, setting, runId ?? null);
+
+/** The successor that the owner has joined, until the folder has reached it. */
+export function linkedRun(store: Store): Cid | undefined {
+  const runId = getJson<Cid | null>(store, setting);
+  return runId && !hasRun(store, runId) ? runId : undefined;
+}
+
+/** Whether the folder has the secret of this name. */
+export const hasSecret = ({ runSecret }: Store, name: Cid | null): boolean =>
+  name === null || (runSecret !== undefined && nameSecret(runSecret) === name);
+
+/** Whether an amendment has chosen the folder's secret, which an earlier link must then not replace. */
+export const hasAmendedSecret = (store: Store): boolean =>
+  storedSuccessions(store).some(({ secret }) => secret !== null && hasSecret(store, secret));
+
+/** The next run on the way to the linked one. Throws `PeerError` `bad-amendment` if that is on another branch. */
+export async function nextTowards(
+  linked: Cid,
+  store: Store,
+  settingsOf: (runId: Cid) => Promise<RunConfig>,
+): Promise<Cid> {
+  for (let runId: Cid | undefined = linked; runId; ) {
+    const before: Cid | undefined = (await settingsOf(runId)).follows?.run;
+    if (before === store.runId) return runId;
+    runId = before;
+  }
+  pinLinkedRun(store, undefined);
+  throw new PeerError(
+    `The link's run ${linked} does not continue run ${store.runId}, which ${store.directory} has followed. Join with another --store.`,
+    { code: 'bad-amendment', linked },
+  );
+}

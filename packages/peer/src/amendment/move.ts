@@ -1,0 +1,61 @@
+import { join } from 'node:path';
+import { type Cid, encodeRunConfig, type RunConfig, runIdOf } from '@murmuration/base';
+import { flushFolderSync, removeTree } from '@murmuration/files';
+import { encodeState, genesisState } from '@murmuration/protocol/internal';
+import { importBlob, type Store, verifyBlob } from '@murmuration/store';
+import type { PeerError } from '../errors.ts';
+import { stagedFolder, stagedPath, stageRound } from './own-amendment.ts';
+
+export type Successor = RunConfig & Required<Pick<RunConfig, 'follows'>>;
+
+/** Settings and commands that are about one run's ledger. */
+const lapsed = [
+  'ledger-base',
+  'opening*',
+  'run-end',
+  'exclusions',
+  'releases',
+  'own-results',
+  'agreed-results',
+  'early-stopping',
+];
+const lapsedCommands = ['ending', 'exclusions', 'releases'];
+
+/** A peer that cannot compute them downloads them afterwards. */
+async function keepParameters(store: Store, round: number, tensors: Cid): Promise<void> {
+  const path = stagedPath(store, round);
+  if (await verifyBlob({ blobPath: () => path }, tensors)) return void (await importBlob(store, { path }));
+  const written = await stageRound(store, round).catch((error: PeerError) => {
+    if (error.code !== 'no-round') throw error;
+  });
+  if (written === tensors) await importBlob(store, { path });
+}
+
+/** `isLinked`: the invitation and the trusted block are those of a link to a later run. */
+export async function moveStore(
+  store: Store,
+  run: RunConfig,
+  successor: Successor,
+  isLinked: boolean,
+): Promise<void> {
+  const { height, tensors, back } = successor.follows;
+  const [runId, keptRound] = [runIdOf(successor), back ?? height - 1];
+  store.pinBlob(runId);
+  await store.putBlob(runId, encodeRunConfig(successor));
+  if (store.hasBlob(run.model.graph)) await keepParameters(store, keptRound, tensors);
+  store.forgetRounds(keptRound);
+  const undone = back === undefined ? [] : ['engine/trainer'];
+  for (const name of [...lapsedCommands, stagedFolder, ...undone]) removeTree(join(store.directory, name));
+  flushFolderSync(store.directory);
+  store.atomically(() => {
+    store.moveTo({
+      runId,
+      height,
+      keptRound,
+      lapsed: isLinked ? lapsed : [...lapsed, 'invitation', 'checkpoint'],
+    });
+    store.putState(height, encodeState(genesisState(successor)));
+    if (run.follows && ![tensors, run.initial.tensors].includes(run.follows.tensors))
+      store.unpinBlob(run.follows.tensors);
+  });
+}

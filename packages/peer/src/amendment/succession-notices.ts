@@ -1,0 +1,64 @@
+/** The successions that a peer keeps and passes on: those that led to its run, and those of that run. */
+import { decodeCbor, encodeCbor, type PeerId } from '@murmuration/base';
+import type { Network, NetworkComponents } from '@murmuration/network';
+import { type Succession, Successions, successionIn } from '@murmuration/protocol/internal';
+import { type Store, verifySignature } from '@murmuration/store';
+import { noticeTargetsMax, successionExchangeMs } from '../defaults.ts';
+import { sleep } from '../sleep.ts';
+import type { NamedRun } from './own-amendment.ts';
+
+const setting = 'successions';
+
+export function storedSuccessions(store: Pick<Store, 'getSetting'>): readonly Succession[] {
+  const stored = store.getSetting(setting);
+  return stored ? (decodeCbor(stored, stored.length) as Succession[]) : [];
+}
+
+export class SuccessionNotices {
+  readonly #store: Store;
+  readonly #network: () => Network | undefined;
+  #followed: readonly Succession[] = [];
+  /** Absent until the run's founders are known. */
+  #current: Successions | undefined;
+
+  constructor(store: Store, network: () => Network | undefined) {
+    this.#store = store;
+    this.#network = network;
+  }
+
+  open(run: NamedRun): Successions {
+    const stored = storedSuccessions(this.#store);
+    const lineage = this.#store.lineage().map(({ runId }) => runId);
+    this.#followed = stored.filter(({ successor }) => lineage.includes(successor));
+    this.#current = new Successions({ ...run, verify: verifySignature });
+    for (const succession of stored) this.#current.take(succession);
+    return this.#current;
+  }
+
+  get #all(): readonly Succession[] {
+    return [...this.#followed, ...(this.#current?.all ?? [])];
+  }
+
+  readonly notices: NonNullable<NetworkComponents['notices']> = {
+    list: () => this.#all.map((succession) => encodeCbor(succession)),
+    take: (_, notices) =>
+      notices.flatMap((notice) => successionIn(notice) ?? []).every((each) => this.take(each)),
+  };
+
+  /** False for a forgery. */
+  take(succession: Succession): boolean {
+    const result = this.#current?.take(succession);
+    if (result !== 'new') return result !== 'forged';
+    this.#store.putSetting(setting, encodeCbor(this.#all));
+    void this.exchange();
+    return true;
+  }
+
+  /** A peer that is slow or gone gets them when it connects again. */
+  async exchange(peers: readonly PeerId[] = this.#network()?.connected() ?? []): Promise<void> {
+    const done = new AbortController();
+    const exchanges = peers.slice(0, noticeTargetsMax).map((peer) => this.#network()?.exchangeNotices(peer));
+    await Promise.race([Promise.allSettled(exchanges), sleep(successionExchangeMs, done.signal)]);
+    done.abort();
+  }
+}

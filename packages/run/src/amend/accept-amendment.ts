@@ -1,0 +1,34 @@
+import { decodeRunConfig } from '@murmuration/base';
+import { openStore } from '@murmuration/store';
+import { badOption, RunError } from '../errors.ts';
+import { runOf } from '../run-of.ts';
+import { type AmendmentPlan, planOf } from './amendment-plan.ts';
+
+export interface AcceptOptions {
+  /** Its peer may be running, and then moves at once. */
+  readonly directory: string;
+  confirm(plan: AmendmentPlan): Promise<boolean>;
+}
+
+/** Gives the owner's consent to the amendment that a peer waits at. Throws `RunError` `bad-option`, `not-confirmed`. */
+export async function acceptAmendment({ directory, confirm }: AcceptOptions): Promise<AmendmentPlan> {
+  const { lastStatus } = await import('@murmuration/peer');
+  const { noteAmendment } = await import('@murmuration/peer/internal');
+  const store = openStore({ directory, readOnly: true });
+  try {
+    const { run, runId } = await runOf(store);
+    const pending = lastStatus(store)?.status.amendment;
+    const [accepted] = pending?.needs === 'consent' ? pending.successors : [];
+    const settings = accepted && accepted !== runId && (await store.getBlob(accepted));
+    if (!settings)
+      throw badOption(
+        `No amendment needs consent in ${directory}. \`murmur status\` shows what its peer waits for.`,
+      );
+    const plan = planOf(run, decodeRunConfig(settings));
+    if (!(await confirm(plan))) throw new RunError('Nothing was accepted.', { code: 'not-confirmed' });
+    noteAmendment(directory, { run: runId, accepted });
+    return plan;
+  } finally {
+    store.close();
+  }
+}

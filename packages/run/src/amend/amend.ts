@@ -1,0 +1,159 @@
+/**
+ * Founders amend a run. Each approves the same statement in turn, while training continues. The one who completes the
+ * quorum signs a succession at its newest round, and the peers of the others add their signatures by themselves.
+ */
+import { type Cid, encodeCbor, type PeerId, type RunConfig, runIdOf } from '@murmuration/base';
+import { removeFile } from '@murmuration/files';
+import {
+  alreadySigned,
+  forkAt,
+  noteAmendment,
+  ownAmendment,
+  signSuccession,
+  stagedPath,
+  stageRound,
+  storedSuccessions,
+} from '@murmuration/peer/internal';
+import { openersNeeded } from '@murmuration/protocol';
+import {
+  type Amendment,
+  differencesOf,
+  genesisState,
+  hasQuorum,
+  signedBy,
+  signersOf,
+  successorOf,
+  whyUnamendable,
+} from '@murmuration/protocol/internal';
+import { openStore, type Store } from '@murmuration/store';
+import { toString as toText } from 'uint8arrays/to-string';
+import { badOption, RunError } from '../errors.ts';
+import { noteSuccessor, openSpare } from '../govern/spare-key.ts';
+import { linkOf } from '../join/current-link.ts';
+import { formatRunWord } from '../join/link-word.ts';
+import { runOf } from '../run-of.ts';
+import { type AmendmentPlan, planOf } from './amendment-plan.ts';
+import { type AmendmentWish, newAmendment, readAmendment } from './draft-amendment.ts';
+
+export interface AmendOptions extends AmendmentWish {
+  /** Folder of a founder; its peer may be running. */
+  readonly directory: string;
+  /** What another founder has approved, in place of changes. */
+  readonly statement?: string;
+  /** Files of spare keys that complete the quorum. */
+  readonly spares?: readonly string[];
+  /** Asks before anything is signed. */
+  confirm(plan: AmendmentPlan): Promise<boolean>;
+}
+
+export interface SignedAmendment extends AmendmentPlan {
+  /** For the next founder. It contains the new secret. */
+  readonly statement: string;
+  readonly signed: readonly PeerId[];
+  readonly needed: number;
+  /** Once enough have signed: the successor's id, and its link. */
+  readonly successor?: { readonly runId: Cid; readonly link: string };
+}
+
+function checkFounder(store: Store, run: RunConfig, runId: Cid): void {
+  const { directory, identity } = store;
+  const reason = whyUnamendable(run);
+  if (reason) throw badOption(`Cannot amend this run: ${reason}. Create a new run.`);
+  if (!run.founders.includes(identity.peer))
+    throw badOption(
+      `Only a founder can amend a run. ${directory} belongs to ${identity.peer}, which is not a founder. Use a founder's data directory.`,
+    );
+  const { signed } = ownAmendment(directory, runId);
+  if (signed) throw alreadySigned(signed);
+  if (storedSuccessions(store).some((each) => each.run === runId && hasQuorum(each, run)))
+    throw badOption(
+      'The other founders have already amended this run. Let this peer follow first: see `murmur status`.',
+    );
+  if (store.isRestored)
+    throw badOption(
+      `${directory} is a copy or a restored backup, and may lack a later amendment. Start its peer and let it catch up first.`,
+    );
+}
+
+/** At this founder's newest round. */
+function newestSuccessor(store: Store, run: RunConfig, amendment: Amendment): RunConfig {
+  const predecessor = { run, runId: amendment.run };
+  const height = store.lastHeight() ?? 0;
+  const fork = forkAt(store, predecessor, height);
+  if (!fork)
+    throw new RunError(`Cannot read round ${height} of the ledger. Check it with \`murmur verify\`.`, {
+      code: 'bad-ledger',
+    });
+  const successor = successorOf(predecessor, amendment, fork);
+  const fixed = differencesOf(run, successor).find(({ follow }) => follow === 'never');
+  if (fixed) throw badOption(`An amendment cannot change ${fixed.setting}. Create a new run.`);
+  if ((genesisState(successor).end ?? successor).rounds < height + 2)
+    throw badOption(
+      `No round would be left to train after round ${height}. Pass --rounds ${height + 2} or more.`,
+    );
+  return successor;
+}
+
+async function approve(
+  store: Store,
+  run: RunConfig,
+  draft: Amendment,
+  { spares: files = [], confirm }: AmendOptions,
+): Promise<SignedAmendment> {
+  const spares = files.map(openSpare);
+  const stranger = spares.find(({ peer }) => !run.spares?.includes(peer));
+  if (stranger)
+    throw badOption(`${stranger.peer} is not a spare key of this run. Omit --spare, or pass another file.`);
+  const approved = signedBy('amendment', draft, [store.identity, ...spares]);
+  const isComplete = hasQuorum(approved, run);
+  if (spares.length > 0 && !isComplete)
+    throw badOption('Spare keys sign last. Omit --spare until they complete the quorum.');
+  const plan = planOf(run, newestSuccessor(store, run, approved));
+  if (!(await confirm(plan))) throw new RunError('Nothing was signed.', { code: 'not-confirmed' });
+  const facts = {
+    statement: toText(encodeCbor(approved), 'base64url'),
+    signed: signersOf(approved),
+    needed: openersNeeded(run),
+  };
+  if (!isComplete) {
+    noteAmendment(store.directory, { run: approved.run, approved });
+    return { ...plan, ...facts };
+  }
+  // Training has continued during the review.
+  const successor = newestSuccessor(store, run, approved);
+  const [runId, final] = [runIdOf(successor), planOf(run, successor)];
+  if (!approved.back) await stageRound(store, final.round - 1);
+  const link = formatRunWord({
+    ...(await linkOf(store)),
+    amended: runId,
+    ...(approved.secret && { secret: approved.secret }),
+  });
+  checkFounder(store, run, approved.run);
+  for (const file of files) noteSuccessor(file, approved.run, store.identity.peer);
+  signSuccession(store, approved, successor, spares);
+  return { ...final, ...facts, successor: { runId, link } };
+}
+
+export async function amend(options: AmendOptions): Promise<SignedAmendment> {
+  const { directory, statement, spares: _, confirm: __, ...given } = options;
+  const wish: AmendmentWish = Object.fromEntries(
+    Object.entries(given).filter(([, value]) => value !== undefined),
+  );
+  if (statement !== undefined && Object.keys(wish).length > 0)
+    throw badOption("Cannot change another founder's amendment. Pass either the statement or changes.");
+  const store = openStore({ directory, readOnly: true });
+  try {
+    const { run, runId } = await runOf(store);
+    checkFounder(store, run, runId);
+    const draft = await (statement === undefined
+      ? newAmendment(store, run, wish)
+      : readAmendment(store, run, statement));
+    return await approve(store, run, draft, options).catch((error: unknown) => {
+      if (draft.back && !ownAmendment(directory, runId).approved)
+        removeFile(stagedPath(store, draft.back.round));
+      throw error;
+    });
+  } finally {
+    store.close();
+  }
+}

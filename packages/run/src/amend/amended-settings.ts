@@ -1,0 +1,90 @@
+/** The settings that founders can change, named as the flags of `murmur amend`. */
+import { formatFor, parseRunConfig, type RunConfig, second } from '@murmuration/base';
+import { skippedRoundsOf } from '@murmuration/base/internal';
+import { deltaBytesMax, statisticsCount } from '@murmuration/delta';
+import { foundersNeeded } from '@murmuration/protocol';
+import { scheduleOf } from '../create/found-options.ts';
+import type { RunSettings } from '../create/settings.ts';
+
+export const amendableSettings = [
+  'learningRate',
+  'schedule',
+  'decayRounds',
+  'weightDecay',
+  'rounds',
+  'steps',
+  'accumulate',
+  'k',
+  'bits',
+  'grace',
+  'weights',
+  'founder',
+] as const;
+
+/** `founder` adds founders. */
+export type AmendedSettings = Partial<Pick<RunSettings, (typeof amendableSettings)[number]>>;
+
+function innerOf({ inner, ...run }: RunConfig, wish: AmendedSettings): RunConfig['inner'] {
+  const { learningRate, weightDecay, accumulate } = { ...inner, ...wish };
+  const rounds = (wish.rounds ?? run.rounds) - skippedRoundsOf(run);
+  const kind = wish.schedule ?? (wish.decayRounds === undefined ? undefined : 'wsd');
+  return {
+    ...inner,
+    learningRate,
+    weightDecay,
+    accumulate,
+    ...(kind && { schedule: scheduleOf({ ...wish, schedule: kind, rounds }) }),
+  };
+}
+
+function deltaOf({ delta, initial }: RunConfig, wish: AmendedSettings): RunConfig['delta'] {
+  const { k, bits } = { ...delta, ...wish };
+  const blobBytesMax = deltaBytesMax(
+    initial.parameters,
+    { k, bits },
+    delta.moments?.values ?? 0,
+    statisticsCount(delta.statistics),
+  );
+  return { ...delta, k, kMin: delta.kMin === delta.k ? k : Math.min(delta.kMin, k), bits, blobBytesMax };
+}
+
+function roundOf({ round }: RunConfig, { steps = round.steps, grace }: AmendedSettings): RunConfig['round'] {
+  if (grace === undefined) return { ...round, steps };
+  const graceMs = Math.round(grace * second);
+  return { ...round, steps, graceMs, durationMaxMs: Math.max(round.durationMaxMs, graceMs) };
+}
+
+function foundersOf(
+  run: RunConfig,
+  { founder = [] }: AmendedSettings,
+  without: readonly string[],
+): Pick<RunConfig, 'founders' | 'invitationSignatures'> {
+  const founders = [...new Set([...run.founders, ...(founder as RunConfig['founders'])])].filter(
+    (peer) => !without.includes(peer),
+  );
+  const needed = run.quorum === 'byzantine' ? foundersNeeded({ founders }) : run.invitationSignatures;
+  return { founders, invitationSignatures: Math.min(needed, founders.length) };
+}
+
+/** Without `follows`. Throws `RunConfigError`. */
+export function amendedSettings(
+  run: RunConfig,
+  wish: AmendedSettings,
+  without: readonly string[],
+): RunConfig {
+  const { follows: _, spares = [], ...kept } = run;
+  const { weights: before = 'equal', ...aggregation } = run.aggregation;
+  const { weights = before, rounds = run.rounds } = wish;
+  const left = spares.filter((spare) => !without.includes(spare));
+  const settings = {
+    ...kept,
+    ...foundersOf(run, wish, without),
+    ...(left.length > 0 && { spares: left }),
+    rounds,
+    inner: innerOf(run, wish),
+    round: roundOf(run, wish),
+    delta: deltaOf(run, wish),
+    aggregation: { ...aggregation, ...(weights !== 'equal' && { weights }) },
+  };
+  return parseRunConfig({ ...settings, protocol: formatFor(settings) });
+}

@@ -1,0 +1,83 @@
+/** The amendment that a founder is about to approve: its own, or one that another founder has printed. */
+import { isDeepStrictEqual } from 'node:util';
+import { type Cid, decodeRunConfig, type PeerId, publicKeyOf, type RunConfig } from '@murmuration/base';
+import { skippedRoundsOf } from '@murmuration/base/internal';
+import { loadExclusions } from '@murmuration/peer';
+import { stageRound } from '@murmuration/peer/internal';
+import { type Amendment, isAuthentic, parseAmendment, type RollBack } from '@murmuration/protocol/internal';
+import { type Store, verifySignature } from '@murmuration/store';
+import { fromString } from 'uint8arrays/from-string';
+import { flagOf } from '../create/settings.ts';
+import { badOption } from '../errors.ts';
+import { type AmendedSettings, amendableSettings, amendedSettings } from './amended-settings.ts';
+
+export interface AmendmentWish extends AmendedSettings {
+  /** Rolls the model back to this round. */
+  readonly fromRound?: number;
+  /** Peers to exclude. Founders and spare keys among them lose their role. */
+  readonly without?: readonly string[];
+  /** All earlier links stop working. */
+  readonly newSecret?: boolean;
+}
+
+async function rollBackTo(store: Store, round: number): Promise<RollBack> {
+  const tensors = await stageRound(store, round);
+  const { runId } = store.lineage().findLast(({ height }) => height <= round) ?? {};
+  const settings = await store.getBlob(runId as Cid);
+  return { round, tensors, skipped: settings ? skippedRoundsOf(decodeRunConfig(settings)) : 0 };
+}
+
+export async function newAmendment(store: Store, run: RunConfig, wish: AmendmentWish): Promise<Amendment> {
+  const { fromRound, without = [], newSecret, ...chosen } = wish;
+  const unknown = Object.keys(chosen).find((key) => !(amendableSettings as readonly string[]).includes(key));
+  if (unknown)
+    throw badOption(
+      `An amendment cannot change ${flagOf(unknown)}. Create a new run from \`murmur export\`.`,
+    );
+  for (const peer of [...without, ...(chosen.founder ?? [])]) publicKeyOf(peer);
+  if ([...run.founders, ...(chosen.founder ?? [])].every((peer) => without.includes(peer)))
+    throw badOption('Cannot remove all founders. Name a new one with --founder.');
+  const settings = amendedSettings(run, chosen, without);
+  const excluded = new Set([...loadExclusions(store, run).peers(), ...(without as readonly PeerId[])]);
+  return {
+    run: store.runId as Cid,
+    since: store.lastHeight() ?? 0,
+    settings,
+    rounds: chosen.rounds ?? null,
+    excluded: [...excluded].filter((peer) => !settings.founders.includes(peer)),
+    back: fromRound === undefined ? null : await rollBackTo(store, fromRound),
+    secret: newSecret ? crypto.getRandomValues(new Uint8Array(32)) : null,
+    signatures: [],
+  };
+}
+
+function parse(text: string): Amendment {
+  try {
+    return parseAmendment(fromString(text.replace(/[^\w-]/g, ''), 'base64url'));
+  } catch {
+    throw badOption(
+      "Cannot read the amendment. Copy it exactly as the other founder's `murmur amend` printed it, and use the same version of murmur.",
+    );
+  }
+}
+
+/** Checked against this founder's own ledger. */
+export async function readAmendment(store: Store, run: RunConfig, text: string): Promise<Amendment> {
+  const amendment = parse(text);
+  const { since, back, settings } = amendment;
+  if (amendment.run !== store.runId)
+    throw badOption(
+      `The amendment is for run ${amendment.run}, but ${store.directory} is in run ${store.runId}. Let both founders' peers catch up, and create it again.`,
+    );
+  if (settings.follows || !isAuthentic('amendment', amendment, { run, verify: verifySignature }))
+    throw badOption('The amendment has no valid signature of a founder. Ask for it again.');
+  if (since > (store.lastHeight() ?? 0))
+    throw badOption(
+      `The amendment was proposed after round ${since}, which this peer lacks. Start it and let it catch up first.`,
+    );
+  if (back && !isDeepStrictEqual(back, await rollBackTo(store, back.round)))
+    throw badOption(
+      `The amendment's model of round ${back.round} differs from this peer's. Do not sign it, and compare both ledgers with \`murmur verify\`.`,
+    );
+  return amendment;
+}

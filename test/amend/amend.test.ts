@@ -1,0 +1,122 @@
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { readLedgerEntry } from '@murmuration/protocol';
+import { genesisState } from '@murmuration/protocol/internal';
+import { acceptAmendment, currentLink, parseRunLink, settingsOf } from '@murmuration/run';
+import { slowTest } from '../thorough.ts';
+import { amendableRun, confirm, inStore } from './amended-run.ts';
+
+const timeout = 240_000;
+const trusted = { earlyStopping: false };
+
+test('R606: peers follow a new learning rate with their credit, and download no weights', {
+  timeout,
+}, async (t) => {
+  const { start } = await amendableRun(t, { trusted });
+  const founder = await start(0);
+  const friend = await start(1, founder.link);
+  await friend.contributes();
+  await assert.rejects(friend.amend({}), /Only a founder/);
+  await assert.rejects(founder.amend({ rounds: 1 }), /No round would be left/);
+  await assert.rejects(founder.amend({ fromRound: 9_999 }), { code: 'no-round' });
+  await assert.rejects(founder.amend({ statement: 'AbC' }), /Cannot read the amendment/);
+  await assert.rejects(founder.amend({ confirm: async () => false }), { code: 'not-confirmed' });
+
+  const signed = await founder.amend({ learningRate: 0.000_5 });
+  assert.equal(signed.changes.find(({ setting }) => setting === 'inner.learningRate')?.after, 0.000_5);
+  await Promise.all([founder.follows(signed), friend.follows(signed)]);
+  const successor = await settingsOf(friend.directory);
+  assert.equal(successor.inner.learningRate, 0.000_5);
+  assert.ok(genesisState(successor).guests.some(({ peer, tokens }) => peer === friend.peer.id && tokens > 0));
+  assert.deepEqual(
+    friend.sinceMove(signed.round).filter(({ kind }) => kind === 'waiting' || kind === 'installed'),
+    [],
+  );
+});
+
+slowTest(
+  'a roll-back has the exact parameters, and a new secret ends the old link',
+  { timeout },
+  async (t) => {
+    const { run, start } = await amendableRun(t, { trusted });
+    const secret = new Uint8Array(32).fill(7);
+    const founder = await start(0, { secret });
+    const oldLink = { ...founder.link, secret };
+    const friend = await start(1, oldLink);
+    await friend.contributes();
+    await friend.reaches(5);
+    const third = await inStore(founder.directory, (store) =>
+      readLedgerEntry(store.entries(3, 1)[0].bytes, run.runId),
+    );
+
+    const signed = await founder.amend({ fromRound: 3, newSecret: true });
+    await Promise.all([founder.follows(signed), friend.needs('link')]);
+    assert.equal((await settingsOf(founder.directory)).follows.tensors, third.tensors);
+    assert.equal(friend.peer.status().connected, 0);
+
+    await friend.peer.stop();
+    const invited = await start(1, parseRunLink(signed.successor.link));
+    await invited.follows(signed);
+    await invited.peer.stop();
+    // As a service does, whose command has the first link.
+    await (await start(1, oldLink)).contributes();
+  },
+);
+
+slowTest(
+  'a peer that missed three amendments, and a newcomer with either link, reach the newest run',
+  { timeout },
+  async (t) => {
+    const { start } = await amendableRun(t, { trusted });
+    const founder = await start(0);
+    const sleeper = await start(1, founder.link);
+    await sleeper.contributes();
+    await sleeper.peer.stop();
+    await founder.follows(await founder.amend({ fromRound: 1 }));
+    await founder.follows(await founder.amend({ k: 128, bits: 4 }));
+    const last = await founder.amend({ steps: 3, schedule: 'constant' });
+    await founder.follows(last);
+    for (const [index, link] of [{}, founder.link, await currentLink(founder.directory)].entries()) {
+      const late = await start(1 + index, link);
+      await late.follows(last);
+      await late.peer.stop();
+    }
+  },
+);
+
+slowTest(
+  'R603: two founders train on while they sign, and lose none of those rounds',
+  { timeout },
+  async (t) => {
+    const { start } = await amendableRun(t, { founders: 2 });
+    const first = await start(0);
+    const second = await start(1, first.link);
+    await first.reaches(1);
+    const proposed = await first.amend({ weightDecay: 0, newSecret: true });
+    assert.equal(proposed.successor, undefined);
+    await second.reaches(proposed.round + 3);
+    const signed = await second.amend({ statement: proposed.statement });
+    assert.ok(signed.round > proposed.round + 3);
+    await assert.rejects(second.amend({ steps: 5 }), /already signed/);
+    await Promise.all([first.follows(signed), second.follows(signed)]);
+  },
+);
+
+slowTest("R605: a peer waits for its policy and its owner's consent", { timeout }, async (t) => {
+  const { run, start } = await amendableRun(t, { trusted });
+  const founder = await start(0);
+  const site = await start(1, founder.link);
+  const allow = (...runs) =>
+    writeFileSync(join(site.directory, 'policy.toml'), `runs = ${JSON.stringify(runs)}\n`);
+  allow(run.runId);
+  await site.contributes();
+  const signed = await founder.amend({ founder: [site.peer.id] });
+  await site.needs('policy');
+  allow(run.runId, signed.successor.runId);
+  await site.needs('consent');
+  assert.equal((await settingsOf(site.directory)).follows, undefined);
+  await acceptAmendment({ directory: site.directory, confirm });
+  await site.follows(signed);
+});
