@@ -209,6 +209,10 @@ export const relayedMs: number = 45 * second;
 export const roundAuthorsMax = 1_024;
 export const listedGuestsMax = 4;
 
+/** Old snapshots take at most this share of the room on the disk; on a peer that is no founder or archive, so many bytes. */
+export const historyShare: number = 1 / 4;
+export const memberHistoryBytesMax: number = 1_024 * MiB;
+
 /** Entries that are read between two snapshots to list the available rounds. */
 export const probedRoundsMax = 64;
 

@@ -13,6 +13,8 @@ export {
 export { storedSuccessions } from './amendment/succession-notices.ts';
 export { consentedNodes, rendezvousOf } from './connecting/rendezvous.ts';
 export { applyStored } from './history/apply-stored.ts';
+export { chosenRound } from './history/chosen-round.ts';
+export { recordedRound } from './history/round-sources.ts';
 export { writeRound } from './history/write-round.ts';
 export { getJson, putJson } from './json-settings.ts';
 export { type Outcome, outcomeOf } from './outcome.ts';

@@ -1,3 +1,5 @@
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import {
   type Cid,
   type ClassMap,
@@ -13,10 +15,14 @@ import {
   type EngineState,
   noLocalPart,
 } from '@murmuration/engine';
+import { makeFolder, removeTree } from '@murmuration/files';
 import { type Block, genesisBlockId, readLedgerEntry } from '@murmuration/protocol';
 import { openStore, type Store, StoreError } from '@murmuration/store';
 import { engineInitOf } from './engine-init.ts';
 import { PeerError } from './errors.ts';
+import { chosenRound } from './history/chosen-round.ts';
+import type { RebuiltRound } from './history/read-round.ts';
+import { saveParameters } from './history/write-round.ts';
 import { blocksAfter, isCertified } from './ledger/blocks-after.ts';
 import { runOrTrunkOf } from './parts/part-state.ts';
 import { savedConfig } from './peer-config.ts';
@@ -121,10 +127,23 @@ async function toKept(engine: Engine, { path, block, round, tensors }: KeptState
   return round;
 }
 
+/** The engine takes a state only as a file, and the data directory may be read-only. */
+async function toRebuilt(engine: Engine, { parameters, ...round }: RebuiltRound): Promise<number> {
+  const folder = join(tmpdir(), `murmuration-round-${crypto.randomUUID()}`);
+  const path = join(folder, 'parameters');
+  try {
+    makeFolder(folder, 0o700);
+    saveParameters(path, parameters);
+    return await toKept(engine, { ...round, path });
+  } finally {
+    removeTree(folder);
+  }
+}
+
 /**
  * Opens the folder of a peer, with an engine at the newest certified round, whoever else has it open. Nothing of a
  * running peer is touched.
- * Throws `PeerError` `no-run`, `no-best`, `no-release`, or the store's and the engine's errors.
+ * Throws `PeerError` `no-run`, `no-best`, `no-release`, `no-round`, or the store's and the engine's errors.
  */
 export async function openOffline(options: OfflineOptions): Promise<OfflineRun> {
   const { store, isLocked } = openFolder(options.directory);
@@ -149,7 +168,9 @@ export async function openOffline(options: OfflineOptions): Promise<OfflineRun> 
     if (run.delta.localFrom && store.lastHeight() && !checkpointPosition(init.directory, runId))
       throw noLocalPart(init.directory);
     const { isReader, best, release, modelPart } = options;
-    const isOtherState = isReader || best || release || modelPart !== undefined || !store.runId;
+    const rebuilt = await chosenRound(store, run, options);
+    const isOtherState =
+      isReader || rebuilt !== undefined || best || release || modelPart !== undefined || !store.runId;
     const engine = await createEngine({
       ...init,
       isReader: isLocked || isOtherState || !isUpToDate(store, runId, init.directory),
@@ -162,6 +183,15 @@ export async function openOffline(options: OfflineOptions): Promise<OfflineRun> 
     };
     try {
       const state = await engine.open(genesis);
+      const opened = {
+        run,
+        store,
+        engine,
+        genesis,
+        install: (other: KeptState) => toKept(engine, other),
+        close,
+      };
+      if (rebuilt) return { ...opened, round: await toRebuilt(engine, rebuilt) };
       // Chosen last: while its peer runs a better one may take its place.
       const replay = best && !release && modelPart === undefined ? bestReplay(store, run) : undefined;
       const kept = replay?.from ?? keptState(store, run, options);
@@ -171,7 +201,7 @@ export async function openOffline(options: OfflineOptions): Promise<OfflineRun> 
       const later = kept ? (replay?.blocks ?? []) : blocksAfter(store, { run, runId }, stored);
       const round = await applyBlocks(engine, store, stored, later);
       replay?.check(round);
-      return { run, store, engine, genesis, round, install: (other) => toKept(engine, other), close };
+      return { ...opened, round };
     } catch (error) {
       await engine.close().catch(() => undefined);
       throw error;

@@ -175,15 +175,15 @@ export function createBlobIndex(database: Database, directory: string): BlobInde
       database.rows(`SELECT ${columns} FROM blobs WHERE snapshot_height > ?`, height).map(fileOf),
     needed(all) {
       const snapshots = database.rows(
-        `SELECT ${columns} FROM blobs WHERE snapshot_height IS NOT NULL ORDER BY snapshot_height DESC LIMIT 2`,
+        `SELECT ${columns} FROM blobs WHERE snapshot_height IS NOT NULL ORDER BY snapshot_height DESC`,
       );
       const blobs = database.rows(
         `SELECT ${columns} FROM blobs WHERE snapshot_height IS NULL
          AND (stored_ms >= ? OR cid IN (${staying})) ORDER BY id`,
         // Deltas that a snapshot lacks may have come before it was stored.
-        all ? 0 : ((snapshots.at(-1)?.stored_ms as number | undefined) ?? 0),
+        all ? 0 : (((snapshots[1] ?? snapshots[0])?.stored_ms as number | undefined) ?? 0),
       );
-      return [...snapshots.slice(0, 1), ...blobs].map(fileOf);
+      return [...snapshots.slice(0, all ? undefined : 1), ...blobs].map(fileOf);
     },
     reconcile() {
       const indexed = database.rows(`SELECT ${columns} FROM blobs`).map(fileOf);

@@ -43,6 +43,7 @@ interface EvalOptions extends TextSettings, Pick<DataOptions, 'mapClass'> {
   readonly json: boolean;
   readonly model?: string;
   readonly best: boolean;
+  readonly round?: number;
   readonly part?: string;
   readonly data?: string[];
   readonly evaluation?: string[];
@@ -104,7 +105,7 @@ const progressInWords = ({ name, number, count, share }: SetProgress): string =>
 /** In a model with parts, the one for each of the data; nothing for any other model. */
 async function partsFor(options: EvalOptions, line: TimedLine): Promise<readonly string[]> {
   const { store: directory, model, best, part, data = [], threads } = options;
-  if (model || best) return [];
+  if (model || best || options.round !== undefined) return [];
   const { chooseParts, downloadPart, hasParts } = await partOperations();
   const onDownload = (what: string, share: number): void =>
     line.show(`downloading ${what}, ${Math.floor(100 * share)} %`);
@@ -129,6 +130,7 @@ async function runEval(options: EvalOptions): Promise<void> {
     json,
     model,
     best,
+    round,
     data,
     evaluation,
     all,
@@ -145,7 +147,7 @@ async function runEval(options: EvalOptions): Promise<void> {
   const part: EvaluateOptions['part'] = all ? 'all' : heldOut ? 'held-out' : undefined;
   const place = model
     ? { file: (await downloadModels({ model })).model }
-    : { directory: store, best, modelPart, threads, report, classMap: dataSettingsIn(how).classMap };
+    : { directory: store, best, round, modelPart, threads, report, classMap: dataSettingsIn(how).classMap };
   if (!model) await warnOfStatistics(store);
   const line = createTimedLine('evaluating');
   const tell = (result: unknown): void => line.giveWay(() => console.log(JSON.stringify(result)));

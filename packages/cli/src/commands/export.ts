@@ -23,6 +23,7 @@ interface ExportCommandOptions {
   readonly store: string;
   readonly json: boolean;
   readonly best: boolean;
+  readonly round?: number;
   readonly release: boolean;
   readonly part?: string;
   readonly merge: boolean;
@@ -115,6 +116,7 @@ async function runExport(path: string, options: ExportCommandOptions): Promise<v
       saveModel({
         directory: options.store,
         best: options.best,
+        round: options.round,
         release: options.release,
         modelPart: options.part,
         path,
@@ -175,7 +177,7 @@ async function exportFile(
       code: 'bad-option',
     });
   const { round, evaluation, keptCard, ...others } = await whileSaying(`writing ${file}`, () =>
-    exportModel({ directory: store, file, merge, best, release, modelPart: part }),
+    exportModel({ directory: store, file, merge, best, release, round: options.round, modelPart: part }),
   );
   await warnOfStatistics(store);
   if (json) {

@@ -32,6 +32,7 @@ export interface ModelOptions {
   readonly store: string;
   readonly model?: string;
   readonly best: boolean;
+  readonly round?: number;
   readonly exact?: boolean;
   readonly part?: string;
 }

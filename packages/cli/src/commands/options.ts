@@ -423,7 +423,7 @@ export interface PeerOptions extends LimitOptions, DataOptions, ComputeSettings 
   readonly whileStdinOpen: boolean;
 }
 
-/** Lets a command take the best round so far. */
+/** Lets a command take the best round so far, or any other. */
 export const withBest = (command: Command): Command =>
   command
     .hook('preAction', warnOfMissedBest)
@@ -431,4 +431,9 @@ export const withBest = (command: Command): Command =>
       '--best',
       'use the round with the lowest validation loss instead of the latest (see `murmur best`)',
       false,
+    )
+    .addOption(
+      new Option('--round <number>', 'use this round instead of the latest; 0 is the initial model')
+        .argParser(wholeNumber(0, Number.MAX_SAFE_INTEGER))
+        .conflicts(['best', 'release', 'model', 'part', 'allSites']),
     );

@@ -9,6 +9,10 @@ import { availableRounds } from './available-rounds.ts';
 import { type CertifiedRound, certifiedRound, type RoundSource, roundSources } from './round-sources.ts';
 import { blocksOf, type StoredRun, storedRuns } from './stored-runs.ts';
 
+export interface RebuiltRound extends CertifiedRound {
+  readonly parameters: Float32Array;
+}
+
 /** `lost` if a block or a delta is missing: an older source would need it too. */
 async function replay(
   stored: StoredRun,
@@ -48,10 +52,7 @@ function noRound(store: Store, runs: readonly StoredRun[], round: number): PeerE
 }
 
 /** The parameters have the hash that the ledger records. Throws `PeerError` `no-round`. */
-export async function readRound(
-  store: Store,
-  round: number,
-): Promise<CertifiedRound & { readonly parameters: Float32Array }> {
+export async function readRound(store: Store, round: number): Promise<RebuiltRound> {
   const runs = await storedRuns(store);
   for (const stored of runs) {
     const certified = certifiedRound(stored, round);

@@ -5,10 +5,11 @@ import { type Cid, EngineError } from '@murmuration/base';
 import { checkpointPosition, openStoredModel } from '@murmuration/engine';
 import { readVector } from '@murmuration/files';
 import { genesisBlockId, readLedgerEntry } from '@murmuration/protocol';
+import type { Store } from '@murmuration/store';
 import { toString as textOf } from 'uint8arrays/to-string';
 import { isCertified } from '../ledger/blocks-after.ts';
 import { runFiles } from '../session/run-files.ts';
-import type { StoredRun } from './stored-runs.ts';
+import { type StoredRun, storedRuns } from './stored-runs.ts';
 
 /** What the ledger records of a round. */
 export interface CertifiedRound {
@@ -52,6 +53,10 @@ export function certifiedRound(
     ? { round, runId, block: best.block, tensors: best.tensors, stateRoot: null }
     : undefined;
 }
+
+/** The same, in whichever run of the store's chain the round is. */
+export const recordedRound = async (store: Store, round: number): Promise<CertifiedRound | undefined> =>
+  (await storedRuns(store)).map((stored) => certifiedRound(stored, round)).find(Boolean);
 
 function checkpointHeight(directory: string, runId: Cid): number | undefined {
   try {

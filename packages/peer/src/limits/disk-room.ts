@@ -4,6 +4,7 @@ import {
   deltasKeptMin,
   diskLowShare,
   diskReserveBytes,
+  historyShare,
   stateCopies,
   statesOfDeltasKept,
 } from '../defaults.ts';
@@ -14,6 +15,8 @@ export interface DiskUse {
   /** What blobs take of the peer's folder, and what all else does. */
   readonly blobs: number;
   readonly others: number;
+  /** The part of `others` that is old snapshots. */
+  readonly history?: number;
 }
 
 /** What the owner and the run say of it. */
@@ -31,6 +34,7 @@ export interface DiskWish {
 export interface DiskRoom {
   /** How much blobs may take from now on: they go before anything else does. */
   readonly blobBytesMax: number;
+  readonly historyBytesMax: number;
   readonly isLow: boolean;
   /** Whether the peer must rest: what it would write next has no place, even without old blobs. */
   readonly isFull: boolean;
@@ -40,7 +44,7 @@ export interface DiskRoom {
 
 /** `wasFull`: a peer that rests for want of room begins again only when there is clearly more. */
 export function diskRoom(
-  { free, blobs, others }: DiskUse,
+  { free, blobs, others, history = 0 }: DiskUse,
   {
     diskBytesMax = Number.POSITIVE_INFINITY,
     blobBytesMax,
@@ -55,10 +59,12 @@ export function diskRoom(
   const isDefault = blobBytesMax === defaults.blobBytesMax;
   const least = Math.max(blobBytesMin, deltasKeptMin * deltaBytes);
   const wanted = isDefault ? Math.max(blobBytesMax, least, statesOfDeltasKept * stateBytes) : blobBytesMax;
+  const historyRoom = Math.max(0, historyShare * (room + history - 2 * least));
   const margin = wasFull ? blobBytesMin : 0;
   return {
     // Those of the last minutes stay up to twice as many.
     blobBytesMax: Math.min(wanted, Math.max(least, room / 2)),
+    historyBytesMax: isDefault ? historyRoom : Math.min(historyRoom, blobBytesMax),
     isLow: free < diskLowShare * reserve,
     isFull: free < reserve + margin || diskBytesMax < others + blobBytesMin + margin,
     reserve,

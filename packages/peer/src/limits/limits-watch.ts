@@ -2,7 +2,7 @@
 import { frozenBytes, type RunConfig } from '@murmuration/base';
 import { isOnBattery, othersMs } from '@murmuration/machine';
 import { diskOf, folderBytes, type Store } from '@murmuration/store';
-import { diskEveryMs } from '../defaults.ts';
+import { diskEveryMs, memberHistoryBytesMax } from '../defaults.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
 import { type PeerConfig, trainsWith } from '../peer-config.ts';
 import { diskRoom } from './disk-room.ts';
@@ -111,11 +111,20 @@ export class LimitsWatch {
     const sizes = run && { deltaBytes: run.delta.blobBytesMax, pinnedBytes: weightBytesOf(run) };
     const retained = store.retained?.().bytes ?? 0;
     const others = folderBytes(store.directory, ['blobs']) + retained;
+    const history = store.historyBytes();
     const room = diskRoom(
-      { free: freeBytes, blobs: store.blobBytes() - retained, others },
+      { free: freeBytes, blobs: store.blobBytes() - retained, others, history },
       { diskBytesMax: this.limits.diskBytesMax, blobBytesMax, stateBytes: stateBytes(), ...sizes },
       this.#disk.isFull,
     );
+    const mayGoBack = archive || !run || run.founders.includes(store.identity.peer);
+    store.limitHistory(
+      mayGoBack ? room.historyBytesMax : Math.min(room.historyBytesMax, memberHistoryBytesMax),
+    );
+    if (store.historyBytes() < history) {
+      this.#lookAtDisk();
+      return;
+    }
     if (!archive && room.blobBytesMax !== this.#blobBytesMax) {
       this.#blobBytesMax = room.blobBytesMax;
       store.limitBlobs(room.blobBytesMax);

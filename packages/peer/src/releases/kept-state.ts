@@ -8,6 +8,8 @@ import { releasesIn } from './stored-releases.ts';
 export interface StateChoice {
   /** The best round so far on the held-out data of the folder's peer. */
   readonly best?: boolean | undefined;
+  /** This certified round instead of the newest; 0 is the initial model. */
+  readonly round?: number | undefined;
   /** The newest one that enough founders have released. */
   readonly release?: boolean | undefined;
   /** Of a model with parts: the offered state of the part with this name, or `trunk` for the trunk alone. */

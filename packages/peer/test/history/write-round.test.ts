@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { DatabaseSync } from 'node:sqlite';
 import { test } from 'node:test';
-import { nameBlob } from '@murmuration/base';
+import { decodeRunConfig, encodeRunConfig, nameBlob, runIdOf } from '@murmuration/base';
 import { readLedgerEntry } from '@murmuration/protocol';
-import { openStore } from '@murmuration/store';
+import { importBlob, openStore } from '@murmuration/store';
 import { writeRound } from '../../src/history/write-round.ts';
 import { createPeer } from '../../src/index.ts';
 import { collectEvents, createTinyRun, loopback } from '../tiny-run.ts';
@@ -40,6 +40,35 @@ test('writeRound', { timeout: 240_000 }, async (t) => {
         code: 'no-round',
         message: /rounds: 0 to 10\.$/,
       });
+  });
+
+  await t.test('reaches the rounds before an amendment, but none that it rolled back', async () => {
+    cpSync(directory, tiny.store(1), { recursive: true });
+    const moved = openStore({ directory: tiny.store(1) });
+    try {
+      const tensors = await writeRound(moved, 4, path);
+      await importBlob(moved, { path });
+      const follows = {
+        run: tiny.runId,
+        origin: tiny.runId,
+        height: 11,
+        block: blocks[9].id,
+        tensors,
+        state: '',
+        back: 4,
+        skipped: 7,
+        excluded: [],
+      };
+      const run = { ...decodeRunConfig(await moved.getBlob(tiny.runId)), protocol: 7, rounds: 20, follows };
+      await moved.putBlob(runIdOf(run), encodeRunConfig(run));
+      moved.moveTo({ runId: runIdOf(run), height: 11, keptRound: 4, lapsed: [] });
+      moved.forgetRounds(4);
+      assert.equal(await writeRound(moved, 3, path), blocks[2].tensors);
+      assert.equal(await writeRound(moved, 11, path), tensors);
+      await assert.rejects(writeRound(moved, 8, path), /rounds: 0 to 4, 11\.$/);
+    } finally {
+      moved.close();
+    }
   });
 
   await t.test('replays past a damaged snapshot', async () => {

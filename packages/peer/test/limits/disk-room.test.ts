@@ -51,3 +51,15 @@ test('diskRoom keeps the deltas since the last snapshot of 8 billion parameters,
   assert.equal(limitOf(2e12, { diskBytesMax: 116e9 }), 10e9);
   assert.equal(limitOf(2e12, { blobBytesMax: 3e9 }), 3e9);
 });
+
+test('diskRoom gives old snapshots the same room however much of it they use, and none on a full disk', () => {
+  const roomWith = (history: number, diskBytesMax: number): number =>
+    diskRoom(
+      { ...use, free: 100 * GiB, others: use.others + history, history },
+      { ...wish, diskBytesMax },
+      false,
+    ).historyBytesMax;
+  assert.equal(roomWith(0, 4 * GiB), roomWith(GiB, 4 * GiB));
+  assert.ok(roomWith(0, 4 * GiB) > GiB / 2 && roomWith(0, 4 * GiB) < GiB);
+  assert.equal(roomWith(GiB, use.others), 0);
+});

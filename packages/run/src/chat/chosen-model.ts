@@ -6,7 +6,7 @@ import { partOperations } from '../parts/open-parts.ts';
 import type { NewestModel, NewestModelOptions, Polling } from '../use/newest-model.ts';
 
 /** `signal` cancels only the opening. */
-export interface ModelChoice extends Following, Pick<NewestModelOptions, 'best' | 'exact'> {
+export interface ModelChoice extends Following, Pick<NewestModelOptions, 'best' | 'round' | 'exact'> {
   /** The data directory of a run. */
   readonly directory?: string | undefined;
   /** Another model instead: a Hugging Face name or folder, a GGUF file, or an export. */
@@ -27,10 +27,24 @@ export const generationThreads = (): number => Math.max(1, Math.floor(navigator.
 
 /** Throws `RunError` `bad-option`, and as `openNewestModel` and `openRoutedModel`. */
 export async function openChosenModel(choice: ModelChoice, polling?: Polling): Promise<NewestModel> {
-  const { directory, model, part, best, exact, threads = generationThreads(), onProgress, signal } = choice;
+  const {
+    directory,
+    model,
+    part,
+    best,
+    round,
+    exact,
+    threads = generationThreads(),
+    onProgress,
+    signal,
+  } = choice;
   signal?.throwIfAborted();
   if (!Number.isInteger(threads) || threads < 1)
     throw new RunError(`threads: must be a whole number of at least 1, got ${threads}`, {
+      code: 'bad-option',
+    });
+  if (round !== undefined && (model ?? part) !== undefined)
+    throw new RunError('Cannot combine `round` with `model` or `part`. Pass only one of them.', {
       code: 'bad-option',
     });
   const { followModel } = await import('../use/newest-model.ts');
@@ -43,8 +57,8 @@ export async function openChosenModel(choice: ModelChoice, polling?: Polling): P
       code: 'bad-option',
     });
   const { hasParts } = await partOperations();
-  if (part === undefined && (best || !(await hasParts(directory))))
-    return followModel({ directory }, { best, exact, threads }, polling);
+  if (part === undefined && (best || round !== undefined || !(await hasParts(directory))))
+    return followModel({ directory }, { best, round, exact, threads }, polling);
   const { routeModel } = await import('../parts/routed-model.ts');
   const onDownload = (name: string, share: number): void =>
     onProgress?.({ kind: 'downloading', name, share });

@@ -1,4 +1,5 @@
 /** The common model of a folder, whose peer may be running: it is read, and nothing of the peer is disturbed. */
+
 import { join } from 'node:path';
 import { type Cid, nameVector, type RunConfig, tokenizerFileOf } from '@murmuration/base';
 import { taskTraitsOf } from '@murmuration/base/internal';
@@ -7,6 +8,7 @@ import { openStoredModel } from '@murmuration/engine';
 import type { CommonState, StoredModel } from '@murmuration/evaluator';
 import type { Model } from '@murmuration/onnx';
 import { type KeptState, keptState, runFiles, runOrTrunkOf, type StateChoice } from '@murmuration/peer';
+import { chosenRound } from '@murmuration/peer/internal';
 import { readLedgerEntry } from '@murmuration/protocol';
 import { hashBytes, openStore, type Store } from '@murmuration/store';
 import type { Tokenizer, TokenizerSource } from '@murmuration/tokenizer';
@@ -73,7 +75,7 @@ function rootOf({ height, parameters }: CommonState, store: Store, runId: Cid): 
 
 /**
  * Opens the model of text of a folder. Throws `RunError` `no-store` for a folder without a run, `not-text` for a model
- * of other samples, `PeerError` `no-best`, `no-release`, and what opening its engine throws.
+ * of other samples, `PeerError` `no-best`, `no-release`, `no-round`, and what opening its engine throws.
  */
 export async function readCommonModel(
   directory: string,
@@ -127,6 +129,9 @@ export async function readCommonModel(
       const parameters = (state.height > 0 && stored.withLocalPart?.(state.parameters)) || state.parameters;
       return modelOf({ ...state, parameters }, rootOf(state, store, runId));
     }
+    const rebuilt = await chosenRound(store, run, choice);
+    const chosen =
+      rebuilt && modelOf({ height: rebuilt.round, parameters: rebuilt.parameters }, rebuilt.stateRoot);
     const states = new CertifiedStates({ run, runId }, store, stored);
     let newest: { readonly of: Float32Array; readonly model: CertifiedModel } | undefined;
     return {
@@ -135,6 +140,7 @@ export async function readCommonModel(
       stored,
       tokenizer: stored.tokenizer,
       newest({ modelPart } = {}) {
+        if (chosen && modelPart === undefined) return chosen;
         const isBest = choice.best && !choice.release && (modelPart ?? choice.modelPart) === undefined;
         const replayed = isBest ? states.best() : undefined;
         const kept = !replayed && keptState(store, run, modelPart === undefined ? choice : { modelPart });

@@ -14,7 +14,7 @@ import type { ModelPlace } from './newest-model.ts';
 import { type EvaluateOptions, withOffline } from './use-model.ts';
 
 export type EvaluateSetsOptions = ModelPlace &
-  Pick<EvaluateOptions, 'best' | 'modelPart' | 'threads'> & {
+  Pick<EvaluateOptions, 'best' | 'round' | 'modelPart' | 'threads'> & {
     /** Files, or names of shipped sets; unless given, the sets of the folder's run. */
     readonly sets?: readonly string[];
     readonly onProgress?: (progress: SetProgress) => void;

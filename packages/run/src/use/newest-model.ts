@@ -32,6 +32,8 @@ export interface NewestModelOptions {
   readonly threads?: number;
   /** Of a folder: the best round so far instead of the newest. */
   readonly best?: boolean | undefined;
+  /** This certified round instead of the newest; 0 is the initial model. */
+  readonly round?: number | undefined;
   /**
    * Computes with the weights as they are. Unless given, matrices of large models that never change are held on 8 bits:
    * that writes nearly twice as fast, and at times another word.
@@ -225,14 +227,14 @@ class FollowedModel implements NewestModel {
  */
 export async function followModel(
   place: ModelPlace,
-  { threads = 1, best, exact = false }: NewestModelOptions = {},
+  { threads = 1, best, round, exact = false }: NewestModelOptions = {},
   { lookEveryMs }: Polling = { lookEveryMs: 500 },
 ): Promise<NewestModel> {
   // Whoever has none hears that before anything else.
   await loadRuntime();
   if ('file' in place) return openFile(place.file, { threads, exact });
   const { readCommonModel } = await import('./common-model.ts');
-  const model = new FollowedModel(await readCommonModel(place.directory, { best }), {
+  const model = new FollowedModel(await readCommonModel(place.directory, { best, round }), {
     threads,
     exact,
     lookEveryMs,

@@ -18,6 +18,8 @@ export interface EvaluateOptions extends TextSettings {
   readonly part?: MeasuredPart;
   /** The best round so far instead of the newest. */
   readonly best?: boolean | undefined;
+  /** This certified round instead of the newest; 0 is the initial model. */
+  readonly round?: number | undefined;
   /** Of a model with parts: the part to measure, whose weights the directory has. */
   readonly modelPart?: string | undefined;
   readonly threads?: number;
@@ -53,6 +55,8 @@ export type GenerateOptions = ModelPlace & {
   readonly seed?: string;
   /** Of a folder: the best round so far instead of the newest. */
   readonly best?: boolean | undefined;
+  /** This certified round instead of the newest; 0 is the initial model. */
+  readonly round?: number | undefined;
   /** Computes with the weights as they are, not with large ones rounded to 8 bits. */
   readonly exact?: boolean | undefined;
 };
@@ -87,7 +91,11 @@ export async function generateWith(
 
 /** Lets a model of text continue a prompt; returns what it wrote. The folder's peer may be running. */
 export async function generate(options: GenerateOptions): Promise<string> {
-  const model = await openNewestModel(options, { best: options.best, exact: options.exact });
+  const model = await openNewestModel(options, {
+    best: options.best,
+    round: options.round,
+    exact: options.exact,
+  });
   try {
     return (await generateWith(model, options)).text;
   } finally {

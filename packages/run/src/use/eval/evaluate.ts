@@ -33,9 +33,9 @@ export async function evaluate(
     const { evaluateFiles } = await import('@murmuration/evaluator');
     return withFile(options.file, (model) => measureEach((path) => evaluateFiles(model, [path], settings)));
   }
-  const { directory, part, best, modelPart, threads, classMap, report } = options;
+  const { directory, part, best, round, modelPart, threads, classMap, report } = options;
   return withOffline(
-    { directory, best, modelPart, classMap, ...(threads && { threads }) },
+    { directory, best, round, modelPart, classMap, ...(threads && { threads }) },
     async (offline) => {
       const { engine, run } = offline;
       const { checkReport, writeReport } = await import('./write-report.ts');

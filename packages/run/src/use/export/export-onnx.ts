@@ -6,8 +6,6 @@ import { taskTraitsOf } from '@murmuration/base/internal';
 import type { ExportOptions } from '@murmuration/evaluator';
 import { writeWholeFile } from '@murmuration/files';
 import type { OfflineRun, StateChoice } from '@murmuration/peer';
-import { readLedgerEntry } from '@murmuration/protocol';
-import { toString as textOf } from 'uint8arrays/to-string';
 import type { StateEvaluation } from '../../audit/evaluations-of.ts';
 import { noteFile } from '../../audit/note-file.ts';
 import { withOffline } from '../use-model.ts';
@@ -73,9 +71,7 @@ async function exportCard(
   const { run, store, round } = offline;
   const { runId } = store;
   if (taskTraitsOf(run.data).metrics === 'none' || !runId) return {};
-  const [entry] = round === 0 ? [] : store.entries(round, 1);
-  const stateRoot = entry ? textOf(readLedgerEntry(entry.bytes, runId).stateRoot, 'base16') : null;
-  const facts = await runFactsOf(store.directory, { run, runId }, { height: round, stateRoot });
+  const facts = await runFactsOf(store.directory, { run, runId }, { height: round, stateRoot: null });
   const card = onnxCard({ ...facts, ...(await cardMetrics(offline)) });
   return writeCardFile(path, card) ? { card: path } : { keptCard: path };
 }
@@ -89,6 +85,7 @@ export async function exportModel({
   file,
   best,
   release,
+  round,
   modelPart,
   ...options
 }: ExportModelOptions): Promise<ExportedFiles> {
@@ -103,7 +100,7 @@ export async function exportModel({
   if (run) await checkLocalPartMayLeave(directory);
   if (run) checkOnnxFileFits(file, run, options.merge === true);
   const startedMs = Date.now();
-  const exported = await withOffline({ directory, best, release, modelPart }, async (offline) => {
+  const exported = await withOffline({ directory, best, release, round, modelPart }, async (offline) => {
     await offline.engine.exportOnnx(file, options);
     const data = statSync(`${file}_data`, { throwIfNoEntry: false });
     const weights = data && data.mtimeMs >= startedMs ? { weights: `${file}_data` } : {};

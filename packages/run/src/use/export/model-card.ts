@@ -128,15 +128,17 @@ function trainingTable({ facts, storage }: Pick<CardInit, 'facts' | 'storage'>):
   const validation = facts.outcome?.recall
     ? "new prompts for the exporting peer's training data, not on held-out text"
     : "the exporting peer's validation split";
-  const ofLedger = from > 1 ? ` since round ${from}` : '';
+  const since = from > 1 ? ` since round ${from}` : '';
+  const ofLedger = (count: number): string | undefined =>
+    from > Math.max(1, round) ? undefined : count.toLocaleString('en') + since;
   const rows: readonly (readonly [string, string | undefined])[] = [
     ['run', `\`${runId}\``],
     ['columns', facts.columns?.map(({ name, type }) => `${inMarkdown(name)} (${type})`).join(', ')],
     ['label', facts.label && inMarkdown(facts.label)],
     ['classes', facts.classes?.map((name, index) => `${index}: ${inMarkdown(name)}`).join(', ')],
     ['certified rounds', `${round.toLocaleString('en')} of ${rounds.toLocaleString('en')}`],
-    ['training peers', `${peers.toLocaleString('en')}${ofLedger}`],
-    [`certified ${unit}`, `${tokens.toLocaleString('en')}${ofLedger}`],
+    ['training peers', ofLedger(peers)],
+    [`certified ${unit}`, ofLedger(tokens)],
     [
       'training loss (last round)',
       loss === undefined ? undefined : `${lossText(loss, unit)}, as reported by the peers`,
@@ -208,6 +210,8 @@ function evaluationText({ facts: { evaluation, round } }: CardInit): string {
 }
 
 function proofText({ facts: { round, stateRoot, runId } }: Pick<CardInit, 'facts'>): string {
+  if (stateRoot === null && round > 0)
+    return 'The exporting peer has no ledger entry of this round: it is an amendment, or was pruned.';
   if (stateRoot === null) return "No round is certified yet: these are the run's initial weights.";
   const shown = `murmur log --from ${round} --to ${round}`;
   return `The run's members signed the state root. Anyone with the run link can verify the ledger from the first round

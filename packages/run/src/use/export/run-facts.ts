@@ -1,7 +1,13 @@
 import { type Cid, classNamesOf, type RunConfig, unitOf } from '@murmuration/base';
 import type { MeasuredRound } from '@murmuration/peer';
 import type { Outcome } from '@murmuration/peer/internal';
-import { type AskedPrivacy, editionIdOf, meanLoss } from '@murmuration/protocol';
+import {
+  type AskedPrivacy,
+  editionIdOf,
+  meanLoss,
+  readLedgerEntry,
+  readLedgerState,
+} from '@murmuration/protocol';
 import { openStore } from '@murmuration/store';
 import type { StateEvaluation } from '../../audit/evaluations-of.ts';
 import { readLog } from '../../audit/read-log.ts';
@@ -19,7 +25,7 @@ export interface RunFacts {
   readonly rounds: number;
   /** Hex; `null` before the first round. */
   readonly stateRoot: string | null;
-  /** The first round in the ledger that was read: later than 1 for a peer that began at a checkpoint. */
+  /** The first round in the ledger that was read: later than 1 for a peer that began at a checkpoint. Above `round` where none is stored. */
   readonly from: number;
   /** Who brought work to these rounds. */
   readonly peers: number;
@@ -72,6 +78,35 @@ async function notesOf(
       ...(outcome && { outcome }),
       rounds: run.trusted?.earlyStopping ? height : knownEnd(store, run).rounds,
       evaluation,
+    };
+  } finally {
+    store.close();
+  }
+}
+
+/** What outlives the pruning of the ledger and amendments: the round's own run and root, and a snapshot's totals. */
+async function keptFacts(
+  directory: string,
+  height: number,
+  needsTotals: boolean,
+): Promise<Partial<RunFacts>> {
+  const { recordedRound } = await import('@murmuration/peer/internal');
+  const store = openStore({ directory, readOnly: true });
+  try {
+    const recorded = await recordedRound(store, height);
+    if (!recorded) return {};
+    const { runId, stateRoot } = recorded;
+    const past = needsTotals ? store.pastRounds().find(({ round }) => round === height) : undefined;
+    if (!past?.state) return { runId, stateRoot };
+    const { members, guests, tokens } = readLedgerState(past.state);
+    const peers = [...members, ...guests].filter((peer) => peer.tokens > 0).length;
+    return {
+      runId,
+      stateRoot,
+      from: 1,
+      peers,
+      tokens,
+      loss: meanLoss(readLedgerEntry(past.entry, runId).contributions),
     };
   } finally {
     store.close();
@@ -143,7 +178,7 @@ export async function runFactsOf(
     ...(run.partOf && { holds: 'path' as const }),
     round: height,
     stateRoot,
-    from: from ?? 1,
+    from: from ?? height + 1,
     peers: peers.length,
     tokens: peers.reduce((sum, peer) => sum + peer.tokens, 0),
     unit: unitOf(run satisfies RunConfig),
@@ -155,6 +190,7 @@ export async function runFactsOf(
     loss,
     privacy: run.privacy?.asked ?? undefined,
     ...(run.sites && { sites: run.sites.length }),
+    ...(await keptFacts(directory, height, from !== 1)),
     ...(await notesOf(directory, run, height)),
   };
 }

@@ -148,10 +148,10 @@ async function saveToFile(kind: FileKind, saving: Saving): Promise<void> {
 /** The newest model, and the metrics of a classifier, unless a running peer certifies a round while the engine opens. */
 async function newestOf(
   common: CommonModel,
-  { directory, best, release }: SaveModelOptions,
+  { directory, best, release, round }: SaveModelOptions,
 ): Promise<{ readonly state: CertifiedModel; readonly measured?: CardMetrics }> {
   if (taskTraitsOf(common.run.data).metrics === 'none') return { state: common.newest() };
-  return withOffline({ directory, best, release }, async (offline) => {
+  return withOffline({ directory, best, release, round }, async (offline) => {
     const state = common.newest();
     return state.height === offline.round ? { state, measured: await cardMetrics(offline) } : { state };
   });

@@ -22,6 +22,8 @@ export interface PredictOptions {
   readonly field?: string | undefined;
   /** The best round so far instead of the newest. */
   readonly best?: boolean | undefined;
+  /** This certified round instead of the newest; 0 is the initial model. */
+  readonly round?: number | undefined;
   readonly threads?: number;
 }
 
@@ -88,7 +90,7 @@ export async function predictRows(options: PredictOptions, onRows: RowsListener)
     throw badOption(
       `Cannot predict: ${directory} has a language model. Use \`murmur generate\` or \`murmur chat\`.`,
     );
-  return withOffline({ directory, best, threads, isReader: true }, async (offline) => {
+  return withOffline({ directory, best, round: options.round, threads, isReader: true }, async (offline) => {
     const { run, store, engine, round } = offline;
     const runModel = readRunModel((await store.getBlob(run.model.graph)) as Uint8Array, run);
     const head = predictionHeadOf(runModel.model, runModel.inputs);

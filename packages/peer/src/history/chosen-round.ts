@@ -1,0 +1,25 @@
+import type { RunConfig } from '@murmuration/base';
+import type { Store } from '@murmuration/store';
+import { PeerError } from '../errors.ts';
+import type { StateChoice } from '../releases/kept-state.ts';
+import { type RebuiltRound, readRound } from './read-round.ts';
+
+/** The model of the round that was chosen by number, if one was. Throws `PeerError` `no-round`, `bad-settings`. */
+export async function chosenRound(
+  store: Store,
+  run: RunConfig,
+  { round, best, release, modelPart }: StateChoice,
+): Promise<RebuiltRound | undefined> {
+  if (round === undefined) return undefined;
+  if (best || release || modelPart !== undefined)
+    throw new PeerError(
+      'Cannot combine a round with the best round, a release or a part. Pass only one of them.',
+      { code: 'bad-settings' },
+    );
+  if (run.delta.localFrom !== undefined)
+    throw new PeerError(
+      `Cannot use round ${round}: this run has local parts, and a peer keeps only the latest state of its own part. Omit --round, or restore a backup of that time.`,
+      { code: 'no-round', directory: store.directory, round },
+    );
+  return readRound(store, round);
+}
