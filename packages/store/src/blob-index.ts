@@ -1,5 +1,5 @@
-import { mkdirSync, readdirSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { existsSync, mkdirSync, readdirSync, statSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import {
   type Cid,
   chunkCids,
@@ -11,6 +11,7 @@ import {
 } from '@murmuration/base';
 import { removeFile } from '@murmuration/files';
 import type { Database, Row } from './database.ts';
+import { reconciledBlobsMax, reconciledFolders } from './defaults.ts';
 import { DigestLists } from './digest-lists.ts';
 import { temporarySuffix } from './durable-file.ts';
 import { storeErrorOf } from './errors.ts';
@@ -55,8 +56,12 @@ export interface BlobIndex {
   snapshotsAfter(height: number): IndexedFile[];
   /** What a copy of the folder goes on from: the newest snapshot first, then blobs; `all` of them, or only those since. */
   needed(all: boolean): IndexedFile[];
-  /** Brings files and rows together again after a crash: files without a row go, and rows without a file. */
-  reconcile(): void;
+  count(): number;
+  /**
+   * Brings files and rows together again after a crash: files without a row go, and rows without a file. Of very many
+   * blobs only the latest and the needed ones are visited, except in a copy; others count as absent once they are read.
+   */
+  reconcile(isCopy: boolean): void;
 }
 
 const columns = 'blobs.id AS id, blobs.cid AS cid, size, stored_ms, snapshot_height';
@@ -81,7 +86,7 @@ export function createBlobIndex(database: Database, directory: string): BlobInde
   const fileOf = (row: Row): IndexedFile => indexedFile(row, pathOf);
   const sumOfBlobs = (): number =>
     database.row('SELECT total(size) AS bytes FROM blobs WHERE snapshot_height IS NULL')?.bytes as number;
-  let blobBytes = sumOfBlobs();
+  let blobBytes: number | undefined;
   const lists = new DigestLists(database);
   const withId = (id: number): IndexedFile | undefined => {
     const row = database.row(`SELECT ${columns} FROM blobs WHERE id = ?`, id);
@@ -100,7 +105,7 @@ export function createBlobIndex(database: Database, directory: string): BlobInde
   const drop = (file: IndexedFile): void => {
     const isThere = database.row('SELECT id FROM blobs WHERE id = ?', file.id) !== undefined;
     database.run('DELETE FROM blobs WHERE id = ?', file.id);
-    if (isThere && !file.isSnapshot) blobBytes -= file.size;
+    if (isThere && !file.isSnapshot && blobBytes !== undefined) blobBytes -= file.size;
   };
 
   return {
@@ -142,16 +147,19 @@ export function createBlobIndex(database: Database, directory: string): BlobInde
       )?.bytes as number,
     add(named, storedMs, snapshotHeight) {
       database.atomically(() => addRows(database, lists, named, storedMs, snapshotHeight));
-      if (snapshotHeight === undefined) blobBytes += named.manifest.size;
+      if (snapshotHeight === undefined && blobBytes !== undefined) blobBytes += named.manifest.size;
     },
     drop,
     remove(file) {
       drop(file);
       removeFile(file.path);
     },
-    blobBytes: () => blobBytes,
+    blobBytes() {
+      blobBytes ??= sumOfBlobs();
+      return blobBytes;
+    },
     retainedBytes: () =>
-      database.row('SELECT total(size) AS bytes FROM retained JOIN blobs USING (cid)')?.bytes as number,
+      database.row('SELECT total(size) AS bytes FROM retained CROSS JOIN blobs USING (cid)')?.bytes as number,
     newestSnapshot() {
       const row = database.row(
         `SELECT ${columns} FROM blobs WHERE snapshot_height IS NOT NULL ORDER BY snapshot_height DESC LIMIT 1`,
@@ -185,13 +193,25 @@ export function createBlobIndex(database: Database, directory: string): BlobInde
       );
       return [...snapshots.slice(0, all ? undefined : 1), ...blobs].map(fileOf);
     },
-    reconcile() {
-      const indexed = database.rows(`SELECT ${columns} FROM blobs`).map(fileOf);
-      const missing = removeUnindexed(indexed, [blobsFolder, snapshotsFolder]);
+    count: () => database.row('SELECT count(*) AS blobs FROM blobs')?.blobs as number,
+    reconcile(isCopy) {
+      const isWhole = isCopy || !database.row('SELECT id FROM blobs LIMIT 1 OFFSET ?', reconciledBlobsMax);
+      const folders = [
+        blobsFolder,
+        snapshotsFolder,
+        ...latestFolders(blobsFolder).slice(0, isWhole ? undefined : reconciledFolders),
+      ];
+      for (const path of folders.flatMap((folder) => pathsIn(folder, 'isFile')))
+        if (isOurs(path) && find(basename(path) as Cid)?.path !== path) removeFile(path);
+      const needed = `WHERE cid IN (${staying} UNION ALL SELECT cid FROM blobs WHERE snapshot_height IS NOT NULL)`;
+      const missing = database
+        .rows(`SELECT ${columns} FROM blobs ${isWhole ? '' : needed}`)
+        .map(fileOf)
+        .filter(({ path }) => !existsSync(path));
       database.atomically(() => {
         for (const { id } of missing) database.run('DELETE FROM blobs WHERE id = ?', id);
       });
-      blobBytes = sumOfBlobs();
+      blobBytes = undefined;
     },
   };
 }
@@ -220,19 +240,19 @@ function addRows(
       database.run('INSERT INTO chunks (cid, blob, position) VALUES (?, ?, ?)', chunk, id, position);
 }
 
-/** Removes our files that the index does not know; returns those that it knows and that are not there. */
-function removeUnindexed(indexed: readonly IndexedFile[], folders: readonly string[]): IndexedFile[] {
-  const missing = new Map(indexed.map((file) => [file.path, file]));
-  for (const path of folders.flatMap(filesBelow)) if (!missing.delete(path) && isOurs(path)) removeFile(path);
-  return [...missing.values()];
-}
-
 /** A stranger's file in our folder is left alone. */
 const isOurs = (path: string): boolean => path.endsWith(temporarySuffix) || /[/\\]b[a-z2-7]{58}$/.test(path);
 
-function filesBelow(folder: string): string[] {
+function pathsIn(folder: string, kind: 'isFile' | 'isDirectory'): string[] {
   mkdirSync(folder, { recursive: true, mode: ownerOnly });
-  return readdirSync(folder, { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile())
-    .map((entry) => join(entry.parentPath, entry.name));
+  return readdirSync(folder, { withFileTypes: true })
+    .filter((entry) => entry[kind]())
+    .map(({ name }) => join(folder, name));
 }
+
+/** The one that changed last comes first. */
+const latestFolders = (parent: string): string[] =>
+  pathsIn(parent, 'isDirectory')
+    .map((path) => ({ path, changedMs: statSync(path).mtimeMs }))
+    .sort((a, b) => b.changedMs - a.changedMs)
+    .map(({ path }) => path);

@@ -18,8 +18,12 @@ import { type BlobIndex, createBlobIndex, type IndexedFile } from './blob-index.
 import { nameInSlices, readChunk, readWhole } from './checked-read.ts';
 import type { Database } from './database.ts';
 import {
+  blobBytesMax,
   blobBytesOvershoot,
+  blobCountMax,
   blobRecentMs,
+  blobsCountedEvery,
+  blobsRemovedAtOnce,
   pinnedShareMax,
   spareSnapshotBytesMax,
   youngSnapshotsBytesMax,
@@ -98,6 +102,8 @@ export interface Blobs {
 export interface BlobsInit {
   readonly directory: string;
   readonly readOnly: boolean;
+  /** A restored folder lacks the files of most rows. */
+  readonly isCopy?: boolean;
   /** At first; `limitBlobs` changes it. */
   readonly blobBytesMax: number;
   readonly snapshotsKept: number;
@@ -109,7 +115,8 @@ export interface BlobsInit {
 export function createBlobs(first: BlobsInit, database: Database): Blobs & History {
   const init = { ...first };
   const index = createBlobIndex(database, init.directory);
-  if (!init.readOnly) index.reconcile();
+  if (!init.readOnly) index.reconcile(init.isCopy ?? false);
+  let puts = 0;
   const readers = new SnapshotReaders(
     init.now,
     Math.min(youngSnapshotsBytesMax, init.blobBytesMax * youngSnapshotsShare),
@@ -166,7 +173,10 @@ export function createBlobs(first: BlobsInit, database: Database): Blobs & Histo
       const file = index.find(cid);
       return file ? intactBytes(file) : chunkOf(cid);
     },
-    putBlob: (cid, bytes) => putBlob(init, index, database, cid, bytes),
+    async putBlob(cid, bytes) {
+      await putBlob(init, index, database, cid, bytes);
+      if (puts++ % blobsCountedEvery === 0) pruneByCount(init, index, database);
+    },
     pinBlob(cid) {
       database.run('INSERT OR IGNORE INTO pins (cid) VALUES (?)', cid);
     },
@@ -255,6 +265,19 @@ async function putBlob(
   }
   await flushFolder(dirname(path));
   prune(init, index);
+}
+
+function pruneByCount(init: BlobsInit, index: BlobIndex, database: Database): void {
+  if (!Number.isFinite(init.blobBytesMax)) return;
+  const surplus = Math.min(
+    blobsRemovedAtOnce,
+    index.count() - blobCountMax * Math.max(1, init.blobBytesMax / blobBytesMax),
+  );
+  if (surplus < 1) return;
+  const doomed: IndexedFile[] = [];
+  index.eachOldest((file, storedMs) => storedMs < init.now() - blobRecentMs && doomed.push(file) < surplus);
+  database.atomically(() => doomed.forEach(index.drop));
+  for (const { path } of doomed) removeFile(path);
 }
 
 function prune(init: BlobsInit, index: BlobIndex): void {

@@ -163,6 +163,9 @@ function checkOrCreate(connection: DatabaseSync, path: string, readOnly: boolean
 function addLaterTables(connection: DatabaseSync): void {
   connection.exec(digestListsSchema);
   connection.exec(retainedSchema);
+  connection.exec(
+    'CREATE INDEX IF NOT EXISTS snapshots ON blobs (snapshot_height) WHERE snapshot_height IS NOT NULL',
+  );
   if (connection.prepare("SELECT name FROM sqlite_master WHERE name = 'sent'").get()) return;
   connection.exec(`BEGIN IMMEDIATE; ${sentSchema}
     INSERT INTO facts (name, value) VALUES ('sentSince', ${Date.now()}); COMMIT;`);

@@ -3,6 +3,22 @@ import { GiB, hour, KiB, MiB, minute, second } from '@murmuration/base';
 /** Deltas of a demo peer are some 15 KB, of a 100M-parameter one 2 MB: weeks of rounds. */
 export const blobBytesMax: number = 2 * GiB;
 
+/** Blobs for each `blobBytesMax` of the limit: a delta of 200 bytes still takes a disk block and a row. */
+export const blobCountMax = 32_768;
+/** They are counted at every so many new ones; then so many go at most. */
+export const blobsCountedEvery = 64;
+export const blobsRemovedAtOnce = 512;
+
+/** With more blobs, a start looks for a crash's leftovers only in so many folders, those that changed last. */
+export const reconciledBlobsMax = 4_096;
+export const reconciledFolders = 8;
+
+/** So many of the latest rounds keep all metrics. Of older ones, each metric keeps a value in each of so many spans. */
+export const metricRoundsWhole = 2_048;
+export const metricBucketsMax = 1_024;
+/** Validation splits whose first and best rounds stay. */
+export const metricSamplesKept = 16;
+
 /** A blob younger than this is not pruned: its round may still be open, and others still ask for it. */
 export const blobRecentMs: number = 10 * minute;
 

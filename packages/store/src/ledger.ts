@@ -4,6 +4,7 @@ import { entriesPerPage, statesKept } from './defaults.ts';
 import { StoreError } from './errors.ts';
 import { factOf, putFact } from './facts.ts';
 import { createLineage, genesisHeightIn, type Lineage, lineageIn } from './lineage.ts';
+import { metricsThinner } from './thin-metrics.ts';
 
 /** Keys of what belongs to a recovery, and not to the regular chain. */
 const recoveryPrefix = 'recovery/';
@@ -70,6 +71,7 @@ export interface Settings {
 export interface Metrics {
   /**
    * One value per name and height, the last one counts. Survives the process; a power failure may take the last few.
+   * Rounds before the latest 2,048 are thinned.
    */
   putMetric(metric: {
     readonly height: number;
@@ -131,7 +133,7 @@ export function createLedger(database: Database, directory: string): Ledger {
     ...entriesIn(database),
     ...statesIn(database),
     ...settingsIn(database),
-    ...metricsIn(database),
+    ...metricsIn(database, metricsThinner(database)),
     atomically: (work) => database.atomically(work),
   };
 }
@@ -213,10 +215,11 @@ const settingsIn = (database: Database): Settings => ({
   },
 });
 
-const metricsIn = (database: Database): Metrics => ({
+const metricsIn = (database: Database, thin: (height: number) => void): Metrics => ({
   putMetric({ height, name, value, timeMs }) {
     const sql = 'INSERT OR REPLACE INTO metrics (name, height, value, time_ms) VALUES (?, ?, ?, ?)';
     database.runRelaxed(sql, name, height, value, timeMs);
+    thin(height);
   },
   metrics: (name, from = 0, to = Number.MAX_SAFE_INTEGER) =>
     database

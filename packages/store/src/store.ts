@@ -88,10 +88,12 @@ function storeOf(init: StoreInit, database: Database, release: () => void): Stor
   const ledger = createLedger(database, directory);
   const mayBind = !readOnly || ledger.runId !== undefined;
   if (init.runId !== undefined && mayBind) ledger.bindRun(init.runId);
+  let isRestored = hasLostLedger || isCopy(directory, database);
   const blobs = createBlobs(
     {
       directory,
       readOnly,
+      isCopy: isRestored,
       blobBytesMax: init.blobBytesMax ?? blobBytesMax,
       snapshotsKept: init.snapshotsKept ?? snapshotsKept,
       now: () => Date.now(),
@@ -99,7 +101,6 @@ function storeOf(init: StoreInit, database: Database, release: () => void): Stor
     database,
   );
   let voteKey = readVoteKey(directory, database, identity);
-  let isRestored = hasLostLedger || isCopy(directory, database);
   if (!readOnly && !isRestored) markFolder(directory, database);
   let isOpen = true;
   return {

@@ -4,7 +4,7 @@
  */
 import { appendFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { second } from '@murmuration/base';
+import { MiB, second } from '@murmuration/base';
 import { makeFolder } from '@murmuration/files';
 import { placeOfScalar, type Scalar, scalarEvent, versionEvent } from './event-messages.ts';
 import { readRecords, recordOf } from './records.ts';
@@ -18,33 +18,54 @@ export interface ScalarLog {
 
 const namePattern = /^events\.out\.tfevents\.(\d+)\.murmur$/;
 
-export function openScalarLog(folder: string): ScalarLog {
+/** A full file is followed by a new one, and a start reads only the latest files: some 10,000 rounds. */
+const fileBytes = 4 * MiB;
+
+export function openScalarLog(folder: string, fileBytesMax: number = fileBytes): ScalarLog {
   makeFolder(folder);
+  const pathOf = (seconds: number): string => join(folder, `events.out.tfevents.${seconds}.murmur`);
   const nextSteps = new Map<string, number>();
-  const nextStep = (tag: string): number => nextSteps.get(tag) ?? 0;
+  /** For a curve that the latest files lack: it may have ended in an unread one. */
+  let firstStep = 0;
+  const nextStep = (tag: string): number => nextSteps.get(tag) ?? firstStep;
   const advance = ({ tag, step }: Pick<Scalar, 'tag' | 'step'>): boolean => {
     if (step < nextStep(tag)) return false;
     nextSteps.set(tag, step + 1);
     return true;
   };
-  // TensorBoard follows the file whose name is the last, even after the clock was set back.
-  let seconds = Math.floor(Date.now() / second);
-  for (const name of readdirSync(folder)) {
-    const [, started] = namePattern.exec(name) ?? [];
-    if (started === undefined) continue;
-    seconds = Math.max(seconds, Number(started) + 1);
-    for (const event of readRecords(readFileSync(join(folder, name)))) {
+  const starts = readdirSync(folder)
+    .flatMap((name) => namePattern.exec(name)?.[1] ?? [])
+    .map(Number)
+    .sort((a, b) => b - a);
+  let readBytes = 0;
+  for (const started of starts) {
+    if (readBytes >= fileBytesMax) {
+      firstStep = Math.max(0, ...nextSteps.values());
+      break;
+    }
+    const file = readFileSync(pathOf(started));
+    readBytes += file.length;
+    for (const event of readRecords(file)) {
       const place = placeOfScalar(event);
       if (place) advance(place);
     }
   }
-  const path = join(folder, `events.out.tfevents.${seconds}.murmur`);
-  writeFileSync(path, recordOf(versionEvent(Date.now())), { flag: 'wx' });
+  let seconds = starts[0] ?? 0;
+  let writtenBytes = 0;
+  function beginFile(): void {
+    // TensorBoard follows the file whose name is the last, even after the clock was set back.
+    seconds = Math.max(seconds + 1, Math.floor(Date.now() / second));
+    writtenBytes = 0;
+    writeFileSync(pathOf(seconds), recordOf(versionEvent(Date.now())), { flag: 'wx' });
+  }
+  beginFile();
   return {
     nextStep,
     add(scalars) {
-      const records = scalars.filter(advance).map((scalar) => recordOf(scalarEvent(scalar)));
-      if (records.length > 0) appendFileSync(path, Buffer.concat(records));
+      const records = Buffer.concat(scalars.filter(advance).map((scalar) => recordOf(scalarEvent(scalar))));
+      if (records.length > 0) appendFileSync(pathOf(seconds), records);
+      writtenBytes += records.length;
+      if (writtenBytes >= fileBytesMax) beginFile();
     },
   };
 }

@@ -43,3 +43,15 @@ test('openScalarLog continues each curve where it ends, wherever a crash has cut
       assert.deepEqual(pointsIn(folder), ['a0', 'a1', 'a300', 'é0', 'é1'], `${length}`);
     }
 });
+
+test('openScalarLog reads only the latest files of a long run, and repeats no point', () => {
+  const folder = join(directory, 'long');
+  const log = openScalarLog(folder, 100);
+  log.add(points('b', 0));
+  for (let step = 0; step < 12; step++) log.add(points('a', step));
+  const before = pointsIn(folder);
+  const reopened = openScalarLog(folder, 100);
+  assert.equal(reopened.nextStep('b'), 12);
+  reopened.add([...points('a', 11, 12), ...points('b', 0, 12)]);
+  assert.deepEqual(pointsIn(folder), [...before, 'a12', 'b12']);
+});

@@ -109,11 +109,10 @@ export function misfitInWords(
 
 /** Throws `PeerError` `machine-too-small`. */
 export function checkMachineFits(run: RunConfig, config: PeerConfig, directory: string): void {
-  const misfit = misfitInWords(
-    sizesOfRun(run),
-    roleOf(config),
-    machineRoom(directory, folderBytes(directory)),
-  );
+  const misfitWith = (ownBytes: number) =>
+    misfitInWords(sizesOfRun(run), roleOf(config), machineRoom(directory, ownBytes));
+  // Measuring the directory visits every delta.
+  const misfit = misfitWith(0) && misfitWith(folderBytes(directory));
   if (misfit)
     throw new PeerError(`The run is too large for this machine: ${misfit}`, { code: 'machine-too-small' });
 }

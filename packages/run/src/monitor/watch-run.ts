@@ -20,7 +20,7 @@ import type { RunEvaluations } from '../audit/evaluations-of.ts';
 import { editionIn } from '../parts/edition-in.ts';
 import type { EditionReport } from '../parts/edition-report.ts';
 import { runOf } from '../run-of.ts';
-import { type SetCurves, SetCurvesReader } from './baseline/set-curves.ts';
+import { heldPointsMax, type SetCurves, SetCurvesReader } from './baseline/set-curves.ts';
 import type { Finding } from './findings.ts';
 import { outcomeWarnings } from './outcome-warnings.ts';
 import { longConversations, type OwnData, ownDataOf } from './own-data.ts';
@@ -304,7 +304,8 @@ class FolderWatch implements RunWatch {
   #measuredRounds(): readonly MeasuredRound[] {
     const known = this.#measured.at(-1)?.round ?? 0;
     const [first, ...later] = measuredRounds(this.#store, known);
-    if (this.#measured.length === 0 || first?.round !== known) this.#measured = measuredRounds(this.#store);
+    if (first?.round !== known || (later.length > 0 && this.#measured.length >= heldPointsMax))
+      this.#measured = measuredRounds(this.#store);
     else if (later.length > 0) this.#measured = [...this.#measured, ...later];
     return this.#measured;
   }

@@ -27,6 +27,9 @@ export interface SetCurves {
   readonly comparison?: Comparison;
 }
 
+/** A longer curve in memory is read again, since the store has thinned it. */
+export const heldPointsMax = 16_384;
+
 /** A chart shows no more. */
 const pointsMax = 500;
 
@@ -93,7 +96,7 @@ export class SetCurvesReader {
     const lacksStart =
       start.rounds.length > 0 && start.sample === known?.sample && known.rounds[0]?.round !== 0;
     if (known && more.rounds.length === 0 && !lacksStart) return false;
-    const continues = known?.sample === more.sample && !lacksStart;
+    const continues = known?.sample === more.sample && !lacksStart && known.rounds.length < heldPointsMax;
     this.#common.set(
       path,
       continues ? { ...more, rounds: [...known.rounds, ...more.rounds] } : measuredCurve(this.#store, path),
