@@ -5,7 +5,9 @@
  * that it never waits for an answer from here. Where steps use up a privacy budget a round has no more, and a
  * guest sends nothing before the first round shows that members train: without them no round is certified (R105).
  */
+
 import { type Cid, type RunConfig, tokensPerStep } from '@murmuration/base';
+import { genesisHeightOf } from '@murmuration/base/internal';
 import type { EncodedDelta, EngineError, TrainProgress } from '@murmuration/engine';
 import type { Uplink } from '@murmuration/network';
 import type { ReplicaView } from '@murmuration/protocol';
@@ -145,7 +147,7 @@ export class TrainingPace {
   #deltaIsDue(): boolean {
     const stepsDue = this.#isSpent ? 1 : this.#run.round.steps;
     const { role, head } = this.#components.view();
-    const mayBeInVain = role === 'guest' && head.height === 0 && !this.#run.trusted;
+    const mayBeInVain = role === 'guest' && head.height === genesisHeightOf(this.#run) && !this.#run.trusted;
     return (
       !(this.#pays && mayBeInVain) &&
       !this.#encoding &&

@@ -4,6 +4,7 @@
  * even have itself. From an older one it goes on by the stored ledger, as after a restart.
  */
 
+import { genesisHeightOf } from '@murmuration/base/internal';
 import type { LedgerEntry } from '../../block.ts';
 import { longAgo } from '../../defaults.ts';
 import { ProtocolError } from '../../errors.ts';
@@ -27,7 +28,7 @@ function detach(record: BlockRecord, depth: number): BlockRecord {
 export function noteSnapshot(machine: Machine, record: BlockRecord): void {
   const { snapshotEvery, lateHeights } = machine.rules.run;
   const { height } = record.block;
-  if (height % snapshotEvery !== 0 || height === 0) return;
+  if (height % snapshotEvery !== 0 || height === genesisHeightOf(machine.rules.run)) return;
   if (machine.chain.snapshots.some(({ block }) => block.height >= height)) return;
   writable(machine).snapshots.push(detach(record, lateHeights));
   if (machine.chain.snapshots.length > 2) writable(machine).snapshots.shift();

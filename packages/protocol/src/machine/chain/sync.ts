@@ -1,6 +1,7 @@
 /** Catching up by ledger entries, which are verified before anything else happens. */
 
 import { assert, type PeerId } from '@murmuration/base';
+import { genesisHeightOf } from '@murmuration/base/internal';
 import type { LedgerEntry } from '../../block.ts';
 import { derived } from '../../collections.ts';
 import { syncDelayMs, syncTimeoutMs } from '../../defaults.ts';
@@ -93,7 +94,9 @@ export function considerSync(machine: Machine): number | undefined {
   const neighbor = neighborFor(machine, from);
   writable(machine).syncing = { askedAt: machine.now, from, neighbor, isLikely: likely >= next };
   writable(machine).behindSince = undefined;
-  const fromHeight = machine.chain.astray ? Math.max(1, next - machine.rules.run.lateHeights) : next;
+  const fromHeight = machine.chain.astray
+    ? Math.max(genesisHeightOf(machine.rules.run) + 1, next - machine.rules.run.lateHeights)
+    : next;
   machine.out.rest.push({ kind: 'sync', fromHeight, from: inTurn(machine, from, neighbor) });
   return machine.now + syncTimeoutMs;
 }
