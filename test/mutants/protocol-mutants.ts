@@ -444,4 +444,24 @@ export const protocolMutants: readonly Mutant[] = [
     plan: 'time-zones',
     replacements: [replacing('protocol/src/machine/peers/always-on.ts', 'onlineAlwaysOn', () => () => [])],
   },
+  {
+    name: 'one founder amends a run',
+    breaks: 'G1',
+    plan: 'amend-rivals',
+    replacements: [replacing('protocol/src/amendment/signatures.ts', 'hasQuorum', () => () => true)],
+  },
+  {
+    name: 'a roll-back keeps the newest parameters',
+    breaks: 'G2',
+    plan: 'roll-back',
+    replacements: [
+      replacing(
+        'protocol/src/amendment/successor.ts',
+        'successorOf',
+        (original) =>
+          (run, { back, ...amendment }, fork) =>
+            original(run, { ...amendment, back: back && { ...back, tensors: fork.block.tensors } }, fork),
+      ),
+    ],
+  },
 ];

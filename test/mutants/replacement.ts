@@ -6,6 +6,8 @@
 /** Modules that broken builds change, by their path under `packages/`. */
 interface Modules {
   'delta/src/aggregate.ts': typeof import('../../packages/delta/src/aggregate.ts');
+  'protocol/src/amendment/signatures.ts': typeof import('../../packages/protocol/src/amendment/signatures.ts');
+  'protocol/src/amendment/successor.ts': typeof import('../../packages/protocol/src/amendment/successor.ts');
   'protocol/src/ledger/block-record.ts': typeof import('../../packages/protocol/src/ledger/block-record.ts');
   'protocol/src/ledger/next-state.ts': typeof import('../../packages/protocol/src/ledger/next-state.ts');
   'protocol/src/recovery/records.ts': typeof import('../../packages/protocol/src/recovery/records.ts');

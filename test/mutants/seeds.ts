@@ -15,6 +15,7 @@ export const seeds: Readonly<Record<string, number>> = {
   'votes lost at a restart': 0,
   'skips lost at a restart': 0,
   'announcements lost at a restart': 0,
+  'successions lost at a restart': 0,
   'half of the voters are a quorum': 3,
   'certificates of ledger entries unchecked': 1,
   'contributions in any order': 0,
@@ -45,6 +46,8 @@ export const seeds: Readonly<Record<string, number>> = {
   'announcements counted anew after a restart': 0,
   'votes of open views forgotten with a block': 0,
   'laptops vote beside an always-on peer': 0,
+  'one founder amends a run': 0,
+  'a roll-back keeps the newest parameters': 0,
   'the round loop reorders calls to the engine': 0,
   'the round loop publishes before it persists': 0,
 };

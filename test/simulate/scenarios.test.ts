@@ -19,6 +19,8 @@ const quick = [
   'restored-founders',
   'coming-and-going',
   'observing-founders-3',
+  'time-zones',
+  'roll-back',
   'mute-voter',
   'copied-delta',
   'blind-votes',

@@ -21,7 +21,7 @@ import type { Outcome } from './outcome.ts';
 import { beginAtCheckpoint } from './peers/checkpoint.ts';
 import { createPeer } from './peers/create-peer.ts';
 import type { SimPeer } from './peers/peer.ts';
-import type { Setting } from './peers/setting.ts';
+import { type Setting, settingOf } from './peers/setting.ts';
 import { drawVector, firstParameters, invite, lastRoundOf, runOf } from './run.ts';
 import type { Scenario } from './scenarios/scenario.ts';
 import type { Mutant } from './suite/mutant.ts';
@@ -87,6 +87,9 @@ function createSimulation(scenario: Scenario, { mutant, isTraced, onMessage }: S
     genesis: firstCheckpoint(stand, firstParameters(scenario)),
     ids,
     signedBySpares: new Map(),
+    chain: scenario.faults.some(({ kind }) => kind === 'amendment')
+      ? { successors: new Map(), parameters: new Map([[stand.tensors, firstParameters(scenario)]]) }
+      : undefined,
   };
   return { setting, peers, traffic, random, honest };
 }
@@ -169,17 +172,24 @@ function watchEnd(peers: readonly SimPeer[], judge: Judge): void {
 }
 
 /** What can be said at the end only, each if all was well before. */
-function weighEnd({ setting: { judge }, peers }: Simulation, remaining: readonly SimPeer[]): void {
+function weighEnd({ setting, peers }: Simulation, remaining: readonly SimPeer[]): void {
+  const { judge, runId } = settingOf(remaining[0] ?? {}, setting);
   const honest = peers.filter(({ isHonest }) => isHonest);
   if (judge.problems.length === 0) watchEnd(remaining, judge);
   const final = honest.find(({ hasEnded }) => hasEnded)?.life?.replica.view.final.block;
-  if (judge.problems.length === 0 && final) judge.work.weigh(final, honest);
+  if (judge.problems.length === 0 && final)
+    judge.work.weigh(
+      final,
+      honest.filter((peer) => settingOf(peer, setting).runId === runId),
+    );
   if (judge.problems.length === 0) judge.convictions.weigh(judge.convicted, judge.finalAtMs);
 }
 
 function outcomeOf({ setting, peers, traffic }: Simulation): Outcome {
   const { scenario, judge, world, trace, genesis } = setting;
-  const { work, commit } = judge;
+  const judges = [setting, ...(setting.chain?.successors.values() ?? [])].map((each) => each.judge);
+  const total = (of: (work: Judge['work']) => number): number =>
+    judges.reduce((sum, { work }) => sum + of(work), 0);
   const honest = peers.filter(({ isHonest }) => isHonest);
   const furthest = honest.reduce((a, b) => (b.disk.ledger.length > a.disk.ledger.length ? b : a));
   const founders = peers.filter(({ index, isHonest }) => isHonest && index < scenario.members);
@@ -204,12 +214,12 @@ function outcomeOf({ setting, peers, traffic }: Simulation): Outcome {
     convictionsDue: judge.convictions.due.size,
     elapsedMs: world.now,
     finalAtMs: judge.finalAtMs,
-    commitMs: commit.commitMs,
-    tokensTrained: work.tokensTrained,
-    tokensCertified: work.tokensCertified,
-    expired: work.expiredCount,
-    pieces: work.balance?.pieces ?? 0,
-    disputed: work.balance?.disputed ?? 0,
+    commitMs: judges.flatMap(({ commit }) => commit.commitMs),
+    tokensTrained: total((work) => work.tokensTrained),
+    tokensCertified: total((work) => work.tokensCertified),
+    expired: total((work) => work.expiredCount),
+    pieces: total((work) => work.balance?.pieces ?? 0),
+    disputed: total((work) => work.balance?.disputed ?? 0),
     skippedViews: judge.skippedViews,
     most: judge.bounds.most,
     performed: judge.counts,

@@ -1,4 +1,5 @@
 /** Plans the faults of a scenario into its world. */
+
 import type { PeerId } from '@murmuration/base';
 import { createOpening, openingName, parseOpening, signOpening } from '@murmuration/protocol';
 import type { SimPeer } from '../peers/peer.ts';
@@ -7,6 +8,7 @@ import { copyDisk } from '../ports/disk.ts';
 import type { Fault } from '../scenarios/scenario.ts';
 import { drawMs } from '../time/distribution.ts';
 import { aheadIn } from '../training/trained.ts';
+import { planAmendment } from './plan-amendment.ts';
 
 type Of<Kind extends Fault['kind']> = Extract<Fault, { kind: Kind }>;
 type Planners = {
@@ -86,6 +88,7 @@ const planners: Planners = {
       });
   },
   reopening,
+  amendment: planAmendment,
   ending({ atMs, founders, rounds }, { world }, peers) {
     for (const peer of founders.flatMap((index) => peersOf(peers, index))) {
       const ask = (): void => {

@@ -6,6 +6,7 @@ import type { Plan } from '../scenarios/plan.ts';
 export function findProblems(
   {
     membersAtEnd,
+    moves,
     certifiesAll,
     convicts,
     goodputPercent = 0,
@@ -20,6 +21,9 @@ export function findProblems(
   if (problems.length > 0) return problems;
   if (membersAtEnd !== undefined && outcome.members !== membersAtEnd)
     problems.push(`G3: expected ${membersAtEnd} members at the end, got ${outcome.members}`);
+  const { move = 0 } = outcome.performed;
+  if (moves !== undefined && move !== moves)
+    problems.push(`G7: expected ${moves} moves to a successor, got ${move}`);
   if (certifiesAll && outcome.expired > 0)
     problems.push(`G4: expected every contribution in a block, ${outcome.expired} expired`);
   if (convicts && convicts.join() !== outcome.convictedByAll.join())

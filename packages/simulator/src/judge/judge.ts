@@ -18,6 +18,8 @@ import { createWorkWatch, type WorkWatch } from './work-watch.ts';
 export interface Judge {
   readonly problems: readonly string[];
   complain(problem: string): void;
+  /** Views, signatures and work count anew in a successor. */
+  forSuccessor(): Judge;
   readonly signatures: SignatureWatch;
   readonly bounds: BoundsWatch;
   readonly work: WorkWatch;
@@ -37,6 +39,13 @@ export interface Judge {
   /** Peers that an honest ledger convicts and the indices of those who say so, and how many of them are honest. */
   readonly convicted: ReadonlyMap<PeerId, ReadonlySet<number>>;
   readonly falseConvictions: number;
+}
+
+/** What the judges of all runs of a chain share. */
+interface Findings {
+  readonly problems: string[];
+  readonly finalAtMs: number[];
+  readonly counts: Record<string, number>;
 }
 
 const problemsMax = 20;
@@ -63,10 +72,9 @@ export function createJudge(
   world: World,
   keys: Keys,
   honest: ReadonlySet<PeerId>,
+  findings: Findings = { problems: [], finalAtMs: [], counts: {} },
 ): Judge {
-  const problems: string[] = [];
-  const finalAtMs: number[] = [];
-  const counts: Record<string, number> = {};
+  const { problems, finalAtMs, counts } = findings;
   const skippedViews = new Set<string>();
   let lastCommittee: string | undefined;
   const convicted = new Map<PeerId, Set<number>>();
@@ -83,6 +91,7 @@ export function createJudge(
   return {
     problems,
     complain,
+    forSuccessor: () => createJudge(scenario, world, keys, honest, findings),
     signatures: createSignatureWatch(complain),
     bounds: createBoundsWatch(complain, scenario),
     work,

@@ -2,7 +2,7 @@ import { createDisk } from '../ports/disk.ts';
 import { createClock } from '../time/clock.ts';
 import { RunningLife } from './life.ts';
 import type { PeerInit, SimPeer } from './peer.ts';
-import type { Setting } from './setting.ts';
+import { type Setting, settingOf } from './setting.ts';
 
 export function createPeer(init: PeerInit, setting: Setting): SimPeer {
   const { scenario, world, judge, trace, network } = setting;
@@ -30,7 +30,7 @@ export function createPeer(init: PeerInit, setting: Setting): SimPeer {
       if (peer.life || peer.isGone) return;
       trace?.note(init.index, 'start');
       setting.mutant?.restart?.(peer.disk);
-      peer.life = new RunningLife(peer, setting);
+      peer.life = new RunningLife(peer, settingOf(peer, setting));
       peer.life.start();
       world.after(joinDelayMs, () => network.join(peer));
     },

@@ -3,7 +3,9 @@
  * the judge watches its effects, and after any effect the process may be killed. Timers, requests and engine calls that
  * were under way then belong to the dead process and change nothing.
  */
-import { type PeerId, strangersVersion } from '@murmuration/base';
+
+import { type PeerId, sha256, strangersVersion } from '@murmuration/base';
+import { skippedRoundsOf } from '@murmuration/base/internal';
 import {
   createReplica,
   type Effect,
@@ -11,6 +13,7 @@ import {
   type ReplicaEvent,
   type Verdict,
 } from '@murmuration/protocol';
+import { isOfOtherRun } from '@murmuration/protocol/internal';
 import { Deferred, type Hooks, type Pending, RoundLoop, type Transport } from '@murmuration/session';
 import { EffectWatch } from '../judge/effect-watch.ts';
 import { createClockPort } from '../ports/clock.ts';
@@ -18,6 +21,7 @@ import { SimulatedEngine } from '../ports/engine.ts';
 import { createStorage } from '../ports/storage.ts';
 import { createTransport } from '../ports/transport.ts';
 import { lastRoundOf } from '../scenarios/scenario.ts';
+import { followAmendments } from './follow-amendments.ts';
 import type { Life, SimEffect, SimPeer } from './peer.ts';
 import type { Setting } from './setting.ts';
 
@@ -78,7 +82,7 @@ export class RunningLife implements Life {
         checkpoint: this.engine.state,
         trains: !peer.traits.observes,
         baseHeight: disk.base?.height,
-        invitation,
+        invitation: peer.movedTo ? undefined : invitation,
       },
       {
         replica: {
@@ -102,6 +106,7 @@ export class RunningLife implements Life {
     this.#loop.start().then(() => {
       if (this.#state === 'dead') return;
       this.#state = 'running';
+      if (this.setting.chain) followAmendments(this, this.setting);
       if (wantedEnd) this.handle(wantedEnd);
       for (const { everyMs, act } of liar?.habits ?? []) this.#repeat(everyMs, act);
     }, rethrow);
@@ -119,8 +124,10 @@ export class RunningLife implements Life {
     }
     if (event.kind === 'connected') this.connected.add(event.peer);
     if (event.kind === 'disconnected') this.connected.delete(event.peer);
-    if (event.kind === 'message') this.#loop.receive(event.from, event.bytes, onVerdict);
-    else this.#loop.post(event);
+    const { chain, runDigest } = this.setting;
+    if (event.kind !== 'message') this.#loop.post(event);
+    else if (chain && isOfOtherRun(event.bytes, runDigest, sha256)) onVerdict('ignore');
+    else this.#loop.receive(event.from, event.bytes, onVerdict);
   }
 
   later(delayMs: number, act: () => void): void {
@@ -184,7 +191,8 @@ export class RunningLife implements Life {
   /** The run has ended for this peer once its engine has caught up with its replica. */
   #noteEnd(height: number): void {
     if (this.#loop.isBusy) this.later(1, () => this.#noteEnd(height));
-    else this.peer.hasEnded = height === lastRoundOf(this.setting.scenario);
+    else
+      this.peer.hasEnded = height === lastRoundOf(this.setting.scenario) + skippedRoundsOf(this.setting.run);
   }
 
   /** The key signs nothing any more: the peer makes a new one and starts again. */

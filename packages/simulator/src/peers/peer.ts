@@ -28,6 +28,8 @@ export interface SimPeer extends PeerInit {
   readonly traits: Traits;
   readonly clock: Clock;
   disk: Disk;
+  /** The successor that it has moved to last. */
+  movedTo?: Cid;
   life: Life | undefined;
   /** Effects performed over all lives. */
   effects: number;

@@ -10,7 +10,7 @@ import type { World } from '../time/world.ts';
 import type { DeltaReader } from '../training/delta-reader.ts';
 import type { Checkpoint } from '../training/trained.ts';
 
-/** What all peers of a simulation share. */
+/** What all peers of a run share. A successor has its own. */
 export interface Setting {
   readonly scenario: Scenario;
   readonly run: RunConfig;
@@ -29,6 +29,14 @@ export interface Setting {
   readonly genesis: Checkpoint;
   /** The peers of the scenario, by index; without those that churn brings. */
   readonly ids: readonly PeerId[];
+  /** In a scenario with amendments: the proposed successors, and every θ that a peer has had, by name. */
+  readonly chain:
+    | { readonly successors: Map<Cid, Setting>; readonly parameters: Map<Cid, Float32Array> }
+    | undefined;
   /** What the run's spare keys have signed: the names of openings, one of each epoch by its `opened`. */
   readonly signedBySpares: Map<string, string>;
 }
+
+/** That of the run which a peer is in. */
+export const settingOf = ({ movedTo }: { readonly movedTo?: Cid }, first: Setting): Setting =>
+  (movedTo && first.chain?.successors.get(movedTo)) ?? first;

@@ -1,7 +1,9 @@
 /** What of a peer survives the end of its process. */
+
 import type { Cid } from '@murmuration/base';
 import type { EncodedDelta } from '@murmuration/parameters';
 import type { BlockId, DurableRecord, LedgerEntry } from '@murmuration/protocol';
+import type { Amendment, Succession } from '@murmuration/protocol/internal';
 import type { Checkpoint } from '../training/trained.ts';
 
 export interface Snapshot {
@@ -20,6 +22,10 @@ export interface Disk {
   readonly states: Map<number, Uint8Array>;
   /** Where the ledger begins, if not at genesis: entries up to that height are not here. */
   base: { readonly height: number; readonly bytes: Uint8Array } | undefined;
+  /** The successions that it serves, of all runs of the chain. */
+  successions: readonly Succession[];
+  /** What its operator has approved in this run, and whether it has signed a succession for that. */
+  approved?: { readonly amendment: Amendment; readonly isSigned: boolean };
   /** Of the trainer; often older than the ledger. */
   checkpoint: Checkpoint;
   /** Written with the checkpoint: the step counters, and the newest own deltas. */
@@ -40,6 +46,7 @@ export const createDisk = (checkpoint: Checkpoint): Disk => ({
   snapshots: new Map(),
   states: new Map(),
   base: undefined,
+  successions: [],
   checkpoint,
   progress: { step: 0, stepsSinceEncode: 0, deltas: [] },
 });

@@ -144,6 +144,7 @@ export class SimulatedEngine implements ParametersPort, TrainerPort {
       assert(block?.id === id, 'G2: a block is applied with its own execution');
       this.#blobs = blobs as ReadonlyMap<Cid, Uint8Array>;
       this.trainer.apply(block, own, carried);
+      this.#setting.chain?.parameters.set(this.trainer.stand.tensors, this.trainer.theta.slice());
       this.#setting.trace?.note(this.#peer.index, 'apply', block.height);
     });
 

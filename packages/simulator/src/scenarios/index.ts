@@ -1,5 +1,6 @@
 /** All named scenarios, in the order in which they are listed. */
 
+import { amendments } from './amendments.ts';
 import { attackPlans } from './attacks.ts';
 import { coordinators } from './coordinators.ts';
 import { deceptions } from './deceptions.ts';
@@ -22,6 +23,7 @@ export const plans: readonly Plan[] = [
   ...coordinators,
   ...timeZones,
   ...endings,
+  ...amendments,
   ...deceptions,
   ...attackPlans,
   ...progress,

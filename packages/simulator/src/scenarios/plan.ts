@@ -13,6 +13,8 @@ export interface Plan {
   readonly exercises: readonly string[];
   /** Roster at the end, where the scenario is about it. */
   readonly membersAtEnd?: number;
+  /** How often peers move to a successor, all together. */
+  readonly moves?: number;
   /** Every contribution of honest peers to a final block must be certified (G4). */
   readonly certifiesAll?: boolean;
   /** Exactly these peers are convicted, and each in the ledger of every honest founder. */

@@ -96,6 +96,13 @@ const fault: z.ZodType<Fault> = z.discriminatedUnion('kind', [
     founders: indices,
     rounds: z.int().min(1).max(10_000),
   }),
+  z.strictObject({
+    kind: z.literal('amendment'),
+    atMs: timeMs,
+    signers: indices.min(1),
+    back: z.int().min(1).exactOptional(),
+    newFounders: indices.min(1).exactOptional(),
+  }),
   z.strictObject({ kind: z.literal('bit-flip'), peer: index, atMs: timeMs }),
   z.strictObject({
     kind: z.literal('restore'),
@@ -207,6 +214,7 @@ function spokenOf({ faults, liars, traits: marked, excused }: Scenario): (readon
   const inFault = (what: Fault): readonly number[] => {
     if (what.kind === 'partition') return what.side;
     if (what.kind === 'crashes') return what.peers;
+    if (what.kind === 'amendment') return [...what.signers, ...(what.newFounders ?? [])];
     if (what.kind === 'ending') return what.founders;
     return what.kind === 'reopening' ? [...what.founders, ...what.listed] : [what.peer];
   };

@@ -82,6 +82,17 @@ export type Fault =
       readonly founders: readonly number[];
       readonly rounds: number;
     }
+  /**
+   * The operators of these peers, founders or not, approve an amendment, and the first one chooses the last block. It may go
+   * `back` to a round, and name other founders.
+   */
+  | {
+      readonly kind: 'amendment';
+      readonly atMs: number;
+      readonly signers: readonly number[];
+      readonly back?: number;
+      readonly newFounders?: readonly number[];
+    }
   /** A bit of θ in the engine turns over. */
   | { readonly kind: 'bit-flip'; readonly peer: number; readonly atMs: number }
   /**

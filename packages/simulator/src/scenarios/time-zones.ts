@@ -11,7 +11,7 @@ const joining = (...times: number[]): Scenario['guests'] => times.map((atMs) => 
 const away = (peers: number[], fromMs: number, untilMs?: number): Fault[] =>
   peers.map((peer) => ({ kind: 'away', peer, fromMs, ...(untilMs && { untilMs }) }));
 
-const friends: Scenario = {
+export const friends: Scenario = {
   ...calm,
   members: 1,
   rounds: 30,

@@ -198,4 +198,15 @@ export const mutantCases: readonly MutantCase[] = [
     plan: 'crashes',
     seed: 0,
   },
+  {
+    mutant: {
+      name: 'successions lost at a restart',
+      breaks: 'G7',
+      restart(disk) {
+        disk.successions = [];
+      },
+    },
+    plan: 'amend-crashes',
+    seed: 0,
+  },
 ];

@@ -35,6 +35,7 @@ function shorter(fault: Fault): Fault | undefined {
     case 'crash':
     case 'reopening':
     case 'ending':
+    case 'amendment':
     case 'bit-flip':
       return undefined;
   }
@@ -42,6 +43,7 @@ function shorter(fault: Fault): Fault | undefined {
 
 const touches = (fault: Fault, peer: number): boolean => {
   if (fault.kind === 'partition') return fault.side.includes(peer);
+  if (fault.kind === 'amendment') return [...fault.signers, ...(fault.newFounders ?? [])].includes(peer);
   if (fault.kind === 'ending') return fault.founders.includes(peer);
   if (fault.kind === 'reopening') return [...fault.founders, ...fault.listed].includes(peer);
   return fault.kind === 'crashes' ? fault.peers.includes(peer) : fault.peer === peer;

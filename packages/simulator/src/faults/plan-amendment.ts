@@ -1,0 +1,97 @@
+/** The operators' part of an amendment, and what the checker demands of the successor's start. */
+import { type RunConfig, runDigest, runIdOf } from '@murmuration/base';
+import { genesisHeightOf, skippedRoundsOf } from '@murmuration/base/internal';
+import { deltaLimits } from '@murmuration/delta';
+import { genesisBlockId } from '@murmuration/protocol';
+import {
+  type Amendment,
+  type Fork,
+  genesisState,
+  successionTo,
+  successorOf,
+} from '@murmuration/protocol/internal';
+import { forkAt, signIfApproved } from '../peers/follow-amendments.ts';
+import type { SimPeer } from '../peers/peer.ts';
+import { type Setting, settingOf } from '../peers/setting.ts';
+import { nameParameters } from '../run.ts';
+import type { Fault } from '../scenarios/scenario.ts';
+import { createDeltaReader } from '../training/delta-reader.ts';
+import { firstCheckpoint } from '../training/trainer.ts';
+
+type AmendmentFault = Extract<Fault, { kind: 'amendment' }>;
+
+/** Operators wait until their peers are in one run, which has the round to go back to. */
+const askAgainMs = 100;
+
+function successorSetting(before: Setting, run: RunConfig): Setting {
+  const runId = runIdOf(run);
+  const { tensors } = run.follows ?? run.initial;
+  const stand = { block: genesisBlockId(runId), height: genesisHeightOf(run), tensors };
+  return {
+    ...before,
+    run,
+    runId,
+    runDigest: runDigest(runId),
+    judge: before.judge.forSuccessor(),
+    reader: createDeltaReader(runDigest(runId), deltaLimits(run)),
+    genesis: firstCheckpoint(stand, before.chain?.parameters.get(tensors) as Float32Array),
+  };
+}
+
+const creditOf = ({ members, guests }: Fork['state']): string =>
+  [...members, ...guests]
+    .flatMap(({ peer, tokens }) => (tokens > 0 ? [`${peer} ${tokens}`] : []))
+    .sort()
+    .join();
+
+function checkStart(before: RunConfig, { run, genesis, judge }: Setting, last: Fork, kept: Fork): void {
+  const { height, tensors } = kept.block;
+  if (nameParameters(genesis.theta) !== tensors)
+    judge.complain(`G2: a successor does not begin with θ of round ${height}`);
+  if (run.rounds - genesis.stand.height !== before.rounds - height)
+    judge.complain(`G3: a successor does not have the rounds that remained after ${height}`);
+  if (creditOf(genesisState(run)) !== creditOf(last.state))
+    judge.complain('G4: a successor changes certified tokens');
+}
+
+function amendmentOf(
+  { newFounders, back }: AmendmentFault,
+  { run, runId, ids }: Setting,
+  last: Fork,
+  kept: Fork,
+): Amendment {
+  const { follows: _, ...settings } = run;
+  const founders = newFounders ? ids.filter((_, index) => newFounders.includes(index)) : run.founders;
+  return {
+    run: runId,
+    since: last.block.height,
+    settings: { ...settings, founders, invitationSignatures: 1 },
+    rounds: null,
+    excluded: [],
+    back: back ? { round: back, tensors: kept.block.tensors, skipped: skippedRoundsOf(run) } : null,
+    secret: null,
+    signatures: [],
+  };
+}
+
+export function planAmendment(fault: AmendmentFault, first: Setting, peers: readonly SimPeer[]): void {
+  const signers = fault.signers.flatMap((index) => peers.filter((peer) => peer.index === index));
+  const [proposer] = signers as [SimPeer];
+  const attempt = (): void => {
+    const setting = settingOf(proposer, first);
+    const areFree = signers.every(({ movedTo, disk }) => movedTo === proposer.movedTo && !disk.approved);
+    const last = areFree && forkAt(proposer, setting, proposer.disk.ledger.length);
+    const kept = last && fault.back ? forkAt(proposer, setting, fault.back) : last;
+    if (!last || !kept) {
+      first.world.after(askAgainMs, attempt);
+      return;
+    }
+    const amendment = amendmentOf(fault, setting, last, kept);
+    const successor = successorSetting(setting, successorOf(setting, amendment, last));
+    checkStart(setting.run, successor, last, kept);
+    first.chain?.successors.set(successor.runId, successor);
+    for (const { disk } of signers) disk.approved = { amendment, isSigned: false };
+    signIfApproved(proposer, setting, successionTo(setting.runId, successor.run));
+  };
+  first.world.after(fault.atMs, attempt);
+}
