@@ -12,7 +12,11 @@ export {
 } from './amendment/successions.ts';
 export { type Fork, successorOf } from './amendment/successor.ts';
 export { createWalk } from './ledger/audit.ts';
+export { EpochChain, type KnownEpoch, renewalRecordsOf } from './ledger/epoch-chain.ts';
 export { genesisState } from './ledger/genesis-state.ts';
 export { mayRegainSeat } from './ledger/opened-record.ts';
+export { EpochSteps, LedgerProver } from './ledger/share-prover.ts';
 export { encodeState } from './ledger/state-bytes.ts';
+export { storedBase } from './ledger/stored-base.ts';
 export { isOfOtherRun } from './machine/receiving/receive.ts';
+export { restartHeightMax } from './start.ts';

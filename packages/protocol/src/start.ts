@@ -4,6 +4,7 @@ import { DigestError } from '@murmuration/base';
 import { ProtocolError } from './errors.ts';
 import { reportEnd, sweep } from './machine/chain/finality.ts';
 import {
+  dropAtInstall,
   placeEngine,
   readLedger,
   restoreBlocks,
@@ -21,7 +22,7 @@ import { restoreSignatures } from './machine/votes/restored-signatures.ts';
 import { restoreContributions } from './machine/work/restored-contributions.ts';
 import { restoreRenewals } from './machine/work/waiting-changes.ts';
 import { restoreOpening } from './recovery/collect-survivors.ts';
-import { storedExpiry } from './recovery/records.ts';
+import { storedExpiry, storedRecovery } from './recovery/records.ts';
 
 /** Records that are never forgotten. */
 const lasting = /^(life|forgotten|expired|evidence\/.*|contribution\/\d+)$/;
@@ -38,7 +39,9 @@ export function start(machine: Machine, event: Start): void {
     restoreBlocks(machine, event.records);
     placeEngine(machine, chain, event);
     restoreReopening(machine, event.records);
-    restoreContributions(machine, event.records, chain, storedExpiry(event.records));
+    restoreContributions(machine, event.records, chain, storedExpiry(event.records), (blob) =>
+      dropAtInstall(machine, blob),
+    );
     restoreSignatures(machine, event.records);
     for (const { key, bytes } of event.records)
       if (key.startsWith('opening/')) restoreOpening(machine, bytes);
@@ -60,4 +63,15 @@ export function start(machine: Machine, event: Start): void {
   }
   reportEnd(machine);
   if (machine.chain.settled !== machine.genesis) sweep(machine);
+}
+
+/** R367: The highest base from which a replica still reads every block that its engine or its records can refer to. */
+export function restartHeightMax(
+  { run }: Pick<Machine['rules'], 'run'>,
+  { applied, undoable, records }: Pick<Start, 'applied' | 'undoable' | 'records'>,
+  lastHeight: number,
+): number {
+  const settled = Math.min(applied?.height ?? 0, (undoable?.[0]?.height ?? Number.POSITIVE_INFINITY) - 1);
+  const fork = storedRecovery(records)?.opening.height ?? lastHeight;
+  return Math.min(settled, fork, lastHeight) - run.lateHeights - 1;
 }

@@ -4,7 +4,9 @@
  * is the block that opened the epoch. A quorum of those very voters signed it, with the block or with one that follows
  * in the same epoch, so the first certificate from the checkpoint on tells it.
  */
+
 import { type Cid, DigestError, decodeCbor, encodeCbor, type RunConfig, runDigest } from '@murmuration/base';
+import { genesisHeightOf } from '@murmuration/base/internal';
 import { equals } from 'uint8arrays/equals';
 import type { BlockId, LedgerEntry } from '../block.ts';
 import { entryBytesMax, stateBytesMax } from '../defaults.ts';
@@ -43,8 +45,8 @@ const bad = (message: string, facts: Record<string, unknown> = {}): ProtocolErro
   new ProtocolError(`trusted block: ${message}`, { code: 'bad-checkpoint', ...facts });
 
 /** The height of the oldest entry that matters: contributions to come may start from as many blocks before. */
-export const firstEntryOf = ({ lateHeights }: RunConfig, { height }: Checkpoint): number =>
-  Math.max(1, height - lateHeights + 1);
+export const firstEntryOf = (run: RunConfig, { height }: Pick<Checkpoint, 'height'> | Checkpoint): number =>
+  Math.max(genesisHeightOf(run), height - run.lateHeights) + 1;
 
 /** A record of which only the block counts: its state is that of the checkpoint. */
 function recordOf(rules: Rules, entry: DecodedEntry, state: LedgerState, opened: BlockId): BlockRecord {
@@ -84,7 +86,8 @@ function chainOf(
   state: LedgerState,
   opened: BlockId,
 ): BlockRecord {
-  let parent = entries[0]?.header.height === 1 ? genesisRecord(rules) : undefined;
+  let parent =
+    entries[0]?.header.height === genesisHeightOf(rules.run) + 1 ? genesisRecord(rules) : undefined;
   for (const entry of entries) {
     const record = recordOf(rules, entry, state, opened);
     record.parent = parent;

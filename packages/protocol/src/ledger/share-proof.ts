@@ -45,7 +45,7 @@ import {
   peerField,
   readFields,
 } from '../statements/fields.ts';
-import { decodeHeader, genesisBlockId, type Header, headerBytesMax } from '../statements/header.ts';
+import { decodeHeader, type Header, headerBytesMax } from '../statements/header.ts';
 import {
   forgedOpening,
   openingName,
@@ -132,13 +132,7 @@ function readShareProof(
   const run = decodeRunConfig(bytesField(outer, 'run', 1, runBytesMax));
   const runId = runIdOf(run);
   const rules = auditRules({ run, runId }, components);
-  const opened = genesisBlockId(runId);
-  let at: Standing = {
-    epoch: { epoch: 0, opened },
-    block: opened,
-    height: 0,
-    electorate: genesisRecord(rules).state,
-  };
+  let at = firstStanding(rules);
   for (const step of bytesListField(outer, 'epochs', proofEpochsMax)) at = passEpoch(rules, at, step);
   const { header, id, fields } = readStep(rules, at, bytesField(outer, 'newest', 1, stepBytesMax), [
     'tokens',
@@ -192,12 +186,17 @@ function openProof(bytes: Uint8Array): Fields {
 }
 
 /** Whom the reader believes when it has come to this epoch. */
-interface Standing {
+export interface Standing {
   readonly epoch: EpochId;
   /** The block that it goes on from. */
   readonly block: BlockId;
   readonly height: number;
   readonly electorate: Electorate;
+}
+
+export function firstStanding(rules: Rules): Standing {
+  const { block, next, state } = genesisRecord(rules);
+  return { epoch: next, block: block.id, height: block.height, electorate: state };
 }
 
 /** A block that the voters of this epoch made final. */
@@ -222,7 +221,7 @@ function readStep(
 }
 
 /** From an epoch to the next one: over the block that ended it, or over an opening. */
-function passEpoch(rules: Rules, at: Standing, bytes: Uint8Array): Standing {
+export function passEpoch(rules: Rules, at: Standing, bytes: Uint8Array): Standing {
   if (bytes.length > stepBytesMax) throw tooLong('step: bytes', bytes.length, stepBytesMax);
   const value = decodeCbor(bytes, stepItemsMax);
   if ((value as { opening?: unknown } | null)?.opening !== undefined)

@@ -9,6 +9,7 @@ import { encodeOpening, type Opening } from '../statements/opening.ts';
 import {
   type AuditComponents,
   type AuditInit,
+  auditRules,
   createWalk,
   isFinal,
   type LedgerFault,
@@ -25,6 +26,8 @@ export interface ShareProver {
   prove(peer?: PeerId): Uint8Array;
 }
 
+type Certified = Pick<Step, 'record' | 'certificate'>;
+
 /** A part of the state after a block, and the way from it to the block's state root. */
 function encodePart({ block, state }: Step['record'], part: StatePart, rules: Rules) {
   const leaves = stateLeaves(block.tensors, state);
@@ -34,7 +37,7 @@ function encodePart({ block, state }: Step['record'], part: StatePart, rules: Ru
 
 function encodeStep(
   rules: Rules,
-  { record, certificate }: Step,
+  { record, certificate }: Certified,
   parts: Readonly<Record<string, StatePart>>,
 ): Uint8Array {
   const shown = Object.entries(parts).map(([name, part]) => [name, encodePart(record, part, rules)]);
@@ -45,21 +48,29 @@ function encodeStep(
   });
 }
 
-const closesEpoch = ({ record }: Step): boolean => record.next.opened === record.block.id;
+export const encodeEpochEnd = (rules: Rules, last: Certified): Uint8Array =>
+  encodeStep(rules, last, { epoch: 'epoch', members: 'members', voters: 'voters' });
 
-class LedgerProver implements ShareProver {
-  readonly #init: AuditInit;
+const closesEpoch = ({ record }: Certified): boolean => record.next.opened === record.block.id;
+
+/** Reads a ledger, and gives a step for each epoch that has ended before the newest final block. */
+export class EpochSteps {
   readonly #walk: ReturnType<typeof createWalk>;
-  readonly #epochs: Uint8Array[] = [];
-  #bytes = 0;
-  /** The newest block with a certificate of regular voters. */
-  #newest: Step | undefined;
+  readonly #add: (step: Uint8Array) => void;
+  #newest: Certified | undefined;
   /** The founders' opening after it. */
   #opening: Opening | undefined;
 
-  constructor(init: AuditInit, components: AuditComponents) {
-    this.#init = init;
+  constructor(init: AuditInit, components: AuditComponents, onStep: (step: Uint8Array) => void) {
     this.#walk = createWalk(init, components);
+    this.#add = onStep;
+    const { final } = this.#walk;
+    this.#newest = final.finality && { record: final, certificate: final.finality };
+  }
+
+  /** The newest block with a certificate of regular voters. */
+  get newest(): Certified | undefined {
+    return this.#newest;
   }
 
   take(entry: Uint8Array): LedgerFault | undefined {
@@ -73,11 +84,41 @@ class LedgerProver implements ShareProver {
     return undefined;
   }
 
-  prove(peer: PeerId = this.#newest?.record.state.members[0]?.peer as PeerId): Uint8Array {
+  /** From the epoch of the newest block to that of the one that follows it. */
+  #passEpochs(): void {
     const { rules } = this.#walk;
-    const state = this.#newest?.record.state;
+    const newest = this.#newest;
+    const closes = newest !== undefined && closesEpoch(newest);
+    if (closes) this.#add(encodeEpochEnd(rules, newest));
+    if (!this.#opening) return;
+    const base = newest && !closes ? encodeStep(rules, newest, { members: 'members' }) : null;
+    this.#add(encodeCbor({ opening: encodeOpening(this.#opening), base }));
+    this.#opening = undefined;
+  }
+}
+
+export class LedgerProver implements ShareProver {
+  readonly #rules: Rules;
+  readonly #steps: EpochSteps;
+  readonly #epochs: Uint8Array[] = [];
+  #bytes = 0;
+
+  /** `earlier` are the steps that lead to `init.base`. */
+  constructor(init: AuditInit, components: AuditComponents, earlier: Iterable<Uint8Array> = []) {
+    this.#rules = auditRules(init, components);
+    this.#steps = new EpochSteps(init, components, (step) => this.#add(step));
+    for (const step of earlier) this.#add(step);
+  }
+
+  take(entry: Uint8Array): LedgerFault | undefined {
+    return this.#steps.take(entry);
+  }
+
+  prove(peer: PeerId = this.#steps.newest?.record.state.members[0]?.peer as PeerId): Uint8Array {
+    const rules = this.#rules;
+    const state = this.#steps.newest?.record.state;
     const isMember = state && memberOf(state, peer) !== undefined;
-    if (!this.#newest || (!isMember && !state?.guests.some((guest) => guest.peer === peer)))
+    if (!this.#steps.newest || (!isMember && !state?.guests.some((guest) => guest.peer === peer)))
       throw new ProtocolError(
         `Cannot prove the share of ${peer}: the ledger has no such member or guest. Check the peer id, or wait until one of its contributions is certified.`,
         {
@@ -85,33 +126,20 @@ class LedgerProver implements ShareProver {
           peer,
         },
       );
-    const newest = encodeStep(rules, this.#newest, {
+    const newest = encodeStep(rules, this.#steps.newest, {
       tokens: 'tokens',
       peers: isMember ? 'members' : 'guests',
     });
     const proof = encodeCbor({
       kind: shareProofKind,
       version: shareProofVersion,
-      run: encodeRunConfig(this.#init.run),
+      run: encodeRunConfig(rules.run),
       peer,
       epochs: this.#epochs,
       newest,
     });
     this.#checkLength(proof.length);
     return proof;
-  }
-
-  /** From the epoch of the newest block to that of the one that follows it. */
-  #passEpochs(): void {
-    const { rules } = this.#walk;
-    const newest = this.#newest;
-    const closes = newest !== undefined && closesEpoch(newest);
-    if (closes)
-      this.#add(encodeStep(rules, newest, { epoch: 'epoch', members: 'members', voters: 'voters' }));
-    if (!this.#opening) return;
-    const base = newest && !closes ? encodeStep(rules, newest, { members: 'members' }) : null;
-    this.#add(encodeCbor({ opening: encodeOpening(this.#opening), base }));
-    this.#opening = undefined;
   }
 
   #add(step: Uint8Array): void {

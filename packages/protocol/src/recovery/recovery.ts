@@ -204,7 +204,7 @@ function start(pair: Pair, event: Start): void {
   const past = event.records.filter(({ key }) => key !== goesOn);
   restoreLeft(past, writable(pair.regular).leftOpenings, pair.passed);
   const records = regularRecords(event.records);
-  const lastHeight = event.ledger.at(-1)?.height ?? 0;
+  const lastHeight = event.ledger.at(-1)?.height ?? pair.regular.genesis.block.height;
   if (!stored) {
     pair.emit(...pair.door.handle(pair.regular, { ...event, records }, pair.now));
     return;

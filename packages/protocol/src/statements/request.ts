@@ -32,6 +32,9 @@ export interface RekeyRequest extends Request {
   readonly key: PeerId;
 }
 
+/** Of records with a peer's last renewal, whose block a restart may not read. */
+export const takenKeyPrefix = 'renewed/';
+
 export type RosterRequest = LeaveRequest | RekeyRequest;
 
 type Sign = (bytes: Uint8Array) => Uint8Array;

@@ -2,6 +2,7 @@
  * The chain after a restart: the stored ledger, blocks that were applied but not final, and where the engine stands.
  */
 
+import type { Cid } from '@murmuration/base';
 import type { BlockId, LedgerEntry } from '../../block.ts';
 import { longAgo } from '../../defaults.ts';
 import { ProtocolError } from '../../errors.ts';
@@ -22,7 +23,7 @@ import { writable } from './state.ts';
 
 export type Start = Extract<ReplicaEvent, { kind: 'start' }>;
 
-/** The stored chain from genesis. Its certificates were checked when it was stored. */
+/** The stored chain from genesis, or from the base. Its certificates were checked when it was stored. */
 export function readLedger(machine: Machine, entries: readonly LedgerEntry[]): BlockRecord[] {
   const { rules } = machine;
   const chain = [machine.genesis];
@@ -124,6 +125,14 @@ export function placeEngine(machine: Machine, chain: readonly BlockRecord[], eve
   writable(machine).reported = Math.max(0, Math.min(replayable, tip.block.height) - 1);
   const opensEpoch = tip.state.epoch !== tip.block.epoch;
   openViews(machine, tip.block.epoch, opensEpoch ? -1 : (tip.finality?.view ?? tip.block.view));
+}
+
+/** Counts an own delta as part of the state that the engine waits for. Returns whether there is such a state. */
+export function dropAtInstall(machine: Machine, blob: Cid): boolean {
+  const { installing } = machine.chain;
+  if (installing)
+    writable(machine).installing = { ...installing, own: [...installing.own, { blob, clip: 1 }] };
+  return installing !== undefined;
 }
 
 /** A founders' opening that was accepted at the newest block of the ledger. */

@@ -12,6 +12,7 @@ import type { BlockRecord } from '../../ledger/block-record.ts';
 import { keyOf, memberOf } from '../../roster.ts';
 import type { LedgerState } from '../../state.ts';
 import type { Certificate } from '../../statements/certificate.ts';
+import { parseRekey, takenKeyPrefix } from '../../statements/request.ts';
 import type { SignedStatement } from '../../statements/statement.ts';
 import { isSameEpoch } from '../../statements/vote.ts';
 import type { DurableRecord } from '../interface.ts';
@@ -90,6 +91,12 @@ function noticeSuccessor(machine: Machine, state: LedgerState, parent: BlockReco
 
 /** What an earlier life has found out. */
 export function restoreMemory(machine: Machine, records: readonly DurableRecord[]): void {
+  for (const { bytes } of records.filter(({ key }) => key.startsWith(takenKeyPrefix))) {
+    const request = parseRekey(bytes);
+    if (keyOf(tipOf(machine).state, request.peer) === request.key)
+      writable(machine).rekeys.set(request.key, request);
+  }
+  keepAtMost(writable(machine).rekeys, 2 * membersMax);
   const record = records.find(({ key }) => key === 'forgotten');
   if (record && decodeCbor(record.bytes) === ownVoteKey(machine).key) forget(machine);
   noticeSuccessor(machine, tipOf(machine).state, undefined);

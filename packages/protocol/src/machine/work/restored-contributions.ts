@@ -1,4 +1,6 @@
 /** Own contributions after a restart, and those of others that applied blocks need. */
+
+import type { Cid } from '@murmuration/base';
 import type { BlockRecord } from '../../ledger/block-record.ts';
 import { decodeAnnouncement } from '../../ledger/entry.ts';
 import type { DurableRecord } from '../interface.ts';
@@ -14,6 +16,7 @@ export function restoreContributions(
   records: readonly DurableRecord[],
   chain: readonly BlockRecord[],
   expiry: (sequence: number) => 'open' | 'expired' | 'done',
+  dropAtInstall: (blob: Cid) => boolean,
 ): void {
   const { rules } = machine;
   const all = records
@@ -26,6 +29,11 @@ export function restoreContributions(
     writable(machine).last = contribution;
     const entry = { contribution, bytes, expired: false };
     const { settled } = machine.chain;
+    // R367: The block that took it may not have been read.
+    if (contribution.baseHeight < machine.genesis.block.height && machine.init.base && !machine.provisional) {
+      if (settled.block.height > machine.genesis.block.height + rules.run.lateHeights) continue;
+      if (dropAtInstall(contribution.blob)) continue;
+    }
     const isFinal = isIncluded(chain.at(-1) as BlockRecord, entry);
     if (isFinal && isIncluded(settled, entry)) continue;
     const state = expiry(contribution.sequence);
