@@ -162,6 +162,15 @@ export interface Network {
     options?: { readonly signal?: AbortSignal },
   ): Promise<Uint8Array | undefined>;
   /**
+   * Some ends of epochs from a place on, and the height of the recent block that all of them lead to; `undefined` if the
+   * peer offers none. Rejects like `fetchEntries`.
+   */
+  fetchEpochs(
+    peer: PeerId,
+    from: number,
+    options?: { readonly signal?: AbortSignal },
+  ): Promise<{ readonly height: number; readonly steps: readonly Uint8Array[] } | undefined>;
+  /**
    * Tells a peer our notices and takes its own. `NetworkError` `unavailable` (also for one that knows of none) |
    * `bad-message` | `timeout` | `aborted`.
    */

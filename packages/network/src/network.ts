@@ -316,6 +316,8 @@ class RunNetwork implements FeedNetwork {
     this.#pulls.downloadBlob(cid, sink, options);
   fetchEntries: Network['fetchEntries'] = (peer, from, options) =>
     this.#pulls.fetchEntries(peer, from, options);
+  fetchEpochs: Network['fetchEpochs'] = (peer, from, options) => this.#pulls.fetchEpochs(peer, from, options);
+
   fetchState: Network['fetchState'] = (peer, height, options) =>
     this.#pulls.fetchState(peer, height, options);
   exchangeNotices: Network['exchangeNotices'] = (peer) => this.#pulls.exchangeNotices(peer);

@@ -60,6 +60,33 @@ export const runConfigBytesMax: number = 256 * KiB;
 export const graphBytesMax: number = 16 * MiB;
 /** The largest common `tokenizer.json` files have about 35 MB. */
 export const tokenizerBytesMax: number = 64 * MiB;
+/** Up to so many rounds a ledger is read from its first entry. */
+export const ledgerReadWhole = 256;
+/** Snapshot heights that are tried as a base. A store has the states of 64. */
+export const basesTriedMax = 64;
+/** A restart reads about so many entries at most: 270 MB with 68 authors a round. */
+export const restartRoundsMax = 2_048;
+/** Rounds between the marks that stay, and between two updates of the newest. */
+export const markSpacing: { readonly kept: number; readonly newest: number } = { kept: 1_024, newest: 64 };
+/** The indexer works and rests for so long in turn. */
+export const indexSliceMs = 20;
+/**
+ * The entries that stay have at least both. Version 0.6.0 needs all entries to join, but cannot restart with more than
+ * these: 500,000 rounds of 4 authors, or 35,000 of 68.
+ */
+export const ledgerWindow: { readonly bytes: number; readonly rounds: number } = {
+  bytes: 1 * GiB,
+  rounds: 8_192,
+};
+/** A newcomer verifies up to so many rounds one by one, at 3 to 40 ms each. */
+export const joinRoundsMax = 4_096;
+/** Neighbors that it asks for a shorter way before its engine starts. */
+export const joinAskedMax = 3;
+/** A peer that has a ledger verifies more, since it gives up its entries by skipping. */
+export const returnRoundsMax = 32_768;
+/** After so long without a new round, neighbors are asked how far they are; each at most so often. */
+export const skipStalledMs: number = 10 * second;
+export const skipAskEveryMs: number = 5 * minute;
 /** After a checkpoint so many entries are asked for, at least one of which has a certificate. */
 export const checkpointEntries = 16;
 export const checkpointRetryMs: number = 1 * second;

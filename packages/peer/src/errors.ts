@@ -32,6 +32,8 @@ export class PeerError extends FactError<
   | 'unreachable'
   /** Other peers have votes from this peer that it has no record of. */
   | 'forgotten'
+  /** The peer was far behind, and restarts its engine at a recent round. */
+  | 'skipped-ahead'
   /** This data directory is a copy of a peer that is already running. */
   | 'copy-runs'
   /** The policy forbids the action. */

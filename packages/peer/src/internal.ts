@@ -17,6 +17,8 @@ export { chosenRound } from './history/chosen-round.ts';
 export { recordedRound } from './history/round-sources.ts';
 export { writeRound } from './history/write-round.ts';
 export { getJson, putJson } from './json-settings.ts';
+export { restartOf, startBefore } from './ledger/ledger-base.ts';
+export { openLedgerNear } from './ledger/ledger-source.ts';
 export { type Outcome, outcomeOf } from './outcome.ts';
 export { allWays } from './policy/policy-keys.ts';
 export { inheritStepsWithoutNoise, whyLocalPartIsUncovered } from './privacy/inherited-steps.ts';

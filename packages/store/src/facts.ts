@@ -5,6 +5,7 @@ type Fact =
   | 'lineage'
   | 'genesis'
   | 'peer'
+  | 'firstHeight'
   | 'nextHeight'
   | 'voteKey'
   | 'mark'

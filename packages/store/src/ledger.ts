@@ -58,6 +58,11 @@ export interface Entries {
    * too if they end before.
    */
   resetLedger(nextHeight: number): void;
+  /**
+   * Lets the ledger begin at `firstHeight`, and removes the entries between `above` and it. Those of stored snapshots and
+   * of the `kept` heights can still be read singly.
+   */
+  pruneEntries(above: number, firstHeight: number, kept: readonly number[]): void;
 }
 
 /** Small facts: run settings, known addresses, invitation. */
@@ -65,6 +70,8 @@ export interface Settings {
   /** Small facts: run settings, known addresses, invitation. */
   getSetting(key: string): Uint8Array | undefined;
   putSetting(key: string, value: Uint8Array): void;
+  /** `*` matches any text. */
+  removeSettings(pattern: string): void;
 }
 
 /** Numbers for charts. */
@@ -163,10 +170,11 @@ function entriesIn(database: Database): Omit<Entries, 'putState' | 'state'> {
     readEntries(database, fromHeight, countMax, bytesMax);
   const entries: Entries['entries'] = (fromHeight, ...limits) =>
     fromHeight > floor() ? chainEntries(fromHeight, ...limits) : [];
+  const pruned = (): number => Math.max(floor(), Number(factOf(database, 'firstHeight') ?? 0) - 1);
   const lastHeight = (): number | undefined =>
-    heightOf(database.row('SELECT max(height) AS height FROM entries WHERE height > ?', floor()));
+    heightOf(database.row('SELECT max(height) AS height FROM entries WHERE height > ?', pruned()));
   const firstHeight = (): number | undefined =>
-    heightOf(database.row('SELECT min(height) AS height FROM entries WHERE height > ?', floor()));
+    heightOf(database.row('SELECT min(height) AS height FROM entries WHERE height > ?', pruned()));
   return {
     putEntry: (entry) => database.atomically(() => putEntry(database, entry, lastHeight())),
     entries,
@@ -181,6 +189,14 @@ function entriesIn(database: Database): Omit<Entries, 'putState' | 'state'> {
     },
     firstHeight,
     lastHeight: () => lastHeight() ?? genesisHeightIn(database),
+    pruneEntries: (above, first, kept) =>
+      database.atomically(() => {
+        const sql = `DELETE FROM entries WHERE height > ? AND height < ? AND height NOT IN
+          (SELECT value FROM json_each(?) UNION SELECT snapshot_height FROM blobs WHERE snapshot_height IS NOT NULL)`;
+        database.run(sql, above, first, JSON.stringify(kept));
+        putFact(database, 'firstHeight', first);
+        putFact(database, 'nextHeight', first);
+      }),
     resetLedger: (nextHeight) =>
       database.atomically(() => {
         const last = lastHeight();
@@ -210,6 +226,7 @@ const settingOf = (database: Database, key: string): Uint8Array | undefined =>
 
 const settingsIn = (database: Database): Settings => ({
   getSetting: (key) => settingOf(database, key),
+  removeSettings: (pattern) => database.run('DELETE FROM settings WHERE key GLOB ?', pattern),
   putSetting(key, value) {
     database.run('INSERT OR REPLACE INTO settings (key, value) VALUES (?, ?)', key, value);
   },

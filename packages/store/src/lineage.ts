@@ -41,6 +41,7 @@ export const createLineage = (database: Database): Lineage => ({
       putFact(database, 'lineage', JSON.stringify([...lineageIn(database), { runId, height }]));
       putFact(database, 'run', runId);
       putFact(database, 'genesis', height);
+      putFact(database, 'firstHeight', height + 1);
       putFact(database, 'nextHeight', height + 1);
       database.run('DELETE FROM entries WHERE height >= ?', height);
       database.run('DELETE FROM metrics WHERE height > ?', keptRound);

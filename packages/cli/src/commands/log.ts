@@ -70,7 +70,7 @@ async function printLog(options: LogOptions): Promise<void> {
   const last = lastOf(options);
   const view = createAuditView(json);
   try {
-    const { run, rounds, peers } = await readLog({
+    const { run, rounds, peers, missingUpTo } = await readLog({
       directory,
       from,
       to,
@@ -86,6 +86,8 @@ async function printLog(options: LogOptions): Promise<void> {
       },
     });
     view.close();
+    if (missingUpTo)
+      console.error(`rounds up to ${missingUpTo} are not in this data directory; an --archive peer has them`);
     if (rounds === 0 && !json) console.log('no round is certified yet');
     else if (peers.length === 0 && peer !== undefined && !json)
       console.log(`no contributions from ${peer} in the selected rounds`);

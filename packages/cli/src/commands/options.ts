@@ -365,8 +365,11 @@ export const withAdvancedPeerOptions = (command: Command): Command =>
       'write losses, evaluation results, speed and traffic there for TensorBoard',
       shortText(pathLengthMax),
     )
-    .option('--archive', 'keep every delta, so that the ledger can be replayed from the first round')
-    .option('--no-archive', 'prune old deltas (default)')
+    .option(
+      '--archive',
+      'keep every delta and ledger entry, so that the run can be replayed from the first round',
+    )
+    .option('--no-archive', 'prune old deltas and ledger entries (default)')
     .optionsGroup('End of the run:')
     .option('--until-end', 'exit soon after the last round (default without a terminal, and with --json)')
     .option('--no-until-end', 'keep serving the model to late peers (default in a terminal)')

@@ -99,6 +99,7 @@ function tell(verification: Verification, { json, parameters }: VerifyOptions): 
     runId,
     fault,
     checkpoint,
+    provenEpochs,
     height,
     stateRoot,
     epoch,
@@ -114,6 +115,7 @@ function tell(verification: Verification, { json, parameters }: VerifyOptions): 
   if (json) {
     const facts = {
       checkpoint,
+      provenEpochs,
       height,
       stateRoot,
       epoch,
@@ -129,7 +131,11 @@ function tell(verification: Verification, { json, parameters }: VerifyOptions): 
     return;
   }
   console.log(`run         ${printable(run.name)}, ${runId}`);
-  if (checkpoint > 0)
+  if (provenEpochs !== undefined)
+    console.log(
+      `begins      after block ${checkpoint}: of earlier blocks, only the ${provenEpochs} that end a membership epoch are verified`,
+    );
+  else if (checkpoint > 0)
     console.log(
       `begins      after block ${checkpoint}, the trusted block of a link: earlier blocks are not verified`,
     );

@@ -3,6 +3,8 @@
  * dag-cbor. Request: `{ run, from, count, bytes }`. Answer: `{ entries: [[height, bytes], …] }`, contiguous from
  * `from`, possibly empty; or `{ refused: 'other-run' }`. For somebody who does not begin at genesis: `{ run, state }`
  * with a height, answered by `{ state }`: the bytes of the ledger state after that height's block, or null.
+ * With `epochs`, a place among the ends of epochs, the answer is `{ epochs: [bytes, …], height }` instead: those from
+ * that place on, as far as they fit, which lead to the block of that height. Peers without them answer `{ state }`.
  */
 import { type Cid, encodeCbor, type PeerId, second } from '@murmuration/base';
 import type { Conduct } from '../connections/conduct.ts';
@@ -32,6 +34,13 @@ export interface LedgerSource {
   ): readonly { readonly height: number; readonly bytes: Uint8Array }[];
   /** What the ledger says after the block of a height, for those who begin there; absent: never kept. */
   state?(height: number): Uint8Array | undefined;
+  /** The ends of epochs from a place on, and the height of the recent block that they lead to. */
+  epochs?(from: number): { readonly height: number; readonly steps: Iterable<Uint8Array> } | undefined;
+}
+
+export interface EpochsPage {
+  readonly height: number;
+  readonly steps: readonly Uint8Array[];
 }
 
 /** One block of the ledger, as stored. */
@@ -64,12 +73,12 @@ export function decodeRange(request: Uint8Array): Range {
 /** The height of a request for a ledger state; `undefined` if it asks for entries. `NetworkError` `bad-message`. */
 function decodeStateRequest(
   request: Uint8Array,
-): { readonly run: string; readonly state: number } | undefined {
-  const { run, state } = decodeObject(request, 'ledger request');
+): { readonly run: string; readonly state: number; readonly epochs?: number } | undefined {
+  const { run, state, epochs } = decodeObject(request, 'ledger request');
   if (state === undefined) return undefined;
   if (typeof run !== 'string' || !isCount(state))
     throw new NetworkError('ledger request: expected run and state', { code: 'bad-message' });
-  return { run, state };
+  return { run, state, ...(isCount(epochs) && { epochs }) };
 }
 
 /** Reads the answer to it. `NetworkError` `bad-message`. */
@@ -127,6 +136,18 @@ export function createLedgerProtocol(
     }
     return collected;
   };
+  const epochsFrom = (place: number | undefined): unknown => {
+    const offer = place === undefined ? undefined : ledger.epochs?.(place);
+    if (!offer) return undefined;
+    const epochs: Uint8Array[] = [];
+    let length = 0;
+    for (const step of offer.steps) {
+      length += step.length;
+      if (epochs.length >= limits.entriesMax || length > limits.entriesBytesMax) break;
+      epochs.push(step);
+    }
+    return { epochs, height: offer.height };
+  };
   return {
     requestBytesMax: rangeBytesMax,
     backlogBytesMax: 4 * rangeBytesMax,
@@ -134,7 +155,9 @@ export function createLedgerProtocol(
       const state = decodeStateRequest(request);
       const range = state ?? decodeRange(request);
       const found = (): unknown =>
-        state ? { state: ledger.state?.(state.state) ?? null } : { entries: collect(range as Range) };
+        state
+          ? (epochsFrom(state.epochs) ?? { state: ledger.state?.(state.state) ?? null })
+          : { entries: collect(range as Range) };
       const answer = encodeCbor(range.run === runId ? found() : { refused: 'other-run' });
       log(() => `${shortName(peer)} ${wishOf(state ?? range)}: ${answer.length} bytes`);
       await wait(conduct.spend(peer, answer.length));
@@ -206,6 +229,29 @@ export function fetchState(
   return ask(
     { protocol: ledgerProtocol, request, answerMax: answerMaxOf(components.limits), ...init },
     decodeState,
+    components,
+  );
+}
+
+function decodeEpochs(answer: Uint8Array): EpochsPage | undefined {
+  const { epochs, height } = decodeObject(answer, 'ledger answer');
+  if (epochs === undefined) return undefined;
+  if (!isCount(height) || !Array.isArray(epochs) || !epochs.every((step) => step instanceof Uint8Array))
+    throw new NetworkError('ledger answer: expected a height and the ends of epochs', {
+      code: 'bad-message',
+    });
+  return { height, steps: epochs };
+}
+
+/** Rejects like `fetchEntries`. Earlier releases take it for a request of a state that they lack, not for an offence. */
+export function fetchEpochs(
+  init: Pick<FetchEntriesInit, 'runId' | 'peer' | 'from' | 'signal'>,
+  components: AskComponents,
+): Promise<EpochsPage | undefined> {
+  const request = { run: init.runId, state: 0, epochs: init.from };
+  return ask(
+    { protocol: ledgerProtocol, request, answerMax: answerMaxOf(components.limits), ...init },
+    decodeEpochs,
     components,
   );
 }

@@ -5,7 +5,7 @@ import type { ByteRate } from '../node/byte-rate.ts';
 import type { AskComponents } from '../streams/ask.ts';
 import { AnswerSize } from './answer-size.ts';
 import { type DownloadProgress, fetchBlob } from './blob-client.ts';
-import { type Entry, fetchEntries, fetchState } from './ledger-exchange.ts';
+import { type Entry, type EpochsPage, fetchEntries, fetchEpochs, fetchState } from './ledger-exchange.ts';
 import { exchangeNotices, type Notices } from './notice-exchange.ts';
 import type { ChunkSink } from './pieces.ts';
 import { sourcesOf } from './sources.ts';
@@ -73,6 +73,18 @@ export class Pulls {
     );
     const init = { cid, bytesMax, sources, signal: this.#signal(signal), sink, onProgress };
     return fetchBlob(init, { ...this.#components, turns: this.#turns });
+  }
+
+  fetchEpochs(
+    peer: PeerId,
+    from: number,
+    options: { readonly signal?: AbortSignal } = {},
+  ): Promise<EpochsPage | undefined> {
+    this.#assertRunning();
+    return fetchEpochs(
+      { runId: this.#init.runId, peer, from, signal: this.#signal(options.signal) },
+      this.#components,
+    );
   }
 
   fetchState(

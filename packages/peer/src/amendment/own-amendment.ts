@@ -14,8 +14,8 @@ import {
 import { hashBytes, type Store } from '@murmuration/store';
 import { type OwnAmendment, readCommand, writeCommand } from '../commands/commands.ts';
 import { PeerError } from '../errors.ts';
-import { baseSetting } from '../fetching/fetch-checkpoint.ts';
 import { writeRound } from '../history/write-round.ts';
+import { startBefore } from '../ledger/ledger-base.ts';
 
 export interface NamedRun {
   readonly run: RunConfig;
@@ -50,7 +50,7 @@ export function noteAmendment(directory: string, change: OwnAmendment): void {
 export function forkAt(store: Store, run: NamedRun, height: number): Fork | undefined {
   // The peer verified each signature before it stored the entry.
   const walk = createWalk(
-    { ...run, base: store.getSetting(baseSetting) },
+    { ...run, base: startBefore(store, run, height).base },
     { hash: hashBytes, verify: () => true },
   );
   for (const entry of store.everyEntry(walk.tip.block.height + 1))

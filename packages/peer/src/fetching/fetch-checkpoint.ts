@@ -2,10 +2,10 @@
  * Where a newcomer begins that pins a checkpoint: the ledger state after that block and the few entries around it, from
  * any peer, verified against the block's name. What was verified is kept, so that later lives need nobody for it.
  */
+
 import { type Cid, DigestError, digestOfCid, type PeerId, type RunConfig } from '@murmuration/base';
-import { type Network, NetworkError } from '@murmuration/network';
+import { NetworkError } from '@murmuration/network';
 import {
-  baseOf,
   type Checkpoint,
   firstEntryOf,
   openCheckpoint,
@@ -13,18 +13,24 @@ import {
   readLedgerEntry,
 } from '@murmuration/protocol';
 import { hashBytes, type Store, verifySignature } from '@murmuration/store';
-import { checkpointEntries, checkpointPatienceMs, checkpointRetryMs } from '../defaults.ts';
+import {
+  checkpointEntries,
+  checkpointPatienceMs,
+  checkpointRetryMs,
+  joinAskedMax,
+  joinRoundsMax,
+} from '../defaults.ts';
 import { PeerError } from '../errors.ts';
 import { getJson, putJson } from '../json-settings.ts';
+import { type LedgerNetwork, offeredHeight } from '../ledger/fetch-epochs.ts';
 import { sleep } from '../sleep.ts';
+import { beginAt, skipAhead } from './skip-ahead.ts';
 
-/** What a ledger that begins at a checkpoint begins with. */
-export const baseSetting = 'ledger-base';
 const pinSetting = 'checkpoint';
 
 interface Components {
   readonly store: Store;
-  readonly network: Pick<Network, 'connected' | 'fetchEntries' | 'fetchState'>;
+  readonly network: LedgerNetwork;
   onWait(): void;
 }
 
@@ -49,32 +55,30 @@ function compareWithStore(runId: Cid, checkpoint: Checkpoint, store: Store): voi
 }
 
 /**
- * What the replica begins with (`ReplicaInit.base`); `undefined` where the ledger begins at genesis. Waits until a peer
- * has it. Throws `PeerError` `bad-checkpoint` when those who answer have another block there.
+ * Lets an empty ledger begin at the link's trusted block, or else at a recent block if the run is long. Throws
+ * `PeerError` `bad-checkpoint` when those who answer have another block than the trusted one.
  */
 export async function fetchBase(
-  init: { readonly run: RunConfig; readonly runId: Cid },
+  init: { readonly run: RunConfig; readonly runId: Cid; readonly isArchive?: boolean },
   components: Components,
   signal: AbortSignal,
-): Promise<Uint8Array | undefined> {
-  const { store } = components;
+): Promise<void> {
+  const { store, network } = components;
   const checkpoint = getJson<Checkpoint>(store, pinSetting);
   if (checkpoint) compareWithStore(init.runId, checkpoint, store);
-  const kept = store.getSetting(baseSetting);
-  if (kept || !checkpoint || store.firstHeight() !== undefined) return kept;
-  components.onWait();
-  const base = await askAll({ ...init, checkpoint }, components, signal);
-  const { height, state, entries } = baseOf(init, base, hashBytes);
-  store.resetLedger(height - entries.length + 1);
-  store.atomically(() => {
-    for (const entry of entries) store.putEntry(entry);
-    store.putState(height, state);
-    store.putSetting(baseSetting, base);
-  });
-  return base;
+  if (store.firstHeight() !== undefined) return;
+  if (checkpoint) components.onWait();
+  const base = checkpoint && (await askAll({ ...init, checkpoint }, components, signal));
+  if (base) return beginAt(store, init, base);
+  for (const peer of init.isArchive ? [] : network.connected().slice(0, joinAskedMax))
+    if (await skipAhead({ ...init, peer, roundsMax: joinRoundsMax }, { store, network, signal })) return;
 }
 
-type Answer = { readonly base: Uint8Array } | { readonly contradiction: string } | undefined;
+type Answer =
+  | { readonly base: Uint8Array }
+  | { readonly contradiction: string }
+  | { readonly isExpired: boolean }
+  | undefined;
 
 async function ask(
   peer: PeerId,
@@ -87,8 +91,11 @@ async function ask(
   const countMax = checkpoint.height - first + checkpointEntries;
   try {
     const entries = await network.fetchEntries(peer, first, { countMax, signal });
-    if (entries.length <= checkpoint.height - first) return undefined;
+    const entry = entries[checkpoint.height - first];
+    if (!entry) return { isExpired: (await offeredHeight(peer, { network, signal })) > checkpoint.height };
     const state = await network.fetchState(peer, checkpoint.height, { signal });
+    if (!state && readLedgerEntry(entry.bytes, init.runId).id === checkpoint.block)
+      return { isExpired: true };
     return {
       base: openCheckpoint(
         { ...init, entries, state: state ?? new Uint8Array() },
@@ -103,26 +110,30 @@ async function ask(
   }
 }
 
+/** Nothing if the peers are past the block, and none has kept its state. */
 async function askAll(
   init: { readonly run: RunConfig; readonly runId: Cid; readonly checkpoint: Checkpoint },
   components: Components,
   signal: AbortSignal,
-): Promise<Uint8Array> {
+): Promise<Uint8Array | undefined> {
   checkName(init.checkpoint);
   const { rounds } = init.run;
   // Only a run that founders let go on comes to it: who mistyped a height is not to wait for ever.
   const isBeyond = init.checkpoint.height > rounds;
   const contradicted = new Map<PeerId, string>();
+  let isExpired = false;
   let sinceMs: number | undefined;
   for (;;) {
     const peers = components.network.connected();
     for (const peer of peers) {
       const answer = await ask(peer, init, components, signal);
       if (answer && 'base' in answer) return answer.base;
-      if (answer) contradicted.set(peer, answer.contradiction);
+      if (answer && 'isExpired' in answer) isExpired ||= answer.isExpired;
+      else if (answer) contradicted.set(peer, answer.contradiction);
     }
-    if (contradicted.size > 0 || (isBeyond && peers.length > 0)) sinceMs ??= performance.now();
+    if (isExpired || contradicted.size > 0 || (isBeyond && peers.length > 0)) sinceMs ??= performance.now();
     if (sinceMs !== undefined && performance.now() - sinceMs > checkpointPatienceMs) {
+      if (isExpired && contradicted.size === 0) return undefined;
       if (contradicted.size === 0)
         throw wrong(init.checkpoint, `no peer has it, and the run was created with ${rounds} rounds`);
       const [[peer, reason] = ['', '']] = contradicted;

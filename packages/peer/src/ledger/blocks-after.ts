@@ -1,12 +1,8 @@
 import type { Cid, RunConfig } from '@murmuration/base';
 import { type Audit, type Block, createAudit, readLedgerEntry } from '@murmuration/protocol';
 import { hashBytes, type Store } from '@murmuration/store';
-import { baseSetting } from '../fetching/fetch-checkpoint.ts';
-
-interface NamedRun {
-  readonly run: RunConfig;
-  readonly runId: Cid;
-}
+import { ledgerReadWhole } from '../defaults.ts';
+import { type NamedRun, startBefore } from './ledger-base.ts';
 
 /** Whether the ledger has this block. */
 export function isCertified(
@@ -35,10 +31,10 @@ export class LedgerFollower {
   *blocksAfter(height: number): Generator<Block> {
     const store = this.#store;
     if (height >= (store.lastHeight() ?? 0)) return;
-    if (!this.#audit || height < this.#height) {
+    if (!this.#audit || height < this.#height || height > this.#height + ledgerReadWhole) {
       // The peer verified each signature before it stored the entry.
       const trusting = { hash: hashBytes, verify: () => true };
-      this.#audit = createAudit({ ...this.#run, base: store.getSetting(baseSetting) }, trusting);
+      this.#audit = createAudit({ ...this.#run, base: startBefore(store, this.#run, height).base }, trusting);
       this.#height = this.#audit.final.block.height;
     }
     if (height < this.#height) return;

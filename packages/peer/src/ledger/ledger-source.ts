@@ -3,10 +3,11 @@
  * run.
  */
 import { type Cid, decodeRunConfig, type RunConfig } from '@murmuration/base';
-import { baseOf, type LedgerEntry } from '@murmuration/protocol';
-import { type Entries, hashBytes, openStore } from '@murmuration/store';
+import type { LedgerEntry } from '@murmuration/protocol';
+import { type Entries, openStore } from '@murmuration/store';
 import { PeerError } from '../errors.ts';
-import { baseSetting } from '../fetching/fetch-checkpoint.ts';
+import { startBefore } from './ledger-base.ts';
+import { LedgerIndex } from './ledger-index.ts';
 
 /** A ledger, and the blobs that are kept with it. */
 export interface LedgerSource {
@@ -14,6 +15,8 @@ export interface LedgerSource {
   readonly runId: Cid;
   /** What it begins with, where it begins at a checkpoint. */
   readonly base: Uint8Array | undefined;
+  /** The ends of the epochs that lead from genesis to `base`. Absent where `base` is only trusted. */
+  readonly epochs?: (() => Iterable<Uint8Array>) | undefined;
   /** Height of the newest block when it was opened, if that is known before it is read. */
   readonly height: number | undefined;
   /**
@@ -40,7 +43,15 @@ async function* entriesAbove(
 }
 
 /** Opens a peer's folder for reading, also while its peer runs. Throws `PeerError` `no-run`, or the store's errors. */
-export async function openStoredLedger(directory: string): Promise<LedgerSource> {
+export const openStoredLedger = (directory: string): Promise<LedgerSource> =>
+  openLedgerNear(directory, () => 0);
+
+/** The same, beginning as late as it can up to a height, which may depend on the newest. `atMark`: with `epochs`. */
+export async function openLedgerNear(
+  directory: string,
+  heightMax: (newest: number) => number,
+  atMark = false,
+): Promise<LedgerSource> {
   const store = openStore({ directory, readOnly: true });
   try {
     const { runId } = store;
@@ -54,12 +65,19 @@ export async function openStoredLedger(directory: string): Promise<LedgerSource>
         },
       );
     const run = decodeRunConfig(settings);
-    const base = store.getSetting(baseSetting);
-    const below = base ? baseOf({ run, runId }, base, hashBytes).height : 0;
+    const named = { run, runId };
+    const index = new LedgerIndex(store, runId);
+    const marks = index.read().marks.filter(({ steps }) => steps !== null);
+    const newest = store.lastHeight() ?? 0;
+    const wanted = Math.min(newest, heightMax(newest));
+    const marked = marks.findLast(({ height }) => height <= wanted)?.height ?? 0;
+    const { base, height: below } = startBefore(store, named, atMark ? marked : wanted);
+    const mark = marks.find(({ height }) => height === below);
     return {
       run,
       runId,
       base,
+      epochs: mark && (() => index.stepsTo(mark)),
       height: store.lastHeight(),
       entries: () => entriesAbove(store, below),
       blob: (cid) => store.getBlob(cid),

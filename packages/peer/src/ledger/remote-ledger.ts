@@ -2,15 +2,19 @@
  * A ledger that is downloaded as it is read, by somebody who has no folder and keeps nothing: a node with a key of its
  * own for as long as the audit takes. It listens nowhere, serves nothing and judges no message.
  */
+
 import { type Cid, decodeRunConfig, matchesCid, type PeerId } from '@murmuration/base';
+import { genesisHeightOf } from '@murmuration/base/internal';
 import { createNetwork, type Network, NetworkError } from '@murmuration/network';
-import type { LedgerEntry } from '@murmuration/protocol';
+import { baseOf, type LedgerEntry } from '@murmuration/protocol';
 import { retryDelayMs, syncEntriesMax } from '@murmuration/session';
 import { hashBytes } from '@murmuration/store';
 import { rendezvousOf } from '../connecting/rendezvous.ts';
 import { auditConnectMs, runConfigBytesMax } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
 import { sleep } from '../sleep.ts';
+import { fetchProvenBase, isServed } from './fetch-epochs.ts';
+import type { NamedRun } from './ledger-base.ts';
 import type { LedgerSource } from './ledger-source.ts';
 
 export interface RemoteLedgerInit {
@@ -62,12 +66,13 @@ export async function openRemoteLedger(init: RemoteLedgerInit): Promise<LedgerSo
     if (!matchesCid(settings, runId, hashBytes))
       throw new PeerError(`The run settings do not match the run id ${runId}.`, { code: 'bad-run', runId });
     const run = decodeRunConfig(settings);
+    const { below, ...start } = await servedStart({ run, runId }, network, init.signal);
     return {
       run,
       runId,
-      base: undefined,
+      ...start,
       height: undefined,
-      entries: () => downloadedEntries(network, connectMs, init.signal),
+      entries: () => downloadedEntries(network, below + 1, connectMs, init.signal),
       blob: (cid, bytesMax) => fetched(network, cid, bytesMax, init.signal),
       close: () => network.stop(),
     };
@@ -75,6 +80,25 @@ export async function openRemoteLedger(init: RemoteLedgerInit): Promise<LedgerSo
     await network.stop();
     throw error;
   }
+}
+
+/** Genesis, unless the connected peers have pruned the first entries. */
+async function servedStart(
+  named: NamedRun,
+  network: Network,
+  signal: AbortSignal = new AbortController().signal,
+): Promise<Pick<LedgerSource, 'base' | 'epochs'> & { readonly below: number }> {
+  const genesis = genesisHeightOf(named.run);
+  for (const peer of (await isServed(genesis + 1, { network, signal })) ? [] : network.connected()) {
+    const steps: Uint8Array[] = [];
+    const proven = await fetchProvenBase(
+      { ...named, peer, onSteps: (more) => steps.push(...more) },
+      { network, signal },
+    );
+    if (proven)
+      return { base: proven.base, epochs: () => steps, below: baseOf(named, proven.base, hashBytes).height };
+  }
+  return { base: undefined, below: genesis };
 }
 
 /** The run's settings, from whoever is connected first. */
@@ -104,11 +128,12 @@ async function fetched(
 /** Page by page from the peer that has most of it to offer; from another one when that one fails. */
 async function* downloadedEntries(
   network: Network,
+  first: number,
   connectMs: number,
   signal: AbortSignal | undefined,
 ): AsyncGenerator<LedgerEntry> {
   let from: PeerId | undefined;
-  for (let height = 1; ; ) {
+  for (let height = first; ; ) {
     const page = await nextPage(network, height, from, connectMs, signal);
     if (page.entries.length === 0) return;
     from = page.from;

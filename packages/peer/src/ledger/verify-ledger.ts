@@ -1,5 +1,13 @@
 import type { PeerId } from '@murmuration/base';
-import { type AuditedBlock, type AuditedOpening, createAudit, type LedgerFault } from '@murmuration/protocol';
+import {
+  type AuditedBlock,
+  type AuditedOpening,
+  baseOf,
+  createAudit,
+  type LedgerFault,
+  ProtocolError,
+} from '@murmuration/protocol';
+import { EpochChain } from '@murmuration/protocol/internal';
 import { hashBytes, verifySignature } from '@murmuration/store';
 import { toString as textOf } from 'uint8arrays/to-string';
 import { auditAhead, openingsMax } from '../defaults.ts';
@@ -21,6 +29,8 @@ export interface LedgerVerdict {
    * block.
    */
   readonly checkpoint: number;
+  /** Of a pruned ledger, whose first block is proven rather than trusted: the ends of epochs that lead to it. */
+  readonly provenEpochs?: number;
   /** The newest block before it that a certificate covers, and the state after it. */
   readonly height: number;
   readonly stateRoot: string;
@@ -47,6 +57,25 @@ const settledBy = ({ block, nextEpoch, members, tokens }: AuditedBlock): Settled
   tokens,
 });
 
+/** How many ends of epochs prove the base, or what is wrong with them. */
+function proveBase({ run, runId, base, epochs }: LedgerSource): number | string | undefined {
+  if (!base || !epochs) return undefined;
+  const chain = new EpochChain({ run, runId }, { hash: hashBytes, verify: verifySignature });
+  const { entries, state } = baseOf({ run, runId }, base, hashBytes);
+  let count = 0;
+  try {
+    for (const step of epochs()) {
+      chain.pass(step);
+      count++;
+    }
+    chain.open(entries, state);
+    return count;
+  } catch (error) {
+    if (error instanceof ProtocolError) return error.message;
+    throw error;
+  }
+}
+
 /**
  * Reads a ledger from its first block on and checks all that it says: structure, signatures, certificates, the roster's
  * changes, and the parameters wherever the deltas are at hand.
@@ -67,16 +96,19 @@ export async function verifyLedger(
     tokens,
   };
   let height = begin.height;
+  const proven = proveBase(source);
   const openings: AuditedOpening[] = [];
   const verdict = (fault: LedgerFault | undefined): LedgerVerdict => ({
     ...settled,
     checkpoint: begin.height,
+    ...(typeof proven === 'number' && { provenEpochs: proven }),
     openings,
     fault,
     stateRoot: textOf(settled.stateRoot, 'base16'),
     uncovered: height - settled.height,
     replayed: typeof replay === 'object' ? replay.ranges : [],
   });
+  if (typeof proven === 'string') return verdict({ height: begin.height, reason: proven });
   if (typeof replay === 'string') return verdict({ height: 0, reason: replay });
   const ahead: AuditedBlock[] = [];
   const followOne = async (): Promise<LedgerFault | undefined> => {

@@ -5,6 +5,7 @@ import type { Store } from '@murmuration/store';
 import { openAtUsualPort } from '../connecting/listen-addresses.ts';
 import { rendezvousOf } from '../connecting/rendezvous.ts';
 import { knownAddresses } from '../connecting/saved-addresses.ts';
+import { LedgerIndex } from '../ledger/ledger-index.ts';
 import type { PeerConfig } from '../peer-config.ts';
 
 interface OpenNetworkInit {
@@ -20,6 +21,7 @@ export function openNetwork(
   handlers: Omit<NetworkComponents, 'ledger'>,
 ): Promise<Network> {
   const { listen, announce, tls, mdns, mapPort, dht } = config;
+  const index = (): LedgerIndex => new LedgerIndex(store, store.runId ?? runId);
   const open = (addresses: readonly string[]): Promise<Network> =>
     createNetwork(
       {
@@ -41,7 +43,8 @@ export function openNetwork(
             opening
               ? provisionalEntries(store.records(), opening, from, countMax)
               : store.chainEntries(from, countMax, bytesMax),
-          state: (height) => store.state(height),
+          state: (height) => store.state(height) ?? index().state(height),
+          epochs: (from) => index().offer(from),
         },
         ...handlers,
       },

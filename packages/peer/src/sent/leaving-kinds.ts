@@ -299,6 +299,7 @@ export const leavingKinds = {
       unrelated: 'refused',
       public: [
         within('entries', `height opening ${within('header', header)} ${within('certificate', certificate)}`),
+        'epochs height',
         within('state', 'epoch voters convicted norms tokens end.rounds end.number end.height'),
         within('state.members', 'peer key renewed keySince since contributed voted tokens'),
         within('state.guests', 'peer rounds tokens seen vouched'),
@@ -322,7 +323,7 @@ export const leavingKinds = {
   question: {
     what: 'requests for data that this peer lacks',
     hasLines: false,
-    fields: { unrelated: 'bytes run from count opening state site' },
+    fields: { unrelated: 'bytes run from count opening state epochs site' },
   },
   notice: {
     what: "founders' exclusions and releases, peers' nicknames, a hash of class names, and lists of parts, their keepers and secure sums",

@@ -24,7 +24,6 @@ import {
 import type { SiteEngine } from '@murmuration/engine/internal';
 import type { Network, Verdict } from '@murmuration/network';
 import {
-  baseOf,
   type Contribution,
   createReplica,
   type Effect,
@@ -45,6 +44,7 @@ import { PeerError } from '../errors.ts';
 import { eventOfReport } from '../events/event-of-report.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
 import type { TrainerStatus } from '../events/peer-status.ts';
+import { restartOf } from '../ledger/ledger-base.ts';
 import { type PeerConfig, trainsWith } from '../peer-config.ts';
 import { inheritedStepsIn } from '../privacy/inherited-steps.ts';
 import { PrivacyWatch } from '../privacy/privacy-watch.ts';
@@ -56,6 +56,7 @@ import { earlyStoppingOf } from './early-stopping.ts';
 import { EndWatch } from './end-watch.ts';
 import type { EngineMemory } from './engine-memory.ts';
 import { checkSets } from './evaluation-sets.ts';
+import { LedgerWatch } from './ledger-watch.ts';
 import { ignored, loggedCalls, loggedReplica } from './logged.ts';
 import { storageOf, systemClock, transportOf } from './node-ports.ts';
 import { createRestingEngine, type RestingEngine } from './resting-engine.ts';
@@ -71,8 +72,6 @@ export interface SessionInit {
   readonly config: PeerConfig;
   readonly role: Role;
   readonly invitation: Uint8Array | undefined;
-  /** Where the ledger begins, if not at genesis. */
-  readonly base: Uint8Array | undefined;
   /** Whether the common model is measured now and then, which takes some memory. */
   readonly measures: boolean;
   /** Whether the owner has just named the evaluation sets: those that cannot be measured are an error. */
@@ -129,6 +128,7 @@ export class Session {
   readonly #scores: DeltaScores;
   readonly #evaluation: RunEvaluation;
   readonly #masked: MaskedTraining | undefined;
+  readonly #ledger: LedgerWatch;
   readonly #replica: Replica;
   readonly #loop: RoundLoop;
   readonly #abort = new AbortController();
@@ -242,6 +242,17 @@ export class Session {
       { run: init.run, self: store.identity.peer, config: init.config },
       { engine, store, onScores: (scores) => this.#testimony.noteScores(scores) },
     );
+    this.#ledger = new LedgerWatch(init, init.config.archive, {
+      store,
+      network,
+      signal: this.#abort.signal,
+      view: () => this.#replica.view,
+      fail: (error) => this.#loop.fail(error),
+    });
+    const { base, height: baseHeight } = restartOf(store, init, {
+      applied: state.head,
+      undoable: state.undoable,
+    });
     const replica = createReplica(
       {
         run: init.run,
@@ -254,7 +265,7 @@ export class Session {
             : init.role,
         alwaysOn: isAlwaysOn(init.run, store.identity.peer, init.config),
         wallMs: Date.now(),
-        ...(init.base && { base: init.base }),
+        ...(base && { base }),
       },
       {
         hash: hashBytes,
@@ -284,7 +295,7 @@ export class Session {
         run: init.run,
         checkpoint: state,
         trains: this.#trains,
-        baseHeight: init.base && baseOf(init, init.base, hashBytes).height,
+        baseHeight,
         opening: store.getSetting('opening'),
         invitation: init.invitation,
       },
@@ -431,6 +442,7 @@ export class Session {
 
   /** What is looked at now and then: the founder's wishes, and whether the engine has anything left to do. */
   look(wantedEnd: WantedEnd | undefined): void {
+    this.#ledger.look();
     if (!this.#abort.signal.aborted)
       this.#end.look(wantedEnd).catch((error: unknown) => this.#loop.fail(error));
   }

@@ -59,7 +59,6 @@ export interface SessionsRun {
   /** The peer stops, or the run was amended. */
   readonly signal: AbortSignal;
   readonly graph: Uint8Array;
-  readonly base: Uint8Array | undefined;
   readonly network: Network;
 }
 
@@ -189,7 +188,7 @@ export class Sessions {
   }
 
   async #open(sessionsRun: SessionsRun): Promise<void> {
-    const { run, runId, graph, base, network, signal } = sessionsRun;
+    const { run, runId, graph, network, signal } = sessionsRun;
     const { config } = this.#init;
     const { store, limits, releases, onEvent, onOpen, onFailure } = this.#components;
     signal.throwIfAborted();
@@ -209,7 +208,6 @@ export class Sessions {
       config: this.#restarts > 1 ? { ...own, device: 'cpu' } : own,
       role: run.founders.includes(store.identity.peer) ? 'member' : config.role,
       invitation: store.getSetting(invitationSetting),
-      base,
       // What it costs must not be what ends the engine again.
       measures: this.#restarts === 0 && readsData,
       hasNewSets: this.#hasNewSets && this.#restarts === 0 && readsData,
@@ -291,6 +289,7 @@ export class Sessions {
     this.#current = undefined;
     const { limits, onEvent } = this.#components;
     const { code, message } = error as Error & { readonly code?: string };
+    if (code === 'skipped-ahead') return this.#openNext(run);
     if (code === 'forgotten') {
       const waitMs = renewVoteKeyMs * (renewVoteKeyGrowth ** this.#renewals - 1);
       await sleep(Math.min(renewVoteKeyMaxMs, waitMs), signal);

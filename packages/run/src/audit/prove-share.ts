@@ -1,10 +1,11 @@
 import { type PeerId, publicKeyOf } from '@murmuration/base';
-import { createShareProver } from '@murmuration/protocol';
+import { baseOf } from '@murmuration/protocol';
+import { LedgerProver } from '@murmuration/protocol/internal';
 import { hashBytes } from '@murmuration/store';
 import { RunError } from '../errors.ts';
 
 export interface ProveOptions {
-  /** Folder with the run's ledger from the first block on; its peer may be running. */
+  /** Folder with the run's ledger; its peer may be running. */
   readonly directory: string;
   /** Whose share. */
   readonly peer: string;
@@ -28,17 +29,26 @@ export async function proveUpTo({
   height: last = Number.POSITIVE_INFINITY,
   onProgress,
 }: Omit<ProveOptions, 'peer'> & { readonly peer?: string; readonly height?: number }): Promise<Uint8Array> {
-  const { openStoredLedger } = await import('@murmuration/peer');
-  const source = await openStoredLedger(directory);
+  const { openLedgerNear } = await import('@murmuration/peer/internal');
+  const source = await openLedgerNear(directory, () => last, true);
   try {
-    const { run, runId, base } = source;
-    if (base)
+    const { run, runId, base, epochs } = source;
+    if (base && !epochs)
       throw new RunError(
         `Cannot prove a share: the ledger in ${directory} starts at a trusted block, and a proof needs it ` +
           'from the first block.',
         { code: 'bad-ledger' },
       );
-    const prover = createShareProver({ run, runId }, { hash: hashBytes, verify: () => true });
+    if (base && baseOf(source, base, hashBytes).height > last)
+      throw new RunError(
+        `Cannot prove round ${last}: ${directory} has pruned its ledger entry. Use a later round, or the data directory of an --archive peer.`,
+        { code: 'bad-ledger' },
+      );
+    const prover = new LedgerProver(
+      { run, runId, base },
+      { hash: hashBytes, verify: () => true },
+      epochs?.(),
+    );
     for await (const { height, bytes } of source.entries()) {
       if (height > last) break;
       const fault = prover.take(bytes);

@@ -56,6 +56,8 @@ export interface Log {
   readonly run: RunConfig;
   /** Certified rounds in the folder. */
   readonly rounds: number;
+  /** Present if the folder lacks chosen rounds: it has none up to this one. */
+  readonly missingUpTo?: number;
   /** What each peer did in the chosen rounds; who brought most comes first. */
   readonly peers: readonly PeerSummary[];
 }
@@ -104,16 +106,19 @@ function roundOf(audited: AuditedBlock, told: Told, isOf: (peer: PeerId) => bool
  */
 export async function readLog(options: LogOptions): Promise<Log> {
   const { directory, peer, last, onRound, onProgress } = options;
-  const { openStoredLedger } = await import('@murmuration/peer');
-  const source = await openStoredLedger(directory);
+  const { openLedgerNear } = await import('@murmuration/peer/internal');
+  const firstOf = (newest: number): number =>
+    Math.max(options.from ?? 1, last === undefined ? 1 : Math.min(options.to ?? newest, newest) - last + 1);
+  const source = await openLedgerNear(directory, (newest) => firstOf(newest) - 1);
   try {
     const { run, runId, base, height: newest = 0 } = source;
     const to =
       last === undefined ? (options.to ?? Number.POSITIVE_INFINITY) : Math.min(options.to ?? newest, newest);
-    const from = Math.max(options.from ?? 1, last === undefined ? 1 : to - last + 1);
+    const from = firstOf(newest);
     const isOf = (one: PeerId): boolean => peer === undefined || one.endsWith(peer);
     const releases = (await evaluationsIn(directory))?.releases ?? [];
     const audit = createAudit({ run, runId, base }, { hash: hashBytes, verify: () => true });
+    const below = audit.final.block.height;
     const summary = createSummary();
     for await (const { height, bytes } of source.entries()) {
       if (height > to) break;
@@ -131,7 +136,12 @@ export async function readLog(options: LogOptions): Promise<Log> {
       const round = roundOf(audited, evaluatedWith(run, audited, releases), isOf);
       if (round) onRound?.(round, run);
     }
-    return { run, rounds: newest, peers: summary.peers().filter((one) => isOf(one.peer)) };
+    return {
+      run,
+      rounds: newest,
+      ...(base && below >= from && { missingUpTo: below }),
+      peers: summary.peers().filter((one) => isOf(one.peer)),
+    };
   } finally {
     await source.close();
   }

@@ -4,6 +4,7 @@
  */
 
 import { type Cid, type PeerId, publicKeyOf, type RunConfig } from '@murmuration/base';
+import { restartOf } from '@murmuration/peer/internal';
 import {
   areSignaturesGood,
   createOpening,
@@ -116,16 +117,12 @@ export async function recover(options: RecoverOptions): Promise<Recovery> {
 
 /** The ledger's end, as a replica reads it. */
 function viewOf(store: Store, run: RunConfig, runId: Cid): ReplicaView {
-  const ledger = [...store.everyEntry()];
-  const last = ledger.at(-1);
-  if (ledger[0] && ledger[0].height > 1)
-    throw new RunError(
-      'Cannot recover the run from this data directory: its ledger starts at a trusted block. ' +
-        "Use a founder's data directory whose ledger starts at the first round.",
-      { code: 'bad-ledger' },
-    );
+  const [last] = store.entries(store.lastHeight() ?? 0, 1);
+  const applied = last && { block: readLedgerEntry(last.bytes, runId).id, height: last.height };
+  const { base, height } = restartOf(store, { run, runId }, { applied });
+  const ledger = [...store.everyEntry(height + 1)];
   const replica = createReplica(
-    { run, runId, self: store.identity.peer, role: 'observer', wallMs: 0 },
+    { run, runId, self: store.identity.peer, role: 'observer', wallMs: 0, ...(base && { base }) },
     {
       hash: hashBytes,
       sign: (bytes) => store.identity.sign(bytes),
@@ -133,7 +130,6 @@ function viewOf(store: Store, run: RunConfig, runId: Cid): ReplicaView {
       voteKey: store.voteKey,
     },
   );
-  const applied = last && { block: readLedgerEntry(last.bytes, runId).id, height: last.height };
   const records = store.records().filter(({ key }) => key === 'reopened' || key.startsWith('rekey/'));
   replica.handle({ kind: 'start', records, ledger, applied }, 0);
   return replica.view;

@@ -1,0 +1,39 @@
+/** R328: A peer that is no archive keeps a window of entries. */
+import type { RunConfig } from '@murmuration/base';
+import { firstEntryOf } from '@murmuration/protocol';
+import type { Store } from '@murmuration/store';
+import { ledgerWindow } from '../defaults.ts';
+import { baseSetting, type NamedRun, startAt } from '../ledger/ledger-base.ts';
+import { LedgerIndex } from '../ledger/ledger-index.ts';
+import { loadReleases } from '../releases/stored-releases.ts';
+
+/** Rounds whose entries certify a model that the owner may still ask for. The store adds those of its snapshots. */
+export function citedRounds(store: Store, run: RunConfig): readonly number[] {
+  const released = run.evaluation ? loadReleases(store, run).list() : [];
+  const best = store.bestState();
+  return [...released.map(({ height }) => height), ...(best ? [best.round] : [])];
+}
+
+/** Lets the ledger begin at its second mark, if a full window follows that. Returns whether it did. */
+export function pruneLedger(
+  store: Store,
+  named: NamedRun,
+  window: typeof ledgerWindow = ledgerWindow,
+): boolean {
+  const { run, runId } = named;
+  const index = new LedgerIndex(store, runId);
+  const { series, marks } = index.read();
+  const [oldest, next] = marks;
+  const newest = marks.at(-1);
+  if (!oldest || !next || !newest || newest.bytes - next.bytes < window.bytes) return false;
+  if (newest.height - next.height < Math.max(window.rounds, 2 * run.snapshotEvery)) return false;
+  const base = startAt(store, named, next.height)?.base;
+  if (!base) return false;
+  store.atomically(() => {
+    store.putSetting(baseSetting, base);
+    index.write({ series, marks: marks.slice(1) });
+    // A running audit may have begun at the oldest mark, so its entries go next time.
+    store.pruneEntries(0, firstEntryOf(run, oldest), citedRounds(store, run));
+  });
+  return true;
+}

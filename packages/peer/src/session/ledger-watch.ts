@@ -1,0 +1,93 @@
+/** A session's care for a long ledger: it indexes and prunes it in the background, and skips ahead when far behind. */
+import type { PeerId } from '@murmuration/base';
+import type { ReplicaView } from '@murmuration/protocol';
+import { type Store, StoreError } from '@murmuration/store';
+import { indexSliceMs, returnRoundsMax, skipAskEveryMs, skipStalledMs } from '../defaults.ts';
+import { PeerError } from '../errors.ts';
+import { skipAhead } from '../fetching/skip-ahead.ts';
+import type { LedgerNetwork } from '../ledger/fetch-epochs.ts';
+import type { NamedRun } from '../ledger/ledger-base.ts';
+import { LedgerIndexer } from '../ledger/ledger-indexer.ts';
+import { pruneLedger } from '../pruning/prune-ledger.ts';
+import { sleep } from '../sleep.ts';
+
+interface LedgerWatchComponents {
+  readonly store: Store;
+  readonly network: LedgerNetwork;
+  readonly signal: AbortSignal;
+  view(): ReplicaView;
+  /** Ends the session at once. */
+  fail(error: unknown): void;
+}
+
+export class LedgerWatch {
+  readonly #named: NamedRun;
+  readonly #isArchive: boolean;
+  readonly #components: LedgerWatchComponents;
+  readonly #running = new Set<string>();
+  readonly #askedMs = new Map<PeerId, number>();
+  #indexer: LedgerIndexer | undefined;
+  #progress = { height: -1, timeMs: 0 };
+
+  constructor({ run, runId }: NamedRun, isArchive: boolean, components: LedgerWatchComponents) {
+    this.#named = { run, runId };
+    this.#isArchive = isArchive;
+    this.#components = components;
+  }
+
+  look(): void {
+    this.#spawn('index', () => this.#index());
+    if (!this.#isArchive) this.#spawn('skip', () => this.#skip());
+  }
+
+  #spawn(name: string, task: () => Promise<void>): void {
+    if (this.#running.has(name) || this.#components.signal.aborted) return;
+    this.#running.add(name);
+    void task()
+      .catch((error: unknown) => {
+        if (!(error instanceof StoreError && error.code === 'disk-full')) this.#components.fail(error);
+        this.#indexer = undefined;
+      })
+      .finally(() => this.#running.delete(name));
+  }
+
+  async #index(): Promise<void> {
+    const { store, signal } = this.#components;
+    this.#indexer ??= new LedgerIndexer(store, this.#named);
+    const indexer = this.#indexer;
+    let sinceMs = performance.now();
+    while (indexer.advance() || (!this.#isArchive && pruneLedger(store, this.#named))) {
+      if (performance.now() - sinceMs < indexSliceMs) continue;
+      await sleep(indexSliceMs, signal);
+      sinceMs = performance.now();
+    }
+  }
+
+  /** A ledger that stands still may lack entries that all neighbors have pruned. */
+  async #skip(): Promise<void> {
+    const { network, view, fail } = this.#components;
+    const { known, behind, final, opens } = view();
+    const nowMs = performance.now();
+    if (known !== this.#progress.height) this.#progress = { height: known, timeMs: nowMs };
+    if (behind <= returnRoundsMax && nowMs - this.#progress.timeMs < skipStalledMs) return;
+    for (const [peer, timeMs] of this.#askedMs)
+      if (nowMs - timeMs > skipAskEveryMs) this.#askedMs.delete(peer);
+    const peer = network.connected().find((one) => !this.#askedMs.has(one));
+    if (!peer) return;
+    this.#askedMs.set(peer, nowMs);
+    const mayBeginAt = (height: number): boolean => {
+      if (height <= Math.max(view().head.height, view().known)) return false;
+      fail(new PeerError(`The ledger continues at round ${height}.`, { code: 'skipped-ahead' }));
+      return true;
+    };
+    await skipAhead(
+      {
+        ...this.#named,
+        peer,
+        roundsMax: returnRoundsMax,
+        known: { height: final.height, opened: opens.opened },
+      },
+      { ...this.#components, mayBeginAt },
+    );
+  }
+}
