@@ -25,12 +25,12 @@ export function bestReplay(store: Store, run: RunConfig): Replay | undefined {
   const last = better.at(-1);
   if (!runId || !last) return undefined;
   const losses = new Map(better.map(({ round, loss }) => [round, loss]));
-  let chain: { readonly from: KeptState; readonly blocks: Block[] } | undefined = saved && {
-    from: saved,
-    blocks: [],
-  };
+  // The entries after the saved state may be pruned, or of an amended run.
+  const start = Math.max(saved?.round ?? 0, (store.firstHeight() ?? 1) - 1);
+  let chain: { readonly from: KeptState; readonly blocks: Block[] } | undefined =
+    saved?.round === start ? { from: saved, blocks: [] } : undefined;
   let best: Omit<Replay, 'check'> | undefined;
-  for (const block of new LedgerFollower(store, { run, runId }).blocksAfter(saved?.round ?? 0)) {
+  for (const block of new LedgerFollower(store, { run, runId }).blocksAfter(start)) {
     const { height: round, id, tensors, execution } = block;
     if (round > last.round) break;
     const path = store.blobPath(tensors);

@@ -1,6 +1,7 @@
 import type { PeerId, RunConfig } from '@murmuration/base';
 import { readLedgerState, type WeighedDelta, weighEntries } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
+import { fromString } from 'uint8arrays/from-string';
 import { lowerMedian } from './round-time.ts';
 
 /** What the ledger says of a peer that took part in certified rounds. */
@@ -152,9 +153,9 @@ export class Participants {
    * slept, or came late, lacks the rounds before.
    */
   #begin(store: LedgerOnDisk): ReturnType<typeof weighEntries> {
-    const { snapshotEvery, founders } = this.#run;
+    const { snapshotEvery, founders, follows } = this.#run;
     const newest = store.lastHeight() ?? 0;
-    const first = store.firstHeight() ?? 1;
+    const first = store.firstHeight() ?? newest + 1;
     let from = first - 1;
     let bytes: Uint8Array | undefined;
     for (
@@ -165,6 +166,7 @@ export class Participants {
       const state = store.state(height);
       if (state) [from, bytes] = [height, state];
     }
+    bytes ??= follows && fromString(follows.state, 'base64url');
     this.#lately.length = 0;
     this.#standings.clear();
     for (const founder of founders) this.#standings.set(founder, { isMember: true, tokens: 0, round: 0 });
