@@ -149,21 +149,27 @@ const admit: ChangeRule<'admit'> = {
   },
 };
 
+/** R112: Why a guest's contributions give it no membership. */
+export function whyUnearned(run: Rules['run'], state: LedgerState, peer: PeerId): string | undefined {
+  const { earnedAfter } = run.membership;
+  const rounds = state.guests.find((guest) => guest.peer === peer)?.rounds ?? 0;
+  if (earnedAfter === 0 || rounds < earnedAfter)
+    return `block that admits a guest that has not earned membership (${rounds} certified rounds)`;
+  return recentAuthors(state).has(peer)
+    ? problemOfNewcomer(state, peer)
+    : 'block that admits a guest without a recent contribution';
+}
+
 const earned: ChangeRule<'earned'> = {
   read(fields) {
     const peer = peerField(fields, 'value');
     return { kind: 'earned', peer, value: peer };
   },
   stale({ peer }, { run }, state) {
-    const { earnedAfter } = run.membership;
-    const { rounds = 0, tokens } = state.guests.find((guest) => guest.peer === peer) ?? {};
+    const tokens = state.guests.find((guest) => guest.peer === peer)?.tokens;
     const isCoordinator = run.trusted && run.founders.includes(peer) && tokens === 0;
     if (isCoordinator || run.trusted?.alwaysOn) return problemOfNewcomer(state, peer);
-    if (earnedAfter === 0 || rounds < earnedAfter)
-      return `block that admits a guest that has not earned membership (${rounds} certified rounds)`;
-    return recentAuthors(state).has(peer)
-      ? problemOfNewcomer(state, peer)
-      : 'block that admits a guest without a recent contribution';
+    return whyUnearned(run, state, peer);
   },
   forged: () => undefined,
   apply: (state, { peer }, height) => withMember(state, peer, height),

@@ -353,3 +353,17 @@ test('R344 a peer catches up from a guest while no voter is online', () => {
   bus.wait(10_000);
   assert.equal(heightOf(behind), heightOf(founder));
 });
+
+test('R143 the heir of an always-on peer gives no seat to peers that are gone', () => {
+  const { bus, peers } = friends(2, { alwaysOn: true }, [1]);
+  const [founder, server, heir] = peers;
+  rounds(bus, 2, [founder, heir]);
+  closeLid(bus, founder);
+  server.handle({ kind: 'disconnected', peer: founder.key.peer });
+  rounds(bus, 6, [heir]);
+  server.handle({ kind: 'leave' });
+  rounds(bus, 1, [heir]);
+  closeLid(bus, founder, server);
+  rounds(bus, 3, [heir]);
+  assert.deepEqual(heir.replica.view.members, [heir.key.peer]);
+});

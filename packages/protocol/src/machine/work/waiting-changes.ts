@@ -10,6 +10,7 @@ import {
   checkChanges,
   encodeChange,
   staleChange,
+  whyUnearned,
 } from '../../ledger/roster-change.ts';
 import { parseRequest } from '../../statements/request.ts';
 import type { DurableRecord } from '../interface.ts';
@@ -80,11 +81,11 @@ function silentIn(machine: Machine, { state, block }: BlockRecord): Change[] {
 }
 
 /** Guests that have earned membership, the best in rank first. */
-function earnedIn(machine: Machine, { state, block }: BlockRecord): Change[] {
+function earnedIn(machine: Machine, { state }: BlockRecord): Change[] {
   const changes = state.guests
     .filter(({ peer }) => !isCoordinator(machine, peer))
     .map(({ peer }): Change => ({ kind: 'earned', peer, value: peer }))
-    .filter((change) => !staleChange(change, machine.rules, state, block.height + 1));
+    .filter(({ peer }) => !whyUnearned(machine.rules.run, state, peer));
   return inOrder(machine, changes, ({ peer }) => peer);
 }
 
