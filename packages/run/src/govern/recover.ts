@@ -9,6 +9,7 @@ import {
   areSignaturesGood,
   createOpening,
   createReplica,
+  genesisBlockId,
   type Opening,
   openersNeeded,
   openersOf,
@@ -243,5 +244,8 @@ const hasFork =
   (store: Store, runId: Cid) =>
   ({ fork, height }: Opening): boolean => {
     const [entry] = store.entries(height, 1);
-    return height === 0 || (entry?.height === height && readLedgerEntry(entry.bytes, runId).id === fork);
+    return (
+      fork === genesisBlockId(runId) ||
+      (entry?.height === height && readLedgerEntry(entry.bytes, runId).id === fork)
+    );
   };
