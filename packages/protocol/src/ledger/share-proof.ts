@@ -9,6 +9,7 @@
  * The file is dag-cbor `{ epochs, kind, newest, peer, run, version }`; `run`, `newest` and each of `epochs` are byte
  * strings, dag-cbor again. So a reader sees how many steps there are, and how long each is, before it looks into one.
  */
+
 import {
   type Cid,
   cidOfDigest,
@@ -34,8 +35,9 @@ import {
   votersMax,
 } from '../defaults.ts';
 import { ProtocolError } from '../errors.ts';
+import { memberOf } from '../roster.ts';
 import type { Rules } from '../rules.ts';
-import { type LedgerState, openEpoch } from '../state.ts';
+import type { LedgerState } from '../state.ts';
 import { checkFinality, type Electorate, readCertificate } from '../statements/certificate.ts';
 import {
   bytesField,
@@ -50,7 +52,6 @@ import {
   forgedOpening,
   openingName,
   parseOpening,
-  rekeyed,
   signaturesMissing,
   staleRekeyIn,
 } from '../statements/opening.ts';
@@ -59,6 +60,7 @@ import { type AuditComponents, auditRules } from './audit.ts';
 import { genesisRecord } from './block-record.ts';
 import { genesisState } from './genesis-state.ts';
 import { leafOf, type StatePart, stateLeafCounts } from './next-state.ts';
+import { mayRegainSeat, stateAfterOpening } from './opened-record.ts';
 import { checkPart } from './state-bytes.ts';
 
 export const shareProofVersion = 1;
@@ -262,9 +264,9 @@ function passOpening(rules: Rules, at: Standing, step: Fields): Standing {
   if (missing !== 0) bad('recovery statement without a quorum of founders');
   const problem = forgedOpening(opening, rules) ?? staleRekeyIn(opening, { members });
   if (problem) bad(problem);
-  const left = rekeyed(members, opening).filter(({ peer }) => listed.includes(peer));
-  if (left.length < listed.length) bad('recovery statement that lists a non-member');
-  const electorate = openEpoch(rules.run, { ...genesisState(rules.run), epoch: epoch + 1, members: left });
+  if (!listed.every((peer) => memberOf({ members }, peer) || mayRegainSeat(rules.run, peer)))
+    bad('recovery statement that lists a non-member');
+  const electorate = stateAfterOpening(rules.run, { ...genesisState(rules.run), epoch, members }, opening);
   return { epoch: { epoch: epoch + 1, opened: openingName(opening) }, block, height, electorate };
 }
 

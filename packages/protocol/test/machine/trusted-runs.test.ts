@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { formatFor } from '@murmuration/base';
-import { createReplica } from '@murmuration/protocol';
+import { checkShareProof, createReplica, createShareProver } from '@murmuration/protocol';
 import { type Bus, type BusPeer, createBus, createKey } from '../harness.ts';
+import { reopenLedger } from '../ledgers.ts';
 
 const graceMs = 30_000;
 
@@ -312,6 +313,18 @@ test('R151 two always-on peers get a third voter, and keep their seats in a conv
   bus.wait(120_000);
   assert.deepEqual(seatsOf(bus), [0, 3, 4]);
   assert.equal(heightOf(peers[0]), 4);
+});
+
+test('R153 a share proof passes an opening that gives a founder its seat back', () => {
+  const { bus, peers } = friends(1, { alwaysOn: true }, [1]);
+  rounds(bus, 3);
+  assert.deepEqual(seatsOf(bus), [1]);
+  const { run, runId } = bus;
+  const [entries, keys] = [peers[0].ledger.map(({ bytes }) => bytes), peers.map(({ key }) => key)];
+  const prover = createShareProver({ run, runId }, keys[0].components);
+  for (const entry of reopenLedger({ run, runId, entries, keys, peers }, entries.length, run.founders))
+    assert.equal(prover.take(entry), undefined);
+  assert.equal(checkShareProof(prover.prove(), keys[0].components).peer, run.founders[0]);
 });
 
 test('R152 an always-on peer gets the seat of an idle run, and hands it back when it leaves', () => {
