@@ -29,6 +29,7 @@ const questions: Readonly<Record<string, () => Promise<Question>>> = {
   data: () => import('./bench/data/index.ts'),
   loop: () => import('./bench/loop/index.ts'),
   memory: () => import('./bench/memory/index.ts'),
+  lifetime: () => import('./bench/lifetime/index.ts'),
   chaos: () => import('./bench/chaos/index.ts'),
   overlap: () => import('./bench/overlap/index.ts'),
   scale: () => import('./bench/scale/index.ts'),
