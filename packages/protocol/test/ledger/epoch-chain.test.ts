@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { EpochChain, EpochSteps, encodeState, storedBase } from '../../src/internal.ts';
+import { createRegular, replicaOf } from '../../src/replica.ts';
 import { forgeEntry, reopenLedger, writeLedger } from '../ledgers.ts';
 
 const written = writeLedger();
@@ -55,4 +56,30 @@ test('R367: storedBase gives nothing for a damaged state', () => {
     const stored = { entries: () => whole.entries, state: () => state };
     assert.equal(storedBase(written, stored, written.entries.length, components.hash), undefined);
   }
+});
+
+/** The first founder, restarted from the base at height 8. */
+function restarted(applied?: { readonly block: string; readonly height: number }) {
+  const { entries, state } = read(written.entries.slice(0, 8));
+  const base = storedBase(
+    written,
+    { entries: () => entries, state: () => encodeState(state) },
+    8,
+    components.hash,
+  );
+  const [{ key, records, ledger }] = written.peers;
+  const machine = createRegular({ ...written, self: key.peer, role: 'member', wallMs: 0, base }, components);
+  const start = { kind: 'start', records: [...records.values()], ledger: ledger.slice(8), applied };
+  const effects = replicaOf(machine).handle(start, 0);
+  return { machine, expired: effects.filter(({ kind }) => kind === 'expire') };
+}
+
+test('R367: own work below the base does not expire at a restart', () => {
+  assert.deepEqual(restarted(written.peers[0].replica.view.final).expired, []);
+});
+
+test('R327: own work below the base leaves the local parameters of an engine that skips', () => {
+  const { machine, expired } = restarted();
+  assert.deepEqual(expired, []);
+  assert.ok(machine.chain.installing.own.length >= 8);
 });
