@@ -37,6 +37,8 @@ export interface StoredModel {
   stateIn(file: { readonly path: string; readonly tensors: Cid; readonly height: number }): CommonState;
   /** θ with this peer's own part, as of its last checkpoint, where the run has local parts; else θ itself. */
   withLocalPart?(parameters: Float32Array): Float32Array;
+  /** The same folder's model, after its peer has followed an amendment. */
+  amended?(successor: Pick<StoredModelInit, 'run' | 'runId' | 'weights'>): StoredModel;
   /** The weights of such a state, with all that never trains. */
   weightsAt(state: CommonState): TrainedWeights;
   /** A frozen weight as it is stored, if that is on 4 bits. */

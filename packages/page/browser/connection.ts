@@ -59,14 +59,14 @@ const later = <Point extends { readonly round: number }>(
   return news.length === 0 ? known : [...known, ...news];
 };
 
-export const hear = (heard: Heard, { picture, curves, sets = heard.sets }: Update): Heard => ({
-  ...((picture ?? heard.picture) && { picture: picture ?? heard.picture }),
-  curves: {
-    rounds: later(heard.curves.rounds, curves?.rounds),
-    heldOut: later(heard.curves.heldOut, curves?.heldOut),
-  },
-  ...(sets && { sets }),
-});
+export function hear(heard: Heard, { picture = heard.picture, curves, sets = heard.sets }: Update): Heard {
+  const known = (picture?.run.id === heard.picture?.run.id ? heard : nothingHeard).curves;
+  return {
+    ...(picture && { picture }),
+    curves: { rounds: later(known.rounds, curves?.rounds), heldOut: later(known.heldOut, curves?.heldOut) },
+    ...(sets && { sets }),
+  };
+}
 
 /** The events of a stream of server-sent events, as JSON. */
 async function* eventsOf(response: Response): AsyncGenerator<unknown> {

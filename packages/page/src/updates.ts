@@ -41,7 +41,7 @@ export type ShownPicture = PublicPicture &
     readonly exports?: readonly ExportChoice[];
   };
 
-/** `curves` continue those from before, unless they are the first. Round 0 may come after later rounds. */
+/** `curves` continue those from before, unless they are the first, or `picture` is of a successor run. Round 0 may come after later rounds. */
 export interface Update {
   readonly picture?: ShownPicture;
   readonly curves?: LearningCurves;
@@ -58,6 +58,7 @@ const ownFindings: ReadonlySet<string> = new Set(['unreachable', 'resting', 'alo
 
 /** Whether this peer is paused, and who is connected to it, is known to its owner alone. */
 function publicFinding(finding: Finding): Finding {
+  if (finding.kind === 'amendment') return { kind: 'amendment', weight: finding.weight };
   if (finding.kind !== 'no-trainer') return finding;
   const { own: _, ...others } = finding;
   return { ...others, cause: 'no-deltas', invite: [] };
@@ -136,6 +137,7 @@ export class Updates {
   /** When a round was told as soon as it was there. */
   #newsMs = 0;
   #told = '';
+  #runId: string | undefined;
   /** The newest round whose curves everybody has, and the newest measured one. */
   #round = 0;
   #heldOut = 0;
@@ -160,12 +162,16 @@ export class Updates {
     this.tellAll();
     const curves = this.#curves();
     const sets = this.#own && this.#watch.sets();
+    const picture = this.#shown(this.#watch.look());
     viewer.send({
-      picture: this.#shown(this.#watch.look()),
+      picture,
       curves: shownOf(curves, sets ?? []),
       ...(sets && { sets }),
     });
-    if (this.#viewers.size === 0) this.#remember(curves);
+    if (this.#viewers.size === 0) {
+      this.#enter(picture);
+      this.#remember(curves);
+    }
     this.#viewers.add(viewer);
     signal.addEventListener('abort', () => this.#remove(viewer), { once: true });
     this.#timer ??= setInterval(() => this.#tellNews(), newsEveryMs);
@@ -200,6 +206,13 @@ export class Updates {
     const exports = this.#own.exports?.();
     const { summary: _, ...shown } = picture;
     return { ...shown, does, store, ...(exports && { exports }) };
+  }
+
+  /** Returns whether the run is another one, whose curves begin anew. */
+  #enter({ run }: ShownPicture): boolean {
+    if (run.id === this.#runId) return false;
+    [this.#runId, this.#round, this.#heldOut] = [run.id, 0, 0];
+    return true;
   }
 
   #remember({ rounds, heldOut }: LearningCurves): void {
@@ -240,9 +253,9 @@ export class Updates {
       const picture = this.#shown(this.#watch.look());
       const { timeMs: _, ...told } = picture;
       const text = JSON.stringify(told);
-      const curves = this.#newCurves();
-      this.#remember(curves);
       const sets = this.#own ? this.#watch.sets() : this.#sets;
+      const curves = this.#enter(picture) ? shownOf(this.#curves(), sets) : this.#newCurves();
+      this.#remember(curves);
       const hasNewSets = sets !== this.#sets;
       this.#sets = sets;
       const isNew = text !== this.#told;

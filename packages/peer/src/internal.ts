@@ -10,15 +10,17 @@ export {
   stagedPath,
   stageRound,
 } from './amendment/own-amendment.ts';
-export { storedSuccessions } from './amendment/succession-notices.ts';
 export { consentedNodes, rendezvousOf } from './connecting/rendezvous.ts';
 export { applyStored } from './history/apply-stored.ts';
 export { chosenRound } from './history/chosen-round.ts';
+export { noRound } from './history/read-round.ts';
 export { recordedRound } from './history/round-sources.ts';
 export { writeRound } from './history/write-round.ts';
 export { getJson, putJson } from './json-settings.ts';
 export { restartOf, startBefore } from './ledger/ledger-base.ts';
 export { openLedgerNear } from './ledger/ledger-source.ts';
+export { isRolledBack, runAt, type StoredRun, storedChain } from './ledger/stored-chain.ts';
+export { storedSuccessions } from './ledger/stored-successions.ts';
 export { type Outcome, outcomeOf } from './outcome.ts';
 export { allWays } from './policy/policy-keys.ts';
 export { inheritStepsWithoutNoise, whyLocalPartIsUncovered } from './privacy/inherited-steps.ts';

@@ -245,8 +245,10 @@ export class RunningPeer implements Peer {
 
   async #reconnect(): Promise<void> {
     this.#saveAddresses();
-    await this.#network?.stop();
+    const before = this.#network as Network;
+    await before.stop();
     this.#network = await this.#connect(this.#store.runSecret);
+    this.#sent.endTraffic(before.traffic());
     this.#network.limitRates(this.limits());
     this.#notices.admission.stop();
     if (!this.#abort.signal.aborted) this.#notices.admission.start(this.#network);

@@ -59,8 +59,8 @@ export { type OwnTexts, ownTexts } from './prepare/own-texts.ts';
 
 export { type AcceptOptions, acceptAmendment } from './amend/accept-amendment.ts';
 export type { AmendOptions, SignedAmendment } from './amend/amend.ts';
-export type { AmendmentPlan } from './amend/amendment-plan.ts';
 export { amend } from './amend/open-amend.ts';
+export type { AmendmentPlan } from './audit/amendment-plan.ts';
 export { type ExcludeOptions, type ExclusionState, exclude } from './govern/exclude.ts';
 export { type ExtendOptions, type Extension, extend } from './govern/extend.ts';
 export { type FoundedRun, type FoundOptions, found } from './govern/found.ts';
@@ -154,6 +154,7 @@ export { openChat } from './chat/open-chat.ts';
 
 // Use: evaluate, predict, generate and export.
 
+export type { PastAmendment } from './audit/amendments-of.ts';
 export { countClasses } from './prepare/count-classes.ts';
 export { evaluateAllSites } from './use/all-sites/evaluate-all-sites.ts';
 export type { AllSitesOptions, AllSitesResults } from './use/all-sites/results.ts';

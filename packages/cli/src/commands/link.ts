@@ -30,9 +30,11 @@ Example:
           `Cannot create a link: ${directory} has no peer address yet. Run \`murmur start\` once, so that the peer saves its address.`,
           { code: 'no-address', directory },
         );
-      const { runId, reach } = link;
+      const { runId, amended, reach } = link;
       if (json) {
-        console.log(JSON.stringify({ runId, link: formatRunLink(link), word: formatRunWord(link), reach }));
+        console.log(
+          JSON.stringify({ runId, amended, link: formatRunLink(link), word: formatRunWord(link), reach }),
+        );
         return;
       }
       console.log(formatRunWord(link));

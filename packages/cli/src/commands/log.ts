@@ -6,6 +6,7 @@ import { CliError } from '../errors.ts';
 import { createAuditView } from '../terminal/audit-progress.ts';
 import { formatTable } from '../terminal/table.ts';
 import { printable } from '../terminal/text-width.ts';
+import { planInWords } from '../words/amendment-in-words.ts';
 import { releaseInWords, resultsInWords } from '../words/evaluations-in-words.ts';
 import { formatBytes, formatCount } from '../words/format.ts';
 import { lossInWords } from '../words/loss-in-words.ts';
@@ -77,6 +78,14 @@ async function printLog(options: LogOptions): Promise<void> {
       last,
       peer,
       onProgress: (height, newest) => view.show(height, newest),
+      onAmendment(amendment) {
+        if (summary) return;
+        view.close();
+        const { round: height, runId } = amendment;
+        if (json) console.log(JSON.stringify({ height, contributions: [], changes: [], amendment }));
+        else
+          console.log(`round ${height}  amendment, run ${runId}\n    ${printable(planInWords(amendment))}`);
+      },
       onRound(round, ofRun) {
         if (summary) return;
         view.close();
@@ -87,7 +96,9 @@ async function printLog(options: LogOptions): Promise<void> {
     });
     view.close();
     if (missingUpTo)
-      console.error(`rounds up to ${missingUpTo} are not in this data directory; an --archive peer has them`);
+      console.error(
+        `${run.follows ? 'some ' : ''}rounds up to ${missingUpTo} are not in this data directory; an --archive peer has them`,
+      );
     if (rounds === 0 && !json) console.log('no round is certified yet');
     else if (peers.length === 0 && peer !== undefined && !json)
       console.log(`no contributions from ${peer} in the selected rounds`);
@@ -121,7 +132,7 @@ function printRound(round: LogRound, unit: string, words: typeof changesInWords)
   const { height, epoch, view, proposer, stateRoot, contributions, changes, opening, next } = round;
   const { evaluated = [], release } = round;
   console.log(
-    `round ${height}  root ${stateRoot.slice(0, 16)}  epoch ${epoch} view ${view}  proposed by ${shortName(proposer)}`,
+    `round ${height}  root ${stateRoot.slice(0, 16)}  epoch ${epoch} view ${view}  proposed by ${shortName(proposer)}${round.rolledBack ? '  (rolled back)' : ''}`,
   );
   if (opening) console.log(`    recovered ${openingInWords(opening)}`);
   for (const line of contributions) console.log(contributionInWords(line, unit));

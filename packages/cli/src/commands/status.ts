@@ -18,6 +18,7 @@ import { exitCodes } from '../exit-codes.ts';
 import { sayWrapped } from '../terminal/say-wrapped.ts';
 import { printable } from '../terminal/text-width.ts';
 import { advise } from '../words/advice.ts';
+import { planInWords } from '../words/amendment-in-words.ts';
 import { reachableInWords } from '../words/dial-in-words.ts';
 import { copiesInWords, editionRows } from '../words/edition-in-words.ts';
 import { evaluationRows } from '../words/evaluations-in-words.ts';
@@ -206,7 +207,9 @@ Example:
           advise('no-checkpoint', ' `murmur link` prints a link without one.'),
         );
         const parts = parseRunLink(link);
-        console.log(json ? JSON.stringify({ runId: parts.runId, link }) : formatRunWord(parts));
+        console.log(
+          json ? JSON.stringify({ runId: parts.runId, amended: parts.amended, link }) : formatRunWord(parts),
+        );
         return;
       }
       const picture = await pictureOf(directory).catch((error: unknown) =>
@@ -255,8 +258,19 @@ function nicknameLines(nicknames: Readonly<Record<string, string>>, self: string
   ].map((line, index) => [index === 0 ? 'nicknames' : '', line]);
 }
 
+const amendmentLinesMax = 3;
+
+const amendmentLines = (amendments: RunStatus['amendments'] = []): string[][] =>
+  [
+    ...(amendments.length > amendmentLinesMax
+      ? [`${amendments.length} times (see --json), most recently:`]
+      : []),
+    ...amendments.slice(-amendmentLinesMax).map((plan) => `round ${plan.round}: ${planInWords(plan)}`),
+  ].map((line, index) => [index === 0 ? 'amended' : '', line]);
+
 function linesOf({
   runId,
+  amendments,
   peer,
   pid,
   closed,
@@ -274,6 +288,7 @@ function linesOf({
     ['peer', `${withNickname(peer, nicknames[peer])}${saved ? ` (${roleInWords(saved.status)})` : ''}`],
     ['process', pid === null ? 'not running' : `running, pid ${pid}`],
     ['round', roundInWords(round, saved?.status)],
+    ...amendmentLines(amendments),
     ...(closed ? [['closed', 'connecting requires the run link']] : []),
     ...excluded.map((one) => ['excluded', one]),
     ['state root', stateRoot ?? '–'],

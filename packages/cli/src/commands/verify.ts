@@ -1,12 +1,15 @@
 import { unitOf } from '@murmuration/base';
+import { genesisHeightOf } from '@murmuration/base/internal';
 import { checkEditionFile, checkProofFile, parseRunLink, type Verification, verify } from '@murmuration/run';
 import type { Command } from 'commander';
 import { CliError } from '../errors.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { createAuditView } from '../terminal/audit-progress.ts';
 import { printable } from '../terminal/text-width.ts';
+import { planInWords } from '../words/amendment-in-words.ts';
 import { formatCount } from '../words/format.ts';
 import { openingInWords } from '../words/opening-in-words.ts';
+import { shortName } from '../words/peer-names.ts';
 import { withJson, withStore } from './options.ts';
 import { tellRendezvous } from './tell-rendezvous.ts';
 import { tellEdition } from './verify-edition.ts';
@@ -74,7 +77,11 @@ async function verifyChain(options: VerifyOptions): Promise<void> {
 }
 
 /** Which blocks' parameters were computed, in words. */
-function replayedInWords({ replayed, height, checkpoint }: Verification): string {
+function replayedInWords({
+  replayed,
+  height,
+  checkpoint,
+}: Pick<Verification, 'replayed' | 'height' | 'checkpoint'>): string {
   if (replayed.length === 0) return 'not recomputed: they rely on certificates';
   const ranges = replayed.map(
     ({ from, to, base }) =>
@@ -91,6 +98,18 @@ function sumsInWords({ sums }: Verification): string {
     return 'none to check: this run sums only gradients, which are not stored';
   const valid = `${sums.valid} valid: signatures, additions and queries`;
   return sums.pending.length > 0 ? `${valid}; not summed yet: ${sums.pending.join(', ')}` : valid;
+}
+
+function amendmentLines({ amendments = [] }: Verification, parameters: boolean): readonly string[] {
+  return amendments.flatMap(({ before, signers, matchesLedger, ...plan }) => {
+    const hasBlocks = before.height > before.checkpoint;
+    return [
+      `earlier run ${before.runId}: ${hasBlocks ? `blocks ${before.checkpoint + 1} to ${before.height} are valid` : 'no blocks available'}`,
+      ...(hasBlocks && parameters ? [`parameters  ${replayedInWords(before)}`] : []),
+      `amended     round ${plan.round}: ${planInWords(plan)}`,
+      `            signed by ${signers.map(shortName).join(', ')}; ${matchesLedger ? 'parameters and credit match the ledger' : 'blocks are missing, so it relies on these signatures'}`,
+    ];
+  });
 }
 
 function tell(verification: Verification, { json, parameters }: VerifyOptions): void {
@@ -125,17 +144,19 @@ function tell(verification: Verification, { json, parameters }: VerifyOptions): 
       replayed,
       openings,
       sums,
+      amendments: verification.amendments,
       fault: fault ?? null,
     };
     console.log(JSON.stringify({ run: runId, follows, ...facts }));
     return;
   }
+  for (const line of amendmentLines(verification, parameters)) console.log(printable(line));
   console.log(`run         ${printable(run.name)}, ${runId}`);
   if (provenEpochs !== undefined)
     console.log(
       `begins      after block ${checkpoint}: of earlier blocks, only the ${provenEpochs} that end a membership epoch are verified`,
     );
-  else if (checkpoint > 0)
+  else if (checkpoint > genesisHeightOf(run))
     console.log(
       `begins      after block ${checkpoint}, the trusted block of a link: earlier blocks are not verified`,
     );
@@ -151,19 +172,21 @@ function tell(verification: Verification, { json, parameters }: VerifyOptions): 
   console.log(
     fault
       ? `block ${fault.height} is invalid: ${fault.reason}`
-      : `all ${height - checkpoint} blocks are valid; state root ${stateRoot}`,
+      : `all ${height - checkpoint} blocks${run.follows ? ` after round ${checkpoint}` : ''} are valid; state root ${stateRoot}`,
   );
 }
 
 async function verifyProof(file: string, { json, from }: VerifyOptions): Promise<void> {
   const edition = checkEditionFile(file);
-  const expected = from === undefined ? undefined : parseRunLink(from).runId;
+  const link = from === undefined ? undefined : parseRunLink(from);
+  const expected = link?.amended ?? link?.runId;
   if (edition) return tellEdition(file, edition, expected, json);
   const { run, runId, peer, standing, tokens, tokensOfAll, height, epoch, stateRoot } =
     await checkProofFile(file);
-  if (expected !== undefined && expected !== runId)
+  // Anybody can write settings that claim to continue a run, so only the link's own ids count.
+  if (link && ![link.runId, expected].includes(runId))
     throw new CliError(
-      `${file} is a proof for run ${runId}, but the link in --from is for run ${expected}.`,
+      `${file} is a proof for run ${runId}, but the link in --from is for run ${expected}.${run.follows ? ' After an amendment, use a current link and a new proof.' : ''}`,
       {
         code: 'other-run',
         expected,

@@ -45,3 +45,6 @@ export function pendingInWords({ needs, successors, problem }: NonNullable<PeerS
       return `training has stopped until the policy also allows the amended run. ${problem}`;
   }
 }
+
+export const planInWords = (plan: AmendmentPlan): string =>
+  changesInWords(plan).join('; ') || 'changes no setting';

@@ -1,5 +1,6 @@
 /** Why a run cannot progress, and what helps. */
 import type { Stall } from '@murmuration/run';
+import { pendingInWords } from './amendment-in-words.ts';
 import { commandLine } from './command-line.ts';
 import { formatMoment } from './format.ts';
 import { missingInWords } from './missing-in-words.ts';
@@ -56,6 +57,8 @@ export function stallInWords(stall: Stall, store: string, isRunning = true): rea
             ]
           : []),
       ];
+    case 'amendment':
+      return stall.pending ? [pendingInWords(stall.pending)] : [];
     case 'alone':
       return [
         `no other peer has been connected${sinceInWords(stall.sinceMs)}: no round is certified here`,

@@ -15,7 +15,9 @@ export const noLocalPart = (directory: string): EngineError =>
  * The common model in the folder of an engine, which may be running: it is only read, and no process is started. Throws
  * `EngineError` as starting the engine does.
  */
-export async function openStoredModel(init: StoredModelInit): Promise<StoredModel> {
+export const openStoredModel = async (init: StoredModelInit): Promise<StoredModel> => storedModelOf(init);
+
+function storedModelOf(init: StoredModelInit): StoredModel {
   const { run, runId, directory } = init;
   const stored = createStoredModel(init, (length, heightMax, isCertified) => {
     const found = readCheckpoint(directory, run.follows ? undefined : runId);
@@ -49,5 +51,5 @@ export async function openStoredModel(init: StoredModelInit): Promise<StoredMode
     local.set(parameters.subarray(0, localFrom));
     return local;
   }
-  return { ...stored, withLocalPart };
+  return { ...stored, withLocalPart, amended: (successor) => storedModelOf({ ...init, ...successor }) };
 }

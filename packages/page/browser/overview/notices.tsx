@@ -42,6 +42,8 @@ function inWords(finding: Finding, { isPublic, goesOn }: Surroundings, { texts, 
       const remedy = own === 'guest' ? 'ask' : invite.length > 0 || cause === 'observer' ? 'invite' : 'look';
       return [say(noTrainer[cause], { since }), ...privacyOf(finding), noTrainer[remedy]].join(' ');
     }
+    case 'amendment':
+      return texts.amendments.needs[finding.pending?.needs ?? 'unknown'];
     case 'copied':
       return say(findings.copied, { time: begun, address: hostOf(finding.address) });
     case 'resting':
@@ -79,6 +81,16 @@ function remedyOf(finding: Finding, store: string): string | undefined {
     case 'stalled':
     case 'unreachable':
       return `murmur doctor ${on}`;
+    case 'amendment': {
+      const commands = {
+        consent: 'amend --accept',
+        link: 'join LINK',
+        choice: 'join LINK',
+        policy: 'status',
+      };
+      const needs = finding.pending?.needs;
+      return needs && needs !== 'signatures' ? `murmur ${commands[needs]} ${on}` : undefined;
+    }
     case 'held':
       return `murmur chat ${on}`;
     case 'resting':

@@ -1,5 +1,6 @@
 import { useMemo } from 'preact/hooks';
 import type { ViewProps } from '../view-props.ts';
+import { AmendmentsCard } from './amendments-card.tsx';
 import { Chat } from './chat.tsx';
 import { EditionCard } from './edition-card.tsx';
 import { Headline } from './headline.tsx';
@@ -29,6 +30,7 @@ export function Overview(props: ViewProps): preact.JSX.Element {
         <PeersCard {...props} />
         {picture.does.includes('chat') && unit === 'tokens' && <Chat {...props} />}
       </div>
+      <AmendmentsCard {...props} />
       {picture.edition && <EditionCard {...props} edition={picture.edition} />}
     </section>
   );

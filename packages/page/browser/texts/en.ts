@@ -59,6 +59,22 @@ export const en = {
     unreachable:
       'This peer is not reachable from the internet, probably because of NAT or a firewall. To accept inbound connections, forward port {port} on your router to this machine.',
   },
+  amendments: {
+    title: 'Amendments',
+    back: 'Rolled back to round {round}',
+    excluded: 'Excluded: {peers}',
+    newSecret: 'New secret: earlier links stopped working',
+    needs: {
+      signatures:
+        'The amendment takes effect once the peers of the other signing founders are online. Rounds until then are lost.',
+      consent: 'Training has stopped: the founders’ amendment needs your consent. Review it:',
+      link: 'Training has stopped: the founders replaced the secret. Ask them for the new link, stop this peer, and join again:',
+      choice:
+        'Training has stopped: the founders signed two amendments. Ask them for the link of the valid one, stop this peer, and join again:',
+      policy: 'Training has stopped until this peer’s policy allows the amended run.',
+      unknown: 'This peer has not followed the founders’ amendment yet.',
+    },
+  },
   noTrainer: {
     observer: 'No round can be certified: this peer is the only member, and it is an observer.',
     resting: 'No round can be certified: training is paused on this peer, and no other member trains.',

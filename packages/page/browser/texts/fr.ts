@@ -56,6 +56,22 @@ export const fr: Texts = {
     unreachable:
       "Ce pair n'est pas joignable depuis Internet, sans doute à cause d'un NAT ou d'un pare-feu. Pour accepter les connexions entrantes, redirigez le port {port} de votre routeur vers cette machine.",
   },
+  amendments: {
+    title: 'Amendements',
+    back: 'Retour au tour {round}',
+    excluded: 'Exclus : {peers}',
+    newSecret: 'Nouveau secret : les anciens liens ne fonctionnent plus',
+    needs: {
+      signatures:
+        'L’amendement prend effet quand les pairs des autres fondateurs signataires sont en ligne. Les tours d’ici là sont perdus.',
+      consent: 'L’entraînement est arrêté : l’amendement des fondateurs requiert votre accord. Examinez-le :',
+      link: 'L’entraînement est arrêté : les fondateurs ont remplacé le secret. Demandez-leur le nouveau lien, arrêtez ce pair, puis rejoignez :',
+      choice:
+        'L’entraînement est arrêté : les fondateurs ont signé deux amendements. Demandez-leur le lien valide, arrêtez ce pair, puis rejoignez :',
+      policy: 'L’entraînement est arrêté tant que la politique de ce pair n’autorise pas l’amendement.',
+      unknown: 'Ce pair n’a pas encore suivi l’amendement des fondateurs.',
+    },
+  },
   noTrainer: {
     observer: 'Aucun tour ne peut être certifié : ce pair est le seul membre, et c’est un observateur.',
     resting:

@@ -4,7 +4,7 @@ import { nameSecret } from '@murmuration/protocol/internal';
 import type { Store } from '@murmuration/store';
 import { PeerError } from '../errors.ts';
 import { getJson, putJson } from '../json-settings.ts';
-import { storedSuccessions } from './succession-notices.ts';
+import { storedSuccessions } from '../ledger/stored-successions.ts';
 
 const setting = 'linked-run';
 

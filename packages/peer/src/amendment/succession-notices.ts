@@ -1,18 +1,12 @@
 /** The successions that a peer keeps and passes on: those that led to its run, and those of that run. */
-import { decodeCbor, encodeCbor, type PeerId } from '@murmuration/base';
+import { encodeCbor, type PeerId } from '@murmuration/base';
 import type { Network, NetworkComponents } from '@murmuration/network';
 import { type Succession, Successions, successionIn } from '@murmuration/protocol/internal';
 import { type Store, verifySignature } from '@murmuration/store';
 import { noticeTargetsMax, successionExchangeMs } from '../defaults.ts';
+import { storedSuccessions, successionsSetting } from '../ledger/stored-successions.ts';
 import { sleep } from '../sleep.ts';
 import type { NamedRun } from './own-amendment.ts';
-
-const setting = 'successions';
-
-export function storedSuccessions(store: Pick<Store, 'getSetting'>): readonly Succession[] {
-  const stored = store.getSetting(setting);
-  return stored ? (decodeCbor(stored, stored.length) as Succession[]) : [];
-}
 
 export class SuccessionNotices {
   readonly #store: Store;
@@ -49,7 +43,7 @@ export class SuccessionNotices {
   take(succession: Succession): boolean {
     const result = this.#current?.take(succession);
     if (result !== 'new') return result !== 'forged';
-    this.#store.putSetting(setting, encodeCbor(this.#all));
+    this.#store.putSetting(successionsSetting, encodeCbor(this.#all));
     void this.exchange();
     return true;
   }

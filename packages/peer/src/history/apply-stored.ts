@@ -3,7 +3,7 @@ import { deltaRules, execute, readDelta, statisticsIn } from '@murmuration/delta
 import { readNamed } from '@murmuration/files';
 import type { AggregationInput, Block } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
-import type { StoredRun } from './stored-runs.ts';
+import type { StoredRun } from '../ledger/stored-chain.ts';
 
 function intactBlob(store: Store, { blob, blobBytes }: AggregationInput): Uint8Array | undefined {
   const path = store.blobPath(blob);

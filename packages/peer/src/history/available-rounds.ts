@@ -1,11 +1,10 @@
 import { readLedgerEntry } from '@murmuration/protocol';
 import { probedRoundsMax } from '../defaults.ts';
+import type { StoredRun } from '../ledger/stored-chain.ts';
 import { roundSources } from './round-sources.ts';
-import type { StoredRun } from './stored-runs.ts';
 
 /** Up to which round, at most `last`, the entries and deltas after `from` are stored. A long stretch is sampled. */
-function replayableTo({ runId, store, first }: StoredRun, from: number, last: number): number {
-  if (runId !== store.runId && store.chainEntries(first + 1, 1).length === 0) return from;
+function replayableTo({ runId, store }: StoredRun, from: number, last: number): number {
   const isStored = (round: number): boolean =>
     store
       .chainEntries(round, 1)

@@ -4,10 +4,11 @@ import { EngineError } from '@murmuration/base';
 import { nameVector } from '@murmuration/files';
 import type { Store } from '@murmuration/store';
 import { PeerError } from '../errors.ts';
+import { isRolledBack, runAt, type StoredRun, storedChain } from '../ledger/stored-chain.ts';
 import { applyStored } from './apply-stored.ts';
 import { availableRounds } from './available-rounds.ts';
 import { type CertifiedRound, certifiedRound, type RoundSource, roundSources } from './round-sources.ts';
-import { blocksOf, type StoredRun, storedRuns } from './stored-runs.ts';
+import { blocksOf, storedRuns } from './stored-runs.ts';
 
 export interface RebuiltRound extends CertifiedRound {
   readonly parameters: Float32Array;
@@ -32,14 +33,15 @@ async function replay(
   return 'lost';
 }
 
-function noRound(store: Store, runs: readonly StoredRun[], round: number): PeerError {
+export function noRound(store: Store, round: number): PeerError {
   const { directory } = store;
   const last = store.lastHeight() ?? 0;
   const isRound = Number.isInteger(round) && round >= 0 && round <= last;
-  const available = availableRounds(runs, isRound ? round : -1);
-  const cause = isRound
-    ? 'its deltas are pruned or damaged, or it was rolled back'
-    : `the latest certified round is ${last}`;
+  const available = availableRounds(storedRuns(store), isRound ? round : -1);
+  const loss = isRolledBack(storedChain(store), round)
+    ? 'an amendment rolled it back'
+    : 'its deltas are pruned or damaged';
+  const cause = isRound ? loss : `the latest certified round is ${last}`;
   return new PeerError(
     `${directory} does not have round ${round}: ${cause}. Available rounds: ${available}.`,
     {
@@ -51,19 +53,32 @@ function noRound(store: Store, runs: readonly StoredRun[], round: number): PeerE
   );
 }
 
+async function rebuild(runs: readonly StoredRun[], round: number): Promise<RebuiltRound | undefined> {
+  const stored = runAt(runs, round);
+  const certified = stored && certifiedRound(stored, round);
+  if (!certified) return undefined;
+  const { first, run } = stored;
+  // Only the newest amendment's parameters are pinned.
+  const inherited: RoundSource = {
+    round: first,
+    async read() {
+      const before = run.follows && (await rebuild(runs, run.follows.back ?? first - 1));
+      return before && { height: first, parameters: before.parameters };
+    },
+  };
+  for (const source of [inherited, ...roundSources(stored, round)].toReversed()) {
+    if (source.round > round) continue;
+    const parameters = await replay(stored, source, round);
+    if (parameters === 'lost') break;
+    if (parameters !== 'damaged' && nameVector(parameters).cid === certified.tensors)
+      return { ...certified, parameters };
+  }
+  return undefined;
+}
+
 /** The parameters have the hash that the ledger records. Throws `PeerError` `no-round`. */
 export async function readRound(store: Store, round: number): Promise<RebuiltRound> {
-  const runs = await storedRuns(store);
-  for (const stored of runs) {
-    const certified = certifiedRound(stored, round);
-    if (!certified) continue;
-    for (const source of roundSources(stored, round).toReversed()) {
-      if (source.round > round) continue;
-      const parameters = await replay(stored, source, round);
-      if (parameters === 'lost') break;
-      if (parameters !== 'damaged' && nameVector(parameters).cid === certified.tensors)
-        return { ...certified, parameters };
-    }
-  }
-  throw noRound(store, runs, round);
+  const rebuilt = await rebuild(storedRuns(store), round);
+  if (!rebuilt) throw noRound(store, round);
+  return rebuilt;
 }

@@ -8,8 +8,9 @@ import { genesisBlockId, readLedgerEntry } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 import { toString as textOf } from 'uint8arrays/to-string';
 import { isCertified } from '../ledger/blocks-after.ts';
+import type { StoredRun } from '../ledger/stored-chain.ts';
 import { runFiles } from '../session/run-files.ts';
-import { type StoredRun, storedRuns } from './stored-runs.ts';
+import { storedRuns } from './stored-runs.ts';
 
 /** What the ledger records of a round. */
 export interface CertifiedRound {
@@ -24,7 +25,7 @@ export interface CertifiedRound {
 export interface RoundSource {
   readonly round: number;
   /** Throws `EngineError` if it is damaged or gone. */
-  read(): Promise<{ readonly height: number; readonly parameters: Float32Array }>;
+  read(): Promise<{ readonly height: number; readonly parameters: Float32Array } | undefined>;
 }
 
 /** From the ledger, or from what was kept with its parameters. */
@@ -55,8 +56,10 @@ export function certifiedRound(
 }
 
 /** The same, in whichever run of the store's chain the round is. */
-export const recordedRound = async (store: Store, round: number): Promise<CertifiedRound | undefined> =>
-  (await storedRuns(store)).map((stored) => certifiedRound(stored, round)).find(Boolean);
+export const recordedRound = (store: Store, round: number): CertifiedRound | undefined =>
+  storedRuns(store)
+    .map((stored) => certifiedRound(stored, round))
+    .find(Boolean);
 
 function checkpointHeight(directory: string, runId: Cid): number | undefined {
   try {
@@ -87,7 +90,9 @@ export function roundSources(stored: StoredRun, wanted: number): readonly RoundS
     });
   }
   const best = store.bestState();
+  const inherited = runId !== store.runId && certifiedRound(stored, last);
   const files = [
+    ...(inherited ? [{ round: last, path: store.blobPath(inherited.tensors) }] : []),
     { round: first, path: store.blobPath((run.follows ?? run.initial).tensors) },
     { round: wanted, path: store.evaluatedState(wanted) },
     ...(best ? [best] : []),

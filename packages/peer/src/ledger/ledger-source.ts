@@ -2,12 +2,16 @@
  * Where a ledger that is to be audited comes from: the folder of a peer (which may be running), or other peers of its
  * run.
  */
-import { type Cid, decodeRunConfig, type RunConfig } from '@murmuration/base';
+import { type Cid, decodeRunConfig, encodeCbor, type RunConfig } from '@murmuration/base';
+import { genesisHeightOf } from '@murmuration/base/internal';
 import type { LedgerEntry } from '@murmuration/protocol';
 import { type Entries, openStore } from '@murmuration/store';
 import { PeerError } from '../errors.ts';
+import { earlierEntries, earlierStart } from './earlier-ledger.ts';
 import { startBefore } from './ledger-base.ts';
 import { LedgerIndex } from './ledger-index.ts';
+import { type StoredRun, storedChain } from './stored-chain.ts';
+import { storedSuccessions } from './stored-successions.ts';
 
 /** A ledger, and the blobs that are kept with it. */
 export interface LedgerSource {
@@ -26,6 +30,8 @@ export interface LedgerSource {
   entries(): AsyncIterable<LedgerEntry>;
   /** A blob's bytes, checked by its name; `undefined` where nobody keeps it. */
   blob(cid: Cid, bytesMax: number): Promise<Uint8Array | undefined>;
+  /** Of an amended run: the earlier ones, the oldest first, and the unverified notices that link them. They close with it. */
+  readonly chain?: { readonly earlier: readonly LedgerSource[]; readonly successions: readonly Uint8Array[] };
   close(): Promise<void>;
 }
 
@@ -40,6 +46,22 @@ async function* entriesAbove(
       yield entry;
       height = entry.height;
     }
+}
+
+function earlierLedger(stored: StoredRun, heightMax: number): LedgerSource {
+  const { run, runId, store, end } = stored;
+  const { base, height } = earlierStart(stored, heightMax);
+  return {
+    run,
+    runId,
+    base,
+    height: end,
+    async *entries() {
+      yield* earlierEntries(stored, height);
+    },
+    blob: (cid) => store.getBlob(cid),
+    close: async () => undefined,
+  };
 }
 
 /** Opens a peer's folder for reading, also while its peer runs. Throws `PeerError` `no-run`, or the store's errors. */
@@ -82,6 +104,14 @@ export async function openLedgerNear(
       entries: () => entriesAbove(store, below),
       blob: (cid) => store.getBlob(cid),
       close: async () => store.close(),
+      ...(run.follows && {
+        chain: {
+          earlier: storedChain(store)
+            .filter(({ first }) => first < genesisHeightOf(run))
+            .map((stored) => earlierLedger(stored, wanted)),
+          successions: storedSuccessions(store).map((succession) => encodeCbor(succession)),
+        },
+      }),
     };
   } catch (error) {
     store.close();

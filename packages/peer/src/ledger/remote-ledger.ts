@@ -3,10 +3,17 @@
  * own for as long as the audit takes. It listens nowhere, serves nothing and judges no message.
  */
 
-import { type Cid, decodeRunConfig, matchesCid, type PeerId } from '@murmuration/base';
+import {
+  type Cid,
+  decodeRunConfig,
+  FactError,
+  matchesCid,
+  type PeerId,
+  type RunConfig,
+} from '@murmuration/base';
 import { genesisHeightOf } from '@murmuration/base/internal';
 import { createNetwork, type Network, NetworkError } from '@murmuration/network';
-import { baseOf, type LedgerEntry } from '@murmuration/protocol';
+import { baseOf, type LedgerEntry, readLedgerEntry } from '@murmuration/protocol';
 import { retryDelayMs, syncEntriesMax } from '@murmuration/session';
 import { hashBytes } from '@murmuration/store';
 import { rendezvousOf } from '../connecting/rendezvous.ts';
@@ -16,9 +23,12 @@ import { sleep } from '../sleep.ts';
 import { fetchProvenBase, isServed } from './fetch-epochs.ts';
 import type { NamedRun } from './ledger-base.ts';
 import type { LedgerSource } from './ledger-source.ts';
+import { RemoteChain } from './remote-chain.ts';
 
 export interface RemoteLedgerInit {
   readonly runId: Cid;
+  /** The successor that a link names. Later ones are followed, too. */
+  readonly amended?: Cid | undefined;
   /** Multiaddrs of peers that keep the ledger; they, or others of the run that they know, are asked. */
   readonly peers: readonly string[];
   /** That of a closed run. */
@@ -36,6 +46,7 @@ export interface RemoteLedgerInit {
  */
 export async function openRemoteLedger(init: RemoteLedgerInit): Promise<LedgerSource> {
   const { runId, peers, secret, mdns = false, connectMs = auditConnectMs } = init;
+  const chain = new RemoteChain();
   const network = await createNetwork(
     {
       runId,
@@ -49,38 +60,85 @@ export async function openRemoteLedger(init: RemoteLedgerInit): Promise<LedgerSo
     {
       blobs: { openBlob: async () => undefined },
       ledger: { entries: () => [] },
+      notices: chain.notices,
       onMessage: () => 'ignore',
     },
   );
   try {
-    const late = AbortSignal.timeout(connectMs);
-    const signal = init.signal ? AbortSignal.any([init.signal, late]) : late;
-    const settings = await answered(network, runId, signal).catch((error: unknown) => {
-      if (!late.aborted) throw error;
-      throw new PeerError(
-        `No peer of run ${runId} responded within ${connectMs / 1_000} s. ` +
-          'Check that a peer in the link is running and reachable.',
-        { code: 'unreachable', runId, peers },
-      );
-    });
-    if (!matchesCid(settings, runId, hashBytes))
-      throw new PeerError(`The run settings do not match the run id ${runId}.`, { code: 'bad-run', runId });
-    const run = decodeRunConfig(settings);
-    const { below, ...start } = await servedStart({ run, runId }, network, init.signal);
-    return {
-      run,
-      runId,
-      ...start,
-      height: undefined,
-      entries: () => downloadedEntries(network, below + 1, connectMs, init.signal),
+    const runs = await chain.follow(runId, init.amended, network, (id) =>
+      settingsOf(network, { ...init, runId: id }),
+    );
+    const newest = runs.at(-1) as NamedRun;
+    const ledgerOf = (named: NamedRun, below: number, height?: number): LedgerSource => ({
+      ...named,
+      base: undefined,
+      height,
+      async *entries() {
+        const served = withoutOthers(
+          network,
+          runs.filter((other) => other !== named),
+        );
+        for await (const entry of downloadedEntries(served, below + 1, connectMs, init.signal)) {
+          if (entry.height > (height ?? entry.height)) return;
+          yield entry;
+        }
+      },
       blob: (cid, bytesMax) => fetched(network, cid, bytesMax, init.signal),
       close: () => network.stop(),
+    });
+    const heights = runs.map(({ run }) => genesisHeightOf(run));
+    const earlier = runs
+      .slice(0, -1)
+      .map((named, at) => ledgerOf(named, heights[at] as number, (heights[at + 1] as number) - 1));
+    const { below, ...start } = await servedStart(newest, network, init.signal);
+    return {
+      ...ledgerOf(newest, below),
+      ...start,
+      ...(earlier.length > 0 && { chain: { earlier, successions: chain.successions } }),
     };
   } catch (error) {
     await network.stop();
     throw error;
   }
 }
+
+async function settingsOf(network: Network, init: RemoteLedgerInit): Promise<RunConfig> {
+  const { runId, peers, connectMs = auditConnectMs } = init;
+  const late = AbortSignal.timeout(connectMs);
+  const signal = init.signal ? AbortSignal.any([init.signal, late]) : late;
+  const settings = await answered(network, runId, signal).catch((error: unknown) => {
+    if (!late.aborted) throw error;
+    throw new PeerError(
+      `No peer of run ${runId} responded within ${connectMs / 1_000} s. ` +
+        'Check that a peer in the link is running and reachable.',
+      { code: 'unreachable', runId, peers },
+    );
+  });
+  if (!matchesCid(settings, runId, hashBytes))
+    throw new PeerError(`The run settings do not match the run id ${runId}.`, { code: 'bad-run', runId });
+  return decodeRunConfig(settings);
+}
+
+type EntryServers = Pick<Network, 'connected' | 'fetchEntries'>;
+
+function isOfRun({ bytes }: LedgerEntry, runId: Cid): boolean {
+  try {
+    readLedgerEntry(bytes, runId);
+    return true;
+  } catch (error) {
+    if (error instanceof FactError) return false;
+    throw error;
+  }
+}
+
+/** A peer that has not moved yet serves abandoned blocks at the successor's heights. */
+const withoutOthers = (network: Network, others: readonly NamedRun[]): EntryServers => ({
+  connected: () => network.connected(),
+  async fetchEntries(...request) {
+    const entries = await network.fetchEntries(...request);
+    return others.some(({ runId }) => entries[0] && isOfRun(entries[0], runId)) ? [] : entries;
+  },
+});
 
 /** Genesis, unless the connected peers have pruned the first entries. */
 async function servedStart(
@@ -127,7 +185,7 @@ async function fetched(
 
 /** Page by page from the peer that has most of it to offer; from another one when that one fails. */
 async function* downloadedEntries(
-  network: Network,
+  network: EntryServers,
   first: number,
   connectMs: number,
   signal: AbortSignal | undefined,
@@ -144,7 +202,7 @@ async function* downloadedEntries(
 
 /** From the peer that gave the last page, else from whoever has one; nothing when all who answer have no more. */
 async function nextPage(
-  network: Network,
+  network: EntryServers,
   height: number,
   last: PeerId | undefined,
   connectMs: number,

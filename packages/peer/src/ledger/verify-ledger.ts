@@ -7,7 +7,7 @@ import {
   type LedgerFault,
   ProtocolError,
 } from '@murmuration/protocol';
-import { EpochChain } from '@murmuration/protocol/internal';
+import { EpochChain, genesisState } from '@murmuration/protocol/internal';
 import { hashBytes, verifySignature } from '@murmuration/store';
 import { toString as textOf } from 'uint8arrays/to-string';
 import { auditAhead, openingsMax } from '../defaults.ts';
@@ -25,7 +25,7 @@ export interface LedgerVerdict {
   /** The first block that does not follow, if there is one. */
   readonly fault: LedgerFault | undefined;
   /**
-   * Height of the checkpoint that the ledger begins at, which its peer was told to trust; 0: it begins at the first
+   * Height of the checkpoint that the ledger begins at, which its peer was told to trust, or of the newest amendment; 0: it begins at the first
    * block.
    */
   readonly checkpoint: number;
@@ -87,12 +87,15 @@ export async function verifyLedger(
   const { run, runId, base } = source;
   const audit = createAudit({ run, runId, base }, { hash: hashBytes, verify: verifySignature });
   const { block: begin, tokens } = audit.final;
-  const replay = options.replay === false ? undefined : await createReplay(source, base ? begin : undefined);
+  const replay =
+    options.replay === false
+      ? undefined
+      : await createReplay(source, base || run.follows ? begin : undefined);
   let settled: Settled = {
     height: begin.height,
     stateRoot: begin.stateRoot,
     epoch: begin.epoch,
-    members: base ? [] : run.founders,
+    members: base ? [] : run.follows ? genesisState(run).members.map(({ peer }) => peer) : run.founders,
     tokens,
   };
   let height = begin.height;

@@ -17,10 +17,12 @@ import { blobAskedFor, type Outgoing, type Traffic } from '@murmuration/network'
 import { hashBytes, type Sending, type Store } from '@murmuration/store';
 import { equals } from 'uint8arrays/equals';
 import { blobKindsMax } from '../defaults.ts';
+import { storedSuccessions } from '../ledger/stored-successions.ts';
 import { type Leaving, type LeavingKind, leavingKinds, libraryKinds, ownProtocols } from './leaving-kinds.ts';
 
 /** What a peer needs to say what it sends. */
-type NoteStore = Pick<Store, 'identity' | 'noteSent' | 'sentThing' | 'wholeOf' | 'runId'>;
+type NoteStore = Pick<Store, 'identity' | 'noteSent' | 'sentThing' | 'wholeOf' | 'runId'> &
+  Partial<Pick<Store, 'getSetting'>>;
 
 /** A signed statement, whatever it says. */
 interface Statement {
@@ -38,7 +40,7 @@ export class SentNotes {
   readonly #store: NoteStore;
   readonly #inMemory: ((part: Cid) => Blob | undefined) | undefined;
   /** The run's own files, by their names. */
-  #files: ReadonlyMap<string, LeavingKind>;
+  readonly #files: Map<string, LeavingKind>;
   /** What blobs are that were served lately. */
   readonly #blobs = new Map<Cid, Blob>();
   /** A statement goes to every follower, and is hashed once. */
@@ -53,16 +55,17 @@ export class SentNotes {
   }
 
   /** The run's settings have come: they name its files. */
-  open(runId: Cid, { model, initial, data, partOf }: RunConfig): void {
+  open(runId: Cid, { model, initial, data, partOf, follows }: RunConfig): void {
     const files: [string | undefined, LeavingKind][] = [
       [runId, 'settings'],
       [partOf, 'settings'],
       [model.graph, 'graph'],
+      [follows?.tensors, 'state'],
       [initial.tensors, 'weights'],
       [model.frozen?.tensors, 'weights'],
       [tokenizerFileOf(data)?.file, 'vocabulary'],
     ];
-    this.#files = new Map(files.flatMap(([name, kind]) => (name === undefined ? [] : [[name, kind]])));
+    for (const [name, kind] of files) if (name !== undefined) this.#files.set(name, kind);
   }
 
   readonly note = (message: Outgoing): void => {
@@ -77,6 +80,12 @@ export class SentNotes {
       if (kind && bytes > 0) this.#store.noteSent({ kind, bytes });
     }
     this.#counted = byProtocol;
+  }
+
+  /** The last traffic of a network: the next one counts from zero. */
+  endTraffic(traffic: Traffic): void {
+    this.noteTraffic(traffic);
+    this.#counted = {};
   }
 
   /** What a message is made of. */
@@ -139,6 +148,14 @@ export class SentNotes {
     const announced = this.#store.sentThing('contribution', cid);
     const author = deltaAuthor(bytes);
     const isOwn = announced || (author && equals(author, publicKeyOf(this.#store.identity.peer)));
-    return isOwn ? { kind: 'delta', ...itself, round: announced?.round } : { kind: 'relay' };
+    if (isOwn) return { kind: 'delta', ...itself, round: announced?.round };
+    return !author && this.#isOfChain(cid)
+      ? { kind: 'settings', ...(hasLines('settings') && itself) }
+      : { kind: 'relay' };
+  }
+
+  #isOfChain(cid: Cid): boolean {
+    const successions = storedSuccessions({ getSetting: (key) => this.#store.getSetting?.(key) });
+    return successions.some(({ run, successor }) => cid === run || cid === successor);
   }
 }

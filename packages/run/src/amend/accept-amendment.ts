@@ -1,8 +1,8 @@
 import { decodeRunConfig } from '@murmuration/base';
 import { openStore } from '@murmuration/store';
+import { type AmendmentPlan, planOf } from '../audit/amendment-plan.ts';
 import { badOption, RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
-import { type AmendmentPlan, planOf } from './amendment-plan.ts';
 
 export interface AcceptOptions {
   /** Its peer may be running, and then moves at once. */

@@ -27,12 +27,12 @@ import {
 } from '@murmuration/protocol/internal';
 import { openStore, type Store } from '@murmuration/store';
 import { toString as toText } from 'uint8arrays/to-string';
+import { type AmendmentPlan, planOf } from '../audit/amendment-plan.ts';
 import { badOption, RunError } from '../errors.ts';
 import { noteSuccessor, openSpare } from '../govern/spare-key.ts';
 import { linkOf } from '../join/current-link.ts';
 import { formatRunWord } from '../join/link-word.ts';
 import { runOf } from '../run-of.ts';
-import { type AmendmentPlan, planOf } from './amendment-plan.ts';
 import { type AmendmentWish, newAmendment, readAmendment } from './draft-amendment.ts';
 
 export interface AmendOptions extends AmendmentWish {

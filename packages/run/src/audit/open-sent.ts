@@ -7,11 +7,12 @@ import {
   type PeerId,
   parseCid,
   peerIdOf,
-  type RunConfig,
+  runDigest,
   unitOf,
 } from '@murmuration/base';
 import { decodeDelta, deltaLimits } from '@murmuration/delta';
 import { parametersOf, readModel } from '@murmuration/onnx';
+import type { StoredRun } from '@murmuration/peer/internal';
 import { type Contribution, readLedgerEntry } from '@murmuration/protocol';
 import { openStore, type SentLine, type Store } from '@murmuration/store';
 import { RunError } from '../errors.ts';
@@ -86,16 +87,14 @@ function isCid(text: string): text is Cid {
 
 /** The announcement of a delta in the newest rounds that can have it, and which round took it. */
 function findAnnounced(
-  store: Store,
-  { runId, run }: { readonly runId: Cid; readonly run: RunConfig },
+  { store, runId, run, first, end }: StoredRun,
   blob: Cid,
   round: number | undefined,
 ): Pick<OpenedDelta, 'announced' | 'round'> {
-  const last = store.lastHeight() ?? 0;
-  const [from, to] =
-    round === undefined ? [store.firstHeight() ?? 1, last] : [round, round + run.lateHeights];
-  for (let height = Math.min(to, last); height >= from; height--)
-    for (const { bytes } of store.entries(height, 1)) {
+  const oldest = (runId === store.runId && store.firstHeight()) || first + 1;
+  const [from, to] = round === undefined ? [oldest, end] : [round, round + run.lateHeights];
+  for (let height = Math.min(to, end); height >= Math.max(from, oldest); height--)
+    for (const { bytes } of store.chainEntries(height, 1)) {
       const announced = readLedgerEntry(bytes, runId).contributions.find((one) => one.blob === blob);
       if (announced) return { announced, round: height };
     }
@@ -108,7 +107,11 @@ async function openDelta(
   bytes: Uint8Array,
   round: number | undefined,
 ): Promise<OpenedDelta> {
-  const { run, runId } = await runOf(store);
+  const { storedChain } = await import('@murmuration/peer/internal');
+  // An amendment may have changed the limits of a delta, whose header names its run.
+  const head = Buffer.from(bytes.subarray(0, 256));
+  const stored = storedChain(store).find(({ runId }) => head.includes(Buffer.from(runDigest(runId))));
+  const { run } = stored ?? (await runOf(store));
   const graph = await store.getBlob(run.model.graph);
   const { header, settings, delta, moments, statistics } = decodeDelta(bytes, deltaLimits(run));
   const { slots } = createLayout(graph ? parametersOf(readModel(graph)) : []);
@@ -131,7 +134,7 @@ async function openDelta(
     moments: moments.length,
     ...(statistics.length > 0 && { statistics: statistics.length }),
     tensors: tensors.filter((tensor) => tensor.values > 0),
-    ...findAnnounced(store, { runId, run }, name, round),
+    ...(stored ? findAnnounced(stored, name, round) : { announced: undefined, round: undefined }),
   };
 }
 

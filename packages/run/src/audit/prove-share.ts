@@ -33,6 +33,11 @@ export async function proveUpTo({
   const source = await openLedgerNear(directory, () => last, true);
   try {
     const { run, runId, base, epochs } = source;
+    if (run.follows && source.height === run.follows.height)
+      throw new RunError(
+        `Cannot prove a share yet: no round is certified since the amendment of round ${source.height}. Try again after the next round, which includes all earlier credit.`,
+        { code: 'bad-ledger' },
+      );
     if (base && !epochs)
       throw new RunError(
         `Cannot prove a share: the ledger in ${directory} starts at a trusted block, and a proof needs it ` +

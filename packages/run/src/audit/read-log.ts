@@ -1,4 +1,6 @@
 import type { PeerId, RunConfig } from '@murmuration/base';
+import { genesisHeightOf } from '@murmuration/base/internal';
+import type { LedgerSource } from '@murmuration/peer';
 import {
   type AuditedBlock,
   type AuditedChange,
@@ -11,6 +13,7 @@ import {
 import { hashBytes } from '@murmuration/store';
 import { toString as textOf } from 'uint8arrays/to-string';
 import { RunError } from '../errors.ts';
+import { amendmentsOf, type PastAmendment } from './amendments-of.ts';
 import { type ContributionLine, contributionsOf, createSummary, type PeerSummary } from './contributions.ts';
 import { evaluationsIn } from './evaluations-in.ts';
 import type { EvaluatedRound, ReleasedRound } from './evaluations-of.ts';
@@ -26,6 +29,8 @@ export interface LogOptions {
   readonly peer?: string | undefined;
   /** Called with each chosen round, in their order. */
   onRound?(round: LogRound, run: RunConfig): void;
+  /** Called between them with each amendment, which has a round number of its own. */
+  onAmendment?(amendment: PastAmendment): void;
   /** Called with each block that was read before them, and the newest one there is. */
   onProgress?(height: number, newest: number | undefined): void;
 }
@@ -44,6 +49,8 @@ export interface LogRound extends Pick<Block, 'height' | 'epoch' | 'view' | 'pro
   readonly evaluated?: readonly EvaluatedRound[];
   /** Whether founders release the state after this round; absent where none does. */
   readonly release?: ReleasedRound;
+  /** A later amendment has removed its work from the model. Its credit stays. */
+  readonly rolledBack?: true;
   /** Whom the round after it counts on. */
   readonly next: {
     readonly epoch: number;
@@ -56,7 +63,7 @@ export interface Log {
   readonly run: RunConfig;
   /** Certified rounds in the folder. */
   readonly rounds: number;
-  /** Present if the folder lacks chosen rounds: it has none up to this one. */
+  /** Present if the folder lacks chosen rounds: it has none up to this one, except of earlier runs. */
   readonly missingUpTo?: number;
   /** What each peer did in the chosen rounds; who brought most comes first. */
   readonly peers: readonly PeerSummary[];
@@ -100,6 +107,25 @@ function roundOf(audited: AuditedBlock, told: Told, isOf: (peer: PeerId) => bool
   };
 }
 
+/** Returns the heights before the first block that was read, and of the last. */
+async function readBlocks(ledger: LedgerSource, to: number, onBlock: (audited: AuditedBlock) => void) {
+  const audit = createAudit(ledger, { hash: hashBytes, verify: () => true });
+  const below = audit.final.block.height;
+  let reached = below;
+  for await (const { height, bytes } of ledger.entries()) {
+    if (height > to) break;
+    const { audited, fault } = audit.take(bytes);
+    if (!audited)
+      throw new RunError(`Ledger block ${fault.height} is invalid: ${fault.reason}.`, {
+        code: 'bad-ledger',
+        ...fault,
+      });
+    onBlock(audited);
+    reached = height;
+  }
+  return { below, reached };
+}
+
 /**
  * Reads the ledger of a folder: who contributed what to each round, who came and went. It trusts the folder; `verify`
  * does not. Throws `RunError` `bad-ledger` where a block does not follow.
@@ -111,35 +137,43 @@ export async function readLog(options: LogOptions): Promise<Log> {
     Math.max(options.from ?? 1, last === undefined ? 1 : Math.min(options.to ?? newest, newest) - last + 1);
   const source = await openLedgerNear(directory, (newest) => firstOf(newest) - 1);
   try {
-    const { run, runId, base, height: newest = 0 } = source;
+    const { height: newest = 0 } = source;
     const to =
       last === undefined ? (options.to ?? Number.POSITIVE_INFINITY) : Math.min(options.to ?? newest, newest);
     const from = firstOf(newest);
     const isOf = (one: PeerId): boolean => peer === undefined || one.endsWith(peer);
     const releases = (await evaluationsIn(directory))?.releases ?? [];
-    const audit = createAudit({ run, runId, base }, { hash: hashBytes, verify: () => true });
-    const below = audit.final.block.height;
+    const ledgers = [...(source.chain?.earlier ?? []), source];
+    const amendments = amendmentsOf(ledgers);
     const summary = createSummary();
-    for await (const { height, bytes } of source.entries()) {
-      if (height > to) break;
-      const { audited, fault } = audit.take(bytes);
-      if (!audited)
-        throw new RunError(`Ledger block ${fault.height} is invalid: ${fault.reason}.`, {
-          code: 'bad-ledger',
-          ...fault,
-        });
+    let missingUpTo: number | undefined;
+    const lacks = (after: number, upTo: number): void => {
+      if (upTo > after && upTo >= from && after < to) missingUpTo = upTo;
+    };
+    const show = (audited: AuditedBlock, run: RunConfig): void => {
+      const { height } = audited.block;
       if (height < from) {
         onProgress?.(height, source.height);
-        continue;
+        return;
       }
       summary.add(audited);
       const round = roundOf(audited, evaluatedWith(run, audited, releases), isOf);
-      if (round) onRound?.(round, run);
+      const isUndone = amendments.some((one) => height > (one.back ?? height) && height < one.round);
+      if (round) onRound?.(isUndone ? { ...round, rolledBack: true } : round, run);
+    };
+    for (const [at, ledger] of ledgers.entries()) {
+      const { run, height: end = 0 } = ledger;
+      const [genesis, amendment] = [genesisHeightOf(run), amendments[at - 1]];
+      if (genesis > to || end < from) continue;
+      if (amendment && genesis >= from) options.onAmendment?.(amendment);
+      const { below, reached } = await readBlocks(ledger, to, (audited) => show(audited, run));
+      lacks(genesis, below);
+      lacks(reached, end);
     }
     return {
-      run,
+      run: source.run,
       rounds: newest,
-      ...(base && below >= from && { missingUpTo: below }),
+      ...(missingUpTo && { missingUpTo }),
       peers: summary.peers().filter((one) => isOf(one.peer)),
     };
   } finally {

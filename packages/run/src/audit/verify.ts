@@ -2,6 +2,7 @@ import type { Cid, RunConfig } from '@murmuration/base';
 import type { LedgerSource, LedgerVerdict } from '@murmuration/peer';
 import { processUsing } from '@murmuration/store';
 import type { RunLink } from '../join/run-link.ts';
+import type { VerifiedAmendment } from './verify-amendments.ts';
 import type { SumsVerdict } from './verify-sums.ts';
 
 /** Whose ledger: that of a folder, whose peer may be running, or what the peers of a link serve. */
@@ -20,6 +21,8 @@ export type VerifyOptions = LedgerPlace & {
 export interface Verification extends LedgerVerdict {
   readonly run: RunConfig;
   readonly runId: Cid;
+  /** The valid ones that lead to this run, the oldest first. Except for `fault`, the other fields are of this run. */
+  readonly amendments?: readonly VerifiedAmendment[];
   /** Of a run with secure aggregation, where a directory is verified. */
   readonly sums?: SumsVerdict;
 }
@@ -27,8 +30,8 @@ export interface Verification extends LedgerVerdict {
 async function openSource(options: VerifyOptions): Promise<LedgerSource> {
   const { openRemoteLedger, openStoredLedger } = await import('@murmuration/peer');
   if ('directory' in options) return openStoredLedger(options.directory);
-  const { runId, peers, secret } = options.link;
-  return openRemoteLedger({ runId, peers, secret, mdns: options.mdns });
+  const { runId, amended, peers, secret } = options.link;
+  return openRemoteLedger({ runId, amended, peers, secret, mdns: options.mdns });
 }
 
 /**
@@ -41,13 +44,22 @@ export async function verify(options: VerifyOptions): Promise<Verification> {
   const grows = !('directory' in options) || processUsing(options.directory) !== undefined;
   const source = await openSource(options);
   try {
-    const verdict = await verifyLedger(source, {
+    const how: Parameters<typeof verifyLedger>[1] = {
       ...(parameters !== undefined && { replay: parameters }),
       onProgress: ({ height }) => onProgress?.(height, source.height),
-    });
+    };
+    const chain =
+      source.chain && (await (await import('./verify-amendments.ts')).verifyAmendments(source, how));
+    const verdict = await verifyLedger(source, how);
     const { verifySums } = await import('./verify-sums.ts');
     const sums = source.run.sites && 'directory' in options && (await verifySums(options.directory));
-    return { run: source.run, runId: source.runId, ...withLooseEnd(verdict, grows), ...(sums && { sums }) };
+    return {
+      run: source.run,
+      runId: source.runId,
+      ...withLooseEnd(verdict, grows),
+      ...chain,
+      ...(sums && { sums }),
+    };
   } finally {
     await source.close();
   }

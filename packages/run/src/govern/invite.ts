@@ -49,10 +49,10 @@ export async function invite(options: InviteOptions): Promise<InvitedLink> {
   const store = openStore({ directory, readOnly: true });
   try {
     const { invitation, ...place } = given ?? (await linkOf(store));
-    const { runId } = place;
+    const runId = place.amended ?? place.runId;
     if (store.runId !== runId)
       throw new RunError(
-        `The link is for run ${runId}, but ${directory} belongs to ${store.runId ?? 'no run'}.`,
+        `The link is for run ${runId}, but ${directory} belongs to ${store.runId ?? 'no run'}. Use the link that \`murmur link\` prints.`,
         { code: 'bad-link' },
       );
     const settings = await store.getBlob(runId);

@@ -1,7 +1,7 @@
 /** Whether all is well with a peer and its run, and what is not: what a page, a terminal or an alarm tells first. */
 import type { PeerId } from '@murmuration/base';
 import { hour, second } from '@murmuration/base';
-import type { SavedStatus } from '@murmuration/peer';
+import type { PeerStatus, SavedStatus } from '@murmuration/peer';
 import type { WayOn } from '../govern/way-on.ts';
 
 interface RequiredPrivacy {
@@ -16,6 +16,8 @@ interface Kinds {
   readonly diverged: object;
   /** It has seen two final blocks of one height. */
   readonly conflict: object;
+  /** The peer has not followed an amendment yet. A public dashboard omits why. */
+  readonly amendment: { readonly pending?: PeerStatus['amendment'] };
   readonly starting: object;
   readonly 'catching-up': { readonly round: number };
   /** No other peer of the run is connected. */
@@ -80,6 +82,7 @@ export interface Facts {
   /** The round whose evaluation holds the run. */
   readonly heldSince?: number | undefined;
   readonly isFounder?: boolean;
+  readonly amendment?: PeerStatus['amendment'];
   /** The value of `--privacy` that the run requires. */
   readonly privacy?: string | undefined;
   /** How the run goes on if these members never come back. */
@@ -234,8 +237,7 @@ function findingsOfRunning(facts: Facts, saved: SavedStatus): readonly Finding[]
   ];
 }
 
-/** What matters most comes first; `well` where there is nothing else. */
-export function findingsOf(facts: Facts): readonly Finding[] {
+function findingsOfRun(facts: Facts): readonly Finding[] {
   const { isRunning, saved } = facts;
   if (!isRunning) {
     if (saved?.status.phase === 'ended' && saved.status.secure?.complete !== false)
@@ -255,4 +257,17 @@ export function findingsOf(facts: Facts): readonly Finding[] {
   return found.length === 0
     ? [{ kind: 'well', weight: 'good' }]
     : found.toSorted((a, b) => order.indexOf(a.weight) - order.indexOf(b.weight));
+}
+
+/** What matters most comes first; `well` where there is nothing else. */
+export function findingsOf(facts: Facts): readonly Finding[] {
+  const [found, pending] = [findingsOfRun(facts), facts.amendment];
+  if (!pending) return found;
+  if (pending.needs === 'signatures')
+    return [
+      ...found.filter(({ weight }) => weight !== 'good'),
+      { kind: 'amendment', weight: 'notice', pending },
+    ];
+  // The others have left this run, so every other remedy would mislead.
+  return [...found.filter(({ kind }) => kind === 'stopped'), { kind: 'amendment', weight: 'bad', pending }];
 }

@@ -1,5 +1,6 @@
 /** The findings of a data directory. Needs the newest rounds only, not the ledger's history. */
 import type { RunConfig } from '@murmuration/base';
+import { genesisHeightOf } from '@murmuration/base/internal';
 import { lastPort, type PeerStatus, type RoundMetrics, roundMetrics, usualPort } from '@murmuration/peer';
 import { askedInWords, quorumOf } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
@@ -24,12 +25,14 @@ export function readFindings(
   const saved = summary.status ?? undefined;
   const isRunning = summary.pid !== null;
   const asked = run.privacy?.asked;
+  const pending = saved?.status.amendment;
   return findingsOf({
+    amendment: pending?.successors.includes(summary.runId) ? undefined : pending,
     nowMs: Date.now(),
     isRunning,
     saved,
     quorum: quorumOf(run.quorum, saved?.status.voters ?? run.founders.length),
-    certifiedMs: rounds.map(({ timeMs }) => timeMs),
+    certifiedMs: rounds.filter(({ round }) => round > genesisHeightOf(run)).map(({ timeMs }) => timeMs),
     port: portOf(store, saved?.status),
     heldSince: summary.evaluations?.held?.round,
     isFounder: run.founders.includes(summary.peer),

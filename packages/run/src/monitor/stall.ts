@@ -9,6 +9,7 @@ const stallKinds = [
   'too-few-peers',
   'no-trainer',
   'stalled',
+  'amendment',
 ] as const;
 
 export type Stall = Extract<Finding, { kind: (typeof stallKinds)[number] }>;

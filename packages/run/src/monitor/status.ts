@@ -1,8 +1,10 @@
 import type { Cid, PeerId, RunConfig } from '@murmuration/base';
 import { excludedPeers, knownNicknames, lastStatus, type SavedStatus } from '@murmuration/peer';
+import { storedChain } from '@murmuration/peer/internal';
 import { readLedgerEntry } from '@murmuration/protocol';
 import { processUsing, type Store } from '@murmuration/store';
 import { toString as textOf } from 'uint8arrays/to-string';
+import { amendmentsOf, type PastAmendment } from '../audit/amendments-of.ts';
 import { evaluationsOf, type RunEvaluations } from '../audit/evaluations-of.ts';
 
 /** How a run weighs what its peers bring, and who votes. */
@@ -11,6 +13,8 @@ export type RunRules = Pick<RunConfig, 'aggregation' | 'scores' | 'quorum'>;
 /** Where the run of a folder is. */
 export interface RunStatus {
   readonly runId: Cid;
+  /** Those that led to this run, the oldest first; absent without any. */
+  readonly amendments?: readonly PastAmendment[];
   /** The folder's peer. */
   readonly peer: PeerId;
   /** The process that it runs in, if it does. */
@@ -44,6 +48,7 @@ export function readStatus(store: Store, runId: Cid, run: RunConfig | undefined)
   const nicknames = knownNicknames(store);
   return {
     runId,
+    ...(run?.follows && { amendments: amendmentsOf(storedChain(store)) }),
     peer: store.identity.peer,
     pid: processUsing(store.directory) ?? null,
     closed: store.runSecret !== undefined,

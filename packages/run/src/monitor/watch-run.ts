@@ -15,6 +15,7 @@ import {
   stepsLeftMin,
   untimedRounds,
 } from '@murmuration/peer';
+import { storedChain } from '@murmuration/peer/internal';
 import type { Store } from '@murmuration/store';
 import type { RunEvaluations } from '../audit/evaluations-of.ts';
 import { editionIn } from '../parts/edition-in.ts';
@@ -59,6 +60,8 @@ export interface RunPicture {
     readonly unit: 'tokens' | 'samples';
     readonly isClosed: boolean;
     readonly model: TrainedModel;
+    /** The oldest first; absent without any. */
+    readonly amendments?: RunStatus['amendments'];
   };
   /** The text that this peer trains on; absent before it is read, and of observers. */
   readonly data?: OwnData;
@@ -129,10 +132,10 @@ interface Moment {
 }
 
 class FolderWatch implements RunWatch {
-  readonly run: RunConfig;
-  readonly #runId: Cid;
+  run: RunConfig;
+  #runId: Cid;
   readonly #store: Store;
-  readonly #participants: Participants;
+  #participants: Participants;
   readonly #sets: SetCurvesReader;
   #model: TrainedModel;
   /** Whether `#model` has what the graph says: a newcomer gets that after the settings. */
@@ -166,7 +169,17 @@ class FolderWatch implements RunWatch {
     return this.#store.lastHeight() ?? 0;
   }
 
+  #followAmendments(): void {
+    const successor = this.#store.runId !== this.#runId && storedChain(this.#store).at(-1);
+    if (!successor) return;
+    this.run = successor.run;
+    this.#runId = successor.runId;
+    this.#participants = new Participants(this.run, this.#store);
+    this.#measured = [];
+  }
+
   look(): RunPicture {
+    this.#followAmendments();
     const store = this.#store;
     const nowMs = Date.now();
     const summary = readStatus(store, this.#runId, this.run);
@@ -179,7 +192,8 @@ class FolderWatch implements RunWatch {
     this.#lookForGraph();
     const roundSeconds = roundSecondsOf(rounds, untimedRounds(store, newest - latelyRounds + 1));
     const isOver = saved?.status.phase === 'ended' || saved?.status.trusted?.converged === true;
-    const isLearning = isRunning && !isOver;
+    const isLearning =
+      isRunning && !isOver && (saved?.status.amendment?.needs ?? 'signatures') === 'signatures';
     const isPaused = readWish(store.directory)?.paused ?? false;
     const lastRound = saved?.status.rounds || this.run.rounds;
     const certifiedMs = rounds.at(-1)?.timeMs;
@@ -221,6 +235,7 @@ class FolderWatch implements RunWatch {
         unit: unitOf(this.run),
         isClosed: summary.closed,
         model: this.#model,
+        ...(summary.amendments && { amendments: summary.amendments }),
       },
       ...(read && { data: ownDataOf(this.run, read, saved?.status) }),
       ...(estimate && { estimate }),

@@ -23,7 +23,7 @@ export interface LimitsReport {
 
 function paceOf(store: Store, runId: Cid): RoundPace {
   const newest = store.lastHeight() ?? 0;
-  const entries = store.entries(Math.max(1, newest - sizedRounds + 1), sizedRounds);
+  const entries = store.entries(Math.max(store.firstHeight() ?? 1, newest - sizedRounds + 1), sizedRounds);
   const deltas = entries
     .flatMap(({ bytes }) => readLedgerEntry(bytes, runId).contributions)
     .map(({ blobBytes }) => blobBytes);

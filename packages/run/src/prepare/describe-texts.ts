@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { type DataSettings, dataSettingsOf, FactError, MiB } from '@murmuration/base';
+import { originOf } from '@murmuration/base/internal';
 import type { CheckedRun, ReadingProgress, TextsReport, TextTaker } from '@murmuration/datasets';
 import { openStore } from '@murmuration/store';
 import type { Tokenizer, Turn } from '@murmuration/tokenizer';
@@ -76,7 +77,7 @@ async function readerOf(directory: string, { paths, field }: TextsOptions): Prom
     return {
       inherits: isInherited ? trainedFilesIn(join(directory, 'engine', 'texts')) : undefined,
       tokenizer: run.partOf ? withLearnedPrompts(tokenizer) : tokenizer,
-      run: { runId, data, graph },
+      run: { runId: originOf({ run, runId }), data, graph },
       studies: run.fineTuning !== undefined,
       unit: savedConfig(store).privacy?.unit,
     };

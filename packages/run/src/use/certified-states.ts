@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { type Cid, EngineError, type RunConfig } from '@murmuration/base';
+import { genesisHeightOf } from '@murmuration/base/internal';
 import { checkpointPosition } from '@murmuration/engine';
 import type { CommonState, StoredModel } from '@murmuration/evaluator';
 import { bestOf, isCertified, LedgerFollower, measuredRounds } from '@murmuration/peer';
@@ -49,11 +50,12 @@ export class CertifiedStates {
   }
 
   #saved(): CommonState {
-    const [store, { runId }] = [this.#store, this.#run];
+    const [store, { run, runId }] = [this.#store, this.#run];
     const snapshot = store.newestSnapshot?.();
     try {
       if (
         snapshot &&
+        snapshot.height > genesisHeightOf(run) &&
         snapshot.height > (checkpointPosition(join(store.directory, 'engine'), runId)?.height ?? 0)
       )
         return this.#stored.stateIn(snapshot);

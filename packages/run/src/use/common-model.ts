@@ -8,7 +8,7 @@ import { openStoredModel } from '@murmuration/engine';
 import type { CommonState, StoredModel } from '@murmuration/evaluator';
 import type { Model } from '@murmuration/onnx';
 import { type KeptState, keptState, runFiles, runOrTrunkOf, type StateChoice } from '@murmuration/peer';
-import { chosenRound } from '@murmuration/peer/internal';
+import { chosenRound, noRound, recordedRound, storedChain } from '@murmuration/peer/internal';
 import { readLedgerEntry } from '@murmuration/protocol';
 import { hashBytes, openStore, type Store } from '@murmuration/store';
 import type { Tokenizer, TokenizerSource } from '@murmuration/tokenizer';
@@ -60,9 +60,10 @@ async function sourceOf({ data }: RunConfig, store: Store): Promise<TokenizerSou
 /**
  * What the ledger says of a state that was read. Throws `RunError` `bad-ledger` where it is another one.
  */
-function rootOf({ height, parameters }: CommonState, store: Store, runId: Cid): string | null {
-  const [entry] = height === 0 ? [] : store.entries(height, 1);
-  if (!entry) return null;
+function rootOf({ height, parameters }: CommonState, store: Store): string | null {
+  const [entry] = height === 0 ? [] : store.chainEntries(height, 1);
+  const runId = store.lineage().findLast((each) => each.height < height)?.runId;
+  if (!entry || !runId) return null;
   const { tensors, stateRoot } = readLedgerEntry(entry.bytes, runId);
   const { cid } = nameVector(parameters, hashBytes);
   if (cid === tensors) return textOf(stateRoot, 'base16');
@@ -72,6 +73,15 @@ function rootOf({ height, parameters }: CommonState, store: Store, runId: Cid): 
     { code: 'bad-ledger', height },
   );
 }
+
+const lacksGenesis = (store: Store, { follows }: RunConfig): boolean =>
+  follows !== undefined && !store.blobPath(follows.tensors);
+
+const noModel = (directory: string): RunError =>
+  new RunError(`${directory} does not contain the run's model yet. Start the peer to download it.`, {
+    code: 'no-store',
+    path: directory,
+  });
 
 /**
  * Opens the model of text of a folder. Throws `RunError` `no-store` for a folder without a run, `not-text` for a model
@@ -84,19 +94,15 @@ export async function readCommonModel(
 ): Promise<CommonModel> {
   const store = openStore({ directory, readOnly: true });
   try {
-    const { run, runId } = (await runOrTrunkOf(store)) ?? (await runOf(store));
+    let { run, runId } = (await runOrTrunkOf(store)) ?? (await runOf(store));
     const graph = await store.getBlob(run.model.graph);
-    if (!graph)
-      throw new RunError(
-        `${directory} does not contain the run's model yet. Start the peer to download it.`,
-        { code: 'no-store', path: directory },
-      );
+    if (!graph || lacksGenesis(store, run)) throw noModel(directory);
     const task = taskTraitsOf(run.data);
     if (!task.generates && !(takesClassifier && task.exports.length > 0))
       throw new RunError(`This needs a text model, but the run trains on ${run.data.kind}.`, {
         code: 'not-text',
       });
-    const stored = await openStoredModel({
+    let stored = await openStoredModel({
       run,
       runId,
       graph,
@@ -127,19 +133,40 @@ export async function readCommonModel(
       if (offered)
         return { ...modelOf(state, offered === 'trunk' ? null : offered.state.stateRoot), offered };
       const parameters = (state.height > 0 && stored.withLocalPart?.(state.parameters)) || state.parameters;
-      return modelOf({ ...state, parameters }, rootOf(state, store, runId));
+      return modelOf({ ...state, parameters }, rootOf(state, store));
     }
     const rebuilt = await chosenRound(store, run, choice);
     const chosen =
       rebuilt && modelOf({ height: rebuilt.round, parameters: rebuilt.parameters }, rebuilt.stateRoot);
-    const states = new CertifiedStates({ run, runId }, store, stored);
+    let states = new CertifiedStates({ run, runId }, store, stored);
     let newest: { readonly of: Float32Array; readonly model: CertifiedModel } | undefined;
+    /** Throws rather than keep a model that was rolled back. */
+    function followAmendments(): void {
+      if ((store.runId ?? runId) === runId) return;
+      if (rebuilt) {
+        if (recordedRound(store, rebuilt.round)?.tensors !== rebuilt.tensors)
+          throw noRound(store, rebuilt.round);
+        return;
+      }
+      const successor = storedChain(store).at(-1);
+      if (!successor || lacksGenesis(store, successor.run)) throw noModel(directory);
+      ({ run, runId } = successor);
+      stored = stored.amended?.({ run, runId, ...runFiles(run, store) }) ?? stored;
+      states = new CertifiedStates({ run, runId }, store, stored);
+    }
     return {
-      run,
-      runId,
-      stored,
+      get run() {
+        return run;
+      },
+      get runId() {
+        return runId;
+      },
+      get stored() {
+        return stored;
+      },
       tokenizer: stored.tokenizer,
       newest({ modelPart } = {}) {
+        followAmendments();
         if (chosen && modelPart === undefined) return chosen;
         const isBest = choice.best && !choice.release && (modelPart ?? choice.modelPart) === undefined;
         const replayed = isBest ? states.best() : undefined;

@@ -176,7 +176,10 @@ class FollowedModel implements NewestModel {
     if (this.#ready && now - this.#lookedMs < this.#how.lookEveryMs) return this.#ready;
     const state = this.#common.newest();
     this.#lookedMs = now;
-    return this.#ready?.round === state.height ? this.#ready : this.#load(state, false);
+    // An amendment reuses the numbers of the rounds that it abandons.
+    return this.#ready?.round === state.height && this.#ready.stateRoot === state.stateRoot
+      ? this.#ready
+      : this.#load(state, false);
   }
 
   async #load(state: CertifiedModel, isBase: boolean): Promise<ReadyModel> {

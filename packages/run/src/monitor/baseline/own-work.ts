@@ -1,4 +1,5 @@
-import { type PeerId, type RunConfig, tokensPerStep } from '@murmuration/base';
+import { type PeerId, tokensPerStep } from '@murmuration/base';
+import { type StoredRun, storedChain } from '@murmuration/peer/internal';
 import { readLedgerEntry } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 
@@ -9,46 +10,42 @@ export interface OwnWork {
   readonly steps: number;
 }
 
-type LedgerOnDisk = Pick<Store, 'entries' | 'firstHeight' | 'runId'>;
-
 const entriesAtOnce = 64;
 
-/** Reads what a peer has contributed, one after another, while the ledger grows. */
+/** Reads what a peer has contributed, one after another, while the ledger grows. It skips what was rolled back. */
 export class OwnWorkReader {
-  readonly #store: LedgerOnDisk;
+  readonly #store: Store;
   readonly #self: PeerId;
-  readonly #tokensPerStep: number;
   readonly #found: OwnWork[] = [];
   #round: number;
 
   /** Of the rounds after `round`. */
-  constructor(
-    store: LedgerOnDisk,
-    { run, self, round }: { readonly run: RunConfig; readonly self: PeerId; readonly round: number },
-  ) {
+  constructor(store: Store, { self, round }: { readonly self: PeerId; readonly round: number }) {
     this.#store = store;
     this.#self = self;
-    this.#tokensPerStep = tokensPerStep(run);
     this.#round = round;
   }
 
   /** The next contribution, which stays the next one until `take`; `undefined` where there is none so far. */
   next(): OwnWork | undefined {
-    while (this.#found.length === 0) {
-      // A peer that came late, or slept for long, lacks the rounds before.
-      const from = Math.max(this.#round + 1, this.#store.firstHeight() ?? 0);
-      const entries = this.#store.entries(from, entriesAtOnce);
-      if (entries.length === 0) return undefined;
-      for (const { height, bytes } of entries) {
-        const { contributions } = readLedgerEntry(bytes, this.#store.runId as NonNullable<Store['runId']>);
-        const tokens = contributions
-          .filter(({ author }) => author === this.#self)
-          .reduce((sum, contribution) => sum + contribution.tokens, 0);
-        if (tokens > 0) this.#found.push({ round: height, steps: Math.round(tokens / this.#tokensPerStep) });
-        this.#round = height;
-      }
-    }
+    for (const stored of this.#found.length === 0 ? storedChain(this.#store) : [])
+      while (this.#found.length === 0 && this.#read(stored));
     return this.#found[0];
+  }
+
+  /** Returns whether the run had further entries. */
+  #read({ run, runId, store, first, last }: StoredRun): boolean {
+    // A peer that came late, or slept for long, lacks the rounds before.
+    const from = Math.max(this.#round + 1, (runId === store.runId && store.firstHeight()) || first + 1);
+    const entries = from > last ? [] : store.chainEntries(from, Math.min(entriesAtOnce, last - from + 1));
+    for (const { height, bytes } of entries) {
+      const tokens = readLedgerEntry(bytes, runId)
+        .contributions.filter(({ author }) => author === this.#self)
+        .reduce((sum, contribution) => sum + contribution.tokens, 0);
+      if (tokens > 0) this.#found.push({ round: height, steps: Math.round(tokens / tokensPerStep(run)) });
+      this.#round = height;
+    }
+    return entries.length > 0;
   }
 
   take(): void {

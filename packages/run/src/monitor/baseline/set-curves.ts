@@ -6,6 +6,7 @@ import {
   measuredCurve,
   savedConfig,
 } from '@murmuration/peer';
+import { isRolledBack, storedChain } from '@murmuration/peer/internal';
 import type { Store } from '@murmuration/store';
 import { type AloneLine, aloneRounds, aloneStamp, readAlone } from './alone-file.ts';
 
@@ -53,6 +54,13 @@ export function comparisonOf(
   return beside && { round: beside.round, common: beside.loss, alone: newest.loss };
 }
 
+/** The baseline cannot unlearn a round, so all from the first one that was rolled back is void. */
+export function untilRollBack(lines: readonly AloneLine[], store: Store): readonly AloneLine[] {
+  const chain = storedChain(store);
+  const undone = lines.findIndex(({ round }) => isRolledBack(chain, round));
+  return undone < 0 ? lines : lines.slice(0, undone);
+}
+
 /** Follows the curves of a folder; what has not changed is not read again. */
 export class SetCurvesReader {
   readonly #store: Store;
@@ -60,6 +68,7 @@ export class SetCurvesReader {
   #alone: readonly AloneLine[] = [];
   #stamp = '';
   #paths = '';
+  #runId: string | undefined;
   #curves: readonly SetCurves[] = [];
 
   constructor(store: Store) {
@@ -68,12 +77,17 @@ export class SetCurvesReader {
 
   /** The same list as before where nothing has changed. */
   read(): readonly SetCurves[] {
+    const { runId } = this.#store;
+    if (runId !== this.#runId) {
+      this.#common.clear();
+      [this.#runId, this.#stamp] = [runId, ''];
+    }
     const sets = evaluationSets(savedConfig(this.#store).evaluate ?? []);
     const stamp = aloneStamp(this.#store.directory);
     const paths = sets.map(({ path }) => path).join('\n');
     const hasNews = [undefined, ...sets.map(({ path }) => path)].map((path) => this.#follow(path));
     if (stamp === this.#stamp && paths === this.#paths && !hasNews.includes(true)) return this.#curves;
-    if (stamp !== this.#stamp) this.#alone = readAlone(this.#store.directory);
+    if (stamp !== this.#stamp) this.#alone = untilRollBack(readAlone(this.#store.directory), this.#store);
     this.#stamp = stamp;
     this.#paths = paths;
     this.#curves = [{ name: undefined, path: undefined }, ...sets].flatMap(({ name, path }) => {

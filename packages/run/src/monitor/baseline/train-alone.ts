@@ -2,13 +2,15 @@
  * What the folder's peer would be alone. The run's first model does again what the peer has contributed, one
  * contribution after another: as many inner steps, on the peer's own data only, at that round's learning rate. It is
  * measured where the common model was, on the same samples. All of it is in the subfolder `alone`; of the rest nothing
- * is written.
+ * is written. The engine stays that of a chain's first run, and is opened again with the settings of each amendment.
  */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { type RunConfig, second, unitOf } from '@murmuration/base';
+import { type Cid, type RunConfig, second, unitOf } from '@murmuration/base';
+import { originOf, skippedRoundsOf } from '@murmuration/base/internal';
 import type { ReadingProgress } from '@murmuration/datasets';
 import { createEngine, type Engine } from '@murmuration/engine';
+import { removeTree } from '@murmuration/files';
 import {
   engineInitOf,
   lastStatus,
@@ -19,6 +21,7 @@ import {
   parsePeerConfig,
   savedConfig,
 } from '@murmuration/peer';
+import { runAt, type StoredRun, storedChain } from '@murmuration/peer/internal';
 import { genesisBlockId } from '@murmuration/protocol';
 import { lockFolder, openStore, processUsing, type Store } from '@murmuration/store';
 import { RunError } from '../../errors.ts';
@@ -33,7 +36,7 @@ import {
   writeAlone,
 } from './alone-file.ts';
 import { type OwnWork, OwnWorkReader } from './own-work.ts';
-import { type SetCurves, SetCurvesReader } from './set-curves.ts';
+import { type SetCurves, SetCurvesReader, untilRollBack } from './set-curves.ts';
 
 /** How the common model and the one alone do on each set. */
 export interface AloneResult {
@@ -69,7 +72,9 @@ const afterEndMs = 15 * second;
 
 interface Alone {
   readonly store: Store;
+  /** The run whose work is repeated. */
   readonly run: RunConfig;
+  readonly runId: Cid;
   readonly config: PeerConfig;
   readonly engine: Engine;
   readonly signal: AbortSignal;
@@ -81,6 +86,12 @@ interface Alone {
 const lastTrained = ({ lines }: Pick<Alone, 'lines'>): { readonly round: number; readonly steps: number } =>
   lines.findLast(isTrained) ?? { round: 0, steps: 0 };
 
+const workAfter = (store: Store, lines: readonly AloneLine[]): OwnWorkReader =>
+  new OwnWorkReader(store, { self: store.identity.peer, round: lines.findLast(isTrained)?.round ?? 0 });
+
+const runOfWork = (store: Store, work: OwnWork | undefined): StoredRun =>
+  runAt(storedChain(store), work?.round ?? Number.POSITIVE_INFINITY) as StoredRun;
+
 function note(alone: Alone, line: AloneLine): void {
   addAlone(alone.store.directory, line);
   alone.lines.push(line);
@@ -90,11 +101,14 @@ function note(alone: Alone, line: AloneLine): void {
 async function train(alone: Alone, { round, steps }: OwnWork, done: number): Promise<number> {
   const { engine, signal } = alone;
   const due = lastTrained(alone).steps + steps;
-  const reached = due > done ? (await engine.train({ steps: due - done, round })).step : done;
+  const reached =
+    due > done
+      ? (await engine.train({ steps: due - done, round: round - skippedRoundsOf(alone.run) })).step
+      : done;
   if (signal.aborted) return reached;
   note(alone, { round, steps: reached });
   // Now and then this writes a checkpoint.
-  await engine.settle(genesisBlockId(alone.store.runId as NonNullable<Store['runId']>));
+  await engine.settle(genesisBlockId(originOf(alone)));
   return reached;
 }
 
@@ -147,38 +161,47 @@ function goesOn(store: Store, sinceMs: number): boolean {
   return !hasEnded || performance.now() - sinceMs < afterEndMs;
 }
 
-async function follow(alone: Alone, startStep: number, tell: (news: AloneNews) => void): Promise<void> {
+/** Returns whether an amendment has ended it. */
+async function follow(alone: Alone, startStep: number, tell: (news: AloneNews) => void): Promise<boolean> {
   const { store, run, signal } = alone;
-  const work = new OwnWorkReader(store, { run, self: store.identity.peer, round: lastTrained(alone).round });
+  const current = store.runId;
+  const work = workAfter(store, alone.lines);
   const curves = new SetCurvesReader(store);
   let step = startStep;
   let idleSinceMs: number | undefined;
   while (!signal.aborted) {
     const next = work.next();
+    if (store.runId !== current || (next && runOfWork(store, next).runId !== alone.runId)) return true;
     if (await measure(alone, next))
       tell({ kind: 'measured', result: { unit: unitOf(run), curves: curves.read() } });
     if (next) {
       idleSinceMs = undefined;
       step = await train(alone, next, step);
-      if (signal.aborted) return;
+      if (signal.aborted) break;
       work.take();
       tell({ kind: 'trained', round: next.round, newest: store.lastHeight() ?? next.round });
       continue;
     }
     if (idleSinceMs === undefined) tell({ kind: 'waiting' });
     idleSinceMs ??= performance.now();
-    if (!goesOn(store, idleSinceMs)) return;
+    if (!goesOn(store, idleSinceMs)) break;
     await new Promise((resolve) => setTimeout(resolve, lookEveryMs));
   }
+  return false;
 }
 
 async function openEngine(
-  { store, run, config }: Pick<Alone, 'store' | 'run' | 'config'>,
+  { store, config, ...named }: Pick<Alone, 'store' | 'run' | 'runId' | 'config'>,
   { threads = 1, signal, onNews }: TrainAloneOptions,
 ): Promise<Engine> {
-  const { runId, directory } = store;
+  const { directory } = store;
+  const { follows: _, ...settings } = named.run;
+  const [run, runId] = [
+    { ...settings, rounds: settings.rounds - skippedRoundsOf(named.run) },
+    originOf(named),
+  ];
   const graph = await store.getBlob(run.model.graph);
-  if (config.data.length === 0 || !graph || !runId)
+  if (config.data.length === 0 || !graph)
     throw new RunError(`The peer in ${directory} has no training data. Start it with --data first.`, {
       code: 'no-data',
       directory,
@@ -194,21 +217,28 @@ async function openEngine(
   });
 }
 
-async function trainIn(store: Store, run: RunConfig, options: TrainAloneOptions): Promise<void> {
+async function trainIn(store: Store, options: TrainAloneOptions): Promise<boolean> {
   const { signal = new AbortController().signal, onNews = () => undefined } = options;
   const { directory } = store;
   const config = parsePeerConfig({ ...savedConfig(store), directory });
-  const engine = await openEngine({ store, run, config }, options);
+  const before = readAlone(directory);
+  const isUndone = untilRollBack(before, store).length < before.length;
+  if (isUndone) removeTree(join(aloneFolder(directory), 'engine'));
+  const { run, runId } = runOfWork(store, workAfter(store, isUndone ? [] : before).next());
+  const engine = await openEngine({ store, run, runId, config }, options);
   const pause = (): void => void engine.pause().catch(() => undefined);
   signal.addEventListener('abort', pause, { once: true });
   try {
-    const { step } = await engine.open(genesisBlockId(store.runId as NonNullable<Store['runId']>));
-    const before = readAlone(directory);
+    const { step } = await engine.open(genesisBlockId(originOf({ run, runId })));
     const lines = [...doneBy(before, step)];
     writeAlone(directory, lines);
     const { round } = lastTrained({ lines });
     onNews({ kind: 'opened', round, lost: round === 0 && before.length > 0 });
-    await follow({ store, run, config, engine, signal, lines, upcoming: new Map() }, step, onNews);
+    return await follow(
+      { store, run, runId, config, engine, signal, lines, upcoming: new Map() },
+      step,
+      onNews,
+    );
   } finally {
     signal.removeEventListener('abort', pause);
     await engine.close();
@@ -225,7 +255,7 @@ export async function trainBeside(options: TrainAloneOptions): Promise<AloneResu
     mkdirSync(folder, { recursive: true });
     const lock = lockFolder(folder);
     try {
-      await trainIn(store, run, options);
+      while (await trainIn(store, options));
     } catch (error) {
       // Whoever stops it while text is read has stopped it, too.
       if (!signal?.aborted) throw error;

@@ -179,7 +179,8 @@ export async function backUp(options: BackupOptions): Promise<Backup> {
   const store = openStore({ directory, readOnly: true });
   try {
     const facts = await factsOf(store, keyOnly);
-    await checkTarget(file, facts, replaces);
+    const next = { ...facts, runs: store.lineage().map(({ runId }) => runId) };
+    await checkTarget(file, next, replaces);
     await writeWhole(file, async (path) => {
       const handle = await open(path, 'wx', 0o600);
       try {
@@ -197,7 +198,7 @@ export async function backUp(options: BackupOptions): Promise<Backup> {
       } finally {
         await handle.close();
       }
-      await checkTarget(file, facts, replaces);
+      await checkTarget(file, next, replaces);
     }).catch((error: NodeJS.ErrnoException) => {
       // Temporary copies are made beside the backup, so it is that disk, whichever file was being copied.
       const isFull = ['disk-full', 'ENOSPC', 'EDQUOT'].includes(error.code ?? '');

@@ -7,6 +7,11 @@ import type { BackupFacts } from './backup-format.ts';
 import { BackupReader } from './backup-reader.ts';
 import { missingFolders } from './missing-folders.ts';
 
+interface NextBackup extends BackupFacts {
+  /** Its run, and those which that amends. */
+  readonly runs: readonly string[];
+}
+
 /** `undefined` for what is no backup, or one that this release cannot read. */
 async function factsOfFile(path: string): Promise<BackupFacts | undefined> {
   const file = await open(path, 'r');
@@ -21,10 +26,10 @@ async function factsOfFile(path: string): Promise<BackupFacts | undefined> {
 }
 
 /** What would be lost if a backup took the place of another file; `undefined`: nothing. */
-function lossOf(before: BackupFacts | undefined, next: BackupFacts): string | undefined {
+function lossOf(before: BackupFacts | undefined, next: NextBackup): string | undefined {
   if (!before) return 'it is not a murmur backup';
   if (before.peer !== next.peer) return `it is a backup of another peer, ${before.peer}`;
-  if (before.runId !== null && before.runId !== next.runId)
+  if (before.runId !== null && !next.runs.includes(before.runId))
     return `it is a backup of another run, ${before.run ?? before.runId}`;
   if (before.kind === 'key') return undefined;
   if (next.kind === 'key') return 'it is a full backup, and the new one contains only the key';
@@ -34,7 +39,7 @@ function lossOf(before: BackupFacts | undefined, next: BackupFacts): string | un
 }
 
 /** Throws `RunError` `no-folder` for a missing folder, `store-exists` for what the backup may not replace. */
-export async function checkTarget(file: string, next: BackupFacts, replaces: boolean): Promise<void> {
+export async function checkTarget(file: string, next: NextBackup, replaces: boolean): Promise<void> {
   const folder = missingFolders(dirname(file)).at(-1);
   if (folder !== undefined)
     throw new RunError(

@@ -1,6 +1,7 @@
 /** The page that Hugging Face shows of a model: what it is, and how anybody can check where it comes from. */
 import type { Origin } from '@murmuration/checkpoints';
 import type { NamedResult } from '@murmuration/protocol';
+import type { PastAmendment } from '../../audit/amendments-of.ts';
 import type { ReleasedRound, StateEvaluation } from '../../audit/evaluations-of.ts';
 import { limitInWords, valueInWords } from '../../audit/result-in-words.ts';
 import { outcomeWarnings } from '../../monitor/outcome-warnings.ts';
@@ -123,6 +124,21 @@ const warnings = {
   'low-recall': "the model recalls little of the exporting peer's data",
 } as const;
 
+/** It names no peer. */
+function amendmentRow({ round, back, changes, excluded, newSecret }: PastAmendment): [string, string] {
+  const parts = [
+    ...(back === null ? [] : [`rolled back to round ${back}; the totals include the undone rounds`]),
+    ...changes.map(({ setting, before, after }) =>
+      [before, after].some(Array.isArray)
+        ? `other ${setting}`
+        : inMarkdown(`${setting}: ${before ?? 'none'} → ${after ?? 'none'}`),
+    ),
+    ...(excluded.length > 0 ? [`excluded peers: ${excluded.length}`] : []),
+    ...(newSecret ? ['new link'] : []),
+  ];
+  return [`amendment, round ${round}`, parts.join('; ') || 'same settings'];
+}
+
 function trainingTable({ facts, storage }: Pick<CardInit, 'facts' | 'storage'>): string {
   const { runId, round, rounds, from, stateRoot, tokens, unit, loss, privacy, heldOut, peers } = facts;
   const validation = facts.outcome?.recall
@@ -137,6 +153,7 @@ function trainingTable({ facts, storage }: Pick<CardInit, 'facts' | 'storage'>):
     ['label', facts.label && inMarkdown(facts.label)],
     ['classes', facts.classes?.map((name, index) => `${index}: ${inMarkdown(name)}`).join(', ')],
     ['certified rounds', `${round.toLocaleString('en')} of ${rounds.toLocaleString('en')}`],
+    ...(facts.amendments ?? []).map(amendmentRow),
     ['training peers', ofLedger(peers)],
     [`certified ${unit}`, ofLedger(tokens)],
     [

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { type Cid, classNamesOf, type RunConfig, unitOf } from '@murmuration/base';
 import type { MeasuredRound } from '@murmuration/peer';
 import type { Outcome } from '@murmuration/peer/internal';
@@ -9,6 +10,7 @@ import {
   readLedgerState,
 } from '@murmuration/protocol';
 import { openStore } from '@murmuration/store';
+import { amendmentsOf, type PastAmendment } from '../../audit/amendments-of.ts';
 import type { StateEvaluation } from '../../audit/evaluations-of.ts';
 import { readLog } from '../../audit/read-log.ts';
 import type { CertifiedModel, CommonModel } from '../common-model.ts';
@@ -40,6 +42,8 @@ export interface RunFacts {
   readonly loss: number | undefined;
   /** What all work of the run promises to the people in its authors' data, where the run asks for that. */
   readonly privacy?: AskedPrivacy | undefined;
+  /** Up to this round, the oldest first. */
+  readonly amendments?: readonly PastAmendment[];
   /** How many sites trained with secure aggregation. */
   readonly sites?: number;
   /**
@@ -93,7 +97,7 @@ async function keptFacts(
   const { recordedRound } = await import('@murmuration/peer/internal');
   const store = openStore({ directory, readOnly: true });
   try {
-    const recorded = await recordedRound(store, height);
+    const recorded = recordedRound(store, height);
     if (!recorded) return {};
     const { runId, stateRoot } = recorded;
     const past = needsTotals ? store.pastRounds().find(({ round }) => round === height) : undefined;
@@ -111,6 +115,50 @@ async function keptFacts(
   } finally {
     store.close();
   }
+}
+
+/** A guarantee holds for the model only if each run that has led to it required the same. */
+async function chainFacts(
+  directory: string,
+  height: number,
+): Promise<Pick<RunFacts, 'amendments' | 'privacy'>> {
+  const { storedChain } = await import('@murmuration/peer/internal');
+  const store = openStore({ directory, readOnly: true });
+  try {
+    const runs = storedChain(store).filter(({ first }) => first <= height);
+    const [asked, ...later] = runs.map(({ run }) => run.privacy?.asked ?? undefined);
+    const holds = runs[0]?.first === 0 && later.every((other) => isDeepStrictEqual(other, asked));
+    return { amendments: amendmentsOf(runs), privacy: holds ? asked : undefined };
+  } finally {
+    store.close();
+  }
+}
+
+/** Of the last stretch of stored rounds up to a height. */
+async function totalsOf(
+  directory: string,
+  to: number,
+  from = 1,
+): Promise<Pick<RunFacts, 'from' | 'peers' | 'tokens' | 'loss'>> {
+  let loss: number | undefined;
+  if (from > to) return { from: to + 1, peers: 0, tokens: 0, loss };
+  let first: number | undefined;
+  const { peers, missingUpTo = 0 } = await readLog({
+    directory,
+    from,
+    to,
+    onRound({ height, contributions, rolledBack }) {
+      first ??= height;
+      if (contributions.length > 0 && !rolledBack) loss = meanLoss(contributions);
+    },
+  });
+  if (first !== undefined && first <= missingUpTo) return totalsOf(directory, to, missingUpTo + 1);
+  return {
+    from: first ?? to + 1,
+    peers: peers.length,
+    tokens: peers.reduce((sum, peer) => sum + peer.tokens, 0),
+    loss,
+  };
 }
 
 /** Of another part only its offer is known. */
@@ -159,38 +207,24 @@ export async function runFactsOf(
   { height, stateRoot, offered }: Pick<CertifiedModel, 'height' | 'stateRoot' | 'offered'>,
 ): Promise<RunFacts> {
   if (offered) return offeredFacts({ run, runId }, offered);
-  let from: number | undefined;
-  let loss: number | undefined;
-  const { peers } =
-    height === 0
-      ? { peers: [] }
-      : await readLog({
-          directory,
-          to: height,
-          onRound({ height: round, contributions }) {
-            from ??= round;
-            if (contributions.length > 0) loss = meanLoss(contributions);
-          },
-        });
+  const totals = await totalsOf(directory, height);
   return {
     name: run.name,
     runId,
     ...(run.partOf && { holds: 'path' as const }),
     round: height,
     stateRoot,
-    from: from ?? height + 1,
-    peers: peers.length,
-    tokens: peers.reduce((sum, peer) => sum + peer.tokens, 0),
+    ...totals,
     unit: unitOf(run satisfies RunConfig),
     classes: classNamesOf(run.data),
     ...(run.data.kind === 'table' && {
       columns: run.data.columns.map(({ name, type }) => ({ name, type })),
       label: run.data.label.name,
     }),
-    loss,
     privacy: run.privacy?.asked ?? undefined,
+    ...(run.follows && (await chainFacts(directory, height))),
     ...(run.sites && { sites: run.sites.length }),
-    ...(await keptFacts(directory, height, from !== 1)),
+    ...(await keptFacts(directory, height, totals.from !== 1)),
     ...(await notesOf(directory, run, height)),
   };
 }

@@ -7,7 +7,6 @@ import { createPeer, textModel } from '@murmuration/peer';
 import { openStore } from '@murmuration/store';
 import { type AloneNews, found, removeFolder, trainAlone, watchRun } from '../../../src/index.ts';
 import { OwnWorkReader } from '../../../src/monitor/baseline/own-work.ts';
-import { runOf } from '../../../src/run-of.ts';
 
 /** All that the peer's engine and ledger hold. */
 const contentsOf = (directory: string): string =>
@@ -63,12 +62,11 @@ test('trainAlone does the work of a peer without the others, and goes on where i
 
   const ledger = openStore({ directory, readOnly: true });
   const late = {
-    runId: ledger.runId,
+    ...ledger,
     firstHeight: () => 5,
-    entries: (from: number, count: number) => (from < 5 ? [] : ledger.entries(from, count)),
+    chainEntries: (from: number, count: number) => (from < 5 ? [] : ledger.entries(from, count)),
   };
-  const { run } = await runOf(ledger);
-  const work = new OwnWorkReader(late, { run, self: peer.id, round: 0 });
+  const work = new OwnWorkReader(late, { self: peer.id, round: 0 });
   const rounds: (number | undefined)[] = [];
   for (let next = work.next(); next; next = work.next()) {
     rounds.push(next.round);
