@@ -1,10 +1,13 @@
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
+import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { ownAmendment } from '@murmuration/peer/internal';
 import { readLedgerEntry } from '@murmuration/protocol';
 import { genesisState } from '@murmuration/protocol/internal';
 import { acceptAmendment, currentLink, parseRunLink, settingsOf } from '@murmuration/run';
+import { openStore } from '@murmuration/store';
+import { moveStore } from '../../packages/peer/src/amendment/move.ts';
 import { slowTest } from '../thorough.ts';
 import { amendableRun, confirm, inStore } from './amended-run.ts';
 
@@ -120,3 +123,39 @@ slowTest("R605: a peer waits for its policy and its owner's consent", { timeout 
   await acceptAmendment({ directory: site.directory, confirm });
   await site.follows(signed);
 });
+
+slowTest(
+  'R606: a move that is interrupted at any write ends in the same successor',
+  { timeout },
+  async (t) => {
+    const { run, start } = await amendableRun(t, { trusted, snapshotEvery: 2 });
+    const founder = await start(0);
+    await founder.reaches(5);
+    await founder.peer.stop();
+    const signed = await founder.amend({ fromRound: 3 });
+    const [before, { successor }] = [
+      await settingsOf(founder.directory),
+      ownAmendment(founder.directory, run.runId),
+    ];
+    for (const [index, write] of [
+      'putBlob',
+      'adoptSnapshot',
+      'forgetRounds',
+      'moveTo',
+      'putState',
+    ].entries()) {
+      cpSync(founder.directory, run.store(1 + index), { recursive: true });
+      const store = openStore({ directory: run.store(1 + index) });
+      await assert.rejects(
+        moveStore({ ...store, [write]: () => assert.fail('crash') }, before, successor, false),
+        /crash/,
+      );
+      assert.equal(store.runId, run.runId);
+      store.close();
+      const restarted = await start(1 + index);
+      await restarted.follows(signed);
+      await restarted.peer.stop();
+      assert.deepEqual(await settingsOf(restarted.directory), successor);
+    }
+  },
+);

@@ -33,6 +33,7 @@ async function checkPromises(t: TestContext, name: string, isPrivate: boolean): 
 
   const lossOf = async (store: string, data = 'test') =>
     (await run(`eval --store ${store} --data ${data}`)).loss;
+  const stopped = await run('status --store peer');
   const [initial, saved] = [await initialLoss(folder), await lossOf('peer')];
   assert.ok(saved < 0.8 * initial, `the loss went only from ${initial} to ${saved}`);
   async function assertAsGood(store: string) {
@@ -92,6 +93,28 @@ async function checkPromises(t: TestContext, name: string, isPrivate: boolean): 
     await run('restore peer.murmur --store restored');
     await resume(`--store restored ${isPrivate ? '--privacy-spent 1' : ''}`);
     await assertAsGood('restored');
+  });
+
+  await t.test('a roll-back restores the model through kill -9, and refunds no privacy budget', async () => {
+    const command = `amend --store peer --yes --from-round ${stopped.round}`;
+    const { partOf, delta } = await settingsOf(join(folder, 'peer'));
+    if (partOf || delta.localFrom) return assert.rejects(run(command), /Cannot amend this run: .*part/);
+    const spent = async () => (await run('status --store peer')).status.status.privacy.spent;
+    const spentBefore = isPrivate && (await spent());
+    await run(command);
+    const peer = startPeer('start --store peer');
+    await peer.next('amended');
+    peer.signal('SIGKILL');
+    await peer.exit;
+    assert.equal(await lossOf('peer'), saved);
+    await run('backup amended.murmur --store peer');
+    await resume('--store peer');
+    await assertAsGood('peer');
+    if (isPrivate) assert.ok((await spent()) > spentBefore);
+    await run('verify --store peer');
+    await run(`export amended-${kind.exported[0]} --store peer`);
+    await run('restore amended.murmur --store amended');
+    assert.equal(await lossOf('amended'), saved);
   });
 
   if (!isPrivate) return;

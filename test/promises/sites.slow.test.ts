@@ -33,6 +33,10 @@ async function checkPromises(t: TestContext, kind, isPrivate: boolean): Promise<
   const exits = await Promise.all([founder, restarted, restored].map(({ exit }) => exit));
   for (const { code, stderr } of exits) assert.equal(code, 0, stderr);
 
+  await assert.rejects(
+    north.run('amend --store peer --yes'),
+    /Cannot amend this run: it uses secure aggregation/,
+  );
   const { stateRoot } = await north.run('verify --store peer');
   assert.equal((await south.run('status --store peer')).stateRoot, stateRoot);
   assert.equal((await west.run('status --store restored')).stateRoot, stateRoot);
