@@ -5,9 +5,11 @@ import { test } from 'node:test';
 import { ownAmendment } from '@murmuration/peer/internal';
 import { readLedgerEntry } from '@murmuration/protocol';
 import { genesisState } from '@murmuration/protocol/internal';
-import { acceptAmendment, currentLink, parseRunLink, settingsOf } from '@murmuration/run';
+import { acceptAmendment, currentLink, parseRunLink, settingsOf, spareIn } from '@murmuration/run';
 import { openStore } from '@murmuration/store';
 import { moveStore } from '../../packages/peer/src/amendment/move.ts';
+import { pruneEarlierRuns } from '../../packages/peer/src/pruning/prune-ledger.ts';
+import { temporaryFolder } from '../temporary-folder.ts';
 import { slowTest } from '../thorough.ts';
 import { amendableRun, confirm, inStore } from './amended-run.ts';
 
@@ -86,6 +88,18 @@ slowTest(
       await late.follows(last);
       await late.peer.stop();
     }
+
+    await founder.peer.stop();
+    const [settings, store] = [
+      await settingsOf(founder.directory),
+      openStore({ directory: founder.directory }),
+    ];
+    const kept = () => [1, last.round + 1].map((round) => store.chainEntries(round, 1).length);
+    pruneEarlierRuns(store, settings);
+    assert.deepEqual(kept(), [1, 1]);
+    pruneEarlierRuns(store, settings, { rounds: 1, bytes: 1 });
+    assert.deepEqual(kept(), [0, 1]);
+    store.close();
   },
 );
 
@@ -103,7 +117,14 @@ slowTest(
     const signed = await second.amend({ statement: proposed.statement });
     assert.ok(signed.round > proposed.round + 3);
     await assert.rejects(second.amend({ steps: 5 }), /already signed/);
+    assert.equal(signed.successor.link, undefined);
     await Promise.all([first.follows(signed), second.follows(signed)]);
+    await assert.rejects(
+      first.amend({ without: [first.peer.id], newSecret: true }),
+      /would know the new secret/,
+    );
+    await first.peer.stop();
+    await assert.rejects(first.amend({ steps: 3 }), /later rounds would be lost/);
   },
 );
 
@@ -157,5 +178,21 @@ slowTest(
       await restarted.peer.stop();
       assert.deepEqual(await settingsOf(restarted.directory), successor);
     }
+  },
+);
+
+slowTest(
+  'a founder and a spare key replace a lost founder, and the spare signs with nobody else',
+  { timeout },
+  async (t) => {
+    const file = join(temporaryFolder(t), 'spare.key');
+    const { start } = await amendableRun(t, { founders: 2, spares: [spareIn(file).peer] });
+    const first = await start(0);
+    const lost = await start(1, first.link);
+    await lost.reaches(2);
+    await lost.peer.stop();
+    const signed = await first.amend({ without: [lost.peer.id], spares: [file] });
+    await first.follows(signed);
+    await assert.rejects(lost.amend({ fromRound: 1, spares: [file] }), /spare key has already signed/);
   },
 );

@@ -129,10 +129,10 @@ function usableLink(store: Store, runId: Cid, link: Link): Link {
 
 /** Makes a folder the run's, with what a link says. */
 function enterRun(store: Store, runId: Cid, { amended, invitation, secret, checkpoint }: Link): void {
+  if (amended || secret) pinLinkedRun(store, amended);
   if (secret) store.putRunSecret(secret);
   store.atomically(() => {
     store.bindRun(runId);
-    if (amended || secret) pinLinkedRun(store, amended);
     if (invitation) store.putSetting(invitationSetting, invitation);
     if (checkpoint) pinCheckpoint(store, checkpoint);
   });

@@ -303,3 +303,12 @@ export const lastRoundWaitMs: number = 10 * second;
 
 /** How long a peer waits for its neighbors' successions before it enters or leaves a run. */
 export const successionExchangeMs: number = 3 * second;
+
+/** A founder that starts with a new secret first stays so long in the old network, so that its peers can connect and be told. */
+export const oldNetworkMs: number = 10 * second;
+
+/** An amendment that is no roll-back needs consent if it discards more rounds. A tiny model trains some dozen while founders' peers sign. */
+export const lostRoundsMax = 64;
+
+/** An approval that has not led to a signature lapses after a week. */
+export const approvalMs: number = 7 * 86_400 * second;

@@ -4,6 +4,7 @@ export { rendezvousHosts } from '@murmuration/network/internal';
 export {
   alreadySigned,
   forkAt,
+  matchingSuccessor,
   noteAmendment,
   ownAmendment,
   signSuccession,

@@ -1,4 +1,5 @@
 /** Three peers follow a new learning rate, and then the founder rolls back and replaces the secret. */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -7,6 +8,7 @@ import type { SignedAmendment } from '@murmuration/run';
 import { Friend, onLoopback, until } from '../friends/friend.ts';
 import { writeData } from '../friends/job.ts';
 import { jsonLines, jsonOf, newest, statusOf } from '../friends/json-output.ts';
+import type { Trial } from './age.ts';
 
 /** How long a peer with the old link tries to connect. */
 const refusalMs = 15_000;
@@ -30,9 +32,9 @@ const follows = (friend: Friend, amendment: SignedAmendment): Promise<PeerEvent>
 const amend = async (founder: Friend, ...words: readonly string[]): Promise<SignedAmendment> =>
   (await jsonOf<SignedAmendment>(founder, 'amend', '--yes', ...words))[0] as SignedAmendment;
 
-export async function measureAmendments(murmur: string, directory: string): Promise<AmendFigures> {
+export async function measureAmendments({ murmur, scratch: directory }: Trial): Promise<AmendFigures> {
   const { files } = writeData(directory, { seed: 'lifetime', facts: 400, samples: 2_000, form: 'text' });
-  const all = [0, 1, 2, 3].map((index) => new Friend([murmur], join(directory, `peer-${index}`)));
+  const all = [0, 1, 2, 3].map((index) => new Friend(murmur, join(directory, `peer-${index}`)));
   const [founder, second, third, stranger] = all as [Friend, Friend, Friend, Friend];
   const friends = [founder, second, third];
   const start = (friend: Friend, ...words: readonly string[]): void =>

@@ -1,4 +1,5 @@
 /** Question `lifetime`: does a run's age cost anything? See README.md. */
+
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,8 +8,12 @@ import { removeTree } from '@murmuration/files';
 import { bundleCode } from '../../bundle-code.ts';
 import { keepDefault } from '../kept-results.ts';
 import { measureAge, type Trial } from './age.ts';
+import { measureAmendments } from './amend.ts';
 
-const parts: Readonly<Record<string, (trial: Trial) => Promise<object>>> = { age: measureAge };
+const parts: Readonly<Record<string, (trial: Trial) => Promise<object>>> = {
+  age: measureAge,
+  amend: measureAmendments,
+};
 
 export async function bench(options: readonly string[]): Promise<object> {
   const { values } = parseArgs({

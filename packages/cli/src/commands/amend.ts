@@ -52,14 +52,16 @@ function tellSigned(
   store: string,
   isRunning: boolean,
 ): void {
-  if (!successor) {
+  if (signed.length < needed) {
     printError(
       `${signed.length} of ${needed} founders have signed. The next one runs \`murmur amend\` with this statement${newSecret ? ', which contains the new secret' : ''}:`,
     );
     console.log(statement);
-  } else if (newSecret) {
+  } else if (newSecret && !successor?.link)
+    printError('Signed. Once this peer has followed, `murmur link` prints the new link for the others.');
+  else if (newSecret) {
     printError('Signed. The others run `murmur join` with this link, in their data directories:');
-    console.log(successor.link);
+    console.log(successor?.link);
   } else printError('Signed. Links stay valid.');
   if (!isRunning)
     printError(`The amendment needs this peer to run:\n  ${commandLine(['start', '--store', store])}`);

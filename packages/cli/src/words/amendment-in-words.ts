@@ -34,9 +34,10 @@ export const amendedInWords = (event: Extract<PeerEvent, { kind: 'amended' }>): 
 export function pendingInWords({ needs, successors, problem }: NonNullable<PeerStatus['amendment']>): string {
   switch (needs) {
     case 'signatures':
+      if (successors.length === 0) return 'the amendment needs the signatures of more founders within a week';
       return 'the amendment takes effect once the peers of the other signing founders are online; rounds until then are lost';
     case 'consent':
-      return "training has stopped: the founders' amendment needs your consent. Review it with `murmur amend --accept`";
+      return `training has stopped: the founders' amendment needs your consent. ${problem ? `${problem} ` : ''}Review it with \`murmur amend --accept\``;
     case 'link':
       return 'training has stopped: the founders replaced the secret. Ask them for the new link, stop this peer, and run `murmur join` with that link and the same --store';
     case 'choice':

@@ -54,7 +54,13 @@ test('train without a model keeps the options of init, and a run of fixed length
   await peer.stop();
   const { rounds, delta, inner, trusted } = await settingsOf(store);
   assert.deepEqual([rounds, delta.k, delta.kMin, inner.learningRate], [7, 8, 8, 0.01]);
-  assert.deepEqual([inner.schedule, trusted], [{ kind: 'cosine', floor: 0.1 }, { earlyStopping: false, alwaysOn: true }]);
+  assert.deepEqual(
+    [inner.schedule, trusted],
+    [
+      { kind: 'cosine', floor: 0.1 },
+      { earlyStopping: false, alwaysOn: true },
+    ],
+  );
 });
 
 test('train refuses a table without --label, and --width for a table, and leaves nothing', async (t) => {

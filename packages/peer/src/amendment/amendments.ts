@@ -14,19 +14,18 @@ import {
   type Succession,
   type Successions,
   successionTo,
-  successorOf,
   whyUnamendable,
 } from '@murmuration/protocol/internal';
 import type { Store } from '@murmuration/store';
 import type { OwnAmendment } from '../commands/commands.ts';
-import { amendmentEveryMs, lastRoundWaitMs } from '../defaults.ts';
+import { amendmentEveryMs, lastRoundWaitMs, lostRoundsMax, oldNetworkMs } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
 import { whyForbidden } from '../policy/check-policy.ts';
 import { sleep } from '../sleep.ts';
 import { hasSecret, linkedRun, nextTowards } from './linked-run.ts';
 import { moveStore, type Successor } from './move.ts';
-import { forkAt, type NamedRun, ownAmendment, signSuccession } from './own-amendment.ts';
+import { matchingSuccessor, type NamedRun, ownAmendment, signSuccession } from './own-amendment.ts';
 import type { PendingAmendment } from './pending-amendment.ts';
 import { SuccessionNotices } from './succession-notices.ts';
 
@@ -71,6 +70,7 @@ export class Amendments {
   readonly known: SuccessionNotices;
   /** Successions that this founder has compared with an approval. */
   readonly #compared = new Set<string>();
+  readonly #startedMs = performance.now();
   #current: Current | undefined;
   #pending: PendingAmendment | undefined;
 
@@ -113,9 +113,10 @@ export class Amendments {
     const current = this.#current as Current;
     let waitedMs = 0;
     for (;;) {
-      const { signed } = this.#sign(current);
+      const { approved, signed } = this.#sign(current);
       const [ended] = current.successions.complete;
-      if (!ended) this.#report(signed && { needs: 'signatures', successors: [signed.successor] });
+      if (!ended)
+        this.#report(approved && { needs: 'signatures', successors: signed ? [signed.successor] : [] });
       else if ((store.lastHeight() ?? 0) >= ended.height || waitedMs >= lastRoundWaitMs) return;
       else waitedMs += amendmentEveryMs;
       await sleep(amendmentEveryMs, signal);
@@ -132,11 +133,10 @@ export class Amendments {
     for (const succession of current.successions.all) {
       const { height } = succession;
       const pair = `${succession.successor} ${approved.signatures[0]?.signature}`;
-      if (height < approved.since || height > (store.lastHeight() ?? 0) || this.#compared.has(pair)) continue;
+      if (height > (store.lastHeight() ?? 0) || this.#compared.has(pair)) continue;
       this.#compared.add(pair);
-      const fork = forkAt(store, current, height);
-      const successor = fork && successorOf(current, approved, fork);
-      if (!successor || !isSameSuccession(succession, successionTo(current.runId, successor))) continue;
+      const successor = matchingSuccessor(store, current, approved, succession);
+      if (!successor) continue;
       signSuccession(store, approved, successor);
       return this.#sign(current);
     }
@@ -159,6 +159,8 @@ export class Amendments {
     if (!linked && !hasSecret(store, succession.secret)) {
       const secret = own.approved?.secret;
       if (!secret || nameSecret(secret) !== succession.secret) return { needs: 'link', successors };
+      if (performance.now() - this.#startedMs < oldNetworkMs) return undefined;
+      await this.known.exchange();
       store.putRunSecret(secret);
       await reconnect();
     }
@@ -169,8 +171,15 @@ export class Amendments {
     const changes = differencesOf(current.run, successor);
     const problem = !linked && whyForbidden(store.directory, runId, successor);
     if (problem) return { needs: 'policy', successors, problem };
-    const hasConsent = linked || signed || own.accepted === runId;
-    if (!hasConsent && changes.some(({ follow }) => follow === 'consent'))
+    const hasConsent = linked || own.accepted === runId;
+    const lost = successor.follows.back === undefined ? (store.lastHeight() ?? 0) - succession.height : 0;
+    if (!hasConsent && lost > lostRoundsMax)
+      return {
+        needs: 'consent',
+        successors,
+        problem: `It discards this peer's last ${lost} rounds; export the model first.`,
+      };
+    if (!hasConsent && !signed && changes.some(({ follow }) => follow === 'consent'))
       return { needs: 'consent', successors };
     await moveStore(store, current.run, successor, linked !== undefined);
     const { height: round, back } = successor.follows;

@@ -11,12 +11,22 @@ const setting = 'linked-run';
 export const hasRun = (store: Store, runId: Cid): boolean =>
   store.lineage().some((each) => each.runId === runId);
 
-export const pinLinkedRun = (store: Store, runId: Cid | undefined): void =>
-  putJson(store, setting, runId ?? null);
+/** `secretBefore` returns if the link proves to be of another branch. */
+interface Pin {
+  readonly runId: Cid;
+  readonly secretBefore?: readonly number[] | undefined;
+}
+
+/** Call it before the link's secret is stored. */
+export function pinLinkedRun(store: Store, runId: Cid | undefined): void {
+  if (runId === linkedRun(store)) return;
+  const secretBefore = store.runSecret && [...store.runSecret];
+  putJson(store, setting, runId && !hasRun(store, runId) ? ({ runId, secretBefore } satisfies Pin) : null);
+}
 
 /** The successor that the owner has joined, until the folder has reached it. */
 export function linkedRun(store: Store): Cid | undefined {
-  const runId = getJson<Cid | null>(store, setting);
+  const runId = getJson<Pin | null>(store, setting)?.runId;
   return runId && !hasRun(store, runId) ? runId : undefined;
 }
 
@@ -39,6 +49,8 @@ export async function nextTowards(
     if (before === store.runId) return runId;
     runId = before;
   }
+  const { secretBefore } = getJson<Pin>(store, setting) ?? {};
+  if (secretBefore) store.putRunSecret(Uint8Array.from(secretBefore));
   pinLinkedRun(store, undefined);
   throw new PeerError(
     `The link's run ${linked} does not continue run ${store.runId}, which ${store.directory} has followed. Join with another --store.`,

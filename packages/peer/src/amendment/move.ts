@@ -4,6 +4,8 @@ import { flushFolderSync, removeTree } from '@murmuration/files';
 import { encodeState, genesisState } from '@murmuration/protocol/internal';
 import { importBlob, type Store, verifyBlob } from '@murmuration/store';
 import type { PeerError } from '../errors.ts';
+import { savedConfig } from '../peer-config.ts';
+import { pruneEarlierRuns } from '../pruning/prune-ledger.ts';
 import { stagedFolder, stagedPath, stageRound } from './own-amendment.ts';
 
 export type Successor = RunConfig & Required<Pick<RunConfig, 'follows'>>;
@@ -48,6 +50,7 @@ export async function moveStore(
   for (const name of [...lapsedCommands, stagedFolder, ...undone]) removeTree(join(store.directory, name));
   flushFolderSync(store.directory);
   store.atomically(() => {
+    if (!savedConfig(store).archive) pruneEarlierRuns(store, run);
     store.moveTo({
       runId,
       height,

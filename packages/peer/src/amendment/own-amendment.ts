@@ -10,9 +10,11 @@ import {
   type Succession,
   signedBy,
   successionTo,
+  successorOf,
 } from '@murmuration/protocol/internal';
 import { hashBytes, type Store } from '@murmuration/store';
 import { type OwnAmendment, readCommand, writeCommand } from '../commands/commands.ts';
+import { approvalMs } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
 import { writeRound } from '../history/write-round.ts';
 import { startBefore } from '../ledger/ledger-base.ts';
@@ -22,8 +24,11 @@ export interface NamedRun {
   readonly runId: Cid;
 }
 
-const ofRun = (stored: OwnAmendment | undefined, run: Cid): OwnAmendment =>
-  stored?.run === run ? stored : { run };
+function ofRun(stored: OwnAmendment | undefined, run: Cid): OwnAmendment {
+  if (stored?.run !== run) return { run };
+  const { approved: _, approvedMs = 0, ...unapproved } = stored;
+  return stored.signed || Date.now() - approvedMs < approvalMs ? stored : unapproved;
+}
 
 export const ownAmendment = (directory: string, run: Cid): OwnAmendment =>
   ofRun(readCommand(directory, 'amendment'), run);
@@ -41,7 +46,7 @@ export function noteAmendment(directory: string, change: OwnAmendment): void {
     const own = ofRun(stored, change.run);
     const isSame = own.signed && change.signed && isSameSuccession(own.signed, change.signed);
     if (own.signed && change.approved && !isSame) throw alreadySigned(own.signed);
-    return { ...own, ...change };
+    return { ...own, ...change, ...(change.approved && { approvedMs: Date.now() }) };
   });
   flushFolderSync(directory);
 }
@@ -56,6 +61,20 @@ export function forkAt(store: Store, run: NamedRun, height: number): Fork | unde
   for (const entry of store.everyEntry(walk.tip.block.height + 1))
     if (entry.height > height || walk.take(entry.bytes).fault) break;
   return walk.tip.block.height === height ? walk.tip : undefined;
+}
+
+/** The settings that a succession names, if this ledger gives them for the amendment. */
+export function matchingSuccessor(
+  store: Store,
+  run: NamedRun,
+  amendment: Amendment,
+  succession: Succession,
+): RunConfig | undefined {
+  const fork = succession.height < amendment.since ? undefined : forkAt(store, run, succession.height);
+  const successor = fork && successorOf(run, amendment, fork);
+  return successor && isSameSuccession(succession, successionTo(run.runId, successor))
+    ? successor
+    : undefined;
 }
 
 export const stagedFolder = 'amended';

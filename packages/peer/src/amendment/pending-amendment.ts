@@ -8,6 +8,6 @@ export interface PendingAmendment {
    */
   readonly needs: 'signatures' | 'consent' | 'link' | 'choice' | 'policy';
   readonly successors: readonly Cid[];
-  /** What the policy forbids. */
+  /** What the policy forbids, or what would be lost. */
   readonly problem?: string;
 }

@@ -3,7 +3,7 @@ import { encodeCbor, type PeerId } from '@murmuration/base';
 import type { Network, NetworkComponents } from '@murmuration/network';
 import { type Succession, Successions, successionIn } from '@murmuration/protocol/internal';
 import { type Store, verifySignature } from '@murmuration/store';
-import { noticeTargetsMax, successionExchangeMs } from '../defaults.ts';
+import { successionExchangeMs } from '../defaults.ts';
 import { storedSuccessions, successionsSetting } from '../ledger/stored-successions.ts';
 import { sleep } from '../sleep.ts';
 import type { NamedRun } from './own-amendment.ts';
@@ -51,7 +51,7 @@ export class SuccessionNotices {
   /** A peer that is slow or gone gets them when it connects again. */
   async exchange(peers: readonly PeerId[] = this.#network()?.connected() ?? []): Promise<void> {
     const done = new AbortController();
-    const exchanges = peers.slice(0, noticeTargetsMax).map((peer) => this.#network()?.exchangeNotices(peer));
+    const exchanges = peers.map((peer) => this.#network()?.exchangeNotices(peer));
     await Promise.race([Promise.allSettled(exchanges), sleep(successionExchangeMs, done.signal)]);
     done.abort();
   }

@@ -23,6 +23,7 @@ import type { WantedEnd } from '../session/run-end.ts';
 export interface OwnAmendment {
   readonly run: Cid;
   readonly approved?: Amendment;
+  readonly approvedMs?: number;
   readonly signed?: Succession;
   /** The settings that `signed` names. */
   readonly successor?: RunConfig;

@@ -37,3 +37,15 @@ export function pruneLedger(
   });
   return true;
 }
+
+/** At an amendment: removes the entries of the runs that ended a window ago. The newest entry stands for the size of all. */
+export function pruneEarlierRuns(
+  store: Store,
+  run: RunConfig,
+  window: typeof ledgerWindow = ledgerWindow,
+): void {
+  const [newest] = store.entries(store.lastHeight() ?? 0, 1);
+  const oldest = newest ? newest.height - Math.max(window.rounds, window.bytes / newest.bytes.length) : 0;
+  const first = store.lineage().findLast(({ height }) => height <= oldest)?.height;
+  if (first) store.pruneEntries(0, first, citedRounds(store, run));
+}

@@ -1,7 +1,8 @@
 /** R605: How a successor's settings differ, and what a peer does about each difference. */
 
-import type { RunConfig } from '@murmuration/base';
+import { encodeCbor, type RunConfig } from '@murmuration/base';
 import { skippedRoundsOf } from '@murmuration/base/internal';
+import { equals } from 'uint8arrays/equals';
 
 export interface SettingChange {
   /** Such as `inner.learningRate`. */
@@ -34,7 +35,8 @@ export function differencesOf(run: RunConfig, successor: RunConfig): readonly Se
   return [...new Set([...before.keys(), ...after.keys()])]
     .filter(
       (setting) =>
-        !derived.test(setting) && JSON.stringify(before.get(setting)) !== JSON.stringify(after.get(setting)),
+        !derived.test(setting) &&
+        !equals(encodeCbor(before.get(setting) ?? null), encodeCbor(after.get(setting) ?? null)),
     )
     .map((setting) => ({
       setting,

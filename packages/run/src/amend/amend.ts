@@ -7,6 +7,7 @@ import { removeFile } from '@murmuration/files';
 import {
   alreadySigned,
   forkAt,
+  matchingSuccessor,
   noteAmendment,
   ownAmendment,
   signSuccession,
@@ -25,7 +26,7 @@ import {
   successorOf,
   whyUnamendable,
 } from '@murmuration/protocol/internal';
-import { openStore, type Store } from '@murmuration/store';
+import { openStore, processUsing, type Store } from '@murmuration/store';
 import { toString as toText } from 'uint8arrays/to-string';
 import { type AmendmentPlan, planOf } from '../audit/amendment-plan.ts';
 import { badOption, RunError } from '../errors.ts';
@@ -51,8 +52,8 @@ export interface SignedAmendment extends AmendmentPlan {
   readonly statement: string;
   readonly signed: readonly PeerId[];
   readonly needed: number;
-  /** Once enough have signed: the successor's id, and its link. */
-  readonly successor?: { readonly runId: Cid; readonly link: string };
+  /** Once enough have signed: the successor's id, and its link if no other founder's peer must sign. */
+  readonly successor?: { readonly runId: Cid; readonly link?: string };
 }
 
 function checkFounder(store: Store, run: RunConfig, runId: Cid): void {
@@ -84,6 +85,15 @@ function newestSuccessor(store: Store, run: RunConfig, amendment: Amendment): Ru
     throw new RunError(`Cannot read round ${height} of the ledger. Check it with \`murmur verify\`.`, {
       code: 'bad-ledger',
     });
+  const { members, improving, end = run } = fork.state;
+  const mayHaveContinued =
+    members.some(({ peer }) => peer !== store.identity.peer) &&
+    improving?.length !== 0 &&
+    height < end.rounds;
+  if (mayHaveContinued && !amendment.back && processUsing(store.directory) === undefined)
+    throw badOption(
+      `This peer is stopped at round ${height}, and the others' later rounds would be lost. Start it and let it catch up, or pass --from-round ${height}.`,
+    );
   const successor = successorOf(predecessor, amendment, fork);
   const fixed = differencesOf(run, successor).find(({ follow }) => follow === 'never');
   if (fixed) throw badOption(`An amendment cannot change ${fixed.setting}. Create a new run.`);
@@ -105,6 +115,10 @@ async function approve(
   if (stranger)
     throw badOption(`${stranger.peer} is not a spare key of this run. Omit --spare, or pass another file.`);
   const approved = signedBy('amendment', draft, [store.identity, ...spares]);
+  if (approved.secret && approved.excluded.includes(store.identity.peer))
+    throw badOption(
+      'A founder that signs its own removal would know the new secret. Remove it first, and pass --new-secret to a second amendment.',
+    );
   const isComplete = hasQuorum(approved, run);
   if (spares.length > 0 && !isComplete)
     throw badOption('Spare keys sign last. Omit --spare until they complete the quorum.');
@@ -115,7 +129,13 @@ async function approve(
     signed: signersOf(approved),
     needed: openersNeeded(run),
   };
-  if (!isComplete) {
+  // A second succession would split the signatures: this founder's peer signs the first one.
+  const isSigned =
+    hasQuorum(draft, run) ||
+    storedSuccessions(store).some((each) =>
+      matchingSuccessor(store, { run, runId: draft.run }, approved, each),
+    );
+  if (!isComplete || isSigned) {
     noteAmendment(store.directory, { run: approved.run, approved });
     return { ...plan, ...facts };
   }
@@ -131,7 +151,7 @@ async function approve(
   checkFounder(store, run, approved.run);
   for (const file of files) noteSuccessor(file, approved.run, store.identity.peer);
   signSuccession(store, approved, successor, spares);
-  return { ...final, ...facts, successor: { runId, link } };
+  return { ...final, ...facts, successor: { runId, ...(1 + spares.length >= facts.needed && { link }) } };
 }
 
 export async function amend(options: AmendOptions): Promise<SignedAmendment> {

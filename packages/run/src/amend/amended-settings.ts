@@ -76,10 +76,14 @@ export function amendedSettings(
   const { weights: before = 'equal', ...aggregation } = run.aggregation;
   const { weights = before, rounds = run.rounds } = wish;
   const left = spares.filter((spare) => !without.includes(spare));
+  const signers = foundersOf(run, wish, without);
+  // Of fewer keys, a quorum is all of them.
+  const hasSpares =
+    left.length > 0 && signers.founders.length + left.length >= (run.quorum === 'crash' ? 3 : 4);
   const settings = {
     ...kept,
-    ...foundersOf(run, wish, without),
-    ...(left.length > 0 && { spares: left }),
+    ...signers,
+    ...(hasSpares && { spares: left }),
     rounds,
     inner: innerOf(run, wish),
     round: roundOf(run, wish),

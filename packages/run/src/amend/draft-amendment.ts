@@ -75,6 +75,11 @@ export async function readAmendment(store: Store, run: RunConfig, text: string):
     throw badOption(
       `The amendment was proposed after round ${since}, which this peer lacks. Start it and let it catch up first.`,
     );
+  const missed = loadExclusions(store, run)
+    .peers()
+    .find((peer) => ![...amendment.excluded, ...settings.founders].includes(peer));
+  if (missed)
+    throw badOption(`The amendment would readmit ${missed}, which was excluded since. Create it again.`);
   if (back && !isDeepStrictEqual(back, await rollBackTo(store, back.round)))
     throw badOption(
       `The amendment's model of round ${back.round} differs from this peer's. Do not sign it, and compare both ledgers with \`murmur verify\`.`,
