@@ -20,6 +20,8 @@ function runWithOwnNode() {
     );
     process.exit(1);
   }
+  // Node 20 can list the commands itself, in half the time.
+  if (parts[0] >= 20 && /^(--help|-h|help|--version|-V)$/.test(process.argv.slice(2).join(' '))) return run();
   const child = spawn(node, process.argv.slice(1), { stdio: ['inherit', 'inherit', 'inherit', 'ipc'] });
   child.on('error', (error) => {
     console.error(`murmur: Cannot start ${node}: ${error.message}`);

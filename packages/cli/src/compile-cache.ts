@@ -1,6 +1,6 @@
 /** V8's compile cache. Node runs what it finds there, so it is kept only where no other user can write. */
 import { existsSync, mkdirSync, readdirSync, realpathSync, rmSync, statSync } from 'node:fs';
-import { enableCompileCache } from 'node:module';
+import nodeModule from 'node:module';
 import { dirname, isAbsolute, join } from 'node:path';
 import { entryFile, isBundled } from './entry-file.ts';
 import { userCache } from './user-cache.ts';
@@ -43,14 +43,15 @@ export function compileCacheFolder(cache: string, installation: string, user: nu
 export function useCompileCache(): void {
   const user = process.geteuid?.();
   const { NODE_COMPILE_CACHE: chosen, NODE_DISABLE_COMPILE_CACHE: disabled } = process.env;
-  if (!isBundled || user === undefined || chosen || disabled) return;
+  // Node 20, which may print the help, has none.
+  if (!isBundled || !nodeModule.enableCompileCache || user === undefined || chosen || disabled) return;
   try {
     const folder = compileCacheFolder(
       userCache(),
       `${Math.floor(statSync(entryFile).ctimeMs)}-${process.version}`,
       user,
     );
-    if (folder) enableCompileCache(folder);
+    if (folder) nodeModule.enableCompileCache(folder);
   } catch {
     // Without a writable home, the code is compiled at each start.
   }

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { delimiter, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { murmur } from './murmur-process.ts';
 
 /** The command's entry in a folder of its own, with this as `dist/entry.js`. */
 function entryWith(context: TestContext, main?: string): string {
@@ -69,4 +70,24 @@ test('murmur says so when it is not built, and shows any other error as it is', 
   assert.equal(broken.status, 1);
   assert.match(broken.stderr, /no-such-package/);
   assert.doesNotMatch(broken.stderr, /npm run build/);
+});
+
+test('murmur under Node 20 starts its own Node, except for the help', (context) => {
+  const entry = entryWith(context, 'export const main = async () => (process.channel ? 4 : 3);');
+  const bin = join(entry, `../../node_modules/node-${process.platform}-${process.arch}/bin`);
+  mkdirSync(bin, { recursive: true });
+  symlinkSync(process.execPath, join(bin, 'node'));
+  assert.equal(run(asNode('20.19.4'), entry, '--help').status, 3);
+  assert.equal(run(asNode('20.19.4'), entry, 'help', 'train').status, 4);
+});
+
+test("murmur prints the same help with the system's Node", () => {
+  const PATH = process.env.PATH?.split(delimiter)
+    .filter((folder) => !folder.includes('node_modules'))
+    .join(delimiter);
+  const { stdout, stderr } = spawnSync('node', [murmur, '--help'], {
+    encoding: 'utf8',
+    env: { ...process.env, PATH },
+  });
+  assert.deepEqual([stdout, stderr], [run(murmur, '--help').stdout, '']);
 });
