@@ -52,6 +52,9 @@ export const trialRuns = 3;
 /** A device that has not answered after this long does not work: shaders and drivers load in seconds. */
 export const trialTimeoutMs: number = 60 * second;
 
+/** With the run's own graph, it also gets so many times what the CPU has taken for that graph. */
+export const trialSlownessMax = 4;
+
 /** `auto` takes a device whose products of matrices, and then its steps, are so many times as fast as the CPU's. */
 export const deviceSpeedMin = 1.5;
 

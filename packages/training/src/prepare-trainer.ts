@@ -11,7 +11,7 @@ import type { PrivateRandomness } from './private/secret-random.ts';
 import type { DeviceChoice } from './runtime/devices.ts';
 import type { TrainerParts, TrainingState } from './served-trainer.ts';
 import { createCommonMoments } from './steps/common-moments.ts';
-import { createLearner, deviceFailure } from './steps/create-learner.ts';
+import { createLearner, deviceFailure, type LearnerInit } from './steps/create-learner.ts';
 import { createReplay } from './steps/replay.ts';
 import { partedRun, type StepParts, waysToStep } from './steps/step-parts.ts';
 import { SummedSteps } from './steps/summed-steps.ts';
@@ -95,7 +95,7 @@ async function firstThatFits(
 
 /** Starts the external trainer, opens the privacy budget, and makes the largest step that fits in memory. */
 export async function prepareTrainer(
-  init: TrainingInit & { readonly device: DeviceChoice },
+  init: TrainingInit & Pick<LearnerInit, 'device' | 'onDeviceCall'>,
   { runModel, packed, frozen, data, tokenizer, runner }: OpenedRun & { readonly runner: ShardRunner },
   tell: (trouble: TrainingTrouble) => void,
   randomness?: PrivateRandomness,
@@ -147,6 +147,7 @@ export async function prepareTrainer(
       checkpointActivations: stepParts.checkpointActivations,
       stepBytesMax,
       device: init.device,
+      onDeviceCall: init.onDeviceCall,
     };
     const sizes = sizeInputs(inputs, batch, sampleShapes);
     const placed = protection

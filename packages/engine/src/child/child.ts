@@ -37,7 +37,7 @@ async function start(init: ChildInit): Promise<void> {
     setPriority(Math.min(nicenessMax, getPriority() + init.niceness));
     const tell = whenDoubled((trouble) => send({ kind: 'trouble', trouble }));
     engine = await createChildEngine(
-      init,
+      { ...init, onDeviceCall: (timeoutMs) => send({ kind: 'device-call', timeoutMs }) },
       schedule,
       (progress) => send({ kind: 'progress', progress }),
       tell,

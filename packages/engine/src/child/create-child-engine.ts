@@ -21,7 +21,7 @@ import { type ServedEngine, serveEngine } from './child-engine.ts';
 
 /** Reads graph and data and makes the training program. Throws `EngineError` as `createEngine` says. */
 export async function createChildEngine(
-  init: ChildInit,
+  init: ChildInit & { onDeviceCall?(timeoutMs: number | undefined): void },
   schedule: Schedule,
   report: (progress: TrainProgress) => void,
   tell: (trouble: TrainingTrouble) => void = () => undefined,

@@ -73,6 +73,7 @@ class EngineProcess {
   #ended: EngineError | undefined;
   #closing: Promise<void> | undefined;
   #silence: NodeJS.Timeout | undefined;
+  #deviceDeadline: NodeJS.Timeout | undefined;
   #errorTail = '';
 
   constructor(init: ProcessInit, device: DeviceChoice) {
@@ -126,6 +127,7 @@ class EngineProcess {
         this.#send({ kind: 'init', init: { ...init, device: this.#device } satisfies ChildInit });
       });
     } finally {
+      clearTimeout(this.#deviceDeadline);
       signal?.removeEventListener('abort', kill);
     }
   }
@@ -183,6 +185,9 @@ class EngineProcess {
         this.#ready?.reject(toEngineError(response.error));
         this.#ready = undefined;
         return;
+      case 'device-call':
+        this.#awaitDevice(response.timeoutMs);
+        return;
       case 'reading':
         this.#init.onReading?.(response.progress);
         return;
@@ -209,6 +214,19 @@ class EngineProcess {
       default:
         response satisfies never;
     }
+  }
+
+  /** Does not wait for the child's end: a process that hangs in a driver may outlast SIGKILL. */
+  #awaitDevice(timeoutMs: number | undefined): void {
+    clearTimeout(this.#deviceDeadline);
+    if (timeoutMs === undefined || this.#ended) return;
+    this.#deviceDeadline = setTimeout(() => {
+      this.#child.kill('SIGKILL');
+      this.#ended = new EngineError(`its driver timed out after ${Math.round(timeoutMs / 1_000)} s`, {
+        code: 'device-failed',
+      });
+      this.#ready?.reject(this.#ended);
+    }, timeoutMs);
   }
 
   async #flush(path: string, id: number, value: unknown): Promise<void> {

@@ -49,6 +49,7 @@ export type CheckpointReport =
 export type Response =
   | CheckpointReport
   | { readonly kind: 'ready' }
+  | { readonly kind: 'device-call'; readonly timeoutMs: number | undefined }
   | { readonly kind: 'failed'; readonly error: ErrorMessage }
   /** `unflushed`: a file that must be on the disk before the value is passed on. */
   | {

@@ -44,7 +44,10 @@ function attempt(device: AcceleratorName, size: number): Promise<TrialResult> {
       stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
     });
     const kill = (): void => void child.kill('SIGKILL');
-    const timer = setTimeout(kill, trialTimeoutMs);
+    const timer = setTimeout(() => {
+      kill();
+      resolve({ kind: 'failed', reason: 'the device test timed out' });
+    }, trialTimeoutMs);
     process.once('exit', kill);
     child.once('message', (result) => resolve(result as TrialResult));
     child.once('error', ({ message }) => resolve({ kind: 'failed', reason: message }));

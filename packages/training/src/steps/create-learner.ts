@@ -5,6 +5,7 @@ import { isEncoderGraph } from '@murmuration/checkpoints';
 import { machineMemory } from '@murmuration/machine';
 import { deviceSpeedMin, integerShareMax } from '../defaults.ts';
 import { compareLearners, timeSteps } from '../device/check-device.ts';
+import { createDeviceDeadlines, type OnDeviceCall } from '../device/device-deadline.ts';
 import { createDeviceLearner } from '../device/device-learner.ts';
 import type { FrozenWeights } from '../graph/frozen-weights.ts';
 import { createIntegerWeights } from '../graph/integer-weights.ts';
@@ -34,6 +35,7 @@ export interface LearnerInit extends TrainingGraphInit {
   readonly device: DeviceChoice;
   /** Whether an earlier start has found the device faster. */
   readonly isTimed?: boolean;
+  readonly onDeviceCall?: OnDeviceCall | undefined;
 }
 
 /** Checkpointing is asked for to save memory. */
@@ -95,16 +97,20 @@ export const deviceFailure = (cause: unknown): EngineError =>
 export async function createLearner(init: LearnerInit): Promise<PlacedLearner> {
   const { device } = init;
   if (device.name === 'cpu') return { learner: await createHost(init, integerBytesOf(init)), device };
+  const deadlines = createDeviceDeadlines(device.wish === 'auto' ? init.onDeviceCall : undefined);
   const reference = { ...init, freesMemory: true };
   const exact = await createHost(reference);
   const needsTiming = device.wish === 'auto' && !init.isTimed;
   const usual = needsTiming && init.packed ? await createHost(reference, integerBytesOf(init)) : exact;
-  const learner = await createOnDevice(init).catch((error: unknown) => {
-    throw device.wish === 'auto' ? deviceFailure(error) : error;
-  });
-  await compareLearners(learner, exact, init);
+  const learner = await deadlines
+    .call(() => createOnDevice(init))
+    .catch((error: unknown) => {
+      throw device.wish === 'auto' ? deviceFailure(error) : error;
+    });
+  const watched = deadlines.watch(learner);
+  await compareLearners(watched, exact, init);
   if (!needsTiming) return { learner, device };
-  const speed = (await timeSteps(usual, init)) / (await timeSteps(learner, init));
+  const speed = (await timeSteps(usual, init)) / (await timeSteps(watched, init));
   const reason = `a training step runs at ${speed.toFixed(2)} times the speed of the CPU`;
   if (speed < deviceSpeedMin) throw new EngineError(reason, { code: 'device-failed' });
   return { learner, device: { ...device, reason } };

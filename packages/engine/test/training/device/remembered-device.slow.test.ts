@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { rememberDevice, rememberedDevice } from '@murmuration/training';
 import { createSetting, genesis, peer } from '../../../../../test/run-setting.ts';
 import { temporaryFolder } from '../../../../../test/temporary-folder.ts';
@@ -31,3 +32,39 @@ slowTest(
     assert.equal(rememberedDevice(init), undefined);
   },
 );
+
+const hangingDrivers = { loads: 'hang()', runs: '{ run: hang }' };
+
+for (const [when, session] of Object.entries(hangingDrivers))
+  slowTest(`Engine with auto trains on the CPU if a driver hangs while it ${when} the graph`, async (t) => {
+    const driver = join(temporaryFolder(t), 'driver.mjs');
+    writeFileSync(
+      driver,
+      `import { InferenceSession } from '${import.meta.resolve('onnxruntime-node')}';
+      const { create } = InferenceSession;
+      const hang = () => {
+        process.send({ kind: 'trouble', trouble: 'hangs' });
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
+      };
+      InferenceSession.create = async (model, options) =>
+        options.executionProviders[0] === 'cuda' ? ${session} : create(model, options);`,
+    );
+    process.execArgv.push(`--import=${pathToFileURL(driver)}`);
+    t.after(() => process.execArgv.pop());
+    t.mock.timers.enable({ apis: ['setTimeout'] });
+    const onTrouble = (trouble: unknown) => trouble === 'hangs' && t.mock.timers.tick(600_000);
+    const init = {
+      ...createSetting(),
+      self: peer(1),
+      directory: temporaryFolder(t),
+      data: [french],
+      threads: 1,
+    };
+    rememberDevice(init, { wish: 'auto', name: 'cuda', reason: 'it was faster' });
+    const engine = await createEngine({ ...init, niceness: 0, device: 'auto', onTrouble });
+    t.after(() => engine.close().catch(() => undefined));
+    const { device } = await engine.open(genesis);
+    assert.match(`${device.name}: ${device.reason}`, /^cpu: cuda is not used: its driver timed out/);
+    assert.equal((await engine.train({ steps: 1, round: 0 })).step, 1);
+    assert.deepEqual(rememberedDevice(init), device);
+  });
