@@ -81,6 +81,11 @@ export const isEncoderGraph = (model: Model): boolean => isEncoder(rememberedIn(
 export interface ContinuingOptions {
   /** Logits are those of each text's last token. */
   readonly lastOnly?: boolean;
+  /**
+   * `keepingGraphOf` adds the input `predictions` (int64 [1]), the number of last tokens that get logits. Unless given,
+   * for a model with a part.
+   */
+  readonly countsPredictions?: boolean;
   /** 8 bits for each value in matrices: less memory and time. With 4, matrices that are stored so keep them. 32 unless given. */
   readonly bits?: 4 | 8 | 32;
   /** Gets each weight as soon as it is made, and returns the initializer that stands for it. */
@@ -100,13 +105,15 @@ export const continuingGraphOf = (
 
 /**
  * The same for a caller that keeps keys and values in buffers with room for more (`graphs/kept-texts.ts` has inputs and
- * outputs); logits are those of each text's last token. A part's weights are inputs; a model with one also has the input
- * `predictions` (int64 [1]), the number of last tokens that get logits, by which parts are compared. Throws as `graphOf`.
+ * outputs); logits are those of each text's last token. A part's weights are inputs. Throws as `graphOf`.
  */
-export const keepingGraphOf = (checkpoint: Checkpoint, { bits = 32, put }: ContinuingOptions = {}): Model =>
+export const keepingGraphOf = (
+  checkpoint: Checkpoint,
+  { bits = 32, put, countsPredictions = hasPart(checkpoint) }: ContinuingOptions = {},
+): Model =>
   buildDecoder(checkpoint, decoderIn(checkpoint), {
     texts: 'kept',
-    lastOnly: hasPart(checkpoint) ? 'counted' : true,
+    lastOnly: countsPredictions ? 'counted' : true,
     bits,
     put,
   });

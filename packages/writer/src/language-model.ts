@@ -16,6 +16,8 @@ export interface Reading {
    * the last one of each.
    */
   read(tokens: readonly (readonly number[])[]): Promise<readonly Float32Array[]>;
+  /** Instead of `read`: the logits after each token of one text. Only a piece of them is in memory at a time. */
+  readAll?(tokens: readonly number[]): AsyncIterable<Float32Array>;
 }
 
 /** The rows of a matrix with one for each text. */

@@ -8,24 +8,24 @@ export interface Predicted {
   readonly logits: Float32Array | undefined;
 }
 
+/** The logits after each token, in as few passes as the model allows. */
+async function* logitsAfter(model: LanguageModel, tokens: readonly number[]): AsyncGenerator<Float32Array> {
+  if (tokens.length === 0) return;
+  if (model.logitsOf) return yield* rowsOf(await model.logitsOf(tokens), tokens.length);
+  const reading = model.begin();
+  if (reading.readAll) return yield* reading.readAll(tokens);
+  for (const token of tokens) yield* await reading.read([[token]]);
+}
+
 /** All tokens of texts that fit into the context, those of each text in order. */
 export async function* promptLogits(
   model: LanguageModel,
   texts: readonly (readonly number[])[],
 ): AsyncGenerator<Predicted> {
-  if (model.logitsOf) {
-    for (const [text, tokens] of texts.entries()) {
-      const rows = rowsOf(await model.logitsOf(tokens), tokens.length);
-      for (const position of tokens.keys()) yield { text, position, logits: rows[position - 1] };
-    }
-    return;
-  }
-  // A reading has logits for its last tokens only. Texts that have ended are padded.
-  const reading = model.begin();
-  const longest = Math.max(...texts.map(({ length }) => length));
-  for (let position = 0; position < longest; position++) {
-    const rows = position === 0 ? [] : await reading.read(texts.map((tokens) => [tokens[position - 1] ?? 0]));
-    for (const [text, { length }] of texts.entries())
-      if (position < length) yield { text, position, logits: rows[text] };
+  for (const [text, tokens] of texts.entries()) {
+    let position = 0;
+    if (tokens.length > 0) yield { text, position, logits: undefined };
+    for await (const logits of logitsAfter(model, tokens.slice(0, -1)))
+      yield { text, position: ++position, logits };
   }
 }

@@ -6,6 +6,7 @@ import {
   adapterInputs,
   type Checkpoint,
   contextOf,
+  hasPart,
   isPartWeight,
   keepingGraphOf,
 } from '@murmuration/checkpoints';
@@ -97,12 +98,15 @@ class RememberedTexts implements Reading {
     return logits;
   }
 
-  /** The logits after each token of one new text. The graph must have the input `predictions`. */
-  async readAll(text: readonly number[]): Promise<readonly Float32Array[]> {
+  async *readAll(text: readonly number[]): AsyncGenerator<Float32Array> {
     const { parts, context } = this.#model;
     const memory = new KeptMemory({ parts, texts: 1 }, context);
     memory.reserve(text.length);
-    return rowsOf(await this.#run([text], memory, 0, text.length), text.length);
+    for (let from = 0; from < text.length; from += readAtOnceMax) {
+      const piece = text.slice(from, from + readAtOnceMax);
+      yield* rowsOf(await this.#run([piece], memory, 0, piece.length), piece.length);
+      await letOthers();
+    }
   }
 
   async #readAlone(text: readonly number[], at: number, memory: KeptMemory): Promise<Float32Array> {
@@ -169,7 +173,7 @@ async function load(
 ): Promise<{ readonly model: Model; readonly session: InPlaceSession }> {
   const files = usesFiles ? createWeightFiles() : undefined;
   try {
-    const model = keepingGraphOf(checkpoint, { bits, put: files?.put });
+    const model = keepingGraphOf(checkpoint, { bits, put: files?.put, countsPredictions: true });
     return { model, session: await openInPlaceSession(model, threads, files?.folder) };
   } finally {
     files?.remove();
@@ -191,14 +195,15 @@ export async function createRememberingModel(
   };
   let adapters = adapterTensors(checkpoint);
   async function lossOf(tokens: readonly number[], other: Checkpoint): Promise<number> {
-    const rows = await new RememberedTexts(opened, adapterTensors(other)).readAll(tokens.slice(0, -1));
-    const losses = rows.map(
+    const rows = new RememberedTexts(opened, adapterTensors(other)).readAll(tokens.slice(0, -1));
+    const losses = await Array.fromAsync(
+      rows,
       (logits, at) => logNormalizer(logits) - (logits[tokens[at + 1] as number] as number),
     );
     return losses.reduce((sum, loss) => sum + loss, 0) / losses.length;
   }
   return {
-    ...(opened.inputs.has('predictions') && { lossOf }),
+    ...(hasPart(checkpoint) && { lossOf }),
     context: opened.context,
     begin: () => new RememberedTexts(opened, adapters),
     adapt(newer) {

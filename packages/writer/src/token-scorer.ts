@@ -6,7 +6,7 @@ import { WrittenText } from './written-text.ts';
 /** log ∑ exp(logit). Throws `WriterError` `not-finite`. */
 export function logNormalizer(logits: Float32Array): number {
   let highest = Number.NEGATIVE_INFINITY;
-  for (const logit of logits) highest = Math.max(highest, logit);
+  for (let token = 0; token < logits.length; token++) highest = Math.max(highest, logits[token] as number);
   if (!Number.isFinite(highest))
     throw new WriterError(
       `Cannot compute log probabilities: the logits are not finite (the maximum is ${highest}). ` +
@@ -14,7 +14,7 @@ export function logNormalizer(logits: Float32Array): number {
       { code: 'not-finite' },
     );
   let sum = 0;
-  for (const logit of logits) sum += Math.exp(logit - highest);
+  for (let token = 0; token < logits.length; token++) sum += Math.exp((logits[token] as number) - highest);
   return highest + Math.log(sum);
 }
 

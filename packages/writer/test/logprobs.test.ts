@@ -3,6 +3,7 @@ import { after, test } from 'node:test';
 import { graphOf } from '@murmuration/checkpoints';
 import { createExportedModel } from '@murmuration/evaluator';
 import { byteTokenizer } from '@murmuration/tokenizer';
+import { loadRuntime } from '@murmuration/training';
 import {
   createRememberingModel,
   createRereadingModel,
@@ -79,3 +80,19 @@ for (const [kind, writer] of Object.entries(writers)) {
     await assert.rejects(score(writer, ['x'.repeat(context)], 0), { code: 'too-long' });
   });
 }
+
+test('a long prompt is scored in a few passes, as without a KV cache', async (t) => {
+  const long = tinyModel(160);
+  const exported = await createExportedModel(
+    { model: graphOf(long), context: 160, tokenizer: byteTokenizer },
+    'long',
+  );
+  const texts = ['Il était une fois '.repeat(8)];
+  const [expected = []] = await score(createWriter(createRereadingModel(exported), byteTokenizer), texts, 0);
+  const model = await createRememberingModel(long, { threads: 1, bits: 32 });
+  t.after(() => Promise.all([model.close(), exported.release()]));
+  const runs = t.mock.method((await loadRuntime()).InferenceSession.prototype, 'run');
+  const [scored = []] = await score(createWriter(model, byteTokenizer), texts, 0);
+  assert.equal(runs.mock.callCount(), 2);
+  for (let at = 1; at < expected.length; at++) assertNear(scored[at]?.logprob, expected[at]?.logprob);
+});
