@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { test } from 'node:test';
 import { readFixture } from '../../../test/tiny-checkpoints.ts';
-import { keepingGraphOf } from '../src/index.ts';
+import { continuingGraphOf, keepingGraphOf } from '../src/index.ts';
+import { createReader } from './graphs/continuing.ts';
 import { readPieces } from './graphs/keeping.ts';
 
 const names = readdirSync(new URL('graphs/fixtures', import.meta.url)).map((file) =>
@@ -28,4 +29,17 @@ for (const name of names.filter((each) => !dependsOnLength(each)))
           `expected a difference below 1e-4 after ${end} tokens, got ${difference}`,
         );
       });
+  });
+
+for (const name of ['llama', 'qwen2'])
+  test(`fused 8-bit products give the logits of separate ones: ${name}`, async () => {
+    const { checkpoint, tokens } = readFixture(name);
+    const [fused, apart] = [keepingGraphOf, continuingGraphOf].map((graphOf) =>
+      graphOf(checkpoint, { bits: 8, lastOnly: true }),
+    );
+    const products = fused.graph.nodes.filter(({ operator }) => operator === 'MatMulNBits');
+    assert.equal(products.length, 4 * checkpoint.config.num_hidden_layers + 1);
+    const [given] = await readPieces(fused, [tokens[0]]);
+    const expected = await (await createReader(apart)).read([tokens[0]]);
+    assert.ok(given.every((value, index) => Math.abs(value - expected[index]) < 1e-4));
   });

@@ -6,7 +6,7 @@ import { float32Code, type Sight, type WholeAttention } from './span.ts';
 
 /**
  * Queries, keys and values, each [batch, context, heads, width of a head], and then gates if there are any. Queries alone
- * in a layer that reuses keys and values.
+ * in a layer that reuses keys and values. `isFlat` joins the last two dimensions.
  */
 function inputsOf(
   building: DecoderGraph,
@@ -14,16 +14,18 @@ function inputsOf(
   layer: string,
   { inputs, norms, gated, normsValues }: AttentionWeights,
   { keysFrom, keysAreValues }: Layer,
+  isFlat: boolean,
 ): readonly string[] {
   const { graph, decoder, linear, norm, byText } = building;
   const { width, heads, keyHeads, headWidth } = decoder;
   const counts = [heads, keyHeads, keyHeads];
   const sizes = counts.map((count) => count * headWidth);
   const total = sizes.reduce((sum, size) => sum + size, 0);
+  const shaped = (byHead: string): string => (isFlat ? byText(byHead, [-1]) : byHead);
   if ('joined' in inputs && inputs.order === 'by-head') {
     const joined = byText(linear(x, `${layer}${inputs.joined}`, [width, total]), [heads, 3 * headWidth]);
     const parts = graph.int64s([headWidth, headWidth, headWidth]);
-    return graph.nodes('Split', [joined, parts], ['query', 'key', 'value'], { axis: int(-1) });
+    return graph.nodes('Split', [joined, parts], ['query', 'key', 'value'], { axis: int(-1) }).map(shaped);
   }
   const matrices = keysFrom !== undefined ? 1 : keysAreValues ? 2 : 3;
   const projected =
@@ -34,11 +36,16 @@ function inputsOf(
           ['query', 'key', 'value'],
           { axis: int(-1) },
         )
-      : [inputs.query, inputs.key, inputs.value]
-          .slice(0, matrices)
-          .map((name, index) =>
-            linear(x, `${layer}${name}`, [width, (gated && index === 0 ? 2 : 1) * (sizes[index] as number)]),
-          );
+      : building.linears(
+          x,
+          width,
+          [inputs.query, inputs.key, inputs.value]
+            .slice(0, matrices)
+            .map((name, index) => [
+              `${layer}${name}`,
+              (gated && index === 0 ? 2 : 1) * (sizes[index] as number),
+            ]),
+        );
   const flat = matrices === 2 ? [...projected, ...projected.slice(1)] : projected;
   const [query = '', ...gates] = gated
     ? graph.nodes(
@@ -50,11 +57,13 @@ function inputsOf(
     : flat.slice(0, 1);
   const normed = flat.with(0, query).map((value, index) => {
     const [count, size] = [counts[index] as number, sizes[index] as number];
-    if (normsValues && index === 2) return building.bareNorm(byText(value, [count, headWidth]), headWidth);
+    if (normsValues && index === 2)
+      return shaped(building.bareNorm(byText(value, [count, headWidth]), headWidth));
     const name = norms && [norms.query, norms.key][index];
     const own = name === undefined ? undefined : `${layer}${name}`;
-    if (norms?.over === 'heads') return byText(norm(value, own, size), [count, headWidth]);
-    return norm(byText(value, [count, headWidth]), own, headWidth);
+    if (own === undefined || norms?.over === 'heads')
+      return byText(norm(value, own, size), isFlat ? [size] : [count, headWidth]);
+    return shaped(norm(byText(value, [count, headWidth]), own, headWidth));
   });
   return [...normed, ...gates];
 }
@@ -112,6 +121,7 @@ function attendWhole(
   building: DecoderGraph,
   turned: Turned,
   layer: number,
+  isFlat: boolean,
 ): string {
   const { graph, decoder } = building;
   const { heads, keyHeads, headWidth } = decoder;
@@ -121,7 +131,9 @@ function attendWhole(
   const filled = (each: string): string =>
     isFilled ? graph.node('Pad', [each, graph.int64s([0, 0, 0, 0, 0, 0, 0, taken - headWidth])]) : each;
   const flat = (each: string): string =>
-    graph.node('Reshape', [transposed(building, filled(each), [0, 2, 1, 3]), graph.int64s([0, 0, -1])]);
+    isFlat
+      ? each
+      : graph.node('Reshape', [transposed(building, filled(each), [0, 2, 1, 3]), graph.int64s([0, 0, -1])]);
   const { query, key, value } = turned;
   const mixed = attend({
     query: flat(query),
@@ -133,9 +145,11 @@ function attendWhole(
     scale,
     window,
   });
-  const byHead = graph.node('Reshape', [mixed, graph.int64s([-1, heads, taken])]);
-  const ends = [graph.int64s([0]), graph.int64s([headWidth]), graph.int64s([-1])];
-  const own = isFilled ? graph.node('Slice', [byHead, ...ends]) : byHead;
+  const trimmed = (): string => {
+    const byHead = graph.node('Reshape', [mixed, graph.int64s([-1, heads, taken])]);
+    return graph.node('Slice', [byHead, graph.int64s([0]), graph.int64s([headWidth]), graph.int64s([-1])]);
+  };
+  const own = isFilled ? trimmed() : mixed;
   return graph.node('Reshape', [own, graph.int64s([-1, heads * headWidth])]);
 }
 
@@ -154,6 +168,16 @@ function grown({ graph, decoder, span, once, constant }: DecoderGraph, query: st
   return graph.node('Mul', [query, factors]);
 }
 
+/** Whether no node needs the heads apart. Splitting and joining them is a third of the nodes that generate a token. */
+const staysFlat = (
+  { span: { sight }, decoder: { headWidth, queryGrowth } }: DecoderGraph,
+  { rotary }: Layer,
+): boolean =>
+  'attend' in sight &&
+  sight.widthFor(headWidth) === headWidth &&
+  !queryGrowth &&
+  (!rotary || 2 * rotary.frequencies.length === headWidth);
+
 /** Causal attention of one layer: [batch·tokens, width] → the same. */
 export function attention(building: DecoderGraph, x: string, name: string, index: number): string {
   const { graph, decoder, linear, once } = building;
@@ -163,10 +187,11 @@ export function attention(building: DecoderGraph, x: string, name: string, index
   const { rotary, keysFrom = index } = layer;
   const names = architecture.weights.attention;
   const turn = (each: string): string => (rotary ? rotated(building, each, rotary) : each);
-  const inputs = inputsOf(building, x, name, names, layer);
+  const isFlat = staysFlat(building, layer);
+  const inputs = inputsOf(building, x, name, names, layer, isFlat);
   const [query = '', key = '', value = ''] = inputs
     .slice(0, 3)
-    .map((each) => transposed(building, each, [0, 2, 1, 3]));
+    .map((each) => (isFlat ? each : transposed(building, each, [0, 2, 1, 3])));
   const turned = {
     key: once(`keys of ${keysFrom}`, () => turn(key)),
     query: grown(building, turn(query)),
@@ -174,7 +199,7 @@ export function attention(building: DecoderGraph, x: string, name: string, index
   };
   const mixed =
     'attend' in sight
-      ? attendWhole(sight, building, turned, index)
+      ? attendWhole(sight, building, turned, index, isFlat)
       : attendThrough(sight, building, turned, name, index);
   const gate = inputs[3] && graph.node('Reshape', [inputs[3], graph.int64s([-1, heads * headWidth])]);
   const passed = gate ? graph.node('Mul', [mixed, graph.node('Sigmoid', [gate])]) : mixed;

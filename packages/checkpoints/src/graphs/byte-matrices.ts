@@ -8,7 +8,7 @@ import { type ByteQuantizer, createByteQuantizer, doubles } from '@murmuration/b
 import { addDoubles, multiplyDoubles } from '@murmuration/base/wasm-code';
 import { type GraphBuilder, int, microsoft } from '@murmuration/onnx';
 import type { ByteMatrix, CheckpointTensor } from '../checkpoint.ts';
-import type { Matrices, MatricesInit, MatrixShape } from './matrices.ts';
+import type { Matrices, MatricesInit, MatrixShape, NamedMatrix } from './matrices.ts';
 
 export const block = 32;
 const zero = 128;
@@ -28,12 +28,18 @@ interface Quantized {
 const pieceLength = 2 ** 18;
 
 let quantize: ByteQuantizer | undefined;
+let piece = new Float32Array();
+
+function roomFor(outputs: number, inputs: number): Quantized {
+  const blocks = outputs * Math.ceil(inputs / block);
+  return { values: new Uint8Array(blocks * block), scales: new Float32Array(blocks) };
+}
 
 /** A matrix [outputs, inputs] in blocks. `readRows` fills an array with the rows from the index of a value on. */
 function quantizeRows(
   readRows: (from: number, into: Float32Array) => void,
-  outputs: number,
   inputs: number,
+  { values, scales }: Quantized,
 ): Quantized {
   quantize ??= createByteQuantizer({
     place: (pair, factor) =>
@@ -42,10 +48,9 @@ function quantizeRows(
   });
   const blocks = Math.ceil(inputs / block);
   const width = blocks * block;
-  const values = new Uint8Array(outputs * width);
-  const scales = new Float32Array(outputs * blocks);
+  const outputs = scales.length / blocks;
   const rowsMax = Math.min(outputs, Math.ceil(pieceLength / width));
-  const piece = new Float32Array(rowsMax * width);
+  if (piece.length < rowsMax * width) piece = new Float32Array(rowsMax * width);
   for (let first = 0; first < outputs; first += rowsMax) {
     const rows = Math.min(rowsMax, outputs - first);
     readRows(first * inputs, piece.subarray(0, rows * inputs));
@@ -63,24 +68,51 @@ function quantizeRows(
 }
 
 /** A matrix [outputs, inputs] in blocks. */
-export const toBytes = (weight: Float32Array, inputs: number): Quantized =>
-  quantizeRows(
-    (from, into) => into.set(weight.subarray(from, from + into.length)),
-    weight.length / inputs,
-    inputs,
-  );
+export const toBytes = (
+  weight: Float32Array,
+  inputs: number,
+  room: Quantized = roomFor(weight.length / inputs, inputs),
+): Quantized =>
+  quantizeRows((from, into) => into.set(weight.subarray(from, from + into.length)), inputs, room);
 
-function asUnsigned({ numbers: { buffer, byteOffset, length }, scales }: ByteMatrix): Quantized {
-  const words = new Int32Array(buffer, byteOffset, length / 4);
-  for (let at = 0; at < words.length; at++) words[at] = (words[at] as number) ^ 0x8080_8080;
-  return { values: new Uint8Array(buffer, byteOffset, length), scales: fromHalves(scales) };
+function asUnsigned({ numbers, scales }: ByteMatrix, room: Quantized): Quantized {
+  const wordsOf = ({ buffer, byteOffset, length }: Int8Array | Uint8Array): Int32Array =>
+    new Int32Array(buffer, byteOffset, length / 4);
+  const [signed, words] = [wordsOf(numbers), wordsOf(room.values)];
+  for (let at = 0; at < words.length; at++) words[at] = (signed[at] as number) ^ 0x8080_8080;
+  room.scales.set(fromHalves(scales));
+  return room;
 }
 
-function bytesOf(tensor: CheckpointTensor, { from, to, inputsFirst }: MatrixShape): Quantized {
-  if (inputsFirst) return toBytes(transposed(tensor.read(), from, to), from);
+function bytesOf(
+  tensor: CheckpointTensor,
+  { from, to, inputsFirst }: MatrixShape,
+  room: Quantized,
+): Quantized {
+  if (inputsFirst) return toBytes(transposed(tensor.read(), from, to), from, room);
   const stored = from % block === 0 ? tensor.readBytes?.() : undefined;
-  if (stored) return asUnsigned(stored);
-  return tensor.readRange ? quantizeRows(tensor.readRange, to, from) : toBytes(tensor.read(), from);
+  if (stored) return asUnsigned(stored, room);
+  return tensor.readRange ? quantizeRows(tensor.readRange, from, room) : toBytes(tensor.read(), from, room);
+}
+
+/** Matrices with the same inputs as one, which has the outputs of each in turn. */
+function stacked(
+  { claim }: MatricesInit['weights'],
+  named: readonly NamedMatrix[],
+  whole: MatrixShape,
+): Quantized {
+  const tensors = named.map(([name, { from, to, inputsFirst }]) =>
+    claim(name, inputsFirst ? [from, to] : [to, from]),
+  );
+  const { values, scales } = roomFor(whole.to, whole.from);
+  let start = 0;
+  for (const [index, [, shape]] of named.entries()) {
+    const end = start + shape.to * Math.ceil(shape.from / block);
+    const room = { values: values.subarray(start * block, end * block), scales: scales.subarray(start, end) };
+    bytesOf(tensors[index] as CheckpointTensor, shape, room);
+    start = end;
+  }
+  return { values, scales };
 }
 
 /** The same matrix the other way round. */
@@ -124,18 +156,28 @@ export function blockProduct(
 /** A table that is also a head is stored once. */
 export function byteMatrices({ graph, weights }: MatricesInit): Matrices {
   const known = new Map<string, Stored>();
-  function store(name: string, shape: MatrixShape): Stored {
-    const before = known.get(name);
-    if (before) return before;
-    const { from, to, inputsFirst } = shape;
-    const tensor = weights.claim(name, inputsFirst ? [from, to] : [to, from]);
-    const stored = storeBlocks(graph, name, to, bytesOf(tensor, shape));
+  const fused = new Map<string, string | undefined>();
+  function store(name: string, shape: MatrixShape, named: readonly NamedMatrix[] = [[name, shape]]): Stored {
+    const stored = known.get(name) ?? storeBlocks(graph, name, shape.to, stacked(weights, named, shape));
     known.set(name, stored);
     return stored;
   }
   return {
+    fuse(x, named) {
+      const [names, sizes] = [named.map(([name]) => name), named.map(([, { to }]) => to)];
+      const shape = { ...(named[0] as NamedMatrix)[1], to: sizes.reduce((sum, size) => sum + size, 0) };
+      const all = blockProduct(graph, x, store(names.join('+'), shape, named), { ...shape, bits: 8 });
+      const products = graph.nodes(
+        'Split',
+        [all, graph.int64s(sizes)],
+        names.map((name) => `${name}.product`),
+        { axis: int(-1) },
+      );
+      for (const [index, name] of names.entries()) fused.set(name, products[index]);
+    },
     product(x, name, shape, { bias, output }) {
-      const product = blockProduct(graph, x, store(name, shape), { ...shape, bits: 8 }, output);
+      const product =
+        fused.get(name) ?? blockProduct(graph, x, store(name, shape), { ...shape, bits: 8 }, output);
       return bias === undefined ? product : graph.node('Add', [product, weights.take(bias, [shape.to])]);
     },
     rows(name, [count, width], tokens) {

@@ -20,6 +20,12 @@ export interface DecoderGraph extends WeightedGraph {
   byText(x: string, sizes: readonly number[]): string;
   /** x·weight + bias, where the checkpoint has a bias; `name` is without `.weight`. */
   linear(x: string, name: string, sizes: readonly [number, number]): string;
+  /** The same for several weights that read one input. */
+  linears(
+    x: string,
+    from: number,
+    outputs: readonly (readonly [name: string, to: number])[],
+  ): readonly string[];
   /** x normalized over its last dimension of `size`; x itself without a name. */
   norm(x: string, name: string | undefined, size: number): string;
   /** The RMS norm without weights. */
@@ -61,6 +67,11 @@ export function createDecoderGraph({ graph, weights, decoder, ...init }: Decoder
   const span = init.span({ graph, once });
   const { matrices } = init;
   const { architecture, epsilon } = decoder;
+  const inputsFirst = architecture.weights.inputsFirst === true;
+  const linear: DecoderGraph['linear'] = (x, name, [from, to]) => {
+    const bias = weights.has(`${name}.bias`) ? { bias: `${name}.bias` } : {};
+    return matrices.product(x, `${name}.weight`, { from, to, inputsFirst }, { ...bias, output: name });
+  };
   return {
     graph,
     weights,
@@ -76,10 +87,14 @@ export function createDecoderGraph({ graph, weights, decoder, ...init }: Decoder
       );
       return graph.node('Reshape', [x, shape]);
     },
-    linear(x, name, [from, to]) {
-      const inputsFirst = architecture.weights.inputsFirst === true;
-      const bias = weights.has(`${name}.bias`) ? { bias: `${name}.bias` } : {};
-      return matrices.product(x, `${name}.weight`, { from, to, inputsFirst }, { ...bias, output: name });
+    linear,
+    linears(x, from, outputs) {
+      if ('attend' in span.sight && outputs.length > 1)
+        matrices.fuse?.(
+          x,
+          outputs.map(([name, to]) => [`${name}.weight`, { from, to, inputsFirst }]),
+        );
+      return outputs.map(([name, to]) => linear(x, name, [from, to]));
     },
     bareNorm: (x, size) =>
       graph.node('RMSNormalization', [x, constant(Array<number>(size).fill(1))], {

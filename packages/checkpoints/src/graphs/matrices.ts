@@ -12,7 +12,11 @@ export interface MatrixShape {
   readonly inputsFirst: boolean;
 }
 
+export type NamedMatrix = readonly [weight: string, shape: MatrixShape];
+
 export interface Matrices {
+  /** Announces products of one x. They become one node, for which threads meet only once. */
+  fuse?(x: string, matrices: readonly NamedMatrix[]): void;
   /** x·W + bias, for x [rows, from], by the names of the weights; `output` names the value. */
   product(x: string, weight: string, shape: MatrixShape, more: { bias?: string; output?: string }): string;
   /** Rows of a table [count, width], for tokens of any shape. */
@@ -43,6 +47,9 @@ export function withPartAsInputs(matrices: Matrices, { graph, weights }: Matrice
   const fed = plainMatrices({ graph, weights: { ...weights, take } });
   return {
     rows: matrices.rows,
+    fuse(x, named) {
+      if (!named.some(([weight]) => isPartWeight(weight))) matrices.fuse?.(x, named);
+    },
     product: (x, weight, ...rest) => (isPartWeight(weight) ? fed : matrices).product(x, weight, ...rest),
   };
 }
@@ -66,7 +73,7 @@ export function withAdapters(
     return graph.node('Gemm', [down, graph.input(names.b, 'float32', b.shape), product]);
   };
   return {
-    rows: matrices.rows,
+    ...matrices,
     product(x, weight, shape, more) {
       const product = matrices.product(x, weight, shape, more);
       const adapter = byWeight.get(weight);

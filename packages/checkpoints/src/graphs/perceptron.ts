@@ -17,9 +17,13 @@ export function perceptron(building: DecoderGraph, x: string, layer: string): st
       });
       return graph.node('Mul', [activated(first), second]);
     }
-    const risen = linear(x, `${prefix}${up}`, [width, neurons]);
-    if (gate === undefined) return activated(risen);
-    return graph.node('Mul', [activated(linear(x, `${prefix}${gate}`, [width, neurons])), risen]);
+    if (gate === undefined) return activated(linear(x, `${prefix}${up}`, [width, neurons]));
+    const [risen = '', gates = ''] = building.linears(
+      x,
+      width,
+      [up, gate].map((name) => [`${prefix}${name}`, neurons]),
+    );
+    return graph.node('Mul', [activated(gates), risen]);
   };
   const branch = (prefix: string, neurons: number): string =>
     linear(inner(prefix, neurons), `${prefix}${down}`, [neurons, width]);

@@ -39,7 +39,10 @@ function tablesOf(building: DecoderGraph, rotary: Rotary): readonly [string, str
   return [table('Cos'), table('Sin')];
 }
 
-/** Turns queries or keys [batch, heads, context, width of a head] by their positions. */
+/**
+ * Turns queries or keys [batch, heads, context, width of a head] by their positions. If all channels turn, they may also
+ * be [batch, context, heads·width].
+ */
 export function rotated(building: DecoderGraph, x: string, rotary: Rotary): string {
   const { graph, decoder, span } = building;
   const turn = (part: string): string =>

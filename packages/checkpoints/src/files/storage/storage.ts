@@ -1,4 +1,5 @@
 import { halfPrecision } from '@murmuration/base';
+import { decodeBfloat16 } from './bfloat16.ts';
 
 /** A way to store values, in blocks of which each can be read by itself. */
 export interface Storage {
@@ -39,9 +40,5 @@ export const bfloat16: Storage = {
   name: 'bfloat16',
   blockValues: 1,
   blockBytes: 2,
-  decode(bytes, values) {
-    const halves = halvesOf(bytes);
-    const bits = new Uint32Array(values.buffer, values.byteOffset, values.length);
-    for (let index = 0; index < bits.length; index++) bits[index] = (halves[index] as number) << 16;
-  },
+  decode: decodeBfloat16,
 };
