@@ -15,7 +15,9 @@ import { dirname, join, relative } from 'node:path';
 import { getRepoFolderName, REGEX_COMMIT_HASH } from '@huggingface/hub';
 import { whenFreeSync, writeWholeFile } from '@murmuration/files';
 import { HubError } from './errors.ts';
+import { parseHubName } from './hub-name.ts';
 import type { RemoteFile } from './remote.ts';
+import { hubSettings } from './settings.ts';
 
 function withFolder(path: string): string {
   mkdirSync(dirname(path), { recursive: true });
@@ -100,4 +102,15 @@ export class RepositoryCache {
       whenFreeSync(() => renameSync(isLinked || isCopied ? temporary : blob, path), process.platform);
     }
   }
+}
+
+/** The cached folders of `owner/name`, that of `main` first. Any other text has none, so it may come from a stranger. */
+export function cachedSnapshots(repository: string): readonly string[] {
+  if (parseHubName(repository)?.repository !== repository) return [];
+  const cache = new RepositoryCache(hubSettings().cache, repository);
+  const [folder, main] = [cache.snapshot(''), cache.commitOf('main')];
+  return (existsSync(folder) ? readdirSync(folder) : [])
+    .filter((commit) => REGEX_COMMIT_HASH.test(commit))
+    .sort((a, b) => Number(b === main) - Number(a === main))
+    .map((commit) => cache.snapshot(commit));
 }

@@ -312,3 +312,6 @@ export const lostRoundsMax = 64;
 
 /** An approval that has not led to a signature lapses after a week. */
 export const approvalMs: number = 7 * 86_400 * second;
+
+/** Revisions in the Hugging Face cache that are tried for a run's weights. Each attempt reads the whole model. */
+export const cachedRevisionsMax = 2;

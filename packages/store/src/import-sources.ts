@@ -11,6 +11,8 @@ import { hashBytes } from './identity.ts';
 export interface ImportedSource extends BlobSource {
   /** Only its name is wanted. */
   readonly isDiscarded?: boolean;
+  /** It is stored only if this is its name. */
+  readonly expected?: Cid;
 }
 
 /** Hashes a blob, and on the way writes it to `path`, if there is one. */
@@ -61,9 +63,11 @@ export async function importSources(
     const manifests: BlobManifest[] = [];
     for (const [index, source] of sources.entries())
       manifests.push(await stream(source, paths[index], onSlice));
+    const names = manifests.map((manifest) => nameChunks(manifest, hashBytes).cid);
     for (const [index, path] of paths.entries())
-      if (path !== undefined) await importBlob(store, { path, manifest: manifests[index] });
-    return manifests.map((manifest) => nameChunks(manifest, hashBytes).cid);
+      if (path !== undefined && (sources[index]?.expected ?? names[index]) === names[index])
+        await importBlob(store, { path, manifest: manifests[index] });
+    return names;
   } finally {
     for (const path of paths) if (path !== undefined) removeFile(path);
   }

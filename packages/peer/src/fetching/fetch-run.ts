@@ -16,9 +16,13 @@ import { PeerError } from '../errors.ts';
 import type { RunPart } from '../events/peer-event.ts';
 import { gigabytes } from '../limits/machine-fit.ts';
 import { sleep } from '../sleep.ts';
+import { importCachedWeights } from './cached-weights.ts';
 
 interface FetchComponents {
-  readonly store: Pick<Store, 'getBlob' | 'pinBlob' | 'blobPath' | 'wholeOf' | 'openDownload' | 'directory'>;
+  readonly store: Pick<
+    Store,
+    'getBlob' | 'pinBlob' | 'blobPath' | 'wholeOf' | 'openDownload' | 'adoptSnapshot' | 'directory'
+  >;
   readonly network: Pick<Network, 'downloadBlob'>;
   /** Called before anything else is downloaded; what it throws ends the fetch. */
   onSettings?(run: RunConfig): void;
@@ -33,6 +37,8 @@ interface FilePart {
   readonly cid: Cid;
   readonly bytes: number;
   readonly bytesMax: number;
+  /** Stores it without a download, if it can. */
+  readonly importLocal?: (() => Promise<boolean>) | undefined;
 }
 
 /** What a run has from files. */
@@ -60,11 +66,10 @@ function filesOf({ initial, model, data, evaluation, follows }: RunConfig): read
 
 /** Repeats the download until a peer serves it. Chunks go to the disk as they arrive, and survive a restart. */
 async function download(
-  { part, cid, bytes }: Omit<FilePart, 'bytesMax'>,
+  { part, cid, bytes, importLocal }: Omit<FilePart, 'bytesMax'>,
   { store, network, onWait, onProgress }: FetchComponents,
   signal: AbortSignal,
 ): Promise<void> {
-  onWait(part);
   const meter = new DownloadMeter();
   let isLong = false;
   const report = (progress: DownloadProgress): void => {
@@ -76,6 +81,8 @@ async function download(
   const file = await store.openDownload(cid);
   try {
     checkRoom(part, bytes - file.bytesHere, store.directory);
+    if (!file.manifest && (await importLocal?.())) return;
+    onWait(part);
     for (let asks = 1; ; asks++)
       try {
         await network.downloadBlob(cid, file, { bytesMax: bytes, signal, onProgress: report });
@@ -184,7 +191,10 @@ export async function fetchRun(
   );
   for (const file of files) {
     const { part, cid, bytes } = file;
-    await havePart(file, components, signal);
+    const importLocal = part.endsWith('weights')
+      ? (): Promise<boolean> => importCachedWeights({ run, graph, cid, bytes }, components.store, signal)
+      : undefined;
+    await havePart({ ...file, importLocal }, components, signal);
     const found = components.store.wholeOf(cid)?.size;
     if (found !== bytes)
       throw new PeerError(
