@@ -99,3 +99,15 @@ test('planRun gives a new part the rate of adapters times their scale, and a tra
     [0.002, 0.016, 0.001],
   );
 });
+
+test('planRun estimates measured jobs of SmolLM2-135M within a factor of two', () => {
+  const layer = [576, 192, 192, 576, 1_536, 1_536, 1_536].map((rows) => [rows, 576]);
+  const model = { ...small, shapes: [[49_152, 576], ...Array(30).fill(layer).flat()] };
+  const { jobSeconds } = planRun({ model, data: chats(32, 47), given: {}, threads: 1, machineBytes: 16e9 });
+  for (const [rounds, seconds] of [
+    [1, 32],
+    [17, 88],
+    [28, 194],
+  ])
+    assert.ok(Math.abs(Math.log2(jobSeconds(rounds, true) / seconds)) < 1, `${rounds} rounds`);
+});

@@ -61,10 +61,22 @@ export const unknownData: DataSize = {
   textTokens: 256 * 256,
 };
 
-/** Fine-tuning takes about so many epochs until it stops. */
-export const usualEpochs = 3;
-/** And at least so many rounds. */
-export const usualRoundsMin = 16;
+/** Fine-tuning takes about so many epochs until it stops, and at least so many rounds. */
+export const usualLength = { epochs: 3, roundsMin: 24 } as const;
+export const studiedConversations = { epochs: 6, roundsMin: 24 } as const;
+
+/**
+ * What a job takes beside its steps, measured with SmolLM2-135M. Work that grows with the model is counted in trained
+ * tokens: preparing the weights once, replay in each step, and measuring `kept` at the end.
+ */
+export const overhead = {
+  startSeconds: 8,
+  startTokens: 1_200,
+  roundSeconds: 0.2,
+  replayTokens: 180,
+  keptTokens: 850,
+  validationShare: 0.1,
+} as const;
 
 /**
  * Top-k with error feedback delays an update as momentum does, and both together overshoot in a run of some dozen steps. So
@@ -82,7 +94,7 @@ export const peerBytes: number = 250 * MiB;
 export const replayWeight = { usual: 1, conversations: 3 } as const;
 
 /**
- * A passage with its question and its share of replay costs about `tokens`, so a step takes more of them. Passages are
+ * A passage with its question costs about `tokens`, so a step takes more of them. Passages are
  * learned in some dozen epochs, over which the learning rate falls to a floor at which a late peer still learns.
  */
 export const passages = { tokens: 42, batch: 16, epochs: 50, floor: 0.25, roundsMin: 60 } as const;

@@ -36,6 +36,8 @@ export interface Plan {
   readonly roundsPerEpoch: number;
   readonly roundSeconds: number;
   readonly memoryBytes: number;
+  /** From the command until the model is ready. */
+  jobSeconds(rounds: number, replays: boolean): number;
 }
 
 const between = (min: number, value: number, max: number): number => Math.min(max, Math.max(min, value));
@@ -71,7 +73,7 @@ function rateFor({ width, part }: ModelSize, train: Plan['settings']['train'], e
 /** What is given counts, and the other settings follow from it. */
 export function planRun(init: PlanInit): Plan {
   const { model, data, threads, given, role = 'training', machineBytes = machineMemory().bytes } = init;
-  const { rank, step, round, delta, grace } = defaults;
+  const { rank, step, round, delta, grace, overhead } = defaults;
   const tokens = data.conversationTokens + data.textTokens;
   const loraRank = tokens < rank.largeFromTokens ? rank.usual : rank.large;
   const { train: asked = { kind: 'lora', rank: loraRank } } = given;
@@ -119,5 +121,13 @@ export function planRun(init: PlanInit): Plan {
     roundsPerEpoch: epochSteps / steps,
     roundSeconds,
     memoryBytes,
+    jobSeconds(rounds, replays) {
+      const replayed = replays ? rounds * steps * overhead.replayTokens + overhead.keptTokens : 0;
+      return (
+        overhead.startSeconds +
+        secondsPerToken * (overhead.startTokens + replayed / threads ** defaults.threadsGain) +
+        rounds * (overhead.roundSeconds + (1 + overhead.validationShare) * roundSeconds)
+      );
+    },
   };
 }

@@ -22,9 +22,9 @@ import {
   errorFeedback,
   passages,
   replayWeight,
+  studiedConversations,
   unknownData,
-  usualEpochs,
-  usualRoundsMin,
+  usualLength,
   warmupRounds,
 } from './defaults.ts';
 import { type ModelSize, type Plan, planRun } from './fine-tuning-plan.ts';
@@ -98,9 +98,7 @@ export async function fineTuningRecipe(
       ...request,
     },
   });
-  const [roundsMin, epochs] = hasPassages
-    ? [passages.roundsMin, passages.epochs]
-    : [usualRoundsMin, usualEpochs];
+  const { roundsMin, epochs } = hasPassages ? passages : study ? studiedConversations : usualLength;
   const usualRounds = Math.max(roundsMin, Math.ceil(epochs * plan.roundsPerEpoch));
   const { trusted, rounds } = withDefaults({ ...termsOf(request), ...request });
   const { train, frozenBits } = plan.settings;
@@ -123,7 +121,7 @@ export async function fineTuningRecipe(
         data: { conversations: data.conversations, tokens: data.conversationTokens + data.textTokens },
       }),
       estimate: {
-        seconds: plan.roundSeconds * (trusted?.earlyStopping ? usualRounds : rounds),
+        seconds: plan.jobSeconds(trusted?.earlyStopping ? usualRounds : rounds, replays),
         memoryBytes: plan.memoryBytes,
       },
     },
