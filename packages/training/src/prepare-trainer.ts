@@ -162,7 +162,7 @@ export async function prepareTrainer(
     const replay =
       run.fineTuning &&
       packed &&
-      (await createReplay(init, { ...parts, packed, sizes, tokenizer }, run.fineTuning.replay));
+      createReplay(init, { ...parts, packed, sizes, tokenizer }, run.fineTuning.replay);
     const summed = run.sites && new SummedSteps(run, placed.learner, optimizer);
     return { ...placed, learner: summed?.learner ?? placed.learner, summed, replay, optimizer, stepParts };
   };

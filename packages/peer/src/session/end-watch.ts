@@ -112,6 +112,9 @@ export class EndWatch {
 
   /** Has the model measured that the run began with, beside training. `roundMs`: how long this peer trains for a round. */
   measureStart(roundMs?: number): void {
+    const { stopping, store } = this.#components;
+    // A quiz takes longer than the first round, so it follows that.
+    if (stopping?.studies && !store.lastHeight()) return;
     if (this.#init.measures) this.#heldOut.measureStart(roundMs);
   }
 

@@ -39,7 +39,7 @@ interface PackedTrainingInit extends PackedInit, TrainingGraphInit {
 }
 
 /** Writes the gradient of one pass into a vector, and resolves to its loss. */
-type RunPass = (inputs: Inputs, into: Float32Array) => Promise<number>;
+export type RunPass = (inputs: Inputs, into: Float32Array) => Promise<number>;
 
 export interface PassInit extends ProgramInit {
   readonly parameters: Float32Array;

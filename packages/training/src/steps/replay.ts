@@ -6,11 +6,11 @@
 import { inputsOfSamples, replaySample } from '@murmuration/datasets';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import { replayedPerStep } from '../defaults.ts';
-import { createPredictor, distillationModel } from '../graph/distributions.ts';
+import { createPredictor, distillationModel, type Predict } from '../graph/distributions.ts';
 import { firstParameters } from '../graph/first-weights.ts';
 import { createIntegerWeights } from '../graph/integer-weights.ts';
 import type { PackedModel } from '../graph/packed-model.ts';
-import { loadPass } from '../graph/packed-program.ts';
+import { loadPass, type RunPass } from '../graph/packed-program.ts';
 import { countedIn, passesOf, sequencesIn } from '../graph/passes.ts';
 import { textContextOf } from '../graph/text-model.ts';
 import { differentiateModel } from '../graph/training-graph.ts';
@@ -36,7 +36,8 @@ export const replayedAt = (
 /** Adds its gradient to what a learner has collected for a whole step. */
 export type Replay = (learner: Learner, step: number) => Promise<void>;
 
-export async function createReplay(init: TrainingInit, parts: ReplayParts, weight: number): Promise<Replay> {
+/** The KL divergence has no gradient while the model is the base model, so a run's first step needs no graph for it. */
+export function createReplay(init: TrainingInit, parts: ReplayParts, weight: number): Replay {
   const { packed, optimizer, runModel, tokenizer, stepBytesMax } = parts;
   const { parameters } = optimizer;
   const encoding = { tokenizer, context: textContextOf(init.run, runModel) };
@@ -45,8 +46,8 @@ export async function createReplay(init: TrainingInit, parts: ReplayParts, weigh
     ...parts,
     integerBytesMax: init.privacy ? 0 : integerBytesOf(parts),
   });
-  const predict = await createPredictor(packed, program, integers);
-  const distill = await loadPass(differentiateModel(distillationModel(packed), parts), program, integers);
+  let predict: Predict | undefined;
+  let distill: RunPass | undefined;
   const base = firstParameters(init, runModel);
   const gradient = new Float32Array(parameters.length);
   return async (learner, step) => {
@@ -54,6 +55,9 @@ export async function createReplay(init: TrainingInit, parts: ReplayParts, weigh
     const sum = optimizer.sum ?? optimizer.gradient;
     const scale = (weight * learner.collected) / countedIn(sequences);
     await learner.pull('all');
+    if (parameters.every((value, at) => value === base[at])) return;
+    predict ??= await createPredictor(packed, program, integers);
+    distill ??= await loadPass(differentiateModel(distillationModel(packed), parts), program, integers);
     for (const pass of passesOf(sequences, -1, packed.tokensMax)) {
       const teacher = {
         type: 'float32',
