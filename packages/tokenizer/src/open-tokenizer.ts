@@ -1,10 +1,9 @@
 import { type Arranger, createArranger, withoutMarks } from './conversations/arrange.ts';
 import { hasThinkingDefault } from './conversations/thinking.ts';
-import { readDecoder } from './decoders.ts';
-import { anySpecial, createEncoder } from './encoder.ts';
+import { anySpecial } from './encoder.ts';
 import { TokenizerError } from './errors.ts';
+import { openVocabulary, type Vocabulary } from './open-vocabulary.ts';
 import type { TokenIds, Tokenizer } from './tokenizer.ts';
-import { listTokens, parseTokenizerJson, type TokenizerJson } from './tokenizer-json.ts';
 
 export interface TokenizerInit {
   /** The bytes of a `tokenizer.json`. */
@@ -21,9 +20,8 @@ export interface TokenizerInit {
  * @throws TokenizerError `bad-tokenizer`
  */
 export function openTokenizer(init: TokenizerInit): Tokenizer {
-  const json = parseTokenizerJson(init.file);
   try {
-    return createTokenizer(json, init);
+    return createTokenizer(openVocabulary(init.file), init);
   } catch (cause) {
     if (cause instanceof TokenizerError) throw cause;
     throw new TokenizerError(
@@ -49,16 +47,13 @@ function arrangerOf(init: Parameters<typeof createArranger>[0]): Arranger {
 
 const utf8 = new TextDecoder('utf-8', { ignoreBOM: true });
 
-function createTokenizer(json: TokenizerJson, { begin, end, chat }: TokenizerInit): Tokenizer {
-  const encoder = createEncoder(json);
-  const texts = listTokens(json);
-  const special = new Map(
-    (json.added_tokens ?? []).filter((token) => token.special).map(({ id, content }) => [id, content]),
-  );
+function createTokenizer(
+  { encoder, texts, special, decode }: Vocabulary,
+  { begin, end, chat }: TokenizerInit,
+): Tokenizer {
   const vocabulary = texts.length;
   const toIds = (tokens: Uint32Array): TokenIds =>
     vocabulary > 0x1_0000 ? tokens.slice() : Uint16Array.from(tokens);
-  const decode = json.decoder ? readDecoder(json.decoder) : (tokens: readonly string[]) => [tokens.join(' ')];
   const arranger = chat ? arrangerOf({ chat, encoder, toIds, texts, special, begin, end }) : undefined;
   return {
     vocabulary,
