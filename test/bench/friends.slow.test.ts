@@ -6,8 +6,11 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { murmur } from '../../packages/cli/test/murmur-process.ts';
 import { dataOf, drawFacts, isKnown, promptOf } from '../../scripts/bench/friends/facts.ts';
+import { Friend } from '../../scripts/bench/friends/friend.ts';
 import { writeData } from '../../scripts/bench/friends/job.ts';
+import { jsonOf } from '../../scripts/bench/friends/json-output.ts';
 import { play } from '../../scripts/bench/friends/play.ts';
+import { recipeOf } from '../../scripts/bench/friends/recipe.ts';
 import { writeTinyChatModel } from '../tiny-chat-model.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'murmuration-friends-'));
@@ -32,6 +35,18 @@ test('the model learns the facts of a founder, a slow friend and one who joins a
   assert.match(founder, /converged after[\s\S]*training resumes[\s\S]*converged after/);
   assert.match(late, /^ {2}.*murmur.* chat$/m);
   assert.doesNotMatch(outputs.join(), /is a guest|\b0 tokens\/s/);
+  const { steps } = await recipeOf(job, { outputs }, folder);
+  const rounds = await jsonOf(new Friend(job.murmur, join(folder, 'friend-0')), 'log');
+  const batches = steps.flatMap(({ data }) => data);
+  const certified = rounds.flatMap(({ contributions }) => contributions);
+  assert.equal(
+    batches.length,
+    certified.reduce((sum, each) => sum + each.steps, 0),
+  );
+  assert.equal(
+    batches[0].flat().length - batches[0].length,
+    certified.find(({ author }) => founder.includes(`this peer is ${author}`)).tokens,
+  );
 });
 
 for (const form of ['conversations', 'text'] as const)

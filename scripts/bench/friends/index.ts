@@ -8,8 +8,9 @@ import { installInto, packInto } from '../../install-package.ts';
 import { factsMax } from './facts.ts';
 import { Friend } from './friend.ts';
 import { friendCount, writeData } from './job.ts';
-import { installPeft, trainWithPeft } from './peft.ts';
+import { installPeft, type PeftOutcome, trainWithPeft } from './peft.ts';
 import { type Job, type Outcome, play } from './play.ts';
+import { type Recipe, recipeOf } from './recipe.ts';
 
 const models = {
   conversations: 'HuggingFaceTB/SmolLM2-135M-Instruct',
@@ -75,11 +76,17 @@ export async function bench(options: readonly string[]): Promise<object> {
       return outcome;
     }
 
+    let { python } = values;
+    async function withPeft(name: string, recipe: Recipe | number): Promise<PeftOutcome> {
+      python ??= installPeft(at('python'));
+      const outcome = await trainWithPeft(python, job, directory, recipe);
+      console.log(`${name}: ${outcome.known} of ${asked} facts, ${outcome.seconds.toFixed(1)} s`);
+      return outcome;
+    }
+
     const together = await playIfWanted('together');
-    const peft = wanted.includes('peft')
-      ? await trainWithPeft(values.python ?? installPeft(at('python')), job, directory, epochs)
-      : undefined;
-    if (peft) console.log(`PEFT: ${peft.known} of ${asked} facts, ${peft.seconds.toFixed(1)} s`);
+    const plain = wanted.includes('peft') ? await withPeft('plain PEFT', epochs) : undefined;
+    const peft = plain && together && (await withPeft('PEFT', await recipeOf(job, together, at('together'))));
     const uneven = await playIfWanted('uneven');
     return {
       facts: asked,
@@ -96,6 +103,8 @@ export async function bench(options: readonly string[]): Promise<object> {
       unevenSeconds: uneven?.seconds,
       peftKnown: peft?.known,
       peftTrainingSeconds: peft?.trainingSeconds,
+      plainPeftSeconds: plain?.seconds,
+      plainPeftKnown: plain?.known,
     };
   } finally {
     removeTree(directory);

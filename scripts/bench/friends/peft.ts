@@ -6,6 +6,7 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { isKnown, promptOf } from './facts.ts';
 import type { Job } from './play.ts';
+import type { Recipe } from './recipe.ts';
 
 const script = fileURLToPath(new URL('with_peft.py', import.meta.url));
 const env = { ...process.env, HF_HUB_OFFLINE: '1', HF_HUB_DISABLE_PROGRESS_BARS: '1' };
@@ -38,16 +39,20 @@ export function mergeWithPeft(
   execFileSync(python, [script, model, `${epochs}`, '-', output, ...files], { env, stdio: 'inherit' });
 }
 
+/** `recipe`: the peers', or the epochs of plain fine-tuning. */
 export async function trainWithPeft(
   python: string,
   job: Job,
   directory: string,
-  epochs: number,
+  recipe: Recipe | number,
 ): Promise<PeftOutcome> {
   const facts = job.asked.flat();
   const prompts = join(directory, 'prompts.json');
   writeFileSync(prompts, JSON.stringify(facts.map((fact) => promptOf(fact, job.form))));
-  const words = [script, job.model, `${epochs}`, prompts, join(directory, 'adapter'), ...job.files];
+  const path = join(directory, 'recipe.json');
+  writeFileSync(path, JSON.stringify(recipe));
+  const how = typeof recipe === 'number' ? `${recipe}` : path;
+  const words = [script, job.model, how, prompts, join(directory, 'adapter'), ...job.files];
   const startedMs = performance.now();
   const child = spawn(python, words, { env, stdio: ['ignore', 'pipe', 'inherit'] });
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
