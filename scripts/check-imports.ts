@@ -107,7 +107,7 @@ const rules: Readonly<Record<string, Rule>> = {
   writer: { layer: 10, doors: [] },
   peer: { layer: 10, doors: ['node:os', 'node:perf_hooks'] },
   endpoint: { layer: 11, doors: ['node:http', 'node:crypto'] },
-  run: { layer: 11, doors: ['node:fs', 'node:os', '@multiformats/'] },
+  run: { layer: 11, doors: ['node:fs', 'node:os', 'node:v8', '@multiformats/'] },
   simulator: { layer: 10, doors: pure },
   page: { layer: 12, doors: ['node:fs'] },
   cli: {

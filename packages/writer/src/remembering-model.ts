@@ -10,7 +10,7 @@ import {
   isPartWeight,
   keepingGraphOf,
 } from '@murmuration/checkpoints';
-import type { Model } from '@murmuration/onnx';
+import type { Model, Tensor as Weight } from '@murmuration/onnx';
 import {
   createTensor,
   createWeightFiles,
@@ -31,6 +31,10 @@ export interface RememberingModelInit {
   readonly bits: 4 | 8 | 32;
   /** Hands the weights to onnxruntime as temporary files. A graph with its weights inside ends at 2 GiB. */
   readonly usesFiles?: boolean;
+  /** Returns the graph that `build` makes or made before, and the folder into which `put` wrote its weights. */
+  readonly cache?: (
+    build: (put: (weight: Weight) => Weight) => Model,
+  ) => Promise<{ readonly model: Model; readonly folder: string }>;
 }
 
 /** What is given to the graph with all tokens: the adapters or the part, which change from round to round. */
@@ -169,12 +173,16 @@ export interface RememberingModel extends LanguageModel {
 
 async function load(
   checkpoint: Checkpoint,
-  { threads, bits, usesFiles }: RememberingModelInit,
+  { threads, bits, usesFiles, cache }: RememberingModelInit,
 ): Promise<{ readonly model: Model; readonly session: InPlaceSession }> {
+  const build = (put?: (weight: Weight) => Weight): Model =>
+    keepingGraphOf(checkpoint, { bits, put, countsPredictions: true });
   const files = usesFiles ? createWeightFiles() : undefined;
   try {
-    const model = keepingGraphOf(checkpoint, { bits, put: files?.put, countsPredictions: true });
-    return { model, session: await openInPlaceSession(model, threads, files?.folder) };
+    const { model, folder } = cache
+      ? await cache(build)
+      : { model: build(files?.put), folder: files?.folder };
+    return { model, session: await openInPlaceSession(model, threads, folder) };
   } finally {
     files?.remove();
   }

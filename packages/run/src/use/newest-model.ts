@@ -23,6 +23,7 @@ import {
   type Writer,
 } from '@murmuration/writer';
 import type { CertifiedModel, CommonModel } from './common-model.ts';
+import { createCachedModel } from './quantized-cache.ts';
 
 /** Where the model is: with the peer of a folder, or in a file that `exportModel` wrote. */
 export type ModelPlace = { readonly directory: string } | { readonly file: string };
@@ -120,7 +121,7 @@ async function openFile(file: string, { threads, exact }: Computing): Promise<Ne
       const model = await createExportedModel(exported as ExportedFile, file);
       return { tokenizer, writer: createWriter(createRereadingModel(model), tokenizer) };
     }
-    const model = await createRememberingModel(checkpoint, { threads, ...storageFor(checkpoint, !exact) });
+    const model = await createCachedModel(file, checkpoint, { threads, ...storageFor(checkpoint, !exact) });
     return { tokenizer, writer: createWriter(model, tokenizer) };
   };
   const model = await ready();
