@@ -1,3 +1,5 @@
+import { spareTokens } from './defaults.ts';
+
 /**
  * Keys and values of some texts, in buffers with room for more: onnxruntime writes new ones behind the old. Those of one
  * text lie together, so that it can be read alone.
@@ -33,7 +35,7 @@ export class KeptMemory {
   /** Makes room for so many tokens of each text; what is there stays. */
   reserve(tokens: number): void {
     if (tokens <= this.#room) return;
-    const room = Math.max(tokens, Math.min(this.#roomMax, 2 * this.#room));
+    const room = Math.max(tokens, Math.min(this.#roomMax, Math.max(tokens + spareTokens, 2 * this.#room)));
     const before = this.#room;
     const { parts, texts } = this.#shape;
     this.#buffers = parts.map(({ name, heads, rows, width }, at): Buffer => {

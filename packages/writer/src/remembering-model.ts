@@ -78,10 +78,20 @@ interface Opened {
   readonly inputs: ReadonlySet<string>;
 }
 
+type Buffers = ReturnType<KeptMemory['buffersOf']>;
+
+/** The inputs and outputs that stay the same from token to token. */
+interface Binding {
+  readonly buffers: Buffers;
+  readonly feeds: Record<string, Tensor>;
+  readonly fetches: Record<string, Tensor>;
+}
+
 class RememberedTexts implements Reading {
   readonly #model: Opened;
   readonly #adapters: Tensors;
   #memory: KeptMemory | undefined;
+  #binding: Binding | undefined;
   /** Tokens of each text so far. */
   #lengths: number[] = [];
 
@@ -122,6 +132,21 @@ class RememberedTexts implements Reading {
     return logits;
   }
 
+  #bind(buffers: Buffers): Binding {
+    if (this.#binding?.buffers === buffers) return this.#binding;
+    const feeds = Object.fromEntries(
+      Object.entries(this.#adapters).filter(([name]) => this.#model.inputs.has(name)),
+    );
+    const fetches: Record<string, Tensor> = {};
+    for (const { name, shape, values } of buffers) {
+      const tensor = createTensor('float32', values, shape);
+      feeds[`past.${name}`] = tensor;
+      fetches[`present.${name}`] = tensor;
+    }
+    this.#binding = { buffers, feeds, fetches };
+    return this.#binding;
+  }
+
   /** Reads as many tokens of each text, or those of one. */
   async #run(
     tokens: readonly (readonly number[])[],
@@ -136,11 +161,8 @@ class RememberedTexts implements Reading {
     const shape = [tokens.length, added];
     const positions = before.flatMap((length) => Array.from({ length: added }, (_, at) => length + at));
     const logits = new Float32Array(tokens.length * predictions * vocabulary);
-    const buffers = memory.buffersOf(alone).map(({ name, shape: sizes, values }) => ({
-      name,
-      tensor: createTensor('float32', values, sizes),
-    }));
-    const feeds: Tensors = {
+    const { feeds, fetches } = this.#bind(memory.buffersOf(alone));
+    const changing: Tensors = {
       tokens: createTensor('int64', BigInt64Array.from(tokens.flat(), BigInt), shape),
       positions: createTensor('int64', BigInt64Array.from(positions, BigInt), shape),
       last: createTensor(
@@ -150,13 +172,10 @@ class RememberedTexts implements Reading {
       ),
       total: createTensor('int32', Int32Array.of(Math.max(...lengths)), []),
       predictions: createTensor('int64', BigInt64Array.of(BigInt(predictions)), [1]),
-      ...Object.fromEntries(buffers.map(({ name, tensor }) => [`past.${name}`, tensor])),
-      ...this.#adapters,
     };
-    await session.run(Object.fromEntries(Object.entries(feeds).filter(([name]) => inputs.has(name))), {
-      logits: createTensor('float32', logits, [tokens.length, predictions, vocabulary]),
-      ...Object.fromEntries(buffers.map(({ name, tensor }) => [`present.${name}`, tensor])),
-    });
+    for (const [name, tensor] of Object.entries(changing)) if (inputs.has(name)) feeds[name] = tensor;
+    fetches.logits = createTensor('float32', logits, [tokens.length, predictions, vocabulary]);
+    await session.run(feeds, fetches);
     if (alone === undefined) this.#lengths = lengths;
     else this.#lengths[alone] = lengths[0] as number;
     return logits;

@@ -96,3 +96,13 @@ test('a long prompt is scored in a few passes, as without a KV cache', async (t)
   assert.equal(runs.mock.callCount(), 2);
   for (let at = 1; at < expected.length; at++) assertNear(scored[at]?.logprob, expected[at]?.logprob);
 });
+
+test('logits stay right when the KV cache grows', async (t) => {
+  const model = await createRememberingModel(tinyModel(160), { threads: 1, bits: 32 });
+  t.after(() => model.close());
+  const tokens = Array.from({ length: 140 }, (_, at) => at);
+  const reading = model.begin();
+  for (const token of tokens) await reading.read([[token]]);
+  const [[given], [expected]] = [await reading.read([[7]]), await model.begin().read([[...tokens, 7]])];
+  for (const [token, logit] of expected.entries()) assertNear(given[token], logit);
+});
