@@ -27,14 +27,13 @@ function predictionOf(row: Float32Array, target: number): Prediction {
 
 /** For each row of `inputs`, in an order that depends only on them. */
 export async function predictAnswers(
-  predict: Predict,
-  parameters: Float32Array,
+  predict: (pass: Parameters<Predict>[1]) => Promise<Float32Array>,
   inputs: Inputs,
   { ignored, tokensMax }: { readonly ignored: number; readonly tokensMax: number },
 ): Promise<Answers> {
   const answers: Prediction[][] = [];
   for (const pass of passesOf(sequencesIn(inputs, ignored), ignored, tokensMax)) {
-    const rows = await predict(parameters, pass);
+    const rows = await predict(pass);
     const width = rows.length / pass.counted;
     const all = Array.from(pass.inputs.targets?.data as BigInt64Array, (target, at) =>
       predictionOf(rows.subarray(at * width, (at + 1) * width), Number(target)),

@@ -90,3 +90,6 @@ export const importanceBatch = 256;
 export const summedBatchRows = { table: 256, text: 4 } as const;
 /** A classifier's summed rows are replayed in memory, at about 100 bytes each. More get only the loss. */
 export const summedRowsMax: number = 2 ** 23;
+
+/** Tokens to which a shorter sequence is padded for a trainer: a GPU computes fewer no faster. */
+export const paddedWidthMin = 32;

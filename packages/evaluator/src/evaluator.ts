@@ -22,6 +22,8 @@ export interface Evaluation extends Metrics {
   readonly kept?: number;
   /** If asked for, of a table with 2 to 500 columns. */
   readonly importance?: Importance;
+  /** Present if a trainer evaluates: the time until it was free. */
+  readonly waitedMs?: number;
   /** Of all values that the model got: the same samples have the same. Absent of a model in a file. */
   readonly digest?: string;
   /** Samples that were not measured, or not whole: a value is invalid, or they are too long; `first` says why. */

@@ -11,23 +11,17 @@ import type {
 import { generalQuiz, inputsOfSamples } from '@murmuration/datasets';
 import type { EvaluationSet, MeasuredModel, SetResult } from '@murmuration/evaluations';
 import type { ValueInfo } from '@murmuration/onnx';
-import type { OpenedRun, Schedule } from '@murmuration/training';
-import {
-  createForwardProgram,
-  createPackedLoss,
-  createPredictor,
-  type ForwardProgram,
-  type Predict,
-  textContextOf,
-} from '@murmuration/training';
+import type { OpenedRun, OpenedTrainer, Schedule } from '@murmuration/training';
+import { textContextOf } from '@murmuration/training';
 import { type Answers, keptOf, predictAnswers } from './answers.ts';
 import { evaluationBatchMax } from './defaults.ts';
 import { createEvaluation } from './evaluation.ts';
 import type { Evaluation } from './evaluator.ts';
+import { type ForwardPasses, passesInTrainer, passesOnCpu } from './forward-passes.ts';
 import { createGeneration, type GenerationOptions } from './generation.ts';
 import type { HeldParameters } from './held-parameters.ts';
 import { fixedBatch } from './metrics/fixed-batch.ts';
-import { createMeasuringPass, type MeasuringPass } from './metrics/measuring-pass.ts';
+import { createMeasuringPass } from './metrics/measuring-pass.ts';
 import { importanceFor } from './metrics/permutation-importance.ts';
 import { createSetEvaluation } from './set-evaluation.ts';
 import { type ExportOptions, writeExportedModel } from './write-exported-model.ts';
@@ -85,52 +79,43 @@ export function createInference(
     readonly tokenizerPath: string | undefined;
     readonly threads: number;
     readonly schedule: Schedule;
+    readonly trainer?: Pick<OpenedTrainer, 'createPasses'> | undefined;
   },
 ): Inference {
   const { run, runModel, packed, frozen, data, schedule } = init;
-  const programs = new Map<string, Promise<ForwardProgram>>();
-  let measuring: Promise<MeasuringPass | undefined> | undefined;
-  let predictor: Promise<Predict> | undefined;
+  const cpu = passesOnCpu(init);
   let baseAnswers: Answers | undefined;
+
+  function passesOfJob(): ForwardPasses {
+    const inTrainer = init.trainer?.createPasses?.();
+    return inTrainer ? passesInTrainer(inTrainer, cpu, init) : cpu;
+  }
 
   const answerWith =
     packed &&
-    (async (parameters: Float32Array, inputs: Inputs): Promise<Answers> => {
-      predictor ??= createPredictor(packed, init);
-      return predictAnswers(await predictor, parameters, inputs, packed);
-    });
-
-  /** Made when first needed; evaluation and generation each have their part of the graph. */
-  function programFor(output: string): Promise<ForwardProgram> {
-    const made =
-      programs.get(output) ??
-      (packed && output === 'loss'
-        ? createPackedLoss({ ...init, packed })
-        : createForwardProgram({ ...init, output }));
-    programs.set(output, made);
-    return made;
-  }
+    ((passes: ForwardPasses, parameters: HeldParameters, inputs: Inputs): Promise<Answers> =>
+      predictAnswers(
+        (pass) => passes.predict(parameters, pass, inputs.tokens?.shape[1] ?? 0),
+        inputs,
+        packed,
+      ));
 
   async function forward(parameters: HeldParameters, inputs: Inputs, output: string): Promise<Float32Array> {
-    let values: Float32Array = new Float32Array();
+    let values: readonly Float32Array[] = [];
     const slice = async (): Promise<boolean> => {
-      values = await (await programFor(output)).run(parameters.values, inputs);
+      values = await cpu.values(parameters, inputs, [output]);
       return true;
     };
     await schedule.start({ activity: 'evaluation', slice });
-    return values;
+    return values[0] as Float32Array;
   }
 
-  async function textModelWith(parameters: HeldParameters): Promise<MeasuredModel> {
+  function textModelWith(passes: ForwardPasses, parameters: HeldParameters): MeasuredModel {
     const context = textContextOf(run, runModel);
-    const program = await programFor('logits');
     return {
       context,
       tokenizer: init.tokenizer,
-      logits: (tokens) =>
-        program.run(parameters.values, {
-          tokens: { type: 'int64', shape: [1, tokens.length], data: tokens },
-        }),
+      logits: (tokens) => passes.logits(parameters, tokens, context),
     };
   }
 
@@ -145,8 +130,10 @@ export function createInference(
       const onRemarks = (all: typeof remarks): void => {
         remarks = all;
       };
-      measuring ??= createMeasuringPass(init);
-      const measurement = (await measuring)?.begin();
+      const passes = passesOfJob();
+      const measurement = createMeasuringPass(init, (inputs, outputs) =>
+        passes.values(parameters, inputs, outputs),
+      );
       const isPadded = runModel.inputs.some(({ shape }) => shape?.some((size) => typeof size === 'number'));
       const batches = fitting(
         await data.batches({ ...request, batch, isPadded, onSkipped, onRemarks }),
@@ -155,22 +142,23 @@ export function createInference(
       const permutations = withImportance ? importanceFor(run.data) : undefined;
       const job = createEvaluation({
         onBatch: ({ inputs, weight }) => permutations?.add(inputs, weight),
-        program: async () => measurement ?? programFor('loss'),
-        answer: answerWith && ((inputs) => answerWith(parameters.values, inputs)),
+        program: async () => measurement,
+        answer: answerWith && ((inputs) => answerWith(passes, parameters, inputs)),
         parameters,
         batches,
         part: request.part,
         unit: unitOf(run),
       });
-      await schedule.start(job).finally(() => batches.return());
+      await passes.start(job).finally(() => batches.return());
       const importance = await permutations?.measure(
         async (inputs) => (await forward(parameters, inputs, 'loss'))[0] as number,
       );
       return {
         ...job.result(),
-        ...measurement?.metrics(),
+        ...measurement.metrics(),
         ...(importance && { importance }),
         ...(skipped && { skipped }),
+        ...(passes.waitedMs && { waitedMs: passes.waitedMs() }),
         ...remarks,
       };
     },
@@ -183,24 +171,26 @@ export function createInference(
         generalQuiz({ tokenizer: init.tokenizer, context: textContextOf(run, runModel) }),
         packed.ignored,
       );
+      const passes = passesOfJob();
       let kept: number | undefined;
       const slice = async (): Promise<boolean> => {
-        baseAnswers ??= await answerWith(base(), inputs);
-        kept = keptOf(baseAnswers, await answerWith(parameters.values, inputs));
+        baseAnswers ??= await answerWith(passes, { values: base() }, inputs);
+        kept = keptOf(baseAnswers, await answerWith(passes, parameters, inputs));
         return true;
       };
-      await schedule.start({ activity: 'evaluation', slice });
+      await passes.start({ activity: 'evaluation', slice });
       return kept;
     },
 
     async evaluateSets(parameters, sets) {
-      const job = createSetEvaluation(await textModelWith(parameters), sets);
-      await schedule.start(job);
+      const passes = passesOfJob();
+      const job = createSetEvaluation(textModelWith(passes, parameters), sets);
+      await passes.start(job);
       return job.result();
     },
 
     async generate(parameters, prompt, options) {
-      const job = createGeneration(await textModelWith(parameters), prompt, options);
+      const job = createGeneration(textModelWith(cpu, parameters), prompt, options);
       await schedule.start(job);
       return job.result();
     },

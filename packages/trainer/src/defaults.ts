@@ -68,3 +68,6 @@ export const fasterMin = 3;
 
 /** Left free in the shared memory for other programs. */
 export const memoryLeftShare: number = 1 / 8;
+
+/** For one forward pass, which may have to load all parameters and trace the graph first. */
+export const forwardSeconds = 600;

@@ -123,11 +123,25 @@ export interface ClipOrder {
   readonly seeds: readonly string[];
 }
 
+/** Asks for values of the graph outside training, at the parameters in the file `trained`. */
+export interface EvaluateOrder {
+  /** False if the parameters are those of the previous order, which was of this kind. */
+  readonly changed: boolean;
+  /** One micro-batch. */
+  readonly samples: SamplesPlace;
+  readonly outputs: readonly string[];
+  /** Of one sequence: only these rows of its logits. */
+  readonly positions?: readonly number[];
+  /** The file that the trainer writes them to. */
+  readonly results: string;
+}
+
 export type Told =
   | ({ readonly kind: 'run'; readonly version: 1; readonly directory: string } & RunMessage)
   | ({ readonly kind: 'train'; readonly id: number } & TrainOrder)
   | ({ readonly kind: 'gradient'; readonly id: number } & GradientOrder)
   | ({ readonly kind: 'clip'; readonly id: number } & ClipOrder)
+  | ({ readonly kind: 'evaluate'; readonly id: number } & EvaluateOrder)
   | { readonly kind: 'stop' }
   | { readonly kind: 'close' };
 
@@ -167,6 +181,7 @@ const saidSchema = z.discriminatedUnion('kind', [
     samples: z.enum(['own', 'given']),
     gradients: z.boolean().default(false),
     clips: z.boolean().default(false),
+    evaluates: z.boolean().optional(),
     replays: z.boolean().optional(),
     selfTest: selfTestSchema.optional(),
   }),
@@ -188,6 +203,7 @@ const saidSchema = z.discriminatedUnion('kind', [
   }),
   z.object({ kind: z.literal('gradient'), id: count, loss: z.number() }),
   z.object({ kind: z.literal('clipped'), id: count, loss: z.number() }),
+  z.object({ kind: z.literal('evaluated'), id: count, lengths: z.array(z.int32().min(1)).nullish() }),
 ]);
 
 export type Said = z.infer<typeof saidSchema>;

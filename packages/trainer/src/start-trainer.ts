@@ -10,6 +10,7 @@ import { removeTree } from '@murmuration/files';
 import {
   clipSilenceSeconds,
   flushedBytesPerMs,
+  forwardSeconds,
   hungUpMs,
   savingPollMs,
   type TrainerLimits,
@@ -20,6 +21,7 @@ import { makeSocketFolder, readsQuantized, socketPathOf } from './exchange-folde
 import {
   type ClipOrder,
   createLineReader,
+  type EvaluateOrder,
   type GradientOrder,
   nonsense,
   parseSaid,
@@ -34,7 +36,7 @@ import { Silence, tellWaiting } from './silence.ts';
 import type { Progress, Trained, Trainer, TrainerInit } from './trainer.ts';
 import { bytesWrittenSince } from './written-bytes.ts';
 
-type Answer = Extract<Said, { kind: 'trained' | 'gradient' | 'clipped' }>;
+type Answer = Extract<Said, { kind: 'trained' | 'gradient' | 'clipped' | 'evaluated' }>;
 type Ready = Extract<Said, { kind: 'ready' }>;
 
 /** What is under way. */
@@ -233,8 +235,10 @@ class TrainerLife {
     const answer = Promise.withResolvers<Answer>();
     this.#order = { ...order, id, answer };
     this.#expectWithin(seconds * 1_000 + this.#limits.lateMs, 'did not respond');
-    this.#silence.begin();
-    this.#tell(toldAs(id));
+    const told = toldAs(id);
+    // The time of a forward pass is no measure for that of a step.
+    if (told.kind !== 'evaluate') this.#silence.begin();
+    this.#tell(told);
     return answer.promise;
   }
 
@@ -263,14 +267,27 @@ class TrainerLife {
     throw this.#refuse(nonsense('clipped', answer.kind));
   }
 
+  async evaluate(order: EvaluateOrder): Promise<readonly number[] | undefined> {
+    const answer = await this.#give({ stepsMax: 0 }, forwardSeconds, (id) => ({
+      kind: 'evaluate',
+      id,
+      ...order,
+    }));
+    if (answer.kind !== 'evaluated') throw this.#refuse(nonsense('evaluated', answer.kind));
+    const { lengths } = answer;
+    if (!lengths || lengths.length === order.outputs.length) return lengths ?? undefined;
+    throw this.#refuse(nonsense(`${order.outputs.length} lengths`, `${lengths.length}`));
+  }
+
   #refuse(error: TrainerError): TrainerError {
     this.#fail(error);
     return error;
   }
 
-  stop(): void {
+  stop(keepsDeadline = false): void {
     if (!this.#order) return;
     this.#tell({ kind: 'stop' });
+    if (keepsDeadline) return;
     const { lateMs, closeMs } = this.#limits;
     const stepMs = Math.max(closeMs, this.#silence.suspiciousMs ?? lateMs);
     this.#expectWithin(Math.min(lateMs, stepMs), 'did not stop');
@@ -333,7 +350,7 @@ export async function startTrainer(init: TrainerInit): Promise<Trainer> {
   const waiting = tellWaiting(patientMs, (seconds) =>
     init.onWaiting?.({ seconds, isConnected: life.isConnected, isAtWork: false, output: log.path }),
   );
-  const { name, samples, gradients, clips, replays, selfTest } = await life.ready.finally(() => {
+  const { name, samples, gradients, clips, replays, evaluates, selfTest } = await life.ready.finally(() => {
     signal?.removeEventListener('abort', abort);
     waiting.stop();
   });
@@ -347,7 +364,8 @@ export async function startTrainer(init: TrainerInit): Promise<Trainer> {
     train: (order, onProgress) => life.train(order, onProgress),
     gradient: (order) => life.gradient(order),
     clip: (order) => life.clip(order),
-    stop: () => life.stop(),
+    ...(evaluates && { evaluate: (order: EvaluateOrder) => life.evaluate(order) }),
+    stop: (keepsDeadline) => life.stop(keepsDeadline),
     close: (onSaving) => life.close(onSaving),
   };
 }

@@ -1,6 +1,7 @@
 import type { TrainerLimits } from './defaults.ts';
 import type {
   ClipOrder,
+  EvaluateOrder,
   FrozenPlace,
   GradientOrder,
   RunMessage,
@@ -74,8 +75,10 @@ export interface Trainer {
   gradient(order: GradientOrder): Promise<number>;
   /** The mean loss of some samples; the sum of their clipped gradients is in `trained`. Throws as `train`. */
   clip(order: ClipOrder): Promise<number>;
-  /** Ends the order under way after the present step. */
-  stop(): void;
+  /** Present if it evaluates. The number of values of each output; `undefined` if it declines. Throws as `train`. */
+  evaluate?(order: EvaluateOrder): Promise<readonly number[] | undefined>;
+  /** Ends the order under way after the present step. Unless `keepsDeadline`, a slow step ends the trainer. */
+  stop(keepsDeadline?: boolean): void;
   /** Lets the program keep what it needs, and ends it with all that it has started. */
   close(onSaving?: (bytes: number) => void): Promise<void>;
 }

@@ -108,6 +108,12 @@ export const orderSecondsMax = 86_400;
 /** A trainer that stops again and again is started after 1, 2, 4 … seconds, and then this often. */
 export const restartSecondsMax = 300;
 
+/** An evaluation holds a trainer so long at a time. Then a training order has its turn. */
+export const evaluationTurnMs = 60_000;
+
+/** After so many failures of a trainer at the same outputs the CPU computes them: each may cost a restart. */
+export const evaluationFailuresMax = 3;
+
 /** Samples that a trainer is given with one order: it gets more orders instead. */
 export const givenBytesMax: number = 256 * MiB;
 

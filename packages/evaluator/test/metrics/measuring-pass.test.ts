@@ -5,11 +5,11 @@ import { type LossSettings, prepareTraining, withClassWeights } from '@murmurati
 import type { SampleSettings } from '@murmuration/base';
 import type { Inputs } from '@murmuration/datasets';
 import { createGraphBuilder, type Model, parametersKey, parametersOf } from '@murmuration/onnx';
-import { openFrozenWeights, readRunModel } from '@murmuration/training';
+import { createForwardPass, openFrozenWeights, readRunModel } from '@murmuration/training';
 import { settingOf } from '../../../../test/run-setting.ts';
 import { classifier } from '../../../../test/tiny-classifier.ts';
 import { createMeasuringPass } from '../../src/metrics/measuring-pass.ts';
-import type { Metrics } from '../../src/metrics/metrics-tally.ts';
+import { type Metrics, measureOf } from '../../src/metrics/metrics-tally.ts';
 
 interface Case {
   readonly name: string;
@@ -46,8 +46,13 @@ async function passOf(model: Model, data: SampleSettings = { kind: 'arrays' }) {
   const { graph, run } = settingOf(model, { data: { kind: 'arrays' } });
   const runModel = readRunModel(graph, run);
   const frozen = openFrozenWeights(runModel.model);
-  const pass = await createMeasuringPass({ run: { ...run, data }, runModel, frozen, threads: 1 });
-  return { measurement: pass?.begin(), parameters: new Float32Array(runModel.layout.length) };
+  const parameters = new Float32Array(runModel.layout.length);
+  let pass: ReturnType<typeof createForwardPass> | undefined;
+  const measurement = createMeasuringPass({ run: { ...run, data }, runModel }, async (inputs, outputs) => {
+    pass ??= createForwardPass({ runModel, frozen, threads: 1 }, outputs);
+    return (await pass)(parameters, inputs);
+  });
+  return { measurement, parameters, measure: measureOf(runModel, data) };
 }
 
 function batchOf({ loss, outputs, targets, mask }: Case, start: number, end: number): Inputs {
@@ -135,8 +140,8 @@ test('createMeasuringPass finds the logits and labels of a graph with its own lo
 });
 
 test('createMeasuringPass leaves out models with several labels per sample', async () => {
-  assert.equal((await passOf(identity({ kind: 'cross-entropy' }, [5, 3]))).measurement, undefined);
-  assert.equal((await passOf(identity({ kind: 'bce' }, [3]))).measurement, undefined);
+  assert.equal((await passOf(identity({ kind: 'cross-entropy' }, [5, 3]))).measure, undefined);
+  assert.equal((await passOf(identity({ kind: 'bce' }, [3]))).measure, undefined);
 });
 
 test("createMeasuringPass keeps few points of scikit-learn's ROC curve, with its area", async () => {

@@ -275,8 +275,8 @@ export class HeldOutLoss {
       const timeMs = Math.max(heldOutMinMs, heldOutRoundShare * roundMs);
       const size = await validationBytes(samples, timeMs, async (bytesMax) => {
         const beforeMs = performance.now();
-        const { bytes } = await this.#evaluate(set, bytesMax);
-        return { bytes, tookMs: performance.now() - beforeMs };
+        const { bytes, waitedMs = 0 } = await this.#evaluate(set, bytesMax);
+        return { bytes, tookMs: performance.now() - beforeMs - waitedMs };
       });
       putJson(store, sizeSetting, size);
       return size;

@@ -22,6 +22,8 @@ export interface MeasuredLoss {
   readonly bytes: number;
   /** Of a classifier or a regression. */
   readonly report?: MetricsReport;
+  /** As in `Evaluation`. */
+  readonly waitedMs?: number;
 }
 
 /** A number, since it is kept as one: 48 bits of a hash. */
@@ -44,6 +46,7 @@ export async function measureLoss(
     loss: found.bitsPerByte === undefined ? found.loss : found.bitsPerByte * Math.LN2,
     sample: nameOfSample(set === undefined ? [...config.data, found.bytes, found.measured] : [found.digest]),
     bytes: found.bytes,
+    ...(found.waitedMs !== undefined && { waitedMs: found.waitedMs }),
     ...(report && { report }),
   };
 }

@@ -58,9 +58,10 @@ class GraphModel(nn.Module):
         by_name = {self.names[name]: (name, weight) for name, weight in weights.items()}
         self.places: dict[str, str] = {}
         """Where each parameter is in this module."""
+        self.layer_inputs = [step.parameters for step in self.steps_for(batch) if step.parameters]
         layers = [
-            self._place(f"layers.{place}", [by_name[name] for name in step.parameters])
-            for place, step in enumerate(step for step in self.steps_for(batch) if step.parameters)
+            self._place(f"layers.{place}", [by_name[name] for name in names])
+            for place, names in enumerate(self.layer_inputs)
         ]
         self.layers = nn.ModuleList(map(GraphLayer, layers))
         self.common = [name for name in weights if name not in self.places]
@@ -101,11 +102,19 @@ class GraphModel(nn.Module):
         values.update(
             {self.names[name]: weight for name, weight in zip(self.common, self.weights, strict=True)}
         )
-        layers = iter(self.layers)
+        layers = dict(zip(self.layer_inputs, self.layers, strict=True))
+        if [step.parameters for step in steps if step.parameters] != self.layer_inputs:
+            # Outside training, or for another output, the graph may split at other places.
+            for names, layer in layers.items():
+                assert isinstance(layer, GraphLayer)
+                values.update(zip(names, layer.weights, strict=True))
         outputs: tuple[Tensor, ...] = ()
         for step in steps:
             given = [values[name] for name in step.reads]
-            outputs = next(layers)(step, *given) if step.parameters else step.program(*given)
+            if step.parameters in layers:
+                outputs = layers[step.parameters](step, *given)
+            else:
+                outputs = step.program(*given, *(values[name] for name in step.parameters))
             values.update(zip(step.gives, outputs, strict=True))
         return outputs[0]
 

@@ -11,6 +11,7 @@ from torch import Tensor, nn
 from torch.distributed.fsdp import FSDPModule
 from torch.nn.parallel import DistributedDataParallel
 
+from .evaluator import Evaluator
 from .loss_module import LossModule
 from .model import Model, placed_parameters
 from .options import Options
@@ -46,7 +47,9 @@ class Learner:
             self._replicate(micro_batch)
         if options.compile and not (self.is_sharded and blocks):
             self._loss.compile()
-        self.parameters = {slot.name: tensor for slot, tensor in placed_parameters(model, module, run)}
+        placed = list(placed_parameters(model, module, run))
+        self.evaluator = Evaluator(run, loss, placed, ranks, micro_batch)
+        self.parameters = {slot.name: tensor for slot, tensor in placed}
         """By name; those that no loss depends on have no gradient."""
         self.gradients([MicroBatch(zeros(run.inputs, micro_batch), 1)])
         self.forget_gradients()
@@ -100,7 +103,7 @@ class Learner:
             torch.autograd.backward(loss * weight * self._ranks.count)
 
     def _logits(self, tokens: Tensor, counts: Tensor) -> Tensor:
-        logits: Tensor = self._loss(self._on_device({"tokens": tokens}), logits=True)
+        logits: Tensor = self._loss(self._on_device({"tokens": tokens}), "logits")
         return logits[counts].float()
 
     def _waiting(self, waits: bool) -> Any:

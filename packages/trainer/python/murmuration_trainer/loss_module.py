@@ -12,6 +12,7 @@ from torch.utils.checkpoint import checkpoint
 
 from .devices import uses_bf16
 from .errors import TrainerError
+from .graph_model import GraphModel
 from .model import Model, placed_parameters
 from .options import Options
 from .place import parameters_on_meta, return_freed_tensors
@@ -78,10 +79,25 @@ class LossModule(nn.Module):
             else:
                 parameter.requires_grad_(False)
 
-    def forward(self, inputs: Mapping[str, Tensor], *, logits: bool = False) -> Tensor:
-        """The mean loss of a micro-batch, or its logits."""
-        with self._autocast:
-            if logits:
-                assert self.logits_of
-                return self.logits_of(self.module, inputs["tokens"])
+    def has_output(self, name: str) -> bool:
+        """Only the graph has other values than the loss and a language model's logits."""
+        return (
+            name == "loss"
+            or isinstance(self.module, GraphModel)
+            or (name == "logits" and bool(self.logits_of))
+        )
+
+    def output(self, inputs: Mapping[str, Tensor], name: str) -> Tensor:
+        """The mean loss of a micro-batch, or another value of the graph."""
+        if name == "loss":
             return self._model.loss(self.module, inputs).float()
+        if name == "logits" and self.logits_of and set(inputs) == {"tokens"}:
+            return self.logits_of(self.module, inputs["tokens"])
+        assert isinstance(self.module, GraphModel)
+        values: Tensor = self.module(inputs, name)
+        return values
+
+    def forward(self, inputs: Mapping[str, Tensor], name: str = "loss") -> Tensor:
+        """`output` in the precision of training."""
+        with self._autocast:
+            return self.output(inputs, name)

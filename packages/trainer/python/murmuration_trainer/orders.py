@@ -72,11 +72,25 @@ class Clip:
 
 
 @dataclass(frozen=True)
+class Evaluate:
+    """A forward pass outside training."""
+
+    id: int
+    changed: bool
+    """The peer has written other parameters to `trained`."""
+    samples: GivenSamples
+    outputs: tuple[str, ...]
+    positions: tuple[int, ...] | None
+    """The rows that are wanted of one sequence's logits."""
+    results: Path
+
+
+@dataclass(frozen=True)
 class Close:
     """The end."""
 
 
-Order = Train | Gradient | Clip | Close
+Order = Train | Gradient | Clip | Evaluate | Close
 
 
 def _samples(fields: Fields) -> GivenSamples:
@@ -117,6 +131,15 @@ def parse_order(message: object) -> Order | None:
         return Gradient(fields.integer("id"), fields.flag("changed"), _samples(fields.object("samples")))
     if kind == "clip":
         return _clip(fields)
+    if kind == "evaluate":
+        return Evaluate(
+            id=fields.integer("id"),
+            changed=fields.flag("changed"),
+            samples=_samples(fields.object("samples")),
+            outputs=fields.texts("outputs"),
+            positions=fields.integers("positions") if fields.has("positions") else None,
+            results=Path(fields.text("results")),
+        )
     if kind != "train":
         return None
     return Train(

@@ -16,6 +16,7 @@ from torch.nn.modules.batchnorm import _NormBase
 from .choose_model import choose_model
 from .copies import files_everywhere
 from .errors import TrainerError
+from .evaluator import Evaluator
 from .exchange import VALUE_BYTES, open_values
 from .loss_module import LossModule
 from .model import load_model, placed_parameters
@@ -71,6 +72,8 @@ class PrivateTrainer:
                 module.eval()
         place(loss, ranks.device)
         self._placed = list(placed_parameters(model, loss.module, run))
+        # A private run has no `divisor` to join the losses of micro-batches with.
+        self.evaluator = Evaluator(run, loss, self._placed, ranks, run.batch)
         self._trained = [
             (slot, tensor) for slot, tensor in self._placed if slot.momentum is None and tensor.requires_grad
         ]

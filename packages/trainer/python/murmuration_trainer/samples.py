@@ -102,7 +102,7 @@ class Distributor:
 
     def __init__(self, run: Run, ranks: Ranks, size: int) -> None:
         self._inputs = run.inputs
-        self._divisor = run.divisor
+        self._run = run
         self._ranks = ranks
         self._size = size
         self._keeps_micro_batches = run.normalizes_batches
@@ -114,7 +114,7 @@ class Distributor:
         samples, weight, position = self._facts_of(batch)
         rows = ceil(samples / self._ranks.count)
         inputs = {entry.name: self._rows_of(entry, batch, samples) for entry in self._inputs}
-        pieces = _split(inputs, ceil(rows / self._size))
+        pieces = split(inputs, ceil(rows / self._size))
         return Step([self._micro_batch(piece, weight) for piece in pieces], position)
 
     def deal(self, batch: Batch | None, size: int | None) -> Step:
@@ -123,7 +123,7 @@ class Distributor:
         All ranks must take equally many, so some are computed twice, and then count half.
         """
         samples, weight, position = self._facts_of(batch)
-        pieces = _split(self.copy(batch), ceil(samples / size) if size else 1)
+        pieces = split(self.copy(batch), ceil(samples / size) if size else 1)
         count = self._ranks.count
         turns = [turn % len(pieces) for turn in range(ceil(len(pieces) / count) * count)]
         own = turns[self._ranks.rank :: count]
@@ -146,31 +146,16 @@ class Distributor:
         facts = torch.zeros(3, dtype=torch.float64)
         if batch:
             inputs = {entry.name: torch.from_numpy(batch.inputs[entry.name]) for entry in self._inputs}
-            facts = facts.new_tensor([_samples_in(inputs), self._weight_of(inputs), batch.position])
+            facts = facts.new_tensor([samples_in(inputs), weight_of(self._run, inputs), batch.position])
         self._ranks.broadcast(facts)
         samples, weight, position = facts.tolist()
         return int(samples), weight, int(position)
 
-    def _weight_of(self, inputs: Mapping[str, Tensor]) -> float:
-        """What the loss of these samples is divided by; 0 if no target counts."""
-        divisor = self._divisor
-        if divisor is None:
-            return _samples_in(inputs)
-        targets = inputs[divisor.targets]
-        weights = inputs[divisor.mask] if divisor.mask else torch.ones(targets.shape)
-        if divisor.ignored is not None:
-            counts = targets != divisor.ignored
-            targets, weights = targets[counts], weights[counts]
-        if divisor.class_weights:
-            weights = weights * torch.tensor(divisor.class_weights)[targets.long()]
-        total = float(weights.sum(dtype=torch.float64))
-        return max(total, divisor.least) if total else 0
-
     def _micro_batch(self, inputs: Mapping[str, Tensor], weight: float) -> MicroBatch:
         """Of a process without a sample left: zeros that do not count."""
-        if _samples_in(inputs) == 0:
+        if samples_in(inputs) == 0:
             return MicroBatch(zeros(self._inputs, 1), 0)
-        return MicroBatch(inputs, self._weight_of(inputs) / (weight or 1))
+        return MicroBatch(inputs, weight_of(self._run, inputs) / (weight or 1))
 
     def _rows_of(self, entry: Input, batch: Batch | None, samples: int) -> Tensor:
         """As many rows travel to each process; those that have one less leave out the last."""
@@ -211,12 +196,30 @@ def zeros(inputs: Sequence[Input], samples: int) -> Mapping[str, Tensor]:
     return {entry.name: torch.zeros((samples, *entry.shape), dtype=_dtype_of(entry)) for entry in inputs}
 
 
-def _split(inputs: Mapping[str, Tensor], count: int) -> list[dict[str, Tensor]]:
+def weight_of(run: Run, inputs: Mapping[str, Tensor]) -> float:
+    """What the loss of these samples is divided by; 0 if no target counts."""
+    divisor = run.divisor
+    if divisor is None:
+        return samples_in(inputs)
+    targets = inputs[divisor.targets]
+    weights = inputs[divisor.mask] if divisor.mask else torch.ones(targets.shape)
+    if divisor.ignored is not None:
+        counts = targets != divisor.ignored
+        targets, weights = targets[counts], weights[counts]
+    if divisor.class_weights:
+        weights = weights * torch.tensor(divisor.class_weights)[targets.long()]
+    total = float(weights.sum(dtype=torch.float64))
+    return max(total, divisor.least) if total else 0
+
+
+def split(inputs: Mapping[str, Tensor], count: int) -> list[dict[str, Tensor]]:
+    """Into so many micro-batches of about equal size."""
     parts = zip(*(tensor.tensor_split(count) for tensor in inputs.values()), strict=True)
     return [dict(zip(inputs, tensors, strict=True)) for tensors in parts]
 
 
-def _samples_in(inputs: Mapping[str, Tensor]) -> int:
+def samples_in(inputs: Mapping[str, Tensor]) -> int:
+    """The size of a batch."""
     return len(next(iter(inputs.values())))
 
 

@@ -10,7 +10,7 @@ import torch
 from .connection import Connection
 from .errors import TrainerError
 from .options import Options
-from .orders import Clip, Close, Gradient, Order, Train, parse_order
+from .orders import Clip, Close, Evaluate, Gradient, Order, Train, parse_order
 from .private_trainer import PrivateTrainer
 from .ranks import Ranks
 from .run import Run
@@ -80,10 +80,12 @@ class _Talk:
 
 
 def _work_privately(talk: _Talk, trainer: PrivateTrainer, name: str) -> None:
-    talk.say("ready", name=name, samples="given", clips=True)
+    talk.say("ready", name=name, samples="given", clips=True, evaluates=True)
     while not isinstance(order := talk.hear_order(), Close):
         if isinstance(order, Clip):
             talk.clip(order, trainer)
+        elif isinstance(order, Evaluate):
+            talk.say("evaluated", id=order.id, lengths=trainer.evaluator.evaluate(order))
         elif order:
             raise TrainerError("expected only clip orders with differential privacy, got another kind")
 
@@ -99,7 +101,15 @@ def serve(run: Run, options: Options, ranks: Ranks, connection: Connection | Non
     trainer = Trainer(run, options, ranks)
     samples = "own" if trainer.has_own_samples else "given"
     tested = {"selfTest": self_test(ranks, is_bf16=trainer.is_bf16)} if run.is_self_test else {}
-    talk.say("ready", name=_name(ranks), samples=samples, gradients=True, replays=trainer.replays, **tested)
+    talk.say(
+        "ready",
+        name=_name(ranks),
+        samples=samples,
+        gradients=True,
+        evaluates=True,
+        replays=trainer.replays,
+        **tested,
+    )
     while True:
         order = talk.hear_order()
         if isinstance(order, Train):
@@ -107,6 +117,8 @@ def serve(run: Run, options: Options, ranks: Ranks, connection: Connection | Non
             trainer.keep(if_due=True)
         elif isinstance(order, Gradient):
             talk.say("gradient", id=order.id, loss=trainer.gradient(order))
+        elif isinstance(order, Evaluate):
+            talk.say("evaluated", id=order.id, lengths=trainer.evaluator.evaluate(order))
         elif isinstance(order, Close):
             trainer.keep()
             return

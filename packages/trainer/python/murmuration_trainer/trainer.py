@@ -106,6 +106,7 @@ class Trainer:
         with files_everywhere(run, options, ranks) as (local, local_options):
             model = load_model(choose_model(local, local_options, ranks), local)
             self._learner = Learner(local, model, options, ranks, micro_batch)
+        self.evaluator = self._learner.evaluator
         self.is_bf16 = self._learner.is_bf16
         """Whether matrices are multiplied in bfloat16."""
         matrices = torch.bfloat16 if self.is_bf16 else torch.float32

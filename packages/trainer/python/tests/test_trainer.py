@@ -21,6 +21,7 @@ def test_it_learns_and_does_what_orders_say(peer: Peer) -> None:
         "name": "",
         "samples": "own",
         "gradients": True,
+        "evaluates": True,
         "replays": False,
     }
     first = peer.train()

@@ -8,6 +8,8 @@ export interface GivenSamples {
   readonly stepsMax: number;
   /** The next ones of a source, for so many steps. */
   give(source: SampleSource, steps: number): Promise<SamplesPlace>;
+  /** The trainer has taken so many steps of them. The others are given again. */
+  use(steps: number): void;
   /** One micro-batch. */
   giveThese(inputs: Inputs): SamplesPlace;
 }
@@ -55,6 +57,9 @@ export function createGivenSamples({ file, inputs: one, accumulate }: GivenSampl
   const write = (inputs: Inputs, steps: number, parts: number): SamplesPlace =>
     writeSamples(file, inputs, (name) => [steps, parts, ...(one[name] as InputValues).shape]);
 
+  let given: Inputs[] = [];
+  let unused: Inputs[] = [];
+
   return {
     stepsMax: Math.max(1, Math.floor(givenBytesMax / stepBytes)),
     async give(source, steps) {
@@ -69,8 +74,17 @@ export function createGivenSamples({ file, inputs: one, accumulate }: GivenSampl
           ]) => [name, createInput(type, [steps * accumulate * batch, ...sample])],
         ),
       );
-      for (let index = 0; index < steps * accumulate; index++) await source.fill(partOf(all, one, index));
+      given = Array.from({ length: steps * accumulate }, (_, index) => partOf(all, one, index));
+      for (const part of given) {
+        const earlier = unused.shift();
+        if (!earlier) await source.fill(part);
+        else for (const [name, { data }] of Object.entries(part)) data.set(earlier[name]?.data as never);
+      }
       return write(all, steps, accumulate);
+    },
+    use(steps) {
+      unused = [...given.slice(steps * accumulate), ...unused];
+      given = [];
     },
     giveThese: (inputs) => write(inputs, 1, 1),
   };

@@ -9,6 +9,8 @@ import type { TrainingTrouble } from '../trouble.ts';
 /** The trainer, for somebody alone. */
 export interface Turn {
   readonly trainer: Trainer;
+  /** Aborted when an evaluation waits: the peer applies no block until it has validated. */
+  readonly interrupted: AbortSignal;
   /** An order has come to its end. */
   worked(): void;
   /** It has stopped. Throws what is no error of a trainer. */
@@ -36,10 +38,13 @@ function sleep(seconds: number, signal: AbortSignal): Promise<void> {
   });
 }
 
-export const aborted = (signal: AbortSignal): Promise<undefined> =>
+export const aborted = (signal: AbortSignal, until?: AbortSignal): Promise<undefined> =>
   new Promise((resolve) => {
     if (signal.aborted) resolve(undefined);
-    signal.addEventListener('abort', () => resolve(undefined), { once: true });
+    signal.addEventListener('abort', () => resolve(undefined), {
+      once: true,
+      ...(until && { signal: until }),
+    });
   });
 
 export class KeptTrainer {
@@ -48,6 +53,8 @@ export class KeptTrainer {
   /** The present life, or the next one; nothing once it is closed. */
   #life: Promise<Trainer | undefined>;
   #lastTurn: Promise<void> = Promise.resolve();
+  #running = new AbortController();
+  #interruption = new AbortController();
   #stops = 0;
   #stopsInRow = 0;
 
@@ -56,24 +63,38 @@ export class KeptTrainer {
     this.#life = Promise.resolve(init.first);
   }
 
+  /** A turn that does not wait for a restart. With `interrupts`, training orders before it end after their present step. */
+  async turnIfRunning(interrupts: boolean): Promise<Turn | undefined> {
+    if (interrupts) {
+      this.#interruption.abort();
+      this.#interruption = new AbortController();
+    }
+    return this.turn(this.#running.signal);
+  }
+
   /** After all who have asked before; nothing where the signal comes first. Never rejects. */
   async turn(signal: AbortSignal): Promise<Turn | undefined> {
     const { promise: ended, resolve: end } = Promise.withResolvers<void>();
+    const interrupted = this.#interruption.signal;
     const before = this.#lastTurn;
     this.#lastTurn = before.then(() => ended);
-    const trainer = await Promise.race([before.then(() => this.#life), aborted(signal)]);
+    const waited = new AbortController();
+    const trainer = await Promise.race([before.then(() => this.#life), aborted(signal, waited.signal)]);
+    waited.abort();
     if (!trainer || signal.aborted) {
       end();
       return undefined;
     }
     return {
       trainer,
+      interrupted,
       end,
       worked: () => {
         this.#stopsInRow = 0;
       },
       stopped: (error) => {
         if (!(error instanceof TrainerError)) throw error;
+        this.#running.abort();
         this.#life = this.#nextLife(error, trainer);
       },
     };
@@ -93,6 +114,7 @@ export class KeptTrainer {
     try {
       const next = await this.#init.start(signal);
       this.#init.tell({ kind: 'trainer-restarted', count: this.#stops });
+      this.#running = new AbortController();
       return next;
     } catch (reason) {
       if (reason instanceof TrainerError) return this.#nextLife(reason);

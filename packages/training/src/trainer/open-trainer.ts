@@ -24,7 +24,7 @@ import type { RunModel } from '../graph/run-model.ts';
 import type { OpenedRun } from '../open-run.ts';
 import { type OptimizerMemory, withoutState } from '../optimizers/optimizer.ts';
 import { momentSlots } from '../optimizers/ranges.ts';
-import { privateModelOf } from '../private/private-model.ts';
+import { classFactorsOf, privateModelOf } from '../private/private-model.ts';
 import { lossDivisorOf } from '../steps/loss-divisor.ts';
 import type { TrainingInit } from '../training-init.ts';
 import type { TrainingTrouble } from '../trouble.ts';
@@ -34,6 +34,7 @@ import { LocalFile } from './local-file.ts';
 import { trainerFolder } from './trainer-folder.ts';
 import { frozenForTrainer } from './trainer-frozen.ts';
 import { TrainerMoments } from './trainer-moments.ts';
+import { TrainerPasses } from './trainer-passes.ts';
 import { replayForTrainer, type TrainerReplay } from './trainer-replay.ts';
 import { TrainerVectors, type VectorFiles } from './trainer-vectors.ts';
 import { Waits } from './waiting-training.ts';
@@ -64,6 +65,8 @@ export interface OpenedTrainer {
   readonly waits: Waits;
   /** One micro-batch of the run: its shapes count. */
   readonly inputs: Inputs;
+  /** Present if it evaluates. */
+  createPasses?(): TrainerPasses;
   close(onSaving?: (bytes: number) => void): Promise<void>;
 }
 
@@ -210,6 +213,12 @@ async function openIn(
   const openSpare = (): ReturnType<typeof openSpareFile> => openSpareFile(folder, directory, bytes);
   local = new LocalFile({ files, length, runner: given.runner, openSpare });
   const samplesFile = join(folder, 'samples');
+  const vectors = new TrainerVectors({ local, memory, moments });
+  const passFiles = { ...files, samples: samplesFile, results: join(folder, 'results') };
+  const failures = new Map<string, number>();
+  const createPasses = (): TrainerPasses => new TrainerPasses({ kept, vectors, files: passFiles, failures });
+  // The graph of private steps lacks the class weights of the run's loss.
+  const evaluates = first.evaluate && !(init.privacy && classFactorsOf(runModel));
   return {
     name: first.name,
     canGiveGradients: first.gradients,
@@ -217,7 +226,8 @@ async function openIn(
     memory,
     local,
     moments,
-    vectors: new TrainerVectors({ local, memory, moments }),
+    vectors,
+    ...(evaluates && { createPasses }),
     samples: createGivenSamples({ file: samplesFile, inputs, accumulate: run.inner.accumulate }),
     replay,
     files,

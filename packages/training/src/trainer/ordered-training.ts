@@ -111,8 +111,14 @@ export function createOrderedTraining(init: OrderedTrainingInit): Training {
       }
 
       /** True where training leads nowhere. */
-      async function* order({ trainer, worked, stopped }: Turn): AsyncGenerator<Elsewhere, boolean> {
+      async function* order({
+        trainer,
+        interrupted,
+        worked,
+        stopped,
+      }: Turn): AsyncGenerator<Elsewhere, boolean> {
         const end = (): void => trainer.stop();
+        const makeWay = (): void => trainer.stop(true);
         let told: Changes = { changed: true, fresh: false, moments: false };
         try {
           const isGiven = trainer.samples === 'given';
@@ -141,10 +147,15 @@ export function createOrderedTraining(init: OrderedTrainingInit): Training {
             ),
           );
           stop.signal.addEventListener('abort', end);
+          interrupted.addEventListener('abort', makeWay);
+          if (interrupted.aborted) makeWay();
           yield { until: answer, isWork: true };
           const outcome = await answer;
           if ('error' in outcome) throw outcome.error;
-          const isStuck = take(outcome.trained, wanted, since(), !skipMoments);
+          const { trained } = outcome;
+          if (isGiven) samples.use(interrupted.aborted ? trained.steps + trained.skipped : wanted);
+          const isCutShort = interrupted.aborted && trained.skipped < skippedStepsMax;
+          const isStuck = take(trained, isCutShort ? trained.steps : wanted, since(), !skipMoments);
           worked();
           return isStuck;
         } catch (error) {
@@ -153,6 +164,7 @@ export function createOrderedTraining(init: OrderedTrainingInit): Training {
           return false;
         } finally {
           stop.signal.removeEventListener('abort', end);
+          interrupted.removeEventListener('abort', makeWay);
           vectors.end();
         }
       }

@@ -2,7 +2,7 @@
  * The engine's own training, where a micro-batch is computed by another process. Its slice is split at each wait, so that
  * the engine serves calls meanwhile; what follows the wait runs in a slice again, never beside a call.
  */
-import type { Elsewhere } from '../schedule/schedule.ts';
+import type { Elsewhere, Job } from '../schedule/schedule.ts';
 import type { Training } from '../steps/training.ts';
 
 /** Thrown by a micro-batch that has no result: the step under way is not taken. */
@@ -21,6 +21,25 @@ export class Waits {
     return promise;
   }
 
+  /** The same job, whose slices may call `for`. */
+  split(job: Job): Job & { isUnderWay(): boolean } {
+    let underWay: Promise<boolean | Elsewhere> | undefined;
+    return {
+      activity: job.activity,
+      isUnderWay: () => underWay !== undefined,
+      slice: () => {
+        const waiting = new Promise<Elsewhere>((resolve) => {
+          this.#announce = resolve;
+        });
+        if (underWay) this.#resume?.();
+        underWay ??= job.slice().finally(() => {
+          underWay = undefined;
+        });
+        return Promise.race([underWay, waiting]);
+      },
+    };
+  }
+
   /** `discard` forgets the step under way, and makes a micro-batch that waits throw `StepDropped`. */
   around(training: Training, discard: () => void): Training {
     const dropped = (error: unknown): boolean => {
@@ -32,25 +51,13 @@ export class Waits {
       ...training,
       plan: (plan) => {
         const job = training.plan(plan);
-        let underWay: Promise<boolean | Elsewhere> | undefined;
+        const split = this.split({ ...job, slice: () => job.slice().catch(dropped) });
         return {
           ...job,
-          slice: () => {
-            const waiting = new Promise<Elsewhere>((resolve) => {
-              this.#announce = resolve;
-            });
-            if (underWay) this.#resume?.();
-            underWay ??= job
-              .slice()
-              .catch(dropped)
-              .finally(() => {
-                underWay = undefined;
-              });
-            return Promise.race([underWay, waiting]);
-          },
+          slice: split.slice,
           stop() {
             job.stop();
-            if (underWay) discard();
+            if (split.isUnderWay()) discard();
           },
         };
       },
