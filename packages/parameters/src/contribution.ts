@@ -20,7 +20,7 @@ import {
 import { sentMax } from './defaults.ts';
 import type { DeltaReader } from './delta-reader.ts';
 import type { EncodedDelta } from './parameters.ts';
-import { gatherTrained, type Head, send, type TrainingHead } from './parameters.ts';
+import { gatherTrained, type Head, noteSent, type TrainingHead } from './parameters.ts';
 import { statisticsToSend } from './running-statistics.ts';
 import { runPass } from './shards/sharded.ts';
 import { encodedOf } from './shards/sparse.ts';
@@ -40,15 +40,21 @@ export interface DeltaCounters {
   stepsWithoutNoise: number;
 }
 
-/** Encodes the fragment whose turn it is, or the next one after it that has anything to say. */
+/** Gathers, and encodes the fragment whose turn it is, or the next one after it that has anything to say. */
 function encodeFragment(
-  { runner, residual }: TrainingHead,
+  head: TrainingHead,
+  kept: readonly CoordinateRange[],
   settings: DeltaSettings,
   { index: turn, count }: Fragment,
 ): { readonly index: number; readonly shards: readonly EncodedShard[] } {
+  const { runner, residual, local } = head;
   for (let offset = 0; ; offset++) {
     const index = (turn + offset) % count;
-    const shards = runPass(runner, 'encode', { residual }, () => ({ settings, fragment: { index, count } }));
+    const encoding = { settings, fragment: { index, count } };
+    const shards =
+      offset === 0
+        ? gatherTrained(head, kept, encoding)
+        : runPass(runner, 'encode', { residual, local }, () => ({ ...encoding, ahead: head.ahead }));
     if (offset === count - 1 || shards.some((shard) => shard.count > 0)) return { index, shards };
   }
 }
@@ -105,12 +111,11 @@ export function encodeTrained(
   if (problem) throw problem;
   const { block: base, height: baseHeight } = head.position;
   const spent = pay?.(counters.stepsSinceEncode);
-  gatherTrained(head, kept);
   try {
     const header = { runDigest, base: digestOfCid(base), author: publicKeyOf(self) };
     const said = moments?.say(baseHeight);
     const count = Math.min(fragments, Math.ceil(head.residual.length / chunkLength));
-    const fragment = encodeFragment(head, { k, bits }, { index: counters.fragment, count });
+    const fragment = encodeFragment(head, kept, { k, bits }, { index: counters.fragment, count });
     // With differential privacy only the noised gradients may leave.
     const statistics = pay ? undefined : statisticsToSend(head, run);
     const bytes = joinShards(fragment.shards, head.residual.length, header, { k, bits }, said, statistics);
@@ -121,7 +126,7 @@ export function encodeTrained(
     const tokens = Math.max(1, steps * tokensPerStep(run) + (counters.moreTokens ?? 0));
     const told = spent === undefined ? { loss: counters.lossSum / steps } : { loss: 0, spent };
     const delta = { blob, bytes, base, baseHeight, norm, tokens, steps, ...told };
-    send(head, { delta, decoded: encodedOf(decoded) });
+    noteSent(head, { delta, decoded: encodedOf(decoded) });
     if (spent === undefined) counters.stepsWithoutNoise += steps;
     counters.stepsSinceEncode = 0;
     counters.lossSum = 0;

@@ -13,12 +13,13 @@
  * vector or holds a decoded delta.
  */
 import { type Cid, EngineError, type NamedBlob } from '@murmuration/base';
+import type { EncodedShard } from '@murmuration/delta';
 import { undoMax } from './defaults.ts';
 import type { LocalBorrower } from './lent-local.ts';
 import type { StepPiece } from './shards/outer-step.ts';
 import { runPass, type Shard, type ShardRunner, type Vector } from './shards/sharded.ts';
 import { type Addend, type Mean, nothing, pieceOf, type Sparse, type SparseShards } from './shards/sparse.ts';
-import type { TaskInput } from './shards/tasks.ts';
+import type { Encoding, TaskInput } from './shards/tasks.ts';
 import { nameShards } from './shards/whole-vectors.ts';
 import type { ShiftSettings } from './shift.ts';
 import type { CoordinateRange } from './vectors/array-loops.ts';
@@ -129,27 +130,28 @@ const sentIn = ({ sent }: Head, shard: Shard) => sent.map(({ decoded }) => piece
 
 /**
  * What was trained since the last delta goes on in the residual: e becomes u = β·e + D, rounded to float32, and θ_local
- * is θ − ρ·u − ΣΔ̂. The ranges `kept`, which rise, stay as they are.
+ * is θ − ρ·u − ΣΔ̂. The ranges `kept`, which rise, stay as they are. With `encoding`, the same pass takes a delta out
+ * of each shard of u while that is in the cache, and returns its shards.
  */
-export function gatherTrained(head: TrainingHead, kept: readonly CoordinateRange[] = []): void {
+export function gatherTrained(
+  head: TrainingHead,
+  kept: readonly CoordinateRange[] = [],
+  encoding?: Encoding,
+): EncodedShard[] {
   const { parameters, local, residual, ahead, errors, position } = head;
   head.borrower?.recall();
   const scalars = { feedback: errors.feedback, ahead, nextAhead: errors.aheadAt(position.height + 1) };
-  runPass(head.runner, 'gather', { parameters, residual, local }, (shard) => ({
+  head.ahead = scalars.nextAhead;
+  return runPass(head.runner, 'gather', { parameters, residual, local }, (shard) => ({
     sent: sentIn(head, shard),
     ranges: outside(kept, shard),
     scalars,
-  }));
-  head.ahead = scalars.nextAhead;
+    encoding,
+  })).filter((shard) => shard !== undefined);
 }
 
-/** A delta of the residual is on its way: what it says is unsaid no more, and in θ_local. */
-export function send(head: TrainingHead, sent: SentDelta): void {
-  const { residual, local, ahead } = head;
-  runPass(head.runner, 'send', { residual, local }, (shard) => ({
-    delta: pieceOf(sent.decoded, shard),
-    ahead,
-  }));
+/** An encoded delta is on its way. Without this its values stay in θ_local, like those of an expired one. */
+export function noteSent(head: TrainingHead, sent: SentDelta): void {
   head.sent = [...head.sent, sent];
   head.newest = sent.delta.blob;
 }

@@ -5,13 +5,14 @@ import { createHead } from '../src/create-head.ts';
 import {
   type ErrorFeedback,
   gatherTrained,
+  noteSent,
   type OuterStep,
   type OwnInclusion,
-  send,
   type TrainingHead,
 } from '../src/parameters.ts';
 import { shardAt } from '../src/shards/sharded.ts';
 import { decodePiece, pieceOf, type Sparse } from '../src/shards/sparse.ts';
+import { sendValues } from '../src/shards/tasks.ts';
 import { add, type SparseVector } from '../src/vectors/sparse-vector.ts';
 
 export type Head = TrainingHead<Float32Array>;
@@ -66,7 +67,8 @@ export function sendGathered(head: Head, values: SparseVector, name = 'own', cli
   const blob = name as Cid;
   const { block: base, height: baseHeight } = head.position;
   const delta = { blob, bytes: new Uint8Array(), base, baseHeight, norm: 1, tokens: 1, steps: 1, loss: 1 };
-  send(head, { delta, decoded });
+  sendValues(head, values, head.ahead);
+  noteSent(head, { delta, decoded });
   return { blob, clip, decoded };
 }
 

@@ -200,6 +200,7 @@ const saidSchema = z.discriminatedUnion('kind', [
     loss: z.number().nullish(),
     tokens: count,
     skipped: count.default(0),
+    movable: z.boolean().optional(),
   }),
   z.object({ kind: z.literal('gradient'), id: count, loss: z.number() }),
   z.object({ kind: z.literal('clipped'), id: count, loss: z.number() }),

@@ -246,7 +246,12 @@ class TrainerLife {
     const { steps: stepsMax, seconds } = order;
     const wanted = { stepsMax, ...(onProgress && { onProgress }) };
     const answer = await this.#give(wanted, seconds, (id) => ({ kind: 'train', id, ...order }));
-    if (answer.kind === 'trained') return { ...progressOf(answer, stepsMax), skipped: answer.skipped };
+    if (answer.kind === 'trained')
+      return {
+        ...progressOf(answer, stepsMax),
+        skipped: answer.skipped,
+        ...(answer.movable && { movable: true }),
+      };
     throw this.#refuse(nonsense('trained', answer.kind));
   }
 

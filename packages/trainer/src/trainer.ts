@@ -53,6 +53,8 @@ export interface Progress {
 export interface Trained extends Progress {
   /** Steps that were not taken since they were not finite. */
   readonly skipped: number;
+  /** All values are finite, and the files `parameters` and `trained` may trade names. */
+  readonly movable?: boolean;
 }
 
 /** One life of a program that trains. After any `TrainerError` it is over. */

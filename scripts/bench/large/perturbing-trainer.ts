@@ -2,7 +2,7 @@
  * A trainer that only adds noise to θ_local, so that a benchmark can measure the peer's side of large rounds. It keeps
  * no parameters. For each order it appends the seconds that it waited for it to the file `waits` in its folder.
  */
-import { appendFileSync, openSync, readSync, writeSync } from 'node:fs';
+import { appendFileSync, closeSync, openSync, readSync, writeSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -23,17 +23,20 @@ const socket = connect(process.env.MURMURATION_TRAINER as string);
 const say = (message: object): void => void socket.write(`${JSON.stringify(message)}\n`);
 const piece = new Float32Array(pieceValues);
 let run: Extract<Order, { kind: 'run' }> | undefined;
-let files = { parameters: 0, trained: 0 };
 let answeredMs = performance.now();
 
-function perturb(from: number, length: number, seed: number): void {
+/** Opens the files for each order, as the PyTorch trainer does. */
+function perturb({ parameters: { file, length }, trained }: RunMessage, seed: number): void {
+  const [from, to] = [openSync(file, 'r'), openSync(trained, 'r+')];
   const change = noise(pieceValues, seed, 1e-3);
   for (let start = 0; start < length; start += pieceValues) {
     const values = piece.subarray(0, length - start);
     readSync(from, values, 0, values.byteLength, 4 * start);
     for (let i = 0; i < values.length; i++) values[i] = (values[i] as number) + (change[i] as number);
-    writeSync(files.trained, values, 0, values.byteLength, 4 * start);
+    writeSync(to, values, 0, values.byteLength, 4 * start);
   }
+  closeSync(from);
+  closeSync(to);
 }
 
 for await (const line of createInterface(socket)) {
@@ -41,13 +44,12 @@ for await (const line of createInterface(socket)) {
   if (order.kind === 'close') break;
   if (order.kind === 'run') {
     run = order;
-    files = { parameters: openSync(run.parameters.file, 'r'), trained: openSync(run.trained, 'r+') };
     say({ kind: 'ready', name: 'noise', samples: 'own' });
   } else if (order.kind === 'train' && run) {
     appendFileSync(join(run.directory, 'waits'), `${(performance.now() - answeredMs) / 1_000}\n`);
     await setTimeout((orderMsPerBillion * run.parameters.length) / 1e9);
-    perturb(order.changed ? files.parameters : files.trained, run.parameters.length, order.id);
-    say({ kind: 'trained', id: order.id, steps: order.steps, loss: 1, tokens: order.steps, skipped: 0 });
+    perturb(run, order.id);
+    say({ kind: 'trained', id: order.id, steps: order.steps, loss: 1, tokens: order.steps, movable: true });
     answeredMs = performance.now();
   }
 }

@@ -67,6 +67,8 @@ export function createJobRunner(platform: ShardPlatform): (job: ShardJob) => unk
         views[name] = allocate();
         if (name !== overwrites) platform.read(vector, start, views[name]);
       }
+    if (overwrites && views.from && [overwrites, 'from'].every((name) => views[name] !== vectors[name]))
+      views[overwrites] = views.from;
     const output = run(views as never, input as never, {
       start,
       hash: platform.hash,

@@ -42,7 +42,10 @@ interface BlockPiece {
   readonly shift: ShiftSettings | undefined;
 }
 
-/** Nothing is written to a file if `run` returns false. `overwrites` names a vector whose old values are not needed. */
+/**
+ * Nothing is written to a file if `run` returns false. `overwrites` names a vector whose old values are not needed: if
+ * it and `from` are files, they share one view.
+ */
 const task = <Vectors, Input, Output>(
   writes: readonly NoInfer<keyof Vectors & string>[],
   run: (vectors: Vectors, input: Input, tools: Tools) => Output,
@@ -77,6 +80,39 @@ export const fragmentIn = (
 const decodeAll = (pieces: readonly Piece[], { length }: Float32Array): SparseVector[] =>
   pieces.map((piece) => decodePiece(piece, length));
 
+/** What a delta takes of the residual. */
+export interface Encoding {
+  readonly settings: DeltaSettings;
+  readonly fragment: Fragment;
+}
+
+/** A delta's values leave the residual, and θ_local has them in full. `ahead` is ρ. */
+export function sendValues(
+  { residual, local }: Views<'residual' | 'local'>,
+  values: SparseVector,
+  ahead: number,
+): void {
+  add(residual, values, -1);
+  add(local, values, ahead - 1);
+}
+
+function encodeAndSend(
+  vectors: Views<'residual' | 'local'>,
+  { settings, fragment, ahead }: Encoding & { readonly ahead: number },
+  { start, copy }: Tools,
+): EncodedShard {
+  const { length, chunk } = fragmentIn(vectors.residual, start, fragment);
+  const copied = (from: number, to: number): Float32Array => {
+    const values = ownChunk.subarray(0, to - from);
+    copy(chunk(from, to), values);
+    return values;
+  };
+  const shard = encodeShard({ length, chunk: copied }, settings, start);
+  const piece = { settings, length, bytes: shard.bytes, offsets: Float64Array.of(0) };
+  sendValues(vectors, decodePiece(piece, length), ahead);
+  return shard;
+}
+
 export const tasks = {
   /** With `finiteOnly`: false, and no change, unless all of `from` is finite. */
   copy: task(
@@ -87,7 +123,7 @@ export const tasks = {
       { copy }: Tools,
     ): boolean => {
       if (finiteOnly && !areFinite(from)) return false;
-      copy(from, to);
+      if (to !== from) copy(from, to);
       for (const { values, factor } of addends) add(to, decodePiece(values, to.length), factor);
       return true;
     },
@@ -120,7 +156,7 @@ export const tasks = {
     },
   ),
 
-  /** e becomes u = β·e + D in some ranges, and θ_local becomes θ − ρ·u − ΣΔ̂. */
+  /** e becomes u = β·e + D in some ranges, and θ_local becomes θ − ρ·u − ΣΔ̂. With `encoding`, `encode` follows. */
   gather: task(
     ['residual', 'local'],
     (
@@ -129,44 +165,20 @@ export const tasks = {
         readonly sent: readonly Piece[];
         readonly ranges: readonly CoordinateRange[];
         readonly scalars: { readonly feedback: number; readonly ahead: number; readonly nextAhead: number };
+        readonly encoding: Encoding | undefined;
       },
-      { copy }: Tools,
-    ) => {
+      tools: Tools,
+    ): EncodedShard | undefined => {
+      const { scalars, encoding } = input;
       const sent = decodeAll(input.sent, vectors.local);
       for (const decoded of sent) add(vectors.local, decoded, 1);
-      for (const range of input.ranges) runOverArrays('gather', range, vectors, input.scalars, copy);
+      for (const range of input.ranges) runOverArrays('gather', range, vectors, scalars, tools.copy);
       for (const decoded of sent) add(vectors.local, decoded, -1);
+      return encoding && encodeAndSend(vectors, { ...encoding, ahead: scalars.nextAhead }, tools);
     },
   ),
 
-  encode: task(
-    [],
-    (
-      { residual }: Views<'residual'>,
-      { settings, fragment }: { readonly settings: DeltaSettings; readonly fragment: Fragment },
-      { start, copy }: Tools,
-    ): EncodedShard => {
-      const { length, chunk } = fragmentIn(residual, start, fragment);
-      const copied = (from: number, to: number): Float32Array => {
-        const values = ownChunk.subarray(0, to - from);
-        copy(chunk(from, to), values);
-        return values;
-      };
-      return encodeShard({ length, chunk: copied }, settings, start);
-    },
-  ),
-
-  send: task(
-    ['residual', 'local'],
-    (
-      { residual, local }: Views<'residual' | 'local'>,
-      input: { readonly delta: Piece; readonly ahead: number },
-    ) => {
-      const decoded = decodePiece(input.delta, local.length);
-      add(residual, decoded, -1);
-      add(local, decoded, input.ahead - 1);
-    },
-  ),
+  encode: task(['residual', 'local'], encodeAndSend),
 
   giveUp: task(
     ['residual', 'local', 'shift'],

@@ -63,7 +63,7 @@ class _Talk:
             return self._connection is None or not self._connection.is_stopped(order.id)
 
         done = trainer.train(order, hear)
-        self.say("trained", **facts(done), skipped=done.skipped)
+        self.say("trained", **facts(done), skipped=done.skipped, movable=trainer.is_finite())
 
     def clip(self, order: Clip, trainer: PrivateTrainer) -> None:
         """The sum of clipped gradients, with signs of life between micro-batches."""

@@ -16,11 +16,12 @@ from time import monotonic
 
 import torch
 from torch import Tensor
+from torch.nn.utils import get_total_norm
 
 from .choose_model import choose_model
 from .copies import files_everywhere
 from .errors import TrainerError
-from .exchange import open_values
+from .exchange import open_values, whole_of
 from .kept_state import KeptState
 from .learner import Learner
 from .model import load_model
@@ -153,6 +154,11 @@ class Trainer:
             self._write(self._run.moments, self._optimizer.second_moments())
         self._answer_seconds = monotonic() - begun
         return progress
+
+    @torch.no_grad()
+    def is_finite(self) -> bool:
+        """Whether all parameters are. A device checks that much faster than the peer."""
+        return bool(whole_of(get_total_norm(self._learner.parameters.values())).isfinite())
 
     def gradient(self, order: Gradient) -> float:
         """Writes the gradient of some samples' loss, and gives the loss."""

@@ -2,7 +2,7 @@
  * θ_local beside a trainer. It is the file `parameters` itself, so an order begins without a copy. While the trainer
  * works from that file, blocks wait in a list. For any other change θ_local moves to a spare file, until the next order.
  */
-import { closeSync, fstatSync, openSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, renameSync } from 'node:fs';
 import { EngineError } from '@murmuration/base';
 import { diskError as engineDiskError } from '@murmuration/files';
 import {
@@ -84,9 +84,14 @@ export class LocalFile implements LocalBorrower {
   }
 
   /** Adds what the trainer has learned since `lend`. False if some of it is not finite: θ_local must be reset then. */
-  take(): boolean {
+  take(isMovable = false): boolean {
     const { files, runner } = this.#init;
     const [local, addends] = [this.#vector, this.#postponed];
+    if (isMovable && addends) {
+      blaming('read', files.trained, () => this.#swap());
+      this.release();
+      return true;
+    }
     return blaming('read', files.trained, () =>
       this.#using(files.trained, 'r', (trained) => {
         if (!addends)
@@ -111,6 +116,25 @@ export class LocalFile implements LocalBorrower {
     if (!this.#isClosed) closeSync(this.#vector.descriptor);
     this.#isClosed = true;
     this.#vector.descriptor = -1;
+  }
+
+  /** The two files trade names, so that no value is copied. */
+  #swap(): void {
+    const { parameters, trained } = this.#init.files;
+    const { descriptor } = this.#open(trained, 'r+');
+    const between = `${trained}.moving`;
+    this.#isShared = false;
+    try {
+      renameSync(parameters, between);
+      renameSync(trained, parameters);
+      renameSync(between, trained);
+    } catch (error) {
+      closeSync(descriptor);
+      throw error;
+    }
+    closeSync(this.#vector.descriptor);
+    this.#vector.descriptor = descriptor;
+    this.#isShared = true;
   }
 
   #moveTo(file: FileVector, isShared: boolean): void {

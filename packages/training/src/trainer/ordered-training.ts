@@ -97,7 +97,7 @@ export function createOrderedTraining(init: OrderedTrainingInit): Training {
         if (isEarly && trained.steps === 0 && !isDiverged)
           throw new TrainerError('The trainer replied without running a step.', { code: 'nonsense' });
         if (trained.steps === 0 && !isEarly) seconds = Math.min(orderSecondsMax, 2 * seconds);
-        const outcome = vectors.takeIn(trained.steps, hasMoments);
+        const outcome = vectors.takeIn(trained.steps, hasMoments, trained.movable);
         if (outcome === 'given-up') return false;
         if (outcome === 'not-finite') return giveUp(init) === 'stuck';
         const loss = trained.loss * tokensPerByte;

@@ -77,13 +77,13 @@ export class TrainerVectors implements SharedVectors {
    * Takes in what an order has trained, unless that leads on from what was given up. Shards that are not finite are left
    * out, so θ_local must be reset then. `hasMoments`: the order asked for second moments.
    */
-  takeIn(steps: number, hasMoments = true): 'taken' | 'given-up' | 'not-finite' {
+  takeIn(steps: number, hasMoments = true, isMovable = false): 'taken' | 'given-up' | 'not-finite' {
     if (this.#isGivenUp || steps === 0) {
       this.end();
       return this.#isGivenUp ? 'given-up' : 'taken';
     }
     const { local, memory, moments } = this.#init;
-    if (!local.take()) return 'not-finite';
+    if (!local.take(isMovable)) return 'not-finite';
     memory.step += steps;
     if (!this.#changes.moments) moments?.answered(hasMoments);
     return 'taken';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { rmSync, truncateSync } from 'node:fs';
+import { rmSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { copyVector, valuesAt } from '@murmuration/parameters';
@@ -123,4 +123,26 @@ test('TrainerVectors takes nothing that is not finite, or leads on from what was
   assert.equal(vectors.takeIn(1), 'given-up');
   assert.deepEqual(values(), [1, 2, 3]);
   assert.deepEqual(vectors.begin(), { changed: true, fresh: true, moments: false });
+});
+
+test('TrainerVectors swaps the files of a movable reply, unless θ_local was recalled', (t) => {
+  const { vectors, local, files, set, values, answer, start } = create(t);
+  for (const first of [5, 8]) {
+    const { ino } = statSync(files.trained);
+    vectors.begin();
+    local.postpone(addToFirst(10));
+    answer(first, 6, 7);
+    assert.equal(vectors.takeIn(1, false, true), 'taken');
+    vectors.end();
+    assert.deepEqual(
+      [values(), start(), statSync(files.parameters).ino],
+      [[first + 10, 6, 7], values(), ino],
+    );
+  }
+  vectors.begin();
+  local.recall();
+  set(20, 6, 7);
+  answer(19, 6, 8);
+  vectors.takeIn(1, false, true);
+  assert.deepEqual(values(), [21, 6, 8]);
 });
