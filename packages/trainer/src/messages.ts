@@ -93,6 +93,10 @@ export interface SamplesPlace {
 export interface TrainOrder {
   readonly steps: number;
   readonly learningRate: number;
+  /** The factor of squared gradients in Adam's second moments; 1 unless given. */
+  readonly share?: number;
+  /** The factor of the run's weight decay; 1 unless given. */
+  readonly decayFactor?: number;
   /** Whether other parameters were written than those of the last answer. */
   readonly changed: boolean;
   /** Whether the optimizer forgets what it knows. */

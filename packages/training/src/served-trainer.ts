@@ -210,6 +210,7 @@ export class ServedTrainer {
       tell,
       // A site's own samples must not change the common optimizer.
       reset: (again) => (this.#parts.summed ? learner?.discard() : this.#reset(again)),
+      shareOf: (samples) => this.#weighMoments(samples),
       timeUse: this.#parts.schedule.timeUse,
     };
     if (!learner)
@@ -229,7 +230,6 @@ export class ServedTrainer {
       ignored,
       divisor,
       mayStep,
-      shareOf: (samples) => this.#weighMoments(samples),
       replay: this.#parts.replay,
     });
     return trainer ? trainer.waits.around(training, () => learner.discard()) : training;

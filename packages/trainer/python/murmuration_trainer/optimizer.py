@@ -7,6 +7,7 @@ steps of a fresh optimizer are smaller. Running statistics of batches move by th
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from math import sqrt
 from typing import Any
 
 import torch
@@ -53,6 +54,21 @@ class Optimizer:
         self.steps = 0
         """Taken since."""
         self._rules = list(self._create())
+        self._share = self._decay_factor = 1.0
+        self._rebase()
+
+    def weigh(self, share: float, decay_factor: float) -> None:
+        """Sets the factors of squared gradients in AdamW's second moments, and of weight decay."""
+        self._decay_factor = decay_factor
+        if share != self._share:
+            self._share = share
+            self._rebase()
+
+    def _rebase(self) -> None:
+        """Keeps the second moments to which weighted squares are added."""
+        states = self.states() if self._share < 1 else ()
+        self._base = {slot.name: tensor.clone() for kind, slot, tensor in states if kind == MOMENTS[1]}
+        self._base_steps = self.steps
 
     def norm(self) -> Tensor:
         """Euclidean norm of the gradient, without running statistics."""
@@ -68,11 +84,15 @@ class Optimizer:
         for slot, tensor in self._placed:
             if slot.momentum is not None and tensor.grad is not None:
                 tensor.sub_(tensor.grad, alpha=1 - slot.momentum)
-        if norm > self._run.clip_norm:
-            clip_grads_with_norm_(self._trained, self._run.clip_norm, torch.tensor(norm))
+        # Clipping scales the gradient by the share's root, and the rate makes up for that in Adam's numerator.
+        root = sqrt(self._share)
+        if (clipped := max(norm, self._run.clip_norm) / root) > self._run.clip_norm:
+            clip_grads_with_norm_(self._trained, self._run.clip_norm, torch.tensor(clipped))
         for rule, multiple in self._rules:
             for group in rule.param_groups:
-                group["lr"] = learning_rate * multiple * min(1, self.steps / FRESH_STEPS)
+                group["lr"] = learning_rate * multiple * min(1, self.steps / FRESH_STEPS) / root
+                if group["decay_key"]:
+                    group[group["decay_key"]] = self._run.weight_decay * self._decay_factor * root
             rule.step()
 
     def gradients(self) -> Iterator[tuple[TensorSlot, Tensor]]:
@@ -92,9 +112,12 @@ class Optimizer:
             yield from ((kind, slot, state[kind]) for kind in kinds)
 
     def second_moments(self) -> Iterator[tuple[TensorSlot, Tensor]]:
-        """Mean squares of the gradients that Adam has seen."""
+        """Mean squares of the gradients that Adam has seen, as if its share were 1."""
         for kind, slot, tensor in self.states():
-            if kind == MOMENTS[1]:
+            if kind == MOMENTS[1] and self._base:
+                left = self._base[slot.name] * self._beta(1) ** (self.steps - self._base_steps)
+                yield slot, (left + (tensor - left).clamp_min_(0) / self._share) / self._seen(1)
+            elif kind == MOMENTS[1]:
                 yield slot, tensor / self._seen(1)
 
     @torch.no_grad()
@@ -109,13 +132,17 @@ class Optimizer:
                 first, second = (rule.state[parameter][kind] for kind in MOMENTS)
                 read(slot, second)
                 second.clamp_min_((first / self._seen(0)).square_()).mul_(self._seen(1))
+        self._rebase()
 
     def _seen(self, moment: int) -> float:
         """What a moment is of the mean that it stands for, since it began at 0."""
+        return 1 - self._beta(moment) ** self.steps
+
+    def _beta(self, moment: int) -> float:
         settings = self._run.optimizer
         adamw = settings.adamw if isinstance(settings, MuonSettings) else settings
         assert isinstance(adamw, AdamW)
-        return 1 - (adamw.beta1, adamw.beta2)[moment] ** self.steps
+        return (adamw.beta1, adamw.beta2)[moment]
 
     def _ruled(self) -> Iterator[tuple[TensorSlot, Tensor, torch.optim.Optimizer]]:
         slots = {id(tensor): slot for slot, tensor in self._placed}
@@ -166,6 +193,7 @@ class Optimizer:
             {
                 "params": [tensor for slot, tensor in placed if slot.decays == decays],
                 decay: self._run.weight_decay if decays else 0.0,
+                "decay_key": decay if decays else None,
             }
             for decays in (True, False)
         ]

@@ -47,6 +47,9 @@ class Train:
     seconds: float
     samples: GivenSamples | None
     replay: GivenSamples | None
+    share: float = 1
+    """The factor of squared gradients in Adam's second moments."""
+    decay_factor: float = 1
 
 
 @dataclass(frozen=True)
@@ -147,6 +150,8 @@ def parse_order(message: object) -> Order | None:
         steps=fields.integer("steps"),
         learning_rate=fields.number("learningRate"),
         changed=fields.flag("changed"),
+        share=fields.number("share") if fields.has("share") else 1,
+        decay_factor=fields.number("decayFactor") if fields.has("decayFactor") else 1,
         fresh=fields.flag("fresh"),
         moments=fields.flag("moments"),
         skip_moments=fields.flag("skipMoments"),

@@ -181,6 +181,7 @@ class Trainer:
             self._read_parameters()
         if order.fresh:
             self._optimizer.forget()
+        self._optimizer.weigh(order.share, order.decay_factor)
         if order.moments:
             self._has_new_moments = True
             self._read_moments()

@@ -50,6 +50,8 @@ export const freshCounters = (): TrainingCounters => ({
 
 /** What training needs, wherever its steps are made. */
 export interface TrainingContext {
+  /** The factor of this peer's squared gradients in Adam's second moments, given all peers' samples; 1 unless given. */
+  readonly shareOf?: ((samples: number) => number) | undefined;
   readonly run: RunConfig;
   /** Of text: losses are told by bytes. */
   readonly tokensPerByte?: number | undefined;

@@ -39,8 +39,6 @@ interface TrainingInit extends TrainingContext {
   readonly ignored?: number | undefined;
   /** Absent where all micro-batches count alike. */
   readonly divisor?: LossDivisor | undefined;
-  /** The factor of this peer's squared gradients in Adam's second moments, given all peers' samples; 1 unless given. */
-  readonly shareOf?: ((samples: number) => number) | undefined;
   /** Asked before each micro-batch; always unless given. */
   readonly mayStep?: (() => boolean) | undefined;
 }

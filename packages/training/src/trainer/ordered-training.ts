@@ -12,7 +12,7 @@ import type { Elsewhere } from '../schedule/schedule.ts';
 import type { CommonMoments } from '../steps/common-moments.ts';
 import { giveUp } from '../steps/give-up.ts';
 import { createLossWatch } from '../steps/loss-watch.ts';
-import type { Training } from '../steps/training.ts';
+import { decayFactorOf, type Training } from '../steps/training.ts';
 import type { TrainingContext } from '../steps/training-context.ts';
 import type { Turn } from './kept-trainer.ts';
 import type { OpenedTrainer } from './open-trainer.ts';
@@ -72,7 +72,10 @@ export function createOrderedTraining(init: OrderedTrainingInit): Training {
   return {
     counters,
     giveUp: () => void giveUp(init),
-    plan({ steps, round }) {
+    plan({ steps, round, samples: ofAll }) {
+      const weights = ofAll
+        ? { share: init.shareOf?.(ofAll) ?? 1, decayFactor: decayFactorOf(run, ofAll) }
+        : {};
       const learningRate = learningRateAt(run, round);
       const done: Done = { steps: 0, lossSum: 0, tokens: 0, seconds: 0 };
       const stop = new AbortController();
@@ -142,7 +145,7 @@ export function createOrderedTraining(init: OrderedTrainingInit): Training {
           const rate = learningRate * counters.rateShare;
           const answer = settled(
             trainer.train(
-              { steps: wanted, learningRate: rate, ...told, skipMoments, seconds, ...given },
+              { steps: wanted, learningRate: rate, ...weights, ...told, skipMoments, seconds, ...given },
               onProgress,
             ),
           );
