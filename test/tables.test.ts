@@ -4,7 +4,14 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { prepareTraining } from '@murmuration/autodiff';
-import { createRandom, peerIdOf, type SettingsOf } from '@murmuration/base';
+import {
+  createRandom,
+  decodeRunConfig,
+  encodeCbor,
+  parseRunConfig,
+  peerIdOf,
+  type SettingsOf,
+} from '@murmuration/base';
 import { noteProtected } from '@murmuration/budget';
 import { createInput, encodeTable } from '@murmuration/datasets';
 import { type Model, tableMlp, withRawColumns, writeModel } from '@murmuration/onnx';
@@ -208,8 +215,15 @@ test('a run reads the columns of describeTable as they were inferred, and declar
       trains: { kind: 'all' },
     });
     const founders = [peerIdOf(new Uint8Array(32))];
-    return createRun({ name: 'table', nonce: freshNonce(), founders, model: { graph, parameters, data } })
-      .run;
+    const { run } = createRun({
+      name: 'table',
+      nonce: freshNonce(),
+      founders,
+      model: { graph, parameters, data },
+    });
+    assert.deepEqual(parseRunConfig({ ...run, protocol: 6, data }), run);
+    if (!schema) assert.throws(() => decodeRunConfig(encodeCbor({ ...run, data })), /reading/);
+    return run;
   }
   assert.equal((await encodeTable(paths, (await runOf()).data)).rows, 32);
   assert.equal((await runOf(saved(t, '[columns]\nward = ["a0"]\noutcome = [0, 1]'))).protocol, 6);

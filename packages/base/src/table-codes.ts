@@ -6,8 +6,10 @@ export type TableReading = SettingsOf<'table'>['reading'];
 
 /** Moves `reading` from the columns of `describeTable` to the table's settings, where a run has it. */
 export function withColumnsReading<Data extends { readonly columns: readonly object[] }>(data: Data): Data {
-  if (!data.columns.some((column) => 'reading' in column)) return data;
-  const columns = data.columns.map(({ reading: _, ...column }: { reading?: TableReading }) => column);
+  const isInferred = (column?: { reading?: TableReading }): boolean => column?.reading === 2;
+  if (!data.columns.some(isInferred)) return data;
+  const plain = ({ reading: _, ...column }: { reading?: TableReading }): object => column;
+  const columns = data.columns.map((column) => (isInferred(column) ? plain(column) : column));
   return { ...data, reading: 2, columns };
 }
 
