@@ -254,6 +254,12 @@ export const streamWindowBytes: number = 2 * MiB;
 export const streamBufferBytes: number = 4 * MiB;
 export const streamsPerConnectionMax = 256;
 
+/** Frames wait for the end of the event loop's turn until they have so many bytes. */
+export const frameBatchBytesMax: number = 4 * KiB;
+
+/** A connection's protocol is noted in the peer store this often, which keeps the peer's record from expiring. */
+export const protocolNoteMs: number = 1 * minute;
+
 /** Received bytes that are worth a window update. Far below yamux's first window of 256 KiB, so no sender waits for it. */
 export const windowUpdateBytesMin: number = 16 * KiB;
 

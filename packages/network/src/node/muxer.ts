@@ -2,6 +2,7 @@ import type { MultiaddrConnection, StreamMuxer, StreamMuxerFactory } from '@libp
 import { AbstractStream, AbstractStreamMuxer } from '@libp2p/utils';
 import { yamux } from '@libp2p/yamux';
 import { streamBufferBytes, streamsPerConnectionMax, streamWindowBytes } from '../defaults.ts';
+import { batchFrames } from './frame-batches.ts';
 import type { TrafficMeter } from './traffic.ts';
 import { batchWindowUpdates } from './window-updates.ts';
 
@@ -31,6 +32,7 @@ export function createMuxer(meter: Pick<TrafficMeter, 'track'>): StreamMuxerFact
     const onRemoteStream = muxer.onRemoteStream.bind(muxer);
     muxer.onCreateStream = (options) => prepared(onCreateStream(options));
     muxer.onRemoteStream = (stream) => onRemoteStream(prepared(stream));
+    batchFrames(muxer, connection);
     return muxer;
   };
   return { ...factory, protocol: factory.protocol, createStreamMuxer };

@@ -1,7 +1,10 @@
 import { createPrivateKey, sign } from 'node:crypto';
-import { generateKeyPairFromSeed } from '@libp2p/crypto/keys';
+import { privateKeyFromRaw } from '@libp2p/crypto/keys';
 import type { PrivateKey } from '@libp2p/interface';
 import { NetworkError } from '../errors.ts';
+
+/** What precedes an Ed25519 seed in PKCS #8 (RFC 8410). */
+const pkcs8Prefix = Buffer.from('302e020100300506032b657004220420', 'hex');
 
 /** The Ed25519 key of a node. `NetworkError` `bad-seed` unless the seed has 32 bytes. */
 export async function nodeKey(seed: Uint8Array): Promise<PrivateKey> {
@@ -10,13 +13,14 @@ export async function nodeKey(seed: Uint8Array): Promise<PrivateKey> {
       code: 'bad-seed',
       length: seed.length,
     });
-  const key = await generateKeyPairFromSeed('Ed25519', seed);
-  const [d, x] = [
-    Buffer.from(seed).toString('base64url'),
-    Buffer.from(key.publicKey.raw).toString('base64url'),
-  ];
-  // libp2p imports the key for each signature, which costs more than signing.
-  const imported = createPrivateKey({ format: 'jwk', key: { kty: 'OKP', crv: 'Ed25519', d, x } });
+  const imported = createPrivateKey({
+    format: 'der',
+    type: 'pkcs8',
+    key: Buffer.concat([pkcs8Prefix, seed]),
+  });
+  // libp2p derives the public key in JavaScript, and imports the private one for each signature.
+  const publicKey = Buffer.from(imported.export({ format: 'jwk' }).x as string, 'base64url');
+  const key = privateKeyFromRaw(Uint8Array.of(...seed, ...publicKey));
   key.sign = (bytes) => sign(null, bytes.subarray(), imported);
   return key;
 }

@@ -34,6 +34,7 @@ import { guardedGossip } from './guarded-gossip.ts';
 import { createMuxer } from './muxer.ts';
 import type { NodeStart } from './node-start.ts';
 import { privateNetwork } from './private-network.ts';
+import { skipRepeatedProtocolNotes } from './protocol-notes.ts';
 import type { TrafficMeter } from './traffic.ts';
 import { transports } from './transports.ts';
 
@@ -139,6 +140,7 @@ async function createNode(init: NodeInit): Promise<Node> {
 /** Starts the node; rejects with `port-in-use` or `bad-address` and leaves nothing running. */
 export async function startNode(init: NodeInit): Promise<Node> {
   const node = await createNode(init);
+  skipRepeatedProtocolNotes(node.peerStore);
   try {
     await node.start();
     return node;
