@@ -100,19 +100,10 @@ function readOnFullDisk(path: string, error: StoreError): Database {
 }
 
 function openAt(location: string, path: string, readOnly: boolean): Database {
-  const connections: DatabaseSync[] = [];
-  const closeAll = (): void => {
-    for (const connection of connections.splice(0)) connection.close();
-  };
-  const connect = (synchronous: 'FULL' | 'NORMAL'): DatabaseSync => {
-    const connection = new DatabaseSync(location, { readOnly });
-    connections.push(connection);
-    connection.exec(`PRAGMA busy_timeout = ${busyTimeoutMs}; PRAGMA trusted_schema = OFF;`);
-    if (!readOnly)
-      connection.exec(`PRAGMA journal_mode = WAL; PRAGMA synchronous = ${synchronous}; PRAGMA fullfsync = ON;
-        PRAGMA wal_autocheckpoint = ${checkpointPages}; PRAGMA journal_size_limit = ${walBytesKept};
-        PRAGMA foreign_keys = ON;`);
-    return connection;
+  let connection: DatabaseSync | undefined;
+  const close = (): void => {
+    connection?.close();
+    connection = undefined;
   };
   try {
     if (readOnly && !statSync(path, { throwIfNoEntry: false }))
@@ -122,12 +113,16 @@ function openAt(location: string, path: string, readOnly: boolean): Database {
           '`murmur train`, `murmur join` and `murmur init` create one.',
         { code: 'missing', path },
       );
-    const durable = connect('FULL');
-    checkOrCreate(durable, path, readOnly);
-    const relaxed = readOnly ? durable : connect('NORMAL');
-    return accessTo(durable, relaxed, path, closeAll);
+    connection = new DatabaseSync(location, { readOnly });
+    connection.exec(`PRAGMA busy_timeout = ${busyTimeoutMs}; PRAGMA trusted_schema = OFF;`);
+    if (!readOnly)
+      connection.exec(`PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA fullfsync = ON;
+        PRAGMA wal_autocheckpoint = ${checkpointPages}; PRAGMA journal_size_limit = ${walBytesKept};
+        PRAGMA foreign_keys = ON;`);
+    checkOrCreate(connection, path, readOnly);
+    return accessTo(connection, path, close);
   } catch (error) {
-    closeAll();
+    close();
     throw storeErrorOf(error, path);
   }
 }
@@ -180,16 +175,8 @@ function rollBack(connection: DatabaseSync): void {
   }
 }
 
-function accessTo(
-  durable: DatabaseSync,
-  relaxed: DatabaseSync,
-  path: string,
-  closeAll: () => void,
-): Database {
-  const statements = new Map<DatabaseSync, Map<string, StatementSync>>([
-    [durable, new Map()],
-    [relaxed, new Map()],
-  ]);
+function accessTo(connection: DatabaseSync, path: string, close: () => void): Database {
+  const statements = new Map<string, StatementSync>();
   let depth = 0;
 
   const translated = <T>(work: () => T): T => {
@@ -199,21 +186,29 @@ function accessTo(
       throw storeErrorOf(error, path);
     }
   };
-  const prepared = (connection: DatabaseSync, sql: string): StatementSync => {
-    const known = statements.get(connection) as Map<string, StatementSync>;
-    const statement = known.get(sql) ?? connection.prepare(sql);
-    known.set(sql, statement);
+  const prepared = (sql: string): StatementSync => {
+    const statement = statements.get(sql) ?? connection.prepare(sql);
+    statements.set(sql, statement);
     return statement;
   };
+  // A second connection for such writes would empty this one's page cache with each commit.
+  const withoutFlush = (work: () => void): void => {
+    connection.exec('PRAGMA synchronous = NORMAL');
+    try {
+      work();
+    } finally {
+      connection.exec('PRAGMA synchronous = FULL');
+    }
+  };
   const atomically = <T>(work: () => T): T => {
-    if (depth === 0) translated(() => durable.exec('BEGIN IMMEDIATE'));
+    if (depth === 0) translated(() => connection.exec('BEGIN IMMEDIATE'));
     depth++;
     try {
       const result = work();
-      if (depth === 1) translated(() => durable.exec('COMMIT'));
+      if (depth === 1) translated(() => connection.exec('COMMIT'));
       return result;
     } catch (error) {
-      if (depth === 1) rollBack(durable);
+      if (depth === 1) rollBack(connection);
       throw error;
     } finally {
       depth--;
@@ -222,18 +217,19 @@ function accessTo(
 
   return {
     run(sql, ...values) {
-      translated(() => prepared(durable, sql).run(...values));
+      translated(() => prepared(sql).run(...values));
     },
     runRelaxed(sql, ...values) {
-      translated(() => prepared(depth > 0 ? durable : relaxed, sql).run(...values));
+      const run = (): unknown => prepared(sql).run(...values);
+      translated(depth > 0 ? run : () => withoutFlush(run));
     },
-    row: (sql, ...values) => translated(() => prepared(durable, sql).get(...values) as Row | undefined),
-    rows: (sql, ...values) => translated(() => prepared(durable, sql).all(...values) as Row[]),
+    row: (sql, ...values) => translated(() => prepared(sql).get(...values) as Row | undefined),
+    rows: (sql, ...values) => translated(() => prepared(sql).all(...values) as Row[]),
     each: (sql, values, visit) =>
       translated(() => {
-        for (const row of prepared(durable, sql).iterate(...values)) if (!visit(row as Row)) break;
+        for (const row of prepared(sql).iterate(...values)) if (!visit(row as Row)) break;
       }),
     atomically,
-    close: () => translated(closeAll),
+    close: () => translated(close),
   };
 }

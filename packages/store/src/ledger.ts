@@ -228,7 +228,12 @@ const settingsIn = (database: Database): Settings => ({
   getSetting: (key) => settingOf(database, key),
   removeSettings: (pattern) => database.run('DELETE FROM settings WHERE key GLOB ?', pattern),
   putSetting(key, value) {
-    database.run('INSERT OR REPLACE INTO settings (key, value) VALUES (?, ?)', key, value);
+    database.run(
+      `INSERT INTO settings (key, value) VALUES (?, ?)
+       ON CONFLICT (key) DO UPDATE SET value = excluded.value WHERE value != excluded.value`,
+      key,
+      value,
+    );
   },
 });
 
