@@ -24,8 +24,13 @@ const pathOf = (name: string): string => fileURLToPath(new URL(name, import.meta
 const bestOf = (outcomes: readonly FlowerOutcome[]): FlowerOutcome =>
   outcomes.reduce((best, each) => (each.bitsPerByte < best.bitsPerByte ? each : best));
 
-/** The best of five trainings. */
-export function bestOfFlower(python: string, texts: Texts, seconds: number): FlowerOutcome {
+/** The best of five trainings. Without `searches`, one with the settings that won in README.md. */
+export function bestOfFlower(
+  python: string,
+  texts: Texts,
+  seconds: number,
+  searches: boolean,
+): FlowerOutcome {
   function train(settings: FlowerSettings): FlowerOutcome {
     const job = JSON.stringify({ ...texts, model, seconds, ...settings });
     const output = execFileSync(python, ['-B', pathOf('fedavg.py'), job], {
@@ -38,6 +43,7 @@ export function bestOfFlower(python: string, texts: Texts, seconds: number): Flo
     printOutcome(`Flower, rounds of ${settings.roundSeconds.toFixed(1)} s, rate ${settings.rate}`, outcome);
     return { ...outcome, ...settings };
   }
+  if (!searches) return train({ roundSeconds: seconds / roundCounts[0], rate: usualRate });
   const first = bestOf(roundCounts.map((count) => train({ roundSeconds: seconds / count, rate: usualRate })));
   return bestOf([first, ...otherRates.map((rate) => train({ roundSeconds: first.roundSeconds, rate }))]);
 }

@@ -19,6 +19,7 @@ const flags = {
   seconds: { type: 'string', default: '240' },
   murmur: { type: 'string' },
   python: { type: 'string' },
+  'no-search': { type: 'boolean' },
 } as const;
 
 /** Two of the four peers have the slow connection, so every quorum needs one of them. */
@@ -76,7 +77,7 @@ export async function bench(options: readonly string[]): Promise<object> {
     const ours = wanted.includes('ours') ? await play(jobOf('train'), at('ours')) : undefined;
     if (ours) printOutcome('ours', ours);
     const flower = wanted.includes('flower')
-      ? bestOfFlower(given.python ?? installFlower(at('python')), texts, seconds)
+      ? bestOfFlower(given.python ?? installFlower(at('python')), texts, seconds, !given['no-search'])
       : undefined;
     const ratios = ours &&
       flower && {
