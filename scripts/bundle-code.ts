@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { build } from 'esbuild';
+import { build, type Plugin } from 'esbuild';
 import { cmapFolder } from '../packages/datasets/src/documents/pdf/cmaps.ts';
 import { nativePackages } from './locked-versions.ts';
 
@@ -13,6 +13,18 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 export const libraries: readonly string[] = ['run', 'peer', 'network'];
 /** Only those who work on the protocol need it, and they have a clone. */
 const leftOut = ['@murmuration/simulator'];
+
+/** Importing `node:http` reads all its getters, and so loads undici: 0.1 s at each start. Requiring it does not. */
+const requiredHttp: Plugin = {
+  name: 'required-http',
+  setup({ onResolve, onLoad }) {
+    const namespace = 'required';
+    onResolve({ filter: /^(node:)?http$/ }, ({ kind }) =>
+      kind === 'import-statement' ? { path: 'http', namespace } : undefined,
+    );
+    onLoad({ filter: /./, namespace }, () => ({ contents: "module.exports = require('node:http');" }));
+  },
+};
 
 /** The launcher stays as it is, since old Nodes read it; it finds `main.js` beside it. */
 function writeLauncher(dist: string): void {
@@ -78,6 +90,7 @@ export async function bundleCode(dist: string): Promise<string[]> {
     banner: {
       js: "import { createRequire as createBundleRequire } from 'node:module'; const require = createBundleRequire(import.meta.url);",
     },
+    plugins: [requiredHttp],
     sourcemap: true,
     sourcesContent: false,
     metafile: true,
