@@ -36,7 +36,7 @@ test('the model learns the facts of a founder, a slow friend and one who joins a
   assert.match(late, /^ {2}.*murmur.* chat$/m);
   assert.doesNotMatch(outputs.join(), /is a guest|\b0 tokens\/s/);
   const { steps } = await recipeOf(job, { outputs }, folder);
-  const rounds = await jsonOf(new Friend(job.murmur, join(folder, 'friend-0')), 'log');
+  const rounds = await jsonOf(new Friend(job.murmur, join(folder, 'friend-0')), 'log', '--from', '1');
   const batches = steps.flatMap(({ data }) => data);
   const certified = rounds.flatMap(({ contributions }) => contributions);
   assert.equal(

@@ -54,7 +54,7 @@ export async function recipeOf(
   const founder = join(directory, 'friend-0');
   const stored = await storedRun(join(founder, defaultStore));
   const { run, runId } = stored;
-  const rounds = await jsonOf<Round>(new Friend(murmur, founder), 'log');
+  const rounds = await jsonOf<Round>(new Friend(murmur, founder), 'log', '--from', '1');
   const steps = rounds.map((): Step[] => []);
   let lora: Pick<Recipe, 'rank' | 'scale'> | undefined;
   for (const [index, file] of files.entries()) {
