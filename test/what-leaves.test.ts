@@ -17,6 +17,7 @@ import {
   parseRunLink,
   peerOf,
   readSent,
+  settingsOf,
   train,
 } from '@murmuration/run';
 import { planOf, seeded, simulate } from '@murmuration/simulator';
@@ -31,6 +32,7 @@ import {
 } from '../packages/peer/src/sent/leaving-kinds.ts';
 import { SentNotes } from '../packages/peer/src/sent/note-sent.ts';
 import { createTinyRun, loopback } from '../packages/peer/test/tiny-run.ts';
+import { amendableRun, inStore } from './amend/amended-run.ts';
 import { slowTest } from './thorough.ts';
 import { enterFolder, peerOptions } from './train/local-peer.ts';
 import { writeSiteTable } from './train/site-tables.ts';
@@ -220,6 +222,26 @@ test('every field that peers send each other is listed; the book has each delta 
   ])
     assert.ok(fields.has(kind), `expected a message of kind ${kind}`);
   assert.ok(fields.get('notice')?.has('notices.nickname'));
+});
+
+slowTest('an amendment sends only listed fields, and never its secret', async (t) => {
+  const { start } = await amendableRun(t, { trusted: { earlyStopping: false } });
+  const founder = await start(0);
+  const friend = await start(1, founder.link);
+  await friend.reaches(2);
+  await friend.follows(await founder.amend({ learningRate: 0.001 }));
+  await Promise.all([founder.follows(await founder.amend({ newSecret: true })), friend.needs('link')]);
+  await Promise.all([founder.peer.stop(), friend.peer.stop()]);
+  const run = await settingsOf(founder.directory);
+  const fields: Fields = new Map();
+  await inStore(founder.directory, (store) => {
+    const notes = new SentNotes(store);
+    notes.open(store.runId, run);
+    for (const message of founder.sent) takeMessageApart(message, notes, run, fields);
+    assert.ok(founder.sent.every(({ bytes }) => !Buffer.from(bytes).includes(Buffer.from(store.runSecret))));
+  });
+  assertListed(fields);
+  assert.ok(fields.get('notice')?.has('notices.successor') && fields.get('settings')?.has('follows.state'));
 });
 
 test('with --privacy a peer says what was spent, and its tokens and loss are the same whatever it reads', async (t) => {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
+import type { Outgoing } from '@murmuration/network';
 import { createPeer, type Peer, type PeerEvent, type PeerInit } from '@murmuration/peer';
 import { type AmendOptions, amend, type RunLink } from '@murmuration/run';
 import { openStore, type Store } from '@murmuration/store';
@@ -32,13 +33,17 @@ export async function amendableRun(t: TestContext, options: Parameters<typeof cr
   ) {
     const directory = run.store(index);
     const events: PeerEvent[] = [];
+    const sent: Outgoing[] = [];
     const peer = await createPeer(
       {
         runId: run.runId,
         ...link,
         config: { ...loopback, directory, data: [run.text], bootstrap: [...known], ...config },
       },
-      { onEvent: (event) => event.kind === 'status' || events.push(event) },
+      {
+        onEvent: (event) => event.kind === 'status' || events.push(event),
+        onSend: (message) => sent.push(message),
+      },
     );
     peers.push(peer);
     let failure: unknown;
@@ -59,6 +64,7 @@ export async function amendableRun(t: TestContext, options: Parameters<typeof cr
     return {
       peer,
       events,
+      sent,
       directory,
       sinceMove,
       link: { peers: peer.addresses() },

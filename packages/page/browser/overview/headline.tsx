@@ -20,7 +20,9 @@ function roundStat({ heard: { picture }, words }: ViewProps): Stat {
       : say(texts.now.round, { round: number(round), rounds: number(run.rounds) }),
     detail:
       certifiedMs === undefined
-        ? texts.now.never
+        ? run.amendments
+          ? ''
+          : texts.now.never
         : say(texts.now.certified, { ago: ago(certifiedMs, timeMs) }),
   };
 }

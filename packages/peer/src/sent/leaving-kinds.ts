@@ -326,7 +326,7 @@ export const leavingKinds = {
     fields: { unrelated: 'bytes run from count opening state epochs site' },
   },
   notice: {
-    what: "founders' exclusions and releases, peers' nicknames, a hash of class names, and lists of parts, their keepers and secure sums",
+    what: "founders' amendments, exclusions and releases, peers' nicknames, a hash of class names, and lists of parts, their keepers and secure sums",
     hasLines: false,
     fields: {
       unrelated: `run refused ${within('notices', 'run founder peer state number signature reviewed note nickname keepers offers stays successor secret signatures.peer signatures.signature')}`,

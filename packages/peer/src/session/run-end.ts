@@ -1,6 +1,7 @@
 /** The end of a run: what the ledger and the founders say, kept in a setting, and what this founder wants. */
 import type { PeerId, RunConfig } from '@murmuration/base';
 import type { ReplicaView } from '@murmuration/protocol';
+import { genesisState } from '@murmuration/protocol/internal';
 import type { Store } from '@murmuration/store';
 import { patienceRounds } from '../defaults.ts';
 import { getJson, putJson } from '../json-settings.ts';
@@ -18,8 +19,14 @@ export interface KnownEnd {
   readonly wanted: readonly { readonly founder: PeerId; readonly rounds: number }[];
 }
 
-export const knownEnd = (store: Pick<Store, 'getSetting'>, { rounds }: RunConfig): KnownEnd =>
-  getJson(store, setting) ?? { rounds, number: 0, height: 0, wanted: [] };
+export const knownEnd = (store: Pick<Store, 'getSetting'>, run: RunConfig): KnownEnd =>
+  getJson(store, setting) ?? {
+    rounds: run.rounds,
+    number: 0,
+    height: 0,
+    ...(run.follows && genesisState(run).end),
+    wanted: [],
+  };
 
 /** Keeps it for whoever looks into the folder, if it has changed. */
 export function saveEnd(

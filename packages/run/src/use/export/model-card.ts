@@ -127,7 +127,7 @@ const warnings = {
 /** It names no peer. */
 function amendmentRow({ round, back, changes, excluded, newSecret }: PastAmendment): [string, string] {
   const parts = [
-    ...(back === null ? [] : [`rolled back to round ${back}; the totals include the undone rounds`]),
+    ...(back === null ? [] : [`rolled back to round ${back}`]),
     ...changes.map(({ setting, before, after }) =>
       [before, after].some(Array.isArray)
         ? `other ${setting}`
@@ -144,6 +144,7 @@ function trainingTable({ facts, storage }: Pick<CardInit, 'facts' | 'storage'>):
   const validation = facts.outcome?.recall
     ? "new prompts for the exporting peer's training data, not on held-out text"
     : "the exporting peer's validation split";
+  const hasUndone = facts.amendments?.some((one) => one.back !== null && one.round > from);
   const since = from > 1 ? ` since round ${from}` : '';
   const ofLedger = (count: number): string | undefined =>
     from > Math.max(1, round) ? undefined : count.toLocaleString('en') + since;
@@ -155,7 +156,7 @@ function trainingTable({ facts, storage }: Pick<CardInit, 'facts' | 'storage'>):
     ['certified rounds', `${round.toLocaleString('en')} of ${rounds.toLocaleString('en')}`],
     ...(facts.amendments ?? []).map(amendmentRow),
     ['training peers', ofLedger(peers)],
-    [`certified ${unit}`, ofLedger(tokens)],
+    [`certified ${unit}${hasUndone ? ', with undone rounds' : ''}`, ofLedger(tokens)],
     [
       'training loss (last round)',
       loss === undefined ? undefined : `${lossText(loss, unit)}, as reported by the peers`,
