@@ -100,11 +100,11 @@ function typesOf(checker: Checker, value: Node, reached: readonly Node[]): Print
   });
 }
 
-function jsonLines(sources: Sources, command: string, { type, kind }: Printed): string[] {
+function jsonLines(sources: Sources, command: string, { type, kind, value }: Printed): string[] {
   const lines = new TypeLines(sources, 'json').of('$', type);
   if (lines.includes('$: string')) return [];
   if (!lines.includes('$: {…}'))
-    throw new Error(`${command} prints JSON of a type that has no keys: ${lines}`);
+    throw new Error(`${command} prints JSON of a type that has no keys: ${value.getText()} is ${lines}`);
   return lines.map((line) => `${command} $${kind ? `{kind=${kind}}` : ''}${line.slice(1)}`);
 }
 

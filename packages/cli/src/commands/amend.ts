@@ -67,7 +67,7 @@ function tellSigned(
     printError(`The amendment needs this peer to run:\n  ${commandLine(['start', '--store', store])}`);
 }
 
-async function run(
+async function amendOrAccept(
   statement: string | undefined,
   { store, json, yes, accept, spare = [], ...wish }: AmendCommandOptions,
 ): Promise<void> {
@@ -139,5 +139,5 @@ Examples:
 Works while this peer is running. Without changes, it applies the rules of this
 version to an older run.`,
     )
-    .action(run);
+    .action(amendOrAccept);
 }

@@ -3,7 +3,9 @@ import type { AmendmentPlan } from '@murmuration/run';
 
 type Change = AmendmentPlan['changes'][number];
 
-const valueInWords = (value: unknown): string => (value === null ? 'none' : JSON.stringify(value));
+function valueInWords(value: unknown): string {
+  return value === null ? 'none' : JSON.stringify(value);
+}
 
 function changeInWords({ setting, before, after }: Change): readonly string[] {
   if (setting !== 'founders' && setting !== 'spares')
