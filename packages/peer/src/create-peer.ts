@@ -71,7 +71,7 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
     await protectedData.check();
     const link = usableLink(store, runId, init);
     const peer = new RunningPeer({
-      runId: store.lineage()[0]?.runId ?? runId,
+      runId: store.lineage?.()[0]?.runId ?? runId,
       wantedRunId: link.amended ?? linkedRun(store) ?? store.runId ?? runId,
       config,
       newCohort,

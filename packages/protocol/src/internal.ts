@@ -12,6 +12,7 @@ export {
 } from './amendment/successions.ts';
 export { type Fork, successorOf } from './amendment/successor.ts';
 export { createWalk } from './ledger/audit.ts';
+export { firstEntryAt } from './ledger/checkpoint.ts';
 export { EpochChain, type KnownEpoch, renewalRecordsOf } from './ledger/epoch-chain.ts';
 export { genesisState } from './ledger/genesis-state.ts';
 export { mayRegainSeat } from './ledger/opened-record.ts';

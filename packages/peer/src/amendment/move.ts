@@ -45,13 +45,13 @@ export async function moveStore(
   store.pinBlob(runId);
   await store.putBlob(runId, encodeRunConfig(successor));
   if (store.hasBlob(run.model.graph)) await keepParameters(store, keptRound, tensors);
-  store.forgetRounds(keptRound);
+  store.forgetRounds?.(keptRound);
   const undone = back === undefined ? [] : ['engine/trainer'];
   for (const name of [...lapsedCommands, stagedFolder, ...undone]) removeTree(join(store.directory, name));
   flushFolderSync(store.directory);
   store.atomically(() => {
     if (!savedConfig(store).archive) pruneEarlierRuns(store, run);
-    store.moveTo({
+    store.moveTo?.({
       runId,
       height,
       keptRound,

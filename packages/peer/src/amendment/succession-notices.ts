@@ -22,7 +22,7 @@ export class SuccessionNotices {
 
   open(run: NamedRun): Successions {
     const stored = storedSuccessions(this.#store);
-    const lineage = this.#store.lineage().map(({ runId }) => runId);
+    const lineage = this.#store.lineage?.().map(({ runId }) => runId) ?? [];
     this.#followed = stored.filter(({ successor }) => lineage.includes(successor));
     this.#current = new Successions({ ...run, verify: verifySignature });
     for (const succession of stored) this.#current.take(succession);

@@ -33,7 +33,7 @@ export interface OwnAmendment {
 /** The value of each command. */
 export interface Commands {
   readonly limits: OwnersWish;
-  readonly amendment: OwnAmendment;
+  readonly amendment?: OwnAmendment;
   readonly ending: WantedEnd;
   readonly exclusions: readonly Uint8Array[];
   readonly releases: readonly Uint8Array[];

@@ -19,10 +19,8 @@ import { sleep } from '../sleep.ts';
 import { importCachedWeights } from './cached-weights.ts';
 
 interface FetchComponents {
-  readonly store: Pick<
-    Store,
-    'getBlob' | 'pinBlob' | 'blobPath' | 'wholeOf' | 'openDownload' | 'adoptSnapshot' | 'directory'
-  >;
+  readonly store: Pick<Store, 'getBlob' | 'pinBlob' | 'blobPath' | 'wholeOf' | 'openDownload' | 'directory'> &
+    Partial<Pick<Store, 'adoptSnapshot'>>;
   readonly network: Pick<Network, 'downloadBlob'>;
   /** Called before anything else is downloaded; what it throws ends the fetch. */
   onSettings?(run: RunConfig): void;
@@ -191,9 +189,12 @@ export async function fetchRun(
   );
   for (const file of files) {
     const { part, cid, bytes } = file;
-    const importLocal = part.endsWith('weights')
-      ? (): Promise<boolean> => importCachedWeights({ run, graph, cid, bytes }, components.store, signal)
-      : undefined;
+    const { adoptSnapshot } = components.store;
+    const importLocal =
+      adoptSnapshot && part.endsWith('weights')
+        ? (): Promise<boolean> =>
+            importCachedWeights({ run, graph, cid, bytes }, { ...components.store, adoptSnapshot }, signal)
+        : undefined;
     await havePart({ ...file, importLocal }, components, signal);
     const found = components.store.wholeOf(cid)?.size;
     if (found !== bytes)

@@ -1,8 +1,9 @@
 /** R327: A peer that is far behind lets its ledger begin at a recent block. */
+
 import type { PeerId } from '@murmuration/base';
 import { genesisHeightOf } from '@murmuration/base/internal';
-import { baseOf, firstEntryOf } from '@murmuration/protocol';
-import { type KnownEpoch, renewalRecordsOf } from '@murmuration/protocol/internal';
+import { baseOf } from '@murmuration/protocol';
+import { firstEntryAt, type KnownEpoch, renewalRecordsOf } from '@murmuration/protocol/internal';
 import { hashBytes, type Store } from '@murmuration/store';
 import { fetchProvenBase, isServed, type LedgerNetwork, offeredHeight } from '../ledger/fetch-epochs.ts';
 import { baseSetting, type NamedRun } from '../ledger/ledger-base.ts';
@@ -28,7 +29,7 @@ interface SkipComponents {
 export function beginAt(store: Store, named: NamedRun, base: Uint8Array): void {
   const { height, state, entries } = baseOf(named, base, hashBytes);
   store.atomically(() => {
-    store.pruneEntries(
+    store.pruneEntries?.(
       genesisHeightOf(named.run),
       height - entries.length + 1,
       citedRounds(store, named.run),
@@ -44,7 +45,7 @@ export async function skipAhead(init: SkipInit, components: SkipComponents): Pro
   const { run, runId, peer, roundsMax } = init;
   const { store, signal, mayBeginAt = () => true } = components;
   const last = (): number => store.lastHeight() ?? 0;
-  const isAbove = (height: number): boolean => firstEntryOf(run, { height }) > last() + 1;
+  const isAbove = (height: number): boolean => firstEntryAt(run, height) > last() + 1;
   const offered = await offeredHeight(peer, components);
   if (!isAbove(offered)) return false;
   if (offered - last() <= roundsMax && (await isServed(last() + 1, components))) return false;

@@ -2,8 +2,8 @@
 
 import type { PeerId } from '@murmuration/base';
 import { type Network, NetworkError } from '@murmuration/network';
-import { firstEntryOf, type LedgerEntry, ProtocolError } from '@murmuration/protocol';
-import { EpochChain, type KnownEpoch } from '@murmuration/protocol/internal';
+import { type LedgerEntry, ProtocolError } from '@murmuration/protocol';
+import { EpochChain, firstEntryAt, type KnownEpoch } from '@murmuration/protocol/internal';
 import { hashBytes, verifySignature } from '@murmuration/store';
 import { sleep } from '../sleep.ts';
 import type { NamedRun } from './ledger-base.ts';
@@ -65,7 +65,7 @@ async function download(
   const state = page && (await network.fetchState(peer, page.height, { signal }));
   if (!page || !state) return undefined;
   const entries: LedgerEntry[] = [];
-  for (let next = firstEntryOf(run, page); next <= page.height; ) {
+  for (let next = firstEntryAt(run, page.height); next <= page.height; ) {
     const more = await network.fetchEntries(peer, next, { countMax: page.height - next + 1, signal });
     if (more.length === 0) return undefined;
     entries.push(...more);

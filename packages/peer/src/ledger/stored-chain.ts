@@ -31,7 +31,7 @@ function settingsIn(store: Store, runId: Cid): RunConfig | undefined {
 /** The oldest first. It begins after a run whose settings are missing or damaged. */
 export function storedChain(store: Store): readonly StoredRun[] {
   const runs: StoredRun[] = [];
-  const lineage = store.lineage();
+  const lineage = store.lineage?.() ?? (store.runId ? [{ runId: store.runId, height: 0 }] : []);
   let end = store.lastHeight() ?? 0;
   let last = end;
   for (const { runId, height: first } of lineage.toReversed()) {

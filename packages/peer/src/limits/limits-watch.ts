@@ -111,17 +111,17 @@ export class LimitsWatch {
     const sizes = run && { deltaBytes: run.delta.blobBytesMax, pinnedBytes: weightBytesOf(run) };
     const retained = store.retained?.().bytes ?? 0;
     const others = folderBytes(store.directory, ['blobs']) + retained;
-    const history = store.historyBytes();
+    const history = store.historyBytes?.() ?? 0;
     const room = diskRoom(
       { free: freeBytes, blobs: store.blobBytes() - retained, others, history },
       { diskBytesMax: this.limits.diskBytesMax, blobBytesMax, stateBytes: stateBytes(), ...sizes },
       this.#disk.isFull,
     );
     const mayGoBack = archive || !run || run.founders.includes(store.identity.peer);
-    store.limitHistory(
+    store.limitHistory?.(
       mayGoBack ? room.historyBytesMax : Math.min(room.historyBytesMax, memberHistoryBytesMax),
     );
-    if (store.historyBytes() < history) {
+    if ((store.historyBytes?.() ?? 0) < history) {
       this.#lookAtDisk();
       return;
     }

@@ -1,6 +1,7 @@
 /** R328: A peer that is no archive keeps a window of entries. */
+
 import type { RunConfig } from '@murmuration/base';
-import { firstEntryOf } from '@murmuration/protocol';
+import { firstEntryAt } from '@murmuration/protocol/internal';
 import type { Store } from '@murmuration/store';
 import { ledgerWindow } from '../defaults.ts';
 import { baseSetting, type NamedRun, startAt } from '../ledger/ledger-base.ts';
@@ -33,7 +34,7 @@ export function pruneLedger(
     store.putSetting(baseSetting, base);
     index.write({ series, marks: marks.slice(1) });
     // A running audit may have begun at the oldest mark, so its entries go next time.
-    store.pruneEntries(0, firstEntryOf(run, oldest), citedRounds(store, run));
+    store.pruneEntries?.(0, firstEntryAt(run, oldest.height), citedRounds(store, run));
   });
   return true;
 }
@@ -46,6 +47,6 @@ export function pruneEarlierRuns(
 ): void {
   const [newest] = store.entries(store.lastHeight() ?? 0, 1);
   const oldest = newest ? newest.height - Math.max(window.rounds, window.bytes / newest.bytes.length) : 0;
-  const first = store.lineage().findLast(({ height }) => height <= oldest)?.height;
-  if (first) store.pruneEntries(0, first, citedRounds(store, run));
+  const first = store.lineage?.().findLast(({ height }) => height <= oldest)?.height;
+  if (first) store.pruneEntries?.(0, first, citedRounds(store, run));
 }

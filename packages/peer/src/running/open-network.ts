@@ -42,7 +42,7 @@ export function openNetwork(
           entries: (from, countMax, bytesMax, opening) =>
             opening
               ? provisionalEntries(store.records(), opening, from, countMax)
-              : store.chainEntries(from, countMax, bytesMax),
+              : (store.chainEntries ?? store.entries)(from, countMax, bytesMax),
           state: (height) => store.state(height) ?? index().state(height),
           epochs: (from) => index().offer(from),
         },

@@ -45,7 +45,9 @@ const bad = (message: string, facts: Record<string, unknown> = {}): ProtocolErro
   new ProtocolError(`trusted block: ${message}`, { code: 'bad-checkpoint', ...facts });
 
 /** The height of the oldest entry that matters: contributions to come may start from as many blocks before. */
-export const firstEntryOf = (run: RunConfig, { height }: Pick<Checkpoint, 'height'> | Checkpoint): number =>
+export const firstEntryOf = (run: RunConfig, { height }: Checkpoint): number => firstEntryAt(run, height);
+
+export const firstEntryAt = (run: RunConfig, height: number): number =>
   Math.max(genesisHeightOf(run), height - run.lateHeights) + 1;
 
 /** A record of which only the block counts: its state is that of the checkpoint. */

@@ -4,7 +4,7 @@ import type { LedgerEntry } from '../block.ts';
 import { ProtocolError } from '../errors.ts';
 import type { Hash } from '../rules.ts';
 import { type AuditInit, auditRules } from './audit.ts';
-import { firstEntryOf, openCheckpoint } from './checkpoint.ts';
+import { firstEntryAt, openCheckpoint } from './checkpoint.ts';
 import { decodeEntry } from './entry.ts';
 import { decodeState } from './state-bytes.ts';
 
@@ -25,7 +25,7 @@ export function storedBase(
 ): Uint8Array | undefined {
   const state = ledger.state(height);
   if (!state || height <= genesisHeightOf(init.run)) return undefined;
-  const first = firstEntryOf(init.run, { height });
+  const first = firstEntryAt(init.run, height);
   const entries = ledger.entries(first, height - first + 1);
   const last = entries[height - first];
   if (!last) return undefined;

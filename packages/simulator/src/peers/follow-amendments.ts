@@ -39,7 +39,7 @@ export function signIfApproved(peer: SimPeer, setting: Setting, succession: Succ
   )
     return;
   const key = { peer: id, sign: setting.keys.componentsOf(id).sign };
-  disk.successions = [...disk.successions, signedBy('succession', succession, [key])];
+  disk.successions = [...(disk.successions ?? []), signedBy('succession', succession, [key])];
   disk.approved = { amendment, isSigned: true };
 }
 
@@ -52,7 +52,7 @@ function move(peer: SimPeer, { run, judge, chain }: Setting, succession: Success
   judge.performed('move');
   peer.kill();
   peer.movedTo = succession.successor;
-  peer.disk = { ...createDisk(genesis), successions: peer.disk.successions };
+  peer.disk = { ...createDisk(genesis), successions: peer.disk.successions ?? [] };
   peer.disk.ledger.length = genesis.stand.height;
   peer.start();
 }
@@ -65,8 +65,10 @@ export function followAmendments(life: Life, setting: Setting): void {
     const { disk } = peer;
     const heard = [...life.connected].flatMap((id) => network.reach(peer, id)?.disk.successions ?? []);
     for (const succession of heard.toReversed()) signIfApproved(peer, setting, succession);
-    const news = [...disk.successions, ...heard].filter((succession) => known.take(succession) === 'new');
-    disk.successions = [...new Set([...disk.successions, ...news])];
+    const news = [...(disk.successions ?? []), ...heard].filter(
+      (succession) => known.take(succession) === 'new',
+    );
+    disk.successions = [...new Set([...(disk.successions ?? []), ...news])];
     const [complete, rival] = known.complete;
     if (complete && !rival) move(peer, setting, complete);
     else life.later(exchangeEveryMs, exchange);

@@ -23,7 +23,7 @@ export interface Disk {
   /** Where the ledger begins, if not at genesis: entries up to that height are not here. */
   base: { readonly height: number; readonly bytes: Uint8Array } | undefined;
   /** The successions that it serves, of all runs of the chain. */
-  successions: readonly Succession[];
+  successions?: readonly Succession[];
   /** What its operator has approved in this run, and whether it has signed a succession for that. */
   approved?: { readonly amendment: Amendment; readonly isSigned: boolean };
   /** Of the trainer; often older than the ledger. */

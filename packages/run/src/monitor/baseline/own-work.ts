@@ -37,7 +37,10 @@ export class OwnWorkReader {
   #read({ run, runId, store, first, last }: StoredRun): boolean {
     // A peer that came late, or slept for long, lacks the rounds before.
     const from = Math.max(this.#round + 1, (runId === store.runId && store.firstHeight()) || first + 1);
-    const entries = from > last ? [] : store.chainEntries(from, Math.min(entriesAtOnce, last - from + 1));
+    const entries =
+      from > last
+        ? []
+        : (store.chainEntries ?? store.entries)(from, Math.min(entriesAtOnce, last - from + 1));
     for (const { height, bytes } of entries) {
       const tokens = readLedgerEntry(bytes, runId)
         .contributions.filter(({ author }) => author === this.#self)

@@ -179,7 +179,7 @@ export async function backUp(options: BackupOptions): Promise<Backup> {
   const store = openStore({ directory, readOnly: true });
   try {
     const facts = await factsOf(store, keyOnly);
-    const next = { ...facts, runs: store.lineage().map(({ runId }) => runId) };
+    const next = { ...facts, runs: store.lineage?.().map(({ runId }) => runId) ?? [] };
     await checkTarget(file, next, replaces);
     await writeWhole(file, async (path) => {
       const handle = await open(path, 'wx', 0o600);
