@@ -7,7 +7,7 @@ export type OnDeviceCall = (timeoutMs: number | undefined) => void;
 
 export interface DeviceDeadlines {
   call<Result>(work: () => Promise<Result>): Promise<Result>;
-  /** The learner with a deadline for each call, for the checks only: its `collected` is not updated. */
+  /** The learner with a deadline for each call. */
   watch(learner: Learner): Learner;
 }
 
@@ -28,7 +28,13 @@ export function createDeviceDeadlines(onCall: OnDeviceCall | undefined): DeviceD
   return {
     call,
     watch: (learner) => ({
-      ...learner,
+      inputs: learner.inputs,
+      isRemote: learner.isRemote,
+      get collected() {
+        return learner.collected;
+      },
+      push: (what) => learner.push(what),
+      discard: () => learner.discard(),
       collect: (...given) => call(() => learner.collect(...given)),
       gradientNorm: () => call(() => learner.gradientNorm()),
       update: (...step) => call(() => learner.update(...step)),
