@@ -4,7 +4,6 @@
  */
 
 import { type Cid, type PeerId, publicKeyOf, type RunConfig } from '@murmuration/base';
-import { restartOf } from '@murmuration/peer/internal';
 import {
   areSignaturesGood,
   createOpening,
@@ -83,7 +82,7 @@ export async function recover(options: RecoverOptions): Promise<Recovery> {
       );
     // A folder that was put back votes by a new key, and a new opening is how the others learn it at once.
     if (options.opening === undefined && store.isRestored) store.renewVoteKey();
-    const view = viewOf(store, run, runId);
+    const view = await viewOf(store, run, runId);
     const spares = (options.spares ?? []).map(openSpare);
     const signers = [founderIn(store), ...spares];
     const isAlone = spares.length > 0 && view.members.length === 2 && view.members.includes(peer);
@@ -117,7 +116,8 @@ export async function recover(options: RecoverOptions): Promise<Recovery> {
 }
 
 /** The ledger's end, as a replica reads it. */
-function viewOf(store: Store, run: RunConfig, runId: Cid): ReplicaView {
+async function viewOf(store: Store, run: RunConfig, runId: Cid): Promise<ReplicaView> {
+  const { restartOf } = await import('@murmuration/peer/internal');
   const [last] = store.entries(store.lastHeight() ?? 0, 1);
   const applied = last && { block: readLedgerEntry(last.bytes, runId).id, height: last.height };
   const { base, height } = restartOf(store, { run, runId }, { applied });
