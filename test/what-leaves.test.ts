@@ -91,7 +91,8 @@ const gossiped = (bytes: Uint8Array, fields: Fields): void => {
 
 test('every field that peers gossip is listed, and every listed field is gossiped', () => {
   const fields: Fields = new Map();
-  const names = 'late-guest old-backup extended lost-farewell silent reopened two-notarizations consortium';
+  const names =
+    'late-guest old-backup extended lost-farewell silent reopened two-notarizations consortium time-zones';
   for (const name of names.split(' ')) {
     const plan = planOf(name);
     assert.ok(plan, name);

@@ -47,10 +47,10 @@ test('train plans no study material for private data, too much text, dialogues, 
   await prepare(t);
   const planOf = async (more: object) => {
     const { study, run } = await planTraining({ ...request, ...more });
-    return [study, run.protocol];
+    return [study, run.fineTuning !== undefined];
   };
-  assert.deepEqual(await planOf({}), [{ passages: 3, conversations: 0 }, 7]);
-  assert.deepEqual(await planOf({ replay: 0 }), [undefined, 6]);
+  assert.deepEqual(await planOf({}), [{ passages: 3, conversations: 0 }, true]);
+  assert.deepEqual(await planOf({ replay: 0 }), [undefined, false]);
   writeFileSync('book.txt', readFileSync('notes.txt', 'utf8').repeat(2_000));
   const messages = ['user', 'assistant', 'user', 'assistant'].map((role) => ({ role, content: 'sauna' }));
   writeFileSync('chat.jsonl', JSON.stringify({ messages }));
@@ -59,7 +59,7 @@ test('train plans no study material for private data, too much text, dialogues, 
     { data: ['book.txt'] },
     { data: ['chat.jsonl'] },
   ])
-    assert.deepEqual(await planOf(more), [undefined, 7]);
+    assert.deepEqual(await planOf(more), [undefined, true]);
 });
 
 const writeFact = (file: string, answer: string) =>
