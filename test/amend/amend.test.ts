@@ -24,6 +24,7 @@ test('R606: peers follow a new learning rate with their credit, and download no 
   const friend = await start(1, founder.link);
   await friend.contributes();
   await assert.rejects(friend.amend({}), /Only a founder/);
+  await assert.rejects(founder.amend({ without: ['0000'] }), /matches no peer/);
   await assert.rejects(founder.amend({ rounds: 1 }), /No round would be left/);
   await assert.rejects(founder.amend({ fromRound: 9_999 }), { code: 'no-round' });
   await assert.rejects(founder.amend({ statement: 'AbC' }), /Cannot read the amendment/);
@@ -191,7 +192,7 @@ slowTest(
     const lost = await start(1, first.link);
     await lost.reaches(2);
     await lost.peer.stop();
-    const signed = await first.amend({ without: [lost.peer.id], spares: [file] });
+    const signed = await first.amend({ without: [`…${lost.peer.id.slice(-8)}`], spares: [file] });
     await first.follows(signed);
     await assert.rejects(lost.amend({ fromRound: 1, spares: [file] }), /spare key has already signed/);
   },

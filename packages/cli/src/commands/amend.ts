@@ -33,8 +33,10 @@ const consequencesOf = (
   isRunning: boolean,
 ): readonly string[] =>
   [
+    back !== null && `All peers lose their work after round ${back}. Exports and copies stay as they are.`,
     back !== null &&
-      `All peers lose their work after round ${back}. Exports and copies stay as they are. A peer that still has the unwanted data trains on them again, unless you exclude it with --without.`,
+      excluded.length === 0 &&
+      'A peer that still has the unwanted data trains on them again, unless you exclude it with --without.',
     newSecret && 'All earlier links stop working. The other peers need the new link from you.',
     excluded.length > 0 &&
       !newSecret &&
@@ -101,7 +103,11 @@ export function addAmend(program: Command): void {
       "Change a run's settings, roll its model back, or replace its secret or founders. More than two thirds of the founders sign. Peers follow with their keys, data, credit and spent privacy budget.",
     )
     .option('--from-round <round>', 'roll the model back to this round', wholeNumber(0, 2 ** 31))
-    .option('--without <peer id>', 'exclude this peer, founder or spare key; repeatable', collect)
+    .option(
+      '--without <peer id>',
+      'exclude this peer, founder or spare key, by its id or the end of it; repeatable',
+      collect,
+    )
     .option('--new-secret', 'replace the secret, so that earlier links stop working')
     .option('--founder <peer id>', 'add a founder; repeatable', collect)
     .option('--learning-rate <value>', 'peak learning rate', decimalNumber(1e-9, 10))

@@ -73,6 +73,7 @@ export function createPeerScreen({ date = () => new Date(), ...init }: PeerScree
     if (event.kind === 'certified') certifiedMs = now();
     if (event.kind === 'status') status = event.status;
     if (event.kind === 'downloading' || event.kind === 'fetching') download = downloadRows(event);
+    if (event.kind === 'amendment-pending') download = [];
     if (event.kind === 'waiting') download = [{ name: 'fetching', parts: [runPartInWords(event.for)] }];
     if (['installed', 'reading', 'documents', 'opened'].includes(event.kind)) download = [];
     if (event.kind === 'saving') download = [{ name: 'saving', parts: [savingInWords(event)] }];

@@ -8,6 +8,9 @@ function valueInWords(value: unknown): string {
 }
 
 function changeInWords({ setting, before, after }: Change): readonly string[] {
+  if (setting === 'trusted.alwaysOn') return ['lets peers with --always-on hold the votes'];
+  if (setting === 'aggregation.weights' && after !== null)
+    return [`weights peers by their ${after}, so each publishes the approximate size of its data`];
   if (setting !== 'founders' && setting !== 'spares')
     return [`${setting}: ${valueInWords(before)} → ${valueInWords(after)}`];
   const [old, next] = [new Set(before as string[] | null), new Set(after as string[] | null)];

@@ -22,8 +22,12 @@ const phases: Readonly<Record<PeerStatus['phase'], string | undefined>> = {
   ended: 'the run is over',
 };
 
+const isHeld = (amendment: PeerStatus['amendment']): boolean =>
+  amendment !== undefined && amendment.needs !== 'signatures';
+
 /** A founder that nobody has joined yet has only itself to catch up with. */
-const phaseInWords = ({ phase, members, connected, trusted }: PeerStatus): string | undefined => {
+const phaseInWords = ({ phase, members, connected, trusted, amendment }: PeerStatus): string | undefined => {
+  if (isHeld(amendment)) return 'stopped at an amendment';
   if (trusted?.converged) return 'converged';
   if (trusted?.peersMissing && phase === 'running') return waitingForPeers(trusted.peersMissing);
   return phase === 'syncing' && members === 1 && connected === 0 ? 'preparing the model' : phases[phase];
@@ -83,8 +87,9 @@ export const trainingParts = ({
   rests,
   privacy,
   trusted,
+  amendment,
 }: PeerStatus): readonly string[] => {
-  if (trains === false || phase === 'ended' || trusted?.converged) return [];
+  if (isHeld(amendment) || trains === false || phase === 'ended' || trusted?.converged) return [];
   if (rests) return [lossInWords(loss, unit), restInBrief(rests)];
   if (tokensPerSecond === 0) return [loss === undefined ? 'first step in progress' : lossInWords(loss, unit)];
   return [

@@ -1,10 +1,12 @@
 /** The settings that founders can change, named as the flags of `murmur amend`. */
+
 import { formatFor, parseRunConfig, type RunConfig, second } from '@murmuration/base';
 import { skippedRoundsOf } from '@murmuration/base/internal';
 import { deltaBytesMax, statisticsCount } from '@murmuration/delta';
 import { foundersNeeded } from '@murmuration/protocol';
 import { scheduleOf } from '../create/found-options.ts';
 import type { RunSettings } from '../create/settings.ts';
+import { badOption } from '../errors.ts';
 
 export const amendableSettings = [
   'learningRate',
@@ -39,6 +41,7 @@ function innerOf({ inner, ...run }: RunConfig, wish: AmendedSettings): RunConfig
 
 function deltaOf({ delta, initial }: RunConfig, wish: AmendedSettings): RunConfig['delta'] {
   const { k, bits } = { ...delta, ...wish };
+  if (![1, 2, 4, 8].includes(bits)) throw badOption(`--bits must be 1, 2, 4 or 8, got ${bits}.`);
   const blobBytesMax = deltaBytesMax(
     initial.parameters,
     { k, bits },

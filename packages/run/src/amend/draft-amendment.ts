@@ -1,9 +1,11 @@
 /** The amendment that a founder is about to approve: its own, or one that another founder has printed. */
+
 import { isDeepStrictEqual } from 'node:util';
 import { type Cid, decodeRunConfig, type PeerId, publicKeyOf, type RunConfig } from '@murmuration/base';
 import { skippedRoundsOf } from '@murmuration/base/internal';
 import { loadExclusions } from '@murmuration/peer';
-import { stageRound } from '@murmuration/peer/internal';
+import { forkAt, stageRound } from '@murmuration/peer/internal';
+import { openersOf } from '@murmuration/protocol';
 import { type Amendment, isAuthentic, parseAmendment, type RollBack } from '@murmuration/protocol/internal';
 import { type Store, verifySignature } from '@murmuration/store';
 import { fromString } from 'uint8arrays/from-string';
@@ -14,7 +16,7 @@ import { type AmendedSettings, amendableSettings, amendedSettings } from './amen
 export interface AmendmentWish extends AmendedSettings {
   /** Rolls the model back to this round. */
   readonly fromRound?: number;
-  /** Peers to exclude. Founders and spare keys among them lose their role. */
+  /** Peers to exclude, by their ids or the ends of them. Founders and spare keys among them lose their role. */
   readonly without?: readonly string[];
   /** All earlier links stop working. */
   readonly newSecret?: boolean;
@@ -27,18 +29,32 @@ async function rollBackTo(store: Store, round: number): Promise<RollBack> {
   return { round, tensors, skipped: settings ? skippedRoundsOf(decodeRunConfig(settings)) : 0 };
 }
 
+/** `murmur log` shows only the end of an id. */
+function participantIn(store: Store, run: RunConfig, name: string): PeerId {
+  const { members = [], guests = [] } =
+    forkAt(store, { run, runId: store.runId as Cid }, store.lastHeight() ?? 0)?.state ?? {};
+  const known = new Set([...openersOf(run), ...[...members, ...guests].map(({ peer }) => peer)]);
+  const end = name.replace(/^\W+/, '');
+  const [peer, other] = [...known].filter((each) => each.endsWith(end));
+  if (peer && !other) return peer;
+  throw badOption(
+    `--without: ${JSON.stringify(name)} matches ${other ? 'several peers' : 'no peer'} of this run. Copy an id from \`murmur log --summary\`.`,
+  );
+}
+
 export async function newAmendment(store: Store, run: RunConfig, wish: AmendmentWish): Promise<Amendment> {
-  const { fromRound, without = [], newSecret, ...chosen } = wish;
+  const { fromRound, without: named = [], newSecret, ...chosen } = wish;
   const unknown = Object.keys(chosen).find((key) => !(amendableSettings as readonly string[]).includes(key));
   if (unknown)
     throw badOption(
       `An amendment cannot change ${flagOf(unknown)}. Create a new run from \`murmur export\`.`,
     );
-  for (const peer of [...without, ...(chosen.founder ?? [])]) publicKeyOf(peer);
-  if ([...run.founders, ...(chosen.founder ?? [])].every((peer) => without.includes(peer)))
+  const without = named.map((name) => participantIn(store, run, name));
+  for (const peer of chosen.founder ?? []) publicKeyOf(peer);
+  if ([...run.founders, ...(chosen.founder ?? [])].every((peer) => without.includes(peer as PeerId)))
     throw badOption('Cannot remove all founders. Name a new one with --founder.');
   const settings = amendedSettings(run, chosen, without);
-  const excluded = new Set([...loadExclusions(store, run).peers(), ...(without as readonly PeerId[])]);
+  const excluded = new Set([...loadExclusions(store, run).peers(), ...without]);
   return {
     run: store.runId as Cid,
     since: store.lastHeight() ?? 0,

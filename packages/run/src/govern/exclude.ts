@@ -50,7 +50,7 @@ export async function exclude({ directory, peer, readmit = false }: ExcludeOptio
     if (run.founders.includes(excluded))
       throw new RunError(
         `Cannot exclude ${peer}: it is a founder. ` +
-          'To remove a founder, recover the run without it: `murmur recover --keep`',
+          'Remove it with `murmur amend --without`, or only its vote with `murmur recover --keep`.',
         { code: 'bad-option', peer },
       );
     const exclusions = loadExclusions(store, run);
