@@ -3,6 +3,7 @@
 export { type ByteQuantizer, createByteQuantizer, doubles } from './byte-quantizer.ts';
 export { maskedParametersMax, maskedTraffic } from './masked-size.ts';
 export { genesisHeightOf, originOf, skippedRoundsOf } from './run-lineage.ts';
+export { cid as cidSchema, peerId as peerIdSchema } from './schemas.ts';
 export {
   areCodes,
   isNeutralClass,

@@ -28,6 +28,7 @@ export function problemBetween(run: RunConfig): string | undefined {
     problemOfWeights(run) ??
     problemOfEvaluation(run) ??
     problemOfSites(run) ??
+    problemOfPools(run) ??
     problemOfPart(run)
   );
 }
@@ -81,6 +82,15 @@ function problemOfMembership({ quorum, membership, trusted }: RunConfig): string
   const keys = ['earnedAfter', 'silentAfter', 'stallMs'] as const;
   const set = keys.find((key) => membership[key] !== 0);
   return set && `membership.${set}: expected 0 in a byzantine run, got ${membership[set]}`;
+}
+
+function problemOfPools({ pools, trusted, sites, privacy }: RunConfig): string | undefined {
+  if (!pools) return undefined;
+  if (trusted || sites) return 'pools: expected none in a trusted run, where every peer counts as a member';
+  return (
+    privacy &&
+    "pools: expected none in a run that asks for privacy, because its ledger cannot show volunteers' guarantees"
+  );
 }
 
 function problemOfEvaluation({ evaluation }: RunConfig): string | undefined {

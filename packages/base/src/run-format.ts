@@ -20,6 +20,7 @@ type FormatSettings = {
     | 'partOf'
     | 'sites'
     | 'follows'
+    | 'pools'
     | 'fineTuning']?: unknown;
 } & {
   readonly delta?: Partial<RunConfigInput['delta']>;
@@ -52,7 +53,13 @@ const isLaterTable = (data: FormatSettings['data']): boolean =>
 export function formatFor(settings: FormatSettings): RunConfig['protocol'] {
   if (settings.fineTuning || settings.aggregation?.weights === 'samples') return fineTuningVersion;
   const { spares, privacy, scores, evaluation, trusted, partOf, delta, data, initial } = settings;
-  if (settings.sites || settings.follows || isLaterTable(data) || 'alwaysOn' in Object(trusted))
+  if (
+    settings.sites ||
+    settings.follows ||
+    settings.pools ||
+    isLaterTable(data) ||
+    'alwaysOn' in Object(trusted)
+  )
     return fineTuningVersion;
   const { rule = 'mean', before, liars, weights } = settings.aggregation ?? {};
   const hasNames = data?.kind === 'table' || (data?.kind === 'arrays' && data.classes !== undefined);

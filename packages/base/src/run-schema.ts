@@ -321,6 +321,15 @@ export const runConfigSchema = z.strictObject({
   fineTuning: z.strictObject({ replay: positive }).exactOptional(),
   /** The peers, sorted, whose gradients and statistics are added by secure aggregation. No rule of the ledger reads it. */
   sites: z.array(peerId).min(3).max(20).exactOptional(),
+  /** Only members' deltas enter blocks, and members merge those of volunteers into their own (R701). */
+  pools: z
+    .strictObject({
+      /** The shortest round: volunteers need the time. */
+      roundMs: z.int().min(100).max(86_400_000),
+      /** The most that uninvited volunteers weigh together, as a fraction of their pool. */
+      anonymousShare: z.number().gt(0).lt(1),
+    })
+    .exactOptional(),
   /** Absent unless the run amends another. */
   follows: followsSchema.exactOptional(),
   /** How many founders must sign an invitation. */

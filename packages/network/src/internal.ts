@@ -1,5 +1,6 @@
 /** For our other packages only: any release may change these. */
 export type { FeedNetwork } from './feeds/feeds.ts';
+export type { Rates } from './node/byte-rate.ts';
 export { isUnanswered } from './rendezvous/isolation.ts';
 export {
   defaultRendezvous,

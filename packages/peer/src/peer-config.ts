@@ -28,6 +28,8 @@ const peerConfigSchema = z.strictObject({
   role: z.enum(['guest', 'observer']).default('guest'),
   /** This machine stays online, and holds votes. Absent: only an observing founder, in a run without `minPeers`. */
   alwaysOn: z.boolean().optional(),
+  /** Places for volunteers that this member hosts, in a run with pools. */
+  pool: z.int().min(0).max(1_024).optional(),
   /** None: the peer dials others, and nobody can dial it. */
   listen: z.array(z.string().min(1)).default([...defaults.listen]),
   /** Where others reach this peer though it does not listen there. */

@@ -21,3 +21,10 @@ export { encodeState } from './ledger/state-bytes.ts';
 export { storedBase } from './ledger/stored-base.ts';
 export { isOfOtherRun } from './machine/receiving/receive.ts';
 export { restartHeightMax } from './start.ts';
+export {
+  isReceiptAuthentic,
+  parseReceipt,
+  type Receipt,
+  type ReceiptTerms,
+  signReceipt,
+} from './statements/receipt.ts';

@@ -55,6 +55,7 @@ export function viewOf(machine: Machine): ReplicaView {
     mayContribute:
       phase === 'running' &&
       !observes &&
+      (!machine.rules.run.pools || isMember(machine)) &&
       missing === 0 &&
       hasTurn(machine, waiting) &&
       !machine.work.gone &&

@@ -183,6 +183,7 @@ export const leavingKinds = {
           'data.survival',
           'times horizon duration.name duration.center duration.scale duration.missing',
         ),
+        within('pools', 'roundMs anonymousShare'),
         within('follows', 'run origin height block tensors state back skipped excluded secret'),
         within('initial', 'tensors parameters seed random'),
         within('inner', 'learningRate weightDecay decaySamples clipNorm warmupRounds accumulate'),

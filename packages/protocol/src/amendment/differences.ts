@@ -19,7 +19,8 @@ const derived = /^(protocol|follows|delta\.blobBytesMax|trusted\.minPeers)\b/;
 const fixed =
   /^(model|data|batch|initial|sites|partOf|snapshotEvery|inner\.optimizer\.kind|delta\.(shift|moments|statistics|localFrom))\b/;
 /** Any other setting needs consent, also one that is added later. */
-const automatic = /^(inner|outer|round|rounds|trusted\.alwaysOn|delta\.(k|kMin|bits|feedback|ahead))\b/;
+const automatic =
+  /^(inner|outer|round|rounds|pools\.roundMs|trusted\.alwaysOn|delta\.(k|kMin|bits|feedback|ahead))\b/;
 
 function leavesOf(value: unknown, path: readonly string[] = []): [string, unknown][] {
   return typeof value === 'object' && value !== null && !Array.isArray(value)

@@ -131,6 +131,9 @@ export function checkContribution(
     return 'contribution whose base is not an ancestor';
   if (parent.state.convicted.includes(contribution.author)) return 'contribution of a convicted peer';
   const { fork, state } = parent;
+  // R701
+  if (run.pools && !state.members.some(({ peer }) => peer === contribution.author))
+    return 'contribution of a non-member in a run with pools';
   if (fork && contribution.baseHeight <= fork.block.height && !state.voters.includes(contribution.author))
     return 'contribution from before the recovery by a peer that is not one of its voters';
   if (contribution.blobBytes > run.delta.blobBytesMax)

@@ -14,6 +14,7 @@ type SignedKind =
   | 'release'
   | 'offer'
   | 'nickname'
+  | 'receipt'
   | 'opening'
   | 'amendment'
   | 'succession'

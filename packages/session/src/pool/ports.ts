@@ -1,0 +1,86 @@
+/** What hosts and volunteers need from outside, beyond the round loop's ports, and what they report. */
+import type { Cid, PeerId, RunConfig } from '@murmuration/base';
+import type { Rates } from '@murmuration/network/internal';
+import type { Cancellation } from '../cancellation.ts';
+import type { Pending } from '../task.ts';
+import type { Refusal, ReplyOf } from './messages.ts';
+
+export interface PoolInit {
+  readonly run: RunConfig & Required<Pick<RunConfig, 'pools'>>;
+  readonly runId: Cid;
+  readonly self: PeerId;
+}
+
+/** A volunteer's validated delta. `steps`, `tokens` and `text` are its own claims. */
+export interface PooledDelta {
+  readonly author: PeerId;
+  readonly base: Cid;
+  readonly blob: Cid;
+  readonly bytes: Uint8Array;
+  readonly norm: number;
+  readonly steps: number;
+  readonly tokens: number;
+  /** Distinct tokens of its data. */
+  readonly text: number | undefined;
+  readonly isInvited: boolean;
+}
+
+interface CommonPorts {
+  verify(signer: PeerId, bytes: Uint8Array, signature: Uint8Array): boolean;
+  /** A small durable value: a host's totals, or a volunteer's receipts. */
+  load(): Uint8Array | undefined;
+  save(bytes: Uint8Array): void;
+}
+
+/** Every member has these, also one that does not host. */
+export interface HostPorts extends CommonPorts {
+  readonly role: 'host';
+  /** The places that the owner offers. */
+  readonly places: number;
+  /** The owner's bandwidth limits. */
+  rates(): Rates;
+  sign(message: Uint8Array): Uint8Array;
+  /** Asks only this peer. The bytes match the CID; `undefined` if it fails or is canceled. */
+  pull(
+    from: PeerId,
+    blob: Cid,
+    bytesMax: number,
+    cancellation: Cancellation,
+  ): Pending<Uint8Array | undefined>;
+  /** Where other volunteers can dial this one; none behind NAT. */
+  addressesOf(volunteer: PeerId): readonly string[];
+  /** A final block has the host's delta into which these were merged. */
+  onMerged?(deltas: readonly PooledDelta[], height: number): void;
+}
+
+export interface VolunteerPorts extends CommonPorts {
+  readonly role: 'volunteer';
+  /** One request to a member, which is dialed if need be. `undefined` if it fails or is canceled; the caller times it. */
+  ask(member: PeerId, request: Uint8Array, cancellation: Cancellation): Pending<Uint8Array | undefined>;
+  /** From now on blobs come from the neighbors if they can, and otherwise from the host. `undefined`: from any peer. */
+  useSources(
+    sources: { readonly host: PeerId; readonly neighbors: ReplyOf<'placed'>['neighbors'] } | undefined,
+  ): void;
+  /** A sent delta leaves the local parameters: the host has it now. */
+  handOver(blob: Cid): Pending<void>;
+  /** The member is an amendment ahead or behind. */
+  onOtherRun?(member: PeerId): void;
+  /** The state, the host or the position has changed. */
+  onStatus?(status: VolunteerStatus): void;
+}
+
+export type PoolSummary = Omit<ReplyOf<'summary'>, 'kind' | 'members'>;
+
+export type VolunteerState =
+  /** `left` is the last host, and why it no longer is. */
+  | {
+      readonly state: 'seeking';
+      readonly left?: { readonly host: PeerId; readonly reason: Refusal | 'unreachable' | 'ignored' };
+    }
+  /** No member takes this volunteer, or it rests: it follows the ledger without training. */
+  | { readonly state: 'no-host' | 'resting' }
+  | { readonly state: 'queued'; readonly host: PeerId; readonly position: number; readonly rounds: number }
+  | { readonly state: 'placed'; readonly host: PeerId; readonly isInvited: boolean };
+
+/** The totals are those of its receipts from all hosts. */
+export type VolunteerStatus = VolunteerState & Pick<PoolSummary, 'mergedDeltas' | 'mergedTokens'>;
