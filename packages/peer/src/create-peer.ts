@@ -6,6 +6,7 @@ import { hasAmendedSecret, hasRun, linkedRun, pinLinkedRun } from './amendment/l
 import { checkTrainer } from './check-trainer.ts';
 import { isPort } from './connecting/listen-addresses.ts';
 import { declinesRendezvous } from './connecting/rendezvous.ts';
+import { invitationSetting } from './connecting/stored-invitation.ts';
 import { PeerError } from './errors.ts';
 import { pinCheckpoint } from './fetching/fetch-checkpoint.ts';
 import { keepInheritedPaths } from './inherited-data.ts';
@@ -21,7 +22,6 @@ import {
 import { ProtectedData } from './privacy/protected-data.ts';
 import { RunningPeer } from './running-peer.ts';
 import { loggedCalls } from './session/logged.ts';
-import { invitationSetting } from './session/sessions.ts';
 import { checkOwnSites } from './sums/check-sites.ts';
 
 /** Starts a peer; resolves as soon as it listens. Everything after that is told by events. */

@@ -11,6 +11,7 @@ export {
   successionTo,
 } from './amendment/successions.ts';
 export { type Fork, successorOf } from './amendment/successor.ts';
+export { keepAtMost } from './collections.ts';
 export { createWalk } from './ledger/audit.ts';
 export { firstEntryAt } from './ledger/checkpoint.ts';
 export { EpochChain, type KnownEpoch, renewalRecordsOf } from './ledger/epoch-chain.ts';

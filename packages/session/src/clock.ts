@@ -1,5 +1,5 @@
-import type { Cancellation } from './cancellation.ts';
-import { Deferred, type Pending, type Task } from './task.ts';
+import { Cancellation } from './cancellation.ts';
+import { Deferred, type Pending, type Task, wait } from './task.ts';
 
 export interface Clock {
   /** Milliseconds; the replica's timers are on this clock. */
@@ -18,4 +18,20 @@ export function* sleep(clock: Clock, durationMs: number, cancellation: Cancellat
   yield over;
   clearTimer();
   removeListener();
+}
+
+/** Cancels a request after the duration. */
+export function* within<Value>(
+  clock: Clock,
+  durationMs: number,
+  cancellation: Cancellation,
+  request: (late: Cancellation) => Pending<Value>,
+): Task<Value> {
+  const late = new Cancellation(cancellation);
+  late.onCancel(clock.at(clock.now() + durationMs, () => late.cancel()));
+  try {
+    return yield* wait(request(late));
+  } finally {
+    late.cancel();
+  }
 }

@@ -2,6 +2,7 @@
 import type { Cid, RunConfig } from '@murmuration/base';
 import type { AggregationInput, Block, ReplicaEvent } from '@murmuration/protocol';
 import { Cancellation } from './cancellation.ts';
+import { within } from './clock.ts';
 import { applyLoadMaxMs, deltaLoadsMax, executeLoadMaxMs, loadedBytesPerWait } from './defaults.ts';
 import type { EngineLane } from './engine-lane.ts';
 import { isMissingBlob } from './fetching/blob-transfer.ts';
@@ -131,15 +132,9 @@ export class EngineDriver {
   *#load(inputs: readonly AggregationInput[], timeMs: number): Task<ReadonlyMap<Cid, BlobBody> | undefined> {
     if (this.#unapplied.size > 0) return undefined;
     const { clock, stopped } = this.#components;
-    const late = new Cancellation(stopped);
     const bytes = inputs.reduce((sum, { blobBytes }) => sum + blobBytes, 0);
-    const dueMs = clock.now() + timeMs * Math.max(1, bytes / loadedBytesPerWait);
-    late.onCancel(clock.at(dueMs, () => late.cancel()));
-    try {
-      return yield* wait(loadDeltas(inputs, this.#components, late));
-    } finally {
-      late.cancel();
-    }
+    const durationMs = timeMs * Math.max(1, bytes / loadedBytesPerWait);
+    return yield* within(clock, durationMs, stopped, (late) => loadDeltas(inputs, this.#components, late));
   }
 
   /** Calls the engine with a block's deltas, and again if one was pruned meanwhile. `undefined` as for `#load`. */

@@ -23,6 +23,7 @@ import type {
 import type { Cancellation } from './cancellation.ts';
 import type { Clock } from './clock.ts';
 import type { DownloadReport } from './fetching/download-meter.ts';
+import type { HostPorts, VolunteerPorts } from './pool/ports.ts';
 import type { Pending } from './task.ts';
 
 export type EffectOf<Kind extends Effect['kind']> = Extract<Effect, { kind: Kind }>;
@@ -159,6 +160,8 @@ export interface Ports {
   readonly storage: Storage;
   readonly transport: Transport;
   readonly clock: Clock;
+  /** In a run with pools. A volunteer's replica is an observer's. */
+  readonly pool?: HostPorts | VolunteerPorts | undefined;
 }
 
 /** The progress of catching up from a snapshot. */

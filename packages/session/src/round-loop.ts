@@ -6,9 +6,9 @@
  * and has the loop perform the effects. Those that need the engine join the lane; their answers come back as events.
  */
 
-import type { PeerId, RunConfig } from '@murmuration/base';
+import type { Cid, PeerId, RunConfig } from '@murmuration/base';
 import { genesisHeightOf } from '@murmuration/base/internal';
-import type { EncodedDelta, EngineState } from '@murmuration/engine';
+import type { EncodedDelta, EngineState, TrainProgress } from '@murmuration/engine';
 import { type Effect, problemOfClaim, type ReplicaEvent, type Verdict } from '@murmuration/protocol';
 import { Cancellation } from './cancellation.ts';
 import { eventsMax, trainerOrderShare } from './defaults.ts';
@@ -17,6 +17,9 @@ import { EngineLane } from './engine-lane.ts';
 import { BlobFetcher } from './fetching/blob-fetcher.ts';
 import { CatchUp } from './fetching/catch-up.ts';
 import { followLedger } from './fetching/follow-ledger.ts';
+import { PoolHost } from './pool/host.ts';
+import type { PoolInit } from './pool/ports.ts';
+import { Volunteer } from './pool/volunteer.ts';
 import type { CatchUpEvent, Hooks, Ports } from './ports.ts';
 import { ReplicaPump } from './replica-pump.ts';
 import { Deferred, type Pending, Runner, type Task, wait } from './task.ts';
@@ -37,9 +40,14 @@ export interface RoundLoopInit {
   /** The signed opening of a recovery, if the storage has one. */
   readonly opening?: Uint8Array | undefined;
   readonly invitation?: Uint8Array | undefined;
+  /** With `Ports.pool`. */
+  readonly pool?: PoolInit | undefined;
 }
 
 export class RoundLoop {
+  /** In a run with pools, one of these. */
+  readonly host?: PoolHost;
+  readonly volunteer?: Volunteer;
   readonly #init: RoundLoopInit;
   readonly #ports: Ports;
   readonly #hooks: Hooks;
@@ -51,7 +59,7 @@ export class RoundLoop {
   readonly #fetcher: BlobFetcher;
   readonly #catchUp: CatchUp;
   readonly #driver: EngineDriver;
-  readonly #pace: TrainingPace;
+  readonly #pace: TrainingPace | Volunteer;
   #isStopping = false;
 
   constructor(init: RoundLoopInit, ports: Ports, hooks: Hooks) {
@@ -72,6 +80,7 @@ export class RoundLoop {
       perform: (effect) => this.#perform(effect),
       onPerformed: (effect) => hooks.afterEffect?.(effect),
       onHandled: () => {
+        this.host?.viewChanged();
         this.#pace.viewChanged();
         hooks.onHandled?.();
       },
@@ -86,28 +95,47 @@ export class RoundLoop {
       newest: checkpoint.newest?.blob,
       onSettled: (block) => hooks.onSettled?.(block),
     });
-    this.#pace = new TrainingPace(
-      {
-        run,
-        step: checkpoint.step,
-        isFrugal: checkpoint.privacy !== undefined || run.trusted !== undefined,
-        unpaidSteps: checkpoint.privacy?.unpaidSteps,
-        stepsPerOrder:
-          checkpoint.trainer === undefined ? undefined : Math.ceil(trainerOrderShare * run.round.steps),
-      },
-      {
-        ...shared,
-        rests: () => hooks.rests?.() ?? false,
-        isIdle: () => hooks.isIdle?.() ?? false,
-        line: () => ({ uplink: ports.transport.uplink(), peers: ports.transport.connected().length }),
-        view: () => ports.replica.view,
-        laneFollowsView: () => !this.#pump.isPerforming,
-        isApplied: (block) => this.#driver.isApplied(block),
-        onDelta: (delta) => this.#announce(delta),
-        onProgress: (progress) => hooks.onProgress?.(progress),
-        onBudgetSpent: () => hooks.onBudgetSpent?.(),
-      },
-    );
+    const paced = {
+      ...shared,
+      view: () => ports.replica.view,
+      laneFollowsView: () => !this.#pump.isPerforming,
+      isApplied: (block: Cid) => this.#driver.isApplied(block),
+      onProgress: (progress: TrainProgress) => hooks.onProgress?.(progress),
+      onBudgetSpent: () => hooks.onBudgetSpent?.(),
+    };
+    const { pool } = ports;
+    const rests = (): boolean => !init.trains || (hooks.rests?.() ?? false) || (hooks.isIdle?.() ?? false);
+    if (init.pool && pool?.role === 'host') this.host = new PoolHost(init.pool, { ...paced, pool, rests });
+    if (init.pool && pool?.role === 'volunteer') {
+      const onOffer = (delta: EncodedDelta): number | undefined => {
+        hooks.claimOf?.(delta);
+        return hooks.onAnnounce?.(delta)?.text;
+      };
+      this.volunteer = new Volunteer(
+        { ...init.pool, invitation: init.invitation },
+        { ...paced, pool, rests, onOffer },
+      );
+    }
+    this.#pace =
+      this.volunteer ??
+      new TrainingPace(
+        {
+          run,
+          step: checkpoint.step,
+          isFrugal: checkpoint.privacy !== undefined || run.trusted !== undefined || run.pools !== undefined,
+          unpaidSteps: checkpoint.privacy?.unpaidSteps,
+          stepsPerOrder:
+            checkpoint.trainer === undefined ? undefined : Math.ceil(trainerOrderShare * run.round.steps),
+        },
+        {
+          ...paced,
+          host: this.host,
+          rests: () => hooks.rests?.() ?? false,
+          isIdle: () => hooks.isIdle?.() ?? false,
+          line: () => ({ uplink: ports.transport.uplink(), peers: ports.transport.connected().length }),
+          onDelta: (delta) => this.#announce(delta),
+        },
+      );
   }
 
   /** Whether the lane has calls to the engine that are not answered yet. */
@@ -183,6 +211,10 @@ export class RoundLoop {
     if (trains && checkpoint.privacy?.stepsLeft === 0) this.#hooks.onBudgetSpent?.();
     this.#postRest();
     for (const peer of transport.connected()) this.post({ kind: 'connected', peer });
+    if (this.volunteer) {
+      this.#hooks.onStarted?.();
+      return this.volunteer.start(checkpoint.sent);
+    }
     const post = (event: ReplicaEvent): void => this.post(event);
     this.#runner.spawn(followLedger({ ...this.#ports, stopped: this.#stopped, post }));
     if (opening) this.post({ kind: 'opening', opening });
@@ -224,6 +256,7 @@ export class RoundLoop {
   #perform(effect: Effect): Pending<void> | undefined {
     const { storage, transport } = this.#ports;
     this.#hooks.beforeEffect?.(effect);
+    this.host?.noteEffect(effect);
     switch (effect.kind) {
       case 'serve':
         return storage.putBlob(effect.blob, effect.bytes);
@@ -234,7 +267,7 @@ export class RoundLoop {
         storage.forgetRecords(effect.below, effect.prefix);
         break;
       case 'publish':
-        transport.publish(effect.bytes);
+        if (!this.volunteer) transport.publish(effect.bytes);
         break;
       case 'timer':
         this.#timers.set(effect.name, effect.at);

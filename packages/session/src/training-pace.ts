@@ -17,6 +17,7 @@ import { sleep } from './clock.ts';
 import { engineStepsPerOrder, newcomerWarmupRounds, stuckRestMs, trainCallsMax } from './defaults.ts';
 import { Density } from './density.ts';
 import type { EngineLane } from './engine-lane.ts';
+import type { PoolHost } from './pool/host.ts';
 import type { TrainerPort } from './ports.ts';
 import { Deferred, type Runner, type Task, wait } from './task.ts';
 
@@ -37,6 +38,7 @@ interface TrainingPaceComponents {
   readonly clock: Clock;
   readonly runner: Runner;
   readonly lane: EngineLane;
+  readonly host?: Pick<PoolHost, 'holdsUntilMs' | 'merge'> | undefined;
   /** Whether nothing is to be trained now; what is due is sent all the same. Never, unless given. */
   rests?(): boolean;
   /** Whether nothing is to be trained or sent, since the run has converged. Never, unless given. */
@@ -80,6 +82,7 @@ export class TrainingPace {
   /** How often it was told to rest. */
   #rests = 0;
   #encoding = false;
+  #awaitsHold = false;
   /** Whether the engine may learn no more of its data. */
   #isSpent = false;
   #running = false;
@@ -134,6 +137,20 @@ export class TrainingPace {
     this.#change?.resolve();
   }
 
+  get #isHeld(): boolean {
+    const { host, clock } = this.#components;
+    return host !== undefined && clock.now() < host.holdsUntilMs;
+  }
+
+  /** Looks again when the shortest round is over. */
+  *#awaitHold(host: Pick<PoolHost, 'holdsUntilMs'>): Task {
+    const { clock } = this.#components;
+    this.#awaitsHold = true;
+    while (this.#running && this.#isHeld) yield* sleep(clock, host.holdsUntilMs - clock.now(), this.#stopped);
+    this.#awaitsHold = false;
+    this.#change?.resolve();
+  }
+
   get #stepsSinceEncode(): number {
     return this.#encodedSteps === undefined ? 0 : this.#step - this.#encodedSteps;
   }
@@ -151,6 +168,7 @@ export class TrainingPace {
     return (
       !(this.#pays && mayBeInVain) &&
       !this.#encoding &&
+      !this.#isHeld &&
       !this.#components.isIdle?.() &&
       this.#warmupLeft === 0 &&
       this.#stepsSinceEncode >= stepsDue &&
@@ -194,8 +212,9 @@ export class TrainingPace {
   }
 
   *#loop(): Task {
-    const { clock, runner } = this.#components;
+    const { clock, runner, host } = this.#components;
     while (this.#running) {
+      if (host && this.#isHeld && !this.#awaitsHold) runner.spawn(this.#awaitHold(host));
       if (this.#deltaIsDue()) {
         this.#encode();
         yield clock.nextTurn();
@@ -274,7 +293,7 @@ export class TrainingPace {
   }
 
   *#contribute(head: ReplicaView['head']): Task {
-    const { trainer, isApplied, view, line, onDelta } = this.#components;
+    const { trainer, isApplied, view, line, host, onDelta } = this.#components;
     // What was in the lane before may have announced a delta of an earlier life for this head.
     if (!isApplied(head.block) || !view().mayContribute) {
       this.#encoding = false;
@@ -285,7 +304,9 @@ export class TrainingPace {
     const encodedSteps = this.#encodedSteps ?? 0;
     let delta: EncodedDelta;
     try {
-      delta = yield* wait(trainer.encode({ base: head.block, baseHeight: head.height, k }));
+      const from = { base: head.block, baseHeight: head.height, k };
+      delta = yield* host?.merge((pool) => trainer.encode({ ...from, ...(pool.length > 0 && { pool }) })) ??
+        wait(trainer.encode(from));
     } catch (error) {
       return this.#noteNoDelta(error);
     }

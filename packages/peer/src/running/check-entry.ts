@@ -2,11 +2,11 @@ import type { Cid, RunConfig } from '@murmuration/base';
 import { isAtLeast } from '@murmuration/privacy';
 import { checkInvitation, parseInvitation } from '@murmuration/protocol';
 import { type Store, verifySignature } from '@murmuration/store';
+import { invitationSetting } from '../connecting/stored-invitation.ts';
 import { PeerError } from '../errors.ts';
 import type { PeerListener } from '../events/listeners.ts';
 import type { PeerConfig } from '../peer-config.ts';
 import { checkAskedPrivacy } from '../privacy/asked-privacy.ts';
-import { invitationSetting } from '../session/sessions.ts';
 import { checkRunSites } from '../sums/check-sites.ts';
 
 export interface EntryInit {

@@ -7,6 +7,7 @@ import type { Network } from '@murmuration/network';
 import type { Contribution } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 import type { OtherReleases } from '../connecting/other-releases.ts';
+import { invitationSetting } from '../connecting/stored-invitation.ts';
 import {
   engineMemoryEveryMs,
   engineRestartsMax,
@@ -26,9 +27,6 @@ import { InterimSession } from './interim-session.ts';
 import type { WantedEnd } from './run-end.ts';
 import { Session, type SessionComponents, type SessionInit } from './session.ts';
 import { TrainingData } from './training-data.ts';
-
-/** The key of the invitation that the folder's peer goes by. */
-export const invitationSetting = 'invitation';
 
 /** What all sessions have in common. */
 export interface SessionsInit {

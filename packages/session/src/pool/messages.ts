@@ -14,7 +14,7 @@ const requestSchema = z.discriminatedUnion('kind', [
   z.object({
     kind: z.literal('poll'),
     run: cid,
-    after: whole,
+    after: whole.exactOptional(),
     invitation: bytes.exactOptional(),
     receipt: bytes.exactOptional(),
   }),

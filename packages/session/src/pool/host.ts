@@ -1,0 +1,244 @@
+/** A member of a run with pools: it answers volunteers, and collects their deltas for its own. Nothing here calls the engine. */
+import {
+  digestOfCid,
+  encodeCbor,
+  type PeerId,
+  publicKeyOf,
+  runDigest,
+  tokensPerStep,
+} from '@murmuration/base';
+import { DeltaError, deltaLimits, indexDelta } from '@murmuration/delta';
+import type { EncodedDelta } from '@murmuration/engine';
+import type { Effect, ReplicaView } from '@murmuration/protocol';
+import { Cancellation } from '../cancellation.ts';
+import { type Clock, sleep, within } from '../clock.ts';
+import type { Pending, Runner, Task } from '../task.ts';
+import { wait } from '../task.ts';
+import { Accounts } from './accounts.ts';
+import { placesWithin } from './capacity.ts';
+import { pollMaxMs, poolMembersMax, uploadMsOf, waitingDeltasMax } from './defaults.ts';
+import { Inbox } from './inbox.ts';
+import {
+  type PoolReply,
+  type PoolRequest,
+  type Refusal,
+  type RequestOf,
+  readPoolRequest,
+} from './messages.ts';
+import { type Moment, Places } from './places.ts';
+import type { HostPorts, PooledDelta, PoolInit, PoolSummary } from './ports.ts';
+
+interface HostComponents {
+  readonly pool: HostPorts;
+  readonly clock: Clock;
+  readonly runner: Runner;
+  readonly stopped: Cancellation;
+  view(): ReplicaView;
+  /** Whether it sends no delta of its own now, and so could merge none. */
+  rests(): boolean;
+}
+
+export class PoolHost {
+  readonly #init: PoolInit;
+  readonly #components: HostComponents;
+  readonly #places: Places;
+  readonly #accounts: Accounts;
+  readonly #inbox: Inbox;
+  readonly #uploading = new Set<PeerId>();
+  /** Canceled by the next final block; polls wait for that. */
+  #round: Cancellation;
+  #finalHeight = -1;
+  #head: Moment = { height: -1, ms: 0 };
+  /** How long after a block it last merged. A slow host leaves volunteers more than the shortest round. */
+  #mergeAfterMs: number;
+
+  constructor(init: PoolInit, components: HostComponents) {
+    this.#init = init;
+    this.#components = components;
+    this.#places = new Places(init.run.pools.roundMs, () => this.#capacity);
+    this.#accounts = new Accounts(init, components.pool);
+    this.#inbox = new Inbox(init.run.lateHeights);
+    this.#round = new Cancellation(components.stopped);
+    this.#mergeAfterMs = init.run.pools.roundMs;
+  }
+
+  get summary(): PoolSummary {
+    const places = this.#capacity;
+    return {
+      places,
+      ...(places > 0 ? this.#places.counts : { volunteers: 0, queued: 0 }),
+      ...this.#accounts.totals,
+    };
+  }
+
+  /** R702: The member's next delta waits until this time. */
+  get holdsUntilMs(): number {
+    return this.#head.ms + this.#init.run.pools.roundMs;
+  }
+
+  hasPlace(peer: PeerId): boolean {
+    return this.#places.placeOf(peer) !== undefined;
+  }
+
+  evict(peer: PeerId): void {
+    this.#accounts.of(peer).isEvicted = true;
+    this.#places.leave(peer);
+    this.#inbox.dropAuthor(peer);
+  }
+
+  /** The reply to a request; `undefined` if that is malformed. */
+  serve(from: PeerId, message: Uint8Array): Pending<Uint8Array | undefined> {
+    return this.#components.runner.run(this.#serve(from, readPoolRequest(message)));
+  }
+
+  /** Has the waiting deltas merged into the member's own. */
+  *merge(encode: (pool: readonly PooledDelta[]) => Pending<EncodedDelta>): Task<EncodedDelta> {
+    this.#mergeAfterMs = Math.max(this.#init.run.pools.roundMs, this.#now.ms - this.#head.ms);
+    const pool = this.#inbox.take();
+    const delta = yield* wait(encode(pool));
+    this.#inbox.noteMerged(delta.blob, pool);
+    return delta;
+  }
+
+  noteEffect(effect: Effect): void {
+    if (effect.kind === 'expire') this.#inbox.noteExpired(effect.blob);
+    if (effect.kind !== 'settle') return;
+    const { id, height, contributions } = effect.block;
+    this.#inbox.noteFinal(id, height);
+    const merged = this.#inbox.takeCertified(contributions.map(({ blob }) => blob));
+    if (merged.length === 0) return;
+    this.#accounts.credit(merged, height);
+    this.#components.pool.onMerged?.(merged, height);
+  }
+
+  viewChanged(): void {
+    const { view, clock, stopped } = this.#components;
+    const { head, final } = view();
+    if (head.height !== this.#head.height) this.#head = { height: head.height, ms: clock.now() };
+    if (final.height === this.#finalHeight) return;
+    this.#finalHeight = final.height;
+    this.#inbox.noteFinal(final.block, final.height);
+    this.#places.nextRound(this.#now);
+    const ended = this.#round;
+    this.#round = new Cancellation(stopped);
+    ended.cancel();
+  }
+
+  get #now(): Moment {
+    return { height: this.#finalHeight, ms: this.#components.clock.now() };
+  }
+
+  get #capacity(): number {
+    const { pool, view, rests, stopped } = this.#components;
+    const { role, phase, members } = view();
+    const works =
+      role === 'member' && (phase === 'running' || phase === 'syncing') && !rests() && !stopped.isCancelled;
+    return works ? Math.min(pool.places, placesWithin(this.#init.run, members.length, pool.rates())) : 0;
+  }
+
+  *#serve(from: PeerId, request: PoolRequest | undefined): Task<Uint8Array | undefined> {
+    if (!request) return undefined;
+    const reply = yield* this.#answer(from, request);
+    const whole = typeof reply === 'string' ? { kind: 'refused', reason: reply } : reply;
+    return encodeCbor({ ...whole, ...(request.kind === 'poll' && this.#accounts.receiptFor(from)) });
+  }
+
+  *#answer(from: PeerId, request: PoolRequest): Task<PoolReply | Refusal> {
+    switch (request.kind) {
+      case 'summary':
+        return {
+          kind: 'summary',
+          ...this.summary,
+          members: this.#components.view().members.slice(0, poolMembersMax),
+        };
+      case 'poll':
+        return yield* this.#poll(from, request);
+      case 'offer':
+        return this.#admit(from, request) ?? (yield* this.#receive(from, request));
+      case 'leave':
+        this.#places.leave(from);
+        return { kind: 'accepted' };
+    }
+  }
+
+  *#poll(from: PeerId, request: RequestOf<'poll'>): Task<PoolReply | Refusal> {
+    if (request.run !== this.#init.runId) return 'other-run';
+    if (this.#capacity === 0) return 'no-pool';
+    if (this.#accounts.of(from).isEvicted) return 'evicted';
+    this.#places.apply(from, this.#accounts.check(from, request, this.#finalHeight), this.#now);
+    if (this.hasPlace(from) && (request.after ?? -1) >= this.#finalHeight)
+      yield* sleep(this.#components.clock, pollMaxMs, this.#round);
+    return this.#standingOf(from);
+  }
+
+  #standingOf(volunteer: PeerId): PoolReply | Refusal {
+    if (this.#capacity === 0) return 'no-pool';
+    if (this.#accounts.of(volunteer).isEvicted) return 'evicted';
+    const { height, ms } = this.#now;
+    const place = this.#places.placeOf(volunteer);
+    if (!place) {
+      const turn = this.#places.turnOf(volunteer, height);
+      return turn ? { kind: 'queued', ...turn } : 'queue-full';
+    }
+    const { addressesOf } = this.#components.pool;
+    const neighbors = this.#places
+      .neighborsOf(volunteer, (peer) => addressesOf(peer).length > 0)
+      .map((peer) => ({ peer, addresses: [...addressesOf(peer)] }));
+    const dueMs = Math.max(0, Math.floor(this.#head.ms + this.#mergeAfterMs - ms));
+    return { kind: 'placed', height, dueMs, isInvited: place.isInvited, neighbors };
+  }
+
+  /** R704: Decided before a byte of the delta is read. */
+  #admit(from: PeerId, { base, blobBytes }: RequestOf<'offer'>): Refusal | undefined {
+    if (!this.hasPlace(from) || this.#capacity === 0) return 'no-place';
+    const account = this.#accounts.of(from);
+    if (account.isEvicted) return 'evicted';
+    if (blobBytes > this.#init.run.delta.blobBytesMax) return 'too-large';
+    const baseHeight = this.#inbox.heightOf(base);
+    if (baseHeight === undefined) return 'stale';
+    if (baseHeight <= account.baseHeight || this.#uploading.has(from)) return 'too-frequent';
+    account.baseHeight = baseHeight;
+    const waiting = this.#inbox.waiting.filter(({ author }) => author === from);
+    return waiting.length < waitingDeltasMax ? undefined : 'too-frequent';
+  }
+
+  *#receive(author: PeerId, offer: RequestOf<'offer'>): Task<PoolReply | Refusal> {
+    const { run } = this.#init;
+    const { pool, clock, stopped } = this.#components;
+    const { base, blob, blobBytes, text } = offer;
+    const isInvited = this.#places.placeOf(author)?.isInvited ?? false;
+    let bytes: Uint8Array | undefined;
+    this.#uploading.add(author);
+    try {
+      bytes = yield* within(clock, uploadMsOf(run.pools.roundMs), stopped, (late) =>
+        pool.pull(author, blob, blobBytes, late),
+      );
+    } finally {
+      this.#uploading.delete(author);
+    }
+    if (!bytes) return 'not-served';
+    if (this.#inbox.heightOf(base) === undefined) return 'stale';
+    const norm = this.#normOf({ author, base, bytes });
+    if (norm === undefined) {
+      this.evict(author);
+      return 'malformed';
+    }
+    const steps = Math.min(offer.steps, run.lateHeights * run.round.steps);
+    const tokens = Math.min(offer.tokens, steps * tokensPerStep(run));
+    this.#inbox.add({ author, base, blob, bytes, norm, steps, tokens, text, isInvited });
+    this.#places.noteDelta(author, this.#now);
+    return { kind: 'accepted' };
+  }
+
+  /** `undefined` unless the bytes are a valid delta of this run, author and base. */
+  #normOf({ author, base, bytes }: Pick<PooledDelta, 'author' | 'base' | 'bytes'>): number | undefined {
+    const { run, runId } = this.#init;
+    const expected = { runDigest: runDigest(runId), base: digestOfCid(base), author: publicKeyOf(author) };
+    try {
+      return indexDelta(bytes, { ...deltaLimits(run), expected }).norm;
+    } catch (error) {
+      if (error instanceof DeltaError) return undefined;
+      throw error;
+    }
+  }
+}
