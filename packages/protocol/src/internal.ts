@@ -21,6 +21,7 @@ export { EpochSteps, LedgerProver } from './ledger/share-prover.ts';
 export { encodeState } from './ledger/state-bytes.ts';
 export { storedBase } from './ledger/stored-base.ts';
 export { isOfOtherRun } from './machine/receiving/receive.ts';
+export { isBlockFull } from './size-limits.ts';
 export { restartHeightMax } from './start.ts';
 export {
   isReceiptAuthentic,

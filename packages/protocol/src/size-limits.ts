@@ -1,8 +1,10 @@
 /** Limits that grow with a run's model. None decides whether a block is valid, so peers may differ in them. */
-import { type RunConfig, second, trustedVersion } from '@murmuration/base';
+import { type PeerId, type RunConfig, second, trustedVersion } from '@murmuration/base';
+import type { Contribution } from './block.ts';
 import {
   blockBytesMax,
   blockDeltasMin,
+  guestsMax,
   slowBytesPerSecond,
   slowParametersPerSecond,
   strangerShare,
@@ -12,6 +14,21 @@ import {
 /** R231: Bytes of the deltas in one block. Runs before format 6 keep the limit that their peers of 0.5.0 apply. */
 export const blockBytesOf = ({ protocol, delta }: RunConfig): number =>
   Math.max(blockBytesMax, protocol < trustedVersion ? 0 : blockDeltasMin * delta.blobBytesMax);
+
+/** R231: Whether a block had no room for another guest with a delta of the mean size. */
+export function isBlockFull(
+  run: RunConfig,
+  contributions: readonly Contribution[],
+  members: readonly PeerId[],
+): boolean {
+  const guests = contributions.filter(({ author }) => !members.includes(author));
+  const bytes = contributions.reduce((sum, { blobBytes }) => sum + blobBytes, 0);
+  return (
+    contributions.length >= run.aggregation.contributionsMax ||
+    guests.length >= guestsMax ||
+    bytes + bytes / contributions.length > blockBytesOf(run)
+  );
+}
 
 /** Bytes of strangers' deltas that are requested in one round. */
 export const strangerBytesOf = (run: RunConfig): number => Math.floor(blockBytesOf(run) / strangerShare);

@@ -75,3 +75,10 @@ export const decodingShare = 0.1;
 export const decodingKMin = 64;
 /** Events waiting for the replica; gossip beyond that is ignored. */
 export const eventsMax = 4_096;
+/** A guest pauses when so many deltas in a row have expired, over at least this time: more than an outage costs. */
+export const backoffExpiries = 8;
+export const backoffMinMs: number = 2 * minute;
+/** A try lasts about five rounds: a sixth of the time with rounds of five minutes. */
+export const backoffMaxMs: number = 120 * minute;
+/** A pause ends early when a full block is followed by so many with room; fewer may only lack a late delta. */
+export const backoffRoomBlocks = 4;

@@ -190,6 +190,8 @@ export interface Hooks {
   rests?(): boolean;
   /** Whether nothing is to be trained or sent, because the run has converged. */
   isIdle?(): boolean;
+  /** This guest's deltas keep expiring, so the loop pauses training for at most this time; `undefined`: it resumes. */
+  onBackoff?(pauseMs: number | undefined): void;
   onProgress?(progress: TrainProgress): void;
   /** The privacy budget is used up: the trainer takes no more steps. */
   onBudgetSpent?(): void;

@@ -24,6 +24,7 @@ import type { CatchUpEvent, Hooks, Ports } from './ports.ts';
 import { ReplicaPump } from './replica-pump.ts';
 import { Deferred, type Pending, Runner, type Task, wait } from './task.ts';
 import { Timers } from './timers.ts';
+import { TrainingBackoff } from './training-backoff.ts';
 import { TrainingPace } from './training-pace.ts';
 
 export interface RoundLoopInit {
@@ -58,6 +59,7 @@ export class RoundLoop {
   readonly #timers: Timers;
   readonly #fetcher: BlobFetcher;
   readonly #catchUp: CatchUp;
+  readonly #backoff: TrainingBackoff;
   readonly #driver: EngineDriver;
   readonly #pace: TrainingPace | Volunteer;
   #isStopping = false;
@@ -88,6 +90,14 @@ export class RoundLoop {
     this.#timers = new Timers(ports.clock, (name) => this.post({ kind: 'timer', name }));
     this.#fetcher = new BlobFetcher(shared);
     this.#catchUp = new CatchUp(shared);
+    this.#backoff = new TrainingBackoff(run, {
+      ...shared,
+      view: () => ports.replica.view,
+      onChange: (pauseMs) => {
+        this.restChanged();
+        hooks.onBackoff?.(pauseMs);
+      },
+    });
     this.#driver = new EngineDriver({
       ...shared,
       run,
@@ -130,7 +140,7 @@ export class RoundLoop {
         {
           ...paced,
           host: this.host,
-          rests: () => hooks.rests?.() ?? false,
+          rests: () => this.#backoff.isPaused || (hooks.rests?.() ?? false),
           isIdle: () => hooks.isIdle?.() ?? false,
           line: () => ({ uplink: ports.transport.uplink(), peers: ports.transport.connected().length }),
           onDelta: (delta) => this.#announce(delta),
@@ -256,6 +266,7 @@ export class RoundLoop {
   #perform(effect: Effect): Pending<void> | undefined {
     const { storage, transport } = this.#ports;
     this.#hooks.beforeEffect?.(effect);
+    this.#backoff.note(effect);
     this.host?.noteEffect(effect);
     switch (effect.kind) {
       case 'serve':

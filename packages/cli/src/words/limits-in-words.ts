@@ -18,6 +18,8 @@ const reasons: Readonly<Record<Rest['reason'], string>> = {
   disk: 'the disk is nearly full',
   memory: 'not enough memory for a training step',
   data: 'the data files have changed and cannot be used (the log has the cause); fix them, and training resumes',
+  'deltas-expire':
+    "this guest's deltas keep expiring, because the run is full or this peer is too slow for its rounds (ask a founder for an invitation, or for a run with pools)",
   'budget-spent':
     'the privacy budget is spent (see `murmur status`; data about other people gets its own budget with --privacy-new-cohort)',
 };
@@ -30,6 +32,7 @@ const shortReasons: Readonly<Record<Rest['reason'], string>> = {
   disk: 'disk nearly full',
   memory: 'not enough memory',
   data: 'data unusable',
+  'deltas-expire': 'deltas keep expiring',
   'budget-spent': 'privacy budget spent',
 };
 
@@ -39,7 +42,8 @@ export const restInBrief = ({ reason, until }: Rest): string =>
 
 /** Why a peer trains nothing at the moment. */
 export function restReason({ reason, until, needs }: Rest): string {
-  const begin = until === undefined ? '' : `, which begin at ${clockTime(until)}`;
+  const next = reason === 'hours' ? ', which begin' : '; next try';
+  const begin = until === undefined ? '' : `${next} at ${clockTime(until)}`;
   const size = needs === undefined ? '' : `: about ${formatBytes(needs)} needed in total`;
   return `${reasons[reason]}${begin}${size}`;
 }

@@ -1,6 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { excessInWords, limitsInWords, pauseInWords, restInWords } from '../../src/words/limits-in-words.ts';
+import {
+  excessInWords,
+  limitsInWords,
+  pauseInWords,
+  restInWords,
+  restReason,
+} from '../../src/words/limits-in-words.ts';
 
 test('limitsInWords tells what holds and what it costs, in a line each', () => {
   const lines = limitsInWords({
@@ -59,4 +65,9 @@ test('limitsInWords counts no more rounds than the run has', () => {
     }).join('\n');
   assert.match(linesOf(7_270_363), /The deltas of all rounds are kept\.$/);
   assert.match(linesOf(999), /The deltas of 999 rounds are kept; peers that were offline/);
+});
+
+test('restReason names the remedy and the next try of a guest whose deltas expire', () => {
+  const until = new Date(2030, 0, 1, 20, 0).getTime();
+  assert.match(restReason({ reason: 'deltas-expire', until }), /invitation.*pools\); next try at 20:00$/);
 });

@@ -94,7 +94,7 @@ function remedyOf(finding: Finding, store: string): string | undefined {
     case 'held':
       return `murmur chat ${on}`;
     case 'resting':
-      if (finding.reason === 'budget-spent') return `murmur status ${on}`;
+      if (['budget-spent', 'deltas-expire'].includes(finding.reason)) return `murmur status ${on}`;
       return `murmur ${finding.reason === 'paused' ? 'resume' : 'limits'} ${on}`;
     default:
       return undefined;

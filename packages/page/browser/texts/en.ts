@@ -88,6 +88,7 @@ export const en = {
     paused: 'you paused it',
     hours: 'the time is outside the training hours',
     battery: 'the machine is on battery power',
+    'deltas-expire': 'its deltas keep expiring; ask a founder for an invitation',
     'in-use': 'the machine is in use',
     disk: 'the disk is nearly full',
     memory: 'the memory limit is too low to train',

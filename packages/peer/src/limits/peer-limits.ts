@@ -33,7 +33,16 @@ export type LimitsChange = { readonly [Limit in keyof PeerLimits]: PeerLimits[Li
 
 /** Why a peer trains nothing at the moment. It follows the run, votes and serves all the same. */
 export interface Rest {
-  readonly reason: 'paused' | 'hours' | 'battery' | 'in-use' | 'disk' | 'memory' | 'budget-spent' | 'data';
+  readonly reason:
+    | 'paused'
+    | 'hours'
+    | 'battery'
+    | 'in-use'
+    | 'disk'
+    | 'memory'
+    | 'budget-spent'
+    | 'data'
+    | 'deltas-expire';
   /** When it ends, in ms since 1970, where that is known. */
   readonly until?: number | undefined;
   /** For `memory`: bytes that the peer would need. */

@@ -92,6 +92,8 @@ export interface SessionComponents {
   rests?(): boolean;
   /** What the peer promises to the people in its data is used up: it trains no more. */
   onBudgetSpent?(): void;
+  /** Training pauses for at most this time, because this guest's deltas keep expiring; `undefined`: it resumes. */
+  onBackoff?(pauseMs: number | undefined): void;
   /** A delta was announced, by this peer or another. */
   onContribution?(contribution: Contribution): void;
   /** At a site of secure aggregation: gets the digest of each engine's rows, and throws if they must not be used. */
@@ -336,6 +338,7 @@ export class Session {
       onCatchUp: components.onEvent,
       rests: () => components.rests?.() ?? false,
       isIdle: () => this.#end.isIdle,
+      onBackoff: (pauseMs) => components.onBackoff?.(pauseMs),
       onProgress: (progress) => this.#masked || this.noteProgress(progress),
       onBudgetSpent,
       claimOf: (delta) => {

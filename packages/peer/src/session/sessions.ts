@@ -220,8 +220,12 @@ export class Sessions {
       formatOf: (peer: PeerId) => releases.formatOf(peer),
       onContribution: (contribution: Contribution) => this.#components.onContribution?.(contribution),
       rests: () => limits.rest !== undefined,
+      onBackoff: (pauseMs?: number) =>
+        limits.note({ reason: 'deltas-expire', until: Date.now() + (pauseMs ?? 0) }, pauseMs !== undefined),
       onBudgetSpent: () => limits.note({ reason: 'budget-spent' }, true),
     };
+    // A new round loop begins without a pause.
+    components.onBackoff();
     const interim = new InterimSession(() => this.#openInterim(init, components));
     const session = await Session.open(init, {
       ...components,

@@ -160,6 +160,7 @@ export class RunningLife implements Life {
     const testimony = { text: 2 ** this.peer.index, scores: null, results: null };
     return {
       onFailure: rethrow,
+      onBackoff: (pauseMs) => this.setting.judge.performed(pauseMs === undefined ? 'retry' : 'backoff'),
       beforeEffect: (effect) => this.#before(effect),
       afterEffect: (effect) => this.#after(effect),
       claimOf: () => run.privacy && { epsilon: 1, delta: 1e-9, unit: 'document', mechanism: 'gaussian' },
