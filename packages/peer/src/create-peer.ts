@@ -16,10 +16,12 @@ import {
   configSetting,
   type PeerConfigInput,
   parsePeerConfig,
+  saveConfig,
   savedConfig,
   trainsWith,
 } from './peer-config.ts';
 import { ProtectedData } from './privacy/protected-data.ts';
+import { checkHostData } from './running/check-pool.ts';
 import { RunningPeer } from './running-peer.ts';
 import { loggedCalls } from './session/logged.ts';
 import { checkOwnSites } from './sums/check-sites.ts';
@@ -40,6 +42,7 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
       `${directory} does not belong to a run yet. Join a run with its link, or create one.`,
       { code: 'no-run', directory },
     );
+  checkHostData(config);
   if (config.data.length === 0 && config.role !== 'observer')
     throw new PeerError(
       'This peer has no training data. Pass --data, or --observer to follow the run without training.',
@@ -59,8 +62,7 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
     blobBytesMax: config.archive ? Number.POSITIVE_INFINITY : config.blobBytesMax,
   });
   const store = loggedCalls(opened, 'peer:store', /^(put|forget|reset|adopt|renew)/);
-  const save = (change: Partial<PeerConfigInput>): void =>
-    putJson(store, configSetting, { ...savedConfig(store), ...change });
+  const save = (change: Partial<PeerConfigInput>): void => saveConfig(store, change);
   try {
     checkOwnSites(config, store.identity.peer);
     const { privacyNewCohort: newCohort, privacySpent: spent } = init;

@@ -30,6 +30,7 @@ import {
 import { byteTokenizer, specialTokensMetadata, type TokenizerSource } from '@murmuration/tokenizer';
 import { checkParameterCount, momentCount, sharedOf, statisticsLayersOf } from '@murmuration/training';
 import { toString as toText } from 'uint8arrays/to-string';
+import { afterHold, defaultPools } from './founding/pool-settings.ts';
 import type { RunModel, UnstoredRunModel } from './founding/run-model.ts';
 import { type RunWeights, sizesOfWeights, weightsOf } from './founding/run-weights.ts';
 import { snapshotInterval } from './snapshot-interval.ts';
@@ -115,6 +116,8 @@ export interface RunOptions {
   readonly trusted?: RunConfigInput['trusted'];
   /** Of a pretrained language model: replay and study material. */
   readonly fineTuning?: RunConfigInput['fineTuning'];
+  /** Members host pools of volunteers. `{}` takes a round that suits the model, and an anonymous share of 0.2. */
+  readonly pools?: Partial<NonNullable<RunConfig['pools']>>;
   /** The sites of secure aggregation. */
   readonly sites?: readonly string[];
   /** Sets that members measure the common model on, after so many rounds each. */
@@ -243,6 +246,14 @@ function runAround(
   const byzantineQuorum = Math.floor((2 * founders.length) / 3) + 1;
   const origin = model.isRandom ? ({ random: true } as const) : {};
   const data = model.data.kind === 'table' ? withColumnsReading(model.data) : model.data;
+  const pools = options.pools && {
+    ...defaultPools({
+      weights: parameters + sizes.frozenValues,
+      stepTokens: chosen.batch * inner.accumulate * ('context' in data ? data.context : 1),
+      deltaBytes: deltaBytesMax(parameters, chosen),
+    }),
+    ...options.pools,
+  };
   const run = parseRunConfig({
     protocol: formatFor({
       ...options,
@@ -267,10 +278,13 @@ function runAround(
       steps: chosen.steps,
       overlapSteps: chosen.overlapSteps,
       graceMs: chosen.graceMs,
-      durationMaxMs: Math.max(
-        runDefaults.durationMaxMs,
-        suited?.durationMaxMs ?? 0,
-        options.trusted || suited ? chosen.graceMs : 0,
+      durationMaxMs: afterHold(
+        Math.max(
+          runDefaults.durationMaxMs,
+          suited?.durationMaxMs ?? 0,
+          options.trusted || suited ? chosen.graceMs : 0,
+        ),
+        pools?.roundMs,
       ),
       viewTimeoutMs: chosen.viewTimeoutMs,
     },
@@ -290,6 +304,7 @@ function runAround(
     aggregation,
     ...(options.scores && { scores: options.scores }),
     ...(options.trusted && { trusted: options.trusted }),
+    ...(pools && { pools }),
     ...(options.sites && { sites: options.sites.toSorted() }),
     ...(options.fineTuning && { fineTuning: options.fineTuning }),
     ...(evaluation && { evaluation: { every: evaluation.every, sets: evaluation.sets.map(nameSet) } }),

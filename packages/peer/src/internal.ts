@@ -12,6 +12,7 @@ export {
   stageRound,
 } from './amendment/own-amendment.ts';
 export { consentedNodes, rendezvousOf } from './connecting/rendezvous.ts';
+export { afterHold } from './founding/pool-settings.ts';
 export { applyStored } from './history/apply-stored.ts';
 export { chosenRound } from './history/chosen-round.ts';
 export { noRound } from './history/read-round.ts';
@@ -23,9 +24,11 @@ export { openLedgerNear } from './ledger/ledger-source.ts';
 export { isRolledBack, runAt, type StoredRun, storedChain } from './ledger/stored-chain.ts';
 export { storedSuccessions } from './ledger/stored-successions.ts';
 export { type Outcome, outcomeOf } from './outcome.ts';
+export { saveConfig } from './peer-config.ts';
 export { allWays } from './policy/policy-keys.ts';
 export { inheritStepsWithoutNoise, whyLocalPartIsUncovered } from './privacy/inherited-steps.ts';
 export { whyDataAreProtected } from './privacy/why-protected.ts';
 export { bestReplay } from './releases/best-replay.ts';
+export { checkHostData } from './running/check-pool.ts';
 export { checkOwnSites, readSites } from './sums/check-sites.ts';
 export { storedTranscripts } from './sums/stored-transcripts.ts';

@@ -3,7 +3,7 @@ import type { Store } from '@murmuration/store';
 import * as z from 'zod';
 import { defaults, evaluationSetsMax } from './defaults.ts';
 import { PeerError } from './errors.ts';
-import { getJson } from './json-settings.ts';
+import { getJson, putJson } from './json-settings.ts';
 import { privacySettings } from './privacy/privacy-settings.ts';
 
 /** The store's setting with what was chosen the last time, as JSON. */
@@ -79,6 +79,13 @@ export type PeerConfigInput = z.input<typeof peerConfigSchema>;
 /** What was chosen for a folder's peer the last time. */
 export function savedConfig(store: Pick<Store, 'getSetting'>): Partial<PeerConfigInput> {
   return getJson(store, configSetting) ?? {};
+}
+
+export function saveConfig(
+  store: Pick<Store, 'getSetting' | 'putSetting'>,
+  change: Partial<PeerConfigInput>,
+): void {
+  putJson(store, configSetting, { ...savedConfig(store), ...change });
 }
 
 /** Validates a peer's settings and fills in defaults; throws `PeerError` `bad-settings` that names each bad key. */

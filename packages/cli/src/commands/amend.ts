@@ -12,6 +12,7 @@ import { confirm } from '../terminal/confirm.ts';
 import { changesInWords } from '../words/amendment-in-words.ts';
 import { commandLine } from '../words/command-line.ts';
 import { collect, decimalNumber, wholeNumber, withJson, withStore } from './options.ts';
+import { withPoolSettings } from './strangers-options.ts';
 
 interface AmendCommandOptions extends Omit<AmendOptions, 'directory' | 'statement' | 'spares' | 'confirm'> {
   readonly store: string;
@@ -126,7 +127,7 @@ export function addAmend(program: Command): void {
       new Option('--weights <basis>', "what a peer's weight follows").choices(['equal', 'text', 'samples']),
     )
     .option('--spare <file>', 'complete the quorum with this spare key; repeatable', collect);
-  const foundersOptions = command.options.map((option) => option.attributeName());
+  const foundersOptions = withPoolSettings(command).options.map((option) => option.attributeName());
   withJson(withStore(command))
     .addOption(
       new Option('--accept', "as any peer's owner: consent to the founders' amendment").conflicts(

@@ -21,7 +21,7 @@ import {
   withJson,
   withStore,
 } from './options.ts';
-import { withStrangersOptions } from './strangers-options.ts';
+import { withPublicOptions, withStrangersOptions } from './strangers-options.ts';
 import { trainOption, withModelFileOptions } from './training-options.ts';
 
 function partShare(text: string): number {
@@ -307,5 +307,7 @@ const withRounds = (command: Command): Command =>
 /** All options of `murmur init`. */
 export const withInitOptions = (command: Command): Command =>
   withEvaluationOptions(
-    withStrangersOptions(withMembership(withRounds(withSteps(withModel(withCommon(command)))))),
+    withPublicOptions(
+      withStrangersOptions(withMembership(withRounds(withSteps(withModel(withCommon(command)))))),
+    ),
   );

@@ -18,6 +18,7 @@ import { tieText } from './training-options.ts';
 interface InitOptions extends Pick<RunSettings, 'name' | 'closed' | 'address'> {
   readonly store: string;
   readonly json: boolean;
+  readonly pool?: number;
 }
 
 const adapterDefaultsText = `--learning-rate ${adapterOptions.learningRate}, --steps ${adapterOptions.steps}, --k ${adapterOptions.k}`;
@@ -43,6 +44,7 @@ Examples:
   murmur init --earned-after 0          # membership by invitation only
   murmur init --closed                  # connecting requires the link
   murmur init --strangers               # tolerate untrusted peers
+  murmur init --pool 64                 # a public run with volunteers
   murmur init --evaluation manners:95%  # gate releases on a prompt test
 
 With --train lora the defaults are ${adapterDefaultsText}.
@@ -117,6 +119,7 @@ function print(
           frozen: { values: run.model.frozen.values, bytes: frozenBytes(run.model.frozen) },
         }),
         ...(costs.length > 0 && { languages: costs }),
+        ...(run.pools && { pools: run.pools }),
         ...(run.privacy && { privacy: run.privacy }),
         ...(run.evaluation && { evaluation: run.evaluation }),
       }),
@@ -171,7 +174,12 @@ function warnOfUnnamedClasses({ data }: FoundedRun['run'], classCount: number | 
 
 async function init(options: InitOptions, command: Command): Promise<void> {
   const founded = await withPreparation((following) =>
-    initRun({ ...typedSettings(command), ...following, directory: options.store }),
+    initRun({
+      ...typedSettings(command),
+      ...(options.pool && { pool: options.pool }),
+      ...following,
+      directory: options.store,
+    }),
   ).catch(advise('store-exists', ' Pass --store with another data directory.'));
   print(founded, options);
   warnOfTwo(founded.run, options.store);

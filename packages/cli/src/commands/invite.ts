@@ -1,5 +1,6 @@
 import { formatRunWord, type InvitedRole, invite, parseRunLink } from '@murmuration/run';
 import { type Command, Option } from 'commander';
+import { printError } from '../print-error.ts';
 import { wholeNumber, withJson, withStore } from './options.ts';
 
 interface InviteCommandOptions {
@@ -11,11 +12,17 @@ interface InviteCommandOptions {
   readonly uses: number;
 }
 
+const effects = {
+  member: 'This peer will vote and can host a pool. To invite a volunteer instead, add --role guest.',
+  volunteer: 'This volunteer has full weight in every pool.',
+  'own-volunteer': 'This volunteer has full weight in your pool. Other hosts treat it as anonymous.',
+} as const;
+
 export function addInvite(program: Command): void {
   withJson(withStore(program.command('invite')))
     .argument('<peer id>', 'peer to invite, as `murmur id` prints it')
     .description(
-      'Sign an invitation that makes a peer a member, and print the link to send to it. For founders only.',
+      'Sign an invitation that makes a peer a member, and print the link to send to it. For founders; in a public run, any member can invite a volunteer to its pool.',
     )
     .option(
       '--link <link>',
@@ -26,7 +33,7 @@ export function addInvite(program: Command): void {
     .addOption(
       new Option(
         '--role <role>',
-        'a member votes; a guest does not, but its contributions are fetched before those of uninvited peers',
+        'a member votes; a guest does not, but its contributions are fetched before those of uninvited peers; in a public run it is a volunteer with full weight',
       )
         .choices(['member', 'guest'])
         .default('member'),
@@ -40,19 +47,31 @@ export function addInvite(program: Command): void {
     .addHelpText(
       'after',
       `
-Example:
-  murmur invite 12D3KooW… --store my-run`,
+Examples:
+  murmur invite 12D3KooW… --store my-run
+  murmur invite 12D3KooW… --role guest  # a volunteer of a public run`,
     )
-    .action(async (guest: string, { store, json, link, expires, role, uses }: InviteCommandOptions) => {
-      const terms = { role, uses, ...(expires ? { expires } : {}) };
-      const invited = await invite({ directory: store, guest, ...(link && { link }), ...terms });
-      if (json) console.log(JSON.stringify(invited));
-      else {
-        console.log(formatRunWord(parseRunLink(invited.link)));
-        if (invited.signatures < invited.needed)
-          console.error(
-            `${invited.signatures} of ${invited.needed} founders have signed. Send this link to the next founder.`,
-          );
-      }
-    });
+    .action(
+      async (
+        guest: string,
+        { store, json, link, expires, role, uses }: InviteCommandOptions,
+        command: Command,
+      ) => {
+        const terms = {
+          ...(command.getOptionValueSource('role') === 'cli' && { role }),
+          uses,
+          ...(expires ? { expires } : {}),
+        };
+        const invited = await invite({ directory: store, guest, ...(link && { link }), ...terms });
+        if (json) console.log(JSON.stringify(invited));
+        else {
+          console.log(formatRunWord(parseRunLink(invited.link)));
+          if (invited.invitedAs) printError(effects[invited.invitedAs]);
+          if (invited.signatures < invited.needed)
+            console.error(
+              `${invited.signatures} of ${invited.needed} founders have signed. Send this link to the next founder.`,
+            );
+        }
+      },
+    );
 }

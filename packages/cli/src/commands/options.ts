@@ -293,6 +293,11 @@ const withNetworkOptions = (command: Command): Command =>
     )
     .option('--no-always-on', 'this machine may go offline')
     .option(
+      '--pool <places>',
+      'as a member of a public run, host this many volunteers; 0 stops hosting; with `murmur train`, makes a new run public',
+      wholeNumber(0, 1_024),
+    )
+    .option(
       '--nickname <name>',
       `name that all peers of the run see beside this peer's id, up to ${nicknameLengthMax} characters`,
       nicknameOf,
@@ -414,6 +419,7 @@ export interface PeerOptions extends LimitOptions, DataOptions, ComputeSettings 
   /** Absent, as the next two: the choice of the last time. */
   readonly observer?: boolean;
   readonly alwaysOn?: boolean;
+  readonly pool?: number;
   readonly mdns?: boolean;
   readonly rendezvous?: boolean;
   readonly rendezvousNode?: string[];

@@ -32,6 +32,7 @@ export const peerRequestOf = (options: PeerOptions): PeerRequest => ({
   directory: options.store,
   ...servingOf(options),
   alwaysOn: options.alwaysOn,
+  pool: options.pool,
   limits: limitsChangeOf(options),
   nickname: orNone(options.nickname),
   data: options.data,

@@ -1,7 +1,7 @@
 /** What defends a run in which anybody may train along, as `murmur init` takes it. */
 import { type Preparation, preparations } from '@murmuration/base';
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { decimalNumber } from './options.ts';
+import { decimalNumber, wholeNumber } from './options.ts';
 
 function preparationsOf(text: string): readonly Preparation[] {
   const words = text.split(',').map((word) => word.trim());
@@ -50,3 +50,27 @@ export const withStrangersOptions = (command: Command): Command =>
         .choices(['none', 'shown', 'weigh'])
         .default('none'),
     );
+
+export const withPoolSettings = (command: Command): Command =>
+  command
+    .option(
+      '--min-round <seconds>',
+      'shortest round of a public run, in which volunteers download and train; at first chosen from the size of the model',
+      decimalNumber(0.1, 86_400),
+    )
+    .option(
+      '--anonymous-share <share>',
+      'the most that uninvited volunteers weigh together in a pool; at first 0.2',
+      decimalNumber(0.001, 0.999),
+    );
+
+export const withPublicOptions = (command: Command): Command =>
+  withPoolSettings(
+    command
+      .optionsGroup('Public runs:')
+      .option(
+        '--pool <places>',
+        'create a public run, and host this many volunteers; implies --strangers',
+        wholeNumber(1, 1_024),
+      ),
+  );

@@ -26,6 +26,8 @@ const listed: Readonly<Record<string, string>> = {
   k: 'top-k sparsification: values sent per chunk of 4,096 on a fast connection',
   weights: 'aggregation weights of peers; classifiers and regressions default to samples, as in FedAvg',
   rounds: 'train for this many rounds, without early stopping',
+  minRound: 'with --pool: the shortest round, in which volunteers download and train',
+  anonymousShare: 'with --pool: the most that uninvited volunteers weigh together (default: 0.2)',
 };
 
 /** The model is an argument, and decides the others. */
@@ -56,6 +58,8 @@ Examples:
   murmur train --data texts/
   # the same with a shared trunk, and a part for each peer's language
   murmur train --data texts/ --parts 60%
+  # a public run: anybody can volunteer, and this peer hosts 64 at a time
+  murmur train --data texts/ --pool 64
   # a table: classifier or regression
   murmur train --data cohort.csv --label outcome
   # time to event: the risk of death within five years
@@ -70,10 +74,11 @@ Examples:
   murmur train --data scans/
   murmur train resnet18.onnx --data scans/
 
-Anyone with the link can train and read the model: share it only with
-people you trust. Early stopping ends training when no peer's validation loss
-improves, and training resumes when a friend joins. Run the command again to
-resume after Ctrl-C. Most other options of \`murmur init\` also work here.
+Anyone with the link can train and read the model. Without --pool, share it only
+with people you trust; early stopping then ends training when no peer's
+validation loss improves, and training resumes when a friend joins. Run the
+command again to resume after Ctrl-C. Most other options of \`murmur init\` also
+work here.
 
 ${savedOptionsNote}`,
     );

@@ -1,4 +1,5 @@
 /** The plan of any task as text. A row appears if the plan has something for it. */
+
 import {
   classNamesOf,
   namesInWords,
@@ -13,6 +14,7 @@ import type { TrainingPlan } from '@murmuration/run';
 import { summedDataOf } from '@murmuration/run/internal';
 import { printable } from '../terminal/text-width.ts';
 import { counted, formatBytes, formatCount, formatDuration } from '../words/format.ts';
+import { anonymousInWords } from '../words/pool-in-words.ts';
 import { classesInWords, splitInWords } from '../words/samples-in-words.ts';
 import type { StatusRow } from '../words/status-rows.ts';
 import { replayParts, studyParts } from '../words/study-in-words.ts';
@@ -109,7 +111,7 @@ function fineTuningRows({ task, run, data, study }: TrainingPlan, isPrivate: boo
 }
 
 function trainingRows({ run, data, estimate }: TrainingPlan): Rows {
-  const { batch, inner, round, delta, trusted, rounds } = run;
+  const { batch, inner, round, delta, trusted, rounds, pools } = run;
   const { weights } = run.aggregation;
   return {
     steps: [
@@ -119,10 +121,15 @@ function trainingRows({ run, data, estimate }: TrainingPlan): Rows {
     ],
     rounds: [
       `${counted(round.steps, 'step')} each`,
+      pools && `at least ${formatDuration(pools.roundMs)}`,
       `top-k ${delta.k} of 4096`,
       `deltas up to ${formatBytes(delta.blobBytesMax)}`,
     ],
-    length: [trusted?.earlyStopping ? "until no peer's validation loss improves" : counted(rounds, 'round')],
+    length: [
+      trusted?.earlyStopping ? "until no peer's validation loss improves" : counted(rounds, 'round'),
+      pools && `at least ${formatDuration(rounds * pools.roundMs)}`,
+      pools && 'no early stopping',
+    ],
     estimate: data &&
       estimate && [
         `${formatDuration(Math.ceil(estimate.seconds) * second)} on this machine`,
@@ -133,6 +140,7 @@ function trainingRows({ run, data, estimate }: TrainingPlan): Rows {
       'weighted by sample count',
       run.sites ? 'only the total is shared' : 'peers share theirs, rounded to two digits',
     ],
+    public: pools && ['anyone with the link can volunteer', anonymousInWords(pools)],
     peers: trusted && [
       run.sites
         ? 'anyone with the link can read the sums'

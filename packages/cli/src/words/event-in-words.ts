@@ -7,6 +7,7 @@ import { counted, formatBytes, formatCount, formatDuration } from './format.ts';
 import { restInWords } from './limits-in-words.ts';
 import { metricsLine } from './metrics-in-words.ts';
 import { peersInWords } from './peer-names.ts';
+import { volunteerParts } from './pool-in-words.ts';
 import { newPromiseInWords, openStepsInWords } from './privacy-in-words.ts';
 import { isolationInWords, rendezvousInWords } from './rendezvous-in-words.ts';
 import { runPartInWords } from './run-part-in-words.ts';
@@ -246,6 +247,8 @@ export function eventInWords(event: PeerEvent): string | undefined {
       return `the privacy guarantee does not cover ${openStepsInWords(event.steps)}`;
     case 'rests':
       return restInWords(event);
+    case 'volunteer':
+      return `volunteer: ${volunteerParts(event).join('; ')}`;
     case 'trains-on':
       return 'training has resumed';
     default:

@@ -29,6 +29,8 @@ export function levelOf(event: PeerEvent): Level {
         : 'info';
     case 'rests':
       return event.reason === 'budget-spent' ? 'warning' : 'info';
+    case 'volunteer':
+      return event.state === 'no-host' ? 'warning' : 'info';
     case 'recovery':
       return event.state === 'opened' || event.state === 'abandoned' ? 'warning' : 'info';
     case 'trainer-awaited':

@@ -1,11 +1,13 @@
 /** How a run weighs what its peers bring, where it does more than to take the mean. */
+
 import type { RunRules } from '@murmuration/run';
-import { formatShare } from './format.ts';
+import { formatDuration, formatShare } from './format.ts';
+import { anonymousInWords } from './pool-in-words.ts';
 
 /** Nothing of a run whose members count alike. */
-export function rulesInWords({ aggregation, scores, quorum }: RunRules): string | undefined {
+export function rulesInWords({ aggregation, scores, quorum, pools }: RunRules): string | undefined {
   const { rule, before = [], liars, weights, guestShare } = aggregation;
-  const isPlain = rule === 'mean' && before.length === 0 && !weights && !scores;
+  const isPlain = rule === 'mean' && before.length === 0 && !weights && !scores && !pools;
   if (isPlain) return undefined;
   return [
     [rule, ...(before.length > 0 ? [`after ${before.join(' and ')}`] : [])].join(' '),
@@ -20,7 +22,8 @@ export function rulesInWords({ aggregation, scores, quorum }: RunRules): string 
             : 'members score all contributions',
         ]
       : []),
-    ...(weights === 'samples'
+    ...(pools ? [anonymousInWords(pools), `a round takes at least ${formatDuration(pools.roundMs)}`] : []),
+    ...(weights === 'samples' || pools
       ? []
       : [`guests together have at most ${formatShare(guestShare)} of the members' weight`]),
     ...(quorum === 'byzantine' ? ['only invited members vote'] : []),

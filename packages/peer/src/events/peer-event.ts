@@ -10,6 +10,7 @@ import type { DialReport, Surroundings } from '@murmuration/network';
 import type { Guarantee } from '@murmuration/privacy';
 import type { NamedResult, Report } from '@murmuration/protocol';
 import type { SettingChange } from '@murmuration/protocol/internal';
+import type { VolunteerStatus } from '@murmuration/session/internal';
 import type { FasterTrainer } from '@murmuration/trainer';
 import type { DeviceChoice, TrainingTrouble } from '@murmuration/training';
 import type { PendingAmendment } from '../amendment/pending-amendment.ts';
@@ -197,6 +198,11 @@ export type PeerEvent =
    * Early stopping: no peer's validation loss is improving (`converged`), or one is improving again (`resumed`).
    */
   | { readonly kind: 'converged' | 'resumed'; readonly round: number }
+  /**
+   * A volunteer's `state` changed: `seeking` a host, `queued` at `position` for about `rounds` rounds, `placed` in the pool
+   * of `host`, `resting`, or `no-host`. `mergedDeltas` and `mergedTokens` are the totals of its receipts.
+   */
+  | ({ readonly kind: 'volunteer' } & VolunteerStatus)
   /** A view ended without a block. */
   | Reported<'skipped'>
   /** A peer is a member from membership epoch `epoch` on. */

@@ -1,6 +1,6 @@
 import type { Cid, RunConfig } from '@murmuration/base';
 import { isAtLeast } from '@murmuration/privacy';
-import { checkInvitation, parseInvitation } from '@murmuration/protocol';
+import { checkInvitation, type Invitation, parseInvitation } from '@murmuration/protocol';
 import { type Store, verifySignature } from '@murmuration/store';
 import { invitationSetting } from '../connecting/stored-invitation.ts';
 import { PeerError } from '../errors.ts';
@@ -8,6 +8,7 @@ import type { PeerListener } from '../events/listeners.ts';
 import type { PeerConfig } from '../peer-config.ts';
 import { checkAskedPrivacy } from '../privacy/asked-privacy.ts';
 import { checkRunSites } from '../sums/check-sites.ts';
+import { checkHost } from './check-pool.ts';
 
 export interface EntryInit {
   readonly runId: Cid;
@@ -29,7 +30,12 @@ function tellPrivacy(init: EntryInit, onEvent: PeerListener): void {
   onEvent({ kind: 'privacy', guarantee, before });
 }
 
-function checkPatience({ founders }: RunConfig, { config, store }: EntryInit): void {
+function checkPatience({ founders, pools }: RunConfig, { config, store }: EntryInit): void {
+  if (config.patience !== null && pools)
+    throw new PeerError(
+      "patience: your validation loss does not show whether volunteers' data still improve the model. Add --no-patience, and end the run with `murmur extend`.",
+      { code: 'bad-settings' },
+    );
   if (config.patience !== null && !founders.includes(store.identity.peer))
     throw new PeerError(
       "patience: early stopping needs a founder's peer, because only founders can change the end of a run.",
@@ -43,14 +49,17 @@ function checkPatience({ founders }: RunConfig, { config, store }: EntryInit): v
     );
 }
 
-function checkOwnInvitation(run: RunConfig, { runId, store }: EntryInit): void {
+/** Any host may sign for its own pool, and only that host can tell whether the signature counts. */
+const signersOf = (run: RunConfig, { role, signatures }: Invitation): RunConfig =>
+  run.pools && role === 'guest'
+    ? { ...run, founders: signatures.map(({ founder }) => founder), invitationSignatures: 1 }
+    : run;
+
+function checkOwnInvitation(run: RunConfig, { runId, store }: EntryInit, invitation: Invitation): void {
   const { peer } = store.identity;
-  const bytes = store.getSetting(invitationSetting);
-  if (!bytes) return;
-  const invitation = parseInvitation(bytes);
   const problem =
     invitation.guest === peer
-      ? checkInvitation(invitation, run, runId, verifySignature)
+      ? checkInvitation(invitation, signersOf(run, invitation), runId, verifySignature)
       : `invitation for ${invitation.guest}`;
   if (problem)
     throw new PeerError(
@@ -65,6 +74,9 @@ export function checkEntry(run: RunConfig, init: EntryInit, onEvent: PeerListene
   checkPatience(run, init);
   checkAskedPrivacy(run, init.config);
   tellPrivacy(init, onEvent);
-  checkOwnInvitation(run, init);
+  const bytes = init.store.getSetting(invitationSetting);
+  const invitation = bytes && parseInvitation(bytes);
+  if (invitation) checkOwnInvitation(run, init, invitation);
+  if (init.config.pool) checkHost(run, init.store, invitation);
   if (run.sites) onEvent({ kind: 'sites', sites: run.sites });
 }

@@ -156,7 +156,7 @@ export class StatusReporter {
       store,
       { ...status, privacy },
       {
-        roster: this.#view?.members,
+        roster: this.#view?.members ?? lastStatus(store)?.roster,
         met: met.list(network()?.neighbours() ?? []),
       },
     );

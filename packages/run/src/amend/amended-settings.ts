@@ -3,9 +3,11 @@
 import { formatFor, parseRunConfig, type RunConfig, second } from '@murmuration/base';
 import { skippedRoundsOf } from '@murmuration/base/internal';
 import { deltaBytesMax, statisticsCount } from '@murmuration/delta';
+import { afterHold } from '@murmuration/peer/internal';
 import { foundersNeeded } from '@murmuration/protocol';
 import { scheduleOf } from '../create/found-options.ts';
-import type { RunSettings } from '../create/settings.ts';
+import { poolSettingIn, poolsOf } from '../create/public-run.ts';
+import { flagOf, type RunSettings } from '../create/settings.ts';
 import { badOption } from '../errors.ts';
 
 export const amendableSettings = [
@@ -20,6 +22,8 @@ export const amendableSettings = [
   'bits',
   'grace',
   'weights',
+  'minRound',
+  'anonymousShare',
   'founder',
 ] as const;
 
@@ -57,6 +61,19 @@ function roundOf({ round }: RunConfig, { steps = round.steps, grace }: AmendedSe
   return { ...round, steps, graceMs, durationMaxMs: Math.max(round.durationMaxMs, graceMs) };
 }
 
+function withPools(
+  { pools: before }: RunConfig,
+  wish: AmendedSettings,
+  round: RunConfig['round'],
+): Pick<RunConfig, 'round' | 'pools'> {
+  const idle = !before && poolSettingIn(wish);
+  if (idle) throw badOption(`Cannot change ${flagOf(idle)}: this run has no pools. Omit it.`);
+  if (!before) return { round };
+  const pools = { ...before, ...poolsOf(wish) };
+  const waitMs = Math.max(round.graceMs, round.durationMaxMs - before.roundMs);
+  return { pools, round: { ...round, durationMaxMs: afterHold(waitMs, pools.roundMs) } };
+}
+
 function foundersOf(
   run: RunConfig,
   { founder = [] }: AmendedSettings,
@@ -89,7 +106,7 @@ export function amendedSettings(
     ...(hasSpares && { spares: left }),
     rounds,
     inner: innerOf(run, wish),
-    round: roundOf(run, wish),
+    ...withPools(run, wish, roundOf(run, wish)),
     delta: deltaOf(run, wish),
     aggregation: { ...aggregation, ...(weights !== 'equal' && { weights }) },
   };

@@ -1,4 +1,5 @@
 /** From settings that are named as flags to a call of `found`. */
+
 import { publicKeyOf, type RunConfigInput, runDefaults, second, sizesOfRun } from '@murmuration/base';
 import { type RunModel, sizesOfModel } from '@murmuration/peer';
 import type { Trunk } from '@murmuration/protocol';
@@ -9,6 +10,7 @@ import { withNamedWeights } from './class-weights.ts';
 import { adapterDeltas, adapterOptimizer, type InnerSettings, optimizers } from './defaults.ts';
 import { checkMachine } from './machine-check.ts';
 import { beginStep } from './progress.ts';
+import { poolsOf } from './public-run.ts';
 import type { Request } from './request.ts';
 import { type Recipe, type RunSettings, withDefaults } from './settings.ts';
 
@@ -90,6 +92,7 @@ export async function foundOptions(
     ...(options.address && { addresses: options.address }),
     closed: options.closed,
     ...(options.trusted && { trusted: options.trusted }),
+    ...(options.pool ? { pool: options.pool, pools: poolsOf(options) } : {}),
     ...(options.sites && { sites: options.sites }),
     ...(options.fineTuning && { fineTuning: options.fineTuning }),
     ...(options.askPrivacy && { privacy: options.askPrivacy }),

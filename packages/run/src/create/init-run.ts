@@ -1,6 +1,7 @@
 import type { FoundedRun } from '../govern/found.ts';
 import type { ChosenModel } from './choose-model.ts';
 import { refuseIdleSettings } from './idle-settings.ts';
+import { withPublicTerms } from './public-run.ts';
 import type { Request } from './request.ts';
 import { resolveModelOptions, trainingUse } from './resolve-model.ts';
 import { withDefaults } from './settings.ts';
@@ -9,7 +10,8 @@ import { knownOf } from './training-request.ts';
 export interface InitializedRun extends FoundedRun, Pick<ChosenModel, 'tied' | 'costs' | 'classCount'> {}
 
 /** `murmur init`: creates a run without a task's recipe, and reads no training data. */
-export async function initRun(request: Request): Promise<InitializedRun> {
+export async function initRun(given: Request): Promise<InitializedRun> {
+  const request = withPublicTerms(given);
   const resolved = await resolveModelOptions(request, trainingUse(request), request);
   const known = resolved.model === undefined ? resolved : await knownOf(resolved.model, resolved);
   refuseIdleSettings(request, withDefaults(known));

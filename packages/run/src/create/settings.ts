@@ -113,6 +113,11 @@ export const settingsSchema = z.object({
   weights: z.enum(['equal', 'text', 'samples']).default('equal'),
   scores: z.enum(['none', 'shown', 'weigh']).default('none'),
 
+  // A public run, which a request makes with `pool`.
+  /** The shortest round, in seconds. */
+  minRound: z.number().min(0.1).max(86_400).optional(),
+  anonymousShare: z.number().gt(0).lt(1).optional(),
+
   evaluation: z.array(objectWith<ChosenSet>('path')).readonly().optional(),
   evaluateEvery: count.default(100),
 });

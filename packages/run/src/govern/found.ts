@@ -22,6 +22,8 @@ export interface FoundOptions extends Omit<RunOptions, 'nonce' | 'founders' | 's
   readonly addresses?: readonly string[];
   /** Whether only those can connect who have a link of the run, by a secret in it; default no. */
   readonly closed?: boolean;
+  /** With `pools`: the places that the first founder's peer hosts. */
+  readonly pool?: number;
   /** Ends it: the promise rejects with the signal's reason, and a folder that was new is removed. */
   readonly signal?: AbortSignal | undefined;
   /** Gets the share of the weights that have been stored. */
@@ -63,6 +65,7 @@ export async function found(options: FoundOptions): Promise<FoundedRun> {
   // As `start` prints them, with the peer's own id, or without.
   const places = addresses.map((address) => checkMultiaddr(address).replace(/\/p2p\/[^/]+$/, ''));
   const { announceAt, storeRun } = await import('@murmuration/peer');
+  const { saveConfig } = await import('@murmuration/peer/internal');
   const isNew = !existsSync(directory);
   const store = openStore({ directory });
   try {
@@ -81,6 +84,7 @@ export async function found(options: FoundOptions): Promise<FoundedRun> {
     if (secret) store.putRunSecret(secret);
     await storeRun(store, created);
     if (places.length > 0) announceAt(store, places);
+    if (run.pools && options.pool) saveConfig(store, { pool: options.pool });
     return { run, runId, peer, link };
   } catch (error) {
     store.close();

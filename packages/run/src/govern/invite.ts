@@ -7,7 +7,7 @@ import { formatRunLink } from '../join/link-url.ts';
 import { parseRunLink } from '../join/parse-link.ts';
 
 export interface InviteOptions {
-  /** Folder of a founder; its peer may be running. */
+  /** Folder of a founder, or of any member of a run with pools; its peer may be running. */
   readonly directory: string;
   readonly guest: string;
   /**
@@ -17,7 +17,10 @@ export interface InviteOptions {
   readonly link?: string;
   /** Last round at which the invitation may be used; absent: the run's last. */
   readonly expires?: number;
-  /** `member` (the default) votes; the work of a `guest` is fetched before that of strangers. */
+  /**
+   * `member` (a founder's default) votes; the work of a `guest` is fetched before that of strangers. In a run with pools, a
+   * `guest` is a volunteer outside the anonymous share.
+   */
   readonly role?: InvitedRole;
   /** How often it may be used, default 1: a peer that has left may come back. */
   readonly uses?: number;
@@ -28,7 +31,12 @@ export interface InvitedLink {
   /** Founders who have signed, and how many must. */
   readonly signatures: number;
   readonly needed: number;
+  /** In a run with pools: a member, or a volunteer that is invited to all pools or only to the signers'. */
+  readonly invitedAs?: 'member' | 'volunteer' | 'own-volunteer';
 }
+
+/** A volunteer presents its invitation again and again, also after the run was extended. */
+const lastRoundMax: number = 2 ** 31;
 
 function checkPeerId(guest: string): void {
   try {
@@ -42,8 +50,8 @@ function checkPeerId(guest: string): void {
 
 /** Signs (or countersigns) an invitation bound to one peer id, and puts it into the run link. */
 export async function invite(options: InviteOptions): Promise<InvitedLink> {
-  const { directory, guest, link, expires, role = 'member', uses = 1 } = options;
-  const { knownEnd } = await import('@murmuration/peer');
+  const { directory, guest, link, expires, uses = 1 } = options;
+  const { knownEnd, lastStatus } = await import('@murmuration/peer');
   checkPeerId(guest);
   const given = link === undefined ? undefined : parseRunLink(link);
   const store = openStore({ directory, readOnly: true });
@@ -58,9 +66,19 @@ export async function invite(options: InviteOptions): Promise<InvitedLink> {
     const settings = await store.getBlob(runId);
     const run = settings && decodeRunConfig(settings);
     const { identity } = store;
-    if (!run?.founders.includes(identity.peer))
+    const isFounder = run?.founders.includes(identity.peer);
+    const role = invitation
+      ? parseInvitation(invitation).role
+      : (options.role ?? (isFounder ? 'member' : 'guest'));
+    const isVolunteer = run?.pools !== undefined && role === 'guest';
+    if (isVolunteer && !isFounder && !lastStatus(store)?.roster?.includes(identity.peer))
       throw new RunError(
-        `Only a founder can invite peers. ${directory} belongs to ${identity.peer}, which is not a founder. ` +
+        `Only a member can invite volunteers, and the peer of ${directory} is not one. Use a host's data directory.`,
+        { code: 'bad-option' },
+      );
+    if (!run || !(isFounder || isVolunteer))
+      throw new RunError(
+        `Only a founder can invite ${run?.pools ? 'members' : 'peers'}. ${directory} belongs to ${identity.peer}, which is not a founder. ` +
           "Use a founder's data directory.",
         { code: 'bad-option' },
       );
@@ -70,7 +88,7 @@ export async function invite(options: InviteOptions): Promise<InvitedLink> {
         runId,
         guest: guest as PeerId,
         role,
-        expires: expires ?? knownEnd(store, run).rounds,
+        expires: expires ?? (isVolunteer ? lastRoundMax : knownEnd(store, run).rounds),
         uses,
       });
     const earlier = parseInvitation(unsigned);
@@ -79,10 +97,13 @@ export async function invite(options: InviteOptions): Promise<InvitedLink> {
         code: 'bad-link',
       });
     const signed = signInvitation(unsigned, identity.peer, (bytes) => identity.sign(bytes));
+    const signatures = parseInvitation(signed).signatures.length;
+    const volunteer = isFounder && signatures >= run.invitationSignatures ? 'volunteer' : 'own-volunteer';
     return {
       link: formatRunLink({ ...place, invitation: signed }),
-      signatures: parseInvitation(signed).signatures.length,
-      needed: run.invitationSignatures,
+      signatures,
+      needed: isFounder ? run.invitationSignatures : 1,
+      ...(run.pools && { invitedAs: isVolunteer ? volunteer : 'member' }),
     };
   } finally {
     store.close();

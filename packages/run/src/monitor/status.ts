@@ -8,7 +8,7 @@ import { amendmentsOf, type PastAmendment } from '../audit/amendments-of.ts';
 import { evaluationsOf, type RunEvaluations } from '../audit/evaluations-of.ts';
 
 /** How a run weighs what its peers bring, and who votes. */
-export type RunRules = Pick<RunConfig, 'aggregation' | 'scores' | 'quorum'>;
+export type RunRules = Pick<RunConfig, 'aggregation' | 'scores' | 'quorum' | 'pools'>;
 
 /** Where the run of a folder is. */
 export interface RunStatus {
@@ -35,7 +35,8 @@ export interface RunStatus {
   readonly status: SavedStatus | null;
 }
 
-const rulesOf = ({ aggregation, scores, quorum }: RunConfig): RunRules => ({
+const rulesOf = ({ aggregation, scores, quorum, pools }: RunConfig): RunRules => ({
+  ...(pools && { pools }),
   aggregation,
   quorum,
   ...(scores && { scores }),

@@ -3,11 +3,12 @@
  * and length, the task's recipe, the request, and what the model fixes.
  */
 
-import { peerIdOf, type RunConfig } from '@murmuration/base';
+import { peerIdOf, type RunConfig, second } from '@murmuration/base';
 import { modelNameOf } from '@murmuration/checkpoints';
 import { foundOptions, foundWith } from '../create/found-options.ts';
 import { refuseIdleSettings } from '../create/idle-settings.ts';
 import { roleIn } from '../create/machine-check.ts';
+import { withPublicTerms } from '../create/public-run.ts';
 import type { Request } from '../create/request.ts';
 import { flagOf, type NamedWeights, withDefaults } from '../create/settings.ts';
 import { badOption } from '../errors.ts';
@@ -57,8 +58,14 @@ function checkBeforeDownload(request: Request, task: TaskName): void {
     );
 }
 
+function withShortestRounds(facts: PlanFacts, { pools, rounds }: RunConfig): PlanFacts {
+  if (!facts.estimate || !pools) return facts;
+  const seconds = Math.max(facts.estimate.seconds, (rounds * pools.roundMs) / second);
+  return { ...facts, estimate: { ...facts.estimate, seconds } };
+}
+
 export async function planNewRun(given: Request, workspace: string): Promise<NewRun> {
-  const request = withSharedPrivacy(given);
+  const request = withSharedPrivacy(withPublicTerms(given));
   const task = taskNameOf(request);
   checkBeforeDownload(request, task);
   checkSitesRequest(request);
@@ -88,13 +95,18 @@ export async function planNewRun(given: Request, workspace: string): Promise<New
   refuseIdleSettings(request, withDefaults(chosen));
   const options = await foundOptions(chosen, model, trunk);
   request.signal?.throwIfAborted();
-  const plan = { task, ...facts, ...weights };
+  const planOf = (run: RunConfig): TrainingPlan => ({
+    task,
+    ...withShortestRounds(facts, run),
+    ...weights,
+    run,
+  });
   return {
-    preview: async () => ({ ...plan, run: (await checkedDraft(options, peerIdOf(new Uint8Array(32)))).run }),
+    preview: async () => planOf((await checkedDraft(options, peerIdOf(new Uint8Array(32)))).run),
     async create() {
       const { run } = await found(options, request);
       if (request.model && chosen.model) rememberBaseModel(request.directory, request.model, chosen.model);
-      return { ...plan, run };
+      return planOf(run);
     },
   };
 }

@@ -2,7 +2,8 @@ import { existsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { removeTree } from '@murmuration/files';
-import { checkCertificate, freshNonce, type Peer } from '@murmuration/peer';
+import { checkCertificate, freshNonce, type Peer, parsePeerConfig } from '@murmuration/peer';
+import { checkHostData } from '@murmuration/peer/internal';
 import {
   checkedRequest,
   isSetting,
@@ -43,8 +44,10 @@ async function resumed(request: Request): Promise<TrainingPlan | undefined> {
   const { config } = peerInitOf(peerRequestOf(request));
   request.signal?.throwIfAborted();
   const plan = await planResumedRun(request);
-  if (!plan) checkCertificate({ ...request, tls: config.tls });
-  return plan;
+  if (plan) return plan;
+  checkCertificate({ ...request, tls: config.tls });
+  checkHostData(parsePeerConfig(config));
+  return undefined;
 }
 
 export async function planTraining({ onPlan: _, ...given }: TrainOptions): Promise<TrainingPlan> {

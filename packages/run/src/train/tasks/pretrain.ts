@@ -16,8 +16,9 @@ const learningRate = { peak: 2e-3, width: 128 } as const;
 /**
  * Peers on a fast connection send `kMax` values per chunk. Beyond some 50 million parameters they send fewer, down to `init`'s
  * k, so that a delta has `values`, about 8 MB: every peer downloads and decodes all deltas, and keeps their undo records.
+ * A host uploads them to each volunteer, so a public run has `pooledValues`, about 2 MB.
  */
-const density = { kMax: 1_024, values: 12.5e6 } as const;
+const density = { kMax: 1_024, values: 12.5e6, pooledValues: 1.9e6 } as const;
 
 /** With early stopping the learning rate reaches its floor after so many tokens of one peer per parameter (Hoffmann et al. 2022). */
 const tokensPerParameter = 20;
@@ -47,7 +48,11 @@ export function pretrainingRecipe(request: Request, parameters: number): Recipe 
     learningRate: Number((learningRate.peak * Math.min(1, learningRate.width / width)).toPrecision(2)),
     k: Math.min(
       density.kMax,
-      Math.max(kMin, runDefaults.k, Math.round((4_096 * density.values) / parameters)),
+      Math.max(
+        kMin,
+        runDefaults.k,
+        Math.round((4_096 * (request.pool ? density.pooledValues : density.values)) / parameters),
+      ),
     ),
     openEnded: { ...runDefaults.inner.schedule, floorRound },
   };
