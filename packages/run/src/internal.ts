@@ -6,6 +6,8 @@ export { temperatureDefault } from './use/use-model.ts';
 export const chatOperations = (): Promise<typeof import('./chat/model-chat.ts')> =>
   import('./chat/model-chat.ts');
 export { summedDataOf } from '@murmuration/secure';
+export { checkReceiptFile } from './audit/proof-file.ts';
+export { proveReceipts } from './audit/prove-receipts.ts';
 export { settledDataPaths } from './create/data-paths.ts';
 export { adapterDeltas, adapterOptimizer, adapterOptions, optimizers } from './create/defaults.ts';
 export { type InitializedRun, initRun } from './create/init-run.ts';

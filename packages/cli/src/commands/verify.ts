@@ -1,13 +1,15 @@
 import { unitOf } from '@murmuration/base';
 import { genesisHeightOf } from '@murmuration/base/internal';
+import type { ProvenReceipts } from '@murmuration/protocol/internal';
 import { checkEditionFile, checkProofFile, parseRunLink, type Verification, verify } from '@murmuration/run';
+import { checkReceiptFile } from '@murmuration/run/internal';
 import type { Command } from 'commander';
 import { CliError } from '../errors.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { createAuditView } from '../terminal/audit-progress.ts';
 import { printable } from '../terminal/text-width.ts';
 import { planInWords } from '../words/amendment-in-words.ts';
-import { formatCount } from '../words/format.ts';
+import { counted, formatCount } from '../words/format.ts';
 import { openingInWords } from '../words/opening-in-words.ts';
 import { shortName } from '../words/peer-names.ts';
 import { withJson, withStore } from './options.ts';
@@ -176,13 +178,34 @@ function tell(verification: Verification, { json, parameters }: VerifyOptions): 
   );
 }
 
+function tellReceipts(
+  { run, runId, peer, tokens, receipts }: ProvenReceipts,
+  runLine: string,
+  json: boolean,
+): void {
+  const lines = [
+    runLine,
+    `peer        ${peer}, a volunteer`,
+    `merged      ${tokens} ${unitOf(run)}`,
+    ...receipts.map(
+      ({ host, deltas, tokens, round }) =>
+        `host        ${shortName(host)}: ${tokens} ${unitOf(run)} in ${counted(deltas, 'delta')}, up to round ${round}`,
+    ),
+    'The signatures are valid, and each host was a member. The amounts are the',
+    "hosts' word: the ledger does not record volunteers' work.",
+  ];
+  console.log(
+    json ? JSON.stringify({ run: runId, peer, standing: 'volunteer', tokens, receipts }) : lines.join('\n'),
+  );
+}
+
 async function verifyProof(file: string, { json, from }: VerifyOptions): Promise<void> {
   const edition = checkEditionFile(file);
   const link = from === undefined ? undefined : parseRunLink(from);
   const expected = link?.amended ?? link?.runId;
   if (edition) return tellEdition(file, edition, expected, json);
-  const { run, runId, peer, standing, tokens, tokensOfAll, height, epoch, stateRoot } =
-    await checkProofFile(file);
+  const proven = checkReceiptFile(file) ?? (await checkProofFile(file));
+  const { run, runId, peer, tokens } = proven;
   // Anybody can write settings that claim to continue a run, so only the link's own ids count.
   if (link && ![link.runId, expected].includes(runId))
     throw new CliError(
@@ -193,6 +216,9 @@ async function verifyProof(file: string, { json, from }: VerifyOptions): Promise
         got: runId,
       },
     );
+  const runLine = `run         ${printable(run.name)}, ${runId}${expected ? '' : ' (compare this with the id in your link)'}`;
+  if ('receipts' in proven) return tellReceipts(proven, runLine, json);
+  const { standing, tokensOfAll, height, epoch, stateRoot } = proven;
   const share = tokensOfAll === 0 ? 0 : tokens / tokensOfAll;
   if (json) {
     console.log(
@@ -200,7 +226,7 @@ async function verifyProof(file: string, { json, from }: VerifyOptions): Promise
     );
     return;
   }
-  console.log(`run         ${printable(run.name)}, ${runId}${expected ? '' : ' (compare this with the id in your link)'}
+  console.log(`${runLine}
 peer        ${peer}, a ${standing}
 share       ${tokens} of ${tokensOfAll} certified ${unitOf(run)} (${(100 * share).toFixed(2)} %)
 up to       block ${height}, membership epoch ${epoch}, state root ${stateRoot}`);

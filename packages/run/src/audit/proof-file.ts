@@ -7,6 +7,7 @@ import {
   type Share,
   shareProofBytesMax,
 } from '@murmuration/protocol';
+import { checkReceiptProof, type ProvenReceipts } from '@murmuration/protocol/internal';
 import { hashBytes, verifySignature } from '@murmuration/store';
 import { toString as textOf } from 'uint8arrays/to-string';
 import { RunError } from '../errors.ts';
@@ -60,6 +61,10 @@ export function checkEditionFile(file: string): CheckedEdition | undefined {
   const bytes = readProofFile(file);
   return isEdition(bytes) ? checkEdition(bytes, components) : undefined;
 }
+
+/** The same for a volunteer's receipts. */
+export const checkReceiptFile = (file: string): ProvenReceipts | undefined =>
+  checkReceiptProof(readProofFile(file), components);
 
 /** Writes a proof file. Throws `RunError` `bad-file`. */
 export function writeProofFile(file: string, proof: Uint8Array): void {

@@ -3,14 +3,24 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { encodeRunConfig } from '@murmuration/base';
+import { encodeCbor, encodeRunConfig } from '@murmuration/base';
 import { savedConfig } from '@murmuration/peer';
 import { putJson } from '@murmuration/peer/internal';
 import { parseInvitation } from '@murmuration/protocol';
+import { signReceipt } from '@murmuration/protocol/internal';
 import { openStore } from '@murmuration/store';
 import { amendedSettings } from '../../src/amend/amended-settings.ts';
 import { initRun } from '../../src/create/init-run.ts';
-import { invite, parseRunLink, planTraining, train } from '../../src/index.ts';
+import {
+  backUp,
+  invite,
+  parseRunLink,
+  planTraining,
+  restore,
+  train,
+  writeProofFile,
+} from '../../src/index.ts';
+import { checkReceiptFile, proveReceipts } from '../../src/internal.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'murmuration-public-'));
 after(() => rmSync(folder, { recursive: true }));
@@ -65,4 +75,28 @@ test('a member invites volunteers for good, but no members', async (t) => {
   const invited = await invite(options);
   const { role, expires } = parseInvitation(parseRunLink(invited.link).invitation as Uint8Array);
   assert.deepEqual([role, expires > run.rounds, invited.invitedAs], ['guest', true, 'own-volunteer']);
+});
+
+test("a restored volunteer proves members' receipts, and leaves out others", async () => {
+  const { run, runId } = founded;
+  const store = openStore({ directory: join(folder, 'volunteer') });
+  store.bindRun(runId);
+  store.pinBlob(runId);
+  await store.putBlob(runId, encodeRunConfig(run));
+  await assert.rejects(proveReceipts(store.directory), /Nothing to prove yet/);
+  const receipts = [directory, join(folder, 'outsider')].map((directory) => {
+    const host = openStore({ directory });
+    const terms = { run: runId, host: host.identity.peer, volunteer: store.identity.peer };
+    host.close();
+    return signReceipt({ ...terms, round: 1, deltas: 1, tokens: 7 }, (bytes) => host.identity.sign(bytes));
+  });
+  store.putSetting('receipts', encodeCbor(receipts));
+  store.close();
+  const [file, restored] = [join(folder, 'file'), join(folder, 'restored')];
+  await backUp({ directory: store.directory, file });
+  await restore({ directory: restored, file });
+  const { proof, unproven } = (await proveReceipts(restored)) ?? assert.fail();
+  writeProofFile(file, proof);
+  assert.deepEqual([checkReceiptFile(file)?.tokens, unproven.length], [7, 1]);
+  assert.equal(await proveReceipts(directory), undefined);
 });
