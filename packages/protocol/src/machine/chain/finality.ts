@@ -19,7 +19,7 @@ import { encodeState } from '../../ledger/state-bytes.ts';
 import { endOf, type LedgerState, recentNames } from '../../state.ts';
 import type { Certificate } from '../../statements/certificate.ts';
 import { type Opening, openingName } from '../../statements/opening.ts';
-import { epochOf, isStopped, type Machine, needsState, report, tipOf } from '../machine.ts';
+import { epochOf, isStopped, type Machine, membersOf, needsState, report, tipOf } from '../machine.ts';
 import { aheadOf } from '../peers/peer-activity.ts';
 import { noticeRival } from '../peers/rival-blocks.ts';
 import { forgetEvidence } from '../votes/accusations.ts';
@@ -258,7 +258,10 @@ export function askInstall(machine: Machine): void {
   if (!installing || machine.chain.syncing?.isLikely || machine.now < installing.askedAt + installTimeoutMs)
     return;
   const { block, height, tensors, own } = installing;
-  const from = aheadOf(machine, height);
+  const ahead = aheadOf(machine, height);
+  // A volunteer is outside gossip, so it knows nobody's height.
+  const isVolunteer = machine.rules.run.pools && machine.init.role === 'observer';
+  const from = ahead.length === 0 && isVolunteer ? membersOf(machine) : ahead;
   if (from.length === 0 && !needsState(machine) && height !== machine.chain.stored.snapshot) return;
   installing.askedAt = machine.now;
   machine.out.rest.push({ kind: 'install', block, height, tensors, from, own });
