@@ -15,6 +15,7 @@ import type {
   TrainingTrouble,
   TrainProgress,
 } from '@murmuration/training';
+import type { PoolTrainer } from '@murmuration/training/internal';
 import type { SavingProgress } from './disk/checkpoint-file.ts';
 
 /** A crash loses at most the local work of one interval. */
@@ -99,3 +100,6 @@ export interface Engine extends ReplicatedParameters, LocalTrainer, Evaluator {
 
 /** What `createEngine` returns, beyond its public interface. */
 export type SiteEngine = Engine & SiteAnswers & SiteTrainer;
+
+/** The same, with the calls of hosts and volunteers. */
+export type PoolEngine = Omit<SiteEngine, keyof PoolTrainer> & PoolTrainer;

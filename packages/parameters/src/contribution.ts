@@ -21,6 +21,7 @@ import { sentMax } from './defaults.ts';
 import type { DeltaReader } from './delta-reader.ts';
 import type { EncodedDelta } from './parameters.ts';
 import { gatherTrained, type Head, noteSent, type TrainingHead } from './parameters.ts';
+import { mergePool, type PooledDelta } from './pool/merge.ts';
 import { statisticsToSend } from './running-statistics.ts';
 import { runPass } from './shards/sharded.ts';
 import { encodedOf } from './shards/sparse.ts';
@@ -99,12 +100,14 @@ export function encodeTrained(
     readonly self: PeerId;
     readonly kept: readonly CoordinateRange[];
     readonly k: number;
+    /** Volunteers' deltas, which are merged in. */
+    readonly pool?: readonly PooledDelta[] | undefined;
     readonly moments: { say(height: number): Float32Array | undefined } | undefined;
     /** Keeps that so many steps are given away, before they are; gives ε of all so far. Throws `budget-spent`. */
     readonly pay?: ((steps: number) => number) | undefined;
   },
 ): EncodedDelta {
-  const { run, runDigest, self, kept, k, moments, pay } = from;
+  const { run, runDigest, self, kept, k, moments, pay, pool = [] } = from;
   const { bits, k: kMax, kMin, fragments } = deltaSettings(run);
   assert(k >= kMin && k <= kMax, `k from ${kMin} to ${kMax}, got ${k}`);
   const problem = hindrance(head, counters);
@@ -112,6 +115,7 @@ export function encodeTrained(
   const { block: base, height: baseHeight } = head.position;
   const spent = pay?.(counters.stepsSinceEncode);
   try {
+    if (pool.length > 0) mergePool(head, reader, pool, kept);
     const header = { runDigest, base: digestOfCid(base), author: publicKeyOf(self) };
     const said = moments?.say(baseHeight);
     const count = Math.min(fragments, Math.ceil(head.residual.length / chunkLength));

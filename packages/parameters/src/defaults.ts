@@ -32,3 +32,6 @@ export const weightlessShare: number = 1 / 16;
 export const comparedValues = 128;
 /** Deltas whose first block is known: of some hundred blocks with ten peers. */
 export const blobsRemembered = 1_024;
+
+/** A volunteer's delta is clipped to this multiple of the norm of what its host has trained. */
+export const pooledNormMax = 1;

@@ -155,6 +155,13 @@ export class DeltaReader {
     return this.#cached(blob, bytes, author, base).delta;
   }
 
+  /** As `read`, for a delta that no block will have: it is neither cached nor compared with others. */
+  readOnce(bytes: Uint8Array, author: PeerId, base: Cid): IndexedDelta {
+    const { runDigest, limits } = this.#rules;
+    const expected = { runDigest, base: digestOfCid(base), author: publicKeyOf(author) };
+    return indexDelta(bytes, { ...limits, expected });
+  }
+
   validate(...[bytes, { author, base, norm }]: Parameters<Validate>): Awaited<ReturnType<Validate>> {
     const { run, averages = [] } = this.#init;
     const invalid = (reason: string) => ({ valid: false, reason }) as const;
@@ -242,9 +249,7 @@ export class DeltaReader {
     const key = `${blob}/${author}/${base}`;
     const known = this.#cache.get(key);
     if (known) return known;
-    const { runDigest, limits } = this.#rules;
-    const expected = { runDigest, base: digestOfCid(base), author: publicKeyOf(author) };
-    const delta = indexDelta(bytes, { ...limits, expected });
+    const delta = this.readOnce(bytes, author, base);
     const compares = this.run.scores || this.run.aggregation.before?.includes('copies');
     const sample = compares ? decodeShard(delta, this.#sampledShard) : undefined;
     const cached = { blob, author, delta, sample };

@@ -20,6 +20,7 @@ import type { StepPiece } from './shards/outer-step.ts';
 import { runPass, type Shard, type ShardRunner, type Vector } from './shards/sharded.ts';
 import { type Addend, type Mean, nothing, pieceOf, type Sparse, type SparseShards } from './shards/sparse.ts';
 import type { Encoding, TaskInput } from './shards/tasks.ts';
+import type { TrainedPiece } from './shards/trained.ts';
 import { nameShards } from './shards/whole-vectors.ts';
 import type { ShiftSettings } from './shift.ts';
 import type { CoordinateRange } from './vectors/array-loops.ts';
@@ -126,7 +127,16 @@ function outside(kept: readonly CoordinateRange[], shard: Shard): CoordinateRang
     .filter(({ start, end }) => start < end);
 }
 
-const sentIn = ({ sent }: Head, shard: Shard) => sent.map(({ decoded }) => pieceOf(decoded, shard));
+/** What a task needs to find D in a shard, outside of the ranges `kept`. */
+export const trainedIn = (
+  { sent, ahead }: Head,
+  kept: readonly CoordinateRange[],
+  shard: Shard,
+): TrainedPiece => ({
+  sent: sent.map(({ decoded }) => pieceOf(decoded, shard)),
+  ranges: outside(kept, shard),
+  ahead,
+});
 
 /**
  * What was trained since the last delta goes on in the residual: e becomes u = β·e + D, rounded to float32, and θ_local
@@ -143,8 +153,7 @@ export function gatherTrained(
   const scalars = { feedback: errors.feedback, ahead, nextAhead: errors.aheadAt(position.height + 1) };
   head.ahead = scalars.nextAhead;
   return runPass(head.runner, 'gather', { parameters, residual, local }, (shard) => ({
-    sent: sentIn(head, shard),
-    ranges: outside(kept, shard),
+    ...trainedIn(head, kept, shard),
     scalars,
     encoding,
   })).filter((shard) => shard !== undefined);
@@ -170,10 +179,9 @@ export function giveUpTrained(head: TrainingHead, all: boolean, kept: readonly C
   head.borrower?.recall();
   if (all) head.sent = head.sent.map(({ delta }) => ({ delta, decoded: [] }));
   const shift = all ? head.shift : undefined;
-  runPass(head.runner, 'giveUp', { parameters, residual, local, shift }, (shard) => ({
-    sent: sentIn(head, shard),
-    ranges: outside(kept, shard),
-  }));
+  runPass(head.runner, 'giveUp', { parameters, residual, local, shift }, (shard) =>
+    trainedIn(head, kept, shard),
+  );
 }
 
 /** The step of a block without contributions. */
@@ -228,6 +236,15 @@ function takeSent(head: Head, own: readonly OwnInclusion[]): AppliedBlock['own']
     expire(head, inclusion.blob);
     return { ...inclusion, delta: sent?.delta };
   });
+}
+
+/** A sent delta leaves θ_local, because a host has it now. Does nothing for an unknown one. */
+export function handOver(head: Head, blob: Cid): void {
+  const own = head.sent
+    .filter(({ delta }) => delta.blob === blob)
+    .map(({ decoded }) => ({ blob, clip: 1, decoded, delta: undefined }));
+  passOver(head, 'apply', { step: noStep, carried: false, own, mean: undefined });
+  expire(head, blob);
 }
 
 /** Makes θ that of a block. What the block takes of our deltas leaves θ_local. */

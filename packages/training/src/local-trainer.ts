@@ -1,5 +1,6 @@
 import type { Cid } from '@murmuration/base';
 import type { EncodedDelta } from '@murmuration/parameters';
+import type { PooledDelta } from '@murmuration/parameters/internal';
 
 export interface TrainProgress {
   /** Inner steps since the engine's life began (restored from its checkpoint). */
@@ -57,4 +58,14 @@ export interface LocalTrainer {
     readonly baseHeight: number;
     readonly k?: number;
   }): Promise<EncodedDelta>;
+}
+
+/** What hosts and volunteers need beyond `LocalTrainer`. */
+export interface PoolTrainer {
+  /** Merges `pool` into the delta, whose tokens, steps and loss remain the host's own. */
+  encode(
+    from: Parameters<LocalTrainer['encode']>[0] & { readonly pool?: readonly PooledDelta[] },
+  ): Promise<EncodedDelta>;
+  /** A sent delta leaves the local parameters, as if a block had taken it. Does nothing for an unknown one. */
+  handOver(blob: Cid): Promise<void>;
 }

@@ -13,8 +13,9 @@ import {
   isTrainingHead,
   type SaidMoments,
 } from '@murmuration/parameters';
+import { handOver } from '@murmuration/parameters/internal';
 import type { RunModel } from './graph/run-model.ts';
-import type { LocalTrainer, TrainProgress } from './local-trainer.ts';
+import type { LocalTrainer, PoolTrainer, TrainProgress } from './local-trainer.ts';
 import type { OptimizerMemory } from './optimizers/optimizer.ts';
 import type { Lots } from './private/lots.ts';
 import type { Protection } from './private/protection.ts';
@@ -145,7 +146,7 @@ export class ServedTrainer {
     return this.#queue.stop();
   }
 
-  encode(from: Parameters<LocalTrainer['encode']>[0]): EncodedDelta {
+  encode(from: Parameters<PoolTrainer['encode']>[0]): EncodedDelta {
     const { head, counters, moments } = this.#state;
     if (!isTrainingHead(head))
       throw new EngineError('expected inner steps since the last encode, got none', {
@@ -176,6 +177,7 @@ export class ServedTrainer {
         moments,
         kept: runModel.kept,
         k: from.k ?? run.delta.k,
+        pool: from.pool,
         pay: protection && (summed ? () => protection.budget.spent : protection.pay),
       });
     } catch (error) {
@@ -185,6 +187,11 @@ export class ServedTrainer {
       summed?.restore();
       this.vectors?.push('parameters');
     }
+  }
+
+  handOver(blob: Cid): void {
+    handOver(this.#state.head, blob);
+    this.vectors?.push('parameters');
   }
 
   /** The replicated parameters have moved θ_local; an applied block brings second moments. */

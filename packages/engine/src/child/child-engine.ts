@@ -40,6 +40,7 @@ const pulls: Readonly<Partial<Record<Work, 'parameters' | 'all'>>> = {
   rewind: 'all',
   close: 'all',
   apply: 'parameters',
+  handOver: 'parameters',
   undo: 'parameters',
   evaluate: 'parameters',
   evaluateKept: 'parameters',
@@ -53,7 +54,7 @@ const pulls: Readonly<Partial<Record<Work, 'parameters' | 'all'>>> = {
 const changingTheta: ReadonlySet<Work> = new Set(['apply', 'undo', 'install', 'rewind']);
 
 /** The calls that change what a checkpoint contains. Steps do so after their call, too. */
-const changing: ReadonlySet<Work> = new Set([...changingTheta, 'encode', 'settle', 'expire']);
+const changing: ReadonlySet<Work> = new Set([...changingTheta, 'encode', 'handOver', 'settle', 'expire']);
 
 /** The calls as the child serves them: answers may come at once. */
 export type ServedCalls = {
@@ -234,6 +235,7 @@ export function serveEngine(parts: Parts): ServedEngine {
       if (saver.isAllowed) void saver.saveInBackground();
       return delta;
     },
+    handOver: (blob) => required().trainer.handOver(blob),
     apply(block, execution, blobs, own, carried) {
       const { disowned } = required();
       const contained = own.filter((blob) => !disowned.includes(blob));

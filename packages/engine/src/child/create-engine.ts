@@ -39,6 +39,7 @@ const callNames: { readonly [Call in EngineCall]: true } = {
   stepBySum: true,
   pause: true,
   encode: true,
+  handOver: true,
   validate: true,
   scoreDeltas: true,
   execute: true,

@@ -12,6 +12,7 @@ import { areFinite, type CoordinateRange, type CopyValues, runOverArrays } from 
 import { add, assign, gather, type SparseVector } from '../vectors/sparse-vector.ts';
 import { type StepPiece, stepBack, stepForward, stepOnly } from './outer-step.ts';
 import { type Addend, decodePiece, type Piece } from './sparse.ts';
+import { measureTrained, mixTrained } from './trained.ts';
 
 interface Tools {
   /** The shard's first coordinate in θ. */
@@ -179,6 +180,10 @@ export const tasks = {
   ),
 
   encode: task(['residual', 'local'], encodeAndSend),
+
+  measure: task([], measureTrained),
+
+  pool: task(['local'], mixTrained),
 
   giveUp: task(
     ['residual', 'local', 'shift'],

@@ -1,0 +1,4 @@
+/** For our other packages only: any release may change these. */
+export { handOver } from './parameters.ts';
+export type { PooledDelta } from './pool/merge.ts';
+export { type PoolWeights, poolWeights } from './pool/weights.ts';
