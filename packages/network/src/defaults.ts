@@ -8,6 +8,7 @@ export const feedProtocol = '/murmuration/feed/1';
 export const dhtProtocol = '/murmuration/kad/1';
 export const meetingProtocol = '/murmuration/meet/1';
 export const copyProtocol = '/murmuration/copy/1';
+export const poolProtocol = '/murmuration/pool/1';
 export const topicPrefix = '/murmuration/run/1/';
 
 /** Bytes of the secret of a closed run. */
@@ -215,6 +216,32 @@ export const feedRetryMs: Readonly<Record<'first' | 'longest', number>> = {
 };
 /** A follower may read nothing for this long: under a download limit it waits off the windows of all its feeds. */
 export const feedStallMs: number = 10 * minute;
+
+/** A request to a pool's host, or its reply. That to an offer takes as long as the upload. */
+export const poolBytesMax: number = 16 * KiB;
+export const poolReplyMaxMs: number = 1 * hour;
+/** Of one peer. A poll and an offer in rounds of 100 ms are 20. */
+export const poolRequestsPerSecond = 64;
+/** Connections for placed volunteers beyond `connectionsMax`, and their streams of each protocol. */
+export const poolPlacesMax = 1_024;
+/** In a run with pools, a connection on which we have sent no message for this long is idle. */
+export const idleMs: number = 15 * second;
+/** A volunteer that cannot reach a member asks for addresses at most this often. */
+export const seekAgainMs: number = 10 * second;
+/** A host asks a volunteer for its addresses again after this long, and then at doubling intervals. */
+export const identifyAgainMs: number = 30 * second;
+/** So that no volunteer can inflate the replies that name it. */
+export const neighborAddressesMax = 2;
+export const neighborAddressLengthMax = 128;
+/** The share of a round in which neighbors must serve a blob, and for how long they are skipped at most if they fail. */
+export const neighborRoundShare = 0.25;
+export const neighborSkippedRoundsMax = 32;
+/** The round loop gives up a blob after two minutes. A request is held for less than `hedgeMs`. */
+export const neighborMs: Readonly<Record<'patienceMax' | 'holdMax' | 'look', number>> = {
+  patienceMax: 1 * minute,
+  holdMax: 1 * second,
+  look: 25,
+};
 
 /** Broken messages of one peer that are forgiven; then it is refused for a while. */
 export const offencesMax = 5;

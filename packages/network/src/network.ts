@@ -3,7 +3,8 @@
  * publishes messages. `Redial` holds on to configured addresses, `Discovery` finds the others in the DHT, `Rendezvous`
  * those behind NAT, `Meetings` asks those who connect for more, and `RunPeers` tells which connections belong to the run. `SurroundingsWatch` knows
  * where this node can be reached, and when the network changes. `Pulls` asks for blobs and ledger ranges, and handlers
- * answer; all share one `Conduct`: whoever sends rubbish on one protocol is refused on all. One signal, aborted by
+ * answer; all share one `Conduct`: whoever sends rubbish on one protocol is refused on all. `Crowd` ranks and limits
+ * connections in a run with pools. One signal, aborted by
  * `stop`, ends every loop and stream.
  */
 import { setMaxListeners } from 'node:events';
@@ -31,6 +32,7 @@ import {
   type NetworkLimits,
   noticeProtocol,
   outboundStreamsMax,
+  poolProtocol,
   stopMs,
   watchMs,
 } from './defaults.ts';
@@ -54,6 +56,11 @@ import { type Node, startNode } from './node/node.ts';
 import { nodeKey } from './node/node-key.ts';
 import { newStart } from './node/node-start.ts';
 import { type Traffic, TrafficMeter } from './node/traffic.ts';
+import type { OnSend } from './outgoing.ts';
+import { Crowd } from './pool/crowd.ts';
+import { createPoolProtocol } from './pool/pool-exchange.ts';
+import type { PoolHandler, PoolNetwork, PoolNetworkInit, PoolRole } from './pool/pool-network.ts';
+import { VolunteerAddresses } from './pool/volunteer-addresses.ts';
 import { isolationOf } from './rendezvous/isolation.ts';
 import { isRendezvousNode } from './rendezvous/nodes.ts';
 import { type Rendezvous, startRendezvous } from './rendezvous/rendezvous.ts';
@@ -70,8 +77,10 @@ const slower = (measured: number | undefined, allowed: number | undefined): numb
 const ofPeers = (addresses: readonly string[]): readonly string[] =>
   addresses.filter((address) => !isRendezvousNode(address));
 
-class RunNetwork implements FeedNetwork {
+class RunNetwork implements FeedNetwork, PoolNetwork {
   readonly peer: PeerId;
+  readonly crowd: Crowd;
+  readonly #addresses: VolunteerAddresses;
   readonly #node: Node;
   readonly #limits: NetworkLimits;
   readonly #meter: TrafficMeter;
@@ -85,11 +94,13 @@ class RunNetwork implements FeedNetwork {
   readonly #stopping: AbortController;
   readonly #surroundings: SurroundingsWatch;
   readonly #redial: Redial;
+  readonly #onSend: OnSend;
   readonly #copies: RequestProtocol;
   readonly #feedComponents: FeedComponents;
   #feedServer: FeedServer | undefined;
   #followers: readonly FeedFollower[] = [];
   #rendezvous: Rendezvous | undefined;
+  #servePool: PoolHandler = () => Promise.reject(new Error('no handler'));
   #lostPeerMs = performance.now();
 
   constructor(node: Node, init: NetworkInit, components: NetworkComponents, parts: Parts) {
@@ -102,23 +113,20 @@ class RunNetwork implements FeedNetwork {
     this.#stopping = parts.stopping;
     this.#surroundings = parts.surroundings;
     this.#copies = parts.copies;
-    this.#redial = new Redial({
-      node,
-      limits: parts.limits,
-      random: createRandom(`${this.peer}/redial`),
-      signal: parts.stopping.signal,
-      isOfOtherRun: (peer) => this.#meetings.isOfOtherRun(peer),
-      onDial: (report) => components.onDial?.(report),
-    });
+    this.#onSend = (message) => {
+      if (message.to) this.crowd.noteUse(message.to);
+      components.onSend?.(message);
+    };
     this.#pulls = new Pulls(
       { runId: init.runId, notices: components.notices, signal: parts.stopping.signal },
       {
         node,
         conduct: parts.conduct,
         limits: parts.limits,
-        onSend: components.onSend,
+        onSend: this.#onSend,
         rate: parts.meter.down,
         connected: () => this.connected(),
+        route: (pull, sources, signal) => this.crowd.fetch(pull, sources, signal),
       },
     );
     this.#gossip = new RunGossip(
@@ -135,6 +143,8 @@ class RunNetwork implements FeedNetwork {
       onConnect: (peer) => {
         void this.#meetings.introduce(peer).catch(() => undefined);
         for (const follower of this.#followers) follower.met(peer);
+        this.crowd.met(peer);
+        if (this.crowd.hasPools) this.#discovery.noteArrival();
         components.onConnect?.(peer);
       },
       onRelease: (peer, release) => components.onRelease?.(peer, release),
@@ -151,17 +161,35 @@ class RunNetwork implements FeedNetwork {
       node,
       conduct: parts.conduct,
       limits: parts.limits,
-      onSend: components.onSend,
+      onSend: this.#onSend,
       peers: this.#peers,
       meter: parts.meter,
       signal: parts.stopping.signal,
     };
+    this.#addresses = new VolunteerAddresses(node);
+    this.crowd = new Crowd({
+      ...this.#feedComponents,
+      peers: this.#peers,
+      near: parts.surroundings.near,
+      isMember: (peer) => components.isMember?.(peer) ?? false,
+      seek: () => this.#seek(),
+    });
+    this.#redial = new Redial({
+      node,
+      limits: parts.limits,
+      random: createRandom(`${this.peer}/redial`),
+      signal: parts.stopping.signal,
+      crowd: this.crowd,
+      isOfOtherRun: (peer) => this.#meetings.isOfOtherRun(peer),
+      onDial: (report) => components.onDial?.(report),
+    });
     this.#discovery = new Discovery(init.runId, {
       node,
       peers: this.#peers,
       limits: parts.limits,
       random: createRandom(`${this.peer}/discovery`),
-      isVisitor: init.isVisitor ?? false,
+      isVisitor: () => !this.#gossip.takesPart,
+      crowd: this.crowd,
       signal: parts.stopping.signal,
     });
     const { own, near, reachability } = parts.surroundings;
@@ -171,7 +199,7 @@ class RunNetwork implements FeedNetwork {
         node,
         conduct: parts.conduct,
         limits: parts.limits,
-        onSend: components.onSend,
+        onSend: this.#onSend,
         peers: this.#peers,
         own,
         near,
@@ -181,16 +209,25 @@ class RunNetwork implements FeedNetwork {
     );
   }
 
-  async start(init: NetworkInit, components: NetworkComponents): Promise<void> {
+  async start(init: PoolNetworkInit, components: NetworkComponents): Promise<void> {
     const { signal } = this.#stopping;
     const known = (init.knownAddresses ?? []).filter(isAddress);
-    const served = { conduct: this.#conduct, limits: this.#limits, onSend: components.onSend, signal };
+    const served = {
+      conduct: this.#conduct,
+      limits: this.#limits,
+      onSend: this.#onSend,
+      signal,
+      rankOf: (peer: string) => this.crowd.rankOf(peer),
+    };
     const paced = { ...served, rate: this.#meter.up };
     const streams = {
       maxInboundStreams: this.#limits.servedStreamsPerPeer,
       maxOutboundStreams: outboundStreamsMax,
     };
-    const blobs = createBlobProtocol(components.blobs, served, (transfer) => this.#uplink.note(transfer));
+    const blobs = createBlobProtocol(this.crowd.sources.holding(components.blobs), served, (transfer, rank) =>
+      this.#uplink.note(transfer, rank === 'member'),
+    );
+    const pool = createPoolProtocol(async (from, request) => this.#servePool(from, request));
     const ledger = createLedgerProtocol(init.runId, components.ledger, this.#conduct, this.#limits, (ms) =>
       waitAtMost(ms, signal),
     );
@@ -201,18 +238,24 @@ class RunNetwork implements FeedNetwork {
       dialBack: new DialBack(this.#node, signal),
     });
     this.#peers.start(known);
-    if (!init.isVisitor) this.#gossip.start();
+    if (!init.isVisitor && !init.awaitsRole) this.#gossip.start();
     await this.#node.handle(blobProtocol, createHandler(blobs, paced), streams);
     await this.#node.handle(ledgerProtocol, createHandler(ledger, paced), streams);
     await this.#node.handle(meetingProtocol, createHandler(meetings, served), streams);
     await this.#node.handle(copyProtocol, createHandler(this.#copies, served), streams);
+    await this.#node.handle(poolProtocol, createHandler(pool, served), streams);
     if (components.notices) {
       const notices = createNoticeProtocol(init.runId, components.notices, (peer, bytes) =>
         waitAtMost(this.#conduct.spend(peer, bytes), signal),
       );
       await this.#node.handle(noticeProtocol, createHandler(notices, served), streams);
     }
-    this.#rendezvous = await startRendezvous(init, { node: this.#node, onSend: components.onSend, signal });
+    this.#rendezvous = await startRendezvous(init, {
+      node: this.#node,
+      crowd: this.crowd,
+      onSend: this.#onSend,
+      signal,
+    });
     this.#redial.keep(ofPeers(init.bootstrap), true);
     this.dialKnown(known);
     this.#discovery.start();
@@ -233,13 +276,53 @@ class RunNetwork implements FeedNetwork {
       meetings: this.#meetings,
       mesh,
       traffic: () => this.#meter.traffic(),
-      onChange: () => {
-        this.#redial.hurry();
-        this.#rendezvous?.hurry?.();
-        this.#discovery.hurry();
-      },
+      isVolunteer: () => this.crowd.isVolunteer,
+      onChange: () => this.#hurry(),
     });
   }
+
+  #hurry(): void {
+    this.#redial.hurry();
+    this.#rendezvous?.hurry?.();
+    this.#discovery.hurry();
+  }
+
+  #seek(): void {
+    this.#hurry();
+    for (const peer of this.connected()) void this.#meetings.introduce(peer).catch(() => undefined);
+  }
+
+  takePart(role: PoolRole | undefined): void {
+    if (this.#stopping.signal.aborted) return;
+    const wasVolunteer = this.crowd.isVolunteer;
+    this.crowd.takePart(role);
+    if (this.crowd.isVolunteer !== this.#gossip.takesPart) return;
+    if (this.crowd.isVolunteer) {
+      this.#gossip.stop();
+      // Others count a peer that has left gossip for as long as it is connected.
+      for (const peer of this.connected()) this.hangUp(peer);
+      this.dialKnown(this.knownAddresses());
+      return;
+    }
+    this.#gossip.start();
+    if (wasVolunteer) this.#seek();
+    else this.#discovery.hurry();
+  }
+
+  servePool(handler: PoolHandler): void {
+    this.#servePool = handler;
+  }
+
+  askPool: PoolNetwork['askPool'] = (peer, request, { signal } = {}) =>
+    this.crowd.ask(
+      peer,
+      request,
+      signal ? AbortSignal.any([signal, this.#stopping.signal]) : this.#stopping.signal,
+    );
+  pull: PoolNetwork['pull'] = (from, cid, options) => this.#pulls.fetchSpare(from, cid, options);
+  addressesOf: PoolNetwork['addressesOf'] = (volunteer) => this.#addresses.of(volunteer);
+  useSources: PoolNetwork['useSources'] = (sources) => this.crowd.sources.use(sources);
+  volunteers: PoolNetwork['volunteers'] = () => this.crowd.volunteers();
 
   /** The newest first. Private ones of other networks are refused when they are dialled. */
   #dialable(known: readonly string[]): string[] {
@@ -292,6 +375,7 @@ class RunNetwork implements FeedNetwork {
     const rendezvous = this.#rendezvous?.nodes;
     const isAlone =
       this.connected().length === 0 &&
+      !this.crowd.isSettled &&
       performance.now() - this.#lostPeerMs > (rendezvous ? isolatedMs.rendezvous : isolatedMs.direct);
     const isolation = isAlone && (this.#rendezvous ? this.#rendezvous.obstacle : isolationOf(dialled));
     return {
@@ -308,14 +392,14 @@ class RunNetwork implements FeedNetwork {
 
   async publish(bytes: Uint8Array): Promise<void> {
     this.#assertRunning();
-    await this.#gossip.publish(bytes);
+    if (!this.crowd.isVolunteer) await this.#gossip.publish(bytes);
   }
 
   fetchBlob: Network['fetchBlob'] = (cid, options) => this.#pulls.fetchBlob(cid, options);
   downloadBlob: Network['downloadBlob'] = (cid, sink, options) =>
     this.#pulls.downloadBlob(cid, sink, options);
   fetchEntries: Network['fetchEntries'] = (peer, from, options) =>
-    this.#pulls.fetchEntries(peer, from, options);
+    this.crowd.needing([peer], () => this.#pulls.fetchEntries(peer, from, options));
   fetchEpochs: Network['fetchEpochs'] = (peer, from, options) => this.#pulls.fetchEpochs(peer, from, options);
 
   fetchState: Network['fetchState'] = (peer, height, options) =>
@@ -400,10 +484,11 @@ export async function createNetwork(init: NetworkInit, components: NetworkCompon
     dht: init.dht,
     signal: stopping.signal,
   });
-  /** Members have places that strangers cannot take. */
+  /** Members have places that strangers cannot take. With pools, `Crowd` makes room for everybody. */
   const hasNoPlace = (peer: Libp2pPeerId): boolean =>
-    node.getConnections().length >= limits.connectionsMax &&
-    !(components.isMember?.(peer.toString() as PeerId) ?? false);
+    !network?.crowd.hasPools &&
+    node.getConnections().length >=
+      limits.connectionsMax + (components.isMember?.(peer.toString() as PeerId) ? limits.memberPlaces : 0);
   const key = await nodeKey(init.seed);
   const start = newStart(Date.now());
   let copyGuard: CopyGuard | undefined;
@@ -422,7 +507,7 @@ export async function createNetwork(init: NetworkInit, components: NetworkCompon
     meter,
     gater: {
       denyDialMultiaddr: surroundings.denyDialMultiaddr,
-      denyDialPeer: isRefused,
+      denyDialPeer: (peer) => isRefused(peer) || network?.crowd.wants(peer.toString()) === false,
       denyInboundEncryptedConnection: (peer) => isRefused(peer) || hasNoPlace(peer),
       denyOutboundEncryptedConnection: isRefused,
     },

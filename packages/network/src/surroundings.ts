@@ -40,6 +40,8 @@ interface Components {
   readonly meetings: Meetings;
   readonly mesh: MeshWatch;
   traffic(): Traffic;
+  /** A volunteer has no mesh, is silent between rounds, and does not serve the DHT. */
+  isVolunteer(): boolean;
   /** The way to the others may have changed: they are to be dialled now. */
   onChange(): void;
 }
@@ -127,7 +129,7 @@ export class SurroundingsWatch {
   };
 
   async #look(): Promise<void> {
-    const { node, meetings, mesh } = this.#components as Components;
+    const { node, meetings, mesh, isVolunteer } = this.#components as Components;
     const sinceMs = Date.now() - this.#lookedMs;
     this.#lookedMs = Date.now();
     const interfaces = interfaceAddresses();
@@ -141,11 +143,11 @@ export class SurroundingsWatch {
     }
     const isNew = isElsewhere || Math.abs(sinceMs) > sleptMs;
     if (isNew) log(() => (isElsewhere ? 'network changed' : `clock jumped by ${sinceMs} ms (suspended?)`));
-    if (isNew || this.#isSilent()) await this.#begin(isNew);
+    if (isNew || (!isVolunteer() && this.#isSilent())) await this.#begin(isNew);
     if (await this.own.refresh()) this.reachability.hurry();
     await this.#serveDht();
     const isLeaf = this.reachability.current().reachable === false && !node.getConnections().some(isPunched);
-    await mesh.look({ isOnInternet: this.#isOnInternet(), isLeaf });
+    if (!isVolunteer()) await mesh.look({ isOnInternet: this.#isOnInternet(), isLeaf });
     void this.#mapPort();
     if (node.getConnections().length > 0) await meetings.check();
   }
@@ -182,8 +184,9 @@ export class SurroundingsWatch {
 
   async #serveDht(): Promise<void> {
     const canServe = !this.#isOnInternet() || this.own.announced().some(isPublic);
-    const mode = this.#init.dht ?? (canServe ? 'server' : 'client');
-    const { dht } = (this.#components as Components).node.services;
+    const { node, isVolunteer } = this.#components as Components;
+    const mode = this.#init.dht ?? (canServe && !isVolunteer() ? 'server' : 'client');
+    const { dht } = node.services;
     if (dht.getMode() !== mode) await dht.setMode(mode).catch(() => undefined);
   }
 

@@ -18,7 +18,6 @@ import {
   createNetwork,
   type DialReport,
   defaultLimits,
-  type Network,
   NetworkError,
   type NetworkErrorCode,
   type NetworkInit,
@@ -33,6 +32,7 @@ import { type Node, startNode } from '../src/node/node.ts';
 import { nodeKey } from '../src/node/node-key.ts';
 import { newStart } from '../src/node/node-start.ts';
 import { TrafficMeter } from '../src/node/traffic.ts';
+import type { PoolNetwork, PoolNetworkInit } from '../src/pool/pool-network.ts';
 import { BlobMemory } from './blob-memory.ts';
 
 export { until };
@@ -58,7 +58,8 @@ export const networkError =
   };
 
 export interface TestPeer {
-  readonly network: Network;
+  readonly network: PoolNetwork;
+  readonly members: Set<PeerId>;
   readonly blobs: BlobMemory;
   readonly messages: { readonly from: PeerId; readonly bytes: Uint8Array }[];
   readonly events: string[];
@@ -84,10 +85,11 @@ export const seedOf = (number: number): Uint8Array =>
 export async function startPeer(
   t: TestContext,
   number: number,
-  init: Partial<NetworkInit> = {},
+  init: Partial<PoolNetworkInit> = {},
 ): Promise<TestPeer> {
   const peer = {
     blobs: new BlobMemory(),
+    members: new Set(),
     messages: [],
     events: [],
     sent: [],
@@ -116,6 +118,7 @@ export async function startPeer(
         peer.messages.push({ from, bytes });
         return peer.judge(from, bytes);
       },
+      isMember: (other) => peer.members.has(other),
       onDial: (report) => peer.dials.push(report),
       onConnect: (other) => peer.events.push(`+${other}`),
       onDisconnect: (other) => peer.events.push(`-${other}`),
@@ -125,7 +128,7 @@ export async function startPeer(
     },
   );
   t.after(() => network.stop());
-  return Object.assign(peer, { network });
+  return Object.assign(peer, { network: network as PoolNetwork });
 }
 
 export interface Rogue {

@@ -28,7 +28,8 @@ export interface DiscoveryComponents {
   readonly random: Random;
   readonly signal: AbortSignal;
   /** Whether to search only. */
-  readonly isVisitor: boolean;
+  isVisitor(): boolean;
+  readonly crowd: { readonly hasPools: boolean; readonly isSettled: boolean; peerCount(): number };
 }
 
 /** The loop that provides and searches. */
@@ -58,9 +59,9 @@ export class Discovery {
 
   /** Dials a peer that the DHT or mDNS named, unless it is connected or there is no room. */
   async meet({ id, multiaddrs }: Pick<PeerInfo, 'id' | 'multiaddrs'>): Promise<void> {
-    const { node, limits, signal } = this.#components;
+    const { node, limits, crowd, signal } = this.#components;
     if (id.equals(node.peerId) || node.getConnections(id).length > 0) return;
-    if (node.getConnections().length >= limits.connectionsMax / 2) return;
+    if (crowd.peerCount() >= limits.connectionsMax / 2) return;
     try {
       if (multiaddrs.length > 0) await node.peerStore.merge(id, { multiaddrs });
     } catch {
@@ -71,14 +72,19 @@ export class Discovery {
   }
 
   readonly #onConnect = (): void => {
-    this.#provided.stale = true;
-    if (this.#components.peers.connected().length < enoughPeers) this.hurry();
+    if (!this.#components.crowd.hasPools) this.noteArrival();
   };
 
+  /** A node has connected that is no volunteer. */
+  noteArrival(): void {
+    this.#provided.stale = true;
+    if (this.#components.peers.connected().length < enoughPeers) this.hurry();
+  }
+
   async #run(): Promise<void> {
-    const { limits, random, signal, node } = this.#components;
+    const { limits, random, signal, node, crowd } = this.#components;
     while (!signal.aborted) {
-      if (node.getConnections().length > 0) await this.#search();
+      if (node.getConnections().length > 0 && !crowd.isSettled) await this.#search();
       this.#sleep = new AbortController();
       const waitMs = jittered(this.#waitMs, random);
       this.#waitMs = Math.min(limits.searchLongestMs, this.#waitMs * backOffFactor);
@@ -103,7 +109,7 @@ export class Discovery {
 
   async #provide(signal: AbortSignal): Promise<void> {
     const now = performance.now();
-    if (this.#components.isVisitor) return;
+    if (this.#components.isVisitor()) return;
     if (!this.#provided.stale && now - this.#provided.atMs < provideAgainMs) return;
     this.#provided = { atMs: now, stale: false };
     await this.#components.node.contentRouting.provide(this.#key, { signal });

@@ -37,6 +37,7 @@ export interface RedialComponents {
   readonly signal: AbortSignal;
   /** Whether a connected peer says that it follows another run than this node. */
   isOfOtherRun(peer: PeerId): Promise<boolean>;
+  readonly crowd: { readonly isSettled: boolean; peerCount(): number };
   onDial(report: DialReport): void;
 }
 
@@ -80,13 +81,13 @@ export class Redial {
   }
 
   async #keep(address: Multiaddr, isGiven: boolean): Promise<void> {
-    const { node, limits, random, signal } = this.#components;
+    const { node, limits, random, crowd, signal } = this.#components;
     const self = node.peerId.toString();
     let peer = peerOf(address);
     const kind = isGiven ? 'given' : 'known';
     let waitMs = limits.redialFirstMs;
     while (!signal.aborted && peer !== self) {
-      const isWanted = isGiven || node.getPeers().length < enoughPeers;
+      const isWanted = !crowd.isSettled && (isGiven || crowd.peerCount() < enoughPeers);
       const dialled = isWanted ? await this.#dial(address, kind) : undefined;
       if (signal.aborted) return;
       const outcome = dialled?.outcome;

@@ -46,7 +46,7 @@ export interface FetchComponents extends AskComponents {
   /** Keeps the streams to one source below what it serves. */
   readonly turns: Turns;
   /** What requests wait for. */
-  readonly rate: ByteRate;
+  readonly rate: Pick<ByteRate, 'ready' | 'window'>;
 }
 
 export interface FetchInit {

@@ -18,6 +18,9 @@ interface BlobOptions {
   onProgress?(progress: DownloadProgress): void;
 }
 
+/** One attempt at a blob. */
+export type PullFrom = (sources: readonly PeerId[], signal: AbortSignal) => Promise<Uint8Array>;
+
 export interface PullsInit {
   readonly runId: Cid;
   readonly notices: Notices | undefined;
@@ -29,6 +32,8 @@ export interface PullsComponents extends AskComponents {
   /** What requests for blobs wait for. */
   readonly rate: ByteRate;
   connected(): readonly PeerId[];
+  /** Pulls from these sources, or from better ones. */
+  route(pull: PullFrom, sources: readonly PeerId[], signal: AbortSignal): Promise<Uint8Array>;
 }
 
 export class Pulls {
@@ -71,8 +76,27 @@ export class Pulls {
     const sources = sourcesOf(from, this.#components.connected(), this.#random).filter(
       (peer) => peer !== this.#self,
     );
-    const init = { cid, bytesMax, sources, signal: this.#signal(signal), sink, onProgress };
-    return fetchBlob(init, { ...this.#components, turns: this.#turns });
+    const components = { ...this.#components, turns: this.#turns };
+    const pull: PullFrom = (sources, signal) =>
+      fetchBlob({ cid, bytesMax, sources, signal, sink, onProgress }, components);
+    return this.#components.route(pull, sources, this.#signal(signal));
+  }
+
+  /** From one peer, with the bandwidth that other downloads leave. */
+  async fetchSpare(from: PeerId, cid: Cid, { bytesMax, signal }: BlobOptions): Promise<Uint8Array> {
+    this.#assertRunning();
+    const { rate } = this.#components;
+    return fetchBlob(
+      { cid, bytesMax, sources: [from], signal: this.#signal(signal) },
+      {
+        ...this.#components,
+        turns: this.#turns,
+        rate: {
+          ready: (until) => rate.spare(until),
+          window: (usual) => (rate.bytesPerSecond === undefined ? usual : 1),
+        },
+      },
+    );
   }
 
   fetchEpochs(

@@ -64,6 +64,15 @@ export class RunGossip {
     this.#gossip.subscribe(this.#topic);
   }
 
+  stop(): void {
+    this.#takesPart = false;
+    this.#gossip.unsubscribe(this.#topic);
+  }
+
+  get takesPart(): boolean {
+    return this.#takesPart;
+  }
+
   /** Neighbours in the run's mesh now. */
   neighbours(): number {
     return (this.#gossip as unknown as Mesh).getMeshPeers(this.#topic).length;

@@ -12,6 +12,9 @@ export class ByteRate {
   /** What may cross the line now; below 0 once more has. */
   #credit = 0;
   #countedMs = 0;
+  #waiting = 0;
+  #spareWaiting = 0;
+  #spareTurn: Promise<unknown> = Promise.resolve();
 
   /** `now`: milliseconds that never go back. */
   constructor(now: () => number = () => performance.now()) {
@@ -46,8 +49,29 @@ export class ByteRate {
 
   /** Resolves when more may be sent or asked for, or the signal is aborted. Another limit counts at once. */
   async ready(signal: AbortSignal): Promise<void> {
+    this.#waiting++;
     for (let ms = this.waitMs(); ms > 0 && !signal.aborted; ms = this.waitMs())
       await waitAtMost(Math.min(Math.ceil(ms), pacedLookMs), signal);
+    this.#waiting--;
+  }
+
+  /** The same for what may use only the rest of the line: in turns, and while nobody waits in `ready`. */
+  async spare(signal: AbortSignal): Promise<void> {
+    if (this.#bytesPerSecond === undefined) return;
+    this.#spareWaiting++;
+    const turn = this.#spareTurn.then(async () => {
+      while ((this.waitMs() > 0 || this.#waiting > 0) && !signal.aborted)
+        await waitAtMost(Math.min(Math.ceil(this.waitMs()) + 1, pacedLookMs), signal);
+    });
+    // The next one must see what this one spends.
+    this.#spareTurn = turn.then(() => new Promise((resolve) => setImmediate(resolve)));
+    await turn;
+    this.#spareWaiting--;
+  }
+
+  /** Smaller with many turns, so that none of them looks stalled. */
+  get sparePieceBytes(): number {
+    return Math.max(pacedBytesMin, Math.ceil(this.pieceBytes / (1 + this.#spareWaiting)));
   }
 
   /** How much to send at once: whoever waits for it must see that it comes. */

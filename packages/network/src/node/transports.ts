@@ -5,13 +5,13 @@ import { webSockets } from '../websocket/transport.ts';
 
 /** The ways to carry a connection. libp2p takes for each address the one that understands it. */
 export const transports = (
-  connectionsMax: number,
+  socketsMax: number,
   tls: CertificateFiles | undefined,
 ): NonNullable<Libp2pOptions['transports']> => [
   tcp({
     dialOpts: { noDelay: true },
     listenOpts: { noDelay: true },
-    maxConnections: connectionsMax * 2,
+    maxConnections: socketsMax,
   }),
-  webSockets({ tls, socketsMax: connectionsMax * 2 }),
+  webSockets({ tls, socketsMax }),
 ];

@@ -17,6 +17,7 @@ const log = createLog('network:rendezvous');
 
 interface PuncherComponents {
   readonly node: Node;
+  readonly crowd: { readonly isSettled: boolean; peerCount(): number };
   readonly dht: HyperDht;
   /** Everybody dials with this key, so a peer answers only those who have the link. */
   readonly pass: KeyPair;
@@ -63,11 +64,11 @@ export class Puncher {
 
   /** Dials those of the listed keys that are due and not connected, while there are few neighbors. */
   dialAll(keys: ReadonlySet<string>): void {
-    const { node, keyOf } = this.#components;
+    const { node, crowd, keyOf } = this.#components;
     for (const key of this.#failures.keys()) if (!keys.has(key)) this.#failures.delete(key);
     const peers = node.getPeers();
-    const room = enoughPeers - peers.length - this.#pending.size;
-    if (room <= 0) return;
+    const room = enoughPeers - crowd.peerCount() - this.#pending.size;
+    if (room <= 0 || crowd.isSettled) return;
     const taken = new Set([...this.#pending, ...[node.peerId, ...peers].map(String).map(keyOf)]);
     const dueMs = (key: string): number => {
       const { atMs = 0, waitMs = 0 } = this.#failures.get(key) ?? {};

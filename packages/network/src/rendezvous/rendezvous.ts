@@ -22,6 +22,7 @@ const log = createLog('network:rendezvous');
 
 interface RendezvousComponents {
   readonly node: Node;
+  readonly crowd: { readonly isVolunteer: boolean; readonly isSettled: boolean; peerCount(): number };
   readonly signal: AbortSignal;
   readonly onSend: OnSend | undefined;
 }
@@ -127,7 +128,7 @@ class Search implements Rendezvous {
     if (isDue) await this.#lookUp();
     signal.throwIfAborted();
     this.#puncher.dialAll(this.#listed);
-    if (isDue) await this.#announce();
+    if (isDue && !this.#components.crowd.isVolunteer) await this.#announce();
   }
 
   /** The library notices a new address of this machine, but not of its router. */

@@ -15,6 +15,7 @@ import { isOffence } from './serve.ts';
 
 export interface AskInit {
   readonly protocol: string;
+  /** Bytes are sent as they are. */
   readonly request: unknown;
   readonly answerMax: number;
   readonly peer: PeerId;
@@ -60,7 +61,7 @@ export async function ask<Answer>(
     signal,
   });
   try {
-    const bytes = encodeCbor(request);
+    const bytes = request instanceof Uint8Array ? request : encodeCbor(request);
     onSend?.({ protocol, to: peer, bytes });
     return await pipe(
       [encode.single(bytes)],

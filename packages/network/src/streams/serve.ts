@@ -5,13 +5,16 @@ import { decode, encode } from 'it-length-prefixed';
 import { pipe } from 'it-pipe';
 import type { Uint8ArrayList } from 'uint8arraylist';
 import type { Conduct } from '../connections/conduct.ts';
-import { framingBytesMax, type NetworkLimits, servedIdleMs } from '../defaults.ts';
+import { framingBytesMax, type NetworkLimits, poolPlacesMax, servedIdleMs } from '../defaults.ts';
 import { NetworkError } from '../errors.ts';
 import type { ByteRate } from '../node/byte-rate.ts';
 import type { OnSend } from '../outgoing.ts';
 import { type Bytes, duplexOf } from './duplex.ts';
 import { plainBytes } from './plain-bytes.ts';
 import type { ServedTransfer } from './uplink.ts';
+
+/** Each rank has its own streams, and members get the bandwidth first. */
+export type Rank = 'member' | 'placed' | 'stranger';
 
 export interface ServeComponents {
   readonly conduct: Conduct;
@@ -21,6 +24,8 @@ export interface ServeComponents {
   /** What long answers wait for; absent: nothing. */
   readonly rate?: ByteRate;
   readonly onSend?: OnSend | undefined;
+  /** Absent: everybody is a member. */
+  rankOf?(peer: string): Rank;
 }
 
 /** What distinguishes one request protocol from another. */
@@ -31,7 +36,7 @@ export interface RequestProtocol {
   /** Answers one request; throws `NetworkError` `bad-message` on bytes that are no request. */
   respond(peer: string, request: Uint8Array): Promise<Bytes>;
   /** Is told what a stream has carried, unless it fell silent. */
-  onServed?(transfer: ServedTransfer): void;
+  onServed?(transfer: ServedTransfer, rank: Rank): void;
 }
 
 /** Errors of it-length-prefixed that an honest peer never causes. */
@@ -47,30 +52,39 @@ export const isOffence = (error: unknown): boolean =>
     ? error.code === 'bad-message' || error.code === 'too-long'
     : error instanceof Error && brokenFraming.has(error.name);
 
+/** Streams of a peer that no crowd can take from it: a poll and an offer, or a first request. */
+const assuredStreams: Readonly<Record<Rank, number>> = { member: 0, placed: 2, stranger: 1 };
+
 /** A handler for `node.handle` that counts streams per peer and in all, and refuses who misbehaved. */
 export function createHandler(
   protocol: RequestProtocol,
   components: ServeComponents,
 ): (stream: Stream, connection: Connection) => void {
   const streamsOf = new Map<string, number>();
-  let streams = 0;
+  const streams: Record<Rank, number> = { member: 0, placed: 0, stranger: 0 };
   const { conduct, limits } = components;
   return (stream, connection) => {
     const peer = connection.remotePeer.toString();
     const own = streamsOf.get(peer) ?? 0;
-    if (conduct.isRefused(peer) || own >= limits.servedStreamsPerPeer || streams >= limits.servedStreamsMax) {
+    const rank = components.rankOf?.(peer) ?? 'member';
+    const isFull = streams[rank] >= (rank === 'placed' ? poolPlacesMax : limits.servedStreamsMax);
+    if (
+      conduct.isRefused(peer) ||
+      own >= limits.servedStreamsPerPeer ||
+      (isFull && own >= assuredStreams[rank])
+    ) {
       stream.abort(new NetworkError(`too many streams from ${peer}`, { code: 'unavailable', peer }));
       return;
     }
     streamsOf.set(peer, own + 1);
-    streams++;
-    answer(stream, peer, protocol, components)
+    streams[rank]++;
+    answer(stream, peer, rank, protocol, components)
       .catch((error: unknown) => {
         stream.abort(error instanceof Error ? error : new Error(String(error)));
         if (isOffence(error)) conduct.offend(peer);
       })
       .finally(() => {
-        streams--;
+        streams[rank]--;
         const left = (streamsOf.get(peer) ?? 1) - 1;
         if (left > 0) streamsOf.set(peer, left);
         else streamsOf.delete(peer);
@@ -83,11 +97,12 @@ export async function* paced(
   bytes: Uint8ArrayList,
   rate: ByteRate | undefined,
   signal: AbortSignal,
+  isSpare = false,
 ): AsyncGenerator<Uint8ArrayList> {
   let at = 0;
   while (rate?.bytesPerSecond !== undefined && at < bytes.byteLength) {
-    await rate.ready(signal);
-    const end = Math.min(bytes.byteLength, at + rate.pieceBytes);
+    await (isSpare ? rate.spare(signal) : rate.ready(signal));
+    const end = Math.min(bytes.byteLength, at + (isSpare ? rate.sparePieceBytes : rate.pieceBytes));
     yield bytes.sublist(at, end);
     at = end;
   }
@@ -97,16 +112,25 @@ export async function* paced(
 async function answer(
   stream: Stream,
   peer: string,
+  rank: Rank,
   protocol: RequestProtocol,
   { signal, rate, onSend }: ServeComponents,
 ): Promise<void> {
-  const duplex = duplexOf(stream, { bufferMax: protocol.backlogBytesMax, stallMs: servedIdleMs, signal });
+  let isResponding = false;
+  const duplex = duplexOf(stream, {
+    bufferMax: protocol.backlogBytesMax,
+    stallMs: servedIdleMs,
+    expecting: () => !isResponding,
+    signal,
+  });
   let begunMs: number | undefined;
   let bytes = 0;
   const respond = async function* (requests: AsyncIterable<Uint8ArrayList>): AsyncGenerator<Uint8ArrayList> {
     for await (const request of requests) {
       const asked = plainBytes(request);
+      isResponding = true;
       const answered = await protocol.respond(peer, asked);
+      isResponding = false;
       onSend?.({
         protocol: stream.protocol,
         to: peer as PeerId,
@@ -115,7 +139,7 @@ async function answer(
       });
       begunMs ??= performance.now();
       bytes += answered.byteLength;
-      yield* paced(encode.single(answered), rate, signal);
+      yield* paced(encode.single(answered), rate, signal, rank !== 'member');
     }
   };
   try {
@@ -128,6 +152,6 @@ async function answer(
     );
   } finally {
     if (begunMs !== undefined && duplex.failure()?.code !== 'timeout')
-      protocol.onServed?.({ bytes, begunMs, endedMs: performance.now() });
+      protocol.onServed?.({ bytes, begunMs, endedMs: performance.now() }, rank);
   }
 }

@@ -345,6 +345,24 @@ export const leavingKinds = {
         'a hash of the image labels, from which common names can be guessed; only in runs without class names, and never with --privacy or --sites',
     },
   },
+  pool: {
+    what: "a volunteer's requests to a host, and a host's replies and receipts",
+    hasLines: false,
+    fields: {
+      unrelated: [
+        'kind run invitation reason places volunteers queued position rounds dueMs isInvited neighbors.peer neighbors.addresses',
+        within('receipt', 'run host volunteer round signature'),
+      ].join(' '),
+      public: 'after base height members',
+      noised: 'blob blobBytes steps text mergedDeltas mergedTokens receipt.deltas receipt.tokens',
+      constant: 'tokens',
+    },
+    notes: {
+      blob: 'an offer announces a delta to the host alone, and is also logged as a contribution',
+      text: 'as in a contribution',
+      reason: "a host without --privacy evicts volunteers by their deltas' effect on its validation loss",
+    },
+  },
   meeting: {
     what: 'peer addresses and the time',
     hasLines: false,
@@ -427,6 +445,7 @@ export const ownProtocols: Readonly<Record<string, LeavingKind>> = {
   '/murmuration/ledger/1': 'ledger',
   '/murmuration/notice/1': 'notice',
   '/murmuration/feed/1': 'masked',
+  '/murmuration/pool/1': 'pool',
   '/murmuration/meet/1': 'meeting',
   '/murmuration/copy/1': 'copy',
   hyperdht: 'rendezvous',

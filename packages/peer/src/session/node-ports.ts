@@ -42,7 +42,7 @@ export const storageOf = (store: Store): Storage => ({
 });
 
 /** `undefined` when the request fails in the network or is canceled. */
-async function attempt<Answer>(
+export async function attempt<Answer>(
   cancellation: Cancellation,
   request: (signal: AbortSignal) => Promise<Answer>,
 ): Promise<Answer | undefined> {
