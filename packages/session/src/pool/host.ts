@@ -113,8 +113,10 @@ export class PoolHost {
 
   viewChanged(): void {
     const { view, clock, stopped } = this.#components;
-    const { head, final } = view();
-    if (head.height !== this.#head.height) this.#head = { height: head.height, ms: clock.now() };
+    const { head, final, known } = view();
+    // Counted from applying a block, the hold of a member with slow downloads would outlast every round.
+    const height = Math.max(head.height, known);
+    if (height !== this.#head.height) this.#head = { height, ms: clock.now() };
     if (final.height === this.#finalHeight) return;
     this.#finalHeight = final.height;
     this.#inbox.noteFinal(final.block, final.height);
@@ -217,6 +219,7 @@ export class PoolHost {
       this.#uploading.delete(author);
     }
     if (!bytes) return 'not-served';
+    if (this.#accounts.of(author).isEvicted) return 'evicted';
     if (this.#inbox.heightOf(base) === undefined) return 'stale';
     const norm = this.#normOf({ author, base, bytes });
     if (norm === undefined) {

@@ -38,9 +38,14 @@ export class Hosts {
   }
 
   /** `undefined` without a valid reply. The member may take `waitMs` to think. */
-  *ask(member: PeerId, request: PoolRequest, waitMs = 0): Task<PoolReply | undefined> {
+  *ask(
+    member: PeerId,
+    request: PoolRequest,
+    waitMs = 0,
+    cancellation?: Cancellation,
+  ): Task<PoolReply | undefined> {
     const { pool, clock, stopped } = this.#components;
-    const reply = yield* within(clock, askMs + waitMs, stopped, (late) =>
+    const reply = yield* within(clock, askMs + waitMs, cancellation ?? stopped, (late) =>
       pool.ask(member, encodeCbor(request), late),
     );
     return reply && readPoolReply(reply);
@@ -51,13 +56,15 @@ export class Hosts {
   }
 
   /**
-   * An inviter, else a random free place, else the shortest wait. Members name the newer members, because a queued
-   * volunteer does not follow the ledger.
+   * The former host, else an inviter, else a random free place, else the shortest wait. Members name the newer members,
+   * because a queued volunteer does not follow the ledger.
    */
-  *choose(members: readonly PeerId[]): Task<Candidate | undefined> {
+  *choose(members: readonly PeerId[], former?: PeerId): Task<Candidate | undefined> {
     const known = yield* this.#survey(members);
     const newer = new Set(known.flatMap((each) => each.members).filter((peer) => !members.includes(peer)));
     const all = [...known, ...(yield* this.#survey([...newer]))].filter(({ places }) => places > 0);
+    const same = all.find(({ host }) => host === former);
+    if (same) return same;
     const inviters = all.filter(({ isInviter }) => isInviter);
     const hosts = inviters.length > 0 ? inviters : all;
     let place = this.#random.unit() * hosts.reduce((sum, { room }) => sum + room, 0);

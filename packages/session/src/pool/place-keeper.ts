@@ -13,6 +13,7 @@ import {
   pollMaxMs,
   prepareRounds,
   queuePollMsOf,
+  sendMarginShare,
   turnRounds,
   uploadMsOf,
 } from './defaults.ts';
@@ -50,6 +51,10 @@ export class PlaceKeeper {
   /** When a block last came, or another member had none either. */
   #upToDateMs = 0;
   #turn = 0;
+  /** A host that answered and then became unreachable: it may have kept the place or position. */
+  #former: PeerId | undefined;
+  /** Of the newest offer; canceled on leaving its host. */
+  #offering: Cancellation | undefined;
 
   constructor(init: VolunteerInit, components: PlaceComponents, onChange: () => void) {
     this.#init = init;
@@ -69,7 +74,9 @@ export class PlaceKeeper {
 
   offer(host: PeerId, offer: RequestOf<'offer'>): Task<PoolReply | undefined> {
     this.#uncredited.push(this.#components.view().known);
-    return this.#hosts.ask(host, offer, uploadMsOf(this.#init.run.pools.roundMs));
+    this.#offering?.cancel();
+    this.#offering = new Cancellation(this.#components.stopped);
+    return this.#hosts.ask(host, offer, uploadMsOf(this.#init.run.pools.roundMs), this.#offering);
   }
 
   /** Frees the place or position, without waiting. */
@@ -81,7 +88,7 @@ export class PlaceKeeper {
   *run(): Task {
     const { clock, stopped, view } = this.#components;
     while (!stopped.isCancelled) {
-      const choice = this.#rests ? undefined : yield* this.#hosts.choose(view().members);
+      const choice = this.#rests ? undefined : yield* this.#hosts.choose(view().members, this.#former);
       if (choice) {
         for (let host: PeerId | undefined = choice.host; host; ) host = yield* this.#visit(host);
         continue;
@@ -101,8 +108,11 @@ export class PlaceKeeper {
   *#visit(host: PeerId): Task<PeerId | undefined> {
     const { clock, stopped, view } = this.#components;
     const { lateHeights, pools } = this.#init.run;
-    this.#uncredited = [];
-    this.#upToDateMs = clock.now();
+    if (host !== this.#former) {
+      this.#uncredited = [];
+      this.#upToDateMs = clock.now();
+    }
+    this.#former = undefined;
     for (let polls = 0; !stopped.isCancelled; polls++) {
       const reason = yield* this.#poll(host);
       if (reason) return this.#depart({ host, reason });
@@ -134,10 +144,12 @@ export class PlaceKeeper {
   /** An unreachable host keeps the place for a while, in case the fault is this peer's own connection. */
   #depart(left?: { readonly host: PeerId; readonly reason: Reason }): undefined {
     const { runner, pool } = this.#components;
+    this.#offering?.cancel();
     if (left?.reason !== 'unreachable') runner.spawn(this.leave());
+    else if ('host' in this.#state) this.#former = left.host;
     if (left?.reason === 'other-run') pool.onOtherRun?.(left.host);
     const isLasting = left?.reason === 'ignored' || left?.reason === 'evicted';
-    if (left)
+    if (left && !this.#former)
       this.#hosts.avoid(
         left.host,
         Math.max(askMs, isLasting ? turnRounds * this.#init.run.pools.roundMs : 0),
@@ -178,7 +190,13 @@ export class PlaceKeeper {
     const { clock, pool, view } = this.#components;
     pool.useSources({ host, neighbors });
     this.#set({ state: 'placed', host, isInvited }, { host, height, dueMs: clock.now() + dueMs });
-    if (height > view().known) yield* this.#follow(host);
+    // The next poll would return at once.
+    if (height > view().known && !(yield* this.#follow(host)))
+      yield* sleep(
+        clock,
+        Math.min(askMs, sendMarginShare * this.#init.run.pools.roundMs),
+        this.#components.stopped,
+      );
     const patienceMs = missedPollsMax * Math.max(askMs, this.#init.run.pools.roundMs / 2);
     if (clock.now() - this.#upToDateMs < patienceMs) return undefined;
     // Either the run has stalled, or the host withholds blocks.

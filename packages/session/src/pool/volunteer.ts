@@ -38,11 +38,15 @@ export class Volunteer {
   /** What the last delta took to encode and upload. */
   #sendMs = 0;
   #isSpent = false;
+  #isTraining = false;
 
   constructor(init: VolunteerInit, components: VolunteerComponents) {
     this.#run = init.run;
     this.#components = components;
-    this.#keeper = new PlaceKeeper(init, components, () => this.viewChanged());
+    this.#keeper = new PlaceKeeper(init, components, () => {
+      if (this.#isTraining && !this.#keeper.place) this.#pause();
+      this.viewChanged();
+    });
   }
 
   get status(): VolunteerStatus {
@@ -110,12 +114,14 @@ export class Volunteer {
     yield* this.#order(1);
     // A step that has begun is finished.
     const lastStartMs = endMs - (clock.now() - startMs);
-    if (this.#steps >= round.steps || clock.now() >= lastStartMs || rests()) return;
+    if (this.#steps >= round.steps || clock.now() >= lastStartMs || rests() || !this.#keeper.place) return;
     const clearTimer = clock.at(lastStartMs, () => this.#pause());
+    this.#isTraining = true;
     try {
       yield* this.#order(round.steps - this.#steps);
     } finally {
       clearTimer();
+      this.#isTraining = false;
     }
   }
 
