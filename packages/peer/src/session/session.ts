@@ -21,8 +21,8 @@ import {
   type EngineInit,
   type EngineState,
 } from '@murmuration/engine';
-import type { SiteEngine } from '@murmuration/engine/internal';
-import type { Network, Verdict } from '@murmuration/network';
+import type { PoolEngine, SiteEngine } from '@murmuration/engine/internal';
+import type { Verdict } from '@murmuration/network';
 import {
   type Contribution,
   createReplica,
@@ -35,17 +35,18 @@ import {
   saidLoss,
 } from '@murmuration/protocol';
 import { type Hooks, RoundLoop } from '@murmuration/session';
-import { hashBytes, type Store, verifySignature } from '@murmuration/store';
+import type { PoolSummary, VolunteerStatus } from '@murmuration/session/internal';
+import { hashBytes, verifySignature } from '@murmuration/store';
 import type { DeviceChoice, StepParts, TrainProgress } from '@murmuration/training';
 import { refuseTrainerWithoutClip } from '../check-trainer.ts';
 import { behindMin } from '../defaults.ts';
 import { engineInitOf } from '../engine-init.ts';
 import { PeerError } from '../errors.ts';
 import { eventOfReport } from '../events/event-of-report.ts';
-import type { PeerEvent } from '../events/peer-event.ts';
 import type { TrainerStatus } from '../events/peer-status.ts';
 import { restartOf } from '../ledger/ledger-base.ts';
 import { type PeerConfig, trainsWith } from '../peer-config.ts';
+import { hostPortsOf, type PoolComponents, volunteerPortsOf } from '../pool/pool-ports.ts';
 import { inheritedStepsIn } from '../privacy/inherited-steps.ts';
 import { PrivacyWatch } from '../privacy/privacy-watch.ts';
 import { MaskedTraining, type MaskedTrainingComponents } from '../sums/masked-training.ts';
@@ -71,6 +72,7 @@ export interface SessionInit {
   readonly graph: Uint8Array;
   readonly config: PeerConfig;
   readonly role: Role;
+  readonly isVolunteer?: boolean;
   readonly invitation: Uint8Array | undefined;
   /** Whether the common model is measured now and then, which takes some memory. */
   readonly measures: boolean;
@@ -82,10 +84,7 @@ export interface SessionInit {
   readonly memory?: EngineMemory | undefined;
 }
 
-export interface SessionComponents {
-  readonly store: Store;
-  readonly network: Network;
-  onEvent(event: PeerEvent): void;
+export interface SessionComponents extends PoolComponents {
   /** The newest format that a connected peer knows; without it all are taken to know ours. */
   formatOf?(peer: PeerId): number | undefined;
   /** Whether the owner has the peer train nothing now. */
@@ -115,6 +114,12 @@ function checkKept(config: PeerConfig, { privacy }: EngineState): void {
       'Cannot keep the privacy guarantee: the engine does not train with differential privacy.',
       { code: 'privacy-not-kept' },
     );
+}
+
+function replicaRoleOf({ run, role, config, isVolunteer }: SessionInit): Role {
+  if (isVolunteer) return 'observer';
+  // An observer that has been always on may still have a seat.
+  return run.trusted?.alwaysOn && role === 'observer' && config.alwaysOn !== undefined ? 'guest' : role;
 }
 
 export class Session {
@@ -260,11 +265,7 @@ export class Session {
         run: init.run,
         runId: init.runId,
         self: store.identity.peer,
-        // An observer that has been always on may still have a seat.
-        role:
-          init.run.trusted?.alwaysOn && init.role === 'observer' && init.config.alwaysOn !== undefined
-            ? 'guest'
-            : init.role,
+        role: replicaRoleOf(init),
         alwaysOn: isAlwaysOn(init.run, store.identity.peer, init.config),
         wallMs: Date.now(),
         ...(base && { base }),
@@ -292,6 +293,7 @@ export class Session {
         },
         onEvent: components.onEvent,
       });
+    const { pools } = init.run;
     this.#loop = new RoundLoop(
       {
         run: init.run,
@@ -300,6 +302,7 @@ export class Session {
         baseHeight,
         opening: store.getSetting('opening'),
         invitation: init.invitation,
+        pool: pools && { run: { ...init.run, pools }, runId: init.runId, self: store.identity.peer },
       },
       {
         replica: this.#replica,
@@ -308,6 +311,9 @@ export class Session {
         storage: storageOf(store),
         transport: transportOf(network),
         clock: systemClock,
+        pool: init.isVolunteer
+          ? volunteerPortsOf(components, resting.engine as PoolEngine)
+          : hostPortsOf(components, init.config.pool),
       },
       this.#hooks(state),
     );
@@ -359,6 +365,25 @@ export class Session {
 
   get view(): ReplicaView {
     return this.#replica.view;
+  }
+
+  get isVolunteer(): boolean {
+    return this.#loop.volunteer !== undefined;
+  }
+
+  /** Absent in a run without pools. */
+  get pool(): { readonly host: PoolSummary } | { readonly volunteer: VolunteerStatus } | undefined {
+    const { host, volunteer } = this.#loop;
+    return volunteer ? { volunteer: volunteer.status } : host && { host: host.summary };
+  }
+
+  hasPlace(peer: PeerId): boolean {
+    return this.#loop.host?.hasPlace(peer) ?? false;
+  }
+
+  /** `undefined` for a request that is malformed, or that only a member of a run with pools could answer. */
+  async servePool(from: PeerId, request: Uint8Array): Promise<Uint8Array | undefined> {
+    return await this.#loop.host?.serve(from, request);
   }
 
   /** Whether `onFailure` was told; such a session does nothing any more. */

@@ -21,6 +21,7 @@ import type { PeerEvent } from '../events/peer-event.ts';
 import { inheritedPaths } from '../inherited-data.ts';
 import type { LimitsWatch } from '../limits/limits-watch.ts';
 import type { PeerConfig } from '../peer-config.ts';
+import { isVolunteer } from '../pool/pool-role.ts';
 import { sleep } from '../sleep.ts';
 import { type EngineMemory, engineMemory, lessMemory } from './engine-memory.ts';
 import { InterimSession } from './interim-session.ts';
@@ -205,6 +206,7 @@ export class Sessions {
       // A device that ended the engine twice is not tried a third time.
       config: this.#restarts > 1 ? { ...own, device: 'cpu' } : own,
       role: run.founders.includes(store.identity.peer) ? 'member' : config.role,
+      isVolunteer: isVolunteer(run, store, config),
       invitation: store.getSetting(invitationSetting),
       // What it costs must not be what ends the engine again.
       measures: this.#restarts === 0 && readsData,
@@ -219,6 +221,7 @@ export class Sessions {
       signal,
       formatOf: (peer: PeerId) => releases.formatOf(peer),
       onContribution: (contribution: Contribution) => this.#components.onContribution?.(contribution),
+      rates: () => limits.limits,
       rests: () => limits.rest !== undefined,
       onBackoff: (pauseMs?: number) =>
         limits.note({ reason: 'deltas-expire', until: Date.now() + (pauseMs ?? 0) }, pauseMs !== undefined),

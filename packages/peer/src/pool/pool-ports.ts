@@ -1,0 +1,43 @@
+/** A real peer's side of a pool: its key, store, network and engine. */
+import type { PoolEngine } from '@murmuration/engine/internal';
+import type { Network } from '@murmuration/network';
+import type { HostPorts, VolunteerPorts } from '@murmuration/session/internal';
+import { type Store, verifySignature } from '@murmuration/store';
+import type { PeerEvent } from '../events/peer-event.ts';
+import { hostTransportOf, volunteerTransportOf } from './pool-transport.ts';
+
+export interface PoolComponents extends Partial<Pick<HostPorts, 'rates'>> {
+  readonly store: Store;
+  readonly network: Network;
+  onEvent(event: PeerEvent): void;
+}
+
+const storedAs = (store: Store, key: string): Pick<HostPorts, 'load' | 'save'> => ({
+  load: () => store.getSetting(key),
+  save: (bytes) => store.putSetting(key, bytes),
+});
+
+export const hostPortsOf = (
+  { store, network, rates = () => ({}) }: PoolComponents,
+  places = 0,
+): HostPorts => ({
+  role: 'host',
+  places,
+  rates,
+  sign: (message) => store.identity.sign(message),
+  verify: verifySignature,
+  ...storedAs(store, 'pool-totals'),
+  ...hostTransportOf(network),
+});
+
+export const volunteerPortsOf = (
+  { store, network, onEvent }: PoolComponents,
+  engine: PoolEngine,
+): VolunteerPorts => ({
+  role: 'volunteer',
+  verify: verifySignature,
+  handOver: (blob) => engine.handOver(blob),
+  onStatus: (status) => onEvent({ kind: 'volunteer', ...status }),
+  ...storedAs(store, 'receipts'),
+  ...volunteerTransportOf(network),
+});
