@@ -128,7 +128,7 @@ function takeMessageApart(message: Outgoing, notes: SentNotes, run: RunConfig, f
     return;
   }
   const [thing] = notes.thingsIn(message);
-  const kind = thing?.kind ?? '';
+  const kind = ownProtocols[message.protocol] === 'pool' ? 'pool' : (thing?.kind ?? '');
   const isBlob = ownProtocols[message.protocol] === 'relay' && kind !== 'question';
   const bytes = isBlob ? message.bytes.subarray(1) : message.bytes;
   if (kind === 'delta') takeDeltaApart(bytes, run, fields);
@@ -243,6 +243,37 @@ slowTest('an amendment sends only listed fields, and never its secret', async (t
   });
   assertListed(fields);
   assert.ok(fields.get('notice')?.has('notices.successor') && fields.get('settings')?.has('follows.state'));
+});
+
+slowTest('a pool sends only listed fields, and the book has each delta of a volunteer', async (t) => {
+  const { start } = await amendableRun(t, { pools: { roundMs: 500 } });
+  const host = await start(0, {}, { pool: 1 });
+  const placed = await start(1, host.link);
+  await until('it has a receipt', () =>
+    inStore(placed.directory, (store) => Boolean(store.getSetting('receipts'))),
+  );
+  const queued = await start(2, host.link);
+  await until('the second one is queued', () => queued.events.some(({ state }) => state === 'queued'));
+  const run = await settingsOf(host.directory);
+  const fields: Fields = new Map();
+  for (const { peer, directory, sent } of [queued, placed, host]) {
+    await peer.stop();
+    await inStore(directory, (store) => {
+      const notes = new SentNotes(store);
+      notes.open(store.runId, run);
+      for (const message of sent) takeMessageApart(message, notes, run, fields);
+    });
+  }
+  assertListed(fields);
+  for (const name of ['blob', 'position', 'receipt.tokens']) assert.ok(fields.get('pool')?.has(name), name);
+  assert.ok(placed.sent.every(({ protocol }) => protocol !== 'gossip'));
+  const { lines } = readSent({ directory: placed.directory });
+  const delta = lines.findLast(({ kind }) => kind === 'delta');
+  assert.deepEqual(
+    lines.filter(({ name }) => name === delta.name).map(({ kind, to }) => [kind, to]),
+    ['contribution', 'delta'].map((kind) => [kind, [host.peer.id]]),
+  );
+  assert.equal((await openSent(placed.directory, delta.name)).delta?.author, placed.peer.id);
 });
 
 test('with --privacy a peer says what was spent, and its tokens and loss are the same whatever it reads', async (t) => {

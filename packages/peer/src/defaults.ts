@@ -32,6 +32,8 @@ export const admissionEveryMs: number = 1 * second;
  * Connected peers that are told at once what founders have said; they tell others, and every new connection hears it.
  */
 export const noticeTargetsMax = 16;
+/** A volunteer asks for notices once a round, but at most this often. */
+export const volunteerNoticesMs: number = 30 * second;
 /** Nicknames that a peer keeps, some 220 bytes each. */
 export const nicknamesMax = 512;
 /** Signatures of nicknames that are verified in a second: a newcomer takes a full table at once. */

@@ -1,5 +1,6 @@
 import { type Cid, type PeerId, type RunConfig, runDigest } from '@murmuration/base';
 import { joinNotices, type Network, type OnSend, type Verdict } from '@murmuration/network';
+import type { PoolNetwork } from '@murmuration/network/internal';
 import { isOfOtherRun } from '@murmuration/protocol/internal';
 import { StepSums, stepExtras, summedDataOf } from '@murmuration/secure';
 import { hashBytes, type Store, verifySignature } from '@murmuration/store';
@@ -27,6 +28,7 @@ import type { LimitsChange, PeerLimits } from './limits/peer-limits.ts';
 import type { Peer } from './peer.ts';
 import { type PeerConfig, trainsWith } from './peer-config.ts';
 import { PolicyWatch } from './policy/policy-watch.ts';
+import { PoolLink } from './pool/pool-link.ts';
 import { checkEntry, type EntryInit } from './running/check-entry.ts';
 import { linger } from './running/linger.ts';
 import { openNetwork } from './running/open-network.ts';
@@ -97,10 +99,11 @@ export class RunningPeer implements Peer {
   readonly #sessions: Sessions;
   readonly #status: StatusReporter;
   readonly #finish: { resolve: () => void; reject: (error: unknown) => void };
+  readonly #pool: PoolLink;
   readonly #rows: FrozenRows;
   #study: Study | undefined;
   #steps: StepSums | undefined;
-  #network: Network | undefined;
+  #network: PoolNetwork | undefined;
   #run: RunConfig | undefined;
   /** Absent before a run's files are here, and between two runs. */
   #entered: Cid | undefined;
@@ -122,9 +125,10 @@ export class RunningPeer implements Peer {
     this.#store = store;
     this.#commands = new CommandReader(store.directory);
     this.#sent = new SentNotes(store, (part) => this.#study?.exchange.blobs.wholeOf(part));
+    this.#pool = new PoolLink(config, { store, session: () => this.#session });
     this.#rows = new FrozenRows(init);
     this.#policy = new PolicyWatch({ ...init, runId: init.wantedRunId }, store);
-    const network = (): Network | undefined => this.#network;
+    const network = (): PoolNetwork | undefined => this.#network;
     const run = (): RunConfig | undefined => this.#run;
     const view = (): Session['view'] | undefined => this.#status.view;
     const onFailure = (error: unknown): void => this.#fail(error);
@@ -158,7 +162,11 @@ export class RunningPeer implements Peer {
       store,
       network,
       signal: this.#abort.signal,
-      settingsOf: (runId) => this.#fetch(fetchSettings, runId, this.#abort.signal),
+      settingsOf: async (runId) => {
+        const settings = await this.#fetch(fetchSettings, runId, this.#abort.signal);
+        if (runId === store.runId) this.#pool.open(settings);
+        return settings;
+      },
       reconnect: () => this.#reconnect(),
       onEvent: this.#onEvent,
     });
@@ -205,7 +213,7 @@ export class RunningPeer implements Peer {
     return this.#store.runId ?? this.#init.runId;
   }
 
-  #connect(secret: Uint8Array | undefined): Promise<Network> {
+  #connect(secret: Uint8Array | undefined): Promise<PoolNetwork> {
     const { admission, released, classOrder, keeper, nicknames } = this.#notices;
     const entered = (): Cid | undefined => this.#entered;
     return openNetwork(
@@ -248,6 +256,7 @@ export class RunningPeer implements Peer {
     const before = this.#network as Network;
     await before.stop();
     this.#network = await this.#connect(this.#store.runSecret);
+    this.#pool.attach(this.#network);
     this.#sent.endTraffic(before.traffic());
     this.#network.limitRates(this.limits());
     this.#notices.admission.stop();
@@ -256,6 +265,7 @@ export class RunningPeer implements Peer {
 
   async start(): Promise<void> {
     this.#network = await this.#connect(this.#init.secret);
+    this.#pool.attach(this.#network);
     this.#init.enter();
     const { port } = this.#network;
     if (port !== undefined) savePort(this.#store, port);
@@ -482,6 +492,7 @@ export class RunningPeer implements Peer {
       }),
     });
     this.#limits.look();
+    this.#pool.look();
     this.#notices.released.look();
     this.#notices.nicknames.look();
     this.#study?.look();

@@ -6,7 +6,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Cid, RunConfig } from '@murmuration/base';
 import { originOf } from '@murmuration/base/internal';
-import type { Network } from '@murmuration/network';
+import type { PoolNetwork } from '@murmuration/network/internal';
 import {
   differencesOf,
   isSameSuccession,
@@ -32,7 +32,7 @@ import { SuccessionNotices } from './succession-notices.ts';
 interface AmendmentsComponents {
   readonly store: Store;
   readonly signal: AbortSignal;
-  network(): Network | undefined;
+  network(): PoolNetwork | undefined;
   /** From the store, or from whoever has them. */
   settingsOf(runId: Cid): Promise<RunConfig>;
   /** Opens the network again, with the folder's secret. */

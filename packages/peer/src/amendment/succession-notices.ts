@@ -1,6 +1,7 @@
 /** The successions that a peer keeps and passes on: those that led to its run, and those of that run. */
 import { encodeCbor, type PeerId } from '@murmuration/base';
-import type { Network, NetworkComponents } from '@murmuration/network';
+import type { NetworkComponents } from '@murmuration/network';
+import type { PoolNetwork } from '@murmuration/network/internal';
 import { type Succession, Successions, successionIn } from '@murmuration/protocol/internal';
 import { type Store, verifySignature } from '@murmuration/store';
 import { successionExchangeMs } from '../defaults.ts';
@@ -10,12 +11,12 @@ import type { NamedRun } from './own-amendment.ts';
 
 export class SuccessionNotices {
   readonly #store: Store;
-  readonly #network: () => Network | undefined;
+  readonly #network: () => PoolNetwork | undefined;
   #followed: readonly Succession[] = [];
   /** Absent until the run's founders are known. */
   #current: Successions | undefined;
 
-  constructor(store: Store, network: () => Network | undefined) {
+  constructor(store: Store, network: () => PoolNetwork | undefined) {
     this.#store = store;
     this.#network = network;
   }
@@ -31,6 +32,13 @@ export class SuccessionNotices {
 
   get #all(): readonly Succession[] {
     return [...this.#followed, ...(this.#current?.all ?? [])];
+  }
+
+  /** Volunteers cannot ask for a complete succession once their host has moved to a new secret. */
+  get #audience(): readonly PeerId[] {
+    const network = this.#network();
+    if (!network) return [];
+    return [...network.connected(), ...(this.#current?.complete.length ? network.volunteers() : [])];
   }
 
   readonly notices: NonNullable<NetworkComponents['notices']> = {
@@ -49,7 +57,7 @@ export class SuccessionNotices {
   }
 
   /** A peer that is slow or gone gets them when it connects again. */
-  async exchange(peers: readonly PeerId[] = this.#network()?.connected() ?? []): Promise<void> {
+  async exchange(peers: readonly PeerId[] = this.#audience): Promise<void> {
     const done = new AbortController();
     const exchanges = peers.map((peer) => this.#network()?.exchangeNotices(peer));
     await Promise.race([Promise.allSettled(exchanges), sleep(successionExchangeMs, done.signal)]);

@@ -5,6 +5,7 @@
  */
 import type { PeerId, RunConfig } from '@murmuration/base';
 import type { Network, NetworkComponents } from '@murmuration/network';
+import type { PoolNetwork } from '@murmuration/network/internal';
 import { type Exclusions, ProtocolError, parseExclusion } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 import { admissionEveryMs, noticeTargetsMax } from '../defaults.ts';
@@ -13,7 +14,8 @@ import type { PeerEvent } from '../events/peer-event.ts';
 import { AllowList } from './allow-list.ts';
 import { excludedPeers, loadExclusions, saveExclusions } from './stored-exclusions.ts';
 
-type AdmissionNetwork = Pick<Network, 'connected' | 'dropRefused' | 'exchangeNotices'>;
+type AdmissionNetwork = Pick<Network, 'connected' | 'dropRefused' | 'exchangeNotices'> &
+  Partial<Pick<PoolNetwork, 'volunteers'>>;
 
 export interface AdmissionInit {
   /** File of the peers that may connect; `null`: anybody. */
@@ -110,7 +112,7 @@ export class Admission {
       });
     const connected = this.#network?.connected() ?? [];
     const [hit, others] = [
-      connected.filter((peer) => !this.hears(peer)),
+      [...connected, ...(this.#network?.volunteers?.() ?? [])].filter((peer) => !this.hears(peer)),
       connected.filter((peer) => this.hears(peer)),
     ];
     await Promise.all([...hit, ...others].slice(0, noticeTargetsMax).map((peer) => this.#tell(peer)));

@@ -2,7 +2,7 @@
 import type { Network } from '@murmuration/network';
 import type { PoolNetwork } from '@murmuration/network/internal';
 import type { HostPorts, VolunteerPorts } from '@murmuration/session/internal';
-import { attempt } from '../session/node-ports.ts';
+import { attempt } from '../connecting/attempt.ts';
 
 export function hostTransportOf(network: Network): Pick<HostPorts, 'pull' | 'addressesOf'> {
   const pools = network as PoolNetwork;

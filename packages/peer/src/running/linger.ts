@@ -1,4 +1,4 @@
-import type { Network } from '@murmuration/network';
+import type { PoolNetwork } from '@murmuration/network/internal';
 import { lingerMs, newcomerLingerMs, servingBytesMin, servingLingerMs } from '../defaults.ts';
 import type { Session } from '../session/session.ts';
 import type { Sessions } from '../session/sessions.ts';
@@ -8,14 +8,14 @@ import type { Study } from '../sums/study.ts';
 interface LingeringPeer {
   readonly sessions: Pick<Sessions, 'current' | 'isReloading'>;
   readonly signal: AbortSignal;
-  network(): Pick<Network, 'uplink' | 'connected'> | undefined;
+  network(): Pick<PoolNetwork, 'uplink' | 'connected' | 'volunteers'> | undefined;
   view(): Session['view'] | undefined;
   study?(): Pick<Study, 'status' | 'exchange'> | undefined;
   /** Not called if the run resumes. */
   finish(): void;
 }
 
-/** Stays for the last secure sum, for those who are behind or still downloading, and in a converged run for a newcomer that is still on its way to its first round. */
+/** Stays for the last secure sum, for volunteers, for those who are behind or still downloading, and in a converged run for a newcomer that is still on its way to its first round. */
 export async function linger(round: number, peer: LingeringPeer, waitedMs: number = lingerMs): Promise<void> {
   const { sessions, signal } = peer;
   const servedBytes = (): number => peer.network()?.uplink().servedBytes ?? 0;
@@ -23,6 +23,8 @@ export async function linger(round: number, peer: LingeringPeer, waitedMs: numbe
   await sleep(lingerMs, signal).catch(() => undefined);
   const isServing = !signal.aborted && servedBytes() - servedBefore >= servingBytesMin;
   if (isServing && waitedMs < servingLingerMs) return linger(round, peer, waitedMs + lingerMs);
+  const hasVolunteers = !signal.aborted && peer.network()?.volunteers().length;
+  if (hasVolunteers && waitedMs < newcomerLingerMs) return linger(round, peer, waitedMs + lingerMs);
   const mayResume = sessions.isReloading && peer.view()?.phase !== 'ended';
   if (mayResume && !signal.aborted) return linger(round, peer, waitedMs);
   const study = signal.aborted ? undefined : peer.study?.();

@@ -1,12 +1,13 @@
 import type { Cid } from '@murmuration/base';
 import { createNetwork, type Network, type NetworkComponents } from '@murmuration/network';
+import type { PoolNetwork, PoolNetworkInit } from '@murmuration/network/internal';
 import { provisionalEntries } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 import { openAtUsualPort } from '../connecting/listen-addresses.ts';
 import { rendezvousOf } from '../connecting/rendezvous.ts';
 import { knownAddresses } from '../connecting/saved-addresses.ts';
 import { LedgerIndex } from '../ledger/ledger-index.ts';
-import type { PeerConfig } from '../peer-config.ts';
+import { type PeerConfig, trainsWith } from '../peer-config.ts';
 
 interface OpenNetworkInit {
   readonly runId: Cid;
@@ -19,12 +20,14 @@ interface OpenNetworkInit {
 export function openNetwork(
   { runId, config, secret, store }: OpenNetworkInit,
   handlers: Omit<NetworkComponents, 'ledger'>,
-): Promise<Network> {
+): Promise<PoolNetwork> {
   const { listen, announce, tls, mdns, mapPort, dht } = config;
+  const role: Pick<PoolNetworkInit, 'awaitsRole'> = { awaitsRole: trainsWith(config) };
   const index = (): LedgerIndex => new LedgerIndex(store, store.runId ?? runId);
   const open = (addresses: readonly string[]): Promise<Network> =>
     createNetwork(
       {
+        ...role,
         runId,
         seed: store.identity.seed,
         secret,
@@ -49,5 +52,5 @@ export function openNetwork(
         ...handlers,
       },
     );
-  return openAtUsualPort(listen, store, open);
+  return openAtUsualPort(listen, store, open) as Promise<PoolNetwork>;
 }

@@ -358,7 +358,7 @@ export const leavingKinds = {
       constant: 'tokens',
     },
     notes: {
-      blob: 'an offer announces a delta to the host alone, and is also logged as a contribution',
+      blob: 'an offer announces a delta to the host alone, and is logged as a contribution',
       text: 'as in a contribution',
       reason: "a host without --privacy evicts volunteers by their deltas' effect on its validation loss",
     },

@@ -36,6 +36,12 @@ type Blob = Omit<Thing, 'bytes'>;
 const hasLines = (kind: string): boolean =>
   (leavingKinds as Readonly<Record<string, Leaving>>)[kind]?.hasLines ?? false;
 
+/** An offer announces a volunteer's delta. */
+function poolRequest(bytes: Uint8Array): Thing[] {
+  const { blob } = decodeCbor(bytes) as { readonly blob?: Cid };
+  return [{ kind: blob ? 'contribution' : 'pool', name: blob, bytes: bytes.length }];
+}
+
 export class SentNotes {
   readonly #store: NoteStore;
   readonly #inMemory: ((part: Cid) => Blob | undefined) | undefined;
@@ -93,6 +99,7 @@ export class SentNotes {
     if (protocol === 'gossip') return (decodeCbor(bytes) as Uint8Array[]).map((one) => this.#statement(one));
     const kind = ownProtocols[protocol] ?? protocol;
     if (kind === 'masked') return [{ ...this.#fed(bytes, request), bytes: bytes.length }];
+    if (kind === 'pool' && !request) return poolRequest(bytes);
     const isQuestion = (kind === 'relay' && bytes.length === 1) || request === undefined;
     if (kind !== 'relay')
       return [{ kind: kind === 'ledger' && isQuestion ? 'question' : kind, bytes: bytes.length }];

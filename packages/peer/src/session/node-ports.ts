@@ -1,8 +1,9 @@
 /** The round loop's storage, transport and clock in a real peer. */
 import { assert } from '@murmuration/base';
-import { type Network, NetworkError } from '@murmuration/network';
-import type { Cancellation, Clock, Storage, Transport } from '@murmuration/session';
+import type { Network } from '@murmuration/network';
+import type { Clock, Storage, Transport } from '@murmuration/session';
 import { type Download, type Store, verifyBlob } from '@murmuration/store';
+import { attempt } from '../connecting/attempt.ts';
 import { deltaFilesOf } from './delta-files.ts';
 
 /** Never steps back. */
@@ -40,23 +41,6 @@ export const storageOf = (store: Store): Storage => ({
     return { tensors, path };
   },
 });
-
-/** `undefined` when the request fails in the network or is canceled. */
-export async function attempt<Answer>(
-  cancellation: Cancellation,
-  request: (signal: AbortSignal) => Promise<Answer>,
-): Promise<Answer | undefined> {
-  const controller = new AbortController();
-  const removeListener = cancellation.onCancel(() => controller.abort());
-  try {
-    return await request(controller.signal);
-  } catch (error) {
-    if (cancellation.isCancelled || error instanceof NetworkError) return undefined;
-    throw error;
-  } finally {
-    removeListener();
-  }
-}
 
 export const transportOf = (network: Network): Transport => ({
   connected: () => network.connected(),
