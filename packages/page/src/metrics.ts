@@ -49,6 +49,28 @@ const metrics: readonly Metric[] = [
   ),
   gauge('murmur_peers_connected', 'Number of connected peers', ({ status }) => status?.connected),
   gauge(
+    'murmur_pool_places',
+    "Places in this host's pool, within its limits",
+    ({ status }) => status?.pool?.places,
+  ),
+  gauge(
+    'murmur_pool_volunteers',
+    "Volunteers with a place in this host's pool",
+    ({ status }) => status?.pool?.volunteers,
+  ),
+  gauge('murmur_pool_queued', "Volunteers in this host's queue", ({ status }) => status?.pool?.queued),
+  gauge(
+    'murmur_queue_position',
+    "Position of this volunteer in its host's queue; only while it waits",
+    ({ status }) => (status?.volunteer?.state === 'queued' ? status.volunteer.position : undefined),
+  ),
+  {
+    name: 'murmur_merged_tokens_total',
+    help: 'Tokens or samples that this host has merged, or that hosts have merged of this volunteer',
+    type: 'counter',
+    values: ({ status }) => one((status?.pool ?? status?.volunteer)?.mergedTokens),
+  },
+  gauge(
     'murmur_training_loss',
     'Mean training loss over recent steps; nats per byte for text',
     ({ status }) => status?.loss,

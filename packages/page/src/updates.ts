@@ -27,6 +27,7 @@ export type PublicPicture = Pick<
   | 'estimate'
   | 'warnings'
   | 'deltas'
+  | 'pools'
 > & {
   readonly peers: readonly Omit<RunPicture['peers'][number], 'met'>[];
 };
@@ -54,7 +55,14 @@ export interface Viewer {
 }
 
 /** What concerns nobody but the owner of the peer. */
-const ownFindings: ReadonlySet<string> = new Set(['unreachable', 'resting', 'alone', 'stopped', 'copied']);
+const ownFindings: ReadonlySet<string> = new Set([
+  'unreachable',
+  'resting',
+  'alone',
+  'stopped',
+  'copied',
+  'no-place',
+]);
 
 /** Whether this peer is paused, and who is connected to it, is known to its owner alone. */
 function publicFinding(finding: Finding): Finding {
@@ -78,6 +86,7 @@ function publicOf(
     certifiedMs,
     isRunning,
     peers,
+    pools,
   }: RunPicture,
   isPrivate: boolean,
 ): PublicPicture {
@@ -94,6 +103,7 @@ function publicOf(
     ...(estimate && !estimate.isEarliest && { estimate }),
     warnings: warnings.filter(({ kind }) => kind === 'low-weight' || (kind === 'loss-rising' && !isPrivate)),
     deltas,
+    ...(pools && { pools }),
     // Who is only connected is known to this peer alone, and so is its own pause.
     peers: peers
       .filter(({ isMember, round }) => isMember || round > 0)

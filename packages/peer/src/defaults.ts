@@ -317,3 +317,6 @@ export const approvalMs: number = 7 * 86_400 * second;
 
 /** Revisions in the Hugging Face cache that are tried for a run's weights. Each attempt reads the whole model. */
 export const cachedRevisionsMax = 2;
+
+/** How often members and observers ask the hosts about their pools, and how long a reply may take. */
+export const poolSurveyMs: number = 15 * second;

@@ -4,10 +4,10 @@ import { decodeRunConfig } from '@murmuration/base';
 import { deltaBytesMax } from '@murmuration/delta';
 import { createInvitation, type InvitedRole, signInvitation } from '@murmuration/protocol';
 import { openStore, type Store } from '@murmuration/store';
+import { invitationSetting } from '../src/connecting/stored-invitation.ts';
 import { defaultPools } from '../src/founding/pool-settings.ts';
 import { parsePeerConfig } from '../src/index.ts';
 import { checkEntry } from '../src/running/check-entry.ts';
-import { invitationSetting } from '../src/session/sessions.ts';
 import { createTinyRun } from './tiny-run.ts';
 
 test('defaultPools gives GPT-2 rounds of five minutes', () => {
@@ -31,7 +31,7 @@ test("checkEntry takes a host's invitation of a volunteer, and lets only members
       invitationSetting,
       signInvitation(terms, identity.peer, (bytes) => identity.sign(bytes)),
     );
-    const config = parsePeerConfig({ directory: store.directory, pool });
+    const config = parsePeerConfig({ directory: store.directory, data: [tiny.text], pool });
     checkEntry(
       settings,
       { runId, config, store, privacyBefore: null, promise: assert.fail },

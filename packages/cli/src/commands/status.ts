@@ -28,6 +28,7 @@ import { lossInWords } from '../words/loss-in-words.ts';
 import { metricsLine } from '../words/metrics-in-words.ts';
 import { missingIn } from '../words/missing-in-words.ts';
 import { shortName, withNickname } from '../words/peer-names.ts';
+import { isQueued, mergedParts, poolParts } from '../words/pool-in-words.ts';
 import { privacyInWords } from '../words/privacy-in-words.ts';
 import { rulesInWords } from '../words/rules-in-words.ts';
 import { stallInWords } from '../words/stall-in-words.ts';
@@ -51,7 +52,7 @@ function membershipLines(status: PeerStatus, isRunning: boolean): string[][] {
   const { members, membersConnected, voters, votes, role, epoch } = status;
   if (status.trusted)
     return [['peers', `${status.trusted.contributors} in the last round; ${voters} voting`]];
-  const connected = isRunning ? `, ${membersConnected} connected` : '';
+  const connected = isRunning && !status.volunteer ? `, ${membersConnected} connected` : '';
   const committee = voters < members ? `, ${voters} voting` : '';
   const own =
     role === 'member' && voters < members ? (votes ? ', including this peer' : ', not this peer') : '';
@@ -113,7 +114,11 @@ function workLines(status: PeerStatus, timeMs: number, isRunning: boolean): stri
       ? 'none: this peer is an observer (to train: murmur start --no-observer --data PATH)'
       : `step ${step}, ${lossInWords(loss, unit)}${speed}`;
   return [
-    ['training', work],
+    ...[
+      ['pool', isRunning ? poolParts(status).join(', ') : ''],
+      ['merged', mergedParts(status).join()],
+    ].filter(([, text]) => text),
+    ['training', isRunning && isQueued(status) ? 'none until your turn' : work],
     ...(status.secure ? [['sites', secureParts(status).join(', ')]] : []),
     ...(status.privacy ? [['privacy', privacyInWords(status.privacy)]] : []),
     ...(status.privacy || status.trains === false
@@ -242,6 +247,7 @@ const stallLines = (stall: Stall | undefined, directory: string, isRunning: bool
   ]);
 
 function roundInWords(round: number, status: PeerStatus | undefined): string {
+  if (status && isQueued(status)) return `${round} here; a queued volunteer syncs just before its turn`;
   if (status?.trusted?.converged) return `${round}, converged`;
   return `${round}${status && !status.trusted?.earlyStopping ? ` of ${status.rounds}` : ''}, certified`;
 }
@@ -296,7 +302,7 @@ function linesOf({
     ...(evaluations ? evaluationRows(evaluations) : []),
     ...(saved ? membershipLines(saved.status, pid !== null) : []),
     ...nicknameLines(nicknames, peer),
-    ...(saved ? [reachLine(saved.status)] : []),
+    ...(saved && !saved.status.volunteer ? [reachLine(saved.status)] : []),
     ...(saved ? workLines(saved.status, saved.timeMs, pid !== null) : []),
   ];
 }

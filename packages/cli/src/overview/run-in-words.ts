@@ -2,6 +2,7 @@ import { second } from '@murmuration/base';
 import type { PeerStatus } from '@murmuration/peer';
 import { formatDuration } from '../words/format.ts';
 import { restInBrief } from '../words/limits-in-words.ts';
+import { isQueued, poolParts } from '../words/pool-in-words.ts';
 import { lacksMembers } from '../words/status-rows.ts';
 import { defaultStore } from './find-runs.ts';
 import type { RunGlance } from './read-run.ts';
@@ -23,6 +24,7 @@ function headlineOf({ isRunning, round, saved, problem }: RunGlance, nowMs: numb
   const passedMs = nowMs - saved.timeMs;
   if (!isRunning) return `${run}, ${where}; peer stopped ${formatDuration(passedMs)} ago`;
   const isSilent = passedMs > noteMs;
+  if (!isSilent && isQueued(saved.status)) return `${run}; ${poolParts(saved.status).join(', ')}`;
   const rest = !isSilent && phase !== 'ended' && rests ? `, training ${restInBrief(rests)}` : '';
   return `${run}, ${where}; peer running${isSilent ? ', no status reported yet' : rest}`;
 }
@@ -36,6 +38,8 @@ function problemOf(status: PeerStatus): string | undefined {
   if (status.phase === 'conflict')
     return 'the ledger has forked into two histories: ask the founders which one to follow';
   if (status.phase === 'diverged') return 'this peer diverged from the certified state and is reloading it';
+  if (status.volunteer?.state === 'no-host') return 'no host has a place for this volunteer';
+  if (status.volunteer) return undefined;
   if (lacksMembers(status))
     return `only ${status.membersConnected} of ${status.members} members are connected; certifying a round needs more than half of them`;
   if (status.connected === 0 && status.members !== 1) return 'no peers are connected';

@@ -65,8 +65,8 @@ export function tellNextSteps(
   const stopListening = peer.on(async (event) => {
     if (event.kind !== 'status' || event.status.phase !== 'running') return;
     stopListening();
-    const { role, trains, trusted } = event.status;
-    if (role === 'guest' && trains && !trusted)
+    const { role, trains, trusted, pools } = event.status;
+    if (role === 'guest' && trains && !trusted && !pools)
       view.tell(guestInWords(await settingsOf(store), peer.id), 'warning');
   });
   peer.on(async ({ kind }) => {

@@ -1,8 +1,10 @@
 /** A peer without a terminal: a line a minute about rounds and work, and one for each event that matters. */
+
 import { minute, second } from '@murmuration/base';
 import type { PeerEvent, PeerStatus } from '@murmuration/peer';
 import { downloadLine } from '../words/download-in-words.ts';
 import { EventWords } from '../words/event-words.ts';
+import { isQueued } from '../words/pool-in-words.ts';
 import { savingInWords } from '../words/saving-in-words.ts';
 import { lacksMembers, statusLine } from '../words/status-rows.ts';
 import type { LiveOutput } from './live-view.ts';
@@ -19,6 +21,13 @@ export interface PeerLogInit {
 }
 
 const savingEveryMs = 5 * second;
+
+/** Whether a minute without a round is news. */
+const expectsRound = (status: PeerStatus): boolean =>
+  status.phase === 'running' &&
+  !status.trusted?.converged &&
+  !isQueued(status) &&
+  (status.pools?.roundMs ?? 0) < minute;
 
 export function createPeerLog({
   output = process.stdout,
@@ -38,11 +47,7 @@ export function createPeerLog({
     const rounds = words.takeRounds();
     const isAlone = status !== undefined && lacksMembers(status);
     const parts = [
-      ...(rounds
-        ? [rounds]
-        : status?.phase === 'running' && !status.trusted?.converged
-          ? ['no round certified in this minute']
-          : []),
+      ...(rounds ? [rounds] : status && expectsRound(status) ? ['no round certified in this minute'] : []),
       ...(isAlone ? ['too few members are connected to certify rounds'] : []),
       ...(reading ? [reading] : []),
       ...(status ? [statusLine(status)] : []),

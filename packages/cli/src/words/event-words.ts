@@ -3,6 +3,7 @@ import type { PeerEvent, PeerStatus } from '@murmuration/peer';
 import { ConnectionNews } from './connection-news.ts';
 import { eventInWords } from './event-in-words.ts';
 import { type Level, levelOf } from './event-level.ts';
+import { restReason } from './limits-in-words.ts';
 import { withNickname } from './peer-names.ts';
 import { RoundSpan } from './round-span.ts';
 
@@ -30,6 +31,7 @@ export class EventWords {
   #rounds = new RoundSpan();
   #status: PeerStatus | undefined;
   #self: PeerId | undefined;
+  #queuedAt: PeerId | undefined;
   #hasReloaded = false;
 
   constructor({ now = () => performance.now(), nameOf = (peer) => peer }: EventWordsInit = {}) {
@@ -63,6 +65,21 @@ export class EventWords {
       case 'opened':
         // The model and the device are the same as before.
         return this.#hasReloaded && levelOf(event) === 'info' && !event.isReading ? [] : this.#inWords(event);
+      case 'volunteer': {
+        // The status has the position in the queue.
+        const before = this.#queuedAt;
+        this.#queuedAt = event.state === 'queued' ? event.host : undefined;
+        return event.state === 'resting' || (before && before === this.#queuedAt) ? [] : this.#inWords(event);
+      }
+      case 'rests':
+        return this.#status?.volunteer
+          ? [
+              {
+                level: levelOf(event),
+                text: `training is paused (this peer gives up its place): ${restReason(event)}`,
+              },
+            ]
+          : this.#inWords(event);
       case 'status':
         this.#status = event.status;
         break;

@@ -139,7 +139,7 @@ export function pauseInWords({ paused, isRunning, costs }: LimitsReport, isSite 
   if (paused)
     return [
       isRunning
-        ? 'Training is paused until `murmur resume`. This peer keeps voting and serving.'
+        ? 'Training is paused until `murmur resume`. A member keeps voting and serving.'
         : 'The peer is not running. When it starts, training stays paused until `murmur resume`.',
       ...costs.filter(({ limit }) => limit === 'rest' || limit === 'alone').map(costInWords),
     ];

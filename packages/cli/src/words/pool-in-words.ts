@@ -1,9 +1,9 @@
 import type { RunConfig } from '@murmuration/base';
-import type { PeerEvent } from '@murmuration/peer';
-import { counted, formatShare } from './format.ts';
+import type { PeerStatus } from '@murmuration/peer';
+import { counted, formatCount, formatDuration, formatShare } from './format.ts';
 import { shortName } from './peer-names.ts';
 
-type Volunteer = Extract<PeerEvent, { kind: 'volunteer' }>;
+type Volunteer = NonNullable<PeerStatus['volunteer']>;
 type Left = NonNullable<Extract<Volunteer, { state: 'seeking' }>['left']>;
 
 export const anonymousInWords = ({ anonymousShare }: NonNullable<RunConfig['pools']>): string =>
@@ -24,7 +24,7 @@ const reasons: Readonly<Record<Left['reason'], string>> = {
   malformed: 'refused a message as malformed',
 };
 
-export function volunteerParts(volunteer: Volunteer): readonly string[] {
+export function volunteerParts(volunteer: Volunteer, roundMs?: number): readonly string[] {
   switch (volunteer.state) {
     case 'seeking': {
       const { left } = volunteer;
@@ -33,13 +33,44 @@ export function volunteerParts(volunteer: Volunteer): readonly string[] {
     case 'no-host':
       return ['no host has a place', 'not training until one has'];
     case 'resting':
-      return ['in no pool while training is paused'];
+      return ['needs no place while not training'];
     case 'queued':
       return [
         `number ${volunteer.position} in the queue of ${shortName(volunteer.host)}`,
-        `your turn in about ${counted(volunteer.rounds, 'round')}`,
+        `your turn in about ${roundMs ? formatDuration(volunteer.rounds * roundMs) : counted(volunteer.rounds, 'round')}`,
       ];
     case 'placed':
       return [`in the pool of ${shortName(volunteer.host)}`, volunteer.isInvited ? 'invited' : 'anonymous'];
   }
+}
+
+/** Such a peer neither trains nor follows the rounds. */
+export const isQueued = ({ volunteer }: PeerStatus): boolean => volunteer?.state === 'queued';
+
+export function fewerPlacesInWords({ pool, phase, rests, role }: PeerStatus): string | undefined {
+  return pool && phase === 'running' && role === 'member' && !rests && pool.places < pool.offered
+    ? `bandwidth limits or memory allow only ${pool.places} of ${pool.offered} places`
+    : undefined;
+}
+
+export function poolParts(status: PeerStatus): readonly string[] {
+  const { pool, volunteer, pools, phase } = status;
+  if (phase === 'ended') return [];
+  if (volunteer) return volunteerParts(volunteer, pools?.roundMs);
+  if (!pool) return [];
+  const fewer = fewerPlacesInWords(status);
+  if (pool.places === 0) return [fewer ?? 'no places until this peer trains as a member'];
+  return [
+    `${pool.volunteers} of ${counted(pool.places, 'place')} taken`,
+    `${pool.queued} queued`,
+    ...(fewer ? [fewer] : []),
+  ];
+}
+
+export function mergedParts({ pool, volunteer, unit }: PeerStatus): readonly string[] {
+  const { mergedDeltas = 0, mergedTokens = 0 } = volunteer ?? pool ?? {};
+  if (mergedDeltas === 0) return [];
+  return [
+    `${formatCount(mergedTokens)} ${unit} of ${volunteer ? 'yours' : 'volunteers'}, in ${counted(mergedDeltas, 'delta')}`,
+  ];
 }

@@ -7,7 +7,7 @@ export type RoundEvent = Extract<PeerEvent, { kind: 'certified' | 'skipped' | 'e
 const times = (count: number): string => (count === 1 ? 'once' : `${count} times`);
 
 const membersInWords = (status: PeerStatus | undefined): string =>
-  status?.members ? `, ${status.membersConnected} of ${status.members} members` : '';
+  status?.members && !status.volunteer ? `, ${status.membersConnected} of ${status.members} members` : '';
 
 /** Rounds that were certified one after another, and what went wrong meanwhile. */
 export class RoundSpan {
@@ -48,7 +48,7 @@ export class RoundSpan {
     const [most] = [...this.#members].toSorted(([, a], [, b]) => b - a);
     return [
       this.#rounds + (status?.trusted ? this.#authorsInWords : (most?.[0] ?? membersInWords(status))),
-      ...(status?.trains === false || this.#own === this.#count ? [] : [this.#share]),
+      ...(status?.trains === false || status?.volunteer || this.#own === this.#count ? [] : [this.#share]),
       ...(this.#skipped > 0 ? [`${times(this.#skipped)} a member missed its turn to propose`] : []),
       ...(this.#missed > 0
         ? [`${times(this.#missed)} this peer was too busy to propose a round in time`]

@@ -1,10 +1,12 @@
 /** Where a peer is, in rows that have a name and some parts. */
+
 import type { PeerStatus } from '@murmuration/peer';
 import { formatBytes, formatCount, formatDuration, formatShare } from './format.ts';
 import { restInBrief } from './limits-in-words.ts';
 import { lossInWords } from './loss-in-words.ts';
 import { metricParts } from './metrics-in-words.ts';
 import { peersInWords } from './peer-names.ts';
+import { isQueued, mergedParts, poolParts } from './pool-in-words.ts';
 import { spentInBrief } from './privacy-in-words.ts';
 import { waitingForPeers } from './stall-in-words.ts';
 
@@ -26,21 +28,39 @@ const isHeld = (amendment: PeerStatus['amendment']): boolean =>
   amendment !== undefined && amendment.needs !== 'signatures';
 
 /** A founder that nobody has joined yet has only itself to catch up with. */
-const phaseInWords = ({ phase, members, connected, trusted, amendment }: PeerStatus): string | undefined => {
+const phaseInWords = ({
+  phase,
+  members,
+  connected,
+  trusted,
+  amendment,
+  volunteer,
+}: PeerStatus): string | undefined => {
   if (isHeld(amendment)) return 'stopped at an amendment';
+  if (volunteer?.state === 'queued') return 'no training or downloads until your turn';
   if (trusted?.converged) return 'converged';
   if (trusted?.peersMissing && phase === 'running') return waitingForPeers(trusted.peersMissing);
   return phase === 'syncing' && members === 1 && connected === 0 ? 'preparing the model' : phases[phase];
 };
 
 /** Members vote, also those that only observe. */
-export function roleInWords({ role, trains, trusted }: PeerStatus): string {
+export function roleInWords({ role, trains, trusted, volunteer }: PeerStatus): string {
+  if (volunteer) return 'volunteer';
   if (trusted && trains) return role === 'member' ? 'trains and votes' : 'trains';
   return trains === false && role !== 'observer' ? `${role}, not training` : role;
 }
 
 /** Without more than half of the members no round is certified, whoever has a vote. */
-export const lacksMembers = ({ phase, members, membersConnected, trusted, wait }: PeerStatus): boolean =>
+export const lacksMembers = ({
+  phase,
+  members,
+  membersConnected,
+  trusted,
+  wait,
+  pools,
+  role,
+}: PeerStatus): boolean =>
+  (!pools || role === 'member') &&
   phase === 'running' &&
   !trusted?.converged &&
   2 * (membersConnected + (wait?.relayed.length ?? 0)) <= members;
@@ -59,6 +79,7 @@ const certifiedInWords = (passedMs: number): string =>
 /** `certifiedMs`: how long ago the newest round was certified, if one was while this process ran. */
 function roundRow(status: PeerStatus, certifiedMs: number | undefined): StatusRow {
   const phase = phaseInWords(status);
+  if (phase && isQueued(status)) return { name: 'waiting', parts: [phase] };
   return {
     name: 'round',
     parts: [
@@ -74,8 +95,8 @@ const connectedInWords = ({ connected }: PeerStatus): string =>
   connected === 0 ? 'no peers connected' : `${peersInWords(connected)} connected`;
 
 /** Older releases did not note it. */
-export const reachParts = ({ surroundings }: Partial<PeerStatus>): readonly string[] =>
-  surroundings?.reachable === false ? ['not reachable (NAT?)'] : [];
+export const reachParts = ({ surroundings, volunteer }: Partial<PeerStatus>): readonly string[] =>
+  surroundings?.reachable === false && !volunteer ? ['not reachable (NAT?)'] : [];
 
 export const trainingParts = ({
   phase,
@@ -88,9 +109,11 @@ export const trainingParts = ({
   privacy,
   trusted,
   amendment,
+  volunteer,
 }: PeerStatus): readonly string[] => {
   if (isHeld(amendment) || trains === false || phase === 'ended' || trusted?.converged) return [];
   if (rests) return [lossInWords(loss, unit), restInBrief(rests)];
+  if (volunteer && volunteer.state !== 'placed') return [];
   if (tokensPerSecond === 0) return [loss === undefined ? 'first step in progress' : lossInWords(loss, unit)];
   return [
     lossInWords(loss, unit),
@@ -142,12 +165,16 @@ export function statusRows(status: PeerStatus, certifiedMs?: number): readonly S
   const traffic = { name: 'traffic', parts: [...trafficParts(status), ...reachParts(status)] };
   if (status.phase === 'starting' && status.members === 0)
     return [{ name: 'starting', parts: [connectedInWords(status)] }, traffic];
-  const members = `${status.membersConnected} of ${status.members}`;
+  const members = status.volunteer
+    ? `${status.members}, this peer is a volunteer`
+    : `${status.membersConnected} of ${status.members}, ${ownRole(status)}`;
   return [
     roundRow(status, certifiedMs),
     status.trusted
       ? { name: 'peers', parts: [...contributorParts(status), connectedInWords(status)] }
-      : { name: 'members', parts: [`${members}, ${ownRole(status)}`, connectedInWords(status)] },
+      : { name: 'members', parts: [members, connectedInWords(status)] },
+    ...row('pool', poolParts(status)),
+    ...row('merged', mergedParts(status)),
     ...row('training', [...trainingParts(status), ...trainerParts(status)]),
     ...row('val loss', validationParts(status)),
     ...row('metrics', newestMetrics(status)),
@@ -163,6 +190,8 @@ export function statusLine(status: PeerStatus): string {
   return [
     ...(phase ? [phase] : []),
     connectedInWords(status),
+    ...poolParts(status),
+    ...mergedParts(status).map((part) => `merged ${part}`),
     ...(isKnown ? trainingParts(status) : []),
     ...newestMetrics(status),
     trafficParts(status).join(', '),

@@ -75,3 +75,30 @@ test('statusRows names the program that trains in the place of the peer', () => 
   const lines = layRows(statusRows({ ...status, trainer }), 120);
   assert.match(lines[2] ?? '', /^training .* · busy 71 % · by PyTorch 2\.13, 8 × NVIDIA H200$/);
 });
+
+test("statusRows shows a volunteer's turn and merged work, and a host's limited places", () => {
+  const merged = { mergedDeltas: 3, mergedTokens: 4_500 };
+  const pools = { roundMs: 300_000, hosts: [] };
+  const volunteer = {
+    state: 'queued',
+    host: '12D3KooWabcdefgh' as typeof status.peer,
+    position: 2,
+    rounds: 13,
+    ...merged,
+  } as const;
+  assert.deepEqual(
+    layRows(statusRows({ ...status, role: 'observer', membersConnected: 1, pools, volunteer }), 79),
+    [
+      'waiting   no training or downloads until your turn',
+      'members   3, this peer is a volunteer · 4 peers connected',
+      'pool      number 2 in the queue of …abcdefgh · your turn in about 1 h 5 min',
+      'merged    4.50k tokens of yours, in 3 deltas',
+      'traffic   633 kB sent · 0 B received',
+    ],
+  );
+  const pool = { offered: 64, places: 8, volunteers: 8, queued: 5, ...merged };
+  assert.match(
+    statusLine({ ...status, pools, pool }),
+    /8 of 8 places taken · 5 queued · .* only 8 of 64 places/,
+  );
+});

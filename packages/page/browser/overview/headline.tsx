@@ -1,11 +1,6 @@
 import type { ViewProps } from '../view-props.ts';
 import { type LossSummary, lossNames } from './loss-summary.ts';
-
-interface Stat {
-  readonly name: string;
-  readonly value: string;
-  readonly detail?: string | undefined;
-}
+import { type Stat, Stats } from './stats.tsx';
 
 const isFinished = ({ heard }: ViewProps): boolean =>
   heard.picture.findings.some(({ kind }) => kind === 'ended' || kind === 'converged');
@@ -77,16 +72,20 @@ function dataStats({ heard: { picture }, words: { texts, say, bytes, number } }:
 /** Which model is trained, on how much data, how far the run is and how long it will take. */
 export function Headline(props: ViewProps & { readonly loss: LossSummary | undefined }): preact.JSX.Element {
   const { texts, say, count } = props.words;
-  const { run, round } = props.heard.picture;
+  const { run, round, status } = props.heard.picture;
   const { name, parameters, trainedParameters, isPretrained } = run.model;
   const pretrained = name ? say(texts.now.fineTuning, { model: name }) : texts.now.fineTuningUnnamed;
-  const stats = [
-    roundStat(props),
-    timeStat(props),
-    ...(props.loss ? [lossStat(props, props.loss)] : []),
-    workStat(props),
-    ...dataStats(props),
-  ];
+  // A queued volunteer does not follow the run.
+  const stats =
+    status?.volunteer?.state === 'queued'
+      ? dataStats(props)
+      : [
+          roundStat(props),
+          timeStat(props),
+          ...(props.loss ? [lossStat(props, props.loss)] : []),
+          workStat(props),
+          ...dataStats(props),
+        ];
   // Early stopping has no last round to measure against.
   const progress = isFinished(props) ? 1 : run.stopsEarly ? undefined : round / run.rounds;
   return (
@@ -99,16 +98,7 @@ export function Headline(props: ViewProps & { readonly loss: LossSummary | undef
         })}
       </p>
       {progress !== undefined && <progress value={progress} aria-label={texts.now.progress} />}
-      <dl class="stats">
-        {stats.map(({ name, value, detail }) => (
-          <div key={name}>
-            <dt>{name}</dt>
-            <dd>
-              <strong>{value}</strong> <span class="quiet">{detail}</span>
-            </dd>
-          </div>
-        ))}
-      </dl>
+      <Stats stats={stats} />
     </div>
   );
 }

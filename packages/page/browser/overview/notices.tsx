@@ -10,9 +10,14 @@ interface Surroundings {
   readonly isPublic: boolean;
   /** Whether rounds are certified all the same. */
   readonly goesOn: boolean;
+  readonly status: ViewProps['heard']['picture']['status'];
 }
 
-function inWords(finding: Finding, { isPublic, goesOn }: Surroundings, { texts, say, time }: Words): string {
+function inWords(
+  finding: Finding,
+  { isPublic, goesOn, status }: Surroundings,
+  { texts, say, time, duration }: Words,
+): string {
   const { findings, reasons, noTrainer } = texts;
   const privacyOf = ({ privacy }: { readonly privacy?: string }): readonly string[] =>
     privacy === undefined ? [] : [say(findings.privacy, { privacy: isolated(`--privacy ${privacy}`) })];
@@ -44,10 +49,18 @@ function inWords(finding: Finding, { isPublic, goesOn }: Surroundings, { texts, 
     }
     case 'amendment':
       return texts.amendments.needs[finding.pending?.needs ?? 'unknown'];
+    case 'no-place': {
+      if (!finding.queued) return texts.pools.noHost;
+      const { position, rounds } = finding.queued;
+      return say(texts.pools.inQueue, {
+        position,
+        time: duration((rounds * (status?.pools?.roundMs ?? 0)) / 1_000),
+      });
+    }
     case 'copied':
       return say(findings.copied, { time: begun, address: hostOf(finding.address) });
     case 'resting':
-      return say(findings.resting, {
+      return say(status?.volunteer ? texts.pools.resting : findings.resting, {
         reason: reasons[finding.reason as keyof typeof reasons] ?? finding.reason,
       });
     default:
@@ -144,7 +157,7 @@ const lowWeightsMax = 3;
 /** Whether the peer and the run are healthy, and what keeps the model from learning. */
 export function Notices(props: ViewProps): preact.JSX.Element {
   const { words, heard } = props;
-  const { findings: found, warnings: all, round, peers, store } = heard.picture;
+  const { findings: found, warnings: all, round, peers, store, status } = heard.picture;
   const light = all.filter(({ kind }) => kind === 'low-weight');
   const warnings = [...all.filter(({ kind }) => kind !== 'low-weight'), ...light.slice(0, lowWeightsMax)];
   const isUnready = all.some(({ kind }) => kind === 'damaged' || kind === 'low-recall');
@@ -159,7 +172,7 @@ export function Notices(props: ViewProps): preact.JSX.Element {
     <div aria-live="polite">
       {findings.map((finding) => (
         <div key={finding.kind} class={`finding ${finding.weight}`}>
-          <p>{inWords(finding, { isPublic: !store, goesOn }, words)}</p>
+          <p>{inWords(finding, { isPublic: !store, goesOn, status }, words)}</p>
           {(finding.kind === 'sites-missing' || (finding.kind === 'members-missing' && finding.stops)) && (
             <p>
               {words.texts.now.waitsFor} {listed(finding.peers, peers)}

@@ -10,6 +10,7 @@ import { MetricsCard, reportsIn } from './metrics-card.tsx';
 import { Notices } from './notices.tsx';
 import { OutcomeCard } from './outcome-card.tsx';
 import { PeersCard } from './peers-card.tsx';
+import { PoolsCard, VolunteerCard } from './pool-cards.tsx';
 import './overview.css';
 
 /** The first screen: what is trained, how well it learns, who takes part, and a chat with the result or its metrics. */
@@ -21,13 +22,15 @@ export function Overview(props: ViewProps): preact.JSX.Element {
     <section class="overview" aria-label={props.words.texts.parts.now}>
       <Headline {...props} loss={loss} />
       <Notices {...props} />
+      <VolunteerCard {...props} />
+      <PoolsCard {...props} />
       <div class="cards">
         {reportsIn(picture.status).map((report) => (
           <MetricsCard key={report.set ?? ''} report={report} words={props.words} />
         ))}
         <OutcomeCard {...props} />
         <LossCard {...props} loss={loss} />
-        <PeersCard {...props} />
+        {picture.status?.volunteer?.state !== 'queued' && <PeersCard {...props} />}
         {picture.does.includes('chat') && unit === 'tokens' && <Chat {...props} />}
       </div>
       <AmendmentsCard {...props} />

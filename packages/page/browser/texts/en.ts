@@ -129,6 +129,28 @@ export const en = {
     weight: 'of the weight',
     waitsFor: 'Waiting for',
   },
+  pools: {
+    title: 'Pools',
+    online: 'Volunteers online',
+    queued: 'In the queue',
+    merged: 'Merged work',
+    deltas: 'Merged deltas',
+    host: 'Host',
+    places: 'Places taken',
+    none: 'No member hosts a pool at the moment.',
+    reported: 'As reported by the hosts. The ledger does not record volunteers’ work.',
+    volunteer: 'volunteer',
+    yours: 'Your work as a volunteer',
+    invited: 'invited: full weight',
+    anonymous: 'anonymous: shares a capped weight',
+    prove: 'From your hosts’ signed receipts. `murmur prove` writes them to a file.',
+    inQueue:
+      'This peer is number {position} in the queue, and its turn comes in about {time}. Until then it neither trains nor downloads.',
+    noHost: 'No host has a place for this peer. It keeps asking, and does not train meanwhile.',
+    resting: 'Training is paused: {reason}.',
+    fewer:
+      'Your pool has {places} of the {offered} places that you offer. Bandwidth limits, memory or a pause reduce them.',
+  },
   edition: {
     title: 'Edition of {model}',
     whole: 'Whole model',

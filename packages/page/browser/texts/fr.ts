@@ -128,6 +128,28 @@ export const fr: Texts = {
     weight: 'du poids',
     waitsFor: 'En attente de',
   },
+  pools: {
+    title: 'Pools',
+    online: 'Volontaires en ligne',
+    queued: "En file d'attente",
+    merged: 'Travail fusionné',
+    deltas: 'Deltas fusionnés',
+    host: 'Hôte',
+    places: 'Places occupées',
+    none: "Aucun membre n'héberge de pool pour le moment.",
+    reported: 'Selon les hôtes. Le registre ne consigne pas le travail des volontaires.',
+    volunteer: 'volontaire',
+    yours: 'Votre travail de volontaire',
+    invited: 'invité : poids entier',
+    anonymous: 'anonyme : partage un poids plafonné',
+    prove: "D'après les reçus signés de vos hôtes. `murmur prove` les écrit dans un fichier.",
+    inQueue:
+      "Ce pair est numéro {position} dans la file d'attente, et son tour vient dans environ {time}. D'ici là, il n'entraîne et ne télécharge rien.",
+    noHost: "Aucun hôte n'a de place pour ce pair. Il continue de demander, sans entraîner.",
+    resting: "L'entraînement est en pause : {reason}.",
+    fewer:
+      'Votre pool a {places} des {offered} places que vous offrez. Les limites de bande passante, la mémoire ou une pause les réduisent.',
+  },
   edition: {
     title: 'Édition de {model}',
     whole: 'Modèle entier',

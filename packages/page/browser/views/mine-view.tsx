@@ -91,7 +91,7 @@ export function MineView(props: ViewProps): preact.JSX.Element {
   const reads = useTexts(props);
   if (!status) return <p>{texts.findings.stopped}</p>;
   const own = peers.find((one) => one.peer === peer);
-  const { traffic, memory, blobs, device, trainer, time: use, surroundings, privacy } = status;
+  const { traffic, memory, blobs, device, trainer, time: use, surroundings, privacy, volunteer } = status;
   const wasDialled = peers.some((one: Met) => one.met?.isInbound);
   const unknown = wasDialled ? mine.near : mine.unknown;
   const reach = surroundings.reachable === undefined ? unknown : surroundings.reachable ? mine.yes : mine.no;
@@ -102,14 +102,19 @@ export function MineView(props: ViewProps): preact.JSX.Element {
         list={[
           [mine.peer, <code key="peer">{peer}</code>],
           [mine.store, <code key="store">{store}</code>],
-          [mine.role, status.role === 'member' ? texts.peers.member : texts.peers.guest],
+          [
+            mine.role,
+            volunteer ? texts.pools.volunteer : texts.peers[status.role === 'member' ? 'member' : 'guest'],
+          ],
           [
             mine.work,
             status.trains === false ? mine.observes : say(mine.steps, { count: count(status.step), speed }),
           ],
           [
             mine.contributed,
-            `${count(own?.tokens ?? 0)} ${texts.units[run.unit]} · ${share(own?.share ?? 0)}`,
+            volunteer
+              ? `${count(volunteer.mergedTokens)} ${texts.units[run.unit]}`
+              : `${count(own?.tokens ?? 0)} ${texts.units[run.unit]} · ${share(own?.share ?? 0)}`,
           ],
           ...(use && use.wallSeconds > 0
             ? [

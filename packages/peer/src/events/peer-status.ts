@@ -1,6 +1,7 @@
 import type { PeerId } from '@murmuration/base';
 import type { Surroundings, Traffic } from '@murmuration/network';
 import type { Role } from '@murmuration/protocol';
+import type { PoolSummary, VolunteerStatus } from '@murmuration/session/internal';
 import type { DeviceChoice, StepParts, TimeUse } from '@murmuration/training';
 import type { PendingAmendment } from '../amendment/pending-amendment.ts';
 import type { StartedCopy } from '../connecting/copies.ts';
@@ -9,6 +10,7 @@ import type { HeldOutStatus } from '../measured-rounds.ts';
 import type { Outcome } from '../outcome.ts';
 import type { PrivacyStatus } from '../privacy/privacy-watch.ts';
 import type { SetStatus } from '../session/evaluation-sets.ts';
+import type { ReportedPool } from './pool-survey.ts';
 import type { RoundWait } from './round-wait.ts';
 
 /** A program that makes a peer's steps. */
@@ -50,6 +52,12 @@ export interface PeerStatus {
     readonly complete: boolean;
     readonly missing: readonly PeerId[];
   };
+  /** Of a public run: its shortest round, and what the hosts report. A volunteer does not ask them. */
+  readonly pools?: { readonly roundMs: number; readonly hosts: readonly ReportedPool[] };
+  /** Of a host. Its limits, or a pause, can leave fewer `places` than it has `offered`. */
+  readonly pool?: PoolSummary & { readonly offered: number };
+  /** Of a volunteer. Its `role` is `observer`: the ledger does not know it. */
+  readonly volunteer?: VolunteerStatus;
   readonly epoch: number;
   readonly view: number;
   /** Height of the newest final block, and of the newest applied one. */

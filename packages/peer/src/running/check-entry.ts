@@ -77,6 +77,6 @@ export function checkEntry(run: RunConfig, init: EntryInit, onEvent: PeerListene
   const bytes = init.store.getSetting(invitationSetting);
   const invitation = bytes && parseInvitation(bytes);
   if (invitation) checkOwnInvitation(run, init, invitation);
-  if (init.config.pool) checkHost(run, init.store, invitation);
+  if (init.config.pool) checkHost(run, init.store, init.config);
   if (run.sites) onEvent({ kind: 'sites', sites: run.sites });
 }

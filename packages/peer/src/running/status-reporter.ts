@@ -1,5 +1,5 @@
-import { type RunConfig, unitOf } from '@murmuration/base';
-import type { Network } from '@murmuration/network';
+import { type PeerId, type RunConfig, unitOf } from '@murmuration/base';
+import type { PoolNetwork } from '@murmuration/network/internal';
 import type { Store } from '@murmuration/store';
 import { toString as textOf } from 'uint8arrays/to-string';
 import type { Copies } from '../connecting/copies.ts';
@@ -7,6 +7,7 @@ import { saveStatusEveryMs } from '../defaults.ts';
 import type { MetPeers } from '../events/met-peers.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
 import type { PeerStatus } from '../events/peer-status.ts';
+import { PoolSurvey } from '../events/pool-survey.ts';
 import type { RoundWaitWatch } from '../events/round-wait.ts';
 import { lastStatus, saveStatus } from '../events/saved-status.ts';
 import type { LimitsWatch } from '../limits/limits-watch.ts';
@@ -23,7 +24,9 @@ interface StatusComponents {
   readonly met: Pick<MetPeers, 'list'>;
   readonly wait: Pick<RoundWaitWatch, 'look'>;
   readonly loopDelay: Pick<LoopDelay, 'p99Ms'>;
-  network(): Pick<Network, 'connected' | 'neighbours' | 'surroundings' | 'traffic'> | undefined;
+  network():
+    | Pick<PoolNetwork, 'askPool' | 'connected' | 'neighbours' | 'surroundings' | 'traffic'>
+    | undefined;
   run(): RunConfig | undefined;
   amendment?(): PeerStatus['amendment'];
   secure?(): PeerStatus['secure'];
@@ -35,6 +38,8 @@ export class StatusReporter {
   readonly #config: PeerConfig;
   readonly #components: StatusComponents;
   #view: Session['view'] | undefined;
+  readonly #survey = new PoolSurvey();
+  #pool: Session['pool'];
   #contributors = 0;
   #savedMs = Number.NEGATIVE_INFINITY;
 
@@ -53,7 +58,7 @@ export class StatusReporter {
     if (event.kind === 'contributed' && this.#config.privacy) this.tell(true);
     if (event.kind === 'final-metrics' || event.kind === 'isolated') this.tell(true);
     if (event.kind === 'amendment-pending') this.tell(true);
-    if (event.kind === 'amended') this.saveAtNextTick();
+    if (event.kind === 'amended' || event.kind === 'volunteer') this.saveAtNextTick();
     if (event.kind === 'certified') this.#contributors = event.authors.length;
     if (event.kind === 'converged' || event.kind === 'ended' || event.kind === 'summed')
       this.saveAtNextTick();
@@ -66,7 +71,21 @@ export class StatusReporter {
   tick(): PeerStatus {
     const isDue = performance.now() - this.#savedMs > saveStatusEveryMs;
     if (isDue) this.#savedMs = performance.now();
-    return this.tell(isDue);
+    const status = this.tell(isDue);
+    const network = this.#components.network();
+    const others = this.#view?.members.filter((member) => member !== status.peer);
+    if (status.pools && !status.volunteer && others && network) void this.#survey.look(others, network);
+    return status;
+  }
+
+  #readPools(host: PeerId, roundMs: number): Pick<PeerStatus, 'pools' | 'pool' | 'volunteer'> {
+    this.#pool = this.#components.sessions.current?.pool ?? this.#pool;
+    if (this.#pool && 'volunteer' in this.#pool) return { pools: { roundMs, hosts: [] }, ...this.#pool };
+    const [own, offered] = [this.#pool?.host, this.#config.pool];
+    const hosts = [...(own ? [{ host, ...own }] : []), ...this.#survey.pools].filter(
+      ({ places, mergedDeltas }) => places + mergedDeltas > 0,
+    );
+    return { pools: { roundMs, hosts }, ...(own && offered ? { pool: { ...own, offered } } : {}) };
   }
 
   read(): PeerStatus {
@@ -83,6 +102,8 @@ export class StatusReporter {
     const members = view?.members ?? [];
     const trusted = run?.trusted;
     const converged = session?.hasConverged ?? false;
+    const crowd = run?.pools && this.#readPools(peer, run.pools.roundMs);
+    const lacksPlace = crowd?.volunteer && crowd.volunteer.state !== 'placed';
     const secure = this.#components.secure?.();
     const amendment = this.#components.amendment?.();
     return {
@@ -102,6 +123,7 @@ export class StatusReporter {
         },
       }),
       ...(secure && { secure }),
+      ...crowd,
       epoch: view?.epoch ?? 0,
       view: view?.view ?? 0,
       round: view?.final.height ?? 0,
@@ -116,7 +138,8 @@ export class StatusReporter {
       wait: view && wait.look(view, connected, trusted !== undefined),
       step: progress?.step ?? 0,
       loss: progress?.loss,
-      tokensPerSecond: view?.phase === 'ended' || converged ? 0 : (progress?.tokensPerSecond ?? 0),
+      tokensPerSecond:
+        view?.phase === 'ended' || converged || lacksPlace ? 0 : (progress?.tokensPerSecond ?? 0),
       heldOut: session?.measured.status,
       sets: session?.measured.setStatuses ?? [],
       ...(session?.outcome && { outcome: session.outcome }),

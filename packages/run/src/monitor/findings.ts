@@ -45,6 +45,8 @@ interface Kinds {
     /** Peers that a founder could make members. */
     readonly invite: readonly PeerId[];
   } & RequiredPrivacy;
+  /** A volunteer does not train: it is `queued`, or no host takes it. */
+  readonly 'no-place': { readonly queued?: { readonly position: number; readonly rounds: number } };
   /** No round has been certified for long. */
   readonly stalled: { readonly sinceMs: number };
   /** Somebody started a copy of the folder; `address`: where others saw it, as a multiaddr. */
@@ -93,11 +95,14 @@ export interface Facts {
 export const stalledRounds = 10;
 export const stalledMinMs: number = 120 * second;
 
-function stalledSince({ nowMs, certifiedMs }: Facts): number | undefined {
+function stalledSince({ nowMs, certifiedMs, saved }: Facts): number | undefined {
   const newest = certifiedMs.at(-1);
   if (newest === undefined) return undefined;
   const gaps = certifiedMs.slice(1).map((timeMs, index) => timeMs - (certifiedMs[index] as number));
-  const usual = gaps.sort((a, b) => a - b)[gaps.length >> 1] ?? 0;
+  const usual = Math.max(
+    gaps.sort((a, b) => a - b)[gaps.length >> 1] ?? 0,
+    saved?.status.pools?.roundMs ?? 0,
+  );
   return nowMs - newest > Math.max(stalledMinMs, stalledRounds * usual) ? newest : undefined;
 }
 
@@ -110,6 +115,8 @@ const copyToldMs = 24 * hour;
  */
 function missingOf(saved: SavedStatus, facts: Facts): MissingMembers | undefined {
   const { status, roster = [], met = [] } = saved;
+  // Only the members of a public run connect to all members.
+  if (status.pools && status.role !== 'member') return undefined;
   // Of many members who are all away at once, this machine is.
   if (status.members > 2 && aloneOf(saved)) return undefined;
   const connected = new Set(met.flatMap(({ peer, isConnected }) => (isConnected ? [peer] : [])));
@@ -147,7 +154,7 @@ function lackOfWork(facts: Facts, { status }: SavedStatus): Finding | undefined 
   const { wait, trusted, rests, trains, role, members, connected, round } = status;
   const privacy = facts.privacy === undefined ? {} : { privacy: facts.privacy };
   const { peersMissing: missing, minPeers = 1 } = trusted ?? {};
-  if (status.secure) return undefined;
+  if (status.secure || status.volunteer) return undefined;
   if (missing && (minPeers > 1 || !rests))
     return { kind: 'too-few-peers', weight: 'notice', missing, minPeers, ...privacy };
   const works = trains && !rests;
@@ -157,7 +164,9 @@ function lackOfWork(facts: Facts, { status }: SavedStatus): Finding | undefined 
   if (!wait || wait.deltas > 0 || (works && counts) || isStarting) return undefined;
   const isOnlyOne = role === 'member' && members === 1 && (!trusted || connected === 0 || missing === 1);
   const isTimed = facts.certifiedMs.length > 1;
-  const isOverdue = isTimed ? stalledSince(facts) !== undefined : facts.nowMs - wait.sinceMs > firstWaitMs;
+  const isOverdue = isTimed
+    ? stalledSince(facts) !== undefined
+    : facts.nowMs - wait.sinceMs > firstWaitMs + (status.pools?.roundMs ?? 0);
   const cause = isOnlyOne && trains ? 'resting' : isOnlyOne && !trusted ? 'observer' : 'no-deltas';
   if (!isOnlyOne && !isOverdue) return undefined;
   const own = works ? 'guest' : trains && rests?.reason === 'paused' && counts ? 'paused' : undefined;
@@ -167,7 +176,7 @@ function lackOfWork(facts: Facts, { status }: SavedStatus): Finding | undefined 
     cause,
     sinceMs: wait.sinceMs,
     ...(own && { own }),
-    invite: works ? [status.peer] : facts.isFounder && !trusted ? wait.guests : [],
+    invite: works ? [status.peer] : facts.isFounder && !trusted && !status.pools ? wait.guests : [],
     ...privacy,
   };
 }
@@ -186,9 +195,20 @@ const missingSites = ({ status: { secure, round } }: SavedStatus): readonly Find
       ]
     : [];
 
+function lackOfPlace({ volunteer, phase }: PeerStatus): Finding | undefined {
+  if (phase !== 'running' && phase !== 'syncing') return undefined;
+  if (volunteer?.state === 'no-host') return { kind: 'no-place', weight: 'notice' };
+  if (volunteer?.state !== 'queued') return undefined;
+  const { position, rounds } = volunteer;
+  return { kind: 'no-place', weight: 'notice', queued: { position, rounds } };
+}
+
 function findingsOfRunning(facts: Facts, saved: SavedStatus): readonly Finding[] {
   const { status } = saved;
   const alone = aloneOf(saved);
+  const waiting = lackOfPlace(status);
+  // A queued volunteer follows no rounds, and may have no connection between two polls.
+  if (waiting && (!alone || 'queued' in waiting)) return [waiting];
   switch (status.phase) {
     case 'diverged':
     case 'conflict':
@@ -209,7 +229,7 @@ function findingsOfRunning(facts: Facts, saved: SavedStatus): readonly Finding[]
   const missing = missingOf(saved, facts);
   const lack = alone || missing?.stops ? undefined : lackOfWork(facts, saved);
   const sinceMs = stalledSince(facts);
-  const isHidden = status.surroundings?.reachable === false;
+  const isHidden = status.surroundings?.reachable === false && !status.volunteer;
   const { reason, until } = status.rests ?? {};
   const { copy } = status;
   return [

@@ -7,6 +7,8 @@ export type PeerState = 'training' | 'syncing' | 'paused' | 'idle' | 'offline';
 /** Of the folder's peer, which runs. */
 export function ownState(status: PeerStatus | undefined, isPaused: boolean): PeerState {
   if (status?.amendment && status.amendment.needs !== 'signatures') return 'idle';
+  if (status?.volunteer && status.volunteer.state !== 'placed')
+    return isPaused || status.rests ? 'paused' : 'idle';
   if (!status || ['starting', 'syncing', 'diverged'].includes(status.phase)) return 'syncing';
   if (status.phase !== 'running' || status.trains === false || status.trusted?.converged) return 'idle';
   return isPaused || status.rests ? 'paused' : 'training';

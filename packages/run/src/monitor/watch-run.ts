@@ -81,6 +81,8 @@ export interface RunPicture {
   readonly findings: readonly Finding[];
   /** What members found on the run's evaluation sets; absent in runs that have none. */
   readonly evaluations?: RunEvaluations;
+  /** Of a public run, as its hosts report them; absent for a volunteer, and while the peer is stopped. */
+  readonly pools?: NonNullable<PeerStatus['pools']>['hosts'];
   /** The model that the run is a part of. */
   readonly edition?: Omit<EditionReport, 'link'> | undefined;
   /** The newest certified round, and when this peer heard of it. */
@@ -193,7 +195,10 @@ class FolderWatch implements RunWatch {
     const roundSeconds = roundSecondsOf(rounds, untimedRounds(store, newest - latelyRounds + 1));
     const isOver = saved?.status.phase === 'ended' || saved?.status.trusted?.converged === true;
     const isLearning =
-      isRunning && !isOver && (saved?.status.amendment?.needs ?? 'signatures') === 'signatures';
+      isRunning &&
+      !isOver &&
+      saved?.status.volunteer?.state !== 'queued' &&
+      (saved?.status.amendment?.needs ?? 'signatures') === 'signatures';
     const isPaused = readWish(store.directory)?.paused ?? false;
     const lastRound = saved?.status.rounds || this.run.rounds;
     const certifiedMs = rounds.at(-1)?.timeMs;
@@ -257,6 +262,7 @@ class FolderWatch implements RunWatch {
       ...(saved && { status: saved.status, statusMs: saved.timeMs }),
       findings,
       ...(evaluations && { evaluations }),
+      ...(isRunning && saved?.status.pools && !saved.status.volunteer && { pools: saved.status.pools.hosts }),
       ...(this.run.partOf && { edition: editionIn(store.directory, isRunning) }),
       round: newest,
       ...(certifiedMs !== undefined && { certifiedMs }),
@@ -293,18 +299,20 @@ class FolderWatch implements RunWatch {
       const contributes = round > 0 && participants.round - round < silenceMax;
       return otherState({ contributes, contributedMs: certifiedMs.get(round), met: met.get(peer) }, moment);
     };
-    return participants.list(saved?.roster, isRunning ? [self, ...connected] : []).map((participant) => {
-      const line = met.get(participant.peer);
-      const seconds = roundSeconds && roundSeconds * participants.roundsLately(participant.peer);
-      const nickname = nicknames?.[participant.peer];
-      return {
-        ...participant,
-        ...(nickname && { nickname }),
-        state: stateOf(participant),
-        ...(line && { met: line }),
-        ...(seconds && isLearning && { tokensPerSecond: participant.tokensLately / seconds }),
-      };
-    });
+    return participants
+      .list(saved?.roster, isRunning && !this.run.pools ? [self, ...connected] : [])
+      .map((participant) => {
+        const line = met.get(participant.peer);
+        const seconds = roundSeconds && roundSeconds * participants.roundsLately(participant.peer);
+        const nickname = nicknames?.[participant.peer];
+        return {
+          ...participant,
+          ...(nickname && { nickname }),
+          state: stateOf(participant),
+          ...(line && { met: line }),
+          ...(seconds && isLearning && { tokensPerSecond: participant.tokensLately / seconds }),
+        };
+      });
   }
 
   #lookForGraph(): void {

@@ -232,3 +232,14 @@ test('stallOf knows a run whose members are all paused from one that is stuck wi
   });
   assert.equal(stall(2)?.kind, 'stalled');
 });
+
+test('findingsOf expects of a volunteer neither all members, an open port nor, in the queue, rounds', () => {
+  const kindsOf = (volunteer: object, certifiedMs: number[]): string[] => {
+    const surroundings = { reachable: false };
+    const status = { role: 'observer', connected: 1, pools: { roundMs: 300_000 }, surroundings, volunteer };
+    return findingsOf(facts(status, { met: [], certifiedMs })).map(({ kind }) => kind);
+  };
+  assert.deepEqual(kindsOf({ state: 'placed' }, [nowMs - 310_000]), ['well']);
+  assert.deepEqual(kindsOf({ state: 'placed' }, [1]), ['stalled']);
+  assert.deepEqual(kindsOf({ state: 'queued', position: 2, rounds: 9 }, [1]), ['no-place']);
+});
