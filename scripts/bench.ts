@@ -33,6 +33,7 @@ const questions: Readonly<Record<string, () => Promise<Question>>> = {
   chaos: () => import('./bench/chaos/index.ts'),
   overlap: () => import('./bench/overlap/index.ts'),
   scale: () => import('./bench/scale/index.ts'),
+  crowd: () => import('./bench/crowd/index.ts'),
   plans: () => import('./bench/plans/index.ts'),
   floods: () => import('./bench/floods/index.ts'),
   'replica-memory': () => import('./bench/replica-memory/index.ts'),

@@ -33,6 +33,13 @@ interface Modules {
   'protocol/src/statements/certificate.ts': typeof import('../../packages/protocol/src/statements/certificate.ts');
   'protocol/src/statements/evidence.ts': typeof import('../../packages/protocol/src/statements/evidence.ts');
   'session/src/engine-lane.ts': typeof import('../../packages/session/src/engine-lane.ts');
+  'parameters/src/pool/weights.ts': typeof import('../../packages/parameters/src/pool/weights.ts');
+  'session/src/pool/accounts.ts': typeof import('../../packages/session/src/pool/accounts.ts');
+  'session/src/pool/host.ts': typeof import('../../packages/session/src/pool/host.ts');
+  'session/src/pool/hosts.ts': typeof import('../../packages/session/src/pool/hosts.ts');
+  'session/src/pool/messages.ts': typeof import('../../packages/session/src/pool/messages.ts');
+  'session/src/pool/place-keeper.ts': typeof import('../../packages/session/src/pool/place-keeper.ts');
+  'session/src/pool/places.ts': typeof import('../../packages/session/src/pool/places.ts');
   'session/src/replica-pump.ts': typeof import('../../packages/session/src/replica-pump.ts');
 }
 

@@ -1,3 +1,16 @@
 /** For our other packages only: any release may change these. */
+
+export { EngineLane } from './engine-lane.ts';
+export type { PoolHost } from './pool/host.ts';
+export type { PoolReply, PoolRequest } from './pool/messages.ts';
 export { readPoolReply } from './pool/messages.ts';
-export type { HostPorts, PoolSummary, VolunteerPorts, VolunteerStatus } from './pool/ports.ts';
+export type {
+  HostPorts,
+  PooledDelta,
+  PoolInit,
+  PoolSummary,
+  VolunteerPorts,
+  VolunteerStatus,
+} from './pool/ports.ts';
+export { Volunteer } from './pool/volunteer.ts';
+export { Runner } from './task.ts';

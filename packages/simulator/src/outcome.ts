@@ -2,6 +2,7 @@
 import type { PeerId } from '@murmuration/base';
 import type { Happening } from './drawing/trace.ts';
 import type { KindTraffic, PeerTraffic, TrafficMark } from './network/traffic.ts';
+import type { CrowdOutcome } from './scenarios/crowd.ts';
 import type { Scenario } from './scenarios/scenario.ts';
 
 export interface PeerOutcome extends Readonly<PeerTraffic> {
@@ -53,6 +54,8 @@ export interface Outcome {
   readonly sent: Readonly<Record<string, Readonly<KindTraffic>>>;
   /** The same at the moment when each height became final anywhere, with all messages and bytes. */
   readonly sentUntil: readonly TrafficMark[];
+  /** In a run with pools; `ledgerBytes` are those of all entries. */
+  readonly crowd?: CrowdOutcome & { readonly ledgerBytes: number };
   /** What happened, when it was asked for. */
   readonly happenings: readonly Happening[];
 }

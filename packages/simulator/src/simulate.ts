@@ -9,6 +9,8 @@
 import { createRandom, type PeerId, type Random, runDigest, runIdOf } from '@murmuration/base';
 import { deltaLimits } from '@murmuration/delta';
 import { genesisBlockId } from '@murmuration/protocol';
+import { planCrowd } from './crowd/plan-crowd.ts';
+import { PoolNetwork } from './crowd/pool-network.ts';
 import { createTrace } from './drawing/trace.ts';
 import { planChurn } from './faults/churn.ts';
 import { planFault } from './faults/faults.ts';
@@ -79,6 +81,7 @@ function createSimulation(scenario: Scenario, { mutant, isTraced, onMessage }: S
     judge,
     keys,
     network,
+    pools: run.pools && new PoolNetwork({ scenario, run, world, judge, keys }, random.fork('pools')),
     traffic,
     trace: isTraced ? createTrace(world) : undefined,
     onMessage,
@@ -118,7 +121,7 @@ function addPeer(
     {
       id,
       index,
-      role: index < scenario.members ? 'member' : 'guest',
+      role: index < scenario.members ? 'member' : run.pools ? 'observer' : 'guest',
       invitation: isInvited
         ? invite(keys, runId, run, { guest: id, expires: lastRoundOf(scenario) })
         : undefined,
@@ -227,6 +230,12 @@ function outcomeOf({ setting, peers, traffic }: Simulation): Outcome {
     members: Math.max(0, ...honest.map(({ life }) => life?.replica.view.members.length ?? 0)),
     sent: traffic.kinds,
     sentUntil: traffic.marks,
+    ...(setting.pools && {
+      crowd: {
+        ...setting.pools.watch.outcome,
+        ledgerBytes: furthest.disk.ledger.reduce((sum, { bytes }) => sum + bytes.length, 0),
+      },
+    }),
     happenings: trace?.happenings ?? [],
     peers: peers.map((peer) => {
       const view = peer.life?.replica.view;
@@ -250,6 +259,7 @@ export function simulate(scenario: Scenario, options: SimulateOptions = {}): Out
   const { setting, peers, random } = simulation;
   const { world, judge, keys } = setting;
   addScenarioPeers(simulation);
+  planCrowd(setting, random.fork('crowd'));
   for (const fault of scenario.faults) planFault(fault, setting, peers);
   const enter = (): SimPeer => {
     const index = peers.length;

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { exampleRun } from '@murmuration/base';
 import { calm, type Scenario } from '@murmuration/simulator';
+import { slowTest } from '../../../test/thorough.ts';
 import { type WatchedLife, watchLives } from './watch-lives.ts';
 
 const roundMs = 15_000;
@@ -37,7 +38,7 @@ for (const [name, scenario] of Object.entries({
   'for which blocks have no room': full,
   'whose deltas arrive too late': { ...roomy, traits: { 1: { uplinkBytesPerSecond: 1 } } },
 }))
-  test(`a guest ${name} pauses for growing intervals`, () => {
+  slowTest(`a guest ${name} pauses for growing intervals`, () => {
     const { bases, pauses } = lastGuest(scenario);
     assert.ok(bases.length < 30 && pauses.length >= 2 && pauses[1] >= 2 * pauses[0], `${bases}`);
   });

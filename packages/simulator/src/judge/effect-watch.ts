@@ -51,6 +51,7 @@ export class EffectWatch {
     if (effect.kind === 'expire') judge.work.expired(effect.blob);
     if (effect.kind === 'apply') this.#checkOwn(effect);
     if (effect.kind !== 'settle') return;
+    this.#setting.pools?.watch.settled(effect.block);
     judge.settled(this.#peer, effect.block, this.#replica.view.voters.length);
     if (effect.applied) this.#checkDeltas(effect.block);
     judge.bounds.disk(this.#peer.disk);

@@ -2,9 +2,27 @@
 import { type Outcome, quantile } from '../outcome.ts';
 import type { Plan } from '../scenarios/plan.ts';
 
+function crowdProblems(
+  { mergedPercent = 0, idleRoundsMax, turnErrorMax }: Plan,
+  { crowd }: Outcome,
+): string[] {
+  if (!crowd) return [];
+  const problems: string[] = [];
+  const merged = (100 * crowd.tokensMerged) / Math.max(1, crowd.tokensTrained);
+  if (merged < mergedPercent)
+    problems.push(`G3: expected ${mergedPercent} % of volunteers' tokens merged, got ${merged.toFixed(1)}`);
+  if (idleRoundsMax !== undefined && crowd.idleRounds > idleRoundsMax)
+    problems.push(
+      `G3: expected a volunteer to miss at most ${idleRoundsMax} rounds in a row, got ${crowd.idleRounds}`,
+    );
+  if (turnErrorMax !== undefined && crowd.turnError > turnErrorMax)
+    problems.push(`G3: expected turns within ${turnErrorMax} rounds of those shown, got ${crowd.turnError}`);
+  return problems;
+}
+
 /** What a plan's outcome lacks, beside what the judge saw. */
-export function findProblems(
-  {
+export function findProblems(plan: Plan, outcome: Outcome): string[] {
+  const {
     membersAtEnd,
     moves,
     certifiesAll,
@@ -14,9 +32,7 @@ export function findProblems(
     distanceMax,
     stallMsMax,
     disputedMax = 0,
-  }: Plan,
-  outcome: Outcome,
-): string[] {
+  } = plan;
   const problems = [...outcome.problems];
   if (problems.length > 0) return problems;
   if (membersAtEnd !== undefined && outcome.members !== membersAtEnd)
@@ -54,7 +70,7 @@ export function findProblems(
       `G3: expected rounds certified within ${commitMsMax.median} ms (median) and ${commitMsMax.mean} ms (mean), ` +
         `got ${Math.round(median)} and ${Math.round(mean)}`,
     );
-  return problems;
+  return [...problems, ...crowdProblems(plan, outcome)];
 }
 
 /** An error that the code under test throws; an assertion that names a guarantee is a problem of that guarantee. */

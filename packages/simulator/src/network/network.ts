@@ -91,6 +91,8 @@ function createGossip({ scenario, world, random, judge, traffic, peers, links, m
     });
   };
   const carry = (envelope: Envelope, from: SimPeer, to: SimPeer): void => {
+    // Volunteers stay outside gossip.
+    if (to.role === 'observer') return;
     traffic.sent(from, envelope.bytes);
     if (!links.canSend(from, to)) return;
     if (chance(scenario.loss) || chance(from.traits.loss ?? 0) || chance(to.traits.loss ?? 0)) return;

@@ -14,8 +14,17 @@ import {
   type Verdict,
 } from '@murmuration/protocol';
 import { isOfOtherRun } from '@murmuration/protocol/internal';
-import { Deferred, type Hooks, type Pending, RoundLoop, type Transport } from '@murmuration/session';
+import {
+  Deferred,
+  type Hooks,
+  type Pending,
+  type Ports,
+  RoundLoop,
+  type Transport,
+} from '@murmuration/session';
+import { rethrow } from '../errors.ts';
 import { EffectWatch } from '../judge/effect-watch.ts';
+import type { QueueWatch } from '../judge/queue-watch.ts';
 import { createClockPort } from '../ports/clock.ts';
 import { SimulatedEngine } from '../ports/engine.ts';
 import { createStorage } from '../ports/storage.ts';
@@ -51,11 +60,6 @@ function replicaOf(peer: SimPeer, setting: Setting): Replica {
   return mutant?.replica?.(replica) ?? replica;
 }
 
-/** An error of the code under test ends the simulation. */
-function rethrow(error: unknown): never {
-  throw error;
-}
-
 export class RunningLife implements Life {
   readonly peer: SimPeer;
   readonly setting: Setting;
@@ -65,6 +69,7 @@ export class RunningLife implements Life {
   readonly connected: Set<PeerId> = new Set();
   readonly #transport: Transport;
   readonly #loop: RoundLoop;
+  #queue: QueueWatch | undefined;
   #state: 'starting' | 'running' | 'dead' = 'starting';
 
   constructor(peer: SimPeer, setting: Setting) {
@@ -81,6 +86,7 @@ export class RunningLife implements Life {
         run: setting.run,
         checkpoint: this.engine.state,
         trains: !peer.traits.observes,
+        pool: setting.pools && { run: setting.pools.run, runId: setting.runId, self: peer.id },
         baseHeight: disk.base?.height,
         invitation: peer.movedTo ? undefined : invitation,
       },
@@ -95,7 +101,8 @@ export class RunningLife implements Life {
         trainer: this.engine,
         storage: createStorage(this, this.watch),
         transport: this.#transport,
-        clock: createClockPort(this),
+        clock: createClockPort(this, peer.clock),
+        pool: this.#poolPorts(),
       },
       this.#hooks(),
     );
@@ -107,6 +114,7 @@ export class RunningLife implements Life {
       if (this.#state === 'dead') return;
       this.#state = 'running';
       if (this.setting.chain) followAmendments(this, this.setting);
+      this.#queue = this.#loop.host && this.setting.pools?.listen(this, this.#loop.host);
       if (wantedEnd) this.handle(wantedEnd);
       for (const { everyMs, act } of liar?.habits ?? []) this.#repeat(everyMs, act);
     }, rethrow);
@@ -115,6 +123,7 @@ export class RunningLife implements Life {
   end(): void {
     this.#state = 'dead';
     this.#loop.kill();
+    this.setting.pools?.watch.online.delete(this.peer.id);
   }
 
   handle(event: ReplicaEvent, onVerdict: (verdict: Verdict) => void = () => undefined): void {
@@ -155,6 +164,26 @@ export class RunningLife implements Life {
     return bent as Effect[];
   }
 
+  #poolPorts(): Ports['pool'] {
+    const { pools } = this.setting;
+    const { id, role, disk, invitation } = this.peer;
+    if (!pools || role === 'member') return pools?.hostPorts(this.peer);
+    pools.watch.online.add(id);
+    if (invitation) pools.watch.invited.add(id);
+    return pools.volunteerPorts(
+      {
+        id,
+        uploadMs: 0,
+        reaches: (member) => this.setting.network.reach(this.peer, member) !== undefined,
+        watch: pools.watch.of(id),
+        later: (delayMs, act) => this.later(delayMs, act),
+        blobOf: (blob) => disk.blobs.get(blob)?.bytes,
+      },
+      disk,
+      (blob) => this.engine.handOver(blob),
+    );
+  }
+
   #hooks(): Hooks {
     const { run } = this.setting;
     const testimony = { text: 2 ** this.peer.index, scores: null, results: null };
@@ -162,6 +191,7 @@ export class RunningLife implements Life {
       onFailure: rethrow,
       onBackoff: (pauseMs) => this.setting.judge.performed(pauseMs === undefined ? 'retry' : 'backoff'),
       beforeEffect: (effect) => this.#before(effect),
+      onHandled: () => this.#queue?.reached(this.replica.view.final.height),
       afterEffect: (effect) => this.#after(effect),
       claimOf: () => run.privacy && { epsilon: 1, delta: 1e-9, unit: 'document', mechanism: 'gaussian' },
       onAnnounce: () => (run.protocol >= strangersVersion ? testimony : undefined),

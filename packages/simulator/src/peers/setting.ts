@@ -1,4 +1,5 @@
 import type { Cid, PeerId, RunConfig } from '@murmuration/base';
+import type { PoolNetwork } from '../crowd/pool-network.ts';
 import type { Trace } from '../drawing/trace.ts';
 import type { Judge } from '../judge/judge.ts';
 import type { Keys } from '../keys.ts';
@@ -20,6 +21,7 @@ export interface Setting {
   readonly judge: Judge;
   readonly keys: Keys;
   readonly network: Network;
+  readonly pools: PoolNetwork | undefined;
   readonly traffic: Traffic;
   readonly trace: Trace | undefined;
   readonly onMessage: ((bytes: Uint8Array) => void) | undefined;

@@ -1,9 +1,8 @@
 /** The round loop's timers, on a peer's own clock. */
 import type { Clock } from '@murmuration/session';
-import type { Life } from '../peers/peer.ts';
+import type { Life, SimPeer } from '../peers/peer.ts';
 
-export function createClockPort(life: Life): Clock {
-  const { clock } = life.peer;
+export function createClockPort(life: Pick<Life, 'later' | 'answer'>, clock: SimPeer['clock']): Clock {
   return {
     now: () => clock.now,
     at(timeMs, onDue) {

@@ -26,6 +26,8 @@ export interface Disk {
   successions?: readonly Succession[];
   /** What its operator has approved in this run, and whether it has signed a succession for that. */
   approved?: { readonly amendment: Amendment; readonly isSigned: boolean };
+  /** A host's totals, or a volunteer's receipts. */
+  pool?: Uint8Array;
   /** Of the trainer; often older than the ledger. */
   checkpoint: Checkpoint;
   /** Written with the checkpoint: the step counters, and the newest own deltas. */

@@ -2,7 +2,7 @@
  * The 64-value trainer as the round loop's parameters and trainer. As in the real engine, training goes step by step,
  * other calls are served between two steps, and a checkpoint holds the step counters and the pending deltas.
  */
-import { assert, type Cid } from '@murmuration/base';
+import { assert, type Cid, tokensPerStep } from '@murmuration/base';
 import type { EncodedDelta } from '@murmuration/parameters';
 import type { Block, Execution } from '@murmuration/protocol';
 import {
@@ -12,12 +12,15 @@ import {
   type RoundLoopInit,
   type TrainerPort,
 } from '@murmuration/session';
+import type { PooledDelta } from '@murmuration/session/internal';
 import type { TrainProgress } from '@murmuration/training';
+import type { VolunteerWatch } from '../judge/volunteer-watch.ts';
 import type { Life, SimPeer } from '../peers/peer.ts';
 import type { Setting } from '../peers/setting.ts';
 import { nameParameters } from '../run.ts';
 import { drawMs } from '../time/distribution.ts';
 import { createTrainer, type Trainer } from '../training/trainer.ts';
+import { mergeDeltas } from './merge-deltas.ts';
 import type { SnapshotHandle } from './storage.ts';
 
 /** A call to the engine takes this long, so that events and crashes come between two calls. */
@@ -34,6 +37,7 @@ export class SimulatedEngine implements ParametersPort, TrainerPort {
   readonly #life: Life;
   readonly #peer: SimPeer;
   readonly #setting: Setting;
+  readonly #volunteer: VolunteerWatch | undefined;
   readonly #orders: { left: number; readonly done: Deferred<TrainProgress> }[] = [];
   /** The deltas that came with the call being served. */
   #blobs: ReadonlyMap<Cid, Uint8Array> | undefined;
@@ -48,6 +52,7 @@ export class SimulatedEngine implements ParametersPort, TrainerPort {
     this.#life = life;
     this.#peer = peer;
     this.#setting = setting;
+    this.#volunteer = peer.role === 'observer' ? setting.pools?.watch.of(peer.id) : undefined;
     ({
       step: this.#step,
       stepsSinceEncode: this.#stepsSinceEncode,
@@ -100,7 +105,15 @@ export class SimulatedEngine implements ParametersPort, TrainerPort {
     return this.#life.answer(callMs, () => undefined);
   }
 
-  encode({ base, k }: { readonly base: Cid; readonly k?: number }): Pending<EncodedDelta> {
+  encode({
+    base,
+    k,
+    pool = [],
+  }: {
+    readonly base: Cid;
+    readonly k?: number;
+    readonly pool?: readonly PooledDelta[];
+  }): Pending<EncodedDelta> {
     return this.#life.answer(callMs, () => {
       const { judge, world } = this.#setting;
       const steps = this.#stepsSinceEncode;
@@ -108,13 +121,15 @@ export class SimulatedEngine implements ParametersPort, TrainerPort {
       if (this.state.sent.some((delta) => delta.base === base))
         this.#refuse(`encode from ${base} a second time`);
       if (steps === 0) this.#refuse('encode without a step');
+      if (pool.length > 0) mergeDeltas(this.trainer, pool, this.#setting);
       const { bytes, draft } = this.trainer.encode(steps * this.#pace.tokensPerStep, steps, k);
       const delta = { ...draft, bytes };
       this.#deltas = [...this.#deltas.slice(1 - deltasMax), delta];
       this.#stepsSinceEncode = 0;
       this.#pace = this.#drawPace();
       this.#save();
-      if (this.#peer.isHonest) judge.work.encoded(this.#peer, draft, world.now);
+      if (this.#volunteer) this.#volunteer.encoded(draft.blob);
+      else if (this.#peer.isHonest) judge.work.encoded(this.#peer, draft, world.now);
       judge.commit.held(this.#peer, draft.blob, world.now);
       return delta;
     });
@@ -156,7 +171,15 @@ export class SimulatedEngine implements ParametersPort, TrainerPort {
 
   readonly settle: ParametersPort['settle'] = (block) => this.#change(() => this.trainer.settle(block));
 
-  readonly expire: ParametersPort['expire'] = (blob) => this.#change(() => this.trainer.expire(blob));
+  readonly expire: ParametersPort['expire'] = (blob) =>
+    this.#change(() => {
+      this.#volunteer?.expired(blob);
+      this.trainer.expire(blob);
+    });
+
+  handOver(blob: Cid): Pending<void> {
+    return this.#change(() => this.trainer.handOver?.(blob));
+  }
 
   readonly fork: ParametersPort['fork'] = (block) =>
     this.#change(() => {
@@ -199,17 +222,21 @@ export class SimulatedEngine implements ParametersPort, TrainerPort {
     const { random, traits } = this.#peer;
     return {
       stepMs: (drawMs(scenario.training, random) * (traits.trainFactor ?? 1)) / run.round.steps,
-      tokensPerStep: Math.ceil((tokensPerRound + random.below(tokensPerRound)) / run.round.steps),
+      tokensPerStep: this.#volunteer
+        ? tokensPerStep(run)
+        : Math.ceil((tokensPerRound + random.below(tokensPerRound)) / run.round.steps),
     };
   }
 
   #startStep(): void {
+    this.#volunteer?.startsStep();
     this.#life.later(this.#pace.stepMs, () => {
       const [order] = this.#orders;
       assert(order, 'a step belongs to an order');
       if (order.left > 0) {
         this.trainer.train(1);
         this.#step++;
+        this.#volunteer?.trained(this.#pace.tokensPerStep);
         this.#stepsSinceEncode++;
         order.left--;
       }

@@ -70,6 +70,7 @@ function askInTurn<Answer, Result>(
 export function createTransport(life: Life, setting: Setting, watch: EffectWatch): Transport {
   const { peer, connected } = life;
   const { network, traffic, mutant } = setting;
+  const pools = peer.role === 'observer' ? setting.pools : undefined;
   const sourcesOf = (from: readonly PeerId[]): Set<PeerId> =>
     new Set([...from, ...connected].filter((id) => id !== peer.id));
   return {
@@ -109,7 +110,9 @@ export function createTransport(life: Life, setting: Setting, watch: EffectWatch
     fetchEntries: (source, { fromHeight, countMax, opening }, cancellation) =>
       askInTurn(life, network, [source], cancellation, {
         trips: 2,
-        find({ disk, liar }) {
+        find({ id, disk, liar }) {
+          pools?.watch.of(peer.id).downloads();
+          if (pools && !pools.serving(id, 'entries')) return [];
           const entries = opening
             ? provisionalEntries([...disk.records.values()], opening, fromHeight, countMax)
             : disk.ledger.slice(fromHeight - 1, fromHeight - 1 + countMax).filter((entry) => entry);

@@ -10,6 +10,7 @@ import { memberships } from './memberships.ts';
 import { networks } from './networks.ts';
 import { partitions } from './partitions.ts';
 import type { Plan } from './plan.ts';
+import { pools } from './pools.ts';
 import { progress } from './progress.ts';
 import { recoveries } from './recoveries.ts';
 import { timeZones } from './time-zones.ts';
@@ -22,6 +23,7 @@ export const plans: readonly Plan[] = [
   ...memberships,
   ...coordinators,
   ...timeZones,
+  ...pools,
   ...endings,
   ...amendments,
   ...deceptions,

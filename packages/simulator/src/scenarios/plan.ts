@@ -21,6 +21,11 @@ export interface Plan {
   readonly convicts?: readonly number[];
   /** So much of the honest tokens must be in certified rounds, %. */
   readonly goodputPercent?: number;
+  /** So much of volunteers' tokens must be in final blocks, %. */
+  readonly mergedPercent?: number;
+  /** Limits of `CrowdOutcome`. */
+  readonly idleRoundsMax?: number;
+  readonly turnErrorMax?: number;
   /** The longest time between two certified rounds, ms. */
   readonly stallMsMax?: number;
   /** Time from a round's last contribution to its certification, ms. */

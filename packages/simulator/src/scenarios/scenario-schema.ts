@@ -9,6 +9,7 @@ import { SimulatorError } from '../errors.ts';
 import { createKeys } from '../keys.ts';
 import type { Lie } from '../lies/lies.ts';
 import { runOf } from '../run.ts';
+import { abuses, type Crowd } from './crowd.ts';
 import type { Churn, Distribution, Fault, Scenario, Traits } from './scenario.ts';
 
 /** A day: longer than any scenario needs, short enough to end. */
@@ -155,6 +156,32 @@ const churn: z.ZodType<Churn> = z.strictObject({
   retires: z.boolean().exactOptional(),
 });
 
+const group = { count: z.int().min(1).max(10_000), arrival: distribution };
+const groupsMax = 8;
+
+const crowd: z.ZodType<Crowd> = z.strictObject({
+  places: z.int().min(0).max(listMax),
+  volunteers: z
+    .array(
+      z.strictObject({
+        ...group,
+        training: distribution,
+        upload: distribution,
+        invited: z.boolean().exactOptional(),
+        visitMs: timeMs.min(60_000).exactOptional(),
+      }),
+    )
+    .max(groupsMax),
+  sybils: z
+    .array(z.strictObject({ ...group, abuse: z.enum(abuses) }))
+    .max(groupsMax)
+    .exactOptional(),
+  badHosts: z
+    .array(z.strictObject({ peer: index, fromMs: timeMs, drops: z.enum(['offers', 'entries']) }))
+    .max(listMax)
+    .exactOptional(),
+});
+
 /** A part of the run's settings; what is in it is checked as for any run. */
 const part = <Key extends keyof RunConfigInput>(key: Key) =>
   z.custom<RunConfigInput[Key]>(
@@ -170,6 +197,7 @@ const settings = z.strictObject({
   lateHeights: z.int().exactOptional(),
   invitationSignatures: z.int().exactOptional(),
   privacy: part('privacy').exactOptional(),
+  pools: part('pools').exactOptional(),
   trusted: part('trusted').exactOptional(),
 });
 
@@ -204,13 +232,20 @@ const scenarioSchema: z.ZodType<Scenario> = z.strictObject({
   faults: z.array(fault).max(listMax),
   liars: z.array(z.strictObject({ peer: index, lies: z.array(lie).max(listMax) })).max(peersMax),
   churn: z.array(churn).max(4),
+  crowd: crowd.exactOptional(),
   settings,
   excused: indices,
   limitMs: z.int().min(1).max(timeMax),
 });
 
 /** The peers that a scenario speaks of, and where. */
-function spokenOf({ faults, liars, traits: marked, excused }: Scenario): (readonly [string, number])[] {
+function spokenOf({
+  faults,
+  liars,
+  traits: marked,
+  excused,
+  crowd: pooled,
+}: Scenario): (readonly [string, number])[] {
   const inFault = (what: Fault): readonly number[] => {
     if (what.kind === 'partition') return what.side;
     if (what.kind === 'crashes') return what.peers;
@@ -222,6 +257,7 @@ function spokenOf({ faults, liars, traits: marked, excused }: Scenario): (readon
     ...faults.flatMap((what, at) => inFault(what).map((peer) => [`faults.${at}`, peer] as const)),
     ...liars.map(({ peer }, at) => [`liars.${at}`, peer] as const),
     ...Object.keys(marked).map((peer) => ['traits', Number(peer)] as const),
+    ...(pooled?.badHosts ?? []).map(({ peer }) => ['crowd.badHosts', peer] as const),
     ...excused.map((peer) => ['excused', peer] as const),
   ];
 }
@@ -253,6 +289,9 @@ function problemOf(scenario: Scenario): string | undefined {
     (what) => 'fromMs' in what && what.untilMs !== undefined && what.untilMs < what.fromMs,
   );
   if (backwards) return `faults: expected untilMs at or after fromMs, got ${JSON.stringify(backwards)}`;
+  if (scenario.crowd && !scenario.settings.pools) return 'crowd: expected settings.pools beside it';
+  if (scenario.settings.pools && scenario.faults.some(({ kind }) => kind === 'amendment'))
+    return 'faults: expected no amendment beside settings.pools, since that is not simulated';
   return problemOfSettings(scenario);
 }
 

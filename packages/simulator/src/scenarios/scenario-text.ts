@@ -16,12 +16,13 @@ export const changesOf = (scenario: Scenario): Partial<Scenario> =>
  * that key's.
  */
 export function scenarioOf(changes: object): Scenario {
-  const unknown = Object.keys(changes).filter((key) => !(key in calm));
+  const keys = [...Object.keys(calm), 'crowd'];
+  const unknown = Object.keys(changes).filter((key) => !keys.includes(key));
   if (unknown.length > 0)
-    throw new SimulatorError(
-      `scenario: expected keys among ${Object.keys(calm).join(', ')}; got ${unknown.join(', ')}`,
-      { code: 'bad-scenario', unknown: unknown.join(', ') },
-    );
+    throw new SimulatorError(`scenario: expected keys among ${keys.join(', ')}; got ${unknown.join(', ')}`, {
+      code: 'bad-scenario',
+      unknown: unknown.join(', '),
+    });
   return checkScenario({ ...calm, ...changes });
 }
 

@@ -3,11 +3,10 @@
  */
 import type { RunConfigInput } from '@murmuration/base';
 import type { Lie } from '../lies/lies.ts';
+import type { Distribution } from '../time/distribution.ts';
+import type { Crowd } from './crowd.ts';
 
-/** Bounds of a uniform draw, or a log-normal one: most near the median, a few far above it. Milliseconds. */
-export type Distribution =
-  | readonly [low: number, high: number]
-  | { readonly medianMs: number; readonly sigma: number };
+export type { Distribution };
 
 /** What sets one peer apart from the others. */
 export interface Traits {
@@ -160,6 +159,7 @@ export interface Scenario {
   readonly faults: readonly Fault[];
   readonly liars: readonly LiarPlan[];
   readonly churn: readonly Churn[];
+  readonly crowd?: Crowd;
   /** Settings of the run that differ from the simulator's. */
   readonly settings: Partial<RunConfigInput>;
   /** Peers of which the run's end is not expected, beside those who lie or are gone for ever. */

@@ -65,6 +65,7 @@ function fewerMembers(scenario: Scenario): Scenario[] {
   const isNamed =
     scenario.faults.some((fault) => touches(fault, last)) ||
     scenario.liars.some(({ peer }) => peer === last) ||
+    scenario.crowd?.badHosts?.some(({ peer }) => peer === last) ||
     scenario.guests.length > 0;
   return last < 1 || isNamed ? [] : [{ ...unnamed(scenario, last), members: last }];
 }

@@ -37,6 +37,11 @@ import {
 } from './trained.ts';
 import { add, noPieces, type Pieces } from './work-book.ts';
 
+interface Addend {
+  readonly delta: SparseDelta;
+  readonly weight: number;
+}
+
 export interface Trainer {
   readonly stand: Stand;
   readonly undoable: readonly Stand[];
@@ -49,6 +54,8 @@ export interface Trainer {
   thetaAfter(block: BlockId): Float32Array | undefined;
   checkpoint(): Checkpoint;
   train(steps: number): void;
+  /** What was trained since the last delta becomes a weighted mean of itself and these. */
+  merge?(own: number, addends: readonly Addend[]): void;
   encode(tokens: number, steps: number, k?: number): Encoded;
   execute(execution: Execution): Cid | undefined;
   /**
@@ -62,6 +69,8 @@ export interface Trainer {
   undo(block: BlockId): void;
   settle(block: BlockId): void;
   expire(blob: Cid): void;
+  /** A sent delta leaves the local parameters. Its pieces stay `ahead`: the judge follows them apart. */
+  handOver?(blob: Cid): void;
   install(stand: Stand, values: Float32Array, own: readonly { blob: Cid; clip: number }[]): void;
 }
 
@@ -107,6 +116,7 @@ export function createTrainer(init: TrainerInit, from: Checkpoint): Trainer {
     theta: trained.theta,
     checkpoint: () => checkpointOf(trained),
     train: (steps) => train(trained, steps),
+    merge: (own, addends) => merge(trained, own, addends),
     encode: (tokens, steps, k = init.k) => encode(trained, tokens, steps, k),
     thetaAfter: (block) => thetaAfter(trained, block),
     execute: (execution) => execute(trained, execution),
@@ -114,6 +124,9 @@ export function createTrainer(init: TrainerInit, from: Checkpoint): Trainer {
     undo: (block) => undo(trained, block),
     settle: (block) => settle(trained, block),
     expire: (blob) => expire(trained, blob),
+    handOver(blob) {
+      for (const sent of trained.sent) if (sent.blob === blob) includeOwn(trained, blob, 1, sent.delta);
+    },
     fork() {
       trained.forked = { stand: trained.stand, theta: trained.theta.slice() };
     },
@@ -128,6 +141,13 @@ function train({ init: { target, random }, local }: Trained, steps: number): voi
       const pull = stepRate * ((target[i] as number) - (local[i] as number));
       local[i] = (local[i] as number) + pull + stepNoise * (random.unit() - 0.5);
     }
+}
+
+function merge({ theta, local, sent }: Trained, own: number, addends: readonly Addend[]): void {
+  const start = theta.slice();
+  for (const { delta } of sent) subtractDelta(start, delta, 1, start);
+  local.set(start.map((value, i) => value + own * ((local[i] as number) - value)));
+  for (const { delta, weight } of addends) subtractDelta(local, delta, weight, local);
 }
 
 /** What a delta of ours takes out of θ_local: of a lie nothing, since it was never in there. */

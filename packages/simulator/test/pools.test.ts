@@ -1,0 +1,57 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { planOf, type Scenario } from '@murmuration/simulator';
+import { expectSound } from './expect-sound.ts';
+import { watchLives } from './watch-lives.ts';
+
+const pooled: Scenario = { ...planOf('host-dies').scenario, guests: [], faults: [], rounds: 8 };
+const laptops = { count: 6, arrival: [1_000, 5_000], training: [5_000, 5_000], upload: [100, 100] } as const;
+
+test('a volunteer keeps its place in a full run through a short outage', () => {
+  const { lives, performed } = watchLives({
+    ...pooled,
+    guests: [{ atMs: 100, uninvited: true }],
+    faults: [{ kind: 'partition', side: [3], fromMs: 55_000, untilMs: 65_000 }],
+    crowd: { places: 1, volunteers: [{ ...laptops, count: 3 }] },
+  });
+  assert.equal(performed['pool unreachable'], 1);
+  assert.ok(lives[3].events.filter(({ kind }) => kind === 'synced').length >= pooled.rounds - 1);
+});
+
+test('a volunteer stops training when it loses its place', () => {
+  const slow = { ...laptops, training: [60_000, 60_000], upload: [30_000, 120_000] } as const;
+  const { performed } = expectSound({
+    ...pooled,
+    members: 1,
+    settings: { ...pooled.settings, round: { ...pooled.settings.round, steps: 50 } },
+    crowd: { places: 6, volunteers: [slow, { ...laptops, invited: true, arrival: [60_000, 200_000] }] },
+  });
+  assert.equal(performed['pool turn'], 6);
+});
+
+test('a volunteer does not wait for the upload to a host that it has left', () => {
+  const { crowd } = expectSound({
+    ...pooled,
+    settings: { ...pooled.settings, pools: { roundMs: 200_000, anonymousShare: 0.2 } },
+    rounds: 5,
+    faults: [{ kind: 'away', peer: 0, fromMs: 203_000 }],
+    crowd: { places: 6, volunteers: [laptops] },
+  });
+  assert.equal(crowd.idleRounds, 1);
+});
+
+test('a volunteer does not flood a host that serves no entries with polls', () => {
+  const { performed } = expectSound({
+    ...pooled,
+    crowd: { places: 6, volunteers: [laptops], badHosts: [{ peer: 0, fromMs: 0, drops: 'entries' }] },
+  });
+  assert.ok(
+    performed['pool ignored'] > 0 && performed['pool placed'] < 4 * 6 * 8,
+    `${performed['pool placed']}`,
+  );
+});
+
+test('a host that applies each block late still sends a delta in each round', () => {
+  const { lives } = watchLives({ ...pooled, traits: { 0: { slowMs: 3_000 } } });
+  assert.equal(lives[0].events.filter(({ kind }) => kind === 'contributed').length, pooled.rounds);
+});
