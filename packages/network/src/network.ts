@@ -224,8 +224,8 @@ class RunNetwork implements FeedNetwork, PoolNetwork {
       maxInboundStreams: this.#limits.servedStreamsPerPeer,
       maxOutboundStreams: outboundStreamsMax,
     };
-    const blobs = createBlobProtocol(this.crowd.sources.holding(components.blobs), served, (transfer, rank) =>
-      this.#uplink.note(transfer, rank === 'member'),
+    const blobs = createBlobProtocol(this.crowd.sources.holding(components.blobs), served, (transfer) =>
+      this.#uplink.note(transfer),
     );
     const pool = createPoolProtocol(async (from, request) => this.#servePool(from, request));
     const ledger = createLedgerProtocol(init.runId, components.ledger, this.#conduct, this.#limits, (ms) =>

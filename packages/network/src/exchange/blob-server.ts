@@ -2,7 +2,7 @@
 import { blobChunkBytes, type Cid } from '@murmuration/base';
 import { backlogRequestsMax, lookupBytes } from '../defaults.ts';
 import { createLog, shortName } from '../log.ts';
-import type { Rank, RequestProtocol, ServeComponents } from '../streams/serve.ts';
+import type { RequestProtocol, ServeComponents } from '../streams/serve.ts';
 import type { ServedTransfer } from '../streams/uplink.ts';
 import { waitAtMost } from '../wait-at-most.ts';
 import { decodeRequest, encodeAnswer, requestBytes } from './blob-wire.ts';
@@ -27,7 +27,7 @@ export interface BlobSource {
 export function createBlobProtocol(
   blobs: BlobSource,
   { conduct, signal }: ServeComponents,
-  onServed: (transfer: ServedTransfer, rank: Rank) => void,
+  onServed: (transfer: ServedTransfer) => void,
 ): RequestProtocol {
   const read = async (cid: Cid): Promise<Uint8Array | undefined> => {
     try {

@@ -35,8 +35,8 @@ export interface RequestProtocol {
   readonly backlogBytesMax: number;
   /** Answers one request; throws `NetworkError` `bad-message` on bytes that are no request. */
   respond(peer: string, request: Uint8Array): Promise<Bytes>;
-  /** Is told what a stream has carried, unless it fell silent. */
-  onServed?(transfer: ServedTransfer, rank: Rank): void;
+  /** Is told what a member's stream has carried, unless it fell silent. */
+  onServed?(transfer: ServedTransfer): void;
 }
 
 /** Errors of it-length-prefixed that an honest peer never causes. */
@@ -151,7 +151,7 @@ async function answer(
       duplex.sink,
     );
   } finally {
-    if (begunMs !== undefined && duplex.failure()?.code !== 'timeout')
-      protocol.onServed?.({ bytes, begunMs, endedMs: performance.now() }, rank);
+    if (rank === 'member' && begunMs !== undefined && duplex.failure()?.code !== 'timeout')
+      protocol.onServed?.({ bytes, begunMs, endedMs: performance.now() });
   }
 }

@@ -27,10 +27,10 @@ export class UplinkMeter {
   #busyMs = 0;
   #coveredMs = Number.NEGATIVE_INFINITY;
 
-  /** Transfers come in the order of their ends. Those to volunteers are not timed: no round waits for them. */
-  note({ bytes, begunMs, endedMs }: ServedTransfer, isTimed = true): void {
+  /** Transfers come in the order of their ends. */
+  note({ bytes, begunMs, endedMs }: ServedTransfer): void {
     this.#servedBytes += bytes;
-    if (!isTimed || bytes < uplinkAnswerBytesMin) return;
+    if (bytes < uplinkAnswerBytesMin) return;
     this.#bytes += bytes;
     this.#busyMs += Math.max(0, endedMs - Math.max(begunMs, this.#coveredMs));
     this.#coveredMs = endedMs;

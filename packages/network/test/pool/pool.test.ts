@@ -162,7 +162,6 @@ test('a silent neighbor is skipped, and volunteers do not lower the measured upl
   const bytes = randomBytes(300 * KiB, 'silent');
   first.blobs.put(bytes);
   first.blobs.delayMs = hour;
-  host.blobs.delayMs = 60;
   const fetch = () => second.network.fetchBlob(host.blobs.put(bytes), { bytesMax });
   const requests = () => second.sent.filter(({ to }) => to === first.id).length;
   const fetched = fetch();
@@ -171,8 +170,8 @@ test('a silent neighbor is skipped, and volunteers do not lower the measured upl
   const before = requests();
   assert.deepEqual(await fetch(), bytes);
   assert.equal(requests(), before);
-  await until('the transfer is counted', () => host.network.uplink().servedBytes > 0);
-  assert.equal(host.network.uplink().bytesPerSecond, undefined);
+  await roundTrip(second, host);
+  assert.deepEqual(host.network.uplink(), { bytesPerSecond: undefined, servedBytes: 0 });
 });
 
 test('ByteRate serves spare turns last, and in order', async () => {

@@ -1,4 +1,4 @@
-import type { PoolNetwork } from '@murmuration/network/internal';
+import { blobProtocol, type PoolNetwork } from '@murmuration/network/internal';
 import { lingerMs, newcomerLingerMs, servingBytesMin, servingLingerMs } from '../defaults.ts';
 import type { Session } from '../session/session.ts';
 import type { Sessions } from '../session/sessions.ts';
@@ -8,7 +8,7 @@ import type { Study } from '../sums/study.ts';
 interface LingeringPeer {
   readonly sessions: Pick<Sessions, 'current' | 'isReloading'>;
   readonly signal: AbortSignal;
-  network(): Pick<PoolNetwork, 'uplink' | 'connected' | 'volunteers'> | undefined;
+  network(): Pick<PoolNetwork, 'traffic' | 'connected' | 'volunteers'> | undefined;
   view(): Session['view'] | undefined;
   study?(): Pick<Study, 'status' | 'exchange'> | undefined;
   /** Not called if the run resumes. */
@@ -18,7 +18,7 @@ interface LingeringPeer {
 /** Stays for the last secure sum, for volunteers, for those who are behind or still downloading, and in a converged run for a newcomer that is still on its way to its first round. */
 export async function linger(round: number, peer: LingeringPeer, waitedMs: number = lingerMs): Promise<void> {
   const { sessions, signal } = peer;
-  const servedBytes = (): number => peer.network()?.uplink().servedBytes ?? 0;
+  const servedBytes = (): number => peer.network()?.traffic().byProtocol[blobProtocol]?.sent ?? 0;
   const servedBefore = servedBytes();
   await sleep(lingerMs, signal).catch(() => undefined);
   const isServing = !signal.aborted && servedBytes() - servedBefore >= servingBytesMin;
