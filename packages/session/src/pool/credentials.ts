@@ -41,8 +41,11 @@ export function invitedUntil(
 ): number {
   const invitation = parsed(parseInvitation, bytes);
   if (invitation?.guest !== volunteer) return -1;
-  const signers = [run, { ...run, founders: [self], invitationSignatures: 1 }];
-  return signers.some((each) => !checkInvitation(invitation, each, runId, verify)) ? invitation.expires : -1;
+  const signers = invitation.signatures.map(({ founder }) => founder);
+  const rules = signers.includes(self)
+    ? { ...run, founders: [...run.founders, self], invitationSignatures: 1 }
+    : run;
+  return checkInvitation(invitation, rules, runId, verify) ? -1 : invitation.expires;
 }
 
 export const invitersOf = (bytes: Uint8Array | undefined): readonly PeerId[] =>
