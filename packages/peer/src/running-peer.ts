@@ -30,6 +30,7 @@ import { type PeerConfig, trainsWith } from './peer-config.ts';
 import { PolicyWatch } from './policy/policy-watch.ts';
 import { PoolLink } from './pool/pool-link.ts';
 import { checkEntry, type EntryInit } from './running/check-entry.ts';
+import { checkHost } from './running/check-pool.ts';
 import { linger } from './running/linger.ts';
 import { openNetwork } from './running/open-network.ts';
 import { createPeerNotices, type PeerNotices } from './running/peer-notices.ts';
@@ -367,6 +368,7 @@ export class RunningPeer implements Peer {
         network,
         // Later a peer that lacks room pauses training, and keeps voting.
         onSettings: (settings) => {
+          if (this.#config.pool) checkHost(settings, this.#store, this.#config);
           if (!this.#store.hasBlob(settings.model.graph) || !this.#store.lastHeight())
             checkMachineFits(settings, this.#config, this.#store.directory);
         },

@@ -8,6 +8,7 @@ import { invitationSetting } from '../src/connecting/stored-invitation.ts';
 import { defaultPools } from '../src/founding/pool-settings.ts';
 import { parsePeerConfig } from '../src/index.ts';
 import { checkEntry } from '../src/running/check-entry.ts';
+import { checkHost } from '../src/running/check-pool.ts';
 import { createTinyRun } from './tiny-run.ts';
 
 test('defaultPools gives GPT-2 rounds of five minutes', () => {
@@ -15,7 +16,7 @@ test('defaultPools gives GPT-2 rounds of five minutes', () => {
   assert.equal(defaultPools({ weights: 124e6, stepTokens: 8 * 1_024, deltaBytes }).roundMs, 300_000);
 });
 
-test("checkEntry takes a host's invitation of a volunteer, and lets only members host", async (t) => {
+test("checkEntry takes a host's invitation of a volunteer, and checkHost lets only members host", async (t) => {
   const { runId, ...tiny } = await createTinyRun({ pools: {} });
   const open = (index: number): Store => openStore({ directory: tiny.store(index) });
   const [founder, host, store] = [open(0), open(1), open(2)];
@@ -32,6 +33,7 @@ test("checkEntry takes a host's invitation of a volunteer, and lets only members
       signInvitation(terms, identity.peer, (bytes) => identity.sign(bytes)),
     );
     const config = parsePeerConfig({ directory: store.directory, data: [tiny.text], pool });
+    if (pool) checkHost(settings, store, config);
     checkEntry(
       settings,
       { runId, config, store, privacyBefore: null, promise: assert.fail },

@@ -87,7 +87,8 @@ export class EventWords {
         return this.#inWords(event);
     }
     const text = this.#connections.take(this.#now());
-    return text === undefined ? [] : [{ level: 'info', text }];
+    // A volunteer connects to members and neighbors only while it needs them.
+    return text === undefined || this.#status?.volunteer ? [] : [{ level: 'info', text }];
   }
 
   /** The rounds since `takeRounds`; `undefined` if nothing has happened in them. */

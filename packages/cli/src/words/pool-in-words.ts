@@ -40,7 +40,10 @@ export function volunteerParts(volunteer: Volunteer, roundMs?: number): readonly
         `your turn in about ${roundMs ? formatDuration(volunteer.rounds * roundMs) : counted(volunteer.rounds, 'round')}`,
       ];
     case 'placed':
-      return [`in the pool of ${shortName(volunteer.host)}`, volunteer.isInvited ? 'invited' : 'anonymous'];
+      return [
+        `in the pool of ${shortName(volunteer.host)}`,
+        volunteer.isInvited ? 'invited' : 'without an invitation: capped weight',
+      ];
   }
 }
 

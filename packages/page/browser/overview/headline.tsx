@@ -51,9 +51,12 @@ function workStat({ heard: { picture, problem }, words: { texts, say, count, rat
   const { peers, run } = picture;
   const speed = peers.reduce((sum, peer) => sum + (peer.tokensPerSecond ?? 0), 0);
   return {
-    name: texts.now.tokens,
+    name: run.hasPools ? texts.pools.membersWork : texts.now.tokens,
     value: `${count(peers.reduce((sum, peer) => sum + peer.tokens, 0))} ${texts.units[run.unit]}`,
-    detail: speed > 0 && !problem ? say(texts.now.speed, { rate: rate(speed, run.unit) }) : undefined,
+    detail:
+      speed > 0 && !problem
+        ? say(run.hasPools ? '{rate}' : texts.now.speed, { rate: rate(speed, run.unit) })
+        : undefined,
   };
 }
 

@@ -17,7 +17,7 @@ export function PeersCard(props: ViewProps): preact.JSX.Element {
   return (
     <article class="participants">
       <div class="title">
-        <h2>{texts.parts.peers}</h2>
+        <h2>{run.hasPools ? texts.pools.members : texts.parts.peers}</h2>
         <span class="quiet">
           {say(training > 0 ? texts.now.peersTraining : texts.now.peersOnline, {
             count: number(training || online),

@@ -122,6 +122,8 @@ export const ar: Texts = {
     waitsFor: 'في انتظار',
   },
   pools: {
+    members: 'الأعضاء',
+    membersWork: 'تدريب الأعضاء',
     title: 'المجمّعات',
     online: 'المتطوعون المتصلون',
     queued: 'في قائمة الانتظار',
@@ -134,7 +136,7 @@ export const ar: Texts = {
     volunteer: 'متطوع',
     yours: 'عملك كمتطوع',
     invited: 'مدعو: وزن كامل',
-    anonymous: 'مجهول: يتشارك وزنًا محدودًا',
+    anonymous: 'بلا دعوة: يتشارك وزنًا محدودًا',
     prove: 'من إيصالات مضيفيك الموقّعة. يكتبها `murmur prove` في ملف.',
     inQueue:
       'ترتيب هذا النظير {position} في قائمة الانتظار، ويحين دوره بعد نحو {time}. حتى ذلك الحين لا يدرّب ولا ينزّل شيئًا.',

@@ -130,6 +130,8 @@ export const en = {
     waitsFor: 'Waiting for',
   },
   pools: {
+    members: 'Members',
+    membersWork: 'Members trained on',
     title: 'Pools',
     online: 'Volunteers online',
     queued: 'In the queue',
@@ -142,7 +144,7 @@ export const en = {
     volunteer: 'volunteer',
     yours: 'Your work as a volunteer',
     invited: 'invited: full weight',
-    anonymous: 'anonymous: shares a capped weight',
+    anonymous: 'no invitation: shares a capped weight',
     prove: 'From your hosts’ signed receipts. `murmur prove` writes them to a file.',
     inQueue:
       'This peer is number {position} in the queue, and its turn comes in about {time}. Until then it neither trains nor downloads.',

@@ -129,6 +129,8 @@ export const fr: Texts = {
     waitsFor: 'En attente de',
   },
   pools: {
+    members: 'Membres',
+    membersWork: 'Travail des membres',
     title: 'Pools',
     online: 'Volontaires en ligne',
     queued: "En file d'attente",
@@ -141,7 +143,7 @@ export const fr: Texts = {
     volunteer: 'volontaire',
     yours: 'Votre travail de volontaire',
     invited: 'invité : poids entier',
-    anonymous: 'anonyme : partage un poids plafonné',
+    anonymous: 'sans invitation : partage un poids plafonné',
     prove: "D'après les reçus signés de vos hôtes. `murmur prove` les écrit dans un fichier.",
     inQueue:
       "Ce pair est numéro {position} dans la file d'attente, et son tour vient dans environ {time}. D'ici là, il n'entraîne et ne télécharge rien.",

@@ -8,7 +8,6 @@ import type { PeerListener } from '../events/listeners.ts';
 import type { PeerConfig } from '../peer-config.ts';
 import { checkAskedPrivacy } from '../privacy/asked-privacy.ts';
 import { checkRunSites } from '../sums/check-sites.ts';
-import { checkHost } from './check-pool.ts';
 
 export interface EntryInit {
   readonly runId: Cid;
@@ -77,6 +76,5 @@ export function checkEntry(run: RunConfig, init: EntryInit, onEvent: PeerListene
   const bytes = init.store.getSetting(invitationSetting);
   const invitation = bytes && parseInvitation(bytes);
   if (invitation) checkOwnInvitation(run, init, invitation);
-  if (init.config.pool) checkHost(run, init.store, init.config);
   if (run.sites) onEvent({ kind: 'sites', sites: run.sites });
 }

@@ -59,6 +59,8 @@ export interface RunPicture {
     /** Of text the losses are nats per byte. */
     readonly unit: 'tokens' | 'samples';
     readonly isClosed: boolean;
+    /** Then `peers` are the members, without their volunteers. */
+    readonly hasPools?: true;
     readonly model: TrainedModel;
     /** The oldest first; absent without any. */
     readonly amendments?: RunStatus['amendments'];
@@ -239,6 +241,7 @@ class FolderWatch implements RunWatch {
         ...(this.run.trusted?.earlyStopping && { stopsEarly: true }),
         unit: unitOf(this.run),
         isClosed: summary.closed,
+        ...(this.run.pools && { hasPools: true }),
         model: this.#model,
         ...(summary.amendments && { amendments: summary.amendments }),
       },
