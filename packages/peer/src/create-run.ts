@@ -30,7 +30,7 @@ import {
 import { byteTokenizer, specialTokensMetadata, type TokenizerSource } from '@murmuration/tokenizer';
 import { checkParameterCount, momentCount, sharedOf, statisticsLayersOf } from '@murmuration/training';
 import { toString as toText } from 'uint8arrays/to-string';
-import { afterHold, defaultPools } from './founding/pool-settings.ts';
+import { afterHold, defaultPools, positionsOf } from './founding/pool-settings.ts';
 import type { RunModel, UnstoredRunModel } from './founding/run-model.ts';
 import { type RunWeights, sizesOfWeights, weightsOf } from './founding/run-weights.ts';
 import { snapshotInterval } from './snapshot-interval.ts';
@@ -249,7 +249,7 @@ function runAround(
   const pools = options.pools && {
     ...defaultPools({
       weights: parameters + sizes.frozenValues,
-      stepTokens: chosen.batch * inner.accumulate * ('context' in data ? data.context : 1),
+      stepTokens: chosen.batch * inner.accumulate * positionsOf(data),
       deltaBytes: deltaBytesMax(parameters, chosen),
     }),
     ...options.pools,

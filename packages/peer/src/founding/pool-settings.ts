@@ -1,4 +1,4 @@
-import { type RunConfig, second } from '@murmuration/base';
+import { type RunConfig, type RunConfigInput, second } from '@murmuration/base';
 
 /** Free identities must not outweigh a host and those whom it has invited. */
 const anonymousShare = 0.2;
@@ -10,6 +10,15 @@ const laptopWeightTokensPerSecond = 12e9;
 const upload = { deltas: 1_024, bytesPerSecond: 12.5e6 } as const;
 
 const roundSeconds = { min: 5, max: 86_400 } as const;
+
+/** ResNet-18 makes 1.8 G multiplications with 11.7 M weights. */
+const imagePositions = 150;
+
+/** About how often one sample uses each weight. */
+export function positionsOf(data: RunConfigInput['data']): number {
+  if (data.kind === 'table') return data.columns.find((column) => column.type === 'text')?.context ?? 1;
+  return data.kind === 'text' ? data.context : imagePositions;
+}
 
 interface RoundWork {
   /** Trainable and frozen. */
