@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { exclude } from '@murmuration/run';
+import { exclude, invite, parseRunLink } from '@murmuration/run';
 import { until } from '../until.ts';
 import { amendableRun } from './amended-run.ts';
 
@@ -38,4 +38,22 @@ test('a host outlasts its placed and queued volunteers, which get the last block
     }),
   );
   assert.equal(stopped.at(-1), host.peer.id);
+});
+
+test('an invitation and credit outlast amendments', async (t) => {
+  const { start } = await amendableRun(t, { pools });
+  const host = await start(0, {}, { pool: 1 });
+  const anonymous = await start(1, host.link);
+  await until('its work is merged', () => anonymous.peer.status().volunteer?.mergedDeltas > 0);
+  await anonymous.peer.stop();
+  await host.follows(await host.amend({ learningRate: 0.001 }));
+  const { link } = await invite({ directory: host.directory, guest: anonymous.peer.id, role: 'guest' });
+  const invited = await start(1, parseRunLink(link));
+  await until('it is placed', () => isPlaced(invited.events));
+  const { round } = await host.amend({ learningRate: 0.002 });
+  await until('it is placed again', () => isPlaced(invited.sinceMove(round)));
+  const { isInvited, mergedDeltas } = invited.sinceMove(round).find(({ state }) => state === 'placed');
+  assert.equal(isInvited, true);
+  assert.ok(mergedDeltas > 0);
+  await until('its credit grows', () => invited.peer.status().volunteer?.mergedDeltas > mergedDeltas);
 });

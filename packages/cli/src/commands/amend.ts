@@ -4,7 +4,6 @@ import {
   acceptAmendment,
   amend,
   type SignedAmendment,
-  settingsOf,
 } from '@murmuration/run';
 import { processUsing } from '@murmuration/store';
 import { type Command, Option } from 'commander';
@@ -33,10 +32,8 @@ const planInWords = (plan: AmendmentPlan): string =>
 const consequencesOf = (
   { round, back, changes, excluded, newSecret }: AmendmentPlan,
   isRunning: boolean,
-  isPublic: boolean,
 ): readonly string[] =>
   [
-    isPublic && 'Invited volunteers count as anonymous until they get a new invitation.',
     back !== null && `All peers lose their work after round ${back}. Exports and copies stay as they are.`,
     back !== null &&
       excluded.length === 0 &&
@@ -79,10 +76,7 @@ async function amendOrAccept(
 ): Promise<void> {
   const isRunning = processUsing(store) !== undefined;
   const review = async (plan: AmendmentPlan): Promise<boolean> => {
-    const { pools } = await settingsOf(store);
-    printError(
-      [planInWords(plan), ...(accept ? [] : consequencesOf(plan, isRunning, pools !== undefined))].join('\n'),
-    );
+    printError([planInWords(plan), ...(accept ? [] : consequencesOf(plan, isRunning))].join('\n'));
     return yes || confirm(`${accept ? 'Accept' : 'Sign'} this? [y/N] `);
   };
   if (accept) {

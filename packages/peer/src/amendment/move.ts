@@ -3,6 +3,7 @@ import { type Cid, encodeRunConfig, type RunConfig, runIdOf } from '@murmuration
 import { flushFolderSync, removeTree } from '@murmuration/files';
 import { encodeState, genesisState } from '@murmuration/protocol/internal';
 import { importBlob, type Store, verifyBlob } from '@murmuration/store';
+import { invitationSetting, invitedRoleIn } from '../connecting/stored-invitation.ts';
 import type { PeerError } from '../errors.ts';
 import { savedConfig } from '../peer-config.ts';
 import { pruneEarlierRuns } from '../pruning/prune-ledger.ts';
@@ -49,13 +50,16 @@ export async function moveStore(
   const undone = back === undefined ? [] : ['engine/trainer'];
   for (const name of [...lapsedCommands, stagedFolder, ...undone]) removeTree(join(store.directory, name));
   flushFolderSync(store.directory);
+  const isInvitedVolunteer = run.pools && successor.pools && invitedRoleIn(store) === 'guest';
   store.atomically(() => {
     if (!savedConfig(store).archive) pruneEarlierRuns(store, run);
     store.moveTo?.({
       runId,
       height,
       keptRound,
-      lapsed: isLinked ? lapsed : [...lapsed, 'invitation', 'checkpoint'],
+      lapsed: isLinked
+        ? lapsed
+        : [...lapsed, ...(isInvitedVolunteer ? [] : [invitationSetting]), 'checkpoint'],
     });
     store.putState(height, encodeState(genesisState(successor)));
     if (run.follows && ![tensors, run.initial.tensors].includes(run.follows.tensors))

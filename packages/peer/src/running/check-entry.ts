@@ -1,4 +1,5 @@
 import type { Cid, RunConfig } from '@murmuration/base';
+import { originOf } from '@murmuration/base/internal';
 import { isAtLeast } from '@murmuration/privacy';
 import { checkInvitation, type Invitation, parseInvitation } from '@murmuration/protocol';
 import { type Store, verifySignature } from '@murmuration/store';
@@ -49,17 +50,21 @@ function checkPatience({ founders, pools }: RunConfig, { config, store }: EntryI
 }
 
 /** Any host may sign for its own pool, and only that host can tell whether the signature counts. */
-const signersOf = (run: RunConfig, { role, signatures }: Invitation): RunConfig =>
-  run.pools && role === 'guest'
-    ? { ...run, founders: signatures.map(({ founder }) => founder), invitationSignatures: 1 }
-    : run;
+function problemOf(invitation: Invitation, run: RunConfig, runId: Cid): string | undefined {
+  if (!run.pools || invitation.role !== 'guest')
+    return checkInvitation(invitation, run, runId, verifySignature);
+  const signers = {
+    ...run,
+    founders: invitation.signatures.map(({ founder }) => founder),
+    invitationSignatures: 1,
+  };
+  return checkInvitation(invitation, signers, originOf({ run, runId }), verifySignature);
+}
 
 function checkOwnInvitation(run: RunConfig, { runId, store }: EntryInit, invitation: Invitation): void {
   const { peer } = store.identity;
   const problem =
-    invitation.guest === peer
-      ? checkInvitation(invitation, signersOf(run, invitation), runId, verifySignature)
-      : `invitation for ${invitation.guest}`;
+    invitation.guest === peer ? problemOf(invitation, run, runId) : `invitation for ${invitation.guest}`;
   if (problem)
     throw new PeerError(
       `Peer ${peer} cannot use an ${problem}. Ask a founder of this run for a valid invitation.`,

@@ -7,7 +7,7 @@ import type { Network } from '@murmuration/network';
 import type { Contribution } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 import type { OtherReleases } from '../connecting/other-releases.ts';
-import { invitationSetting } from '../connecting/stored-invitation.ts';
+import { invitationSetting, invitedRoleIn } from '../connecting/stored-invitation.ts';
 import {
   engineMemoryEveryMs,
   engineRestartsMax,
@@ -199,6 +199,8 @@ export class Sessions {
     this.#memory = engineMemory(limits.limits, this.#memory);
     const readsData = this.#memory.needs === undefined && data.isUsable;
     const own = readsData ? config : { ...config, data: [] };
+    const volunteers = isVolunteer(run, store, config);
+    const isForHosts = run.pools && invitedRoleIn(store) === 'guest';
     const init: SessionInit = {
       run,
       runId,
@@ -206,8 +208,8 @@ export class Sessions {
       // A device that ended the engine twice is not tried a third time.
       config: this.#restarts > 1 ? { ...own, device: 'cpu' } : own,
       role: run.founders.includes(store.identity.peer) ? 'member' : config.role,
-      isVolunteer: isVolunteer(run, store, config),
-      invitation: store.getSetting(invitationSetting),
+      isVolunteer: volunteers,
+      invitation: volunteers || !isForHosts ? store.getSetting(invitationSetting) : undefined,
       // What it costs must not be what ends the engine again.
       measures: this.#restarts === 0 && readsData,
       hasNewSets: this.#hasNewSets && this.#restarts === 0 && readsData,

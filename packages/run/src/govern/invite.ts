@@ -1,4 +1,5 @@
 import { DigestError, decodeRunConfig, type PeerId, publicKeyOf } from '@murmuration/base';
+import { originOf } from '@murmuration/base/internal';
 import { createInvitation, type InvitedRole, parseInvitation, signInvitation } from '@murmuration/protocol';
 import { openStore } from '@murmuration/store';
 import { RunError } from '../errors.ts';
@@ -35,7 +36,7 @@ export interface InvitedLink {
   readonly invitedAs?: 'member' | 'volunteer' | 'own-volunteer';
 }
 
-/** A volunteer presents its invitation again and again, also after the run was extended. */
+/** A volunteer presents its invitation again and again, also after the run was extended or amended. */
 const lastRoundMax: number = 2 ** 31;
 
 function checkPeerId(guest: string): void {
@@ -85,7 +86,7 @@ export async function invite(options: InviteOptions): Promise<InvitedLink> {
     const unsigned =
       invitation ??
       createInvitation({
-        runId,
+        runId: isVolunteer ? originOf({ run, runId }) : runId,
         guest: guest as PeerId,
         role,
         expires: expires ?? (isVolunteer ? lastRoundMax : knownEnd(store, run).rounds),

@@ -45,7 +45,7 @@ export function invitedUntil(
   const rules = signers.includes(self)
     ? { ...run, founders: [...run.founders, self], invitationSignatures: 1 }
     : run;
-  return checkInvitation(invitation, rules, runId, verify) ? -1 : invitation.expires;
+  return checkInvitation(invitation, rules, originOf({ run, runId }), verify) ? -1 : invitation.expires;
 }
 
 export const invitersOf = (bytes: Uint8Array | undefined): readonly PeerId[] =>
