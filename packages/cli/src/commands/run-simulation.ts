@@ -90,6 +90,10 @@ function print(plan: Plan | undefined, outcome: Outcome, problems: readonly stri
     console.log(
       `${Math.round((100 * tokensCertified) / tokensTrained)} % of the trained tokens are in certified rounds`,
     );
+  if (outcome.crowd?.tokensTrained)
+    console.log(
+      `${Math.round((100 * outcome.crowd.tokensMerged) / outcome.crowd.tokensTrained)} % of volunteers' tokens are merged`,
+    );
   for (const problem of problems) console.log(`BROKEN ${problem}`);
   if (problems.length === 0) console.log('every guarantee held');
 }
