@@ -45,6 +45,9 @@ type Validate = ReplicatedParameters['validate'];
 export type ScoredDelta = Pick<ExecutionInput['inputs'][number], 'author' | 'base' | 'blob' | 'norm'> &
   Pick<ExecutionInput, 'height'>;
 
+/** A volunteer's. In a call with only such deltas, none is cached or compared. */
+export type ScoredPooledDelta = ScoredDelta & { readonly isPooled: true };
+
 /** The second moments in one input of a block. */
 export interface SaidMoments {
   readonly author: PeerId;
@@ -223,6 +226,10 @@ export class DeltaReader {
 
   /** Each delta's `effectOf`; 0 for a negligible one, and for one that repeats another author's of an earlier block. */
   score(scored: readonly ScoredDelta[], blobs: Blobs, gradient: Float32Array): readonly number[] {
+    if (scored.every((delta) => 'isPooled' in delta))
+      return scored.map(({ blob, author, base }) =>
+        effectOf(shardsIn(this.readOnce(blobs.get(blob) as Uint8Array, author, base)), gradient),
+      );
     const deltas = scored.map(({ blob, author, base }) =>
       this.#cached(blob, blobs.get(blob) as Uint8Array, author, base),
     );

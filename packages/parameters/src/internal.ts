@@ -1,4 +1,6 @@
 /** For our other packages only: any release may change these. */
+
+export type { ScoredPooledDelta } from './delta-reader.ts';
 export { handOver } from './parameters.ts';
 export type { PooledDelta } from './pool/merge.ts';
 export { type PoolWeights, poolWeights } from './pool/weights.ts';

@@ -231,6 +231,19 @@ export const dataSettleMaxMs: number = 5 * minute;
 export const reloadShare = 0.2;
 /** Deltas that the engine gets at once to score: those of some ten peers with 10 M parameters in eight rounds. */
 export const scoredBytesMax: number = 32 * MiB;
+/** How a host scores volunteers. Effects are in units of what random signs would do. */
+export const volunteerTrial = {
+  /** At a time. All share one gradient. */
+  volunteersMax: 16,
+  blocks: 8,
+  deltasMin: 6,
+  /** An honest peer's own language harms by up to 5.8 (benchmark `strangers`). */
+  harmMin: 6,
+  /** Of the median volunteer's harm: a whole pool may have other data than its host. */
+  usualFactor: 2,
+  /** Of the best volunteer's benefit, which flipped signs mirror. */
+  benefitShare: 0.75,
+} as const;
 
 /** A member whose messages arrive through other peers counts as online for so long; a voter sends one every 18 s. */
 export const relayedMs: number = 45 * second;

@@ -5,6 +5,7 @@ import type { HostPorts, VolunteerPorts } from '@murmuration/session/internal';
 import { type Store, verifySignature } from '@murmuration/store';
 import type { PeerEvent } from '../events/peer-event.ts';
 import { hostTransportOf, volunteerTransportOf } from './pool-transport.ts';
+import { VolunteerScores, type VolunteerScoresComponents } from './volunteer-scores.ts';
 
 export interface PoolComponents extends Partial<Pick<HostPorts, 'rates'>> {
   readonly store: Store;
@@ -19,6 +20,7 @@ const storedAs = (store: Store, key: string): Pick<HostPorts, 'load' | 'save'> =
 
 export const hostPortsOf = (
   { store, network, rates = () => ({}) }: PoolComponents,
+  scoring: VolunteerScoresComponents,
   places = 0,
 ): HostPorts => ({
   role: 'host',
@@ -26,6 +28,7 @@ export const hostPortsOf = (
   rates,
   sign: (message) => store.identity.sign(message),
   verify: verifySignature,
+  onMerged: new VolunteerScores(scoring).onMerged,
   ...storedAs(store, 'pool-totals'),
   ...hostTransportOf(network),
 });

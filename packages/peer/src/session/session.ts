@@ -313,7 +313,11 @@ export class Session {
         clock: systemClock,
         pool: init.isVolunteer
           ? volunteerPortsOf(components, resting.engine as PoolEngine)
-          : hostPortsOf(components, init.config.pool),
+          : hostPortsOf(
+              components,
+              { engine, evict: (peer) => this.#loop.host?.evict(peer) },
+              init.config.pool,
+            ),
       },
       this.#hooks(state),
     );
