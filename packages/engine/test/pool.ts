@@ -15,6 +15,7 @@ const setting = createSetting({
   run: {
     protocol: 7,
     rounds: 40,
+    round: { ...exampleRun.round, steps: 2 },
     pools: { roundMs: 1_000, anonymousShare: 0.2 },
     delta: { ...exampleRun.delta, blobBytesMax: 65_536, ahead: 0, fragments: 2, moments },
   },

@@ -8,6 +8,7 @@ import { block, createSetting, genesis, peer, settingOf } from '../../../test/ru
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { classifier, writeSamples } from '../../../test/tiny-classifier.ts';
 import type { EngineInit } from '../src/engine.ts';
+import { checkPool } from './pool.ts';
 import { executionOf, french, startEngineHere } from './setting.ts';
 
 const setting = createSetting({ run: { rounds: 40, batch: 8 } });
@@ -287,3 +288,5 @@ test('rows of arrays train with noise, all at once or one by one where the graph
     assert.equal(delta.tokens, 5 * 8);
   }
 });
+
+test('a private host merges a private volunteer’s delta', (test) => checkPool(test, () => privacyIn(test)));

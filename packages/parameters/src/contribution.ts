@@ -21,7 +21,7 @@ import { sentMax } from './defaults.ts';
 import type { DeltaReader } from './delta-reader.ts';
 import type { EncodedDelta } from './parameters.ts';
 import { gatherTrained, type Head, noteSent, type TrainingHead } from './parameters.ts';
-import { mergePool, type PooledDelta } from './pool/merge.ts';
+import { extrapolate, mergePool, type PooledDelta } from './pool/merge.ts';
 import { statisticsToSend } from './running-statistics.ts';
 import { runPass } from './shards/sharded.ts';
 import { encodedOf } from './shards/sparse.ts';
@@ -115,9 +115,9 @@ export function encodeTrained(
   const { block: base, height: baseHeight } = head.position;
   const spent = pay?.(counters.stepsSinceEncode);
   try {
-    if (pool.length > 0) mergePool(head, reader, pool, kept);
+    if (run.pools) extrapolate(head, kept, run.round.steps / counters.stepsSinceEncode);
     const header = { runDigest, base: digestOfCid(base), author: publicKeyOf(self) };
-    const said = moments?.say(baseHeight);
+    const said = mergePool(head, kept, reader, pool, moments?.say(baseHeight));
     const count = Math.min(fragments, Math.ceil(head.residual.length / chunkLength));
     const fragment = encodeFragment(head, kept, { k, bits }, { index: counters.fragment, count });
     // With differential privacy only the noised gradients may leave.

@@ -33,5 +33,10 @@ export const comparedValues = 128;
 /** Deltas whose first block is known: of some hundred blocks with ten peers. */
 export const blobsRemembered = 1_024;
 
-/** A volunteer's delta is clipped to this multiple of the norm of what its host has trained. */
-export const pooledNormMax = 1;
+/**
+ * A volunteer's delta is clipped to this multiple of the norm of its host's work. Error feedback makes honest deltas
+ * longer than a round's work: by up to √(4,096 ÷ k), which is 8 by default.
+ */
+export const pooledNormMax = 8;
+/** The mean of n equal peers is scaled by this power of n, up to n = 4,096 ÷ k. With R124's ½, twice compressed updates overshoot. */
+export const poolGainExponent = 0.25;

@@ -11,6 +11,7 @@ import {
   nameAfter,
   rewindParameters,
   settleBlock,
+  takeBack,
   undoBlock,
 } from './parameters.ts';
 import type { ExecutionInput, ReplicatedParameters } from './replicated-parameters.ts';
@@ -113,7 +114,11 @@ export function holdParameters(components: ParametersComponents): Synchronous<Re
       onMoved();
     },
     settle: (block) => settleBlock(components.head(), block),
-    expire: (blob) => expire(components.head(), blob),
+    expire(blob) {
+      if (!reader.run.pools) return expire(components.head(), blob);
+      takeBack(components.head(), blob);
+      onMoved();
+    },
     snapshot() {
       const head = components.head();
       const { parameters, position } = head;

@@ -170,6 +170,19 @@ export function expire(head: Head, blob: Cid): void {
   head.sent = head.sent.filter(({ delta }) => delta.blob !== blob);
 }
 
+/** As `expire`, but the delta returns to the residual: a run with pools rescales D, and must not do so twice. */
+export function takeBack(head: Head, blob: Cid): void {
+  const sent = head.sent.find(({ delta }) => delta.blob === blob);
+  if (!sent || !isTrainingHead(head)) return;
+  head.borrower?.recall();
+  const { runner, residual, local, ahead } = head;
+  runPass(runner, 'takeBack', { residual, local }, (shard) => ({
+    sent: pieceOf(sent.decoded, shard),
+    ahead,
+  }));
+  expire(head, blob);
+}
+
 /**
  * Gives up what was trained and not sent, with the residual: θ_local is θ − ΣΔ̂ again, and with `all` θ itself. Then the
  * next delta takes back what a block still takes of ours. The ranges `kept`, which rise, stay as they are.

@@ -41,6 +41,7 @@ const pulls: Readonly<Partial<Record<Work, 'parameters' | 'all'>>> = {
   close: 'all',
   apply: 'parameters',
   handOver: 'parameters',
+  expire: 'parameters',
   undo: 'parameters',
   evaluate: 'parameters',
   evaluateKept: 'parameters',

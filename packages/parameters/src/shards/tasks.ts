@@ -12,7 +12,7 @@ import { areFinite, type CoordinateRange, type CopyValues, runOverArrays } from 
 import { add, assign, gather, type SparseVector } from '../vectors/sparse-vector.ts';
 import { type StepPiece, stepBack, stepForward, stepOnly } from './outer-step.ts';
 import { type Addend, decodePiece, type Piece } from './sparse.ts';
-import { measureTrained, mixTrained } from './trained.ts';
+import { adoptMix, measureMix } from './trained.ts';
 
 interface Tools {
   /** The shard's first coordinate in θ. */
@@ -181,9 +181,22 @@ export const tasks = {
 
   encode: task(['residual', 'local'], encodeAndSend),
 
-  measure: task([], measureTrained),
+  measureMix: task([], measureMix),
 
-  pool: task(['local'], mixTrained),
+  adoptMix: task(['local'], adoptMix),
+
+  /** Undoes `sendValues`. */
+  takeBack: task(
+    ['residual', 'local'],
+    (
+      { residual, local }: Views<'residual' | 'local'>,
+      { sent, ahead }: { readonly sent: Piece; readonly ahead: number },
+    ) => {
+      const values = decodePiece(sent, local.length);
+      add(residual, values, 1);
+      add(local, values, 1 - ahead);
+    },
+  ),
 
   giveUp: task(
     ['residual', 'local', 'shift'],

@@ -1,7 +1,7 @@
-/** D = θ − ρ·e − ΣΔ̂ − θ_local in one shard, which a host measures and mixes with its pool. */
+/** D = θ − ρ·e − ΣΔ̂ − θ_local in one shard, and its mixes with volunteers' deltas. */
 import type { CoordinateRange } from '../vectors/array-loops.ts';
 import { add } from '../vectors/sparse-vector.ts';
-import { type Addend, decodedPieces, decodePiece, type Piece } from './sparse.ts';
+import { type Addend, decodedPieces, decodePiece, type Piece, type Sparse } from './sparse.ts';
 
 type Vectors = Readonly<Record<'parameters' | 'residual' | 'local', Float32Array>>;
 
@@ -17,39 +17,42 @@ export interface TrainedPiece {
   readonly ahead: number;
 }
 
-function scaledTrained(
+/** own·D + Σ addends. */
+export interface Mix<Values = Sparse> {
+  readonly own: number;
+  readonly addends: readonly Addend<Values>[];
+}
+
+type MixPiece = TrainedPiece & Mix<Piece>;
+
+/** One addend is decoded at a time, so memory does not grow with the pool. */
+function mixOf(
   { parameters, residual, local }: Vectors,
-  { sent, ahead }: TrainedPiece,
-  factor: number,
+  { sent, ahead, own, addends }: MixPiece,
   into: Float32Array,
 ): Float32Array {
   for (let i = 0; i < into.length; i++)
-    into[i] = factor * ((parameters[i] as number) - ahead * (residual[i] as number) - (local[i] as number));
-  for (const piece of sent) add(into, decodePiece(piece, into.length), -factor);
+    into[i] = own * ((parameters[i] as number) - ahead * (residual[i] as number) - (local[i] as number));
+  for (const { values, factor } of [...sent.map((values) => ({ values, factor: -own })), ...addends]) {
+    decodedPieces.clear();
+    add(into, decodePiece(values, into.length), factor);
+  }
   return into;
 }
 
-/** ‖D‖². */
-export function measureTrained(vectors: Vectors, piece: TrainedPiece, { allocate }: Scratch): number {
-  const trained = scaledTrained(vectors, piece, 1, allocate());
+/** The mix's squared norm. */
+export function measureMix(vectors: Vectors, piece: MixPiece, { allocate }: Scratch): number {
+  const mix = mixOf(vectors, piece, allocate());
   let squares = 0;
   for (const { start, end } of piece.ranges)
-    for (let i = start; i < end; i++) squares += (trained[i] as number) * (trained[i] as number);
+    for (let i = start; i < end; i++) squares += (mix[i] as number) * (mix[i] as number);
   return squares;
 }
 
-/** Moves θ_local so that D becomes own·D + Σ addends. One addend is decoded at a time. */
-export function mixTrained(
-  vectors: Vectors,
-  piece: TrainedPiece & { readonly own: number; readonly addends: readonly Addend<Piece>[] },
-  { allocate }: Scratch,
-): void {
+/** Moves θ_local so that D becomes the mix. */
+export function adoptMix(vectors: Vectors, piece: MixPiece, { allocate }: Scratch): void {
   const { local } = vectors;
-  const change = scaledTrained(vectors, piece, piece.own - 1, allocate());
-  for (const { values, factor } of piece.addends) {
-    decodedPieces.clear();
-    add(change, decodePiece(values, local.length), factor);
-  }
+  const change = mixOf(vectors, { ...piece, own: piece.own - 1 }, allocate());
   for (const { start, end } of piece.ranges)
     for (let i = start; i < end; i++) local[i] = (local[i] as number) - (change[i] as number);
 }

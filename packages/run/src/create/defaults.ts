@@ -30,3 +30,9 @@ export const adapterDeltas = { feedback: 1, ahead: 1, momentsEvery: 4 } as const
 
 /** A shorter memory of gradients than in long runs from random weights: the loss was 1.5 % lower after 24 steps. */
 export const adapterOptimizer = { kind: 'adamw', beta1: 0.9, beta2: 0.99, epsilon: 1e-8 } as const;
+
+/**
+ * A pool compresses twice, which delays updates as momentum does, and both together oscillate. With `init`'s β₁ slow
+ * volunteers' languages ended 40 % worse (benchmark `convergence`).
+ */
+export const pooledBeta1 = 0.5;

@@ -7,7 +7,7 @@ import { type FoundedRun, type FoundOptions, found } from '../govern/found.ts';
 import { spareIn } from '../govern/spare-key.ts';
 import { setsToFoundWith } from '../use/use-sets.ts';
 import { withNamedWeights } from './class-weights.ts';
-import { adapterDeltas, adapterOptimizer, type InnerSettings, optimizers } from './defaults.ts';
+import { adapterDeltas, adapterOptimizer, type InnerSettings, optimizers, pooledBeta1 } from './defaults.ts';
 import { checkMachine } from './machine-check.ts';
 import { beginStep } from './progress.ts';
 import { poolsOf } from './public-run.ts';
@@ -55,14 +55,18 @@ const defenceOf = ({
   ...(scores !== 'none' && { scores: { weigh: scores === 'weigh' } }),
 });
 
-function innerOf(options: RunSettings & Recipe, isOpenEnded: boolean): Partial<InnerSettings> {
+function innerOf(
+  options: RunSettings & Recipe & Pick<Request, 'pool'>,
+  isOpenEnded: boolean,
+): Partial<InnerSettings> {
   const {
     adamw = options.train?.kind === 'lora' ? adapterOptimizer : optimizers.adamw,
     warmupRounds,
     openEnded = { kind: 'constant' },
   } = options;
+  const optimizer = { ...optimizers, adamw }[options.optimizer];
   return {
-    optimizer: { ...optimizers, adamw }[options.optimizer],
+    optimizer: options.pool && optimizer.kind === 'adamw' ? { ...optimizer, beta1: pooledBeta1 } : optimizer,
     learningRate: options.learningRate,
     weightDecay: options.weightDecay,
     ...(options.decaySamples && { decaySamples: options.decaySamples }),

@@ -37,6 +37,7 @@ test('pool alone plans a defended run without early stopping', async () => {
     [run.pools, run.quorum, run.scores, run.trusted],
     [{ roundMs: 5_000, anonymousShare: 0.2 }, 'byzantine', { weigh: true }, undefined],
   );
+  assert.partialDeepStrictEqual(run, { inner: { optimizer: { beta1: 0.5 } }, delta: { ahead: 0.4, k: 256 } });
 });
 
 test('train refuses what a public run cannot have, and creates nothing', async () => {

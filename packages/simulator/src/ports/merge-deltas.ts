@@ -11,7 +11,7 @@ export function mergeDeltas(
   { pools, reader }: Setting,
 ): void {
   assert(pools, 'the run has pools');
-  const { own, weights } = poolWeights(pool, pools.run.pools.anonymousShare);
+  const { own, weights } = poolWeights(pool, pools.run.pools.anonymousShare, pools.run.round.steps);
   const addends = pool.map((each, at) => {
     const delta = reader.read(each.bytes, each);
     assert(delta, 'G4: a merged delta is valid');
