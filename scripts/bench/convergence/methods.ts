@@ -1,11 +1,14 @@
 /** How peers become one model: data-parallel, DiLoCo, ours, and each alone. */
 
 import { type Cid, createRandom, digestOfCid, type RunConfig, runIdOf } from '@murmuration/base';
+import { shardCount } from '@murmuration/delta';
 import type { ScoredDelta } from '@murmuration/parameters';
 import type { Execution, Testimony } from '@murmuration/protocol';
 import { planBlock } from '../../../packages/parameters/src/execution.ts';
 import type { EncodedDelta } from '../../../packages/parameters/src/parameters.ts';
 import { applyBlock, expire, settleBlock } from '../../../packages/parameters/src/parameters.ts';
+import { shardAt } from '../../../packages/parameters/src/shards/sharded.ts';
+import { decodePiece, type Mean, pieceOf } from '../../../packages/parameters/src/shards/sparse.ts';
 import { genesisState } from '../../../packages/protocol/src/ledger/genesis-state.ts';
 import { nextState } from '../../../packages/protocol/src/ledger/next-state.ts';
 import { type LedgerState, weightContext } from '../../../packages/protocol/src/state.ts';
@@ -150,6 +153,16 @@ export function decide(
   };
 }
 
+/** The same mean, which the peers then need not compute one by one. */
+function computed(mean: Mean, length: number): Mean {
+  const delta = allOf(shardCount(length)).map((index) => {
+    const shard = shardAt(index, length);
+    const { indices, values } = decodePiece(pieceOf(mean, shard), shard.end - shard.start);
+    return { indices: indices.slice(), values: values.slice() };
+  });
+  return { inputs: [{ delta, clip: 1, weight: 1 }], kappa: 0 };
+}
+
 /** Makes the block of an execution, and brings every peer there. */
 export function makeBlock(
   world: World,
@@ -161,19 +174,22 @@ export function makeBlock(
   const { height } = execution;
   const blobs = new Map(offers.map(({ delta }) => [delta.blob, delta.bytes]));
   const [first] = trainees as [Trainee];
-  const { step, inputs, mean, moments: heard } = planBlock(first.head, reader, execution, blobs);
+  const { inputs, mean, moments: heard, ...planned } = planBlock(first.head, reader, execution, blobs);
+  const { update } = planned.step;
+  const step = { ...planned.step, update: update && computed(update, first.head.parameters.length) };
   const position = { block: blockAt(height), height };
   const honestOf = new Map(offers.map(({ delta, honest }) => [delta.blob, honest]));
   for (const { index, head, moments } of trainees) {
+    const self = peerOf(index);
     const own = inputs
-      .filter(({ author }) => author === peerOf(index))
+      .filter(({ author }) => author === self)
       .map(({ blob, clip, delta: decoded }) => {
         const honest = honestOf.get(blob);
         return honest
           ? {
               blob: honest.blob,
               clip: 1,
-              decoded: reader.read(honest.blob, honest.bytes, peerOf(index), honest.base),
+              decoded: reader.read(honest.blob, honest.bytes, self, honest.base),
             }
           : { blob, clip, decoded };
       });
@@ -222,7 +238,7 @@ function scorersOf(world: World, trainees: readonly Trainee[]): readonly Scorer[
 }
 
 /** The common model, or where parts are local, the common trunk with each peer's part. */
-function modelsOf({ delta: { localFrom } }: RunConfig, trainees: readonly Trainee[]): Float32Array[] {
+export function modelsOf({ delta: { localFrom } }: RunConfig, trainees: readonly Trainee[]): Float32Array[] {
   if (!localFrom) return trainees.slice(0, 1).map(({ head }) => head.parameters);
   return trainees.map(({ head }) => {
     const path = head.local.slice();

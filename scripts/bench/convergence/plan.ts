@@ -44,6 +44,17 @@ export interface PlannedAttack {
   readonly loudMoments?: boolean;
 }
 
+export interface Crowd {
+  /** They are dealt to the members in turn. */
+  readonly volunteers: number;
+  readonly areInvited: boolean;
+  readonly anonymousShare: number;
+  /** A member trains so many times the tokens of a volunteer, which makes fewer steps or skips rounds. */
+  readonly slowness: number;
+  /** The last so many languages are the volunteers' alone. With 0, all peers take all languages in turn. */
+  readonly ownLanguages: number;
+}
+
 export interface TrainingPlan {
   readonly method: Method;
   readonly peers: number;
@@ -90,6 +101,8 @@ export interface TrainingPlan {
   readonly textBytes?: readonly number[];
   /** Members score each other's deltas, and weigh by that. */
   readonly scores?: RunConfig['scores'];
+  /** Volunteers beside the `peers`, who are the members. */
+  readonly crowd?: Crowd;
   readonly seed: number;
 }
 
@@ -99,6 +112,8 @@ export function nameOf(plan: TrainingPlan): string {
   const digest = createHash('sha256').update(JSON.stringify(sorted)).digest('hex').slice(0, 12);
   return `${plan.method}-${plan.peers}x${plan.steps}-${digest}`;
 }
+
+const foundersMax = 64;
 
 /** A peer of the benchmark by its number. */
 export const peerOf = (index: number): PeerId => peerIdOf(new Uint8Array(32).fill(index + 1));
@@ -133,10 +148,12 @@ export function settingOf(plan: TrainingPlan): Setting {
   const rounds = roundsOf(plan);
   const moments = momentCount(sharedOf(declarations, localFrom), plan.optimizer.kind);
   const local = localFrom ? { localFrom } : {};
+  const pools = plan.crowd && { pools: { roundMs: 1_000, anonymousShare: plan.crowd.anonymousShare } };
   const run = parseRunConfig({
     ...exampleRun,
     name: 'convergence',
-    protocol: formatFor({ delta: local, aggregation: plan.aggregation ?? {}, scores: plan.scores }),
+    protocol: formatFor({ delta: local, aggregation: plan.aggregation ?? {}, scores: plan.scores, ...pools }),
+    ...pools,
     ...(plan.scores && { scores: plan.scores }),
     model: { graph: nameBlob(graph).cid, bytes: graph.length },
     data: { kind: 'text', tokenizer: 'bytes', context },
@@ -180,7 +197,7 @@ export function settingOf(plan: TrainingPlan): Setting {
       ...plan.aggregation,
     },
     outer: [{ fromRound: 0, step: plan.outerStep }],
-    founders: Array.from({ length: plan.peers }, (_, index) => peerOf(index)),
+    founders: Array.from({ length: Math.min(plan.peers, foundersMax) }, (_, index) => peerOf(index)),
     rounds,
   });
   return { run, graph, theta };

@@ -14,6 +14,7 @@ import {
 } from './methods.ts';
 import { trainPartsOnFrozenTrunk } from './parts.ts';
 import { type Method, nameOf, roundsOf, type TrainingPlan } from './plan.ts';
+import { trainInPools } from './pools.ts';
 import { createWorld, type World } from './world.ts';
 
 /** A point of a curve. */
@@ -49,7 +50,7 @@ export interface Assignment {
 const methods: Readonly<Record<Method, (world: World, observe: Observe) => Promise<void>>> = {
   'data-parallel': trainInParallel,
   diloco: trainDiLoCo,
-  ours: trainOurs,
+  ours: (world, observe) => (world.plan.crowd ? trainInPools : trainOurs)(world, observe),
   alone: trainAlone,
   'trunk-and-parts': trainOurs,
   'frozen-trunk': trainPartsOnFrozenTrunk,

@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Cid, cidOf, runDigest, runIdOf } from '@murmuration/base';
 import { sha256 } from '@murmuration/files';
+import type { PooledDelta } from '@murmuration/parameters/internal';
 import { byteTokenizer } from '@murmuration/tokenizer';
 import { type Inputs, sizeInputs } from '../../../packages/datasets/src/batches/inputs.ts';
 import type { RunData, SampleSource } from '../../../packages/datasets/src/batches/samples.ts';
@@ -19,7 +20,11 @@ import { DeltaReader } from '../../../packages/parameters/src/delta-reader.ts';
 import { errorFeedbackOf } from '../../../packages/parameters/src/error-feedback.ts';
 import type { EncodedDelta, TrainingHead } from '../../../packages/parameters/src/parameters.ts';
 import { openFrozenWeights } from '../../../packages/training/src/graph/frozen-weights.ts';
-import { createForwardProgram, createTrainingProgram } from '../../../packages/training/src/graph/program.ts';
+import {
+  createForwardProgram,
+  createTrainingProgram,
+  type TrainingProgram,
+} from '../../../packages/training/src/graph/program.ts';
 import { type RunModel, readRunModel } from '../../../packages/training/src/graph/run-model.ts';
 import { createOptimizer, type Optimizer } from '../../../packages/training/src/optimizers/optimizer.ts';
 import { TimeCount } from '../../../packages/training/src/schedule/time-use.ts';
@@ -52,7 +57,7 @@ export interface Trainee {
   /** Inner steps at a round's learning rate. */
   train(steps: number, round: number): Promise<void>;
   /** Sends a delta of what was trained since the last one. */
-  encode(): EncodedDelta;
+  encode(pool?: readonly PooledDelta[]): EncodedDelta;
 }
 
 export interface World {
@@ -94,7 +99,8 @@ function inTurn(sources: readonly SampleSource[], change?: (samples: Inputs) => 
   };
 }
 
-function createTraineeOf(
+/** Peers take turns with one session: hundreds would not fit into the processor's cache. */
+async function createTraineeOf(
   { plan, setting, reader }: Pick<World, 'plan' | 'setting' | 'reader'>,
   runModel: RunModel,
   data: readonly RunData[],
@@ -103,6 +109,17 @@ function createTraineeOf(
   const { declarations, layout, inputs, kept } = runModel;
   const sizes = sizeInputs(inputs, run.batch, data[0]?.sampleShapes ?? {});
   const digest = runDigest(runIdOf(run));
+  const shared = { parameters: theta.slice(), gradient: new Float32Array(theta.length) };
+  const session = await createTrainingProgram({
+    runModel,
+    frozen: openFrozenWeights(runModel.model),
+    sizes,
+    noiseSeed: 'noise',
+    checkpointActivations: false,
+    threads,
+    provider: 'cpu',
+    ...shared,
+  });
   return async (
     index: number,
     languages: readonly number[],
@@ -110,20 +127,20 @@ function createTraineeOf(
   ): Promise<Trainee> => {
     const optimizer = createOptimizer({ declarations, layout, inner: run.inner, threads });
     const { parameters, gradient } = optimizer;
-    const program = await createTrainingProgram({
-      runModel,
-      frozen: openFrozenWeights(runModel.model),
-      sizes,
-      noiseSeed: 'noise',
-      checkpointActivations: false,
-      threads,
-      provider: 'cpu',
-      parameters,
-      gradient,
-    });
+    const program: TrainingProgram = {
+      inputs: session.inputs,
+      async run(counter) {
+        shared.parameters.set(parameters);
+        const loss = await session.run(counter);
+        gradient.set(shared.gradient);
+        return loss;
+      },
+    };
     const source = inTurn(
       languages.flatMap(
-        (language) => data[language]?.source({ seed: `${plan.seed}/${language}`, position: 0 }) ?? [],
+        (language) =>
+          data[language]?.source({ seed: `${plan.seed}/${plan.crowd ? index : language}`, position: 0 }) ??
+          [],
       ),
       change,
     );
@@ -153,13 +170,14 @@ function createTraineeOf(
         const job = training.plan({ steps, round });
         while (!(await job.slice()));
       },
-      encode: () =>
+      encode: (pool) =>
         encodeTrained(head, counters, reader, {
           run,
           runDigest: digest,
           self: peerOf(index),
           kept,
           k: plan.k,
+          pool,
           moments,
         }),
     };
@@ -202,7 +220,7 @@ export async function createWorld(
       ...{ paths: [path], splitSeed, context: plan.context, batch: plan.batch },
       ...{ tokenizer: byteTokenizer, ignored: undefined, directory: temporaryFolder() },
     });
-  const data = await Promise.all(texts.slice(0, plan.peers).map(read));
+  const data = await Promise.all((plan.crowd ? texts : texts.slice(0, plan.peers)).map(read));
   const training = await Promise.all(
     data.map((whole, index) => {
       const bytes = plan.textBytes?.[index] ?? 0;
@@ -223,7 +241,7 @@ export async function createWorld(
   } as const;
   const heldOut = await Promise.all(
     data
-      .slice(0, plan.peers - (plan.attack?.liars ?? 0))
+      .slice(0, data.length - (plan.attack?.liars ?? 0))
       .map(async (language) => Array.fromAsync(await language.batches(request))),
   );
   return {
@@ -232,7 +250,7 @@ export async function createWorld(
     reader,
     data,
     texts: training.map(({ report }) => 2 ** Math.floor(Math.log2(report?.tokens ?? 1))),
-    createTrainee: createTraineeOf({ plan, setting, reader }, runModel, training),
+    createTrainee: await createTraineeOf({ plan, setting, reader }, runModel, training),
     async lossesOf(parameters) {
       const losses: number[] = [];
       for (const batches of heldOut) {
