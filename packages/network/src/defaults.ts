@@ -224,10 +224,13 @@ export const poolReplyMaxMs: number = 1 * hour;
 export const poolRequestsPerSecond = 64;
 /** Connections for placed volunteers beyond `connectionsMax`, and their streams of each protocol. */
 export const poolPlacesMax = 1_024;
-/** In a run with pools, a connection on which we have sent no message for this long is idle. */
-export const idleMs: number = 15 * second;
+/**
+ * In a run with pools, a connection on which we have sent no message for this long is idle. A volunteer without a host
+ * asks every member up to 40 s apart; with less, a busy host pays a handshake for each request.
+ */
+export const idleMs: number = 1 * minute;
 /** A volunteer that cannot reach a member asks for addresses at most this often. */
-export const seekAgainMs: number = 10 * second;
+export const seekAgainMs: number = 30 * second;
 /** A host asks a volunteer for its addresses again after this long, and then at doubling intervals. */
 export const identifyAgainMs: number = 30 * second;
 /** So that no volunteer can inflate the replies that name it. */
