@@ -12,7 +12,7 @@ export {
   stageRound,
 } from './amendment/own-amendment.ts';
 export { consentedNodes, rendezvousOf } from './connecting/rendezvous.ts';
-export { afterHold } from './founding/pool-settings.ts';
+export { afterHold, shortestRoundSeconds } from './founding/pool-settings.ts';
 export { applyStored } from './history/apply-stored.ts';
 export { chosenRound } from './history/chosen-round.ts';
 export { noRound } from './history/read-round.ts';

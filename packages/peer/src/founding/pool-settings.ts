@@ -6,8 +6,8 @@ const anonymousShare = 0.2;
 /** Two cores train 97 tokens a second at 124 M parameters (benchmark `step`). */
 const laptopWeightTokensPerSecond = 12e9;
 
-/** A host uploads a block to each volunteer: 16 pools of 64, or 4 of 256, at 100 Mbit/s. */
-const upload = { deltas: 1_024, bytesPerSecond: 12.5e6 } as const;
+/** A host uploads a block to each volunteer: the deltas of four pools, at 100 Mbit/s. */
+const upload = { pools: 4, places: 256, bytesPerSecond: 12.5e6 } as const;
 
 const roundSeconds = { min: 5, max: 86_400 } as const;
 
@@ -28,17 +28,24 @@ interface RoundWork {
 }
 
 /** A round is long enough for a volunteer to get the block and make one step. */
-export function defaultPools({
+export function shortestRoundSeconds(
+  stepSeconds: number,
+  deltaBytes: number,
+  places: number = upload.places,
+): number {
+  const needed = stepSeconds + (upload.pools * places * deltaBytes) / upload.bytesPerSecond;
+  const unit = needed > 60 ? 60 : roundSeconds.min;
+  return Math.min(roundSeconds.max, unit * Math.ceil(needed / unit));
+}
+
+export const defaultPools = ({
   weights,
   stepTokens,
   deltaBytes,
-}: RoundWork): NonNullable<RunConfig['pools']> {
-  const needed =
-    (weights * stepTokens) / laptopWeightTokensPerSecond +
-    (upload.deltas * deltaBytes) / upload.bytesPerSecond;
-  const unit = needed > 60 ? 60 : roundSeconds.min;
-  return { roundMs: Math.min(roundSeconds.max, unit * Math.ceil(needed / unit)) * second, anonymousShare };
-}
+}: RoundWork): NonNullable<RunConfig['pools']> => ({
+  roundMs: shortestRoundSeconds((weights * stepTokens) / laptopWeightTokensPerSecond, deltaBytes) * second,
+  anonymousShare,
+});
 
 /** A round's deadline begins when members may send their deltas. */
 export const afterHold = (durationMs: number, holdMs = 0): number =>

@@ -111,3 +111,11 @@ test('planRun estimates measured jobs of SmolLM2-135M within a factor of two', (
   ])
     assert.ok(Math.abs(Math.log2(jobSeconds(rounds, true) / seconds)) < 1, `${rounds} rounds`);
 });
+
+test('planRun fits the shortest round of a public run to a real step and to the pool', () => {
+  const minRoundOf = (given: object) => plan(chats(32, 50), given).settings.minRound as number;
+  const { roundSeconds } = plan(chats(32, 50));
+  assert.ok(minRoundOf({ pool: 4 }) > roundSeconds && minRoundOf({ pool: 4 }) <= 20);
+  assert.ok(minRoundOf({ pool: 1_000 }) > 60);
+  assert.deepEqual([minRoundOf({}), minRoundOf({ pool: 4, minRound: 7 })], [undefined, 7]);
+});

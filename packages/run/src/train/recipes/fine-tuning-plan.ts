@@ -2,6 +2,7 @@
 import { type FrozenBits, frozenBytesOf } from '@murmuration/autodiff';
 import { type Role, type RunSizes, roleNeeds, second } from '@murmuration/base';
 import { machineMemory, memoryShareMax } from '@murmuration/machine';
+import { shortestRoundSeconds } from '@murmuration/peer/internal';
 import { estimateTraining, type TrainingEstimate } from '@murmuration/training';
 import type { RunSettings } from '../../create/settings.ts';
 import type { DataSize } from './defaults.ts';
@@ -25,13 +26,13 @@ export interface PlanInit {
   /** Of the founder's peer; `training` unless given. */
   readonly role?: Role | undefined;
   /** What the founder said. */
-  readonly given: Partial<RunSettings>;
+  readonly given: Partial<RunSettings> & { readonly pool?: number | undefined };
 }
 
 type Planned = 'train' | 'context' | 'batch' | 'accumulate' | 'steps' | 'learningRate' | 'k' | 'grace';
 
 export interface Plan {
-  readonly settings: Required<Pick<RunSettings, Planned>> & Pick<RunSettings, 'frozenBits'>;
+  readonly settings: Required<Pick<RunSettings, Planned>> & Pick<RunSettings, 'frozenBits' | 'minRound'>;
   /** Estimates for this peer. */
   readonly roundsPerEpoch: number;
   readonly roundSeconds: number;
@@ -103,6 +104,9 @@ export function planRun(init: PlanInit): Plan {
   const roundSeconds =
     (steps * batch * accumulate * sampleTokens * secondsPerToken) / threads ** defaults.threadsGain;
   const fitting = (4_096 * 8 * delta.bytes) / (delta.bitsPerValue * trained);
+  const k = given.k ?? between(Math.max(delta.kMin, given.kMin ?? 0), Math.round(fitting), delta.kMax);
+  // One step on one thread. Samples are usually much shorter than the context.
+  const stepSeconds = (batch * accumulate * sampleTokens + overhead.replayTokens) * secondsPerToken;
   const settings = {
     train,
     context,
@@ -110,7 +114,16 @@ export function planRun(init: PlanInit): Plan {
     accumulate,
     steps,
     learningRate: given.learningRate ?? rateFor(model, train, epochSteps),
-    k: given.k ?? between(Math.max(delta.kMin, given.kMin ?? 0), Math.round(fitting), delta.kMax),
+    k,
+    ...(given.pool && {
+      minRound:
+        given.minRound ??
+        shortestRoundSeconds(
+          defaults.volunteerSlowdown * stepSeconds,
+          (delta.bytes * k) / fitting,
+          given.pool,
+        ),
+    }),
     grace:
       given.grace ??
       Math.ceil(between(grace.minMs / second, grace.slowdown * roundSeconds, grace.maxMs / second)),
