@@ -31,7 +31,7 @@ export function volunteerParts(volunteer: Volunteer, roundMs?: number): readonly
       return ['looking for a host', ...(left ? [`${shortName(left.host)} ${reasons[left.reason]}`] : [])];
     }
     case 'no-host':
-      return ['no host has a place', 'not training until one has'];
+      return ['no reachable host takes volunteers', 'not training'];
     case 'resting':
       return ['needs no place while not training'];
     case 'queued':

@@ -91,8 +91,10 @@ function roundRow(status: PeerStatus, certifiedMs: number | undefined): StatusRo
   };
 }
 
-const connectedInWords = ({ connected }: PeerStatus): string =>
-  connected === 0 ? 'no peers connected' : `${peersInWords(connected)} connected`;
+const connectedInWords = ({ connected, pool }: PeerStatus): string =>
+  connected === 0
+    ? `${pool?.volunteers ? 'only volunteers' : 'no peers'} connected`
+    : `${peersInWords(connected)} connected`;
 
 /** Older releases did not note it. */
 export const reachParts = ({ surroundings, volunteer }: Partial<PeerStatus>): readonly string[] =>

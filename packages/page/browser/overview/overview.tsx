@@ -29,7 +29,7 @@ export function Overview(props: ViewProps): preact.JSX.Element {
           <MetricsCard key={report.set ?? ''} report={report} words={props.words} />
         ))}
         <OutcomeCard {...props} />
-        <LossCard {...props} loss={loss} />
+        {(loss || !picture.pools) && <LossCard {...props} loss={loss} />}
         {picture.status?.volunteer?.state !== 'queued' && <PeersCard {...props} />}
         {picture.does.includes('chat') && unit === 'tokens' && <Chat {...props} />}
       </div>

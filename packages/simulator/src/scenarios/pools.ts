@@ -67,7 +67,7 @@ export const pools: readonly Plan[] = [
   },
   {
     name: 'host-crashes',
-    about: 'hosts and volunteers are killed again and again, and a host is cut off from the voters',
+    about: 'hosts and volunteers keep crashing, and a host is cut off from the voters',
     scenario: {
       ...pooled,
       rounds: 24,
