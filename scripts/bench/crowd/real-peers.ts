@@ -64,6 +64,8 @@ async function start(init: PeerInit, hosts: readonly PeerId[]): Promise<void> {
 
 // Engines inherit it.
 enableCompileCache();
+// Each engine has an exit listener.
+process.setMaxListeners(0);
 process.on('disconnect', () => process.exit());
 process.on('message', async (order: Order) => {
   if (order.kind === 'start') for (const init of order.inits) await start(init, order.hosts);
