@@ -34,13 +34,13 @@ export interface RoundPace {
  * every gust of the measurement.
  */
 export function chooseK(
-  run: Pick<RunConfig, 'delta' | 'initial'>,
+  run: Pick<RunConfig, 'delta' | 'initial' | 'pools'>,
   current: number,
   { bytesPerSecond, copies, deltas = 1, trainingMs }: RoundPace,
 ): number {
   if (trainingMs === undefined) return current;
   const { k: kMax, kMin, bits, chunk } = run.delta;
-  const seconds = Math.max(trainingMs, shortRoundMs) / 1_000;
+  const seconds = Math.max(trainingMs, shortRoundMs, run.pools?.roundMs ?? 0) / 1_000;
   const bytesMax = ((bytesPerSecond ?? Number.POSITIVE_INFINITY) * uplinkShare * seconds) / copies;
   const valuesMax = (decodedValuesPerSecond * decodingShare * seconds) / deltas;
   const decodable = Math.max(decodingKMin, Math.floor((valuesMax * chunk) / run.initial.parameters));
@@ -56,12 +56,12 @@ export function chooseK(
 
 /** Follows a peer's rounds and its uplink. */
 export class Density {
-  readonly #run: Pick<RunConfig, 'delta' | 'initial'>;
+  readonly #run: Pick<RunConfig, 'delta' | 'initial' | 'pools'>;
   #k: number;
   #deltaBytes = 0;
   #servedBytes = 0;
 
-  constructor(run: Pick<RunConfig, 'delta' | 'initial'>) {
+  constructor(run: Pick<RunConfig, 'delta' | 'initial' | 'pools'>) {
     this.#run = run;
     this.#k = run.delta.k;
   }

@@ -85,3 +85,9 @@ test('chooseK lowers k where decoding all deltas would take over a tenth of a ro
   assert.equal(chooseK(run, 256, { ...fast, deltas: 200 }), 64);
   assert.equal(chooseK(run, 256, { ...fast, deltas: 200, bytesPerSecond: bytesOf(20) }), 20);
 });
+
+test('chooseK gives a fast host the whole shortest round', () => {
+  const pace = { bytesPerSecond: bytesOf(16), copies: 1, trainingMs };
+  const pools = { roundMs: 300_000, anonymousShare: 0.2 };
+  assert.deepEqual([chooseK(run, 256, pace), chooseK({ ...run, pools }, 256, pace)], [16, 256]);
+});
