@@ -1,6 +1,5 @@
 import { FactError, second } from '@murmuration/base';
 import { knownOf, settledDataPaths, trainingRequest } from '@murmuration/run/internal';
-import { CliError } from '../errors.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { createCheckView } from '../terminal/check-progress.ts';
 import { sayWrapped } from '../terminal/say-wrapped.ts';
@@ -32,6 +31,8 @@ async function inspect(file: string, options: CheckOptions) {
   const { inspectFile } = await import('@murmuration/evaluator');
   const { batch, context, threads, size = {}, data, samples, tokenizer, thorough, timeLimit } = options;
   const limitMs = timeLimit === undefined ? Number.POSITIVE_INFINITY : timeLimit * second;
+  // Usage errors are no findings about the model.
+  const [request, paths] = [trainingRequest(options), data && settledDataPaths(data)];
   const view = createCheckView(options.json);
   const stopped = new AbortController();
   const watch = stopOnSignals(() => stopped.abort(), view.tell);
@@ -39,11 +40,11 @@ async function inspect(file: string, options: CheckOptions) {
     return await inspectFile(
       {
         path: file,
-        request: trainingRequest(options),
+        request,
         sizes: { batch, context, named: size },
         threads,
         ...(tokenizer && { tokenizer }),
-        ...(data && { data: settledDataPaths(data), dataKind: samples ?? 'arrays' }),
+        ...(paths && { data: paths, dataKind: samples ?? 'arrays' }),
         ...(!thorough && { checkMs: Math.min(checkMs, limitShare * limitMs) - performance.now() }),
       },
       {
@@ -53,7 +54,7 @@ async function inspect(file: string, options: CheckOptions) {
       },
     );
   } catch (error) {
-    if (!(error instanceof FactError) || error instanceof CliError) throw error;
+    if (!(error instanceof FactError)) throw error;
     return { reason: error.message, code: error.code };
   } finally {
     view.close();
