@@ -189,10 +189,15 @@ function refuse(trouble: TrainingTrouble): never {
   throw new Error(`expected a plan whose steps are all finite, got ${JSON.stringify(trouble)}`);
 }
 
+const folders: string[] = [];
+process.once('exit', () => {
+  for (const folder of folders) rmSync(folder, { recursive: true, force: true });
+});
+
 /** A folder that goes when the process ends. */
 function temporaryFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'murmuration-convergence-'));
-  process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
+  folders.push(folder);
   return folder;
 }
 
