@@ -6,6 +6,7 @@ const hoursDefault = 6;
 
 const parts: Readonly<Record<string, (hours: number) => Promise<object>>> = {
   simulated: async (hours) => (await import('./simulated.ts')).measureSimulatedCrowd(hours),
+  real: async () => (await import('./real.ts')).measureRealCrowd(),
   gate: async () => (await import('./gate.ts')).measureGate(),
 };
 
