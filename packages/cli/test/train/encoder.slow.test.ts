@@ -75,7 +75,8 @@ test('a site fine-tunes the encoder of a coordinator, and transformers classifie
     stdio: 'pipe',
   });
   assert.deepEqual(JSON.parse(labels.toString()), ['bad', 'good']);
-  for (const child of [site, coordinator].filter(({ exitCode }) => exitCode === null)) {
+  for (const child of [site, coordinator]) {
+    if (child.exitCode !== null) continue;
     child.kill();
     await exitOf(child);
   }
