@@ -3,6 +3,9 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 
+/** A server that hangs in its shutdown must not hang the test. */
+const shutdownMs = 10_000;
+
 export interface LocalServer {
   /** Host and port. */
   readonly address: string;
@@ -44,7 +47,9 @@ export async function startServer(
     },
     async stop() {
       child.kill();
+      const timer = setTimeout(() => child.kill('SIGKILL'), shutdownMs);
       await ended;
+      clearTimeout(timer);
     },
   };
 }
