@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { createPeer, type Peer } from '@murmuration/peer';
 import { checkShareProof, readLedgerEntry } from '@murmuration/protocol';
-import { proveShare, readLog, recover, verify } from '@murmuration/run';
+import { backUp, proveShare, readLog, recover, restore, verify } from '@murmuration/run';
 import { hashBytes, openStore, type Store, verifySignature } from '@murmuration/store';
 import { LedgerIndex } from '../packages/peer/src/ledger/ledger-index.ts';
 import { LedgerIndexer } from '../packages/peer/src/ledger/ledger-indexer.ts';
@@ -100,6 +100,17 @@ test('R328: a pruned ledger is verified, logged, proven from and recovered', bou
   assert.equal((await recover({ directory, confirm: async () => true })).round, 512);
   withStore(directory, (store) => new LedgerIndex(store, runId).putStep(0, 3, Uint8Array.of(1)));
   assert.equal((await verify({ directory, parameters: false })).fault?.height, 384);
+});
+
+test('R328: the backup of a pruned ledger proves the same shares, and trains on', bounded, async (t) => {
+  const { at, directory, run, prune, train } = await oldRun(t, 512, 512);
+  const peer = run.founders[2];
+  const whole = await proveShare({ directory, peer });
+  prune();
+  await backUp({ directory, file: at('backup') });
+  await restore({ directory: at('restored'), file: at('backup') });
+  assert.deepEqual(await proveShare({ directory: at('restored'), peer }), whole);
+  assert.ok((await train('restored')).status().round > 512);
 });
 
 test(
