@@ -120,7 +120,7 @@ export class LedgerProver implements ShareProver {
     const isMember = state && memberOf(state, peer) !== undefined;
     if (!this.#steps.newest || (!isMember && !state?.guests.some((guest) => guest.peer === peer)))
       throw new ProtocolError(
-        `Cannot prove the share of ${peer}: the ledger has no such member or guest. Check the peer id, or wait until one of its contributions is certified.`,
+        `Cannot prove the share of ${peer}: the ledger has no such member or guest. ${rules.run.pools ? 'A volunteer proves its own work, with `murmur prove` on its machine.' : 'Check the peer id, or wait until one of its contributions is certified.'}`,
         {
           code: 'no-share',
           peer,

@@ -79,7 +79,7 @@ export interface NetworkDiagnosis {
   readonly ageMs?: number;
   readonly others: {
     readonly verdict: Verdict;
-    /** Peers of the run that are connected. */
+    /** Peers of the run that are connected, and a host's volunteers. */
     readonly connected: number;
     /** Addresses that were dialled, and what came of it. */
     readonly dialled: readonly DialReport[];

@@ -40,7 +40,7 @@ function seenByPeer(runId: Cid, folder: Folder): NetworkDiagnosis {
   const { status, ageMs } = folder.last ?? {};
   const { dialled = [], isolation } = surroundingsIn(status);
   const others = {
-    connected: status?.connected ?? 0,
+    connected: (status?.connected ?? 0) + (status?.pool?.volunteers ?? 0),
     dialled,
     areKnown: dialled.length > 0 || isolation !== undefined || (areKnown && status !== undefined),
   };
