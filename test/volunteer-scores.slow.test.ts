@@ -86,7 +86,7 @@ for (const isInvited of [false, true])
       const present = volunteers.filter(({ author }) => !evicted.has(author));
       for (const { engine, steps } of [host, ...present]) await engine.train({ steps, round });
       const pool = await Array.fromAsync(present, async ({ kind, author, engine }) => {
-        const delta = { ...(await engine.encode(from)), author, isInvited, text: undefined };
+        const delta = { ...(await engine.encode(from)), author, isInvited };
         await engine.handOver(delta.blob);
         return kind === 'flips signs' ? flipped(delta) : delta;
       });

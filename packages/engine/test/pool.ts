@@ -37,7 +37,7 @@ export async function checkPool(
   const offered = await volunteer.encode(from);
   const merged = await host.encode({
     ...from,
-    pool: [{ ...offered, author: peer(2), text: undefined, isInvited: true }],
+    pool: [{ ...offered, author: peer(2), isInvited: true }],
   });
   assert.deepEqual([merged.steps, merged.tokens], [2, (offered.tokens * 2) / 3]);
   const products = innerProducts(

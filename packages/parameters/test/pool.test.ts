@@ -50,7 +50,6 @@ function createHost(parameters = 4_096) {
       norm: 1,
       steps: 1e9,
       tokens: 1e9,
-      text: 1e9,
       isInvited,
     };
   }

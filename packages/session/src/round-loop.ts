@@ -117,9 +117,9 @@ export class RoundLoop {
     const rests = (): boolean => !init.trains || (hooks.rests?.() ?? false) || (hooks.isIdle?.() ?? false);
     if (init.pool && pool?.role === 'host') this.host = new PoolHost(init.pool, { ...paced, pool, rests });
     if (init.pool && pool?.role === 'volunteer') {
-      const onOffer = (delta: EncodedDelta): number | undefined => {
+      const onOffer = (delta: EncodedDelta): void => {
         hooks.claimOf?.(delta);
-        return hooks.onAnnounce?.(delta)?.text;
+        hooks.onAnnounce?.(delta);
       };
       this.volunteer = new Volunteer(
         { ...init.pool, invitation: init.invitation },

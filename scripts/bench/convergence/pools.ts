@@ -32,7 +32,7 @@ export async function trainInPools(world: World, observe: Observe): Promise<void
       if (phase < period - 1 || volunteer.counters.stepsSinceEncode === 0) continue;
       const delta = volunteer.encode();
       handOver(volunteer.head, delta.blob);
-      pool.push({ ...delta, author: peerOf(index), text: textOf(volunteer), isInvited: areInvited });
+      pool.push({ ...delta, author: peerOf(index), isInvited: areInvited });
     }
     return pool;
   }

@@ -9,7 +9,7 @@ import type { Mix } from '../shards/trained.ts';
 import type { CoordinateRange } from '../vectors/array-loops.ts';
 import { poolWeights } from './weights.ts';
 
-/** A volunteer's validated delta. `steps`, `tokens` and `text` are its own claims. */
+/** A volunteer's validated delta. `steps` and `tokens` are its own claims. */
 export interface PooledDelta {
   readonly author: PeerId;
   readonly base: Cid;
@@ -18,8 +18,6 @@ export interface PooledDelta {
   readonly norm: number;
   readonly steps: number;
   readonly tokens: number;
-  /** Distinct tokens of its data. */
-  readonly text: number | undefined;
   readonly isInvited: boolean;
 }
 

@@ -38,8 +38,14 @@ const hasLines = (kind: string): boolean =>
 
 /** An offer announces a volunteer's delta. */
 function poolRequest(bytes: Uint8Array): Thing[] {
-  const { blob } = decodeCbor(bytes) as { readonly blob?: Cid };
-  return [{ kind: blob ? 'contribution' : 'pool', name: blob, bytes: bytes.length }];
+  const { blob, baseHeight } = decodeCbor(bytes) as { readonly blob?: Cid; readonly baseHeight: number };
+  return [
+    {
+      kind: 'pool',
+      bytes: bytes.length,
+      ...(blob && { kind: 'contribution', name: blob, round: baseHeight + 1 }),
+    },
+  ];
 }
 
 export class SentNotes {

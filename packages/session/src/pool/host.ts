@@ -207,7 +207,7 @@ export class PoolHost {
   *#receive(author: PeerId, offer: RequestOf<'offer'>): Task<PoolReply | Refusal> {
     const { run } = this.#init;
     const { pool, clock, stopped } = this.#components;
-    const { base, blob, blobBytes, text } = offer;
+    const { base, blob, blobBytes } = offer;
     const isInvited = this.#places.placeOf(author)?.isInvited ?? false;
     let bytes: Uint8Array | undefined;
     this.#uploading.add(author);
@@ -228,7 +228,7 @@ export class PoolHost {
     }
     const steps = Math.min(offer.steps, run.lateHeights * run.round.steps);
     const tokens = Math.min(offer.tokens, steps * tokensPerStep(run));
-    this.#inbox.add({ author, base, blob, bytes, norm, steps, tokens, text, isInvited });
+    this.#inbox.add({ author, base, blob, bytes, norm, steps, tokens, isInvited });
     this.#places.noteDelta(author, this.#now);
     return { kind: 'accepted' };
   }

@@ -25,7 +25,8 @@ const requestSchema = z.discriminatedUnion('kind', [
     blobBytes: count,
     steps: count,
     tokens: count,
-    text: count.exactOptional(),
+    /** For the sender's audit log. A host goes by `base`. */
+    baseHeight: whole.exactOptional(),
   }),
   z.object({ kind: z.literal('leave') }),
 ]);

@@ -11,7 +11,7 @@ export interface PoolInit {
   readonly self: PeerId;
 }
 
-/** A volunteer's validated delta. `steps`, `tokens` and `text` are its own claims. */
+/** A volunteer's validated delta. `steps` and `tokens` are its own claims. */
 export interface PooledDelta {
   readonly author: PeerId;
   readonly base: Cid;
@@ -20,8 +20,6 @@ export interface PooledDelta {
   readonly norm: number;
   readonly steps: number;
   readonly tokens: number;
-  /** Distinct tokens of its data. */
-  readonly text: number | undefined;
   readonly isInvited: boolean;
 }
 

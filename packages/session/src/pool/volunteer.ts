@@ -20,8 +20,8 @@ export interface VolunteerComponents extends PlaceComponents, Pick<Hooks, 'onPro
   /** Whether the engine stands at the view's head, once the lane is empty. */
   laneFollowsView(): boolean;
   isApplied(block: Cid): boolean;
-  /** The delta is about to leave. Returns the distinct tokens of the data. */
-  onOffer(delta: EncodedDelta): number | undefined;
+  /** The delta is about to leave. */
+  onOffer(delta: EncodedDelta): void;
 }
 
 const nothing = { steps: 0, tokens: 0 };
@@ -147,15 +147,15 @@ export class Volunteer {
     const delta = yield* wait(trainer.encode({ base, baseHeight }));
     const { blob, bytes } = delta;
     yield storage.putBlob(blob, bytes);
-    const text = onOffer(delta);
+    onOffer(delta);
     const work = { steps: this.#carried.steps + delta.steps, tokens: this.#carried.tokens + delta.tokens };
     const reply = yield* this.#keeper.offer(host, {
       kind: 'offer',
       base,
+      baseHeight,
       blob,
       blobBytes: bytes.length,
       ...work,
-      ...(text && { text }),
     });
     const isRefused = reply?.kind === 'refused';
     this.#carried = isRefused ? work : nothing;

@@ -9,7 +9,7 @@ import type { PoolNetwork } from './pool-network.ts';
 import { randomDelta } from './random-delta.ts';
 
 const positionMax = 16;
-const claims = { steps: 2 ** 40, tokens: 2 ** 40, text: 2 ** 40 };
+const claims = { steps: 2 ** 40, tokens: 2 ** 40 };
 
 export function startSybil(
   id: PeerId,
