@@ -39,13 +39,8 @@ const hasLines = (kind: string): boolean =>
 /** An offer announces a volunteer's delta. */
 function poolRequest(bytes: Uint8Array): Thing[] {
   const { blob, baseHeight } = decodeCbor(bytes) as { readonly blob?: Cid; readonly baseHeight: number };
-  return [
-    {
-      kind: 'pool',
-      bytes: bytes.length,
-      ...(blob && { kind: 'contribution', name: blob, round: baseHeight + 1 }),
-    },
-  ];
+  if (!blob) return [{ kind: 'pool', bytes: bytes.length }];
+  return [{ kind: 'contribution', bytes: bytes.length, name: blob, round: baseHeight + 1 }];
 }
 
 export class SentNotes {
