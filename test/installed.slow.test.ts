@@ -18,17 +18,22 @@ import { readFixture } from '../packages/checkpoints/test/setting.ts';
 import { type Exit, exitOf, isKind, lineOf } from '../packages/cli/test/murmur-process.ts';
 import { formats } from '../packages/datasets/src/documents/formats/formats.ts';
 import { mill } from '../packages/datasets/test/documents/setting.ts';
-import { packInto } from '../scripts/install-package.ts';
 import { documents, imageFolders, writeFiles } from './installed/data-files.ts';
+import { createUserWithPackage } from './installed/installation.ts';
 import { libraryProgram } from './installed/library-program.ts';
-import { commandsIn, createUser, isWindows } from './installed/user.ts';
+import { isWindows } from './installed/user.ts';
 import { assertLockedVersions } from './installed/versions.ts';
 import { startMockHub } from './mock-hub.ts';
 import { writeTinyChatModel } from './tiny-chat-model.ts';
 
+// @reads package.json
 const root = fileURLToPath(new URL('..', import.meta.url));
 const home = realpathSync(mkdtempSync(join(tmpdir(), 'murmuration-installed-')));
-const user = await createUser(home, { HF_HOME: join(home, 'hub'), HF_TOKEN: '', HF_HUB_OFFLINE: '' });
+const user = await createUserWithPackage(home, {
+  HF_HOME: join(home, 'hub'),
+  HF_TOKEN: '',
+  HF_HUB_OFFLINE: '',
+});
 const running = new Set<ChildProcess>();
 after(async () => {
   await Promise.all([...running].map((child) => child.kill() && once(child, 'close')));
@@ -59,10 +64,8 @@ const text = 'text.txt';
 const peerOptions = '--listen /ip4/127.0.0.1/tcp/0 --no-mdns --on-battery --json';
 
 describe('the installed package', () => {
-  before(async () => {
+  before(() => {
     writeFileSync(join(home, text), readFileSync(join(root, 'LICENSE-APACHE')));
-    packInto(home);
-    await user.type(commandsIn('docs/install.md', 'Install')[0] ?? '');
   });
 
   test('has the versions of the lock file, and downloaded nothing else', () => {

@@ -8,8 +8,9 @@ const pollMs = 20;
 export async function until(
   what: string | (() => string),
   holds: () => boolean | Promise<boolean>,
+  timeoutMs: number = hangMs,
 ): Promise<void> {
-  const hang = AbortSignal.timeout(hangMs);
+  const hang = AbortSignal.timeout(timeoutMs);
   while (!(await holds())) {
     if (hang.aborted) throw new Error(`waited in vain until ${typeof what === 'string' ? what : what()}`);
     await sleep(pollMs);
