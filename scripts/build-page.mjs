@@ -11,6 +11,7 @@ import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 
+// @reads packages/page/browser/**
 const source = fileURLToPath(new URL('../packages/page/browser', import.meta.url));
 const into = resolve(process.argv[2] ?? join(source, '../dist/browser'));
 

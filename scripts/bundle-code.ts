@@ -7,6 +7,7 @@ import { build, type Plugin } from 'esbuild';
 import { cmapFolder } from '../packages/datasets/src/documents/pdf/cmaps.ts';
 import { nativePackages } from './locked-versions.ts';
 
+// @reads packages/*/{src,bin,browser,python,examples}/**
 const root = fileURLToPath(new URL('..', import.meta.url));
 
 /** Packages of ours that programs may import, as `murmuration-peer/<name>`. */

@@ -18,6 +18,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
+// @reads package.json
 const root = fileURLToPath(new URL('..', import.meta.url));
 /** Whatever flags the user gave npm, our own calls mean the folder that they run in. */
 const env = { ...process.env, npm_config_global: 'false', npm_config_install_links: 'false' };

@@ -1,37 +1,25 @@
 /** The test runner itself: a fault in it would turn every other test green. */
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
 import { whyAllowed } from '../scripts/test/allowed-skips.ts';
-import { runInLanes } from '../scripts/test/lanes.ts';
-import { startsPeers } from '../scripts/test/test-files.ts';
+import { runJob } from '../scripts/test/run-job.ts';
+import { schedule } from '../scripts/test/schedule.ts';
+import { jobsOf, testsIn } from '../scripts/test/test-files.ts';
+import { until } from './until.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'murmuration-runner-'));
 after(() => rmSync(folder, { recursive: true, force: true }));
-
-/** Node cannot run test files from within one, so `runFiles` gets a process of its own. */
-const driver = join(folder, 'driver.mjs');
-writeFileSync(
-  driver,
-  `import { runFiles } from '${new URL('../scripts/test/run-files.ts', import.meta.url)}';
-  delete process.env.NODE_TEST_CONTEXT;
-  console.log(JSON.stringify(await Array.fromAsync(runFiles(...JSON.parse(process.argv[2])))));`,
-);
 
 async function resultsOf(codes: string[], timeoutMs = 120_000) {
   const files = codes.map((_, index) => `${index}.mjs`);
   for (const [index, file] of files.entries())
     writeFileSync(join(folder, file), `import { after, describe, test } from 'node:test';\n${codes[index]}`);
-  return JSON.parse(
-    (await promisify(execFile)(process.execPath, [driver, JSON.stringify([folder, files, timeoutMs])]))
-      .stdout,
-  );
+  return Array.fromAsync(runJob(folder, files, timeoutMs));
 }
 const good = `test('good', () => {});`;
 const failed = async (...codes: string[]) =>
@@ -92,23 +80,69 @@ test('runFiles gives each file the original environment and its own state direct
   assert.notEqual(first[1], second[1]);
 });
 
-test('runInLanes runs every file once, and on two cores one file with peers at a time', async () => {
-  const queues = { peers: ['peer 1', 'peer 2', 'peer 3'], pure: ['pure 1'] };
-  const running = new Set<string>();
-  const together: string[] = [];
-  await runInLanes(queues, 2, async (file) => {
-    running.add(file);
-    together.push([...running].join());
-    await setImmediate();
-    await setImmediate();
-    running.delete(file);
-  });
-  assert.deepEqual(together, ['peer 1', 'peer 1,pure 1', 'pure 1,peer 2', 'peer 3']);
+test('runJob ends the processes that a file leaves behind', {
+  skip: process.platform !== 'linux',
+}, async () => {
+  const [{ printed }] = await resultsOf([
+    `import { spawn } from 'node:child_process';
+    test('leaks', () => { const child = spawn('sleep', ['600'], { stdio: 'ignore' }); child.unref(); console.log(child.pid); });`,
+  ]);
+  assert.match(printed, /^\d+\n$/);
+  await until('the process has ended', () =>
+    readFile(`/proc/${Number(printed)}/stat`, 'utf8').then(
+      (stat) => stat.includes(') Z'),
+      () => true,
+    ),
+  );
 });
 
-test('startsPeers follows imports of test code', () => {
-  const starts = (file: string) => startsPeers(fileURLToPath(new URL(`../${file}`, import.meta.url)));
-  assert.ok(starts('packages/peer/test/peer.test.ts'));
-  assert.ok(starts('packages/cli/test/commands.test.ts'));
-  assert.ok(!starts('packages/delta/test/execute.test.ts'));
+test('each row of a file is a test that runs only that row', async () => {
+  writeFileSync(join(folder, 'table.rows.ts'), `export const rows = ['plain a', 'private a'];`);
+  writeFileSync(
+    join(folder, 'table.test.ts'),
+    `import { test } from 'node:test';
+    import { rowsOf } from '${new URL('rows.ts', import.meta.url)}';
+    import { rows } from './table.rows.ts';
+    for (const row of rowsOf(import.meta.url, rows)) test(row, () => console.log(row));`,
+  );
+  const printed = [];
+  for (const job of jobsOf(await testsIn(folder, 'table.test.ts'), () => 1))
+    for await (const result of runJob(folder, job, 120_000)) printed.push(result.printed);
+  assert.deepEqual(printed, ['plain a\n', 'private a\n']);
 });
+
+test('jobsOf puts the longest first, and lets only quick files of one package share a process', () => {
+  const seconds = {
+    'packages/a/1': 2,
+    'packages/a/2': 3,
+    'packages/a/3': 90,
+    'packages/a/4.slow.test.ts': 4,
+    'packages/b/1': 1,
+  };
+  assert.deepEqual(
+    jobsOf([...Object.keys(seconds), 'test/new.slow.test.ts'], (name) => seconds[name]),
+    [
+      ['packages/a/3'],
+      ['test/new.slow.test.ts'],
+      ['packages/a/1', 'packages/a/2'],
+      ['packages/a/4.slow.test.ts'],
+      ['packages/b/1'],
+    ],
+  );
+});
+
+for (const [idle, most] of [
+  [0, 2],
+  [1, 4],
+])
+  test(`schedule runs every job once, and ${most} at a time if ${idle} of two cores is idle`, async () => {
+    const jobs = [1, 2, 3, 4, 5, 6, 7];
+    const [ended, together] = [[], []];
+    await schedule(jobs, { cores: 2, idleCores: () => setImmediate(idle) }, async (job) => {
+      together.push(job - ended.length);
+      for (let turn = 0; turn < 10; turn++) await setImmediate();
+      ended.push(job);
+    });
+    assert.deepEqual(ended, jobs);
+    assert.equal(Math.max(...together), most);
+  });

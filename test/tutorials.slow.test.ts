@@ -1,15 +1,17 @@
 /** The tutorials' commands, as written, with the installed package and a real model, on a machine that is alone in its LAN. */
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { downloadModel } from '@murmuration/hub';
-import { packInto } from '../scripts/install-package.ts';
 import { whyNoNamespaces } from './harness/lan/lan.ts';
+import { createUserWithPackage } from './installed/installation.ts';
 import { followTutorial } from './installed/tutorial.ts';
-import { commandsIn, createUser, type User } from './installed/user.ts';
+import type { User } from './installed/user.ts';
+import { rowsOf } from './rows.ts';
 import { torchPython } from './torch-python.ts';
+import { rows } from './tutorials.slow.rows.ts';
 
 const namespace = `mm${process.pid}-tutorials`;
 const ip = (line: string) => execFileSync('ip', line.split(' '));
@@ -30,13 +32,11 @@ describe('the tutorial', { skip: whyNoNamespaces() ?? torchPython.skip }, () => 
       ip(`-n ${namespace} ${line}`);
     // The namespace has no way out, so the model must be in the cache.
     await downloadModel({ repository: 'HuggingFaceTB/SmolLM2-135M-Instruct' });
-    user = await createUser(
+    user = await createUserWithPackage(
       home,
       { MURMUR_PRIVACY_LEDGER: join(home, 'privacy') },
       dirname(torchPython.path),
     );
-    packInto(home);
-    await user.type(commandsIn('docs/install.md', 'Install')[0] ?? '');
   });
 
   after(() => {
@@ -44,7 +44,7 @@ describe('the tutorial', { skip: whyNoNamespaces() ?? torchPython.skip }, () => 
     ip(`netns delete ${namespace}`);
   });
 
-  for (const page of readdirSync(new URL('../docs/tutorials', import.meta.url)))
+  for (const page of rowsOf(import.meta.url, rows))
     test(`${page} runs from top to bottom`, { timeout: 1_200_000 }, async ({ signal }) => {
       const cwd = join(home, page.replace('.md', ''));
       mkdirSync(cwd);

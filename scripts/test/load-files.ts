@@ -3,6 +3,7 @@
  * They share loaded modules, which take longer to load than most files take to run. Each file gets the original
  * environment variables and a state directory of its own.
  */
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
@@ -10,17 +11,25 @@ import '../own-state.ts';
 
 const environment = { ...process.env };
 
+/** Of this process and, on Linux, of its descendants that have ended. */
+function cpuSeconds(): number {
+  const { user, system } = process.cpuUsage();
+  const stat = process.platform === 'linux' ? readFileSync('/proc/self/stat', 'utf8') : '';
+  const [childUser = 0, childSystem = 0] = stat.replace(/.*\) /, '').split(' ').slice(13).map(Number);
+  return (user + system) / 1e6 + (childUser + childSystem) / 100;
+}
+
 for (const [index, file] of process.argv.splice(2).entries()) {
   for (const name of Object.keys(process.env)) if (!(name in environment)) delete process.env[name];
   Object.assign(process.env, environment, {
     XDG_STATE_HOME: join(environment.XDG_STATE_HOME ?? '', `${index}`),
   });
-  const startedMs = performance.now();
+  const [startedMs, cpuBefore] = [performance.now(), cpuSeconds()];
   describe(file, async () => {
-    await import(pathToFileURL(file).href);
+    await import(pathToFileURL(file).href.replace(/(?<=\.test\.ts)%23/, '#'));
   });
   // A suite cannot be awaited, but the test that follows it can.
   await test(`end of ${file}`);
   // The report may arrive much later, if the next file blocks the event loop.
-  await test(`seconds: ${(performance.now() - startedMs) / 1_000}`);
+  await test(`seconds: ${(performance.now() - startedMs) / 1_000} ${cpuSeconds() - cpuBefore}`);
 }

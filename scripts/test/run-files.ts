@@ -13,6 +13,7 @@ export interface Skip {
 export interface FileResult {
   readonly file: string;
   seconds: number;
+  cpuSeconds: number;
   passed: number;
   /** One text for each test that failed, or for the file if it crashed or ran out of time. */
   readonly failures: string[];
@@ -29,7 +30,15 @@ export async function* runFiles(
   timeoutMs: number,
 ): AsyncGenerator<FileResult> {
   const results = files.map(
-    (file): FileResult => ({ file, seconds: 0, passed: 0, failures: [], skips: [], printed: '' }),
+    (file): FileResult => ({
+      file,
+      seconds: 0,
+      cpuSeconds: 0,
+      passed: 0,
+      failures: [],
+      skips: [],
+      printed: '',
+    }),
   );
   const stop = new AbortController();
   const timer = setTimeout(() => stop.abort(new Error(`timed out after ${timeoutMs / 1_000} s`)), timeoutMs);
@@ -53,6 +62,7 @@ export async function* runFiles(
     else if (data.file !== loader) current.passed += Number(data.details.type !== 'suite');
     else if (data.name.startsWith('seconds: ')) {
       current.seconds = Number(data.name.split(' ')[1]);
+      current.cpuSeconds = Number(data.name.split(' ')[2]);
       // The last file stays current: it answers for how the process ends.
       isComplete = results.length === 1;
       if (isComplete) continue;

@@ -1,6 +1,8 @@
-/** Finds the test files, and sorts them by what they need. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+/** Finds the test files, and groups them into jobs. A test is named `FILE`, or `FILE#ROW` if its file has rows. */
+import { execFileSync } from 'node:child_process';
+import { existsSync, readdirSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { pathToFileURL } from 'node:url';
 
 /** Paths from `root`, with `/`, of the files below `folder` that match; none that is installed or built. */
 export const filesIn = (root: string, folder: string, pattern: RegExp): string[] =>
@@ -9,37 +11,46 @@ export const filesIn = (root: string, folder: string, pattern: RegExp): string[]
     .map(({ parentPath, name }) => relative(root, join(parentPath, name)).replaceAll('\\', '/'))
     .filter((path) => pattern.test(path) && !/(^|\/)(node_modules|dist|__pycache__|\.[^/]+)\//.test(path));
 
+/** All files that git does not ignore. */
+export const checkoutFiles = (root: string): string[] =>
+  execFileSync('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard'], {
+    cwd: root,
+    encoding: 'utf8',
+  })
+    .split('\0')
+    .filter((file) => file !== '' && existsSync(join(root, file)))
+    .sort();
+
 export const findTests = (root: string): string[] =>
   [...filesIn(root, 'test', /\.test\.ts$/), ...filesIn(root, 'packages', /\/test\/.*\.test\.ts$/)].sort();
 
-export const isSlow = (file: string): boolean => file.endsWith('.slow.test.ts');
+export const fileOf = (test: string): string => test.replace(/#.*/, '');
 
-/** Enough to pay for loading a package, and few enough that the lanes end together. */
-const batchFilesMax = 24;
+export const isSlow = (test: string): boolean => fileOf(test).endsWith('.slow.test.ts');
 
-/** Files that share a process: those of one package. A slow file has its own. */
-export function batchesOf(files: readonly string[]): string[][] {
-  const groups = Map.groupBy(files, (file) =>
-    isSlow(file) ? file : /^packages\/[^/]+|^test/.exec(file)?.[0],
-  );
-  return [...groups.values()].flatMap((group) => [
-    ...Map.groupBy(group, (_, index) => Math.floor(index / batchFilesMax)).values(),
-  ]);
+/** The file itself, or one test for each row that `NAME.rows.ts` beside it exports. */
+export async function testsIn(root: string, file: string): Promise<string[]> {
+  const path = join(root, file.replace(/test\.ts$/, 'rows.ts'));
+  const { rows = [] }: { rows?: string[] } = existsSync(path) ? await import(pathToFileURL(path).href) : {};
+  return rows.length === 0 ? [file] : rows.map((row) => `${file}#${row}`);
 }
 
-const startOfPeer =
-  /\b(createPeer|createNetwork|startMurmur|PeerProcess|entryFile)\b|murmur\.js|surface\.ts|harness\/(internet|lan)/;
-const relativeImport = /^(?:import (?!type )|\} from )[^']*'(\.[^']+)'/gm;
+/** Enough to pay for loading a package, and little enough that the cores finish together. */
+const [jobFilesMax, jobSecondsMax] = [24, 60];
 
-/** Whether the file, or test code that it imports, starts peers, network nodes or the command. Those run in real time. */
-export function startsPeers(path: string, seen: Set<string> = new Set()): boolean {
-  if (seen.has(path) || !existsSync(path)) return false;
-  seen.add(path);
-  const code = readFileSync(path, 'utf8');
-  return (
-    startOfPeer.test(code) ||
-    [...code.matchAll(relativeImport)].some(
-      ([, imported = '']) => !imported.includes('/src/') && startsPeers(join(dirname(path), imported), seen),
-    )
-  );
+/** Tests that share a process, longest first. Quick files of one package do; a slow file or a row has its own. */
+export function jobsOf(tests: readonly string[], measured: (test: string) => number | undefined): string[][] {
+  const isAlone = (test: string): boolean => isSlow(test) || test !== fileOf(test);
+  const secondsOf = (job: readonly string[]): number =>
+    job.reduce((sum, test) => sum + (measured(test) ?? (isAlone(test) ? jobSecondsMax : 1)), 0);
+  const jobs: string[][] = [];
+  for (const group of Map.groupBy(tests, (test) =>
+    isAlone(test) ? test : /^packages\/[^/]+|^test/.exec(test)?.[0],
+  ).values())
+    for (const [index, test] of group.entries()) {
+      const job = index > 0 && jobs.at(-1);
+      if (job && job.length < jobFilesMax && secondsOf([...job, test]) <= jobSecondsMax) job.push(test);
+      else jobs.push([test]);
+    }
+  return jobs.sort((a, b) => secondsOf(b) - secondsOf(a));
 }

@@ -1,7 +1,8 @@
 import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync } from 'node:fs';
+import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { checkoutFiles } from '../../scripts/test/test-files.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -10,9 +11,7 @@ export const git = (cwd: string, ...args: readonly string[]): string =>
 
 /** A new repository whose one commit has the files of this checkout as they are. It shares no tags with it. */
 export function copyRepository(folder: string): void {
-  const files = git(root, 'ls-files', '-z', '--cached', '--others', '--exclude-standard').split('\0');
-  for (const file of files)
-    if (file !== '' && existsSync(join(root, file))) cpSync(join(root, file), join(folder, file));
+  for (const file of checkoutFiles(root)) cpSync(join(root, file), join(folder, file));
   git(folder, 'init', '--quiet');
   const settings = {
     'user.name': 'Test',

@@ -28,6 +28,7 @@ export interface Reader {
 }
 
 function stepsOf(page: string): Step[] {
+  // @reads docs/tutorials/*
   const text = readFileSync(new URL(`../../${page}`, import.meta.url), 'utf8');
   const steps: Step[] = [];
   for (const [, fence, body = ''] of text.matchAll(/^```(.+?)\n(.*?)\n```$/gms)) {

@@ -22,6 +22,7 @@ test('mutants break every guarantee, each inside the replica too', () => {
 
 test('mutants replace functions of modules that are there', () => {
   const modules = new Set(mutants.flatMap(({ replacements }) => replacements.map(({ module }) => module)));
+  // @reads packages/{protocol,session}/src/**
   const missing = [...modules].filter(
     (module) => !existsSync(new URL(`../../packages/${module}`, import.meta.url)),
   );

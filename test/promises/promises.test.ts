@@ -5,20 +5,21 @@ import { readdirSync, readFileSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { settingsOf } from '@murmuration/run';
-import { slowTest } from '../thorough.ts';
+import { rowsOf } from '../rows.ts';
 import { torchPython } from '../torch-python.ts';
 import { secret } from '../train/datasets.ts';
 import { initialLoss, kinds, writeInputs } from '../train/kinds.ts';
-import { commandOf, createSite } from './site.ts';
+import { rows, typedRows } from './promises.rows.ts';
+import { byCommands, byLibrary, commandOf, createSite } from './site.ts';
 
-/** The rows that `npm test` runs. */
-const quickRows = ['plain local-part', 'private table'];
 /** A peer trains a few more rounds before a signal stops it, so the loss may rise by this share of what it has gained. */
 const drift = 0.1;
 
 async function checkPromises(t: TestContext, name: string, isPrivate: boolean): Promise<void> {
   const kind = kinds[name];
-  const { folder, startPeer, run } = createSite(t);
+  const site = createSite(t);
+  const { folder, startPeer, run } = site;
+  const { lossOf, statusOf } = typedRows.includes(t.name) ? byCommands(site) : byLibrary(site);
   const files = await writeInputs(folder, kind);
   const command = commandOf({ ...kind.job, ...kind.quick, ...(isPrivate && kind.declared) });
   const privacy = isPrivate
@@ -31,9 +32,7 @@ async function checkPromises(t: TestContext, name: string, isPrivate: boolean): 
   await founder.train(40);
   await founder.stop();
 
-  const lossOf = async (store: string, data = 'test') =>
-    (await run(`eval --store ${store} --data ${data}`)).loss;
-  const stopped = await run('status --store peer');
+  const stopped = await statusOf('peer');
   const [initial, saved] = [await initialLoss(folder), await lossOf('peer')];
   assert.ok(saved < 0.8 * initial, `the loss went only from ${initial} to ${saved}`);
   async function assertAsGood(store: string) {
@@ -99,7 +98,7 @@ async function checkPromises(t: TestContext, name: string, isPrivate: boolean): 
     const command = `amend --store peer --yes --from-round ${stopped.round}`;
     const { partOf, delta } = await settingsOf(join(folder, 'peer'));
     if (partOf || delta.localFrom) return assert.rejects(run(command), /Cannot amend this run: .*part/);
-    const spent = async () => (await run('status --store peer')).status.status.privacy.spent;
+    const spent = async () => (await statusOf('peer')).status.status.privacy.spent;
     const spentBefore = isPrivate && (await spent());
     await run(command);
     const peer = startPeer('start --store peer');
@@ -131,9 +130,9 @@ async function checkPromises(t: TestContext, name: string, isPrivate: boolean): 
     });
 }
 
-for (const name of Object.keys(kinds))
-  for (const isPrivate of [false, true]) {
-    const row = `${isPrivate ? 'private' : 'plain'} ${name}`;
-    const options = { skip: torchPython.skip, timeout: 600_000 };
-    (quickRows.includes(row) ? test : slowTest)(row, options, (t) => checkPromises(t, name, isPrivate));
-  }
+for (const row of rowsOf(import.meta.url, rows)) {
+  const [privacy, name] = row.split(' ');
+  test(row, { skip: torchPython.skip, timeout: 600_000 }, (t) =>
+    checkPromises(t, name, privacy === 'private'),
+  );
+}

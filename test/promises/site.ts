@@ -6,6 +6,7 @@ import { on } from 'node:events';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { TestContext } from 'node:test';
+import { evaluate, pictureOf } from '@murmuration/run';
 import { exitOf, murmur } from '../../packages/cli/test/murmur-process.ts';
 import { flagOf } from '../../packages/run/src/create/settings.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
@@ -77,4 +78,20 @@ export function createSite(t: TestContext) {
     return JSON.parse(stdout);
   }
   return { folder, startPeer, run };
+}
+
+/** Reads results as a user does. */
+export const byCommands = ({ run }) => ({
+  lossOf: async (store: string, data = 'test') => (await run(`eval --store ${store} --data ${data}`)).loss,
+  statusOf: (store: string) => run(`status --store ${store}`),
+});
+
+/** Reads the same results without starting the command. */
+export function byLibrary({ folder }) {
+  process.env.MURMUR_PRIVACY_LEDGER = join(folder, 'ledger');
+  return {
+    lossOf: async (store: string, data = 'test') =>
+      (await evaluate({ directory: join(folder, store), data: [join(folder, data)] }))[0].loss,
+    statusOf: async (store: string) => (await pictureOf(join(folder, store))).summary,
+  };
 }

@@ -5,9 +5,11 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { peerOf, readSent } from '@murmuration/run';
+import { rowsOf } from '../rows.ts';
 import { torchPython } from '../torch-python.ts';
 import { initialLoss, kinds, writeInputs } from '../train/kinds.ts';
 import { commandOf, createSite } from './site.ts';
+import { rows } from './sites.slow.rows.ts';
 
 async function checkPromises(t: TestContext, kind, isPrivate: boolean): Promise<void> {
   const sites = [createSite(t), createSite(t), createSite(t)];
@@ -72,10 +74,9 @@ async function checkPromises(t: TestContext, kind, isPrivate: boolean): Promise<
   assert.doesNotMatch(card, /^After round \d+, on/m);
 }
 
-for (const name of ['table', 'images', 'fine-tune'])
-  for (const isPrivate of [false, true])
-    test(
-      `masked ${isPrivate ? 'private' : 'plain'} ${name}`,
-      { skip: torchPython.skip, timeout: 400_000 },
-      (t) => checkPromises(t, kinds[name], isPrivate),
-    );
+for (const row of rowsOf(import.meta.url, rows)) {
+  const [privacy, name] = row.split(' ');
+  test(`masked ${row}`, { skip: torchPython.skip, timeout: 400_000 }, (t) =>
+    checkPromises(t, kinds[name], privacy === 'private'),
+  );
+}

@@ -43,8 +43,7 @@ export interface ThirdPartyReference {
   readonly sketches: readonly (readonly number[])[];
 }
 
-const root = new URL('../../../../', import.meta.url);
-const cache = new URL('node_modules/.cache/murmuration-models/', root);
+const cache = new URL('../../../../node_modules/.cache/murmuration-models/', import.meta.url);
 
 /** All files of third-party.json. */
 export const thirdPartyFiles = JSON.parse(
