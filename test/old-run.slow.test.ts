@@ -10,7 +10,7 @@ import { hashBytes, openStore, type Store, verifySignature } from '@murmuration/
 import { LedgerIndex } from '../packages/peer/src/ledger/ledger-index.ts';
 import { LedgerIndexer } from '../packages/peer/src/ledger/ledger-indexer.ts';
 import { pruneLedger } from '../packages/peer/src/pruning/prune-ledger.ts';
-import { loopback } from '../packages/peer/test/tiny-run.ts';
+import { collectEvents, loopback } from '../packages/peer/test/tiny-run.ts';
 import { writeOldRun } from './harness/old-run.ts';
 
 const bounded = { timeout: 240_000 };
@@ -131,5 +131,32 @@ test(
     });
     assert.equal(audit.fault, undefined);
     assert.ok(audit.provenEpochs >= 15);
+  },
+);
+
+test(
+  'R327, R328: a peer with full retention neither prunes nor skips, and reports what it lacks',
+  bounded,
+  async (t) => {
+    const { at, directory, runId, train, prune } = await oldRun(t, 512, 512);
+    const retain = (path: string, kind: string) => withStore(path, (store) => store.putRetention?.(kind));
+    retain(directory, 'full');
+    prune();
+    const early = withStore(directory, (store) => store.entries(1, 40));
+    assert.equal(early.length, 40);
+    withStore(at('away'), (store) => store.atomically(() => early.map(store.putEntry)));
+    retain(at('away'), 'full');
+    retain(directory, 'bounded');
+    prune();
+    const founder = await train('founder');
+    const { onEvent, until } = collectEvents();
+    const config = { directory: at('away'), ...loopback, role: 'observer', bootstrap: founder.addresses() };
+    const away = await createPeer({ runId, config }, { onEvent });
+    const missing = await Promise.race([until('entries-missing'), away.finished]).finally(() => away.stop());
+    assert.equal(missing.round, 41);
+    assert.deepEqual(
+      withStore(at('away'), (store) => [...store.everyEntry()]),
+      early,
+    );
   },
 );

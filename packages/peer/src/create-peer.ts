@@ -21,6 +21,7 @@ import {
   trainsWith,
 } from './peer-config.ts';
 import { ProtectedData } from './privacy/protected-data.ts';
+import { settleRetention } from './pruning/retention.ts';
 import { checkHostData } from './running/check-pool.ts';
 import { RunningPeer } from './running-peer.ts';
 import { loggedCalls } from './session/logged.ts';
@@ -30,7 +31,8 @@ import { checkOwnSites } from './sums/check-sites.ts';
 export async function createPeer(init: PeerInit, components: PeerComponents = {}): Promise<Peer> {
   const { directory } = parsePeerConfig(init.config);
   const { saved, runId: known } = earlierLife(directory, init.runId);
-  const settled = { ...saved, ...given(init.config) };
+  // The store records the retention.
+  const { retention, ...settled } = { ...saved, ...given(init.config) };
   const config = parsePeerConfig(settled);
   const addresses = [...config.listen, ...config.announce, ...config.bootstrap];
   for (const address of addresses) if (!isPort(address)) parseAddress(address);
@@ -71,6 +73,8 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
       store,
     );
     await protectedData.check();
+    settleRetention(store, retention);
+    if (config.archive) save({ archive: true });
     const link = usableLink(store, runId, init);
     const peer = new RunningPeer({
       runId: store.lineage?.()[0]?.runId ?? runId,

@@ -70,6 +70,8 @@ const peerConfigSchema = z.strictObject({
   blobBytesMax: z.int().min(1).default(defaults.blobBytesMax),
   /** Every blob that comes stays, whatever `blobBytesMax` says: the ledger can be replayed from here. */
   archive: z.boolean().default(false),
+  /** `full` keeps every ledger entry and metric, and any number of blobs. Absent: as the directory has it. */
+  retention: z.enum(['full', 'bounded']).optional(),
 });
 
 /** What is one peer's own business: where its data and its store are, how it is reached, how much it may use. */

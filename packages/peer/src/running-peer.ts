@@ -397,11 +397,7 @@ export class RunningPeer implements Peer {
     await this.#openSteps(run, network);
     await this.#notices.keeper.open(run, this.limits());
     const onWait = (): void => this.#onEvent({ kind: 'waiting', for: 'checkpoint' });
-    await fetchBase(
-      { run, runId, isArchive: this.#config.archive },
-      { store: this.#store, network, onWait },
-      signal,
-    );
+    await fetchBase({ run, runId }, { store: this.#store, network, onWait }, signal);
     await this.#sessions.open({ run, runId, graph, network, signal }).catch((error: unknown) => {
       if ((error as { code?: string }).code === 'bad-privacy') this.#init.withdraw();
       throw error;

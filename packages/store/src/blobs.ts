@@ -107,12 +107,14 @@ export interface BlobsInit {
   /** At first; `limitBlobs` changes it. */
   readonly blobBytesMax: number;
   readonly snapshotsKept: number;
+  /** Whether the number of blobs is limited, too. */
+  isBounded(): boolean;
   /** Wall clock, ms. */
   now(): number;
 }
 
 /** Opens the files below the store's folder; unless read-only, what a crash left is removed first. */
-export function createBlobs(first: BlobsInit, database: Database): Blobs & History {
+export function createBlobs(first: BlobsInit, database: Database): Blobs & History & { countMax(): number } {
   const init = { ...first };
   const index = createBlobIndex(database, init.directory);
   if (!init.readOnly) index.reconcile(init.isCopy ?? false);
@@ -150,6 +152,7 @@ export function createBlobs(first: BlobsInit, database: Database): Blobs & Histo
 
   return {
     blobBytes: index.blobBytes,
+    countMax: () => countMaxOf(init),
     limitBlobs(bytesMax) {
       requireWritable(init);
       init.blobBytesMax = bytesMax;
@@ -267,12 +270,12 @@ async function putBlob(
   prune(init, index);
 }
 
+const countMaxOf = (init: BlobsInit): number =>
+  Math.ceil(blobCountMax * Math.max(1, init.blobBytesMax / blobBytesMax));
+
 function pruneByCount(init: BlobsInit, index: BlobIndex, database: Database): void {
-  if (!Number.isFinite(init.blobBytesMax)) return;
-  const surplus = Math.min(
-    blobsRemovedAtOnce,
-    index.count() - blobCountMax * Math.max(1, init.blobBytesMax / blobBytesMax),
-  );
+  if (!init.isBounded()) return;
+  const surplus = Math.min(blobsRemovedAtOnce, index.count() - countMaxOf(init));
   if (surplus < 1) return;
   const doomed: IndexedFile[] = [];
   index.eachOldest((file, storedMs) => storedMs < init.now() - blobRecentMs && doomed.push(file) < surplus);

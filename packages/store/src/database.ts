@@ -40,6 +40,7 @@ const schema = `
     position INTEGER NOT NULL, PRIMARY KEY (cid, blob, position)) STRICT, WITHOUT ROWID;
   CREATE INDEX chunks_by_blob ON chunks (blob);
   CREATE TABLE pins (cid TEXT PRIMARY KEY) STRICT, WITHOUT ROWID;
+  INSERT INTO facts (name, value) VALUES ('retention', 'bounded');
   PRAGMA application_id = ${applicationId};
   PRAGMA user_version = ${storeFormat};
 `;

@@ -10,6 +10,7 @@ type Fact =
   | 'voteKey'
   | 'mark'
   | 'marking'
+  | 'retention'
   | 'sentSince';
 
 /** A fact about the folder itself, such as the run and the peer that it belongs to. */

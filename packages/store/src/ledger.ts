@@ -78,7 +78,7 @@ export interface Settings {
 export interface Metrics {
   /**
    * One value per name and height, the last one counts. Survives the process; a power failure may take the last few.
-   * Rounds before the latest 2,048 are thinned.
+   * A bounded retention thins the rounds before the latest 2,048.
    */
   putMetric(metric: {
     readonly height: number;
@@ -117,7 +117,7 @@ const rowsAtMost = (count: number): number =>
 const stateKey = (height: number): string => `state/${String(height).padStart(10, '0')}`;
 
 /** Records, entries, settings and metrics in the database of the folder `directory`. Methods throw `StoreError`. */
-export function createLedger(database: Database, directory: string): Ledger {
+export function createLedger(database: Database, directory: string, isBounded: () => boolean): Ledger {
   const runId = (): Cid | undefined => factOf(database, 'run') as Cid | undefined;
   return {
     get runId() {
@@ -140,7 +140,7 @@ export function createLedger(database: Database, directory: string): Ledger {
     ...entriesIn(database),
     ...statesIn(database),
     ...settingsIn(database),
-    ...metricsIn(database, metricsThinner(database)),
+    ...metricsIn(database, metricsThinner(database, isBounded)),
     atomically: (work) => database.atomically(work),
   };
 }

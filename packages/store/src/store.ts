@@ -5,7 +5,7 @@ import { makeFolder } from '@murmuration/files';
 import { type BestStates, createBestStates } from './best-state.ts';
 import { type Blobs, createBlobs, requireWritable } from './blobs.ts';
 import { type Database, openDatabase } from './database.ts';
-import { blobBytesMax, snapshotsKept } from './defaults.ts';
+import { blobBytesMax, metricRoundsWhole, snapshotsKept } from './defaults.ts';
 import { type Downloads, openDownload, openDownloads } from './download.ts';
 import { StoreError, storeErrorOf } from './errors.ts';
 import { createEvaluatedStates, type EvaluatedStates } from './evaluated-states.ts';
@@ -16,6 +16,7 @@ import { createLedger, type Ledger } from './ledger.ts';
 import { checkHeader } from './ledger-format.ts';
 import { lockFolder } from './lock.ts';
 import { isCopy, markFolder, markLost } from './mark.ts';
+import { createRetaining, type Retaining } from './retention.ts';
 import { readRunSecret, writeRunSecret } from './run-secret.ts';
 import { createSentBook, type SentBook } from './sent-book.ts';
 import { createVoteKey, readVoteKey, type VoteKey } from './vote-key.ts';
@@ -27,7 +28,7 @@ export interface StoreInit {
   readonly runId?: Cid;
   /**
    * Blobs beyond this many bytes are pruned, oldest first; pinned, recent ones and snapshots stay. `Infinity` keeps
-   * all.
+   * all, and every metric.
    */
   readonly blobBytesMax?: number;
   /** The newest this many snapshots stay. Default 2. */
@@ -40,7 +41,15 @@ export interface StoreInit {
 }
 
 /** The opened folder of one peer. */
-export interface Store extends Ledger, Blobs, History, Downloads, BestStates, EvaluatedStates, SentBook {
+export interface Store
+  extends Ledger,
+    Blobs,
+    History,
+    Downloads,
+    BestStates,
+    EvaluatedStates,
+    SentBook,
+    Retaining {
   readonly directory: string;
   readonly identity: Identity;
   /** What the peers of a closed run share; `undefined` for an open one. */
@@ -55,6 +64,8 @@ export interface Store extends Ledger, Blobs, History, Downloads, BestStates, Ev
   readonly isRestored: boolean;
   /** Makes a new vote key and says so; what the old one signed no longer matters. Durable when it returns. */
   renewVoteKey(): VoteKey;
+  /** What a bounded retention keeps: so many blobs, and all metrics of so many rounds. */
+  bounds?(): { readonly blobs: number; readonly metricRounds: number };
   /** Folds the write-ahead log into the ledger and releases the lock. Twice is once. */
   close(): void;
 }
@@ -85,17 +96,20 @@ function storeOf(init: StoreInit, database: Database, release: () => void): Stor
   const hasLostLedger = isKeyAlone(directory, database);
   if (hasLostLedger && !readOnly) markLost(database);
   const identity = identityOf(directory, database, readOnly);
-  const ledger = createLedger(database, directory);
+  const retaining = createRetaining(database, init.blobBytesMax === Number.POSITIVE_INFINITY);
+  const isBounded = (): boolean => retaining.retention() === 'bounded';
+  const ledger = createLedger(database, directory, isBounded);
   const mayBind = !readOnly || ledger.runId !== undefined;
   if (init.runId !== undefined && mayBind) ledger.bindRun(init.runId);
   let isRestored = hasLostLedger || isCopy(directory, database);
-  const blobs = createBlobs(
+  const { countMax, ...blobs } = createBlobs(
     {
       directory,
       readOnly,
       isCopy: isRestored,
       blobBytesMax: init.blobBytesMax ?? blobBytesMax,
       snapshotsKept: init.snapshotsKept ?? snapshotsKept,
+      isBounded,
       now: () => Date.now(),
     },
     database,
@@ -106,6 +120,8 @@ function storeOf(init: StoreInit, database: Database, release: () => void): Stor
   return {
     ...ledger,
     ...blobs,
+    ...retaining,
+    bounds: () => ({ blobs: countMax(), metricRounds: metricRoundsWhole }),
     ...createSentBook(database, { now: () => Date.now() }),
     ...createBestStates(directory, ledger, () => requireWritable(init)),
     ...createEvaluatedStates(directory, () => requireWritable(init)),

@@ -15,10 +15,10 @@ const thin = `DELETE FROM metrics WHERE height < ? AND height NOT IN (
   UNION ${leastBySplit('value')} UNION ${leastBySplit('height')})`;
 
 /** Returns what to call with the height of each new metric. */
-export function metricsThinner(database: Database): (height: number) => void {
+export function metricsThinner(database: Database, isBounded: () => boolean): (height: number) => void {
   let dueHeight = 2 * metricRoundsWhole;
   return (height) => {
-    if (height < dueHeight) return;
+    if (height < dueHeight || !isBounded()) return;
     dueHeight = height + metricRoundsWhole;
     database.runRelaxed(thin, height - metricRoundsWhole, Math.ceil(Math.log2(height / metricBucketsMax)));
   };

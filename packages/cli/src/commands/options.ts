@@ -372,9 +372,15 @@ export const withAdvancedPeerOptions = (command: Command): Command =>
     )
     .option(
       '--archive',
-      'keep every delta and ledger entry, so that the run can be replayed from the first round',
+      'keep every delta, ledger entry and metric, so that the run can be replayed from the first round',
     )
-    .option('--no-archive', 'prune old deltas and ledger entries (default)')
+    .option('--no-archive', 'prune old deltas (default)')
+    .addOption(
+      new Option(
+        '--retention <kind>',
+        'full keeps every ledger entry and metric; bounded prunes old ones, as a new data directory does',
+      ).choices(['full', 'bounded']),
+    )
     .optionsGroup('End of the run:')
     .option('--until-end', 'exit soon after the last round (default without a terminal, and with --json)')
     .option('--no-until-end', 'keep serving the model to late peers (default in a terminal)')
@@ -413,6 +419,7 @@ export interface PeerOptions extends LimitOptions, DataOptions, ComputeSettings 
   readonly trainer?: string[] | false;
   readonly launch?: string[];
   readonly archive?: boolean;
+  readonly retention?: 'full' | 'bounded';
   readonly announce?: string[];
   readonly tlsCert?: string;
   readonly tlsKey?: string;

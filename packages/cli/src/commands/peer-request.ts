@@ -50,6 +50,7 @@ export const peerRequestOf = (options: PeerOptions): PeerRequest => ({
   trainer: orNone(options.trainer),
   launch: options.launch,
   archive: options.archive,
+  retention: options.retention,
   patience: orNone(options.patience),
   role: options.observer === undefined ? undefined : options.observer ? 'observer' : 'guest',
   allow: orNone(options.allow),

@@ -22,7 +22,7 @@ import { planInWords } from '../words/amendment-in-words.ts';
 import { reachableInWords } from '../words/dial-in-words.ts';
 import { copiesInWords, editionRows } from '../words/edition-in-words.ts';
 import { evaluationRows } from '../words/evaluations-in-words.ts';
-import { formatBytes, formatCount, formatDuration, formatShare } from '../words/format.ts';
+import { counted, formatBytes, formatCount, formatDuration, formatShare } from '../words/format.ts';
 import { restReason } from '../words/limits-in-words.ts';
 import { lossInWords } from '../words/loss-in-words.ts';
 import { metricsLine } from '../words/metrics-in-words.ts';
@@ -46,6 +46,12 @@ const blobsInWords = ({
   bytesMax === null
     ? `${formatBytes(bytes)}, all kept (--archive)`
     : `${formatBytes(bytes)}, old ones are pruned above ${formatBytes(bytesMax)}`;
+
+const retentionInWords = (kept: NonNullable<PeerStatus['retention']>): string =>
+  kept.kind === 'full'
+    ? 'full: keeps every ledger entry and metric'
+    : `bounded: keeps ${counted(kept.blobs, 'blob')}, all metrics of ${counted(kept.metricRounds, 'round')}, and ` +
+      `${formatBytes(kept.ledgerBytes)} of the ledger (at least ${counted(kept.ledgerRounds, 'round')})`;
 
 /** Who the members are in number, who of them votes, and whether we do. */
 function membershipLines(status: PeerStatus, isRunning: boolean): string[][] {
@@ -145,6 +151,7 @@ function workLines(status: PeerStatus, timeMs: number, isRunning: boolean): stri
     ...(device && !status.trainer ? [['device', `${device.name}: ${device.reason}`]] : []),
     ...(status.trainer ? trainerLines(status.trainer) : []),
     ...(blobs ? [['blobs', blobsInWords(blobs)]] : []),
+    ...(status.retention ? [['retention', retentionInWords(status.retention)]] : []),
     ['traffic', `${formatBytes(traffic.sent)} sent, ${formatBytes(traffic.received)} received`],
     ['as of', new Date(timeMs).toISOString()],
   ];

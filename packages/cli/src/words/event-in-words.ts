@@ -229,6 +229,8 @@ export function eventInWords(event: PeerEvent): string | undefined {
       return undefined;
     case 'checkpoints':
       return `saving a checkpoint of ${formatBytes(event.bytes)} every ${formatDuration(1_000 * event.intervalSeconds)}: a crash loses at most that much unsent training, and no certified round. --daily-writes changes this`;
+    case 'entries-missing':
+      return `cannot catch up: no connected peer has round ${event.round}, and this peer keeps its whole ledger. Connect it to an --archive peer, or start it with --no-archive --retention bounded, which skips ahead and deletes its old rounds`;
     case 'disk-low':
       return `the disk is nearly full: ${formatBytes(event.freeBytes)} free, and training is paused below ${formatBytes(event.restsBelow)}. Free up space, or limit this peer's disk use with \`murmur limits --disk\``;
     case 'limits':

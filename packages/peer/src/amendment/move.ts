@@ -5,7 +5,6 @@ import { encodeState, genesisState } from '@murmuration/protocol/internal';
 import { importBlob, type Store, verifyBlob } from '@murmuration/store';
 import { invitationSetting, invitedRoleIn } from '../connecting/stored-invitation.ts';
 import type { PeerError } from '../errors.ts';
-import { savedConfig } from '../peer-config.ts';
 import { pruneEarlierRuns } from '../pruning/prune-ledger.ts';
 import { stagedFolder, stagedPath, stageRound } from './own-amendment.ts';
 
@@ -52,7 +51,7 @@ export async function moveStore(
   flushFolderSync(store.directory);
   const isInvitedVolunteer = run.pools && successor.pools && invitedRoleIn(store) === 'guest';
   store.atomically(() => {
-    if (!savedConfig(store).archive) pruneEarlierRuns(store, run);
+    pruneEarlierRuns(store, run);
     store.moveTo?.({
       runId,
       height,

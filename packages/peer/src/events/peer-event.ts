@@ -306,6 +306,8 @@ export type PeerEvent =
   | { readonly kind: 'withdrawn'; readonly round: number; readonly by: readonly PeerId[] }
   /** The engine (the training process) died and was restarted. */
   | { readonly kind: 'engine-restarted'; readonly reason: string }
+  /** No connected peer has the ledger entry of `round`. An archive, or a peer with full retention, waits for it. */
+  | { readonly kind: 'entries-missing'; readonly round: number }
   /** Disk space is low, even after old blobs were deleted. Training pauses below `restsBelow` free bytes. */
   | { readonly kind: 'disk-low'; readonly freeBytes: number; readonly restsBelow: number }
   /** The privacy guarantee differs from that of the previous start; `null` means no differential privacy. */

@@ -96,6 +96,16 @@ export interface PeerStatus {
   readonly trainer?: TrainerStatus | undefined;
   /** Bytes of all blobs that are no snapshots, and of how many at most old ones stay; `null`: all stay. */
   readonly blobs: { readonly bytes: number; readonly bytesMax: number | null };
+  /** What stays besides: so many blobs, all metrics of so many rounds, and the larger of two spans of the ledger. */
+  readonly retention?:
+    | { readonly kind: 'full' }
+    | {
+        readonly kind: 'bounded';
+        readonly blobs: number;
+        readonly metricRounds: number;
+        readonly ledgerBytes: number;
+        readonly ledgerRounds: number;
+      };
   /** Whether others can reach this peer, and what they have tried. */
   readonly surroundings: Surroundings;
   readonly traffic: Traffic;

@@ -23,6 +23,7 @@ import {
 import { PeerError } from '../errors.ts';
 import { getJson, putJson } from '../json-settings.ts';
 import { type LedgerNetwork, offeredHeight } from '../ledger/fetch-epochs.ts';
+import { isBounded } from '../pruning/retention.ts';
 import { sleep } from '../sleep.ts';
 import { beginAt, skipAhead } from './skip-ahead.ts';
 
@@ -59,7 +60,7 @@ function compareWithStore(runId: Cid, checkpoint: Checkpoint, store: Store): voi
  * `PeerError` `bad-checkpoint` when those who answer have another block than the trusted one.
  */
 export async function fetchBase(
-  init: { readonly run: RunConfig; readonly runId: Cid; readonly isArchive?: boolean },
+  init: { readonly run: RunConfig; readonly runId: Cid },
   components: Components,
   signal: AbortSignal,
 ): Promise<void> {
@@ -70,7 +71,7 @@ export async function fetchBase(
   if (checkpoint) components.onWait();
   const base = checkpoint && (await askAll({ ...init, checkpoint }, components, signal));
   if (base) return beginAt(store, init, base);
-  for (const peer of init.isArchive ? [] : network.connected().slice(0, joinAskedMax))
+  for (const peer of isBounded(store) ? network.connected().slice(0, joinAskedMax) : [])
     if (await skipAhead({ ...init, peer, roundsMax: joinRoundsMax }, { store, network, signal })) return;
 }
 

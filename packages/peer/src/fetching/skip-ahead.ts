@@ -9,6 +9,7 @@ import { fetchProvenBase, isServed, type LedgerNetwork, offeredHeight } from '..
 import { baseSetting, type NamedRun } from '../ledger/ledger-base.ts';
 import { LedgerIndex } from '../ledger/ledger-index.ts';
 import { citedRounds } from '../pruning/prune-ledger.ts';
+import { isBounded } from '../pruning/retention.ts';
 
 interface SkipInit extends NamedRun {
   readonly peer: PeerId;
@@ -23,6 +24,8 @@ interface SkipComponents {
   readonly signal: AbortSignal;
   /** Stops whoever writes the ledger, or returns false. */
   mayBeginAt?(height: number): boolean;
+  /** No connected peer has this entry, and the retention forbids skipping it. */
+  onMissing?(height: number): void;
 }
 
 /** Replaces the stored entries by those of a base above them, in one transaction. */
@@ -48,7 +51,12 @@ export async function skipAhead(init: SkipInit, components: SkipComponents): Pro
   const isAbove = (height: number): boolean => firstEntryAt(run, height) > last() + 1;
   const offered = await offeredHeight(peer, components);
   if (!isAbove(offered)) return false;
-  if (offered - last() <= roundsMax && (await isServed(last() + 1, components))) return false;
+  const fetchesAll = !isBounded(store) || offered - last() <= roundsMax;
+  if (fetchesAll && (await isServed(last() + 1, components))) return false;
+  if (!isBounded(store)) {
+    components.onMissing?.(last() + 1);
+    return false;
+  }
   const index = new LedgerIndex(store, runId);
   const series = 1 - index.read().series;
   const onSteps = (steps: readonly Uint8Array[], from: number): void =>

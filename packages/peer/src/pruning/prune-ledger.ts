@@ -1,4 +1,4 @@
-/** R328: A peer that is no archive keeps a window of entries. */
+/** R328: A peer with a bounded retention keeps a window of entries. */
 
 import type { RunConfig } from '@murmuration/base';
 import { firstEntryAt } from '@murmuration/protocol/internal';
@@ -7,6 +7,7 @@ import { ledgerWindow } from '../defaults.ts';
 import { baseSetting, type NamedRun, startAt } from '../ledger/ledger-base.ts';
 import { LedgerIndex } from '../ledger/ledger-index.ts';
 import { loadReleases } from '../releases/stored-releases.ts';
+import { isBounded } from './retention.ts';
 
 /** Rounds whose entries certify a model that the owner may still ask for. The store adds those of its snapshots. */
 export function citedRounds(store: Store, run: RunConfig): readonly number[] {
@@ -21,6 +22,7 @@ export function pruneLedger(
   named: NamedRun,
   window: typeof ledgerWindow = ledgerWindow,
 ): boolean {
+  if (!isBounded(store)) return false;
   const { run, runId } = named;
   const index = new LedgerIndex(store, runId);
   const { series, marks } = index.read();
@@ -45,6 +47,7 @@ export function pruneEarlierRuns(
   run: RunConfig,
   window: typeof ledgerWindow = ledgerWindow,
 ): void {
+  if (!isBounded(store)) return;
   const [newest] = store.entries(store.lastHeight() ?? 0, 1);
   const oldest = newest ? newest.height - Math.max(window.rounds, window.bytes / newest.bytes.length) : 0;
   const first = store.lineage?.().findLast(({ height }) => height <= oldest)?.height;

@@ -12,12 +12,16 @@ import type { RoundWaitWatch } from '../events/round-wait.ts';
 import { lastStatus, saveStatus } from '../events/saved-status.ts';
 import type { LimitsWatch } from '../limits/limits-watch.ts';
 import { type PeerConfig, trainsWith } from '../peer-config.ts';
+import { retentionStatus } from '../pruning/retention.ts';
 import type { LoopDelay } from '../session/loop-delay.ts';
 import type { Session } from '../session/session.ts';
 import type { Sessions } from '../session/sessions.ts';
 
 interface StatusComponents {
-  readonly store: Pick<Store, 'identity' | 'blobBytes' | 'getSetting' | 'putSetting'>;
+  readonly store: Pick<
+    Store,
+    'identity' | 'blobBytes' | 'retention' | 'bounds' | 'getSetting' | 'putSetting'
+  >;
   readonly sessions: Pick<Sessions, 'current' | 'engineMemory'>;
   readonly limits: Pick<LimitsWatch, 'limits' | 'rest' | 'blobBytesMax'>;
   readonly copies: Pick<Copies, 'newest'>;
@@ -151,6 +155,7 @@ export class StatusReporter {
         bytes: store.blobBytes(),
         bytesMax: limits.blobBytesMax,
       },
+      retention: retentionStatus(store),
       surroundings: network?.surroundings() ?? { tried: [] },
       traffic: network?.traffic() ?? { sent: 0, received: 0, byProtocol: {} },
       loopDelayP99Ms: loopDelay.p99Ms(),

@@ -4,6 +4,7 @@ import type { ReplicaView } from '@murmuration/protocol';
 import { type Store, StoreError } from '@murmuration/store';
 import { indexSliceMs, returnRoundsMax, skipAskEveryMs, skipStalledMs } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
+import type { PeerEvent } from '../events/peer-event.ts';
 import { skipAhead } from '../fetching/skip-ahead.ts';
 import type { LedgerNetwork } from '../ledger/fetch-epochs.ts';
 import type { NamedRun } from '../ledger/ledger-base.ts';
@@ -16,28 +17,28 @@ interface LedgerWatchComponents {
   readonly network: LedgerNetwork;
   readonly signal: AbortSignal;
   view(): ReplicaView;
+  onEvent(event: PeerEvent): void;
   /** Ends the session at once. */
   fail(error: unknown): void;
 }
 
 export class LedgerWatch {
   readonly #named: NamedRun;
-  readonly #isArchive: boolean;
   readonly #components: LedgerWatchComponents;
   readonly #running = new Set<string>();
   readonly #askedMs = new Map<PeerId, number>();
   #indexer: LedgerIndexer | undefined;
   #progress = { height: -1, timeMs: 0 };
+  #missingRound: number | undefined;
 
-  constructor({ run, runId }: NamedRun, isArchive: boolean, components: LedgerWatchComponents) {
+  constructor({ run, runId }: NamedRun, components: LedgerWatchComponents) {
     this.#named = { run, runId };
-    this.#isArchive = isArchive;
     this.#components = components;
   }
 
   look(): void {
     this.#spawn('index', () => this.#index());
-    if (!this.#isArchive) this.#spawn('skip', () => this.#skip());
+    this.#spawn('skip', () => this.#skip());
   }
 
   #spawn(name: string, task: () => Promise<void>): void {
@@ -56,7 +57,7 @@ export class LedgerWatch {
     this.#indexer ??= new LedgerIndexer(store, this.#named);
     const indexer = this.#indexer;
     let sinceMs = performance.now();
-    while (indexer.advance() || (!this.#isArchive && pruneLedger(store, this.#named))) {
+    while (indexer.advance() || pruneLedger(store, this.#named)) {
       if (performance.now() - sinceMs < indexSliceMs) continue;
       await sleep(indexSliceMs, signal);
       sinceMs = performance.now();
@@ -65,7 +66,7 @@ export class LedgerWatch {
 
   /** A ledger that stands still may lack entries that all neighbors have pruned. */
   async #skip(): Promise<void> {
-    const { network, view, fail } = this.#components;
+    const { network, view, fail, onEvent } = this.#components;
     const { known, behind, final, opens } = view();
     const nowMs = performance.now();
     if (known !== this.#progress.height) this.#progress = { height: known, timeMs: nowMs };
@@ -80,6 +81,10 @@ export class LedgerWatch {
       fail(new PeerError(`The ledger continues at round ${height}.`, { code: 'skipped-ahead' }));
       return true;
     };
+    const onMissing = (round: number): void => {
+      if (round !== this.#missingRound) onEvent({ kind: 'entries-missing', round });
+      this.#missingRound = round;
+    };
     await skipAhead(
       {
         ...this.#named,
@@ -87,7 +92,7 @@ export class LedgerWatch {
         roundsMax: returnRoundsMax,
         known: { height: final.height, opened: opens.opened },
       },
-      { ...this.#components, mayBeginAt },
+      { ...this.#components, mayBeginAt, onMissing },
     );
   }
 }

@@ -249,7 +249,8 @@ export class Session {
       { run: init.run, self: store.identity.peer, config: init.config },
       { engine, store, onScores: (scores) => this.#testimony.noteScores(scores) },
     );
-    this.#ledger = new LedgerWatch(init, init.config.archive, {
+    this.#ledger = new LedgerWatch(init, {
+      onEvent: (event) => components.onEvent(event),
       store,
       network,
       signal: this.#abort.signal,
