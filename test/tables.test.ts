@@ -229,19 +229,21 @@ test('a run reads the columns of describeTable as they were inferred, and declar
   assert.equal((await runOf(saved(t, '[columns]\nward = ["a0"]\noutcome = [0, 1]'))).protocol, 6);
 });
 
-test('a new run keeps the rows and the index of a rare class, without its name', async (t) => {
+test('a new run keeps the rows, the index and the name of a rare class, as does the map of 0.7.0', async (t) => {
   const data = [
     saved(t, `ward,icd\n${'north,250.1\nsouth,V45\n'.repeat(20)}north,250.10\nnorth,kuru\nsouth,typo\n`),
   ];
   const request = { directory: temporaryFolder(t), data, label: 'icd', classMap: { typo: 'kuru' } };
+  async function countsOf(schema: SettingsOf<'table'>, classMap: object) {
+    const [targets] = (await encodeTable(data, schema, { classMap })).columns;
+    return targets.classes.map(({ name, count }) => `${name} ${count}`).join(', ');
+  }
+  const label = { name: 'icd', classes: ['250.1', 'rare-1', 'rare-2', 'V45'] };
+  const neutral = { '250.10': 'rare-1', kuru: 'rare-2', typo: 'rare-2' };
   for (const classWeights of ['balanced', [['kuru', 9]]]) {
-    const { run, classMap } = await planTraining({ ...request, classWeights });
-    assert.doesNotMatch(JSON.stringify(run.data), /kuru|250\.10/);
-    const [targets] = (await encodeTable(data, run.data, { classMap })).columns;
-    assert.deepEqual(
-      targets.classes.map(({ name, count }) => `${name} ${count}`),
-      ['250.1 20', 'rare-1 1', 'rare-2 2', 'V45 20'],
-    );
+    const { run } = await planTraining({ ...request, classWeights });
+    assert.equal(await countsOf(run.data, request.classMap), '250.1 20, 250.10 1, kuru 2, V45 20');
+    assert.equal(await countsOf({ ...run.data, label }, neutral), '250.1 20, rare-1 1, rare-2 2, V45 20');
   }
 });
 

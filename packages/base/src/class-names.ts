@@ -26,6 +26,15 @@ export const classNamesKey = 'murmuration.class_names';
 /** Local labels, each with the name of the run's class that it stands for. */
 export type ClassMap = Readonly<Record<string, string>>;
 
+/** A name that hides the real one of a class of few patients. */
+export const isNeutralClass = (name: string): boolean => /^rare-\d+$/i.test(name);
+
+/** Scripts for 0.7.0 map a rare label to its neutral name. That has no effect in a run with only real names. */
+export const applicableMap = (classes: readonly string[], map: ClassMap = {}): ClassMap =>
+  classes.some(isNeutralClass)
+    ? map
+    : Object.fromEntries(Object.entries(map).filter(([, name]) => !isNeutralClass(name)));
+
 /** Returns a function from a local label to the index of its class, or to `undefined` if the run has no such class. */
 export function classIndexer(
   classes: readonly string[],
@@ -52,6 +61,9 @@ export const unknownClassesInWords = (
   classes: readonly string[],
 ): string =>
   `Cannot use ${source}: the run has no class ${namesInWords(labels)}. Its classes are ${namesInWords(classes)}. ` +
+  (classes.some(isNeutralClass)
+    ? `A name such as "${classes.find(isNeutralClass)}" stands for a class of few patients, whose real name the run withholds. Ask the founder which label it is. `
+    : '') +
   'Rename the labels, or map each to a class with --map-class LABEL=CLASS.';
 
 /** What is wrong with a peer's map in a run with these classes, if anything. */
@@ -60,7 +72,9 @@ export function problemOfClassMap(
   map: ClassMap = {},
 ): string | undefined {
   const indexOf = classIndexer(classes ?? []);
-  const unknown = [...new Set(Object.values(map))].filter((name) => indexOf(name) === undefined);
+  const unknown = [...new Set(Object.values(classes ? applicableMap(classes, map) : map))].filter(
+    (name) => indexOf(name) === undefined,
+  );
   if (unknown.length === 0) return undefined;
   return classes
     ? `Cannot map labels to ${namesInWords(unknown)}: the run's classes are ${namesInWords(classes)}. ` +

@@ -1,12 +1,12 @@
 /** For our other packages only: any release may change these. */
 
 export { type ByteQuantizer, createByteQuantizer, doubles } from './byte-quantizer.ts';
+export { applicableMap, isNeutralClass } from './class-names.ts';
 export { maskedParametersMax, maskedTraffic } from './masked-size.ts';
 export { genesisHeightOf, originOf, skippedRoundsOf } from './run-lineage.ts';
 export { cid as cidSchema, peerId as peerIdSchema } from './schemas.ts';
 export {
   areCodes,
-  isNeutralClass,
   minusSigns,
   missingCodesOf,
   type Scaling,

@@ -38,6 +38,3 @@ export function areCodes(names: readonly string[]): boolean {
 
 /** Spellings of the category `-`. */
 export const minusSigns: readonly string[] = ['-', '−', '–', '—'];
-
-/** The name that a run has for a class of few patients. */
-export const isNeutralClass = (name: string): boolean => /^rare-\d+$/i.test(name);

@@ -1,6 +1,6 @@
 /** What a column is, by its name and values: a number, a category, or something that a model must not read. */
 import { namesInWords, type TableColumn, type TableLabel, tableClip } from '@murmuration/base';
-import { missingCodesOf } from '@murmuration/base/internal';
+import { isNeutralClass, missingCodesOf } from '@murmuration/base/internal';
 import { inferredCategoriesMax, numericClassesMax, publishedPatientsMin } from '../defaults.ts';
 import { boundOf, unsavedFormula } from './cells.ts';
 import { isIdentifierName, isIndexName, isNamedAs } from './column-names.ts';
@@ -130,11 +130,18 @@ function areCounts(name: string, values: readonly ProfiledValue[]): boolean {
   );
 }
 
+export interface LabelOptions {
+  /** With it, a class of fewer than five patients is reported and not refused. */
+  readonly onRareClass?: (warning: string) => void;
+  /** A few different numbers are classes, even if they look like counts. */
+  readonly needsClasses?: boolean;
+}
+
 /** The label, or why the column cannot be one. */
 export function labelOf(
   name: string,
   profile: ColumnProfile,
-  onRareClass?: (problem: string, rare: readonly string[]) => void,
+  { onRareClass, needsClasses }: LabelOptions,
 ): TableLabel | string {
   const isCoded = hasCodes(name, profile);
   const values = profile.values(isCoded);
@@ -145,7 +152,8 @@ export function labelOf(
   const isCount = areIntegers && areCounts(name, values);
   const areFew = length <= Math.min(count / 2, areIntegers ? numericClassesMax : 10);
   const isSparse = length > 5 && rare.length > 0 && !isNamedAs(name, 'class');
-  if (!isCoded && isNumeric(profile, values) && length > 2 && (isCount || isSparse || !areFew)) {
+  const isQuantity = !areFew || (!needsClasses && (isCount || isSparse));
+  if (!isCoded && isNumeric(profile, values) && length > 2 && isQuantity) {
     const quantity = quantityOf(profile);
     if (!quantity) return `has values of ${fewPatients}`;
     const { scaling, isSkewed } = quantity;
@@ -156,10 +164,15 @@ export function labelOf(
   }
   if (length > inferredCategoriesMax || (count > 20 && length > count / 2))
     return 'has too many different values for classes, and they are not numbers';
-  if (rare.length > 0) {
-    const problem = `has ${fewPatients} with ${namesInWords(rare)}, and all peers would see that value (--map-class LABEL=CLASS merges classes)`;
-    if (!onRareClass) return problem;
-    onRareClass(`Column ${JSON.stringify(name)} ${problem}.`, rare);
+  const named = rare.filter((each) => !isNeutralClass(each));
+  if (named.length > 0) {
+    const problem = `has ${fewPatients} with ${namesInWords(named)}`;
+    if (!onRareClass)
+      return `${problem}, and all peers would see that value (--map-class LABEL=CLASS merges classes)`;
+    onRareClass(
+      `Column ${JSON.stringify(name)} ${problem}. Class names go to all peers and into exports, which reveals that this table has such a patient. ` +
+        'To withhold a name, share only the link of a new run with --map-class LABEL=rare-1.',
+    );
   }
   return { name, classes: values.map((value) => value.name) };
 }

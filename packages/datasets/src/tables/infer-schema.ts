@@ -3,13 +3,13 @@ import { type ClassMap, EngineError, type TableColumn, type TableLabel } from '@
 import { madeUpRowsMax } from '../defaults.ts';
 import { isIndexName, namesTotals } from './column-names.ts';
 import { ColumnProfile } from './column-profile.ts';
-import { columnOf, labelOf } from './column-types.ts';
+import { columnOf, type LabelOptions, labelOf } from './column-types.ts';
 import { classRenamer } from './label-encoding.ts';
 import { PatientFinder } from './patients.ts';
 import { type Notation, readRows } from './read-rows.ts';
 import { type Cells, columnKeyOf } from './sheet.ts';
 
-export interface SchemaOptions {
+export interface SchemaOptions extends LabelOptions {
   /** The column to predict. */
   readonly label?: string | undefined;
   /** They replace the label's own values. */
@@ -19,8 +19,6 @@ export interface SchemaOptions {
   readonly unit?: string | undefined;
   /** Whether all peers may know the table. */
   readonly isExample?: boolean;
-  /** With it, a class of fewer than five patients is reported and not refused. */
-  readonly onRareClass?: (problem: string, rare: readonly string[]) => void;
 }
 
 export interface LeftColumn {
@@ -109,10 +107,7 @@ export async function inferSchema(paths: readonly string[], options: SchemaOptio
   }
   const own = labelKey === undefined ? undefined : found.get(labelKey);
   const inferred =
-    own &&
-    (classes
-      ? { name: own.name, classes: [...classes] }
-      : labelOf(own.name, own.profile, options.onRareClass));
+    own && (classes ? { name: own.name, classes: [...classes] } : labelOf(own.name, own.profile, options));
   const patient = patients && patients.count < rows && { patient: patients.column };
   if (typeof inferred !== 'string')
     return { columns, label: inferred, ...patient, leftOut, ...(isMadeUp && { isMadeUp }) };

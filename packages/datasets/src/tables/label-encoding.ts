@@ -1,5 +1,5 @@
 import { type ClassMap, namesInWords, type TableLabel } from '@murmuration/base';
-import { isNeutralClass, type Scaling, type TableReading } from '@murmuration/base/internal';
+import { applicableMap, isNeutralClass, type Scaling, type TableReading } from '@murmuration/base/internal';
 import { type Cell, categoryIndexer } from './cells.ts';
 import { type Encoding, type InputPart, numberReader, RowValues } from './encodings.ts';
 
@@ -24,7 +24,10 @@ const numberPart = (input: string, values: RowValues): InputPart => ({
 export function labelEncodingOf(label: TableLabel, classMap?: ClassMap, reading?: TableReading): Encoding {
   const values = new RowValues();
   if ('classes' in label) {
-    const [indexOf, renamed] = [categoryIndexer(label.classes, reading), classRenamer(classMap)];
+    const [indexOf, renamed] = [
+      categoryIndexer(label.classes, reading),
+      classRenamer(applicableMap(label.classes, classMap)),
+    ];
     return {
       values,
       expected: `one of the run's classes (${namesInWords(label.classes)})`,

@@ -72,8 +72,7 @@ export async function describeTable(options: DescribeTableOptions): Promise<Desc
     ...settings,
     label,
     classes,
-    onRareClass: (problem: string) =>
-      warnings.push(`${problem} \`train\` shares it only with --classes or a declared --schema.`),
+    onRareClass: (warning: string) => warnings.push(warning),
   } as const;
   const found: TableSchema = saved
     ? { columns: saved.data.columns, label: saved.data.label, ...patientOf(saved.data), leftOut: [] }

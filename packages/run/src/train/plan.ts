@@ -17,7 +17,6 @@ import { rememberBaseModel } from './base-model.ts';
 import { balancedWeights } from './recipes/balanced-weights.ts';
 import { maskedRecipe } from './recipes/masked.ts';
 import type { PlanFacts } from './recipes/plan-facts.ts';
-import { mappedName } from './recipes/rare-classes.ts';
 import { checkSitesModel, checkSitesRequest, withSharedPrivacy } from './recipes/sites.ts';
 import { termsOf } from './recipes/terms.ts';
 import { type TaskName, taskNameOf, tasks } from './tasks/tasks.ts';
@@ -78,12 +77,9 @@ export async function planNewRun(given: Request, workspace: string): Promise<New
     trunk,
     found = foundWith,
   } = await tasks[task].prepare(request, workspace);
-  const { classMap } = facts;
   checkSitesModel(request, model);
   const classWeights =
-    request.classWeights === 'balanced'
-      ? await balancedWeights(model, { ...request, ...(classMap && { classMap }) })
-      : request.classWeights?.map(([name, weight]) => [mappedName(name, classMap), weight] as const);
+    request.classWeights === 'balanced' ? await balancedWeights(model, request) : request.classWeights;
   const weights = classWeights && { classWeights };
   const usual = { ...terms, ...recipe };
   const chosen = {

@@ -20,7 +20,7 @@ export interface PlanFacts {
   readonly leftOut?: readonly { readonly name: string; readonly reason: string }[];
   /** Present if this peer's rows are split by patient. */
   readonly patients?: { readonly column: string; readonly count: number };
-  /** Present if rare classes have neutral names in the run. It replaces the request's map, and stays with this peer. */
+  /** Present if rare classes have neutral names in a resumed run. It replaces the request's map, and stays with this peer. */
   readonly classMap?: ClassMap;
   /** For this machine. */
   readonly estimate?: { readonly seconds: number; readonly memoryBytes: number };

@@ -1,12 +1,6 @@
 /** Where the schema of a new run comes from. All peers see it, so it never comes from private data. */
 
-import {
-  type ClassMap,
-  dataSettingsOf,
-  namesInWords,
-  type SettingsOf,
-  type TableLabel,
-} from '@murmuration/base';
+import { dataSettingsOf, type SettingsOf, type TableLabel } from '@murmuration/base';
 import { encodeTable, inferSchema, readSchema, type TableSchema } from '@murmuration/datasets';
 import { settledDataPaths } from '../../create/data-paths.ts';
 import { exampleTableOf, privacyUnitOf, whyExampleIsPrivate, whyPrivate } from '../../create/private-data.ts';
@@ -14,7 +8,6 @@ import { notify } from '../../create/progress.ts';
 import type { Request } from '../../create/request.ts';
 import { badOption } from '../../errors.ts';
 import type { PlanFacts } from './plan-facts.ts';
-import { chainedMaps, mappedName, neutralNamesOf } from './rare-classes.ts';
 
 const remedy =
   'Pass --schema FILE with a declared schema, or with an example table that all peers may know. ' +
@@ -23,6 +16,7 @@ const remedy =
 export const schemaWishOf = (request: Request): Parameters<typeof inferSchema>[1] => ({
   label: request.label,
   classes: request.classes,
+  needsClasses: (request.model ?? request.classWeights) !== undefined,
   classMap: request.classMap ?? undefined,
   unit: privacyUnitOf(request),
 });
@@ -31,11 +25,9 @@ export const schemaWishOf = (request: Request): Parameters<typeof inferSchema>[1
 export async function checkTable(
   request: Request,
   data: SettingsOf<'table'>,
-  classMap: ClassMap | undefined,
-): Promise<Pick<PlanFacts, 'patients' | 'classMap'>> {
-  const mapped = classMap ? { classMap } : {};
-  if (!request.data) return mapped;
-  const options = { ...dataSettingsOf(request), ...mapped, unit: privacyUnitOf(request) };
+): Promise<Pick<PlanFacts, 'patients'>> {
+  if (!request.data) return {};
+  const options = { ...dataSettingsOf(request), unit: privacyUnitOf(request) };
   const { rows, skipped, patients, warnings } = await encodeTable(
     settledDataPaths(request.data),
     data,
@@ -44,16 +36,13 @@ export async function checkTable(
   if (skipped)
     notify(request, `Warning: Skipped ${skipped.count} of ${rows + skipped.count} rows: ${skipped.first}.`);
   for (const warning of warnings) notify(request, `Warning: ${warning}`);
-  return patients ? { ...mapped, patients: { column: patients.column, count: patients.count } } : mapped;
+  return patients ? { patients: { column: patients.column, count: patients.count } } : {};
 }
 
 /** From `--schema`, or else from `--data`. Throws `RunError` `bad-option` if that would disclose private data. */
-export async function schemaOf(
-  request: Request,
-): Promise<TableSchema & { readonly label: TableLabel; readonly classMap?: ClassMap }> {
-  const rare: string[] = [];
-  const onRareClass = (_: string, names: readonly string[]): void => void rare.push(...names);
-  // A survival model finds its event by name.
+export async function schemaOf(request: Request): Promise<TableSchema & { readonly label: TableLabel }> {
+  const onRareClass = (warning: string): void => notify(request, `Warning: ${warning}`);
+  // A survival model finds its event by name, so it cannot withhold that.
   const wanted = { ...schemaWishOf(request), ...(request.duration === undefined && { onRareClass }) };
   const [file] = request.schema === undefined ? [] : settledDataPaths([request.schema], '--schema');
   if (file === undefined && !request.data)
@@ -76,19 +65,5 @@ export async function schemaOf(
       request,
       `${file} is so short that it counts as made up: all peers see its categories, also those of a single row.`,
     );
-  const { label } = schema;
-  if (rare.length === 0 || !('classes' in label)) return { ...schema, label };
-  const neutral = neutralNamesOf(label.classes, rare);
-  const renamed = (names: readonly string[]): string[] => names.map((name) => mappedName(name, neutral));
-  notify(
-    request,
-    `Warning: Column ${JSON.stringify(label.name)} has too few patients with ${namesInWords(rare)} to share that name. ` +
-      `All rows are kept, but the run, its predictions and exports have ${namesInWords(renamed(rare))} instead, and other sites with such rows need --map-class LABEL=CLASS. ` +
-      'To share the real names, create the run with --classes.',
-  );
-  return {
-    ...schema,
-    label: { ...label, classes: renamed(label.classes) },
-    classMap: chainedMaps(request.classMap ?? {}, neutral),
-  };
+  return { ...schema, label: schema.label };
 }

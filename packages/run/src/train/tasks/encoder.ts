@@ -1,4 +1,4 @@
-import { type ClassMap, dataSettingsOf } from '@murmuration/base';
+import { dataSettingsOf } from '@murmuration/base';
 import { findTextColumn } from '@murmuration/datasets';
 import { settledDataPaths } from '../../create/data-paths.ts';
 import { exampleTableOf, isPrivateRun, privacyUnitOf, whyPrivate } from '../../create/private-data.ts';
@@ -26,11 +26,9 @@ const encoderDefaults = {
   fullLearningRate: 5e-5,
 } as const;
 
-async function classesAndPatientOf(request: Request): Promise<{
-  readonly classes: readonly string[];
-  readonly patient?: string | undefined;
-  readonly classMap?: ClassMap | undefined;
-}> {
+async function classesAndPatientOf(
+  request: Request,
+): Promise<{ readonly classes: readonly string[]; readonly patient?: string | undefined }> {
   const isDeclared = request.schema !== undefined && (await exampleTableOf(request)) === undefined;
   if (request.classes && !isDeclared) return { classes: request.classes };
   const remedy = 'Name the classes with --classes A,B.';
@@ -41,8 +39,8 @@ async function classesAndPatientOf(request: Request): Promise<{
     throw badOption(
       `Cannot read the class names from --data: ${reason}, and all peers would see them without noise. ${remedy}`,
     );
-  const { label, patient, classMap } = await schemaOf(request);
-  if ('classes' in label) return { classes: label.classes, patient, classMap };
+  const { label, patient } = await schemaOf(request);
+  if ('classes' in label) return { classes: label.classes, patient };
   throw badOption(
     `Cannot predict ${JSON.stringify(label.name)}: it contains measurements, and an encoder predicts classes. Choose another --label, or name the classes with --classes A,B.`,
   );
@@ -68,11 +66,11 @@ async function prepare(request: Request & { readonly model: string }): Promise<P
       `Cannot use --label with ${model}: a text classifier starts from the Hugging Face name or folder of an encoder. ` +
         'For a table of numbers and categories, omit the model.',
     );
-  const { classes, patient: found, classMap } = await classesAndPatientOf(request);
+  const { classes, patient: found } = await classesAndPatientOf(request);
   const label = { name, classes: [...classes] };
   const text = await textColumnOf(request, label);
   const rules = { reading: 2, ...(found && found !== text && { patient: found }) } as const;
-  const split = await checkTable(request, { kind: 'table', ...rules, columns: [], label }, classMap);
+  const split = await checkTable(request, { kind: 'table', ...rules, columns: [], label });
   const use = { ...trainingUse({ ...request, train }), isEncoder: true };
   const { path, name: modelName } = await resolveModel(model, use, request);
   const usual = isPrivateRun(request) ? encoderDefaults.privateContext : encoderDefaults.context;

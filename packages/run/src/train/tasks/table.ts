@@ -15,7 +15,7 @@ export async function prepareTable(
   request: Request,
   adapt: (data: SettingsOf<'table'>, leftOut: TableSchema['leftOut']) => SettingsOf<'table'>,
 ): Promise<PreparedTask> {
-  const { columns, label, patient, leftOut, classMap } = await schemaOf(request);
+  const { columns, label, patient, leftOut } = await schemaOf(request);
   const read: SettingsOf<'table'> = {
     kind: 'table',
     reading: 2,
@@ -31,7 +31,7 @@ export async function prepareTable(
         (left.length > 0 ? `Left out: ${left.join(', ')}. ` : '') +
         'Declare the columns with --schema, or name an encoder for text: murmur train MODEL --data FILE --label COLUMN.',
     );
-  const split = await checkTable(request, data, classMap);
+  const split = await checkTable(request, data);
   if (request.schema === undefined)
     notify(
       request,

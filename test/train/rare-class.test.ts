@@ -1,0 +1,64 @@
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { type TestContext, test } from 'node:test';
+import { encodeTable } from '@murmuration/datasets';
+import { join, planTraining, train } from '@murmuration/run';
+import { collectEvents } from '../../packages/peer/test/tiny-run.ts';
+import { schemaOf } from '../../packages/run/src/train/recipes/table-schema.ts';
+import { enterFolder, peerOptions } from './local-peer.ts';
+
+const bounded = { timeout: 240_000 };
+const request = { ...peerOptions, data: ['a.csv'], label: 'grade' };
+const classMap = { high: 'rare-1' };
+
+/** The grade `high` has 3 rows at the founder, and 40 at the other site. */
+function writeSites(t: TestContext): void {
+  enterFolder(t);
+  for (const [file, high] of Object.entries({ 'a.csv': 3, 'b.csv': 40 })) {
+    const gradeOf = (row: number) => (row < high ? 'high' : ['low', 'medium'][row % 2]);
+    const rows = Array.from({ length: 150 }, (_, row) => [30 + (row % 53), (row % 17) / 4, gradeOf(row)]);
+    writeFileSync(file, ['age,marker,grade', ...rows].join('\n'));
+  }
+}
+
+test("a site with the founder's rare class joins as in 0.6.0, and as in 0.7.0", bounded, async (t) => {
+  writeSites(t);
+  const { link, peer } = await train({ ...request, role: 'observer' });
+  try {
+    for (const site of [{ directory: 'plain' }, { directory: 'mapped', classMap }]) {
+      const { onEvent, until } = collectEvents();
+      const job = await join(link, { ...peerOptions, data: ['b.csv'], ...site, onEvent });
+      await Promise.race([until('contributed'), job.peer.finished]).finally(() => job.peer.stop());
+    }
+  } finally {
+    await peer.stop();
+  }
+});
+
+test('the founder is warned that all peers see a rare class, unless it is renamed', async (t) => {
+  writeSites(t);
+  const notes: object[] = [];
+  const onProgress = (progress: object) => notes.push(progress);
+  const { run } = await planTraining({ ...request, classMap, onProgress });
+  assert.doesNotMatch(JSON.stringify([run.data, notes]), /high|fewer than 5/);
+  await planTraining({ ...request, onProgress });
+  assert.match(JSON.stringify(notes), /fewer than 5 patients with ..high.*all peers.*--map-class/);
+});
+
+test('a run that 0.7.0 gave a neutral class explains it, and reads a mapped label', async (t) => {
+  writeSites(t);
+  const label = { name: 'grade', classes: ['rare-1', 'low', 'medium'] };
+  const data = { ...(await planTraining(request)).run.data, label };
+  await assert.rejects(encodeTable(['b.csv'], data), /no class "high".*"rare-1" stands for.*Ask the founder/);
+  const [targets] = (await encodeTable(['b.csv'], data, { classMap })).columns;
+  assert.deepEqual(targets.classes[0], { name: 'rare-1', number: 0, count: 40 });
+});
+
+test('numbered classes with a rare one stay classes where the request needs classes', async (t) => {
+  enterFolder(t);
+  const rows = Array.from({ length: 150 }, (_, row) => [30 + (row % 53), row < 3 ? 6 : row % 6]);
+  writeFileSync('a.csv', ['age,topic', ...rows].join('\n'));
+  const { run } = await planTraining({ ...request, label: 'topic', classWeights: 'balanced' });
+  assert.deepEqual(run.data.label.classes, [...'0123456']);
+  assert.deepEqual((await schemaOf({ ...request, label: 'topic', model: 'encoder' })).label, run.data.label);
+});
