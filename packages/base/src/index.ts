@@ -8,7 +8,19 @@
  * const { cid } = nameVector(θ);
  */
 export * from './blob.ts';
-export * from './class-names.ts';
+export {
+  type ClassMap,
+  classesMax,
+  classesSchema,
+  classIndexer,
+  classNamesKey,
+  foldName,
+  nameSchema,
+  namesInWords,
+  namesSchema,
+  problemOfClassMap,
+  unknownClassesInWords,
+} from './class-names.ts';
 export * from './digest.ts';
 export {
   EngineError,
