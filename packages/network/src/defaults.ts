@@ -110,6 +110,21 @@ export const pacedLookMs: number = 1 * second;
 export const backOffFactor = 1.6;
 export const backOffJitter = 0.3;
 
+/** Only a connection that has lasted this long resets a back-off. */
+export const lastingMs: number = 10 * second;
+/**
+ * Dials of an address that are less than `rowMs` apart form a row, whose first `burst` are free. Unless the peer refuses
+ * us, the floor grows only to `failedMs`, so that a request soon finds a restarted peer.
+ */
+export const dialFloor: Readonly<Record<'rowMs' | 'burst' | 'failedMs' | 'addressesMax', number>> = {
+  rowMs: 30 * second,
+  burst: 4,
+  failedMs: 1 * second,
+  addressesMax: 2_048,
+};
+/** An excluded peer dials only to learn of its readmission. */
+export const excludedDialMs: number = 1 * minute;
+
 /** Peers of the run with which a new connection is no reason to search at once. */
 export const enoughPeers = 8;
 

@@ -97,13 +97,14 @@ class RunNetwork implements FeedNetwork, PoolNetwork {
   readonly #onSend: OnSend;
   readonly #copies: RequestProtocol;
   readonly #feedComponents: FeedComponents;
+  readonly #isExcluded: PoolNetworkInit['isExcluded'];
   #feedServer: FeedServer | undefined;
   #followers: readonly FeedFollower[] = [];
   #rendezvous: Rendezvous | undefined;
   #servePool: PoolHandler = () => Promise.reject(new Error('no handler'));
   #lostPeerMs = performance.now();
 
-  constructor(node: Node, init: NetworkInit, components: NetworkComponents, parts: Parts) {
+  constructor(node: Node, init: PoolNetworkInit, components: NetworkComponents, parts: Parts) {
     const topic = topicOf(init.runId);
     this.peer = node.peerId.toString() as PeerId;
     this.#node = node;
@@ -113,6 +114,7 @@ class RunNetwork implements FeedNetwork, PoolNetwork {
     this.#stopping = parts.stopping;
     this.#surroundings = parts.surroundings;
     this.#copies = parts.copies;
+    this.#isExcluded = init.isExcluded;
     this.#onSend = (message) => {
       if (message.to) this.crowd.noteUse(message.to);
       components.onSend?.(message);
@@ -377,7 +379,8 @@ class RunNetwork implements FeedNetwork, PoolNetwork {
       this.connected().length === 0 &&
       !this.crowd.isSettled &&
       performance.now() - this.#lostPeerMs > (rendezvous ? isolatedMs.rendezvous : isolatedMs.direct);
-    const isolation = isAlone && (this.#rendezvous ? this.#rendezvous.obstacle : isolationOf(dialled));
+    const obstacle = isAlone && (this.#rendezvous ? this.#rendezvous.obstacle : isolationOf(dialled));
+    const isolation = this.#isExcluded?.() && this.connected().length === 0 ? 'excluded' : obstacle;
     return {
       ...this.#surroundings.current(),
       ...(dialled.length > 0 && { dialled }),
@@ -505,6 +508,7 @@ export async function createNetwork(init: NetworkInit, components: NetworkCompon
     topic: topicOf(init.runId),
     limits,
     meter,
+    isExcluded: (init as PoolNetworkInit).isExcluded,
     gater: {
       denyDialMultiaddr: surroundings.denyDialMultiaddr,
       denyDialPeer: (peer) => isRefused(peer) || network?.crowd.wants(peer.toString()) === false,

@@ -86,6 +86,7 @@ export async function startPeer(
   t: TestContext,
   number: number,
   init: Partial<PoolNetworkInit> = {},
+  admits: (peer: PeerId) => boolean = () => true,
 ): Promise<TestPeer> {
   const peer = {
     blobs: new BlobMemory(),
@@ -118,6 +119,7 @@ export async function startPeer(
         peer.messages.push({ from, bytes });
         return peer.judge(from, bytes);
       },
+      admits,
       isMember: (other) => peer.members.has(other),
       onDial: (report) => peer.dials.push(report),
       onConnect: (other) => peer.events.push(`+${other}`),

@@ -218,7 +218,7 @@ export class RunningPeer implements Peer {
     const { admission, released, classOrder, keeper, nicknames } = this.#notices;
     const entered = (): Cid | undefined => this.#entered;
     return openNetwork(
-      { ...this.#init, secret },
+      { ...this.#init, secret, isExcluded: () => !admission.hears(this.id) },
       {
         blobs: {
           openBlob: async (cid) => this.#study?.exchange.blobs.open(cid) ?? this.#store.openBlob(cid),
@@ -239,7 +239,7 @@ export class RunningPeer implements Peer {
         admits: (peer) => admission.admits(peer),
         isMember: (peer) => this.#session?.view.members.includes(peer) ?? false,
         canFollowLedger: () => this.#session?.canFollowLedger ?? false,
-        onDial: (report) => this.#dials.note(report),
+        onDial: (report) => admission.hears(this.id) && this.#dials.note(report),
         onConnect: (peer) => this.#peerChanged(peer, 'connected'),
         onDisconnect: (peer) => this.#peerChanged(peer, 'disconnected'),
         onCopy: (copy) => this.#copies.note(copy),

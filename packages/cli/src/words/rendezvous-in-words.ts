@@ -15,6 +15,11 @@ const overTcp = [
 const thirdPeer = 'let a peer join from another network: it forwards for both';
 const newLink = 'ask a running peer to restart with --rendezvous, and join with its new link';
 
+export const exclusionInWords = [
+  'the founders have excluded this peer, so it dials the others only about once a minute',
+  'ask a founder to readmit it with `murmur exclude PEER-ID --readmit`, or stop it',
+] as const;
+
 /** The cause, and then remedies of which one is enough. */
 const isolations: Readonly<Record<NonNullable<Surroundings['isolation']>, readonly [string, ...string[]]>> = {
   'private-addresses': [
@@ -58,6 +63,7 @@ const isolations: Readonly<Record<NonNullable<Surroundings['isolation']>, readon
     'a peer was reached, but the handshake failed',
     "check that neither peer is excluded, or missing from the other's allowlist",
   ],
+  excluded: exclusionInWords,
 };
 
 export function isolationInWords(isolation: keyof typeof isolations): {

@@ -4,6 +4,7 @@ import { pendingInWords } from './amendment-in-words.ts';
 import { commandLine } from './command-line.ts';
 import { formatMoment } from './format.ts';
 import { missingInWords } from './missing-in-words.ts';
+import { exclusionInWords } from './rendezvous-in-words.ts';
 
 export const waitingForPeers = (missing: number): string =>
   `waiting for ${missing} more ${missing === 1 ? 'peer' : 'peers'}`;
@@ -60,6 +61,7 @@ export function stallInWords(stall: Stall, store: string, isRunning = true): rea
     case 'amendment':
       return stall.pending ? [pendingInWords(stall.pending)] : [];
     case 'alone':
+      if (stall.isExcluded) return exclusionInWords;
       return [
         `no other peer has been connected${sinceInWords(stall.sinceMs)}: no round is certified here`,
         'check that this machine is online and that the other peers run, or join with a newer link',

@@ -2,7 +2,7 @@
  * What came of a dial. `silent`: no answer in time; `refused`: a machine answered, no program listens there;
  * `unknown-name`: the name has no address; `no-route`: this machine has no way there; `other-peer`: a peer with another
  * id answered; `not-admitted`: our owner lets this peer not connect; `no-handshake`: what answers is of a closed run
- * whose secret we lack, or no peer; `foreign`: a private address of another network; `other-run`: the peer follows
+ * whose secret we lack, refuses us, or is no peer; `foreign`: a private address of another network; `other-run`: the peer follows
  * another run; `failed`: anything else, such as a program that is no peer.
  */
 export type DialOutcome =
@@ -24,7 +24,7 @@ const patterns: readonly (readonly [RegExp, DialOutcome])[] = [
   [/ENETUNREACH|EHOSTUNREACH|EADDRNOTAVAIL|EAFNOSUPPORT|EPERM|EACCES/, 'no-route'],
   [/UnexpectedPeer|does not match expected|payload identity key/i, 'other-peer'],
   [/gater\.(allowDialPeer|denyOutbound)/, 'not-admitted'],
-  [/EncryptionFailed/, 'no-handshake'],
+  [/EncryptionFailed|ConnectionClosed/, 'no-handshake'],
   [/DialDenied|gater|denied/i, 'foreign'],
   // libp2p aborts a dial when its own time is over, and says no more than that.
   [/Timeout|ETIMEDOUT|timed? ?out|not done within|AbortError/i, 'silent'],

@@ -10,7 +10,7 @@ import { isPublic, isPunched } from '../addresses/address.ts';
 import type { DialOutcome } from '../addresses/dial-outcome.ts';
 import { isInOurNetwork } from '../addresses/near-addresses.ts';
 import { isWebSocket } from '../addresses/websocket-endpoint.ts';
-import { backOffFactor, backOffJitter, enoughPeers, type NetworkLimits } from '../defaults.ts';
+import { backOffFactor, backOffJitter, enoughPeers, lastingMs, type NetworkLimits } from '../defaults.ts';
 import type { Node } from '../node/node.ts';
 import { waitAtMost } from '../wait-at-most.ts';
 import { type Route, routeOf } from '../websocket/route.ts';
@@ -50,6 +50,7 @@ export class Redial {
   /** The last dial in line, for each peer that has a WebSocket address, or a private one in the link. */
   readonly #turns = new Map<string | undefined, Promise<unknown>>();
   readonly #withWebSocket = new Set<string | undefined>();
+  readonly #kept = new Set<string>();
   #sleep = new AbortController();
 
   constructor(components: RedialComponents) {
@@ -58,7 +59,10 @@ export class Redial {
 
   /** Starts a loop for each address; it ends with the signal, or when the address turns out to be our own. */
   keep(addresses: readonly string[], isGiven: boolean): void {
-    const all = [...new Set(addresses)].map((address) => multiaddr(address));
+    const all = [...new Set(addresses)]
+      .map((address) => multiaddr(address))
+      .filter((address) => !this.#kept.has(address.toString()));
+    for (const address of all) this.#kept.add(address.toString());
     const webSockets = all.filter(isWebSocket);
     for (const peer of webSockets.map(peerOf)) if (peer !== undefined) this.#withWebSocket.add(peer);
     const local = isGiven ? all.filter((address) => !isPublic(address)) : [];
@@ -66,7 +70,7 @@ export class Redial {
       if (peer !== undefined && !this.#turns.has(peer)) this.#turns.set(peer, Promise.resolve());
     const isProxied = (address: Multiaddr): boolean => routeOf(address, 'connected').proxy !== undefined;
     for (const address of new Set([...webSockets.filter(isProxied), ...local.filter(isInOurNetwork), ...all]))
-      void this.#keep(address, isGiven);
+      void this.#keep(address, isGiven).then(() => this.#kept.delete(address.toString()));
   }
 
   /** The latest outcome for each address that the owner gave. */
@@ -86,32 +90,36 @@ export class Redial {
     let peer = peerOf(address);
     const kind = isGiven ? 'given' : 'known';
     let waitMs = limits.redialFirstMs;
+    let briefInRow = 0;
     while (!signal.aborted && peer !== self) {
       const isWanted = !crowd.isSettled && (isGiven || crowd.peerCount() < enoughPeers);
       const dialled = isWanted ? await this.#dial(address, kind) : undefined;
       if (signal.aborted) return;
-      const outcome = dialled?.outcome;
+      let outcome = dialled?.outcome;
       peer = dialled?.peer ?? peer;
       if (peer === self || (outcome === 'foreign' && !isGiven)) return;
       if (outcome === 'connected' && peer !== undefined) {
-        const isOtherWay = dialled?.connection && isPunched(dialled.connection);
-        if (isOtherWay) this.#reports.delete(address.toString());
-        else if (isGiven) void this.#tell(address, peer as PeerId, dialled?.connection);
-        waitMs = limits.redialFirstMs;
-        await lost(peer, node, signal);
-      } else {
-        const againMs = jittered(waitMs, random);
-        if (isGiven && outcome) {
-          const hasBetterWay = !isWebSocket(address) && this.#withWebSocket.has(peer);
-          const route = hasBetterWay ? {} : { ...routeOf(address, outcome), ...dialled.blocked };
-          this.#report({ address: address.toString(), outcome, againMs, ...route });
-        }
-        const sleep = this.#sleep.signal;
-        await waitAtMost(againMs, AbortSignal.any([signal, sleep]));
-        waitMs = sleep.aborted
-          ? limits.redialFirstMs
-          : Math.min(limits.redialLongestMs, waitMs * backOffFactor);
+        const openedMs = performance.now();
+        const [isAdmitted] = await Promise.all([
+          !isGiven || this.#tell(address, peer as PeerId, dialled?.connection),
+          lost(peer, node, signal),
+        ]);
+        briefInRow = performance.now() - openedMs < lastingMs ? briefInRow + 1 : 0;
+        waitMs = Math.min(limits.redialLongestMs, limits.redialFirstMs * backOffFactor ** briefInRow);
+        if (signal.aborted || (isAdmitted && briefInRow <= 1)) continue;
+        outcome = isAdmitted ? undefined : 'no-handshake';
       }
+      const againMs = jittered(waitMs, random);
+      if (isGiven && outcome) {
+        const hasBetterWay = !isWebSocket(address) && this.#withWebSocket.has(peer);
+        const route = hasBetterWay ? {} : { ...routeOf(address, outcome), ...dialled?.blocked };
+        this.#report({ address: address.toString(), outcome, againMs, ...route });
+      }
+      const sleep = this.#sleep.signal;
+      await waitAtMost(againMs, AbortSignal.any([signal, sleep]));
+      waitMs = sleep.aborted
+        ? limits.redialFirstMs
+        : Math.min(limits.redialLongestMs, waitMs * backOffFactor);
     }
   }
 
@@ -133,12 +141,18 @@ export class Redial {
     this.#components.onDial(report);
   }
 
-  /** A peer of another run stays connected: its part of the DHT may lead to ours. */
-  async #tell(address: Multiaddr, peer: PeerId, connection: Connection | undefined): Promise<void> {
-    const { isOfOtherRun, signal } = this.#components;
+  /** Returns whether the peer has kept the connection. One of another run does: its part of the DHT may lead to ours. */
+  async #tell(address: Multiaddr, peer: PeerId, connection: Connection | undefined): Promise<boolean> {
+    const { node, isOfOtherRun, signal } = this.#components;
+    if (connection && isPunched(connection)) {
+      this.#reports.delete(address.toString());
+      return true;
+    }
     const outcome = (await isOfOtherRun(peer)) ? 'other-run' : 'connected';
+    if (!node.getConnections(peerIdFromString(peer)).some(({ status }) => status === 'open')) return false;
     const route = connection?.direction === 'outbound' && routeOf(connection.remoteAddr, outcome);
     if (!signal.aborted) this.#report({ address: address.toString(), outcome, peer, ...route });
+    return true;
   }
 }
 

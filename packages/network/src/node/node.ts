@@ -10,6 +10,7 @@ import type { Cid, Release } from '@murmuration/base';
 import { createLibp2p } from 'libp2p';
 import { parseAddress } from '../addresses/address.ts';
 import type { OwnAddresses } from '../addresses/own-addresses.ts';
+import { DialFloor } from '../connections/dial-floor.ts';
 import {
   dhtProtocol,
   firstSelfWalkMs,
@@ -68,6 +69,7 @@ export interface NodeInit {
   readonly limits: NetworkLimits;
   readonly meter: TrafficMeter;
   readonly gater: ConnectionGater;
+  readonly isExcluded?: (() => boolean) | undefined;
   /** Whether gossip may hear what comes by a connection. */
   readonly admitsGossip: (connection: Connection) => Promise<boolean>;
   /** Called for each peer that mDNS finds on the LAN; only peers of this run answer to its name. */
@@ -115,7 +117,11 @@ async function createNode(init: NodeInit): Promise<Node> {
       listen: init.listen.map((address) => parseAddress(address).toString()),
       announceFilter: () => init.own.announced(),
     },
-    transports: transports(2 * limits.connectionsMax + poolPlacesMax, init.tls),
+    transports: transports(
+      2 * limits.connectionsMax + poolPlacesMax,
+      init.tls,
+      new DialFloor(limits, init.isExcluded),
+    ),
     connectionEncrypters: [noise()],
     streamMuxers: [() => createMuxer(init.meter)],
     connectionManager: {

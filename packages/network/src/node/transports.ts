@@ -1,5 +1,6 @@
 import { tcp } from '@libp2p/tcp';
 import type { Libp2pOptions } from 'libp2p';
+import type { DialFloor } from '../connections/dial-floor.ts';
 import type { CertificateFiles } from '../websocket/certificate.ts';
 import { webSockets } from '../websocket/transport.ts';
 
@@ -7,11 +8,13 @@ import { webSockets } from '../websocket/transport.ts';
 export const transports = (
   socketsMax: number,
   tls: CertificateFiles | undefined,
-): NonNullable<Libp2pOptions['transports']> => [
-  tcp({
-    dialOpts: { noDelay: true },
-    listenOpts: { noDelay: true },
-    maxConnections: socketsMax,
-  }),
-  webSockets({ tls, socketsMax }),
-];
+  floor: DialFloor,
+): NonNullable<Libp2pOptions['transports']> =>
+  [
+    tcp({
+      dialOpts: { noDelay: true },
+      listenOpts: { noDelay: true },
+      maxConnections: socketsMax,
+    }),
+    webSockets({ tls, socketsMax }),
+  ].map((create) => (components) => floor.guard(create(components), components.events));

@@ -4,6 +4,8 @@ import type { Network, NetworkInit } from '../interface.ts';
 export interface PoolNetworkInit extends NetworkInit {
   /** The node may be a volunteer: it stays outside gossip until `takePart`. */
   readonly awaitsRole?: boolean;
+  /** Whether the founders have excluded this node: it dials rarely then. */
+  readonly isExcluded?: () => boolean;
 }
 
 /** A node's part in a run with pools. */

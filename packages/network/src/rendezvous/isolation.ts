@@ -11,7 +11,8 @@ export type Isolation =
   | 'nobody-online'
   | 'symmetric-nat'
   | 'punch-failed'
-  | 'refused';
+  | 'refused'
+  | 'excluded';
 
 /** Whether a dial met no peer of the run, and no proxy or certificate that explains it. */
 export const isUnanswered = ({ outcome, obstacle, proxy }: DialReport): boolean =>

@@ -14,15 +14,19 @@ interface OpenNetworkInit {
   readonly config: PeerConfig;
   readonly secret: Uint8Array | undefined;
   readonly store: Store;
+  isExcluded(): boolean;
 }
 
 /** Opens the peer's network node, which serves the ledger from its store. */
 export function openNetwork(
-  { runId, config, secret, store }: OpenNetworkInit,
+  { runId, config, secret, store, isExcluded }: OpenNetworkInit,
   handlers: Omit<NetworkComponents, 'ledger'>,
 ): Promise<PoolNetwork> {
   const { listen, announce, tls, mdns, mapPort, dht } = config;
-  const role: Pick<PoolNetworkInit, 'awaitsRole'> = { awaitsRole: trainsWith(config) };
+  const role: Pick<PoolNetworkInit, 'awaitsRole' | 'isExcluded'> = {
+    awaitsRole: trainsWith(config),
+    isExcluded,
+  };
   const index = (): LedgerIndex => new LedgerIndex(store, store.runId ?? runId);
   const open = (addresses: readonly string[]): Promise<Network> =>
     createNetwork(

@@ -20,8 +20,8 @@ interface Kinds {
   readonly amendment: { readonly pending?: PeerStatus['amendment'] };
   readonly starting: object;
   readonly 'catching-up': { readonly round: number };
-  /** No other peer of the run is connected. */
-  readonly alone: { readonly sinceMs?: number };
+  /** No other peer of the run is connected. `isExcluded`: the founders have excluded this one. */
+  readonly alone: { readonly sinceMs?: number; readonly isExcluded?: boolean };
   /** Members are not connected. `stops`: too few of them are left to certify rounds. */
   readonly 'members-missing': {
     readonly peers: readonly PeerId[];
@@ -259,17 +259,19 @@ function findingsOfRunning(facts: Facts, saved: SavedStatus): readonly Finding[]
 
 function findingsOfRun(facts: Facts): readonly Finding[] {
   const { isRunning, saved } = facts;
+  const isExcluded = saved?.status.surroundings?.isolation === 'excluded';
   if (!isRunning) {
     if (saved?.status.phase === 'ended' && saved.status.secure?.complete !== false)
       return [...heldBy(facts), { kind: 'ended', weight: 'good' }];
     // Whoever was missing when the peer was stopped is so still, as far as anybody knows here.
-    const missing = saved?.status.phase === 'running' ? missingOf(saved, facts) : undefined;
+    const missing = saved?.status.phase === 'running' && !isExcluded ? missingOf(saved, facts) : undefined;
     return [
       { kind: 'stopped', weight: 'bad', ...(saved && { sinceMs: saved.timeMs }) },
       ...(missing?.stops ? [missing] : []),
       ...heldBy(facts),
     ];
   }
+  if (isExcluded) return [{ kind: 'alone', weight: 'bad', isExcluded }];
   const found = saved
     ? [...missingSites(saved), ...findingsOfRunning(facts, saved)]
     : [{ kind: 'starting', weight: 'notice' } as const];

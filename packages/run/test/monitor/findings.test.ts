@@ -243,3 +243,10 @@ test('findingsOf expects of a volunteer neither all members, an open port nor, i
   assert.deepEqual(kindsOf({ state: 'placed' }, [1]), ['stalled']);
   assert.deepEqual(kindsOf({ state: 'queued', position: 2, rounds: 9 }, [1]), ['no-place']);
 });
+
+test('an excluded peer reads that, and is not advised to go on without the others', () => {
+  const surroundings = { tried: [], isolation: 'excluded' };
+  const excluded = facts({ members: 2, connected: 0, surroundings }, { met: [] });
+  assert.deepEqual(findingsOf(excluded), [{ kind: 'alone', weight: 'bad', isExcluded: true }]);
+  assert.equal(stallOf(findingsOf({ ...excluded, isRunning: false })), undefined);
+});
