@@ -7,12 +7,13 @@ import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { delimiter, dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { after, before, describe, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { gunzipSync } from 'node:zlib';
+import { gunzipSync, zstdCompressSync } from 'node:zlib';
+import { parquetWriteBuffer } from 'hyparquet-writer';
 import OpenAI from 'openai';
 import { readFixture } from '../packages/checkpoints/test/setting.ts';
 import { type Exit, exitOf, isKind, lineOf } from '../packages/cli/test/murmur-process.ts';
@@ -126,6 +127,50 @@ describe('the installed package', () => {
     });
   });
 
+  test('runs on the lowest version of Node that it names', async () => {
+    const { engines } = JSON.parse(readFileSync(join(user.installed, 'package.json'), 'utf8'));
+    const version = [...engines.node.match(/\d+/g), 0, 0].slice(0, 3).join('.');
+    const platform = `${isWindows ? 'win' : process.platform}-${process.arch}`;
+    const name = platform === 'darwin-arm64' ? `node-bin-${platform}` : `node-${platform}`;
+    await user.type(`npm install --prefix lowest-node ${name}@${version}`);
+    const env = { PATH: join(home, 'lowest-node/node_modules', name, 'bin') + delimiter + user.env.PATH };
+
+    // Chunks that only some command loads must find their imports, too.
+    const program = `
+      for (const name of ['run', 'peer', 'network']) await import('murmuration-peer/' + name);
+      for (const file of fs.globSync('dist/*-${'[A-Z2-7]'.repeat(8)}.js')) await import(url.pathToFileURL(file));
+      console.log(process.versions.node);`;
+    const { stdout } = await promisify(execFile)('node', ['--input-type=module', '-e', program], {
+      cwd: user.installed,
+      env: { ...user.env, ...env },
+    });
+    assert.equal(stdout.trim(), version);
+
+    const zstd = parquetWriteBuffer({
+      columnData: [{ name: 'text', data: [mill.french], type: 'STRING' }],
+      codec: 'ZSTD',
+      compressors: { ZSTD: (bytes) => zstdCompressSync(bytes) },
+    });
+    writeFiles(join(home, 'lowest-documents'), { ...documents, 'zstd.parquet': new Uint8Array(zstd) });
+    const { left } = JSON.parse(await murmur('data show lowest-documents --speaker Ben --json', env));
+    assert.deepEqual(
+      left.map(({ reason }) => reason),
+      Array(2).fill('compressed with zstd, which needs Node 22.15 or newer'),
+    );
+
+    await writeTinyChatModel(join(home, 'lowest-model'), mill.french);
+    const settings = `--context 16 --batch 2 --steps 2 --rounds ${rounds}`;
+    const peer = start(`train ./lowest-model --store lowest --data ${text} ${settings} ${peerOptions}`, env);
+    const exit = exitOf(peer);
+    await lineOf(peer, isKind('ended')).catch(async () => assert.fail((await exit).stderr));
+    assert.match(await murmur('status --store lowest', env), new RegExp(`round +${rounds}`));
+    peer.kill('SIGINT');
+    await exit;
+    await murmur('export lowest.gguf --store lowest', env);
+    await generates('lowest.gguf', env);
+    await murmur('backup lowest.murmur --store lowest', env);
+  });
+
   test('fine-tunes a Hugging Face checkpoint in a closed run', twoAtOnce, async (t) => {
     const hub = await startMockHub(t, { 'us/tiny': { files: readFixture('llama') } });
     await murmur(
@@ -158,8 +203,8 @@ describe('the installed package', () => {
   });
 });
 
-async function generates(model: string): Promise<void> {
-  assert.match(await murmur(`generate --model ${model} --prompt The --bytes 10`), /^The./s);
+async function generates(model: string, env?: NodeJS.ProcessEnv): Promise<void> {
+  assert.match(await murmur(`generate --model ${model} --prompt The --bytes 10`, env), /^The./s);
 }
 
 const contains =

@@ -1,6 +1,6 @@
 import { Readable, type Transform } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { createGunzip, createZstdDecompress } from 'node:zlib';
+import zlib, { createGunzip } from 'node:zlib';
 import { packedRatioMax, packedTimesMax, probeBytes, readBytes, unpackedBytesMaxOf } from '../../defaults.ts';
 import { LeftOut } from '../../errors.ts';
 import { ChunkReader } from '../encodings/chunk-reader.ts';
@@ -28,8 +28,9 @@ const packings: readonly Packing[] = [
       return magic === 0xfd2fb528 || magic >>> 4 === 0x184d2a5;
     },
     unpack() {
-      if (!createZstdDecompress) throw new LeftOut('compressed with zstd, which needs Node 22.15 or newer');
-      return createZstdDecompress({ chunkSize: readBytes });
+      if (!zlib.createZstdDecompress)
+        throw new LeftOut('compressed with zstd, which needs Node 22.15 or newer');
+      return zlib.createZstdDecompress({ chunkSize: readBytes });
     },
   },
 ];
