@@ -2,8 +2,8 @@
  * Removal by `unlink` and `rmdir`: on Windows `rmSync` of some releases of Node 24 does nothing, or ends the process,
  * where a path has letters beyond ASCII, as many a user's home folder does.
  */
-import { lstatSync, readdirSync, rmdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { lstatSync, readdirSync, rmdirSync, statSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { type FileSystem, fileSystem } from './file-system.ts';
 import { isHeld, whenFreeSync } from './held-files.ts';
 
@@ -29,4 +29,12 @@ export function removeTree(path: string, system: FileSystem = fileSystem): void 
   }
   for (const name of readdirSync(path)) removeTree(join(path, name), system);
   whenFreeSync(() => rmdirSync(path), system.platform);
+}
+
+/** For a folder that may be the user's: removes the files whose names match, and the folder if that leaves it empty. */
+export function removeMatching(folder: string, isOurs: (name: string) => boolean): void {
+  if (!statSync(folder, { throwIfNoEntry: false })?.isDirectory()) return;
+  for (const entry of readdirSync(folder, { withFileTypes: true }))
+    if (!entry.isDirectory() && isOurs(entry.name)) removeTree(join(folder, entry.name));
+  if (readdirSync(folder).length === 0) removeTree(resolve(folder));
 }

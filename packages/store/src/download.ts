@@ -137,7 +137,7 @@ async function intactChunks(path: string, manifest: BlobManifest): Promise<Set<n
 /** Only the newest few downloads stay: a peer that catches up wants one state. */
 function dropOldest(directory: string, cid: Cid): void {
   const others = readdirSync(directory)
-    .filter((name) => !name.startsWith(cid) && !name.endsWith(manifestSuffix))
+    .filter((name) => /^b[a-z2-7]{58}/.test(name) && !name.startsWith(cid) && !name.endsWith(manifestSuffix))
     .map((name) => ({ path: join(directory, name), changedMs: statSync(join(directory, name)).mtimeMs }))
     .sort((a, b) => b.changedMs - a.changedMs);
   for (const { path } of others.slice(downloadsKept - 1)) {

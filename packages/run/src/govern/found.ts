@@ -1,12 +1,12 @@
 import { existsSync } from 'node:fs';
 import type { Cid, PeerId, RunConfig } from '@murmuration/base';
-import { removeTree } from '@murmuration/files';
 import type { RunDraft, RunOptions } from '@murmuration/peer';
 import type { Trunk } from '@murmuration/protocol';
 import { openStore } from '@murmuration/store';
 import { RunError } from '../errors.ts';
 import { checkMultiaddr } from '../join/link-address.ts';
 import { formatRunLink } from '../join/link-url.ts';
+import { removeStore } from '../operate/remove-folder.ts';
 
 /** Where a run begins, and what it is made of; everything but folder, name and model has a default. */
 export interface FoundOptions extends Omit<RunOptions, 'nonce' | 'founders' | 'spares'> {
@@ -66,8 +66,9 @@ export async function found(options: FoundOptions): Promise<FoundedRun> {
   const places = addresses.map((address) => checkMultiaddr(address).replace(/\/p2p\/[^/]+$/, ''));
   const { announceAt, storeRun } = await import('@murmuration/peer');
   const { saveConfig } = await import('@murmuration/peer/internal');
-  const isNew = !existsSync(directory);
+  const hadDirectory = existsSync(directory);
   const store = openStore({ directory });
+  const isNew = !hadDirectory && !store.runId;
   try {
     if (store.runId)
       throw new RunError(`${directory} already belongs to run ${store.runId}.`, { code: 'store-exists' });
@@ -88,7 +89,7 @@ export async function found(options: FoundOptions): Promise<FoundedRun> {
     return { run, runId, peer, link };
   } catch (error) {
     store.close();
-    if (isNew) removeTree(directory);
+    if (isNew) removeStore(directory);
     throw error;
   } finally {
     store.close();

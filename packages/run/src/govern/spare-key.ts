@@ -43,7 +43,7 @@ const badFile = (path: string, problem: string): RunError =>
 
 function write(path: string, text: string): void {
   try {
-    writeWholeFile(path, text, { temporary: `${path}.new`, mode: 0o600 });
+    writeWholeFile(path, text, { temporary: `${path}.${process.pid}.partial`, mode: 0o600 });
     flushFolderSync(dirname(path));
   } catch (error) {
     throw badFile(

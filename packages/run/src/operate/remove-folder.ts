@@ -1,11 +1,41 @@
-import { readdirSync, rmdirSync } from 'node:fs';
+import { existsSync, lstatSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { removeTree } from '@murmuration/files';
+import { removeMatching, removeTree } from '@murmuration/files';
 import { openStore, processUsing } from '@murmuration/store';
 import { RunError } from '../errors.ts';
 
-const isOurs =
-  /^(key|vote-key|secret|exclusions|releases|ending|limits|page|mark|lock|ledger\.sqlite)(-.*)?$|^(blobs|snapshots|downloads|engine|alone|parts|(best|evaluated)-\d+)$/;
+const storeFile =
+  /^(key|vote-key|secret|exclusions|releases|ending|amendment|limits|page-(key|address|port)|mark|heartbeat|(lock|lock-commands|ledger\.sqlite)(-(wal|shm|journal))?|(best|evaluated)-\d+)((\.\d+\.\d+)?\.tmp)?$/;
+const blobFile = /^(b[a-z2-7]{58}(\..*)?|(source|round)-\d+(\.tmp)?)$/;
+
+/** By names, since the user may have chosen a folder that has `downloads`, or have put `key-backup.tar` there. */
+export function removeStore(directory: string): void {
+  const at = (name: string): string => join(directory, name);
+  // A symbolic link is the user's, and others may share its target.
+  const isFolder = (name: string): boolean =>
+    lstatSync(at(name), { throwIfNoEntry: false })?.isDirectory() ?? false;
+  if (isFolder('parts') && existsSync(at('parts/ledger.sqlite'))) removeStore(at('parts'));
+  for (const name of ['engine', 'alone']) removeTree(at(name));
+  const shards = isFolder('blobs') ? readdirSync(at('blobs')).map((name) => join('blobs', name)) : [];
+  for (const folder of [...shards, 'blobs', 'snapshots', 'downloads', 'amended'].filter(isFolder))
+    removeMatching(at(folder), (name) => blobFile.test(name));
+  removeMatching(directory, (name) => storeFile.test(name));
+}
+
+/**
+ * Takes back a data directory that a failed call has made. It stays if it has a round or
+ * somebody else's run, or if another process uses it.
+ */
+export function discardUnused(directory: string, hasMadeRun: boolean): void {
+  if (processUsing(directory) !== undefined) return;
+  if (existsSync(join(directory, 'ledger.sqlite'))) {
+    const store = openStore({ directory, readOnly: true });
+    const isUsed = Boolean(store.lastHeight()) || (store.runId !== undefined && !hasMadeRun);
+    store.close();
+    if (isUsed) return;
+  }
+  removeStore(directory);
+}
 
 /**
  * Deletes what a peer's store and engine put into its folder, the key included; a folder that holds something else as
@@ -19,6 +49,5 @@ export function removeFolder(directory: string): void {
       `Cannot delete ${directory}: its peer is running as process ${pid}. Stop the peer first.`,
       { code: 'not-stopped', pid },
     );
-  for (const name of readdirSync(directory)) if (isOurs.test(name)) removeTree(join(directory, name));
-  if (readdirSync(directory).length === 0) rmdirSync(directory);
+  removeStore(directory);
 }

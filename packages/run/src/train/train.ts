@@ -13,6 +13,7 @@ import {
 } from '../create/request.ts';
 import { currentLink } from '../join/current-link.ts';
 import { formatRunWord } from '../join/link-word.ts';
+import { discardUnused } from '../operate/remove-folder.ts';
 import { firstRendezvous } from './first-rendezvous.ts';
 import { planNewRun, type TrainingPlan } from './plan.ts';
 import { planResumedRun } from './resume.ts';
@@ -65,12 +66,12 @@ export async function train({ onPlan, ...given }: TrainOptions): Promise<Trainin
   const { directory } = request;
   let plan = await resumed(request);
   const hadDirectory = existsSync(directory);
-  /** The remedy is a run with other data or settings, and this one has trained nothing. */
+  /** The remedy is a run with other data or settings. */
   function fail(error: unknown): never {
     const isUseless = plan
       ? (error as { code?: string })?.code === 'too-little-text'
       : request.part !== undefined;
-    if (!hadDirectory && isUseless) removeTree(directory);
+    if (!hadDirectory && isUseless) discardUnused(directory, plan !== undefined);
     throw error;
   }
   plan ??= await planNewRun(request, directory)

@@ -21,7 +21,7 @@ export async function saveLargeOnnx(path: string, model: Model): Promise<void> {
     ]),
   );
   const initializers = graph.initializers.filter((tensor) => !large.has(tensor));
-  const folder = `${path}.unfinished`;
+  const folder = `${path}.murmur-unfinished`;
   const staged = join(folder, basename(path));
   await mkdir(folder, { recursive: true });
   try {

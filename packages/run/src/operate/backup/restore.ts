@@ -19,7 +19,7 @@ export interface RestoreOptions {
 }
 
 /** Where files wait until all have come. */
-const workplaceName = 'restoring';
+const workplaceName = '.murmur-restoring';
 /** What the root of a disk has. */
 const ofSystems: readonly string[] = ['lost+found', '.DS_Store'];
 
@@ -95,6 +95,7 @@ export async function restore({ file, directory, signal }: RestoreOptions): Prom
     const isAlone = facts.kind === 'whole' && (await isWholeOfOnlyMember(workplace));
     const { noteRestored } = await import('@murmuration/peer');
     noteRestored(workplace);
+    checkPlace(place);
     await moveUp(workplace, place);
     removeTree(workplace);
     return { ...facts, isOnlyMember: isAlone };

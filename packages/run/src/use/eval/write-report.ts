@@ -39,7 +39,7 @@ export function saveReport(
 ): void {
   const { path } = file;
   try {
-    writeWholeFile(path, page, { temporary: `${path}.new` });
+    writeWholeFile(path, page, { temporary: `${path}.${process.pid}.partial` });
   } catch (error) {
     throw diskError(error, 'write', path);
   }

@@ -18,6 +18,6 @@ function isUnedited(path: string): boolean {
 /** Returns whether it wrote the card: it replaces nothing but an unedited earlier one. */
 export function writeCardFile(path: string, card: string): boolean {
   if (existsSync(path) && !isUnedited(path)) return false;
-  writeWholeFile(path, bytesOf(sealed(card)), { temporary: `${path}.new` });
+  writeWholeFile(path, bytesOf(sealed(card)), { temporary: `${path}.${process.pid}.partial` });
   return true;
 }

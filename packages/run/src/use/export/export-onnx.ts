@@ -58,7 +58,7 @@ async function exportTokenizer(
   mkdirSync(folder, { recursive: true });
   for (const [name, content] of Object.entries(files)) {
     const path = join(folder, name);
-    writeWholeFile(path, content, { temporary: `${path}.new` });
+    writeWholeFile(path, content, { temporary: `${path}.${process.pid}.partial` });
   }
   return { tokenizer: folder };
 }

@@ -104,7 +104,9 @@ function openWorkplace(path: string): string {
   const [folder, start] = [dirname(path), `${basename(path)}.unfinished-`];
   makeFolder(folder);
   for (const name of readdirSync(folder)) {
-    const pid = name.startsWith(start) ? Number.parseInt(name.slice(start.length), 10) : Number.NaN;
+    const pid = name.startsWith(start)
+      ? Number(name.slice(start.length).replace(/\.replaced$/, ''))
+      : Number.NaN;
     if (pid > 0 && (pid === process.pid || !isRunning(pid))) removeTree(join(folder, name));
   }
   const workplace = join(folder, `${start}${process.pid}`);
