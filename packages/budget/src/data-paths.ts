@@ -1,6 +1,7 @@
 /** Files, folders and glob patterns, as `--data` takes them. */
 import { existsSync, globSync, realpathSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
+import { pathKeys } from '@murmuration/files';
 
 /** The files and folders that exist now. */
 export const expand = (path: string): readonly string[] =>
@@ -11,13 +12,13 @@ export const namesOf = (paths: readonly string[]): readonly string[] => [
   ...new Set(paths.flatMap((path) => [...(existsSync(path) ? [realpathSync(path)] : []), resolve(path)])),
 ];
 
-const placesOf = (path: string): readonly string[] => namesOf([path, ...expand(path)]);
-
 const withParents = (path: string): readonly string[] =>
   dirname(path) === path ? [path] : [path, ...withParents(dirname(path))];
 
 /** A test of whether a path is one of these, within one, or around one. */
 export function overlapWith(paths: readonly string[]): (other: string) => boolean {
+  const keyOf = pathKeys();
+  const placesOf = (path: string): readonly string[] => namesOf([path, ...expand(path)]).map(keyOf);
   const places = new Set(paths.flatMap(placesOf));
   const around = new Set([...places].flatMap(withParents));
   return (other) =>

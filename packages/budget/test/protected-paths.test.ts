@@ -1,7 +1,16 @@
 import assert from 'node:assert/strict';
-import { cpSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { createRandom } from '@murmuration/base';
 import { noteProtected, protectedPathIn } from '@murmuration/budget';
@@ -87,4 +96,28 @@ test('a ledger that cannot be made is refused with the variable that names anoth
     () => noteProtected(join(folder, 'home', 'ledger'), [folder], parseGuarantee('epsilon=4')),
     /Set MURMUR_PRIVACY_LEDGER/,
   );
+});
+
+// On Linux, set TMPDIR to a mount that ignores case, such as exFAT, to see the other outcome.
+test('another spelling of a path is protected exactly where the file system takes it for the same', (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'murmuration-protected-'));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const at = (name: string): string => join(folder, name);
+  const name = 'Clínic/Cohort.csv';
+  mkdirSync(at('Clínic'));
+  writeFileSync(at(name), 'rows');
+  const isProtected = (stored: string, typed: string): boolean => {
+    // As every release has stored it.
+    writeFileSync(at('protected.jsonl'), `${JSON.stringify({ path: at(stored), privacy: 'epsilon=4' })}\n`);
+    return protectedPathIn(folder, [at(typed)]) !== undefined;
+  };
+  for (const other of [name.toLowerCase(), name.toUpperCase(), name.normalize('NFD')]) {
+    const isSame = existsSync(at(other));
+    mkdirSync(at(dirname(other)), { recursive: true });
+    writeFileSync(at(other), 'other rows');
+    assert.equal(isProtected(name, other), isSame, other);
+    assert.equal(isProtected(other, name), isSame, other);
+    assert.equal(isProtected('Clínic/*.csv', other), isSame, other);
+    assert.equal(isProtected('Clínic/gone.csv', dirname(other)), isSame, other);
+  }
 });

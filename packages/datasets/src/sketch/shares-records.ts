@@ -1,6 +1,7 @@
 /** Whether files that all peers may know, such as an example table, were taken from private data. */
 import { realpathSync } from 'node:fs';
 import type { DataSettings } from '@murmuration/base';
+import { pathKeys } from '@murmuration/files';
 import { sketchMatch, sketchSizes } from '../defaults.ts';
 import { findFiles } from '../documents/find-files.ts';
 import { readUnit } from '../split/unit-value.ts';
@@ -75,9 +76,9 @@ class ExampleSearch {
 
 const realFilesIn = (paths: readonly string[]): ReadonlySet<string> =>
   new Set(
-    findFiles(paths).files.map((file) =>
-      realpathSync(typeof file === 'object' && 'path' in file ? file.path : file),
-    ),
+    findFiles(paths)
+      .files.map((file) => realpathSync(typeof file === 'object' && 'path' in file ? file.path : file))
+      .map(pathKeys()),
   );
 
 /** `unit` is the column that identifies a person. Throws `DocumentsError` for paths that do not exist. */

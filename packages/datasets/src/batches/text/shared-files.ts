@@ -1,6 +1,7 @@
 /** Whether two lists of paths stand for some of the same files, by whatever names. */
 import { existsSync, globSync, realpathSync } from 'node:fs';
 import { relative, resolve, sep } from 'node:path';
+import { pathKeys } from '@murmuration/files';
 
 /** Where a path leads, links followed; a pattern such as `texts/*.md` leads to all that it matches. */
 function placesOf(path: string): string[] {
@@ -16,8 +17,10 @@ const isWithin = (path: string, folder: string): boolean => {
 
 /** True when a file or folder of one list is, holds, or lies in one of the other. */
 export function shareFiles(paths: readonly string[], others: readonly string[]): boolean {
-  const places = others.flatMap(placesOf);
+  const keyOf = pathKeys();
+  const places = others.flatMap(placesOf).map(keyOf);
   return paths
     .flatMap(placesOf)
+    .map(keyOf)
     .some((path) => places.some((other) => isWithin(path, other) || isWithin(other, path)));
 }

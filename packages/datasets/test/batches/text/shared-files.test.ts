@@ -32,3 +32,10 @@ test('shareFiles knows a file by its folder, a pattern, a link, and another way 
   for (const [path, trained] of different) assert.ok(!shareFiles([path], [trained]), `${path}, ${trained}`);
   assert.equal(shareFiles([a], []), false);
 });
+
+test('shareFiles ignores letter case where the file system does', (t) => {
+  const folder = temporaryFolder(t);
+  mkdirSync(join(folder, 'Texts'));
+  const isSame = mkdirSync(join(folder, 'texts'), { recursive: true }) === undefined;
+  assert.equal(shareFiles([join(folder, 'texts')], [join(folder, 'Texts')]), isSame);
+});
