@@ -1,3 +1,3 @@
 /** For our other packages only: any release may change these. */
-export { ProtectedContents } from './protected-contents.ts';
+export { ProtectedContents, protectionFiles } from './protected-contents.ts';
 export { SummedData } from './summed-data.ts';

@@ -13,6 +13,10 @@ import {
 } from './protected-paths.ts';
 import { keepSketch, nameOf, readSketch, type Sketch, versionsIn } from './sketch-files.ts';
 
+/** The files and folders that change when a ledger protects more data. */
+export const protectionFiles = (ledger: string): readonly string[] =>
+  ['protected.jsonl', 'sketches'].map((name) => join(ledger, name));
+
 /** All methods throw `BudgetError` `disk`. */
 export class ProtectedContents {
   readonly #ledger: string;

@@ -27,6 +27,7 @@ export { type Outcome, outcomeOf } from './outcome.ts';
 export { saveConfig } from './peer-config.ts';
 export { allWays } from './policy/policy-keys.ts';
 export { inheritStepsWithoutNoise, whyLocalPartIsUncovered } from './privacy/inherited-steps.ts';
+export { protectedAmong } from './privacy/protected-data.ts';
 export { whyDataAreProtected } from './privacy/why-protected.ts';
 export { bestReplay } from './releases/best-replay.ts';
 export { checkHostData } from './running/check-pool.ts';

@@ -3,7 +3,7 @@
  * data are not trained on without noise, and that a restored peer does not spend its budget again.
  */
 import { join, resolve } from 'node:path';
-import { dataSettingsOf } from '@murmuration/base';
+import { type DataSettings, dataSettingsOf } from '@murmuration/base';
 import {
   clearRestored,
   collectionIds,
@@ -14,9 +14,12 @@ import {
   isMarkedRestored,
   markRestored,
   noteProtected,
+  type ProtectedPath,
   registerPeer,
   unregisterPeer,
 } from '@murmuration/budget';
+import { protectionFiles } from '@murmuration/budget/internal';
+import { dataRevision } from '@murmuration/datasets';
 import type { Guarantee } from '@murmuration/privacy';
 import { openStore, type Store } from '@murmuration/store';
 import { PeerError } from '../errors.ts';
@@ -69,6 +72,26 @@ export const noteRestored = (directory: string): void => markRestored(ownFolder(
 export const hasHadPrivacy = (store: Store): boolean =>
   Boolean(savedConfig(store).privacy) || collectionIds(ownFolder(store.directory)).length > 0;
 
+function ledgersOf(store: Store): readonly string[] {
+  const own = ownFolder(store.directory);
+  return [...new Set([privacyLedger(), rememberedIn(store).ledger ?? own, own])];
+}
+
+/** Changes whenever `protectedAmong` may find more in the same files. */
+export const protectionRevision = (store: Store): Promise<string> =>
+  dataRevision(ledgersOf(store).flatMap(protectionFiles));
+
+/** Protected data in these paths, unless the owner gave them with `--privacy none`. Throws `BudgetError` `disk`. */
+export function protectedAmong(
+  store: Store,
+  paths: readonly string[],
+  settings: DataSettings,
+): Promise<ProtectedPath | undefined> {
+  const { waived = [] } = rememberedIn(store);
+  const data = paths.filter((path) => !waived.includes(resolve(path)));
+  return findProtected(ledgersOf(store), data, settings);
+}
+
 export interface ProtectedDataInit extends Declaration {
   readonly config: PeerConfig;
   /** Whether this very start says `privacy: null`. */
@@ -103,7 +126,7 @@ export class ProtectedData {
     if (guarantee) this.#protect(guarantee);
   }
 
-  /** At the start, and whenever files have changed. Throws `PeerError` `data-protected`, `BudgetError` `disk`. */
+  /** At the start, and for each engine. Throws `PeerError` `data-protected`, `BudgetError` `disk`. */
   async check(): Promise<void> {
     const { config, waives } = this.#init;
     if (trainsWith(config) && config.privacy) {
@@ -132,10 +155,8 @@ export class ProtectedData {
   }
 
   async #expectUnprotected(): Promise<void> {
-    const { waived = [], ledger } = rememberedIn(this.#store);
-    const data = this.#init.config.data.filter((path) => !waived.includes(resolve(path)));
-    const ledgers = new Set([privacyLedger(), ledger ?? this.#own, this.#own]);
-    const found = await findProtected(ledgers, data, dataSettingsOf(this.#init.config));
+    const { config } = this.#init;
+    const found = await protectedAmong(this.#store, config.data, dataSettingsOf(config));
     if (!found) return;
     const copy = found.copy === undefined ? '' : ` (${found.copy} has the contents of one of its files)`;
     throw new PeerError(

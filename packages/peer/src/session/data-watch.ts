@@ -68,8 +68,10 @@ export class DataWatch {
     const { scan, now } = this.#components;
     const startedMs = now();
     this.#nextScanMs = Number.POSITIVE_INFINITY;
-    const revision = await scan();
-    this.#nextScanMs = now() + Math.max(dataScanEveryMs, (now() - startedMs) / dataScanShare);
-    return revision;
+    try {
+      return await scan();
+    } finally {
+      this.#nextScanMs = now() + Math.max(dataScanEveryMs, (now() - startedMs) / dataScanShare);
+    }
   }
 }

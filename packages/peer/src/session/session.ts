@@ -95,6 +95,8 @@ export interface SessionComponents extends PoolComponents {
   onBackoff?(pauseMs: number | undefined): void;
   /** A delta was announced, by this peer or another. */
   onContribution?(contribution: Contribution): void;
+  /** Called when an engine has read the data; throws if they must not be used. */
+  checkData?(): Promise<void>;
   /** At a site of secure aggregation: gets the digest of each engine's rows, and throws if they must not be used. */
   readonly checkRows?: ((digest: string) => Promise<void>) | undefined;
   /** In a run with sites. */
@@ -170,15 +172,16 @@ export class Session {
       onSaving: (progress) => components.onEvent({ kind: 'saving', ...progress }),
       onExit: fail,
     };
-    async function checkRows(engine: Engine): Promise<void> {
-      if (init.run.sites && trainsWith(config))
-        await components.checkRows?.(await (engine as SiteEngine).rowsDigest());
+    async function checkData(engine: Engine): Promise<void> {
+      if (!trainsWith(config)) return;
+      await components.checkData?.();
+      if (init.run.sites) await components.checkRows?.(await (engine as SiteEngine).rowsDigest());
     }
     const first = await begin();
     const resting = createRestingEngine(first, async () => {
       const next = await begin();
       await next.open(genesisBlockId(runId));
-      await checkRows(next).catch(async (error: unknown) => {
+      await checkData(next).catch(async (error: unknown) => {
         await next.close();
         throw error;
       });
@@ -188,9 +191,9 @@ export class Session {
     try {
       await components.whenFree?.();
       const state = await engine.open(genesisBlockId(runId));
-      if (early) throw early;
       checkKept(config, state);
-      await checkRows(engine);
+      await checkData(engine);
+      if (early) throw early;
       if (init.hasNewSets) await checkSets(engine, config);
       session = new Session(init, components, resting, state);
       await session.#loop.start();

@@ -34,7 +34,7 @@ export interface SessionsInit {
   readonly config: PeerConfig;
   /** Whether the owner names evaluation sets at this start. */
   readonly hasNewSets: boolean;
-  /** Called before the data are read again; throws if they must not be trained on. */
+  /** Called whenever the data are read; throws if they must not be trained on. */
   checkData(): Promise<void>;
 }
 
@@ -109,9 +109,9 @@ export class Sessions {
     const isInherited = inheritedPaths(this.#components.store, config).some((path) =>
       config.data.includes(path),
     );
-    this.#data = new TrainingData(
-      { paths: config.data, isInherited, run: run.run, check: checkData },
-      { ...this.#components, signal: run.signal },
+    this.#data ??= new TrainingData(
+      { paths: config.data, isInherited, addsNoise: Boolean(config.privacy), run: run.run, check: checkData },
+      { ...this.#components, signal: () => (this.#run ?? run).signal },
     );
     await this.#openNext(run);
   }
@@ -236,6 +236,7 @@ export class Sessions {
       ...components,
       masking: this.#components.masking?.(),
       checkRows: this.#components.checkRows,
+      checkData: () => data.checkOpened(),
       whenFree: () => interim.stop(),
       onEvent: (event) => {
         if (event.kind === 'reading') interim.note(event);

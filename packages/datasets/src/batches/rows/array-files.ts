@@ -110,6 +110,12 @@ function readHeader(file: number, path: string, type: ArrayType): NpyHeader {
   }
 }
 
+/** The header and the first rows. */
+function beginningOf(file: number, path: string): Buffer {
+  const bytes = Buffer.alloc(2 ** 16);
+  return bytes.subarray(0, readAt(file, bytes, 0, path));
+}
+
 /** What a file is opened for. */
 interface Wanted {
   readonly input: string;
@@ -136,6 +142,7 @@ function openArray(path: string, { input, type, rule: wanted }: Wanted): ArrayFi
           `${header.dataAt + rows * rowBytes}. Save the array again.`,
       );
     const row = new Uint8Array(rowBytes);
+    const beginning = beginningOf(file, path);
 
     /** The first of some values that breaks the rule; those from `at` on are of the row `first` and the next ones. */
     function badRowIn(target: InputArray, first: number, at: number, end: number): BadRow | undefined {
@@ -155,6 +162,10 @@ function openArray(path: string, { input, type, rule: wanted }: Wanted): ArrayFi
           `only ${read} of ${bytes.length} bytes could be read from row ${first}. ` +
             'Check whether the file was truncated.',
         );
+      // Other rows, written into the open file, have passed no check: they may be protected.
+      const now = fstatSync(file).mtimeMs === mtimeMs ? undefined : beginningOf(file, path);
+      if (now && !now.equals(beginning.subarray(0, now.length)))
+        throw badArrayFile(path, 'the file was overwritten while it was being read. Try again.');
       const stored = viewAs(header.type, bytes.buffer);
       if (header.type === type && type !== 'bool') target.set(stored as never, at);
       else convert(stored, target, at, type);

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs';
+import { readFileSync, statSync, truncateSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { ValueInfo } from '@murmuration/onnx';
@@ -288,4 +288,16 @@ test('sizeInputs gives every symbol one size, and refuses shapes that differ', (
 test('createInput refuses sizes that no memory holds', () => {
   for (const shape of [[65_536, 65_536], [2 ** 40], [Number.NaN]])
     assert.throws(() => createInput('int64', shape), { code: 'bad-samples' });
+});
+
+test('arrayReader takes no rows from a file that other rows overwrite after it was opened', async (t) => {
+  const folder = writeRows(temporaryFolder(t));
+  const path = join(folder, 'x.npy');
+  utimesSync(path, 5, 5);
+  const files = { paths: [folder], splitSeed: 's', batch: 3, inputs, rules: new Map(), ...withoutText };
+  const source = (await arrayReader.read(files)).source({ seed: 'peer', position: 0 });
+  writeRows(folder);
+  await source.fill(buffers(3));
+  writeFileSync(path, npyFile('<f4', [rows, 2], bytesOf(new Float32Array(2 * rows))));
+  await assert.rejects(async () => source.fill(buffers(3)), { code: 'bad-samples', message: /overwritten/ });
 });

@@ -13,11 +13,12 @@ export interface CardMetrics {
 }
 
 /**
- * Of the engine's round, on the samples that the peer evaluates during training. Data that cannot be read any more have
- * none, and neither has a peer or a run with differential privacy or secure aggregation.
+ * Of the engine's round, on the samples that the peer evaluates during training. Data that are unreadable or protected by now
+ * have none, and neither has a peer or a run with differential privacy or secure aggregation.
  */
 export async function cardMetrics({ run, store, engine, round }: OfflineRun): Promise<CardMetrics> {
   const peer = await import('@murmuration/peer');
+  const { protectedAmong } = await import('@murmuration/peer/internal');
   if (round === 0 || peer.hasHadPrivacy(store) || run.privacy?.asked || run.sites) return {};
   const saved = peer.savedConfig(store);
   const { data = [], evaluate = [] } = saved;
@@ -30,6 +31,7 @@ export async function cardMetrics({ run, store, engine, round }: OfflineRun): Pr
     if (kept) metrics.push({ ...named, ...kept });
     if (kept || reports.length === 0) continue;
     const samples = set ? { data: [set.path], part: 'all' as const } : { data, part: 'held-out' as const };
+    if (await protectedAmong(store, samples.data, dataSettingsOf(saved))) continue;
     const found = await engine
       .evaluate({ ...dataSettingsOf(saved), ...samples, bytesMax: peer.measuredBytes(store) })
       .catch(() => undefined);
