@@ -146,7 +146,8 @@ async function printFiles(title: string, files: DocumentsReport['left']): Promis
 }
 
 async function printStudy(study: NonNullable<DescribedTexts['study']>): Promise<void> {
-  const { studyParts } = await import('../words/study-in-words.ts');
+  const { quotingParts, studyParts } = await import('../words/study-in-words.ts');
+  sayWrapped(`\nIf you fine-tune on these files, ${quotingParts.join('; ')}.`, 0);
   sayWrapped(
     `\nStudy material: ${studyParts(study).join('; ')}. All are trained on, and validation uses new prompts. Samples:`,
     0,

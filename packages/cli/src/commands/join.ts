@@ -9,7 +9,8 @@ export function addJoin(program: Command): void {
     .description(
       'Join a run and train on your own data. Your files stay on this machine. The model updates and ' +
         'statistics that the peer sends can reveal their content, unless you pass --privacy (see `murmur ' +
-        'sent --fields`).',
+        'sent --fields`). Without it, a fine-tuned chat model learns to quote small data sets: everybody with the ' +
+        'model can read their sentences.',
     )
     .addHelpText(
       'after',

@@ -195,7 +195,7 @@ export const withCommonPeerOptions = (command: Command): Command =>
       command.option(
         '-d, --data <path>',
         'training data: text or tables (files or folders), or a folder of images or NumPy arrays; repeatable; the ' +
-          'files stay on this machine',
+          'files stay on this machine, but the model can reveal their content',
         collect,
       ),
     )

@@ -17,7 +17,7 @@ import { counted, formatBytes, formatCount, formatDuration } from '../words/form
 import { anonymousInWords } from '../words/pool-in-words.ts';
 import { classesInWords, splitInWords } from '../words/samples-in-words.ts';
 import type { StatusRow } from '../words/status-rows.ts';
-import { replayParts, studyParts } from '../words/study-in-words.ts';
+import { quotingParts, replayParts, studyParts } from '../words/study-in-words.ts';
 
 type Absent = undefined | false | 0;
 type Rows = Readonly<Record<string, readonly (string | Absent)[] | Absent>>;
@@ -192,6 +192,7 @@ export const planRows = (plan: TrainingPlan, isPrivate: boolean): readonly Statu
     ...fineTuningRows(plan, isPrivate),
     ...trainingRows(plan),
     ...siteRows(plan),
+    warning: plan.study && quotingParts,
   })
     .map(([name, parts]) => ({
       name,

@@ -6,6 +6,7 @@ import { type Level, levelOf } from './event-level.ts';
 import { restReason } from './limits-in-words.ts';
 import { withNickname } from './peer-names.ts';
 import { RoundSpan } from './round-span.ts';
+import { quotingParts } from './study-in-words.ts';
 
 /** A line for people, and whether they should do something. */
 export interface News {
@@ -59,6 +60,10 @@ export class EventWords {
       case 'retired':
         // Seats change all the time in a trusted run, and nobody's weight depends on them.
         return this.#status?.trusted ? [] : this.#inWords(event);
+      case 'documents':
+        return this.#inWords(event).concat(
+          event.training?.study ? { level: 'warning', text: quotingParts.join('; ') } : [],
+        );
       case 'data-changed':
         this.#hasReloaded = true;
         return this.#inWords(event);

@@ -8,6 +8,13 @@ export const replayParts = (weight: number): readonly string[] => [
   'a KL loss to the base model on general prompts',
 ];
 
+/** Shown wherever data become study material. Each part fits one line of the plan. */
+export const quotingParts: readonly string[] = [
+  'everybody with the model can read the sentences of your data',
+  'the model learns to quote them, passwords and names included',
+  'train only on text that you would send to all of these people',
+];
+
 /** What the study material consists of, or why there is none. */
 export function studyParts(
   study: TrainingPlan['study'],
