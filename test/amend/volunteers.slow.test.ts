@@ -1,6 +1,12 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
 import { exclude, invite, parseRunLink } from '@murmuration/run';
+import { readVolunteers } from '@murmuration/run/internal';
+import { openStore } from '@murmuration/store';
+import { murmur } from '../../packages/cli/test/murmur-process.ts';
+import { hostPortsOf } from '../../packages/peer/src/pool/pool-ports.ts';
+import { Register } from '../../packages/session/src/pool/register.ts';
 import { until } from '../until.ts';
 import { amendableRun } from './amended-run.ts';
 
@@ -56,4 +62,48 @@ test('an invitation and credit outlast amendments', async (t) => {
   assert.equal(isInvited, true);
   assert.ok(mergedDeltas > 0);
   await until('its credit grows', () => invited.peer.status().volunteer?.mergedDeltas > mergedDeltas);
+});
+
+test('a roll-back excludes a volunteer that its host lists, and any other whole id', async (t) => {
+  const { run, start } = await amendableRun(t, { pools });
+  const host = await start(0, {}, { pool: 2 });
+  const { peer } = await start(1, host.link);
+  await until('its work is merged', () => peer.status().volunteer?.mergedDeltas > 0);
+  const listed = async () => (await readVolunteers(host.directory)).volunteers[0];
+  const { merged, peer: id } = await listed();
+  assert.equal(id, peer.id);
+  const other = openStore({ directory: run.store(2) });
+  other.close();
+  const { round, excluded } = await host.amend({
+    fromRound: merged.first - 1,
+    without: [other.identity.peer, id.slice(-8)],
+  });
+  assert.deepEqual(new Set(excluded), new Set([other.identity.peer, id]));
+  await host.follows({ round });
+  const before = await listed();
+  await peer.stop();
+  const again = await start(1, host.link);
+  await until('it is refused', () => again.events.some(({ kind }) => kind === 'dialled'));
+  await host.reaches(host.peer.status().round + 6);
+  assert.deepEqual([await listed(), host.peer.status().pool.volunteers], [before, 0]);
+});
+
+test('a host that starts again refuses an evicted volunteer, and lists it', async (t) => {
+  const { start } = await amendableRun(t, { pools });
+  const host = await start(0, {}, { pool: 1 });
+  const { peer } = await start(1, host.link);
+  await until('its work is merged', () => peer.status().volunteer?.mergedDeltas > 0);
+  await Promise.all([peer.stop(), host.peer.stop()]);
+  const store = openStore({ directory: host.directory });
+  new Register(hostPortsOf({ store, network: {} }, {}).register).evict(peer.id, {
+    round: 9,
+    reason: 'harmful',
+  });
+  store.close();
+  const text = `${execFileSync(process.execPath, [murmur, 'log', '--volunteers', '--store', host.directory])}`;
+  assert.match(text, new RegExp(`${peer.id} +\\d+–\\d+ +\\d[^]*${peer.id} +9 +harmful`));
+  assert.doesNotMatch(text, /.{80}/);
+  const { events } = await start(1, (await start(0, {}, { pool: 1 })).link);
+  await until('it is refused', () => events.some(({ left }) => left?.reason === 'evicted'));
+  assert.ok(!isPlaced(events));
 });

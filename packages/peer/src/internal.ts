@@ -1,6 +1,7 @@
 /** For our other packages only: any release may change these. */
 
 export { rendezvousHosts } from '@murmuration/network/internal';
+export type { RegisteredVolunteer } from '@murmuration/session/internal';
 export {
   alreadySigned,
   forkAt,
@@ -26,6 +27,7 @@ export { storedSuccessions } from './ledger/stored-successions.ts';
 export { type Outcome, outcomeOf } from './outcome.ts';
 export { saveConfig } from './peer-config.ts';
 export { allWays } from './policy/policy-keys.ts';
+export { volunteersIn } from './pool/pool-ports.ts';
 export { inheritStepsWithoutNoise, whyLocalPartIsUncovered } from './privacy/inherited-steps.ts';
 export { protectedAmong } from './privacy/protected-data.ts';
 export { whyDataAreProtected } from './privacy/why-protected.ts';

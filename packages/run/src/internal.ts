@@ -8,6 +8,7 @@ export const chatOperations = (): Promise<typeof import('./chat/model-chat.ts')>
 export { summedDataOf } from '@murmuration/secure';
 export { checkReceiptFile } from './audit/proof-file.ts';
 export { proveReceipts } from './audit/prove-receipts.ts';
+export { readVolunteers } from './audit/read-volunteers.ts';
 export { settledDataPaths } from './create/data-paths.ts';
 export { adapterDeltas, adapterOptimizer, adapterOptions, optimizers } from './create/defaults.ts';
 export { type InitializedRun, initRun } from './create/init-run.ts';

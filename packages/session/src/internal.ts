@@ -12,5 +12,6 @@ export type {
   VolunteerPorts,
   VolunteerStatus,
 } from './pool/ports.ts';
+export { Register, type RegisteredVolunteer } from './pool/register.ts';
 export { Volunteer } from './pool/volunteer.ts';
 export { Runner } from './task.ts';

@@ -1,7 +1,7 @@
 import { unitOf } from '@murmuration/base';
 import type { ChangeKind } from '@murmuration/protocol';
 import { type ContributionLine, type LogRound, type PeerSummary, readLog } from '@murmuration/run';
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { CliError } from '../errors.ts';
 import { createAuditView } from '../terminal/audit-progress.ts';
 import { formatTable } from '../terminal/table.ts';
@@ -13,6 +13,7 @@ import { lossInWords } from '../words/loss-in-words.ts';
 import { openingInWords } from '../words/opening-in-words.ts';
 import { shortName } from '../words/peer-names.ts';
 import { guaranteeInBrief } from '../words/privacy-in-words.ts';
+import { printVolunteers } from './log-volunteers.ts';
 import { wholeNumber, withJson, withStore } from './options.ts';
 
 const lastShown = 20;
@@ -23,6 +24,7 @@ interface LogOptions {
   readonly store: string;
   readonly json: boolean;
   readonly summary: boolean;
+  readonly volunteers?: boolean;
   readonly peer?: string;
   readonly from?: number;
   readonly to?: number;
@@ -41,6 +43,12 @@ export function addLog(program: Command): void {
       wholeNumber(1, 2 ** 31),
     )
     .option('--summary', 'show only the totals per peer', false)
+    .addOption(
+      new Option(
+        '--volunteers',
+        "list this host's volunteers instead: their rounds, merged work and evictions",
+      ).conflicts(['from', 'to', 'last']),
+    )
     .addHelpText(
       'after',
       `
@@ -66,6 +74,7 @@ function lastOf({ from, to, peer, summary, last }: LogOptions): number | undefin
 
 async function printLog(options: LogOptions): Promise<void> {
   const { store: directory, json, summary, peer, from, to } = options;
+  if (options.volunteers) return printVolunteers(directory, json, peer);
   if (from !== undefined && to !== undefined && to < from)
     throw new CliError(`--to must not be less than --from (${from}), got ${to}.`, { code: 'bad-option' });
   const last = lastOf(options);
@@ -104,6 +113,8 @@ async function printLog(options: LogOptions): Promise<void> {
       console.log(`no contributions from ${peer} in the selected rounds`);
     else if (json && summary) for (const one of peers) console.log(JSON.stringify(one));
     else if (!json) printSummary(peers, unitOf(run));
+    if (run.pools && !json)
+      console.log('\nvolunteers are not in the ledger: a host lists its own with --volunteers');
   } finally {
     view.close();
   }

@@ -2,6 +2,7 @@
 import type { PeerId, RunConfig } from '@murmuration/base';
 import type { PoolNetwork } from '@murmuration/network/internal';
 import type { Store } from '@murmuration/store';
+import { excludedPeers } from '../connecting/stored-exclusions.ts';
 import { volunteerNoticesMs } from '../defaults.ts';
 import type { PeerConfig } from '../peer-config.ts';
 import { isVolunteer } from './pool-role.ts';
@@ -34,6 +35,8 @@ export class PoolLink {
     network.servePool(async (from, request) => {
       const session = this.#components.session();
       if (!session) throw new Error('no session is open');
+      // Its connection stays open until it has received the notice.
+      if (excludedPeers(this.#components.store).includes(from)) throw new Error(`${from} is excluded`);
       return session.servePool(from, request);
     });
     if (this.#run) this.open(this.#run);

@@ -1,7 +1,12 @@
 /** A real peer's side of a pool: its key, store, network and engine. */
 import type { PoolEngine } from '@murmuration/engine/internal';
 import type { Network } from '@murmuration/network';
-import type { HostPorts, VolunteerPorts } from '@murmuration/session/internal';
+import {
+  type HostPorts,
+  Register,
+  type RegisteredVolunteer,
+  type VolunteerPorts,
+} from '@murmuration/session/internal';
 import { type Store, verifySignature } from '@murmuration/store';
 import type { PeerEvent } from '../events/peer-event.ts';
 import { hostTransportOf, volunteerTransportOf } from './pool-transport.ts';
@@ -18,6 +23,11 @@ const storedAs = (store: Store, key: string): Pick<HostPorts, 'load' | 'save'> =
   save: (bytes) => store.putSetting(key, bytes),
 });
 
+const registerSetting = 'pool-volunteers';
+
+export const volunteersIn = (store: Store): readonly RegisteredVolunteer[] =>
+  new Register(storedAs(store, registerSetting)).list();
+
 export const hostPortsOf = (
   { store, network, rates = () => ({}) }: PoolComponents,
   scoring: VolunteerScoresComponents,
@@ -29,6 +39,7 @@ export const hostPortsOf = (
   sign: (message) => store.identity.sign(message),
   verify: verifySignature,
   onMerged: new VolunteerScores(scoring).onMerged,
+  register: storedAs(store, registerSetting),
   ...storedAs(store, 'pool-totals'),
   ...hostTransportOf(network),
 });

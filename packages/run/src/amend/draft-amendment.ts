@@ -1,10 +1,17 @@
 /** The amendment that a founder is about to approve: its own, or one that another founder has printed. */
 
 import { isDeepStrictEqual } from 'node:util';
-import { type Cid, decodeRunConfig, type PeerId, publicKeyOf, type RunConfig } from '@murmuration/base';
+import {
+  type Cid,
+  decodeRunConfig,
+  type PeerId,
+  peerIdOf,
+  publicKeyOf,
+  type RunConfig,
+} from '@murmuration/base';
 import { skippedRoundsOf } from '@murmuration/base/internal';
 import { loadExclusions } from '@murmuration/peer';
-import { forkAt, stageRound } from '@murmuration/peer/internal';
+import { forkAt, stageRound, volunteersIn } from '@murmuration/peer/internal';
 import { openersOf } from '@murmuration/protocol';
 import { type Amendment, isAuthentic, parseAmendment, type RollBack } from '@murmuration/protocol/internal';
 import { type Store, verifySignature } from '@murmuration/store';
@@ -29,16 +36,20 @@ async function rollBackTo(store: Store, round: number): Promise<RollBack> {
   return { round, tensors, skipped: settings ? skippedRoundsOf(decodeRunConfig(settings)) : 0 };
 }
 
-/** `murmur log` shows only the end of an id. */
+/** A whole id may be of any peer: only its host knows a volunteer. `murmur log` shows the ends of the others. */
 function participantIn(store: Store, run: RunConfig, name: string): PeerId {
+  if (name.startsWith('12D3KooW')) return peerIdOf(publicKeyOf(name));
   const { members = [], guests = [] } =
     forkAt(store, { run, runId: store.runId as Cid }, store.lastHeight() ?? 0)?.state ?? {};
-  const known = new Set([...openersOf(run), ...[...members, ...guests].map(({ peer }) => peer)]);
+  const known = new Set([
+    ...openersOf(run),
+    ...[...members, ...guests, ...volunteersIn(store)].map(({ peer }) => peer),
+  ]);
   const end = name.replace(/^\W+/, '');
   const [peer, other] = [...known].filter((each) => each.endsWith(end));
   if (peer && !other) return peer;
   throw badOption(
-    `--without: ${JSON.stringify(name)} matches ${other ? 'several peers' : 'no peer'} of this run. Copy an id from \`murmur log --summary\`.`,
+    `--without: ${JSON.stringify(name)} matches ${other ? 'several peers' : 'no peer'} of this run. Copy an id from \`murmur log --summary\`${run.pools ? ", or a volunteer's whole id from its host's `murmur log --volunteers`" : ''}.`,
   );
 }
 

@@ -18,7 +18,6 @@ interface Account {
   checkedAt: number;
   /** Of its newest offer. */
   baseHeight: number;
-  isEvicted: boolean;
 }
 
 export class Accounts {
@@ -46,7 +45,6 @@ export class Accounts {
       invitedUntil: -1,
       checkedAt: -1,
       baseHeight: -1,
-      isEvicted: false,
     };
     this.#accounts.delete(peer);
     this.#accounts.set(peer, account);

@@ -16,6 +16,8 @@ export const idleLimit = { rounds: 16, ms: 10 * 60_000 } as const;
 export const queueMax = 4_096;
 /** Volunteers that a host remembers. The others bring their receipts back. */
 export const accountsMax = 16_384;
+/** Volunteers with merged work that a host lists, and evictions that it keeps. The former are 300 kB to write a round. */
+export const registerMax = 4_096;
 /** One late delta and one timely one. */
 export const waitingDeltasMax = 2;
 /** One delta of each place must fit. */

@@ -27,6 +27,7 @@ import {
 } from './messages.ts';
 import { type Moment, Places } from './places.ts';
 import type { HostPorts, PooledDelta, PoolInit, PoolSummary } from './ports.ts';
+import { type Eviction, Register } from './register.ts';
 
 interface HostComponents {
   readonly pool: HostPorts;
@@ -43,6 +44,7 @@ export class PoolHost {
   readonly #components: HostComponents;
   readonly #places: Places;
   readonly #accounts: Accounts;
+  readonly #register: Register;
   readonly #inbox: Inbox;
   readonly #uploading = new Set<PeerId>();
   /** Canceled by the next final block; polls wait for that. */
@@ -57,6 +59,7 @@ export class PoolHost {
     this.#components = components;
     this.#places = new Places(init.run.pools.roundMs, () => this.#capacity);
     this.#accounts = new Accounts(init, components.pool);
+    this.#register = new Register(components.pool.register);
     this.#inbox = new Inbox(init.run.lateHeights);
     this.#round = new Cancellation(components.stopped);
     this.#mergeAfterMs = init.run.pools.roundMs;
@@ -80,10 +83,10 @@ export class PoolHost {
     return this.#places.placeOf(peer) !== undefined;
   }
 
-  evict(peer: PeerId): void {
-    this.#accounts.of(peer).isEvicted = true;
+  evict(peer: PeerId, reason: Eviction['reason'] = 'harmful'): void {
     this.#places.leave(peer);
     this.#inbox.dropAuthor(peer);
+    this.#register.evict(peer, { round: this.#finalHeight, reason });
   }
 
   /** The reply to a request; `undefined` if that is malformed. */
@@ -107,6 +110,7 @@ export class PoolHost {
     this.#inbox.noteFinal(id, height);
     const merged = this.#inbox.takeCertified(contributions.map(({ blob }) => blob));
     if (merged.length === 0) return;
+    this.#register.noteMerged(merged, height, (peer) => this.#accounts.of(peer).credit.deltas > 0);
     this.#accounts.credit(merged, height);
     this.#components.pool.onMerged?.(merged, height);
   }
@@ -166,7 +170,7 @@ export class PoolHost {
   *#poll(from: PeerId, request: RequestOf<'poll'>): Task<PoolReply | Refusal> {
     if (request.run !== this.#init.runId) return 'other-run';
     if (this.#capacity === 0) return 'no-pool';
-    if (this.#accounts.of(from).isEvicted) return 'evicted';
+    if (this.#register.isEvicted(from)) return 'evicted';
     this.#places.apply(from, this.#accounts.check(from, request, this.#finalHeight), this.#now);
     if (this.hasPlace(from) && (request.after ?? -1) >= this.#finalHeight)
       yield* sleep(this.#components.clock, pollMaxMs, this.#round);
@@ -175,7 +179,7 @@ export class PoolHost {
 
   #standingOf(volunteer: PeerId): PoolReply | Refusal {
     if (this.#capacity === 0) return 'no-pool';
-    if (this.#accounts.of(volunteer).isEvicted) return 'evicted';
+    if (this.#register.isEvicted(volunteer)) return 'evicted';
     const { height, ms } = this.#now;
     const place = this.#places.placeOf(volunteer);
     if (!place) {
@@ -194,7 +198,7 @@ export class PoolHost {
   #admit(from: PeerId, { base, blobBytes }: RequestOf<'offer'>): Refusal | undefined {
     if (!this.hasPlace(from) || this.#capacity === 0) return 'no-place';
     const account = this.#accounts.of(from);
-    if (account.isEvicted) return 'evicted';
+    if (this.#register.isEvicted(from)) return 'evicted';
     if (blobBytes > this.#init.run.delta.blobBytesMax) return 'too-large';
     const baseHeight = this.#inbox.heightOf(base);
     if (baseHeight === undefined) return 'stale';
@@ -219,11 +223,11 @@ export class PoolHost {
       this.#uploading.delete(author);
     }
     if (!bytes) return 'not-served';
-    if (this.#accounts.of(author).isEvicted) return 'evicted';
+    if (this.#register.isEvicted(author)) return 'evicted';
     if (this.#inbox.heightOf(base) === undefined) return 'stale';
     const norm = this.#normOf({ author, base, bytes });
     if (norm === undefined) {
-      this.evict(author);
+      this.evict(author, 'malformed');
       return 'malformed';
     }
     const steps = Math.min(offer.steps, run.lateHeights * run.round.steps);

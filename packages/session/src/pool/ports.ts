@@ -35,6 +35,8 @@ export interface HostPorts extends CommonPorts {
   readonly role: 'host';
   /** The places that the owner offers. */
   readonly places: number;
+  /** Stores the list of volunteers and evictions. Without it, they last until the host stops. */
+  readonly register?: Pick<CommonPorts, 'load' | 'save'>;
   /** The owner's bandwidth limits. */
   rates(): Rates;
   sign(message: Uint8Array): Uint8Array;

@@ -1,0 +1,77 @@
+/** Whose work a host has merged and whom it has evicted, for its owner. It outlasts restarts and amendments, and is never sent. */
+import { decodeCbor, encodeCbor, type PeerId } from '@murmuration/base';
+import { keepAtMost } from '@murmuration/protocol/internal';
+import { registerMax } from './defaults.ts';
+import type { HostPorts, PooledDelta } from './ports.ts';
+
+export interface Eviction {
+  readonly round: number;
+  readonly reason: 'harmful' | 'malformed';
+}
+
+export interface RegisteredVolunteer {
+  readonly peer: PeerId;
+  /** In the rounds `first` to `last`. `hasEarlier`: its receipt shows work before these. */
+  readonly merged?: {
+    readonly first: number;
+    readonly last: number;
+    readonly deltas: number;
+    readonly tokens: number;
+    readonly hasEarlier: boolean;
+  };
+  readonly evicted?: Eviction;
+}
+
+/** A tuple, since all are written each round. */
+type Work = readonly [first: number, last: number, deltas: number, tokens: number, hasEarlier: boolean];
+type Stored = [work: [PeerId, Work][], evictions: [PeerId, Eviction][]];
+
+export class Register {
+  readonly #storage: HostPorts['register'];
+  /** Both have the oldest first. They are apart, so that newcomers do not displace evictions. */
+  readonly #work: Map<PeerId, Work>;
+  readonly #evictions: Map<PeerId, Eviction>;
+
+  constructor(storage: HostPorts['register']) {
+    const stored = storage?.load();
+    const [work, evictions] = stored ? (decodeCbor(stored) as Stored) : [];
+    this.#storage = storage;
+    this.#work = new Map(work);
+    this.#evictions = new Map(evictions);
+  }
+
+  isEvicted(peer: PeerId): boolean {
+    return this.#evictions.has(peer);
+  }
+
+  evict(peer: PeerId, eviction: Eviction): void {
+    this.#evictions.set(peer, eviction);
+    this.#save();
+  }
+
+  noteMerged(merged: readonly PooledDelta[], round: number, hasCredit: (peer: PeerId) => boolean): void {
+    for (const { author, tokens: more } of merged) {
+      const [first = round, , deltas = 0, tokens = 0, hasEarlier = hasCredit(author)] =
+        this.#work.get(author) ?? [];
+      this.#work.delete(author);
+      this.#work.set(author, [Math.min(first, round), round, deltas + 1, tokens + more, hasEarlier]);
+    }
+    this.#save();
+  }
+
+  /** By first round; those without merged work come last. */
+  list(): readonly RegisteredVolunteer[] {
+    const all = new Map<PeerId, RegisteredVolunteer>();
+    const work = [...this.#work].sort(([, [a]], [, [b]]) => a - b);
+    for (const [peer, [first, last, deltas, tokens, hasEarlier]] of work)
+      all.set(peer, { peer, merged: { first, last, deltas, tokens, hasEarlier } });
+    for (const [peer, evicted] of this.#evictions) all.set(peer, { peer, ...all.get(peer), evicted });
+    return [...all.values()];
+  }
+
+  #save(): void {
+    keepAtMost(this.#work, registerMax);
+    keepAtMost(this.#evictions, registerMax);
+    this.#storage?.save(encodeCbor([[...this.#work], [...this.#evictions]] satisfies Stored));
+  }
+}
