@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { watchRun } from '@murmuration/run';
+import { type RunLink, watchRun } from '@murmuration/run';
 import {
   createEventStream,
   createWebServer,
@@ -30,6 +30,8 @@ export interface PageInit {
    * A page for everybody who can reach it: the run and its peers, nothing of this machine, nothing to do. It needs no key.
    */
   readonly isPublic?: boolean | undefined;
+  /** A public page of an open run with pools shows its addresses to volunteers, never its secret or invitation. */
+  readonly link?: RunLink | undefined;
   /** What people can do from the page; none on a public one. */
   readonly actions?: Actions | undefined;
   /** Hears why a request got no answer though nothing is wrong with it. */
@@ -118,6 +120,7 @@ export async function createPage(init: PageInit): Promise<Page> {
   ];
   const updates = new Updates(await watchRun(directory), {
     own: isPublic ? undefined : { does, store: directory, exports: actions?.exports },
+    link: init.link,
     onFault: onFault ?? (() => undefined),
   });
   try {

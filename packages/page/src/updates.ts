@@ -2,7 +2,7 @@
  * What viewers hear: all of it at first, then what has changed. The folder is looked into once for all of them, and only
  * while somebody watches.
  */
-import type { Finding, LearningCurves, RunPicture, RunWatch, SetCurves } from '@murmuration/run';
+import type { Finding, LearningCurves, RunLink, RunPicture, RunWatch, SetCurves } from '@murmuration/run';
 import { Refusal } from '@murmuration/web';
 import type { Actions, ExportChoice } from './actions.ts';
 import {
@@ -13,6 +13,7 @@ import {
   roundsShownMax,
   viewersMax,
 } from './defaults.ts';
+import { type JoinOffer, joinOffer } from './join-offer.ts';
 
 /** What everybody may know: what every peer of the run knows, too. */
 export type PublicPicture = Pick<
@@ -36,6 +37,8 @@ export type ShownPicture = PublicPicture &
   Partial<Omit<RunPicture, 'summary'>> & {
     /** Names of the actions that the page offers; `write` and `chat` if it can generate text. */
     readonly does: readonly string[];
+    /** Only on the public page of a run that takes volunteers. */
+    readonly join?: JoinOffer;
     /** The folder of the peer; absent on a public page. */
     readonly store?: string;
     /** The export formats that work for this run; absent on a public page, and until the peer has the model. */
@@ -134,12 +137,14 @@ export interface UpdatesInit {
   readonly own:
     | { readonly does: readonly string[]; readonly store: string; readonly exports?: Actions['exports'] }
     | undefined;
+  readonly link?: RunLink | undefined;
   onFault(error: unknown): void;
 }
 
 export class Updates {
   readonly #watch: RunWatch;
   readonly #own: UpdatesInit['own'];
+  readonly #link: RunLink | undefined;
   readonly #onFault: (error: unknown) => void;
   readonly #viewers = new Set<Viewer>();
   #timer: NodeJS.Timeout | undefined;
@@ -155,9 +160,10 @@ export class Updates {
   #startLoss: number | undefined;
   #sets: readonly SetCurves[] = [];
 
-  constructor(watch: RunWatch, { own, onFault }: UpdatesInit) {
+  constructor(watch: RunWatch, { own, link, onFault }: UpdatesInit) {
     this.#watch = watch;
     this.#own = own;
+    this.#link = link;
     this.#onFault = onFault;
   }
 
@@ -211,7 +217,10 @@ export class Updates {
   }
 
   #shown(picture: RunPicture): ShownPicture {
-    if (!this.#own) return { ...publicOf(picture, this.#watch.isPrivate()), does: [] };
+    if (!this.#own) {
+      const join = joinOffer(this.#watch.run, picture, this.#link);
+      return { ...publicOf(picture, this.#watch.isPrivate()), ...(join && { join }), does: [] };
+    }
     const { does, store } = this.#own;
     const exports = this.#own.exports?.();
     const { summary: _, ...shown } = picture;

@@ -108,7 +108,7 @@ async function showRun(
       Promise.race([opened.promise, peer.finished.then(() => false)]),
     );
     if (isOpen) {
-      page = await createPage({ directory, ...listen, isPublic: true });
+      page = await createPage({ directory, ...listen, isPublic: true, link: { ...link, peers } });
       console.log(page.address);
     }
     await peer.finished;

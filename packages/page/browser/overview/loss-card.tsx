@@ -42,3 +42,28 @@ export function LossCard({
     </article>
   );
 }
+
+/** For a dashboard without validation data: the losses that peers report in the ledger. */
+export function TrainingLossCard({ heard, words }: ViewProps): preact.JSX.Element | null {
+  const { learning } = words.texts;
+  const { rounds } = heard.curves;
+  const isText = heard.picture.run.unit === 'tokens';
+  const { places, curves } = useMemo(() => {
+    const reported = rounds.filter(({ meanLoss }) => meanLoss !== undefined);
+    const values = reported.map(({ meanLoss = 0 }) => meanLoss / (isText ? Math.LN2 : 1));
+    return {
+      places: reported.map(({ round }) => round),
+      curves: [{ name: learning.reported, color: '--accent', isFilled: true, values }],
+    };
+  }, [rounds, isText, learning]);
+  if (places.length === 0) return null;
+  return (
+    <article class="loss">
+      <div class="title">
+        <h2>{learning.training}</h2>
+        <span class="quiet">{isText ? learning.bitsPerByte : learning.loss}</span>
+      </div>
+      <Chart places={places} curves={curves} isTime={false} placeName={learning.round} words={words} />
+    </article>
+  );
+}

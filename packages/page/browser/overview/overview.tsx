@@ -4,7 +4,8 @@ import { AmendmentsCard } from './amendments-card.tsx';
 import { Chat } from './chat.tsx';
 import { EditionCard } from './edition-card.tsx';
 import { Headline } from './headline.tsx';
-import { LossCard } from './loss-card.tsx';
+import { JoinCard } from './join-card.tsx';
+import { LossCard, TrainingLossCard } from './loss-card.tsx';
 import { lossSummary } from './loss-summary.ts';
 import { MetricsCard, reportsIn } from './metrics-card.tsx';
 import { Notices } from './notices.tsx';
@@ -22,6 +23,7 @@ export function Overview(props: ViewProps): preact.JSX.Element {
     <section class="overview" aria-label={props.words.texts.parts.now}>
       <Headline {...props} loss={loss} />
       <Notices {...props} />
+      <JoinCard {...props} />
       <VolunteerCard {...props} />
       <PoolsCard {...props} />
       <div class="cards">
@@ -29,7 +31,11 @@ export function Overview(props: ViewProps): preact.JSX.Element {
           <MetricsCard key={report.set ?? ''} report={report} words={props.words} />
         ))}
         <OutcomeCard {...props} />
-        {(loss || !picture.pools) && <LossCard {...props} loss={loss} />}
+        {loss || (picture.store !== undefined && !picture.pools) ? (
+          <LossCard {...props} loss={loss} />
+        ) : (
+          <TrainingLossCard {...props} />
+        )}
         {picture.status?.volunteer?.state !== 'queued' && <PeersCard {...props} />}
         {picture.does.includes('chat') && unit === 'tokens' && <Chat {...props} />}
       </div>

@@ -129,6 +129,18 @@ export const en = {
     weight: 'of the weight',
     waitsFor: 'Waiting for',
   },
+  join: {
+    title: 'Volunteer',
+    how: 'Install murmur, and run this with your data as `PATH`. You need no open port, and Ctrl-C stops it.',
+    askForLink: 'Ask the run’s organizers for the link.',
+    copy: 'Copy command',
+    shared: 'What you share',
+    seen: 'Your files are not sent. Your host sees your model updates, your IP address and how much you train. Other peers can see your address too.',
+    reveals:
+      'The updates and the shared model can reveal your data. `--privacy` limits that with differential privacy.',
+    quotes:
+      'Without `--privacy`, this model learns to quote small data sets: everybody with the model can read your sentences.',
+  },
   pools: {
     members: 'Members',
     membersWork: 'Members trained on',
@@ -213,6 +225,8 @@ export const en = {
     adapter: 'LoRA adapter, for PEFT',
   },
   learning: {
+    training: 'Training loss',
+    reported: 'mean of the losses reported in the ledger',
     heldOut: 'validation loss, shared model',
     own: 'training loss, this peer',
     all: 'training loss, mean of all peers',

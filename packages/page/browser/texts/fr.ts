@@ -128,6 +128,18 @@ export const fr: Texts = {
     weight: 'du poids',
     waitsFor: 'En attente de',
   },
+  join: {
+    title: 'Devenir volontaire',
+    how: "Installez murmur et lancez ceci, avec vos données à la place de `PATH`. Aucun port ouvert n'est requis, et Ctrl-C l'arrête.",
+    askForLink: 'Demandez le lien aux organisateurs.',
+    copy: 'Copier la commande',
+    shared: 'Ce que vous partagez',
+    seen: "Vos fichiers ne sont pas envoyés. Votre hôte voit vos mises à jour du modèle, votre adresse IP et votre volume d'entraînement. D'autres pairs peuvent aussi voir votre adresse.",
+    reveals:
+      'Les mises à jour et le modèle partagé peuvent révéler vos données. `--privacy` limite ce risque par la confidentialité différentielle.',
+    quotes:
+      'Sans `--privacy`, ce modèle apprend à citer les petits jeux de données : toute personne qui a le modèle peut lire vos phrases.',
+  },
   pools: {
     members: 'Membres',
     membersWork: 'Travail des membres',
@@ -213,6 +225,8 @@ export const fr: Texts = {
     adapter: 'Adaptateur LoRA, pour PEFT',
   },
   learning: {
+    training: "Perte d'entraînement",
+    reported: 'moyenne des pertes déclarées dans le registre',
     heldOut: 'perte de validation, modèle partagé',
     own: "perte d'entraînement, ce pair",
     all: "perte d'entraînement, moyenne des pairs",
