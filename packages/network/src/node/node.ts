@@ -98,6 +98,7 @@ const createServices = (init: NodeInit) => ({
 
 async function createNode(init: NodeInit): Promise<Node> {
   const { limits } = init;
+  const maxConnections = limits.connectionsMax + limits.memberPlaces + poolPlacesMax;
   const createMdns: ReturnType<typeof mdns> = (components) => {
     const discovery = mdns({ serviceTag: serviceTagOf(init.runId) })(components);
     discovery.addEventListener('peer', (event) => init.onLanPeer(event.detail));
@@ -125,9 +126,10 @@ async function createNode(init: NodeInit): Promise<Node> {
     connectionEncrypters: [noise()],
     streamMuxers: [() => createMuxer(init.meter)],
     connectionManager: {
-      maxConnections: limits.connectionsMax + limits.memberPlaces + poolPlacesMax,
+      maxConnections,
       inboundConnectionThreshold: limits.inboundPerHostMax,
-      maxIncomingPendingConnections: limits.inboundPerHostMax,
+      // Counted over all hosts. After a restart everybody returns at once, and only its handshake shows who is a member.
+      maxIncomingPendingConnections: maxConnections,
       maxParallelDials: parallelDialsMax,
       maxDialQueueLength: waitingDialsMax,
       dialTimeout: limits.dialTimeoutMs,
