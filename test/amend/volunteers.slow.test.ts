@@ -22,6 +22,7 @@ test('volunteers get amendments and exclusions, though no member counts them as 
   await exclude({ directory: host.directory, peer: second.peer.id });
   for (const { events } of [second, first])
     await until('the exclusion arrives', () => events.some(({ kind }) => kind === 'excluded'));
+  await until('it logs why it is alone', () => second.events.some(({ cause }) => cause === 'excluded'));
   const { round } = await host.amend({ learningRate: 0.001 });
   await until('it is placed in the successor', () => isPlaced(first.sinceMove(round)));
   await first.reaches(round + 2);

@@ -394,6 +394,10 @@ export const rendezvousMs: Readonly<
   retryFirst: 3 * second,
   retryLongest: 5 * minute,
 };
+/** HyperDHT punches through one symmetric NAT at a time, and aborts any other such punch for this long afterwards. */
+export const randomPunchGapMs: number = 20 * second;
+/** Sockets on which no DHT node has answered for this long are replaced. */
+export const muteSocketMs: number = 30 * second;
 export const punchedMessageBytes: number = 64 * KiB;
 /** A node without peers names the cause after this long. */
 export const isolatedMs: Readonly<Record<'direct' | 'rendezvous', number>> = {

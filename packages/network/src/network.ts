@@ -152,7 +152,7 @@ class RunNetwork implements FeedNetwork, PoolNetwork {
       onRelease: (peer, release) => components.onRelease?.(peer, release),
       onDisconnect: (peer) => {
         this.#discovery.hurry();
-        this.#rendezvous?.hurry?.();
+        this.#rendezvous?.hurry?.(false);
         this.#lostPeerMs = performance.now();
         this.#feedServer?.look();
         components.onDisconnect?.(peer);
@@ -255,6 +255,7 @@ class RunNetwork implements FeedNetwork, PoolNetwork {
     this.#rendezvous = await startRendezvous(init, {
       node: this.#node,
       crowd: this.crowd,
+      isExcluded: init.isExcluded,
       onSend: this.#onSend,
       signal,
     });
@@ -279,18 +280,18 @@ class RunNetwork implements FeedNetwork, PoolNetwork {
       mesh,
       traffic: () => this.#meter.traffic(),
       isVolunteer: () => this.crowd.isVolunteer,
-      onChange: () => this.#hurry(),
+      onChange: (isNew) => this.#hurry(isNew),
     });
   }
 
-  #hurry(): void {
+  #hurry(isNewNetwork: boolean): void {
     this.#redial.hurry();
-    this.#rendezvous?.hurry?.();
+    this.#rendezvous?.hurry?.(isNewNetwork);
     this.#discovery.hurry();
   }
 
   #seek(): void {
-    this.#hurry();
+    this.#hurry(false);
     for (const peer of this.connected()) void this.#meetings.introduce(peer).catch(() => undefined);
   }
 

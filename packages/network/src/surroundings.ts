@@ -42,8 +42,8 @@ interface Components {
   traffic(): Traffic;
   /** A volunteer has no mesh, is silent between rounds, and does not serve the DHT. */
   isVolunteer(): boolean;
-  /** The way to the others may have changed: they are to be dialled now. */
-  onChange(): void;
+  /** The way to the others may have changed: they are to be dialled now. `isNew`: the machine has slept or moved. */
+  onChange(isNew: boolean): void;
 }
 
 const interfaceAddresses = (): string =>
@@ -159,7 +159,7 @@ export class SurroundingsWatch {
     const live = await Promise.all(
       connections.map((connection) => closeIfDead(connection, this.#init.signal)),
     );
-    if (isNew || live.includes(false)) onChange();
+    if (isNew || live.includes(false)) onChange(isNew);
   }
 
   /** A peer that comes anew has lost its old way to us, and would not hear what we send there. */

@@ -28,7 +28,7 @@ import {
 import { until } from '../../../test/until.ts';
 import { OwnAddresses } from '../src/addresses/own-addresses.ts';
 import { topicOf } from '../src/node/gossip-options.ts';
-import { type Node, startNode } from '../src/node/node.ts';
+import { type Node, type NodeInit, startNode } from '../src/node/node.ts';
 import { nodeKey } from '../src/node/node-key.ts';
 import { newStart } from '../src/node/node-start.ts';
 import { TrafficMeter } from '../src/node/traffic.ts';
@@ -144,6 +144,7 @@ export async function startRogue(
   number: number,
   bootstrap: readonly string[],
   answer: { readonly [protocol: string]: (stream: Stream, connection: Connection) => void } = {},
+  init: Partial<NodeInit> = {},
 ): Promise<Rogue> {
   const node = await startNode({
     runId,
@@ -159,6 +160,7 @@ export async function startRogue(
     gater: {},
     admitsGossip: () => Promise.resolve(true),
     onLanPeer: () => undefined,
+    ...init,
   });
   t.after(async () => {
     for (const connection of node.getConnections()) connection.abort(new Error('the test is over'));

@@ -59,9 +59,13 @@ const isolations: Readonly<Record<NonNullable<Surroundings['isolation']>, readon
     ...overTcp,
   ],
   'punch-failed': ['a peer is online, but hole punching has failed so far', thirdPeer, ...overTcp],
+  'handshake-failed': [
+    'a peer was reached, but the handshake broke off or timed out: that peer is overloaded, or packets are lost',
+    'wait for the next attempt; if this lasts, run `murmur doctor` on both peers',
+  ],
   refused: [
-    'a peer was reached, but the handshake failed',
-    "check that neither peer is excluded, or missing from the other's allowlist",
+    'a peer was reached, but the connection was refused',
+    "check that neither peer is excluded, or missing from the other's allowlist; a full peer refuses too",
   ],
   excluded: exclusionInWords,
 };

@@ -21,6 +21,7 @@ declare module 'hyperdht' {
   interface Options {
     readonly bootstrap: readonly string[];
     readonly ephemeral?: boolean;
+    readonly randomPunchInterval?: number;
   }
 
   class HyperDht {
@@ -29,13 +30,20 @@ declare module 'hyperdht' {
     static keyPair(seed: Buffer): KeyPair;
     /** Whether our NAT is symmetric. */
     readonly randomized: boolean;
+    /** `random`: the punches through a symmetric NAT that have begun. */
+    readonly stats: { readonly punches: { readonly random: number } };
+    readonly io: { readonly networkInterfaces: { destroy(): Promise<void> } };
     fullyBootstrapped(): Promise<void>;
     toArray(options: { readonly limit: number }): Address[];
     ping(node: Address): Promise<{ readonly to: Address }>;
     lookup(topic: Buffer): AsyncIterable<{ readonly peers: readonly Pick<KeyPair, 'publicKey'>[] }>;
     announce(topic: Buffer, keyPair: KeyPair): { finished(): Promise<void> };
     createServer(options: { firewall(from: Buffer): boolean }, accept: (socket: Socket) => void): Server;
-    connect(publicKey: Buffer, options: { readonly keyPair: KeyPair }): Socket;
+    /** `holepunch` gets the kinds of both NATs unless both are symmetric, and may abort the punch. */
+    connect(
+      publicKey: Buffer,
+      options: { readonly keyPair: KeyPair; holepunch(theirs: number, ours: number): boolean },
+    ): Socket;
     destroy(options: { readonly force: boolean }): Promise<void>;
   }
 

@@ -11,6 +11,7 @@ export type Isolation =
   | 'nobody-online'
   | 'symmetric-nat'
   | 'punch-failed'
+  | 'handshake-failed'
   | 'refused'
   | 'excluded';
 

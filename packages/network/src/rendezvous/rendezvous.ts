@@ -6,7 +6,8 @@
 import { hkdfSync } from 'node:crypto';
 import type HyperDht from 'hyperdht';
 import type { KeyPair, Server } from 'hyperdht';
-import { knownPeersMax, rendezvousMs } from '../defaults.ts';
+import { isPunched } from '../addresses/address.ts';
+import { knownPeersMax, muteSocketMs, randomPunchGapMs, rendezvousMs } from '../defaults.ts';
 import { reasonOf } from '../errors.ts';
 import type { NetworkInit } from '../interface.ts';
 import { createLog } from '../log.ts';
@@ -19,12 +20,14 @@ import { Puncher } from './puncher.ts';
 import { serveRendezvous } from './serve.ts';
 
 const log = createLog('network:rendezvous');
+const onError = (error: unknown): void => log(() => reasonOf(error));
 
 interface RendezvousComponents {
   readonly node: Node;
   readonly crowd: { readonly isVolunteer: boolean; readonly isSettled: boolean; peerCount(): number };
   readonly signal: AbortSignal;
   readonly onSend: OnSend | undefined;
+  readonly isExcluded: (() => boolean) | undefined;
 }
 
 export interface Rendezvous {
@@ -33,7 +36,7 @@ export interface Rendezvous {
   /** What keeps this node from its peers, should it have none. */
   readonly obstacle: Isolation | undefined;
   /** A peer is lost, or the network has changed. */
-  hurry?(): void;
+  hurry?(isNewNetwork: boolean): void;
   stop?(): Promise<void>;
 }
 
@@ -46,17 +49,36 @@ export async function startRendezvous(
   const hosts = init.rendezvous ? rendezvousHosts(init.bootstrap) : [];
   if (hosts.length === 0) return { obstacle: 'rendezvous-off' };
   const served = init.rendezvousServe ? await serveRendezvous(init.rendezvousServe, hosts) : [];
-  const loaded = await import('hyperdht').catch((error: unknown) => log(() => reasonOf(error)));
-  return loaded
-    ? new Search(init, components, loaded.default, served)
-    : { obstacle: 'rendezvous-unavailable' };
+  const loaded = await import('hyperdht').catch(onError);
+  if (!loaded) return { obstacle: 'rendezvous-unavailable' };
+  const { signal } = components;
+  let search = new Search(init, components, loaded.default);
+  // The library binds once: it keeps a failure, and after a sleep its old sockets. Even `resume` takes the same ports.
+  const renew = async (): Promise<void> => {
+    while (!signal.aborted) {
+      await search.run().catch(onError);
+      await Promise.all([search.stop(), waitAtMost(rendezvousMs.look, signal)]);
+      if (!signal.aborted) search = new Search(init, components, loaded.default);
+    }
+  };
+  void renew().catch(onError);
+  return {
+    nodes: init.bootstrap.filter(isRendezvousNode),
+    get obstacle() {
+      return search.obstacle;
+    },
+    hurry: (isNewNetwork) => search.hurry(isNewNetwork),
+    async stop() {
+      await Promise.allSettled([search.stop(), ...served.map((dht) => dht.destroy({ force: true }))]);
+    },
+  };
 }
 
-class Search implements Rendezvous {
-  readonly nodes: readonly string[];
+/** The search for peers on one pair of sockets. */
+class Search {
   readonly #components: RendezvousComponents;
+  readonly #stopping = new AbortController();
   readonly #dht: HyperDht;
-  readonly #served: readonly HyperDht[];
   readonly #topic: Buffer;
   readonly #own: KeyPair;
   readonly #puncher: Puncher;
@@ -65,57 +87,66 @@ class Search implements Rendezvous {
   #listed: ReadonlySet<string> = new Set();
   /** Our public IP address; absent while no node answers. */
   #host: string | undefined;
+  #lastHost: string | undefined;
+  #answeredMs = performance.now();
   #lookedUpMs = Number.NEGATIVE_INFINITY;
   #announcedMs = Number.NEGATIVE_INFINITY;
 
-  constructor(
-    init: NetworkInit,
-    components: RendezvousComponents,
-    library: typeof HyperDht,
-    served: readonly HyperDht[],
-  ) {
+  constructor(init: NetworkInit, components: RendezvousComponents, library: typeof HyperDht) {
     const { runId, secret = runId } = init;
     const derive = (use: string): Buffer =>
       Buffer.from(hkdfSync('sha256', secret, runId, `murmuration/rendezvous/1/${use}`, 32));
     const keyOf = (peer: string): string => library.keyPair(derive(peer)).publicKey.toString('hex');
     const pass = library.keyPair(derive('pass'));
-    this.nodes = init.bootstrap.filter(isRendezvousNode);
     this.#components = components;
-    this.#served = served;
     this.#topic = derive('topic');
     this.#own = library.keyPair(derive(components.node.peerId.toString()));
     this.#noteSent();
-    this.#dht = new library({ bootstrap: rendezvousHosts(this.nodes), ephemeral: true });
-    this.#puncher = new Puncher({ ...components, dht: this.#dht, pass, keyOf });
+    this.#dht = new library({
+      bootstrap: rendezvousHosts(init.bootstrap),
+      ephemeral: true,
+      randomPunchInterval: randomPunchGapMs,
+    });
+    this.#puncher = new Puncher({
+      ...components,
+      signal: this.#stopping.signal,
+      dht: this.#dht,
+      pass,
+      keyOf,
+    });
     if (!init.isVisitor && init.listen.length > 0)
       this.#server = this.#dht.createServer(
         { firewall: (from) => !pass.publicKey.equals(from) },
         this.#puncher.accept,
       );
-    void this.#run();
   }
 
   get obstacle(): Isolation | undefined {
     return this.#host === undefined ? 'dht-unreachable' : this.#puncher.obstacle;
   }
 
-  hurry(): void {
+  hurry(isNewNetwork: boolean): void {
     this.#lookedUpMs = Number.NEGATIVE_INFINITY;
-    this.#puncher.hurry();
+    this.#puncher.hurry(isNewNetwork);
   }
 
   /** Withdrawing the announcements would wait for nodes that may not answer. */
   async stop(): Promise<void> {
-    await Promise.allSettled([this.#dht, ...this.#served].map((dht) => dht.destroy({ force: true })));
+    this.#stopping.abort();
+    await this.#dht.destroy({ force: true }).catch(onError);
+    // After a failed bind the library leaves this watcher running, and the process with it.
+    await this.#dht.io.networkInterfaces.destroy();
   }
 
-  async #run(): Promise<void> {
-    const { signal } = this.#components;
-    const onError = (error: unknown): void => log(() => reasonOf(error));
+  /** Rejects if the sockets cannot be opened, and resolves once they are mute. */
+  async run(): Promise<void> {
+    const { node, signal } = this.#components;
     const listening = this.#dht.fullyBootstrapped().then(() => this.#server?.listen(this.#own));
-    await Promise.all([listening.catch(onError), waitAtMost(rendezvousMs.tcpFirst, signal)]);
+    await Promise.all([listening, waitAtMost(rendezvousMs.tcpFirst, signal)]);
     while (!signal.aborted) {
       await this.#look().catch(onError);
+      const isMute = this.#host === undefined && performance.now() - this.#answeredMs > muteSocketMs;
+      if (isMute && !node.getConnections().some(isPunched)) return;
       await waitAtMost(rendezvousMs.look, signal);
     }
   }
@@ -138,11 +169,13 @@ class Search implements Rendezvous {
       ({ to }) => to.host,
       () => undefined,
     );
+    if (host) this.#answeredMs = performance.now();
     if (host === this.#host) return;
     log(() => `public address: ${host ?? 'unknown'}`);
     this.#host = host;
     this.#announcedMs = Number.NEGATIVE_INFINITY;
-    this.hurry();
+    this.hurry(host !== undefined && host !== this.#lastHost);
+    this.#lastHost = host ?? this.#lastHost;
   }
 
   async #lookUp(): Promise<void> {
