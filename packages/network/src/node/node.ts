@@ -10,7 +10,6 @@ import type { Cid, Release } from '@murmuration/base';
 import { createLibp2p } from 'libp2p';
 import { parseAddress } from '../addresses/address.ts';
 import type { OwnAddresses } from '../addresses/own-addresses.ts';
-import { DialFloor } from '../connections/dial-floor.ts';
 import {
   dhtProtocol,
   firstSelfWalkMs,
@@ -31,6 +30,7 @@ import { NetworkError, reasonOf } from '../errors.ts';
 import type { CertificateFiles } from '../websocket/certificate.ts';
 import { formatAgent } from './agent.ts';
 import { BoundedDatastore } from './bounded-datastore.ts';
+import { DialFloor } from './dial-floor.ts';
 import { gossipOptions } from './gossip-options.ts';
 import { guardedGossip } from './guarded-gossip.ts';
 import { createMuxer } from './muxer.ts';

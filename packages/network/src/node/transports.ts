@@ -1,8 +1,8 @@
 import { tcp } from '@libp2p/tcp';
 import type { Libp2pOptions } from 'libp2p';
-import type { DialFloor } from '../connections/dial-floor.ts';
 import type { CertificateFiles } from '../websocket/certificate.ts';
 import { webSockets } from '../websocket/transport.ts';
+import type { DialFloor } from './dial-floor.ts';
 
 /** The ways to carry a connection. libp2p takes for each address the one that understands it. */
 export const transports = (

@@ -1,5 +1,4 @@
 /** A newcomer serves the DHT until it has the run's settings. If it stayed in routing tables, every walk would dial volunteers. */
-import assert from 'node:assert/strict';
 import type { PeerId as Libp2pPeerId, TypedEventTarget } from '@libp2p/interface';
 import { dhtProtocol } from '../defaults.ts';
 import type { Node } from '../node/node.ts';
@@ -16,7 +15,8 @@ interface RoutingTable extends TypedEventTarget<{ 'peer:add': CustomEvent<Libp2p
 export function guardDhtTable(node: Node, belongs: (peer: string) => boolean): (peer: Libp2pPeerId) => void {
   const { routingTable } = node.services.dht as unknown as { readonly routingTable: RoutingTable };
   const tagger = routingTable.closestPeerTagger;
-  assert(typeof tagger?.stop === 'function', 'expected the private closestPeerTagger of @libp2p/kad-dht');
+  if (typeof tagger?.stop !== 'function')
+    throw new TypeError('expected the private closestPeerTagger of @libp2p/kad-dht');
   const place = async (peer: Libp2pPeerId): Promise<void> => {
     if (!belongs(peer.toString())) {
       tagger.stop();

@@ -7,7 +7,6 @@ import type { Connection, Libp2pEvents } from '@libp2p/interface';
 import type HyperDht from 'hyperdht';
 import type { KeyPair, Socket } from 'hyperdht';
 import { outcomeOf } from '../addresses/dial-outcome.ts';
-import { isAccepted } from '../connections/acceptance.ts';
 import {
   backOffFactor,
   enoughPeers,
@@ -19,6 +18,7 @@ import {
 import { reasonOf } from '../errors.ts';
 import { limited } from '../limited.ts';
 import { createLog } from '../log.ts';
+import { isAccepted } from '../node/acceptance.ts';
 import type { Node } from '../node/node.ts';
 import { PunchedConnection } from './connection.ts';
 import type { Isolation } from './isolation.ts';

@@ -3,14 +3,14 @@ import { execFileSync } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
-import createTestnet from 'hyperdht/testnet.js';
 import { startPeer, until } from '../peers.ts';
+import { startLocalDht } from './local-dht.ts';
 
 const allowPorts = (range: string) => writeFileSync('/proc/sys/net/ipv4/ip_local_port_range', range);
 
 if (process.argv[2] === 'run') {
-  const testnet = await createTestnet(3);
-  const [{ port }] = testnet.bootstrap;
+  const testnet = await startLocalDht();
+  const { port } = testnet;
   process.env.MURMUR_RENDEZVOUS = `127.0.0.1:${port}`;
   const now = performance.now.bind(performance);
   performance.now = () => 10 * now();

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { minute, second } from '@murmuration/base';
 import { defaultLimits } from '@murmuration/network';
-import createTestnet from 'hyperdht/testnet.js';
 import { stopClock } from '../../../../test/clock.ts';
 import { bounded, until } from '../peers.ts';
+import { startLocalDht } from './local-dht.ts';
 import { startPuncher } from './punching.ts';
 
 const refusing = { gater: { denyInboundEncryptedConnection: () => true } };
@@ -12,8 +12,8 @@ const full = { limits: { ...defaultLimits, inboundPerHostMax: 0 } };
 
 /** Two nodes in a DHT on loopback. `look` returns the number of punches so far. */
 async function startPair(t: TestContext, theirs = {}, ours = {}) {
-  const testnet = await createTestnet(3);
-  t.after(() => Promise.all(testnet.nodes.map((dht) => dht.destroy({ force: true }))));
+  const testnet = await startLocalDht();
+  t.after(testnet.destroy);
   const other = await startPuncher(t, 1, testnet.createNode(), theirs);
   const own = await startPuncher(t, 2, testnet.createNode(), ours);
   const connect = t.mock.method(own.dht, 'connect');

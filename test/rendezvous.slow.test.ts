@@ -3,22 +3,19 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { dhtNode, Homes, whyNoHomes } from '../../../../test/harness/homes/homes.ts';
-import { Processes } from '../../../../test/harness/namespaces.ts';
-import { temporaryFolder } from '../../../../test/temporary-folder.ts';
-import { runAt } from '../addresses/namespace.ts';
+import { runAt } from '../packages/network/test/addresses/namespace.ts';
+import { dhtNode, Homes, whyNoHomes } from './harness/homes/homes.ts';
+import { Processes } from './harness/namespaces.ts';
+import { temporaryFolder } from './temporary-folder.ts';
 
 const skip = whyNoHomes();
+const scripts = join(import.meta.dirname, '../packages/network/test/rendezvous');
 
 test('punches through a symmetric NAT take turns, and waiting is no failure', { skip }, async (t) => {
   const [homes, processes] = [new Homes(temporaryFolder(t)), new Processes()];
   t.after(() => Promise.all([processes.end(), homes.end()]));
   await homes.start();
-  const script = [
-    process.execPath,
-    '--conditions=murmuration-source',
-    join(import.meta.dirname, 'behind-nat.ts'),
-  ];
+  const script = [process.execPath, '--conditions=murmuration-source', join(scripts, 'behind-nat.ts')];
   await processes.serve(await homes.home(), 4_000, [...script, 'listen', dhtNode, '4000']);
   const [program, ...words] = [...(await homes.home('random')).prefix, ...script, 'dial', dhtNode];
   const { stdout } = await promisify(execFile)(program, words);
@@ -29,7 +26,7 @@ test('punches through a symmetric NAT take turns, and waiting is no failure', { 
 });
 
 test('rendezvous gets new sockets after a failed bind, and when the old ones are mute', { skip }, () => {
-  assert.deepEqual(runAt(['127.0.0.2'], join(import.meta.dirname, 'lost-socket.ts')), {
+  assert.deepEqual(runAt(['127.0.0.2'], join(scripts, 'lost-socket.ts')), {
     seen: ['dht-unreachable', 'nobody-online', 'dht-unreachable', 'nobody-online'],
   });
 });
