@@ -1,4 +1,4 @@
-import { currentLink, formatRunLink, formatRunWord } from '@murmuration/run';
+import { currentLink, formatRunLink, formatRunWord, statusOf } from '@murmuration/run';
 import type { Command } from 'commander';
 import { CliError } from '../errors.ts';
 import { printError } from '../print-error.ts';
@@ -31,6 +31,11 @@ Example:
           { code: 'no-address', directory },
         );
       const { runId, amended, reach } = link;
+      const pending = (await statusOf(directory)).status?.status.amendment;
+      if (pending?.needs === 'link' && !pending.successors.includes(amended ?? runId))
+        printError(
+          'This link is outdated: the founders have replaced the secret. Ask one for the current link.',
+        );
       if (json) {
         console.log(
           JSON.stringify({ runId, amended, link: formatRunLink(link), word: formatRunWord(link), reach }),

@@ -148,6 +148,15 @@ function offerOwnLink(peer: Peer, store: string, view: PeerView): void {
   });
 }
 
+const nextEvent = (peer: Peer, matches: (event: PeerEvent) => boolean): Promise<void> =>
+  new Promise((resolve) => {
+    const stopListening = peer.on((event) => {
+      if (!matches(event)) return;
+      stopListening();
+      resolve();
+    });
+  });
+
 /** A run that was founded a moment ago has a link at once. Any other may lead nowhere before the peer has entered the run. */
 async function tellLink(
   peer: Peer,
@@ -155,18 +164,18 @@ async function tellLink(
   view: PeerView | undefined,
   isNew: boolean,
 ): Promise<void> {
-  const opened = new Promise<void>((resolve) => {
-    const stopListening = peer.on(({ kind }) => {
-      if (kind !== 'opened' && kind !== 'keeping') return;
-      stopListening();
-      resolve();
-    });
-  });
+  const opened = nextEvent(peer, ({ kind }) => kind === 'opened' || kind === 'keeping');
   if (!isNew) await opened;
-  const isPart = (await settingsOf(store)).partOf !== undefined;
+  const { partOf, founders } = await settingsOf(store);
+  const isPart = partOf !== undefined;
   // Its keeper starts later, and has the addresses for the model's link.
   if (isPart) await opened;
   const link = await currentLink(store);
+  // The founders may have replaced the secret while this peer was offline.
+  const works = ({ connected, amendment }: PeerStatus): boolean =>
+    connected > 0 && amendment?.needs !== 'link';
+  if (view && link.secret && !isPart && !founders.includes(peer.id) && !works(peer.status()))
+    await nextEvent(peer, (event) => event.kind === 'status' && works(event.status));
   /** Only from `murmur train` and `murmur part found`: the link that other peers join with. */
   if (json) console.log(JSON.stringify({ kind: 'link', link: formatRunWord(link) }));
   const modelLink = isPart && (await partOperations()).modelLinkIn(store);

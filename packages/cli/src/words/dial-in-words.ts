@@ -13,7 +13,7 @@ export const outcomeInWords: Readonly<Record<DialOutcome, string>> = {
   'other-peer': 'the peer at this address is not the one in the link',
   'other-run': 'the peer at this address is in another run: ask for a newer link',
   'no-handshake':
-    'handshake failed: a closed run needs a link with its secret (`murmur link` prints the current one), and peers may refuse a peer that is excluded or not on their allowlist, or when they are full',
+    'handshake failed: a closed run needs a link with its secret (if that was replaced, ask a founder for the current link, and run `murmur join` with it), and peers may refuse a peer that is excluded or not on their allowlist, or when they are full',
   'not-admitted': 'this peer does not allow connections with that peer',
   foreign: 'a private address of another network',
   failed: 'the service at this address is not a murmur peer',

@@ -57,9 +57,14 @@ export class EventWords {
         else this.#nicknames.set(event.peer, event.nickname);
         return [];
       case 'admitted':
-      case 'retired':
+      case 'retired': {
         // Seats change all the time in a trusted run, and nobody's weight depends on them.
-        return this.#status?.trusted ? [] : this.#inWords(event);
+        if (this.#status?.trusted) return [];
+        const mayBeTrusted = (this.#status?.phase ?? 'starting') === 'starting';
+        return mayBeTrusted && event.kind === 'retired' && event.reason === 'silent'
+          ? this.#inWords(event, `${event.peer} stops voting as of membership epoch ${event.epoch}`)
+          : this.#inWords(event);
+      }
       case 'documents':
         return this.#inWords(event).concat(
           event.training?.study ? { level: 'warning', text: quotingParts.join('; ') } : [],
@@ -109,8 +114,7 @@ export class EventWords {
   }
 
   /** People do not know their own peer by its id. */
-  #inWords(event: PeerEvent): News[] {
-    const text = eventInWords(event) ?? '';
+  #inWords(event: PeerEvent, text: string = eventInWords(event) ?? ''): News[] {
     const peer = 'peer' in event && event.peer !== this.#self ? event.peer : undefined;
     const named =
       peer && event.kind !== 'listening'

@@ -52,6 +52,7 @@ const isolations: Readonly<Record<NonNullable<Surroundings['isolation']>, readon
   'nobody-online': [
     'no other peer of the run is online in the DHT',
     'ask a participant to start its peer, or to run `murmur doctor` if it is running',
+    'if the founders have replaced the secret, ask one for the current link, and run `murmur join` with it',
   ],
   'symmetric-nat': [
     'a peer is online, but this one is behind symmetric NAT, and probably the other too. Hole punching cannot cross two',

@@ -52,7 +52,13 @@ export function stallInWords(stall: Stall, store: string, isRunning = true): rea
     case 'members-missing':
       return [
         ...missingInWords(stall, store, isRunning),
-        ...(stall.sinceMs === undefined
+        ...(stall.sinceAmendment
+          ? [
+              'the amended run has no round yet; the founders can remove members that are gone for good:',
+              command('amend', ...stall.peers.flatMap((peer) => ['--without', peer])),
+            ]
+          : []),
+        ...(stall.sinceMs === undefined && !stall.sinceAmendment
           ? [
               'a founder that has never connected joins with `murmur join LINK`, in the data directory that has its id',
             ]

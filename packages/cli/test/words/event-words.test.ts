@@ -94,3 +94,13 @@ test('EventWords quotes a nickname beside the id, until it is removed', () => {
   words.of({ kind: 'nickname', peer, nickname: null });
   assert.equal(words.of(excluded)[0]?.text, `the founders have readmitted ${peer}`);
 });
+
+test('EventWords blames inactivity for a lost seat only if it knows that the run is not trusted', () => {
+  const words = new EventWords();
+  const retired = { kind: 'retired', peer: peerNumber(1), epoch: 1, reason: 'silent' } as const;
+  assert.doesNotMatch(words.of(retired)[0].text, /inactive/);
+  words.of(status({ phase: 'starting' }));
+  assert.doesNotMatch(words.of(retired)[0].text, /inactive/);
+  words.of(status());
+  assert.match(words.of(retired)[0].text, /inactive/);
+});

@@ -209,7 +209,7 @@ export type PeerEvent =
   | Reported<'admitted'>
   /**
    * A peer stops being a member at `epoch`: it left, was silent too long, or the founders reopened the run without
-   * it.
+   * it. In a trusted run, `silent` also means that it has handed its seat over, as to an always-on peer.
    */
   | Reported<'retired'>
   /** A member signed contradictory messages and is excluded permanently from `epoch` on. */

@@ -30,6 +30,8 @@ interface Kinds {
     readonly stops: boolean;
     /** What this peer's owner can do if they never come back, where the run stops without them. */
     readonly wayOn?: WayOn;
+    /** In place of `sinceMs`: no round was certified since the last amendment. */
+    readonly sinceAmendment?: true;
   };
   /** A trusted run has not started: so many of its `minPeers` training peers are missing. */
   readonly 'too-few-peers': { readonly missing: number; readonly minPeers: number } & RequiredPrivacy;
@@ -84,6 +86,7 @@ export interface Facts {
   /** The round whose evaluation holds the run. */
   readonly heldSince?: number | undefined;
   readonly isFounder?: boolean;
+  readonly isAmended?: boolean;
   readonly amendment?: PeerStatus['amendment'];
   /** The value of `--privacy` that the run requires. */
   readonly privacy?: string | undefined;
@@ -136,6 +139,7 @@ function missingOf(saved: SavedStatus, facts: Facts): MissingMembers | undefined
     stops,
     // Who was never there may still be on its way.
     ...(stops && sinceMs !== undefined && { wayOn: facts.wayOnWithout(peers) }),
+    ...(stops && sinceMs === undefined && facts.isAmended && { sinceAmendment: true }),
   };
 }
 

@@ -36,6 +36,7 @@ export function readFindings(
     port: portOf(store, saved?.status),
     heldSince: summary.evaluations?.held?.round,
     isFounder: run.founders.includes(summary.peer),
+    isAmended: run.follows !== undefined,
     privacy: asked ? askedInWords(asked) : undefined,
     wayOnWithout: (missing) =>
       !isRunning && opensWithout(store, missing)
