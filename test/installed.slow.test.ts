@@ -135,10 +135,11 @@ describe('the installed package', () => {
     await user.type(`npm install --prefix lowest-node ${name}@${version}`);
     const env = { PATH: join(home, 'lowest-node/node_modules', name, 'bin') + delimiter + user.env.PATH };
 
-    // Chunks that only some command loads must find their imports, too.
+    // Chunks that only some command loads must find their imports, too. The package omits the simulator.
     const program = `
       for (const name of ['run', 'peer', 'network']) await import('murmuration-peer/' + name);
-      for (const file of fs.globSync('dist/*-${'[A-Z2-7]'.repeat(8)}.js')) await import(url.pathToFileURL(file));
+      for (const file of fs.globSync('dist/*-${'[A-Z2-7]'.repeat(8)}.js'))
+        await import(url.pathToFileURL(file)).catch(({ message }) => assert.match(message, /murmuration.simulator/));
       console.log(process.versions.node);`;
     const { stdout } = await promisify(execFile)('node', ['--input-type=module', '-e', program], {
       cwd: user.installed,
@@ -166,8 +167,8 @@ describe('the installed package', () => {
     assert.match(await murmur('status --store lowest', env), new RegExp(`round +${rounds}`));
     peer.kill('SIGINT');
     await exit;
-    await murmur('export lowest.gguf --store lowest', env);
-    await generates('lowest.gguf', env);
+    await murmur('export lowest-export --store lowest', env);
+    await generates('lowest-export', env);
     await murmur('backup lowest.murmur --store lowest', env);
   });
 
