@@ -64,6 +64,7 @@ test('a founder whose data became unusable stays paused through an amendment', b
     writeFileSync('chats.jsonl', chats(300));
     await next('data-unusable');
     await next('opened');
+    cpSync('chats.jsonl', 'peer/amended/mine.jsonl');
     await amend({ directory: 'peer', learningRate: 0.001, confirm });
     await next('amended');
     await next('opened').finally(() => assert.ok(existsSync('peer/key'), 'the key is gone'));
@@ -76,7 +77,7 @@ test('a founder whose data became unusable stays paused through an amendment', b
     await peer.stop();
   }
   discardUnused('peer', true);
-  assert.ok(existsSync('peer/key'));
+  assert.ok(existsSync('peer/key') && existsSync('peer/amended/mine.jsonl'));
 });
 
 /** A plain run, a folder of public text, and a file that is not yet protected. */

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { type Cid, encodeRunConfig, type RunConfig, runIdOf } from '@murmuration/base';
-import { flushFolderSync, removeTree } from '@murmuration/files';
+import { flushFolderSync, removeMatching, removeTree } from '@murmuration/files';
 import { encodeState, genesisState } from '@murmuration/protocol/internal';
 import { importBlob, type Store, verifyBlob } from '@murmuration/store';
 import { invitationSetting, invitedRoleIn } from '../connecting/stored-invitation.ts';
@@ -46,8 +46,9 @@ export async function moveStore(
   await store.putBlob(runId, encodeRunConfig(successor));
   if (store.hasBlob(run.model.graph)) await keepParameters(store, keptRound, tensors);
   store.forgetRounds?.(keptRound);
-  const undone = back === undefined ? [] : ['engine/trainer'];
-  for (const name of [...lapsedCommands, stagedFolder, ...undone]) removeTree(join(store.directory, name));
+  removeMatching(store.directory, (name) => lapsedCommands.includes(name));
+  removeMatching(join(store.directory, stagedFolder), (name) => /^round-\d+(\..*tmp)?$/.test(name));
+  if (back !== undefined) removeTree(join(store.directory, 'engine', 'trainer'));
   flushFolderSync(store.directory);
   const isInvitedVolunteer = run.pools && successor.pools && invitedRoleIn(store) === 'guest';
   store.atomically(() => {
