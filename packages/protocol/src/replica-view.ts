@@ -77,6 +77,11 @@ export function viewOf(machine: Machine): ReplicaView {
     ...(hasConverged(headOf(machine).state) && { converged: true }),
     ...scheduleAt(headOf(machine)),
     ...(missing > 0 && { peersMissing: missing }),
+    ...(final.height === machine.rules.run.follows?.height && {
+      unheard: votersOf(machine).filter(
+        (peer) => peer !== machine.init.self && !machine.peers.standings.has(peer),
+      ),
+    }),
     recovery: undefined,
   };
 }

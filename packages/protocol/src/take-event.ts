@@ -12,7 +12,7 @@ import { noteConnection } from './machine/peers/peer-activity.ts';
 import { noteReturning, remind } from './machine/publishing/answers.ts';
 import { publishHoldings } from './machine/publishing/presences.ts';
 import { receiveMessage } from './machine/receiving/receive.ts';
-import { noteArrival, noteOwnRest } from './machine/rounds/readiness.ts';
+import { noteArrival, noteHold, noteOwnRest } from './machine/rounds/readiness.ts';
 import { keepList } from './machine/votes/contribution-lists.ts';
 import { noteParting, noteSynced } from './machine/votes/delayed-signing.ts';
 import { noteDisconnected } from './machine/votes/view-patience.ts';
@@ -81,6 +81,9 @@ export function take(machine: Machine, event: ReplicaEvent): Effect[] {
       return [];
     case 'rests':
       noteOwnRest(machine, event.rests);
+      return [];
+    case 'hold':
+      noteHold(machine, event.isHeld);
       return [];
     case 'leave':
       askToLeave(machine);

@@ -81,6 +81,8 @@ export type ReplicaEvent =
   | { readonly kind: 'invited'; readonly invitation: Uint8Array }
   /** Whether this peer makes no deltas for now, or makes them again; at first it does. */
   | { readonly kind: 'rests'; readonly rests: boolean }
+  /** Whether a founder is signing an amendment, so that no new block is proposed or notarized. */
+  | { readonly kind: 'hold'; readonly isHeld: boolean }
   /** The operator asks to be a member no more. */
   | { readonly kind: 'leave' }
   /**
@@ -241,6 +243,8 @@ export interface ReplicaView {
   readonly schedule?: { readonly samples: number; readonly round: number };
   /** How many more training peers a trusted run needs before it starts; absent if none. */
   readonly peersMissing?: number;
+  /** Before the first round after an amendment: the other voters from which no message of this run has come. */
+  readonly unheard?: readonly PeerId[];
   /** The recovery that has the engine: where it began, who votes in it, and its newest final block. */
   readonly recovery:
     | {

@@ -133,6 +133,7 @@ export function notarize(machine: Machine): boolean {
   const root = examine(machine, record);
   if (
     root !== 'equal' ||
+    machine.round.isHeld ||
     !mayVote(machine) ||
     machine.recovery.halted !== 'no' ||
     ownVote(machine, view, 'notarize')

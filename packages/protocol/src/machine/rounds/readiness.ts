@@ -102,6 +102,7 @@ export function latchReady(machine: Machine): boolean {
   const eased = machine.round.readyAt !== undefined && machine.round.readyUrgently && !isUrgent(machine);
   if (eased || machine.round.of !== headOf(machine).block.id) restart(machine);
   if (machine.round.readyAt !== undefined || behind || isOver(machine)) return false;
+  if (machine.round.isHeld) return false;
   if (!isUrgent(machine) && !hasEnough(machine)) return false;
   writable(machine).readyAt = machine.now;
   writable(machine).readyUrgently = isUrgent(machine);
@@ -170,6 +171,12 @@ const announcedNow = derived(
     };
   },
 );
+
+/** R607: A held round is not ready, so no view times out. */
+export function noteHold(machine: Machine, isHeld: boolean): void {
+  writable(machine).isHeld = isHeld;
+  if (isHeld && machine.round.readyAt !== undefined) restart(machine);
+}
 
 /** This peer makes no deltas for now, or makes them again. */
 export function noteOwnRest(machine: Machine, rests: boolean): void {

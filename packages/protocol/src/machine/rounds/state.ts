@@ -19,6 +19,8 @@ export interface Round {
   readonly closings: { readonly at: number; readonly voters: ReadonlySet<PeerId> }[];
   /** Whether this peer makes no deltas for now. */
   rests: boolean;
+  /** Whether a founder is signing an amendment. */
+  isHeld: boolean;
   readyAt: number | undefined;
   /** We were ready because finality was behind, not because of contributions. */
   readyUrgently: boolean;
@@ -32,6 +34,7 @@ export const createRound = (): Round => ({
   lateness: new Map(),
   closings: [],
   rests: false,
+  isHeld: false,
   readyAt: undefined,
   readyUrgently: false,
 });
