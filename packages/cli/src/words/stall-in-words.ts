@@ -50,6 +50,14 @@ export function stallInWords(stall: Stall, store: string, isRunning = true): rea
   const command = (...words: string[]): string => `  ${commandLine([...words, '--store', store])}`;
   switch (stall.kind) {
     case 'members-missing':
+      if (stall.unfollowed)
+        return [
+          `no round can be certified: the run waits for ${stall.peers.join(', ')}`,
+          `connected, but not in the amended run: ${stall.unfollowed.join(', ')}`,
+          '`murmur status` there shows why; its owner may have to run `murmur amend --accept`, or to update murmur',
+          'or the founders continue without them:',
+          command('amend', ...stall.peers.flatMap((peer) => ['--without', peer])),
+        ];
       return [
         ...missingInWords(stall, store, isRunning),
         ...(stall.sinceAmendment

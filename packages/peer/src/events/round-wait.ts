@@ -12,6 +12,8 @@ export interface RoundWait {
   readonly guests: readonly PeerId[];
   /** Members that are not connected, but whose messages arrive through other peers. */
   readonly relayed: readonly PeerId[];
+  /** Before the first round after an amendment: voters that are connected, and have not followed it. */
+  readonly unfollowed?: readonly PeerId[];
 }
 
 export class RoundWaitWatch {
@@ -37,7 +39,7 @@ export class RoundWaitWatch {
   }
 
   look(
-    { head, members, phase }: Pick<ReplicaView, 'head' | 'members' | 'phase'>,
+    { head, members, phase, unheard }: Pick<ReplicaView, 'head' | 'members' | 'phase' | 'unheard'>,
     connected: readonly PeerId[],
     isTrusted: boolean,
   ): RoundWait {
@@ -52,6 +54,7 @@ export class RoundWaitWatch {
       deltas: authors.filter((author) => isTrusted || members.includes(author)).length,
       guests: guests.slice(0, listedGuestsMax),
       relayed: members.filter((member) => this.#heardMs.has(member) && !connected.includes(member)),
+      ...(unheard && { unfollowed: unheard.filter((voter) => connected.includes(voter)) }),
     };
   }
 }

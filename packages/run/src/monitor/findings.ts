@@ -28,6 +28,8 @@ interface Kinds {
     readonly members: number;
     readonly sinceMs?: number;
     readonly stops: boolean;
+    /** Those of `peers` that are connected, but have not followed the last amendment. */
+    readonly unfollowed?: readonly PeerId[];
     /** What this peer's owner can do if they never come back, where the run stops without them. */
     readonly wayOn?: WayOn;
     /** In place of `sinceMs`: no round was certified since the last amendment. */
@@ -112,6 +114,9 @@ function stalledSince({ nowMs, certifiedMs, saved }: Facts): number | undefined 
 /** The copy stops by itself; whoever looks on the next day still hears of it. */
 const copyToldMs = 24 * hour;
 
+/** A member has so long to follow an amendment before it counts as missing. */
+const followMs = 10 * second;
+
 /**
  * Members that are not connected, and since when the run has to do without the last of them. Whom this peer has not met
  * since its start was there in the newest round, if the run stops without it.
@@ -124,9 +129,13 @@ function missingOf(saved: SavedStatus, facts: Facts): MissingMembers | undefined
   if (status.members > 2 && aloneOf(saved)) return undefined;
   const connected = new Set(met.flatMap(({ peer, isConnected }) => (isConnected ? [peer] : [])));
   const online = new Set([status.peer, ...connected, ...(status.wait?.relayed ?? [])]);
-  const peers = roster.filter((peer) => !online.has(peer));
+  const { wait } = status;
+  const unfollowed = (wait && saved.timeMs - wait.sinceMs > followMs && wait.unfollowed) || [];
+  const peers = roster.filter((peer) => !online.has(peer) || unfollowed.includes(peer));
   if (peers.length === 0) return undefined;
-  const gone = met.filter(({ peer }) => peers.includes(peer)).map(({ sinceMs }) => sinceMs);
+  const gone = met
+    .filter(({ peer, isConnected }) => !isConnected && peers.includes(peer))
+    .map(({ sinceMs }) => sinceMs);
   const stops = roster.length - peers.length < facts.quorum;
   const newestMs = stops ? facts.certifiedMs.at(-1) : undefined;
   const sinceMs = gone.length > 0 ? Math.max(...gone) : newestMs;
@@ -137,6 +146,7 @@ function missingOf(saved: SavedStatus, facts: Facts): MissingMembers | undefined
     members: roster.length,
     ...(sinceMs !== undefined && { sinceMs }),
     stops,
+    ...(unfollowed.length > 0 && { unfollowed }),
     // Who was never there may still be on its way.
     ...(stops && sinceMs !== undefined && { wayOn: facts.wayOnWithout(peers) }),
     ...(stops && sinceMs === undefined && facts.isAmended && { sinceAmendment: true }),
