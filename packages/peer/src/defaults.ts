@@ -322,8 +322,11 @@ export const successionExchangeMs: number = 3 * second;
 /** A founder that starts with a new secret first stays so long in the old network, so that its peers can connect and be told. */
 export const oldNetworkMs: number = 10 * second;
 
-/** An amendment that is no roll-back needs consent if it discards more rounds. A tiny model trains some dozen while founders' peers sign. */
-export const lostRoundsMax = 64;
+/** A request to hold rounds lapses after this time unless it is renewed, so a killed `murmur amend` stops no run. */
+export const holdLeaseMs: number = 30 * second;
+
+/** How long others can hold a voter's rounds in an hour: one founder of several must not be able to stop the run. */
+export const holdPerHourMaxMs: number = 300 * second;
 
 /** An approval that has not led to a signature lapses after a week. */
 export const approvalMs: number = 7 * 86_400 * second;

@@ -2,6 +2,7 @@
 
 export { rendezvousHosts } from '@murmuration/network/internal';
 export type { RegisteredVolunteer } from '@murmuration/session/internal';
+export { lastSurvey } from './amendment/head-survey.ts';
 export {
   alreadySigned,
   forkAt,
@@ -13,6 +14,7 @@ export {
   stageRound,
 } from './amendment/own-amendment.ts';
 export { consentedNodes, rendezvousOf } from './connecting/rendezvous.ts';
+export { holdLeaseMs } from './defaults.ts';
 export { afterHold, shortestRoundSeconds } from './founding/pool-settings.ts';
 export { applyStored } from './history/apply-stored.ts';
 export { chosenRound } from './history/chosen-round.ts';

@@ -156,7 +156,10 @@ export class RunningPeer implements Peer {
       onContribution: (contribution) => this.#wait.noteContribution(contribution),
       masking: () => this.#steps && { sums: this.#steps, approveAnswer: () => this.#rows.approveAnswer() },
       checkRows: (digest) => this.#rows.check(digest),
-      onOpen: () => this.#loopDelay.reset(),
+      onOpen: () => {
+        this.#loopDelay.reset();
+        this.#amendments.applyHold();
+      },
       onFailure,
     });
     this.#amendments = new Amendments({
@@ -168,6 +171,8 @@ export class RunningPeer implements Peer {
         if (runId === store.runId) this.#pool.open(settings);
         return settings;
       },
+      config,
+      session: () => this.#session,
       reconnect: () => this.#reconnect(),
       onEvent: this.#onEvent,
     });
@@ -225,7 +230,7 @@ export class RunningPeer implements Peer {
         },
         onMessage: (from, bytes) => this.#hear(from, bytes),
         notices: joinNotices(
-          this.#amendments.known.notices,
+          this.#amendments.notices,
           withinRun(admission.notices, entered),
           {
             list: () => this.#study?.exchange.list() ?? [],

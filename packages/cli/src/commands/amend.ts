@@ -1,5 +1,5 @@
 import {
-  type AmendmentPlan,
+  type AmendmentReview,
   type AmendOptions,
   acceptAmendment,
   amend,
@@ -9,8 +9,8 @@ import { processUsing } from '@murmuration/store';
 import { type Command, Option } from 'commander';
 import { printError } from '../print-error.ts';
 import { confirm } from '../terminal/confirm.ts';
-import { changesInWords } from '../words/amendment-in-words.ts';
 import { commandLine } from '../words/command-line.ts';
+import { consequencesOf, reviewInWords } from '../words/review-in-words.ts';
 import { collect, decimalNumber, wholeNumber, withJson, withStore } from './options.ts';
 import { withPoolSettings } from './strangers-options.ts';
 
@@ -21,34 +21,6 @@ interface AmendCommandOptions extends Omit<AmendOptions, 'directory' | 'statemen
   readonly accept?: boolean;
   readonly spare?: readonly string[];
 }
-
-const planInWords = (plan: AmendmentPlan): string =>
-  [
-    `Amendment after round ${plan.round - 1}:`,
-    ...changesInWords(plan),
-    'applies the rules of this version; peers before 0.7.0 must update',
-  ].join('\n  ');
-
-const consequencesOf = (
-  { round, back, changes, excluded, newSecret }: AmendmentPlan,
-  isRunning: boolean,
-): readonly string[] =>
-  [
-    back !== null && `All peers lose their work after round ${back}. Exports and copies stay as they are.`,
-    back !== null &&
-      excluded.length === 0 &&
-      'A peer that still has the unwanted data trains on them again, unless you exclude it with --without.',
-    newSecret && 'All earlier links stop working. The other peers need the new link from you.',
-    excluded.length > 0 &&
-      !newSecret &&
-      'Without --new-secret, an excluded person can return under another peer id.',
-    changes.some(({ follow }) => follow === 'consent') &&
-      !newSecret &&
-      "Each peer's owner must agree with `murmur amend --accept`.",
-    back === null &&
-      !isRunning &&
-      `This peer is stopped. If others have trained beyond round ${round - 1}, that work is lost.`,
-  ].filter((line) => line !== false);
 
 function tellSigned(
   { successor, statement, signed, needed, newSecret }: SignedAmendment,
@@ -75,8 +47,8 @@ async function amendOrAccept(
   { store, json, yes, accept, spare = [], ...wish }: AmendCommandOptions,
 ): Promise<void> {
   const isRunning = processUsing(store) !== undefined;
-  const review = async (plan: AmendmentPlan): Promise<boolean> => {
-    printError([planInWords(plan), ...(accept ? [] : consequencesOf(plan, isRunning))].join('\n'));
+  const review = async (plan: AmendmentReview): Promise<boolean> => {
+    printError([reviewInWords(plan), ...(accept ? [] : consequencesOf(plan, isRunning))].join('\n'));
     return yes || confirm(`${accept ? 'Accept' : 'Sign'} this? [y/N] `);
   };
   if (accept) {

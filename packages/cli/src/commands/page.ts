@@ -3,9 +3,11 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Page } from '@murmuration/page';
+import { acceptAmendment } from '@murmuration/run';
 import { type Command, Option } from 'commander';
 import { CliError } from '../errors.ts';
 import { exitCodes } from '../exit-codes.ts';
+import { printError } from '../print-error.ts';
 import { stopOnSignals } from '../terminal/signals.ts';
 import { whileSaying } from '../terminal/timed-line.ts';
 import { readLinkArguments } from './link-arguments.ts';
@@ -94,8 +96,19 @@ async function showRun(
     },
   });
   const opened = Promise.withResolvers<boolean>();
-  peer.on(({ kind }) => {
-    if (kind === 'opened') opened.resolve(true);
+  peer.on((event) => {
+    if (event.kind === 'opened') opened.resolve(true);
+    if (event.kind !== 'amendment-pending') return;
+    // The directory is a temporary copy, so nothing is lost with its rounds.
+    if (event.needs === 'consent')
+      acceptAmendment({ directory, confirm: async () => true }).catch((error: Error) =>
+        printError(error.message),
+      );
+    else
+      printError(
+        event.problem ??
+          'The dashboard cannot follow the run: an amendment has replaced its link. Ask the founders for the new one, and start `murmur page` with it.',
+      );
   });
   const signals = stopOnSignals(
     () => peer.stop(),

@@ -40,7 +40,7 @@ export function pendingInWords({ needs, successors, problem }: NonNullable<PeerS
   switch (needs) {
     case 'signatures':
       if (successors.length === 0) return 'the amendment needs the signatures of more founders within a week';
-      return 'the amendment takes effect once the peers of the other signing founders are online; rounds until then are lost';
+      return 'the amendment takes effect once the peers of the other signing founders are online; until then this peer does not vote';
     case 'consent':
       return `training has stopped: the founders' amendment needs your consent. ${problem ? `${problem} ` : ''}Review it with \`murmur amend --accept\``;
     case 'link':

@@ -3,7 +3,7 @@ import type { Cid } from '@murmuration/base';
 
 export interface PendingAmendment {
   /**
-   * `signatures`: of further founders' peers; only then does training continue. `consent`: `murmur amend --accept`. `link`:
+   * `signatures`: of further founders' peers; only then does the peer stay in its run. `consent`: `murmur amend --accept`. `link`:
    * one with the new secret. `choice`: the link of one of two successors. `policy`: a change of policy.toml.
    */
   readonly needs: 'signatures' | 'consent' | 'link' | 'choice' | 'policy';

@@ -28,6 +28,8 @@ export interface OwnAmendment {
   /** The settings that `signed` names. */
   readonly successor?: RunConfig;
   readonly accepted?: Cid;
+  /** `murmur amend` is about to sign. */
+  readonly hold?: { readonly request: string; readonly renewedMs: number };
 }
 
 /** The value of each command. */

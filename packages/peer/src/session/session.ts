@@ -515,6 +515,10 @@ export class Session {
     this.#loop.post({ kind: 'leave' });
   }
 
+  hold(isHeld: boolean): void {
+    this.#loop.post({ kind: 'hold', isHeld });
+  }
+
   peerChanged(peer: PeerId, kind: 'connected' | 'disconnected'): void {
     this.#loop.post({ kind, peer });
   }

@@ -1,6 +1,6 @@
 /** R605: How a successor's settings differ, and what a peer does about each difference. */
 
-import { encodeCbor, type RunConfig } from '@murmuration/base';
+import { encodeCbor, type RunConfig, strangersVersion } from '@murmuration/base';
 import { skippedRoundsOf } from '@murmuration/base/internal';
 import { equals } from 'uint8arrays/equals';
 
@@ -20,7 +20,18 @@ const fixed =
   /^(model|data|batch|initial|sites|partOf|snapshotEvery|inner\.optimizer\.kind|delta\.(shift|moments|statistics|localFrom))\b/;
 /** Any other setting needs consent, also one that is added later. */
 const automatic =
-  /^(inner|outer|round|rounds|pools\.roundMs|trusted\.alwaysOn|delta\.(k|kMin|bits|feedback|ahead))\b/;
+  /^(inner|outer|round|rounds|pools\.(roundMs|anonymousShare)|trusted\.alwaysOn|delta\.(k|kMin|bits|feedback|ahead))\b/;
+
+const signers = /^(founders|spares|invitationSignatures)$/;
+
+function followOf(setting: string, run: RunConfig, { aggregation }: RunConfig): SettingChange['follow'] {
+  if (fixed.test(setting)) return 'never';
+  // Founders decide who gets the deltas, but in a public run anybody does.
+  if (signers.test(setting) && run.pools) return 'automatic';
+  if (setting !== 'aggregation.weights') return automatic.test(setting) ? 'automatic' : 'consent';
+  // From that format on, contributions have the size of the data as a power of two. `samples` makes it exact to 5 %.
+  return aggregation.weights === 'samples' || run.protocol < strangersVersion ? 'consent' : 'automatic';
+}
 
 function leavesOf(value: unknown, path: readonly string[] = []): [string, unknown][] {
   return typeof value === 'object' && value !== null && !Array.isArray(value)
@@ -43,7 +54,7 @@ export function differencesOf(run: RunConfig, successor: RunConfig): readonly Se
       setting,
       before: before.get(setting) ?? null,
       after: after.get(setting) ?? null,
-      follow: fixed.test(setting) ? 'never' : automatic.test(setting) ? 'automatic' : 'consent',
+      follow: followOf(setting, run, successor),
     }));
 }
 

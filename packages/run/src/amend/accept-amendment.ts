@@ -1,19 +1,20 @@
 import { decodeRunConfig } from '@murmuration/base';
 import { openStore } from '@murmuration/store';
-import { type AmendmentPlan, planOf } from '../audit/amendment-plan.ts';
 import { badOption, RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
+import type { AmendmentReview } from './review.ts';
 
 export interface AcceptOptions {
   /** Its peer may be running, and then moves at once. */
   readonly directory: string;
-  confirm(plan: AmendmentPlan): Promise<boolean>;
+  confirm(plan: AmendmentReview): Promise<boolean>;
 }
 
 /** Gives the owner's consent to the amendment that a peer waits at. Throws `RunError` `bad-option`, `not-confirmed`. */
-export async function acceptAmendment({ directory, confirm }: AcceptOptions): Promise<AmendmentPlan> {
+export async function acceptAmendment({ directory, confirm }: AcceptOptions): Promise<AmendmentReview> {
   const { lastStatus } = await import('@murmuration/peer');
   const { noteAmendment } = await import('@murmuration/peer/internal');
+  const { reviewOf } = await import('./review.ts');
   const store = openStore({ directory, readOnly: true });
   try {
     const { run, runId } = await runOf(store);
@@ -24,7 +25,7 @@ export async function acceptAmendment({ directory, confirm }: AcceptOptions): Pr
       throw badOption(
         `No amendment needs consent in ${directory}. \`murmur status\` shows what its peer waits for.`,
       );
-    const plan = planOf(run, decodeRunConfig(settings));
+    const plan = reviewOf(store, run, decodeRunConfig(settings), store.lastHeight() ?? 0);
     if (!(await confirm(plan))) throw new RunError('Nothing was accepted.', { code: 'not-confirmed' });
     noteAmendment(directory, { run: runId, accepted });
     return plan;

@@ -1,12 +1,12 @@
 /**
  * Founders amend a run. Each approves the same statement in turn, while training continues. The one who completes the
- * quorum signs a succession at its newest round, and the peers of the others add their signatures by themselves.
+ * quorum signs a succession at the newest round, which the voters hold meanwhile, and
+ * the peers of the others add their signatures by themselves.
  */
 import { type Cid, encodeCbor, type PeerId, type RunConfig, runIdOf } from '@murmuration/base';
 import { removeFile } from '@murmuration/files';
 import {
   alreadySigned,
-  forkAt,
   matchingSuccessor,
   noteAmendment,
   ownAmendment,
@@ -19,6 +19,7 @@ import { openersNeeded } from '@murmuration/protocol';
 import {
   type Amendment,
   differencesOf,
+  type Fork,
   genesisState,
   hasQuorum,
   signedBy,
@@ -26,15 +27,16 @@ import {
   successorOf,
   whyUnamendable,
 } from '@murmuration/protocol/internal';
-import { openStore, processUsing, type Store } from '@murmuration/store';
+import { openStore, type Store } from '@murmuration/store';
 import { toString as toText } from 'uint8arrays/to-string';
-import { type AmendmentPlan, planOf } from '../audit/amendment-plan.ts';
 import { badOption, RunError } from '../errors.ts';
 import { noteSuccessor, openSpare } from '../govern/spare-key.ts';
 import { linkOf } from '../join/current-link.ts';
 import { formatRunWord } from '../join/link-word.ts';
 import { runOf } from '../run-of.ts';
 import { type AmendmentWish, newAmendment, readAmendment } from './draft-amendment.ts';
+import { type Head, isRunning, newestFork, withHeldHead } from './held-head.ts';
+import { type AmendmentReview, reviewOf } from './review.ts';
 
 export interface AmendOptions extends AmendmentWish {
   /** Folder of a founder; its peer may be running. */
@@ -44,10 +46,10 @@ export interface AmendOptions extends AmendmentWish {
   /** Files of spare keys that complete the quorum. */
   readonly spares?: readonly string[];
   /** Asks before anything is signed. */
-  confirm(plan: AmendmentPlan): Promise<boolean>;
+  confirm(plan: AmendmentReview): Promise<boolean>;
 }
 
-export interface SignedAmendment extends AmendmentPlan {
+export interface SignedAmendment extends AmendmentReview {
   /** For the next founder. It contains the new secret. */
   readonly statement: string;
   readonly signed: readonly PeerId[];
@@ -76,25 +78,9 @@ function checkFounder(store: Store, run: RunConfig, runId: Cid): void {
     );
 }
 
-/** At this founder's newest round. */
-function newestSuccessor(store: Store, run: RunConfig, amendment: Amendment): RunConfig {
-  const predecessor = { run, runId: amendment.run };
-  const height = store.lastHeight() ?? 0;
-  const fork = forkAt(store, predecessor, height);
-  if (!fork)
-    throw new RunError(`Cannot read round ${height} of the ledger. Check it with \`murmur verify\`.`, {
-      code: 'bad-ledger',
-    });
-  const { members, improving, end = run } = fork.state;
-  const mayHaveContinued =
-    members.some(({ peer }) => peer !== store.identity.peer) &&
-    improving?.length !== 0 &&
-    height < end.rounds;
-  if (mayHaveContinued && !amendment.back && processUsing(store.directory) === undefined)
-    throw badOption(
-      `This peer is stopped at round ${height}, and the others' later rounds would be lost. Start it and let it catch up, or pass --from-round ${height}.`,
-    );
-  const successor = successorOf(predecessor, amendment, fork);
+function successorAt(run: RunConfig, amendment: Amendment, fork: Fork): RunConfig {
+  const { height } = fork.block;
+  const successor = successorOf({ run, runId: amendment.run }, amendment, fork);
   const fixed = differencesOf(run, successor).find(({ follow }) => follow === 'never');
   if (fixed) throw badOption(`An amendment cannot change ${fixed.setting}. Create a new run.`);
   if ((genesisState(successor).end ?? successor).rounds < height + 2)
@@ -122,7 +108,14 @@ async function approve(
   const isComplete = hasQuorum(approved, run);
   if (spares.length > 0 && !isComplete)
     throw badOption('Spare keys sign last. Omit --spare until they complete the quorum.');
-  const plan = planOf(run, newestSuccessor(store, run, approved));
+  const review = async (head: Head): Promise<AmendmentReview> => ({
+    ...reviewOf(store, run, successorAt(run, approved, head), head.block.height),
+    ...(head.unconfirmed.length > 0 && { unconfirmed: head.unconfirmed }),
+  });
+  // Only a roll-back's review depends on the newest round, and a stopped peer is refused before it.
+  const plan = await (approved.back || !isRunning(store)
+    ? withHeldHead(store, run, approved, review)
+    : review({ ...newestFork(store, run, approved.run), unconfirmed: [] }));
   if (!(await confirm(plan))) throw new RunError('Nothing was signed.', { code: 'not-confirmed' });
   const facts = {
     statement: toText(encodeCbor(approved), 'base64url'),
@@ -140,18 +133,24 @@ async function approve(
     return { ...plan, ...facts };
   }
   // Training has continued during the review.
-  const successor = newestSuccessor(store, run, approved);
-  const [runId, final] = [runIdOf(successor), planOf(run, successor)];
-  if (!approved.back) await stageRound(store, final.round - 1);
-  const link = formatRunWord({
-    ...(await linkOf(store)),
-    amended: runId,
-    ...(approved.secret && { secret: approved.secret }),
+  return withHeldHead(store, run, approved, async (head) => {
+    const successor = successorAt(run, approved, head);
+    const [runId, final] = [runIdOf(successor), await review(head)];
+    if (!approved.back) await stageRound(store, final.round - 1);
+    const link = formatRunWord({
+      ...(await linkOf(store)),
+      amended: runId,
+      ...(approved.secret && { secret: approved.secret }),
+    });
+    checkFounder(store, run, approved.run);
+    if (!approved.back && (store.lastHeight() ?? 0) !== head.block.height)
+      throw badOption(
+        `Nothing was signed: round ${final.round} was certified meanwhile, and would be lost. Try again, and update the voters' murmur if it recurs.`,
+      );
+    for (const file of files) noteSuccessor(file, approved.run, store.identity.peer);
+    signSuccession(store, approved, successor, spares);
+    return { ...final, ...facts, successor: { runId, ...(1 + spares.length >= facts.needed && { link }) } };
   });
-  checkFounder(store, run, approved.run);
-  for (const file of files) noteSuccessor(file, approved.run, store.identity.peer);
-  signSuccession(store, approved, successor, spares);
-  return { ...final, ...facts, successor: { runId, ...(1 + spares.length >= facts.needed && { link }) } };
 }
 
 export async function amend(options: AmendOptions): Promise<SignedAmendment> {
