@@ -1,4 +1,4 @@
-import { statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Cid } from '@murmuration/base';
 import { makeFolder } from '@murmuration/files';
@@ -193,7 +193,7 @@ function openFolder(directory: string): void {
   try {
     makeFolder(directory, 0o700);
   } catch (error) {
-    if (statSync(directory, { throwIfNoEntry: false })?.isFile())
+    if (existsSync(directory) && statSync(directory).isFile())
       throw new StoreError(`Cannot use ${directory} as a data directory: it is a file.`, {
         code: 'io',
         path: directory,
