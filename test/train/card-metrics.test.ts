@@ -3,10 +3,10 @@ import { writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { noteProtected } from '@murmuration/budget';
 import { openOffline } from '@murmuration/peer';
-import { enterFolder, peerOptions } from '../../../../../test/train/local-peer.ts';
-import { privacyLedger } from '../../../../peer/src/privacy/ledger-folder.ts';
-import { train } from '../../../src/index.ts';
-import { cardMetrics } from '../../../src/use/export/card-metrics.ts';
+import { train } from '@murmuration/run';
+import { privacyLedger } from '../../packages/peer/src/privacy/ledger-folder.ts';
+import { cardMetrics } from '../../packages/run/src/use/export/card-metrics.ts';
+import { enterFolder, peerOptions } from './local-peer.ts';
 
 test('cardMetrics does not measure files that have become protected', { timeout: 240_000 }, async (t) => {
   enterFolder(t);

@@ -5,12 +5,12 @@ import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { nameBlob } from '@murmuration/base';
 import { textModel } from '@murmuration/peer';
+import { found, removeFolder, restore, spareIn, train } from '@murmuration/run';
 import { openStore } from '@murmuration/store';
-import { temporaryFolder } from '../../../../test/temporary-folder.ts';
-import { writeTinyChatModel } from '../../../../test/tiny-chat-model.ts';
-import { enterFolder, peerOptions } from '../../../../test/train/local-peer.ts';
-import { found, removeFolder, restore, spareIn, train } from '../../src/index.ts';
-import { writeWhole } from '../../src/use/export/whole-folder.ts';
+import { writeWhole } from '../../packages/run/src/use/export/whole-folder.ts';
+import { temporaryFolder } from '../temporary-folder.ts';
+import { writeTinyChatModel } from '../tiny-chat-model.ts';
+import { enterFolder, peerOptions } from './local-peer.ts';
 
 /** Writes files, and returns the check that they are as they were. */
 function plant(folder: string, ...names: string[]): () => void {
