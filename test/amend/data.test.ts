@@ -108,7 +108,7 @@ slowTest('protected data that arrive while a peer waits for consent are refused'
   const founder = await start(0);
   const friend = await start(1, founder.link, { data });
   await friend.contributes();
-  await founder.amend({ weights: 'text' });
+  await founder.amend({ weights: 'samples' });
   await friend.needs('consent');
   arrive();
   await acceptAmendment({ directory: friend.directory, confirm });
