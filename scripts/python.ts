@@ -32,7 +32,8 @@ const packages = [
 
 /** Only the modules that these import are compiled: most are never used, and tests do not write bytecode. */
 const warmUp =
-  'import sys; sys.dont_write_bytecode = False; import onnx, pandas, pytest; ' +
+  'import sys; sys.dont_write_bytecode = False; import onnx, onnxruntime, pandas, pytest; ' +
+  'import torch.distributed.run, torch.distributed.fsdp, torch._inductor.compile_fx; ' +
   'from transformers import AutoTokenizer, LlamaForCausalLM, pipeline';
 
 const run = (program: string, ...words: readonly string[]): void => {

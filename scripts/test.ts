@@ -37,6 +37,8 @@ const { values, positionals: parts } = parseArgs({
 
 // Tests load onnxruntime by themselves; the engine does this on its own.
 process.env.ORT_DISABLE_TELEMETRY = '1';
+// PyTorch's idle threads would spin, on a core that another job needs.
+process.env.OMP_WAIT_POLICY ??= 'PASSIVE';
 process.env.MURMURATION_TESTS = values.all ? 'all' : 'sample';
 // Every file, and every process that it starts, would otherwise strip and compile the same modules: half of a start.
 process.env.NODE_COMPILE_CACHE ??= join(cache, 'compiled');

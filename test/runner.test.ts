@@ -101,7 +101,7 @@ test('each row of a file is a test that runs only that row', async () => {
   writeFileSync(
     join(folder, 'table.test.ts'),
     `import { test } from 'node:test';
-    import { rowsOf } from '${new URL('rows.ts', import.meta.url)}';
+    const { rowsOf } = await import(${JSON.stringify(new URL('rows.ts', import.meta.url))});
     import { rows } from './table.rows.ts';
     for (const row of rowsOf(import.meta.url, rows)) test(row, () => console.log(row));`,
   );
