@@ -60,7 +60,6 @@ export { type OwnTexts, ownTexts } from './prepare/own-texts.ts';
 export { type AcceptOptions, acceptAmendment } from './amend/accept-amendment.ts';
 export type { AmendOptions, SignedAmendment } from './amend/amend.ts';
 export { amend } from './amend/open-amend.ts';
-export type { AmendmentReview } from './amend/review.ts';
 export type { AmendmentPlan } from './audit/amendment-plan.ts';
 export { type ExcludeOptions, type ExclusionState, exclude } from './govern/exclude.ts';
 export { type ExtendOptions, type Extension, extend } from './govern/extend.ts';

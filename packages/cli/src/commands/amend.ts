@@ -1,5 +1,5 @@
 import {
-  type AmendmentReview,
+  type AmendmentPlan,
   type AmendOptions,
   acceptAmendment,
   amend,
@@ -47,7 +47,7 @@ async function amendOrAccept(
   { store, json, yes, accept, spare = [], ...wish }: AmendCommandOptions,
 ): Promise<void> {
   const isRunning = processUsing(store) !== undefined;
-  const review = async (plan: AmendmentReview): Promise<boolean> => {
+  const review = async (plan: AmendmentPlan): Promise<boolean> => {
     printError([reviewInWords(plan), ...(accept ? [] : consequencesOf(plan, isRunning))].join('\n'));
     return yes || confirm(`${accept ? 'Accept' : 'Sign'} this? [y/N] `);
   };

@@ -1,11 +1,11 @@
 /** What `murmur amend` prints before it asks. */
-import type { AmendmentReview } from '@murmuration/run';
+import type { AmendmentPlan } from '@murmuration/run';
 import { changesInWords } from './amendment-in-words.ts';
 
-const lossInWords = ({ from, to }: NonNullable<AmendmentReview['lost']>): string =>
+const lossInWords = ({ from, to }: NonNullable<AmendmentPlan['lost']>): string =>
   from === to ? `1 certified round, ${to}` : `${to - from + 1} certified rounds, ${from} to ${to}`;
 
-export const reviewInWords = (review: AmendmentReview): string =>
+export const reviewInWords = (review: AmendmentPlan): string =>
   [
     `Amendment after round ${review.round - 1}:`,
     ...changesInWords(review),
@@ -13,7 +13,7 @@ export const reviewInWords = (review: AmendmentReview): string =>
     ...(review.outdated ? ['applies the rules of this version; peers before 0.7.0 must update'] : []),
   ].join('\n  ');
 
-function consentInWords(changes: AmendmentReview['changes']): string | false {
+function consentInWords(changes: AmendmentPlan['changes']): string | false {
   if (changes.some(({ follow }) => follow === 'consent'))
     return 'Each peer that trains stops until its owner agrees with `murmur amend --accept`.';
   const has = (pattern: RegExp): boolean => changes.some(({ setting }) => pattern.test(setting));
@@ -25,7 +25,7 @@ function consentInWords(changes: AmendmentReview['changes']): string | false {
 
 /** For a founder. */
 export const consequencesOf = (
-  { round, back, changes, excluded, newSecret, unconfirmed, outdated = [] }: AmendmentReview,
+  { round, back, changes, excluded, newSecret, unconfirmed, outdated = [] }: AmendmentPlan,
   isRunning: boolean,
 ): readonly string[] =>
   [

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { type Cid, encodeRunConfig, type RunConfig, runIdOf } from '@murmuration/base';
-import { flushFolderSync, removeMatching, removeTree } from '@murmuration/files';
+import { flushFolderSync, removeTree } from '@murmuration/files';
+import { removeMatching } from '@murmuration/files/internal';
 import { encodeState, genesisState } from '@murmuration/protocol/internal';
 import { importBlob, type Store, verifyBlob } from '@murmuration/store';
 import { invitationSetting, invitedRoleIn } from '../connecting/stored-invitation.ts';

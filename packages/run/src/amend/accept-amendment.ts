@@ -1,17 +1,17 @@
 import { decodeRunConfig } from '@murmuration/base';
 import { openStore } from '@murmuration/store';
+import type { AmendmentPlan } from '../audit/amendment-plan.ts';
 import { badOption, RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
-import type { AmendmentReview } from './review.ts';
 
 export interface AcceptOptions {
   /** Its peer may be running, and then moves at once. */
   readonly directory: string;
-  confirm(plan: AmendmentReview): Promise<boolean>;
+  confirm(plan: AmendmentPlan): Promise<boolean>;
 }
 
 /** Gives the owner's consent to the amendment that a peer waits at. Throws `RunError` `bad-option`, `not-confirmed`. */
-export async function acceptAmendment({ directory, confirm }: AcceptOptions): Promise<AmendmentReview> {
+export async function acceptAmendment({ directory, confirm }: AcceptOptions): Promise<AmendmentPlan> {
   const { lastStatus } = await import('@murmuration/peer');
   const { noteAmendment } = await import('@murmuration/peer/internal');
   const { reviewOf } = await import('./review.ts');

@@ -29,6 +29,7 @@ import {
 } from '@murmuration/protocol/internal';
 import { openStore, type Store } from '@murmuration/store';
 import { toString as toText } from 'uint8arrays/to-string';
+import type { AmendmentPlan } from '../audit/amendment-plan.ts';
 import { badOption, RunError } from '../errors.ts';
 import { noteSuccessor, openSpare } from '../govern/spare-key.ts';
 import { linkOf } from '../join/current-link.ts';
@@ -36,7 +37,7 @@ import { formatRunWord } from '../join/link-word.ts';
 import { runOf } from '../run-of.ts';
 import { type AmendmentWish, newAmendment, readAmendment } from './draft-amendment.ts';
 import { type Head, isRunning, newestFork, withHeldHead } from './held-head.ts';
-import { type AmendmentReview, reviewOf } from './review.ts';
+import { reviewOf } from './review.ts';
 
 export interface AmendOptions extends AmendmentWish {
   /** Folder of a founder; its peer may be running. */
@@ -46,10 +47,10 @@ export interface AmendOptions extends AmendmentWish {
   /** Files of spare keys that complete the quorum. */
   readonly spares?: readonly string[];
   /** Asks before anything is signed. */
-  confirm(plan: AmendmentReview): Promise<boolean>;
+  confirm(plan: AmendmentPlan): Promise<boolean>;
 }
 
-export interface SignedAmendment extends AmendmentReview {
+export interface SignedAmendment extends AmendmentPlan {
   /** For the next founder. It contains the new secret. */
   readonly statement: string;
   readonly signed: readonly PeerId[];
@@ -108,7 +109,7 @@ async function approve(
   const isComplete = hasQuorum(approved, run);
   if (spares.length > 0 && !isComplete)
     throw badOption('Spare keys sign last. Omit --spare until they complete the quorum.');
-  const review = async (head: Head): Promise<AmendmentReview> => ({
+  const review = async (head: Head): Promise<AmendmentPlan> => ({
     ...reviewOf(store, run, successorAt(run, approved, head), head.block.height),
     ...(head.unconfirmed.length > 0 && { unconfirmed: head.unconfirmed }),
   });

@@ -11,6 +11,12 @@ export interface AmendmentPlan {
   readonly changes: readonly SettingChange[];
   readonly excluded: readonly PeerId[];
   readonly newSecret: boolean;
+  /** The first and last of this peer's certified rounds that are discarded; absent if none is. */
+  readonly lost?: { readonly from: number; readonly to: number };
+  /** Of a roll-back: peers that have not confirmed this peer's round as the newest, so that more may be lost. */
+  readonly unconfirmed?: readonly PeerId[];
+  /** Present if peers before 0.7.0 can be in the run, which cannot follow: those that were last connected. */
+  readonly outdated?: readonly { readonly peer: PeerId; readonly version: string }[];
 }
 
 export const planOf = (run: RunConfig, successor: RunConfig): AmendmentPlan => ({

@@ -1,6 +1,7 @@
 import { existsSync, lstatSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { removeMatching, removeTree } from '@murmuration/files';
+import { removeTree } from '@murmuration/files';
+import { removeMatching } from '@murmuration/files/internal';
 import { openStore, processUsing } from '@murmuration/store';
 import { RunError } from '../errors.ts';
 
