@@ -16,6 +16,7 @@ export function removeStore(directory: string): void {
   const isFolder = (name: string): boolean =>
     lstatSync(at(name), { throwIfNoEntry: false })?.isDirectory() ?? false;
   if (isFolder('parts') && existsSync(at('parts/ledger.sqlite'))) removeStore(at('parts'));
+  else if (isFolder('parts') && readdirSync(at('parts')).length === 0) removeTree(at('parts'));
   for (const name of ['engine', 'alone']) removeTree(at(name));
   const shards = isFolder('blobs') ? readdirSync(at('blobs')).map((name) => join('blobs', name)) : [];
   for (const folder of [...shards, 'blobs', 'snapshots', 'downloads', 'amended'].filter(isFolder))
