@@ -40,7 +40,7 @@ async function startAndStop(directory: string, config: Partial<PeerConfigInput> 
   const { onEvent, until } = collectEvents();
   const observer = { directory, ...loopback, role: 'observer', data: [], patience: null, ...config };
   const peer = await createPeer({ config: observer }, { onEvent });
-  await Promise.race([until('opened'), peer.finished]).finally(() => peer.stop());
+  await Promise.race([until('opened').then(() => until('status')), peer.finished]).finally(() => peer.stop());
 }
 
 const statusText = async (directory: string): Promise<string> =>

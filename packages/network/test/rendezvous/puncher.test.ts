@@ -8,6 +8,8 @@ import { startLocalDht } from './local-dht.ts';
 import { startPuncher } from './punching.ts';
 
 const refusing = { gater: { denyInboundEncryptedConnection: () => true } };
+/** Or libp2p may restore a lost connection over TCP. */
+const onlyPunching = { gater: { denyDialMultiaddr: () => true } };
 const full = { limits: { ...defaultLimits, inboundPerHostMax: 0 } };
 
 /** Two nodes in a DHT on loopback. `look` returns the number of punches so far. */
@@ -80,7 +82,7 @@ test('Puncher keeps a back-off when another peer is lost, but not in a new netwo
 });
 
 test('Puncher resets a back-off only after a connection has lasted', bounded, async (t) => {
-  const { look, node, other, clock } = await startPair(t);
+  const { look, node, other, clock } = await startPair(t, onlyPunching, onlyPunching);
   look();
   for (const lastsMs of [minute, 0]) {
     await until('both are connected', () => [node, other.node].every((each) => each.getPeers().length === 1));
