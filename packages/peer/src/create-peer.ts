@@ -20,6 +20,7 @@ import {
   savedConfig,
   trainsWith,
 } from './peer-config.ts';
+import { currentPorts } from './ports.ts';
 import { ProtectedData } from './privacy/protected-data.ts';
 import { settleRetention } from './pruning/retention.ts';
 import { checkHostData } from './running/check-pool.ts';
@@ -77,6 +78,7 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
     if (config.archive) save({ archive: true });
     const link = usableLink(store, runId, init);
     const peer = new RunningPeer({
+      ports: currentPorts(),
       runId: store.lineage?.()[0]?.runId ?? runId,
       wantedRunId: link.amended ?? linkedRun(store) ?? store.runId ?? runId,
       config,

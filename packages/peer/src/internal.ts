@@ -13,6 +13,7 @@ export {
   stagedPath,
   stageRound,
 } from './amendment/own-amendment.ts';
+export { type Clock, systemClock } from './clock.ts';
 export { consentedNodes, rendezvousOf } from './connecting/rendezvous.ts';
 export { holdLeaseMs } from './defaults.ts';
 export { afterHold, shortestRoundSeconds } from './founding/pool-settings.ts';
@@ -30,6 +31,7 @@ export { type Outcome, outcomeOf } from './outcome.ts';
 export { saveConfig } from './peer-config.ts';
 export { allWays } from './policy/policy-keys.ts';
 export { volunteersIn } from './pool/pool-ports.ts';
+export { type Ports, withPorts } from './ports.ts';
 export { inheritStepsWithoutNoise, whyLocalPartIsUncovered } from './privacy/inherited-steps.ts';
 export { protectedAmong } from './privacy/protected-data.ts';
 export { whyDataAreProtected } from './privacy/why-protected.ts';

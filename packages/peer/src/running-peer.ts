@@ -29,6 +29,7 @@ import type { Peer } from './peer.ts';
 import { type PeerConfig, trainsWith } from './peer-config.ts';
 import { PolicyWatch } from './policy/policy-watch.ts';
 import { PoolLink } from './pool/pool-link.ts';
+import type { Ports } from './ports.ts';
 import { checkEntry, type EntryInit } from './running/check-entry.ts';
 import { checkHost } from './running/check-pool.ts';
 import { linger } from './running/linger.ts';
@@ -46,6 +47,7 @@ import { exchangeSteps } from './sums/step-exchange.ts';
 import { Study } from './sums/study.ts';
 
 interface RunningPeerInit extends EntryInit {
+  readonly ports: Ports;
   /** `runId` is the first of a chain of amendments, and this the one that the peer is to train in. */
   readonly wantedRunId: Cid;
   /** Whether it goes on after the run's end. */

@@ -1,7 +1,7 @@
 /** A keeper with its own libp2p node in the model's network. It remembers addresses, and logs what it sends. */
 
 import type { Cid } from '@murmuration/base';
-import { createNetwork, type Network } from '@murmuration/network';
+import type { Network } from '@murmuration/network';
 import { isRendezvousNode } from '@murmuration/network/internal';
 import { type Catalog, Keeper, type KeeperInit, type KnownKeeper, modelSecretOf } from '@murmuration/parts';
 import { type OpenedBook, openSentBook, openStore, type Store } from '@murmuration/store';
@@ -17,6 +17,7 @@ import { keeperLookMs, modelAddressesMax, visitorLookMs } from '../defaults.ts';
 import { getJson, putJson } from '../json-settings.ts';
 import type { PeerLimits } from '../limits/peer-limits.ts';
 import { configSetting, savedConfig } from '../peer-config.ts';
+import { currentPorts } from '../ports.ts';
 import { SentNotes } from '../sent/note-sent.ts';
 import { bufferedBook, isDiskFull, keeperRoom } from './keeper-disk.ts';
 import { modelBlobs } from './model-blobs.ts';
@@ -100,7 +101,7 @@ export class ModelNode {
     const linked = (savedConfig(store).bootstrap ?? []).filter((address) => !isRendezvousNode(address));
     const early = new Set<Parameters<Keeper['connected']>[0]>();
     const open = (addresses: readonly string[]): Promise<Network> =>
-      createNetwork(
+      currentPorts().createNetwork(
         {
           runId,
           // A visitor may run beside the directory's keeper.

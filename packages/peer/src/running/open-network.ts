@@ -1,5 +1,5 @@
 import type { Cid } from '@murmuration/base';
-import { createNetwork, type Network, type NetworkComponents } from '@murmuration/network';
+import type { Network, NetworkComponents } from '@murmuration/network';
 import type { PoolNetwork, PoolNetworkInit } from '@murmuration/network/internal';
 import { provisionalEntries } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
@@ -8,8 +8,10 @@ import { rendezvousOf } from '../connecting/rendezvous.ts';
 import { knownAddresses } from '../connecting/saved-addresses.ts';
 import { LedgerIndex } from '../ledger/ledger-index.ts';
 import { type PeerConfig, trainsWith } from '../peer-config.ts';
+import type { Ports } from '../ports.ts';
 
 interface OpenNetworkInit {
+  readonly ports: Ports;
   readonly runId: Cid;
   readonly config: PeerConfig;
   readonly secret: Uint8Array | undefined;
@@ -19,7 +21,7 @@ interface OpenNetworkInit {
 
 /** Opens the peer's network node, which serves the ledger from its store. */
 export function openNetwork(
-  { runId, config, secret, store, isExcluded }: OpenNetworkInit,
+  { runId, config, secret, store, ports, isExcluded }: OpenNetworkInit,
   handlers: Omit<NetworkComponents, 'ledger'>,
 ): Promise<PoolNetwork> {
   const { listen, announce, tls, mdns, mapPort, dht } = config;
@@ -29,7 +31,7 @@ export function openNetwork(
   };
   const index = (): LedgerIndex => new LedgerIndex(store, store.runId ?? runId);
   const open = (addresses: readonly string[]): Promise<Network> =>
-    createNetwork(
+    ports.createNetwork(
       {
         ...role,
         runId,

@@ -1,22 +1,10 @@
-/** The round loop's storage, transport and clock in a real peer. */
+/** The round loop's storage and transport in a real peer. */
 import { assert } from '@murmuration/base';
 import type { Network } from '@murmuration/network';
-import type { Clock, Storage, Transport } from '@murmuration/session';
+import type { Storage, Transport } from '@murmuration/session';
 import { type Download, type Store, verifyBlob } from '@murmuration/store';
 import { attempt } from '../connecting/attempt.ts';
 import { deltaFilesOf } from './delta-files.ts';
-
-/** Never steps back. */
-const now = (): number => Math.floor(performance.timeOrigin + performance.now());
-
-export const systemClock: Clock = {
-  now,
-  at(timeMs, onDue) {
-    const timer = setTimeout(onDue, Math.max(0, timeMs - now()));
-    return () => clearTimeout(timer);
-  },
-  nextTurn: () => new Promise<void>((resolve) => setImmediate(resolve)),
-};
 
 /** A snapshot's handle contains the path of its file, which the engine reads. */
 export const storageOf = (store: Store): Storage => ({

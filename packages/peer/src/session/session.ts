@@ -13,14 +13,7 @@ import {
   second,
   tokenizerFileOf,
 } from '@murmuration/base';
-import {
-  createEngine,
-  type EncodedDelta,
-  type Engine,
-  type EngineError,
-  type EngineInit,
-  type EngineState,
-} from '@murmuration/engine';
+import type { EncodedDelta, Engine, EngineError, EngineInit, EngineState } from '@murmuration/engine';
 import type { PoolEngine, SiteEngine } from '@murmuration/engine/internal';
 import type { Verdict } from '@murmuration/network';
 import {
@@ -47,6 +40,7 @@ import type { TrainerStatus } from '../events/peer-status.ts';
 import { restartOf } from '../ledger/ledger-base.ts';
 import { type PeerConfig, trainsWith } from '../peer-config.ts';
 import { hostPortsOf, type PoolComponents, volunteerPortsOf } from '../pool/pool-ports.ts';
+import type { Ports } from '../ports.ts';
 import { inheritedStepsIn } from '../privacy/inherited-steps.ts';
 import { PrivacyWatch } from '../privacy/privacy-watch.ts';
 import { MaskedTraining, type MaskedTrainingComponents } from '../sums/masked-training.ts';
@@ -59,7 +53,7 @@ import type { EngineMemory } from './engine-memory.ts';
 import { checkSets } from './evaluation-sets.ts';
 import { LedgerWatch } from './ledger-watch.ts';
 import { ignored, loggedCalls, loggedReplica } from './logged.ts';
-import { storageOf, systemClock, transportOf } from './node-ports.ts';
+import { storageOf, transportOf } from './node-ports.ts';
 import { createRestingEngine, type RestingEngine } from './resting-engine.ts';
 import { putRoundMetrics, RoundTiming } from './round-metrics.ts';
 import type { WantedEnd } from './run-end.ts';
@@ -67,6 +61,7 @@ import { RunEvaluation } from './run-evaluation.ts';
 import { TestimonyNotes } from './testimony-notes.ts';
 
 export interface SessionInit {
+  readonly ports: Ports;
   readonly run: RunConfig;
   readonly runId: Cid;
   readonly graph: Uint8Array;
@@ -155,7 +150,7 @@ export class Session {
       else early = error;
     };
     const begin = async (): Promise<Engine> =>
-      loggedCalls(await createEngine(engineInit).catch(refuseTrainerWithoutClip), 'peer:engine');
+      loggedCalls(await init.ports.createEngine(engineInit).catch(refuseTrainerWithoutClip), 'peer:engine');
     const engineInit: EngineInit = {
       ...engineInitOf(init, components.store, config),
       dataRevision: init.dataRevision,
@@ -314,7 +309,7 @@ export class Session {
         trainer: this.#masked ?? engine,
         storage: storageOf(store),
         transport: transportOf(network),
-        clock: systemClock,
+        clock: init.ports.clock,
         pool: init.isVolunteer
           ? volunteerPortsOf(components, resting.engine as PoolEngine)
           : hostPortsOf(

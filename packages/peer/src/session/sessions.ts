@@ -22,6 +22,7 @@ import { inheritedPaths } from '../inherited-data.ts';
 import type { LimitsWatch } from '../limits/limits-watch.ts';
 import type { PeerConfig } from '../peer-config.ts';
 import { isVolunteer } from '../pool/pool-role.ts';
+import type { Ports } from '../ports.ts';
 import { sleep } from '../sleep.ts';
 import { type EngineMemory, engineMemory, lessMemory } from './engine-memory.ts';
 import { InterimSession } from './interim-session.ts';
@@ -31,6 +32,7 @@ import { TrainingData } from './training-data.ts';
 
 /** What all sessions have in common. */
 export interface SessionsInit {
+  readonly ports: Ports;
   readonly config: PeerConfig;
   /** Whether the owner names evaluation sets at this start. */
   readonly hasNewSets: boolean;
@@ -202,6 +204,7 @@ export class Sessions {
     const volunteers = isVolunteer(run, store, config);
     const isForHosts = run.pools && invitedRoleIn(store) === 'guest';
     const init: SessionInit = {
+      ports: this.#init.ports,
       run,
       runId,
       graph,
