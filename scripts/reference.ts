@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { createProgram } from '../packages/cli/src/program.ts';
 import { cliPage } from './reference/cli-page.ts';
+import { combinationsPage } from './reference/combinations-page.ts';
 import { errorsPage } from './reference/errors-page.ts';
 import { eventsPage } from './reference/events-page.ts';
 import { metricsPage } from './reference/metrics-page.ts';
@@ -19,6 +20,7 @@ function generatePages(): Record<string, readonly string[]> {
   try {
     return {
       cli: cliPage(program),
+      combinations: combinationsPage(),
       events: eventsPage(sources),
       metrics: metricsPage(sources),
       errors: errorsPage(sources),

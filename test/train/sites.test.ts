@@ -2,9 +2,11 @@ import assert from 'node:assert/strict';
 import { copyFileSync, existsSync, writeFileSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
 import { parseRunConfig } from '@murmuration/base';
-import { readSites } from '@murmuration/peer/internal';
+import { defaultRendezvous } from '@murmuration/network/internal';
+import { readSites, saveConfig } from '@murmuration/peer/internal';
 import { evaluateAllSites, join, peerOf, planTraining, train } from '@murmuration/run';
 import { openStore } from '@murmuration/store';
+import { withPorts } from '../../packages/peer/src/ports.ts';
 import { checkRunSites } from '../../packages/peer/src/sums/check-sites.ts';
 import { FrozenRows } from '../../packages/peer/src/sums/frozen-rows.ts';
 import { recordMetricsQuery } from '../../packages/peer/src/sums/measured-models.ts';
@@ -165,4 +167,37 @@ test('recordMetricsQuery refuses a fourth model across restarts', (t) => {
   }
   for (const model of [1, 1, 2, 3, 1]) record(model);
   assert.throws(() => record(4), { code: 'data-summed' });
+});
+
+test('robust aggregation with sites draws a warning, and leaves the sample weights', async (t) => {
+  const { hub } = prepare(t);
+  const notices: string[] = [];
+  const onProgress = ({ message }) => notices.push(message);
+  const { run } = await planTraining({ ...hub, aggregation: 'krum', liars: 0.3, onProgress });
+  assert.deepEqual(run.aggregation, (await planTraining(hub)).run.aggregation);
+  assert.match(notices.join(), /ignoring --aggregation/);
+});
+
+test('a new list of sites turns rendezvous off, and a saved one keeps it', async (t) => {
+  // No socket opens: the peers end where they ask for a network.
+  const { env } = process;
+  process.env = { ...env, MURMUR_RENDEZVOUS: '127.0.0.1:9', HTTPS_PROXY: '', https_proxy: '' };
+  const { sites, hub } = prepare(t);
+  t.after(() => Object.assign(process, { env }));
+  const createNetwork = ({ rendezvous }) => Promise.reject(new Error(`rendezvous: ${rendezvous}`));
+  const open = { ...hub, ...text, listen: undefined, mdns: undefined, width: 8, layers: 1 };
+  const uses = (isOn: boolean, request: object) =>
+    assert.rejects(
+      withPorts({ createNetwork }, () => train({ ...open, ...request })),
+      new RegExp(`rendezvous: ${isOn}`),
+    );
+  await uses(true, { directory: 'plain', sites: undefined });
+  await uses(true, { directory: 'asked', rendezvous: true });
+  await uses(false, {});
+  const bootstrap = [defaultRendezvous];
+  await uses(false, { bootstrap });
+  const store = openStore({ directory: hub.directory });
+  saveConfig(store, { sites, bootstrap, rendezvous: undefined });
+  store.close();
+  await uses(true, {});
 });

@@ -2,7 +2,18 @@
 
 export { type ByteQuantizer, createByteQuantizer, doubles } from './byte-quantizer.ts';
 export { applicableMap, isNeutralClass } from './class-names.ts';
-export { type Feature, type FeaturePair, featureNames, featurePairs } from './combinations.ts';
+export {
+  type Choices,
+  choiceNames,
+  choicePairs,
+  choicesOfRun,
+  conflictIn,
+  type Feature,
+  type FeaturePair,
+  featureNames,
+  featurePairs,
+  whyOff,
+} from './combinations.ts';
 export { maskedParametersMax, maskedTraffic } from './masked-size.ts';
 export { genesisHeightOf, originOf, skippedRoundsOf } from './run-lineage.ts';
 export { cid as cidSchema, peerId as peerIdSchema } from './schemas.ts';

@@ -1,3 +1,4 @@
+import { choiceNames, choicesOfRun, conflictIn } from './combinations.ts';
 import { maskedParametersMax } from './masked-size.ts';
 import { formatFor } from './run-format.ts';
 import { type RunConfig, signersMax } from './run-schema.ts';
@@ -28,7 +29,7 @@ export function problemBetween(run: RunConfig): string | undefined {
     problemOfWeights(run) ??
     problemOfEvaluation(run) ??
     problemOfSites(run) ??
-    problemOfPools(run) ??
+    problemOfCombination(run) ??
     problemOfPart(run)
   );
 }
@@ -84,13 +85,13 @@ function problemOfMembership({ quorum, membership, trusted }: RunConfig): string
   return set && `membership.${set}: expected 0 in a byzantine run, got ${membership[set]}`;
 }
 
-function problemOfPools({ pools, trusted, sites, privacy }: RunConfig): string | undefined {
-  if (!pools) return undefined;
-  if (trusted || sites) return 'pools: expected none in a trusted run, where every peer counts as a member';
-  return (
-    privacy &&
-    "pools: expected none in a run that asks for privacy, because its ledger cannot show volunteers' guarantees"
-  );
+function problemOfCombination(run: RunConfig): string | undefined {
+  if (run.pools && run.trusted)
+    return 'pools: expected none in a trusted run, where every peer counts as a member';
+  const conflict = conflictIn(choicesOfRun(run));
+  if (!conflict) return undefined;
+  const [first, second] = conflict.features;
+  return `${first === 'secure' ? 'sites' : first}: expected none with ${choiceNames[second]}, because ${conflict.reason}`;
 }
 
 function problemOfEvaluation({ evaluation }: RunConfig): string | undefined {
@@ -98,25 +99,12 @@ function problemOfEvaluation({ evaluation }: RunConfig): string | undefined {
   return new Set(names).size < names.length ? 'evaluation.sets: expected different names' : undefined;
 }
 
-function problemOfSites({
-  sites,
-  privacy,
-  scores,
-  trusted,
-  delta,
-  partOf,
-  initial,
-}: RunConfig): string | undefined {
+function problemOfSites({ sites, delta, initial }: RunConfig): string | undefined {
   if (!sites) return undefined;
   if (sites.some((site, at) => site <= (sites[at - 1] ?? '')))
     return 'sites: expected different peers, sorted';
-  if (scores) return "sites: expected no scores, which publish measurements on one site's data";
-  if (!trusted) return 'sites: expected a trusted run, since a site can falsify a sum';
-  if (delta.localFrom || partOf) return 'sites: expected a model without parts';
   if (delta.moments || delta.shift)
     return 'sites: expected no shift and no shared moments, since all sites have one optimizer';
-  if (privacy?.asked === null)
-    return 'sites: expected a privacy guarantee that is asked of all sites, or none';
   return initial.parameters > maskedParametersMax
     ? `sites: expected at most ${maskedParametersMax} trainable parameters, got ${initial.parameters}`
     : undefined;

@@ -34,11 +34,12 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
   const { saved, runId: known } = earlierLife(directory, init.runId);
   // The store records the retention.
   const { retention, ...settled } = { ...saved, ...given(init.config) };
+  const hasNewSites = Boolean(settled.sites) && !saved.sites;
+  // Saved, or a later command without the proxy or `--privacy` would contact the DHT.
+  if (declinesRendezvous({ ...parsePeerConfig(settled), hasNewSites })) settled.rendezvous = false;
   const config = parsePeerConfig(settled);
   const addresses = [...config.listen, ...config.announce, ...config.bootstrap];
   for (const address of addresses) if (!isPort(address)) parseAddress(address);
-  // Saved, or a later command without the proxy or `--privacy` would contact the DHT.
-  if (declinesRendezvous(config)) settled.rendezvous = false;
   const runId = init.runId ?? known;
   if (!runId)
     throw new PeerError(

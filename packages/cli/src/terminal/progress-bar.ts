@@ -39,16 +39,3 @@ export function createProgressBar(
     },
   };
 }
-
-/** Shows a bar until the work is done. */
-export async function withProgressBar<Result>(
-  title: string,
-  work: (onProgress: (share: number) => void) => Promise<Result>,
-): Promise<Result> {
-  const bar = createProgressBar(title);
-  try {
-    return await work(bar.show);
-  } finally {
-    bar.close();
-  }
-}

@@ -1,4 +1,5 @@
 /** Consent to rendezvous, which shows a peer's IP address to the nodes of a DHT. */
+import { whyOff } from '@murmuration/base/internal';
 import { type NetworkInit, reachOf } from '@murmuration/network';
 import {
   defaultRendezvous,
@@ -15,15 +16,18 @@ type Config = {
 } & {
   readonly bootstrap?: readonly string[] | undefined;
   readonly listen?: readonly string[] | undefined;
+  /** Only then do sites count: those that have found each other by rendezvous would lose contact. */
+  readonly hasNewSites?: boolean;
 };
 
 /** Whether the owner restricts what leaves, or whom the peer talks to. */
-function isRestricted({ directory, privacy, allow, mdns, listen = [] }: Config): boolean {
+function isRestricted({ directory, privacy, hasNewSites, allow, mdns, listen = [] }: Config): boolean {
   const isLoopback =
     listen.length > 0 && listen.every((each) => !isPort(each) && reachOf(each) === 'loopback');
   const proxy = process.env.https_proxy || process.env.HTTPS_PROXY;
+  const isOff = whyOff('rendezvous', { privacy, secure: hasNewSites });
   return Boolean(
-    privacy || allow || proxy || mdns === false || isLoopback || (directory && readPolicy(directory)),
+    isOff || allow || proxy || mdns === false || isLoopback || (directory && readPolicy(directory)),
   );
 }
 

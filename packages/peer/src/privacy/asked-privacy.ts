@@ -4,21 +4,8 @@ import { askedInWords } from '@murmuration/protocol';
 import { PeerError } from '../errors.ts';
 import { type PeerConfig, trainsWith } from '../peer-config.ts';
 
-/**
- * Throws `PeerError` `privacy-asked` where the run would not count this peer's work: before it trains for nothing.
- * `bad-settings` where the run would need what differential privacy does not cover.
- */
-export function checkAskedPrivacy(
-  { privacy, trusted }: Pick<RunConfig, 'privacy' | 'trusted'>,
-  config: PeerConfig,
-): void {
-  if (trusted?.earlyStopping && config.privacy && trainsWith(config))
-    throw new PeerError(
-      '--privacy needs a run of fixed length. ' +
-        'This run uses early stopping, and its validation losses would leak your data. ' +
-        'Ask the founder for a run created with `murmur train --rounds N`.',
-      { code: 'bad-settings' },
-    );
+/** Throws `PeerError` `privacy-asked` where the run would not count this peer's work: before it trains for nothing. */
+export function checkAskedPrivacy({ privacy }: Pick<RunConfig, 'privacy'>, config: PeerConfig): void {
   const asked = privacy?.asked;
   if (!asked || !trainsWith(config) || (config.privacy && isAtLeast(config.privacy, asked))) return;
   const got = config.privacy ? askedInWords(config.privacy) : 'none';

@@ -1,12 +1,12 @@
 import type { Cid, RunConfig } from '@murmuration/base';
-import { originOf } from '@murmuration/base/internal';
+import { conflictIn, originOf } from '@murmuration/base/internal';
 import { isAtLeast } from '@murmuration/privacy';
 import { checkInvitation, type Invitation, parseInvitation } from '@murmuration/protocol';
 import { type Store, verifySignature } from '@murmuration/store';
 import { invitationSetting } from '../connecting/stored-invitation.ts';
 import { PeerError } from '../errors.ts';
 import type { PeerListener } from '../events/listeners.ts';
-import type { PeerConfig } from '../peer-config.ts';
+import { type PeerConfig, trainsWith } from '../peer-config.ts';
 import { checkAskedPrivacy } from '../privacy/asked-privacy.ts';
 import { checkRunSites } from '../sums/check-sites.ts';
 
@@ -30,21 +30,14 @@ function tellPrivacy(init: EntryInit, onEvent: PeerListener): void {
   onEvent({ kind: 'privacy', guarantee, before });
 }
 
-function checkPatience({ founders, pools }: RunConfig, { config, store }: EntryInit): void {
-  if (config.patience !== null && pools)
-    throw new PeerError(
-      "patience: your validation loss does not show whether volunteers' data still improve the model. Add --no-patience, and end the run with `murmur extend`.",
-      { code: 'bad-settings' },
-    );
-  if (config.patience !== null && !founders.includes(store.identity.peer))
+function checkCombination({ founders, pools, trusted }: RunConfig, { config, store }: EntryInit): void {
+  const { patience, trainer } = config;
+  const privacy = trainsWith(config) && config.privacy;
+  const conflict = conflictIn({ pools, earlyStopping: trusted?.earlyStopping, privacy, patience, trainer });
+  if (conflict) throw new PeerError(conflict.message, { code: 'bad-settings' });
+  if (patience !== null && !founders.includes(store.identity.peer))
     throw new PeerError(
       "patience: early stopping needs a founder's peer, because only founders can change the end of a run.",
-      { code: 'bad-settings' },
-    );
-  if (config.patience !== null && config.privacy)
-    throw new PeerError(
-      'patience: early stopping depends on your validation loss, which would leak data that --privacy ' +
-        'protects. Add --no-patience, and end the run with `murmur extend`.',
       { code: 'bad-settings' },
     );
 }
@@ -75,7 +68,7 @@ function checkOwnInvitation(run: RunConfig, { runId, store }: EntryInit, invitat
 /** Throws `PeerError` unless the peer's settings and invitation fit the run. Saves and reports a changed privacy guarantee. */
 export function checkEntry(run: RunConfig, init: EntryInit, onEvent: PeerListener): void {
   checkRunSites(run, init.config);
-  checkPatience(run, init);
+  checkCombination(run, init);
   checkAskedPrivacy(run, init.config);
   tellPrivacy(init, onEvent);
   const bytes = init.store.getSetting(invitationSetting);

@@ -1,5 +1,6 @@
 /** A peer's figures enter a sum only with the sites that its owner has listed. */
 import type { PeerId, RunConfig } from '@murmuration/base';
+import { conflictIn } from '@murmuration/base/internal';
 import { problemOfSites } from '@murmuration/secure';
 import { readPeerList } from '../connecting/allow-list.ts';
 import { PeerError } from '../errors.ts';
@@ -19,14 +20,8 @@ export function checkOwnSites(config: SiteConfig, self: PeerId | undefined): voi
   if (!sites) return;
   const problem = problemOfSites(sites);
   if (problem) throw refusal(`${problem}. Correct the list in --sites.`);
-  if (trainer)
-    throw refusal(
-      'an external trainer takes its own optimizer steps, so its gradients cannot be masked. Omit --trainer.',
-    );
-  if (patience)
-    throw refusal(
-      "--patience would publish when this site's validation loss stops improving. Omit it: without --rounds, the run stops early by a masked vote.",
-    );
+  const conflict = conflictIn({ secure: sites, trainer, patience });
+  if (conflict) throw new PeerError(conflict.message, { code: 'bad-sites' });
   if (trainsWith(config) && !(self && sites.includes(self)))
     throw refusal(
       `this peer has data, but --sites does not list its id${self ? `, ${self}` : ''}. Pass the --store for which ` +

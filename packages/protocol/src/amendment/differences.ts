@@ -1,7 +1,7 @@
 /** R605: How a successor's settings differ, and what a peer does about each difference. */
 
 import { encodeCbor, type RunConfig, strangersVersion } from '@murmuration/base';
-import { skippedRoundsOf } from '@murmuration/base/internal';
+import { choicesOfRun, conflictIn, skippedRoundsOf } from '@murmuration/base/internal';
 import { equals } from 'uint8arrays/equals';
 
 export interface SettingChange {
@@ -59,9 +59,5 @@ export function differencesOf(run: RunConfig, successor: RunConfig): readonly Se
 }
 
 /** Why a run of this kind has no successor. */
-export function whyUnamendable({ sites, partOf, delta }: RunConfig): string | undefined {
-  if (sites)
-    return "it uses secure aggregation, and the difference of repeated sums could reveal a site's data";
-  if (partOf) return "it trains a part of a model, whose keepers know the part by this run's id";
-  return delta.localFrom ? 'each peer has a local part, whose earlier rounds nobody keeps' : undefined;
-}
+export const whyUnamendable = (run: RunConfig): string | undefined =>
+  conflictIn({ ...choicesOfRun(run), amend: true })?.reason;

@@ -5,7 +5,7 @@ import { flagOf, type RunSettings } from './settings.ts';
 const idleSettings: readonly {
   readonly names: readonly (keyof RunSettings)[];
   readonly needs: string;
-  idle(options: RunSettings): boolean;
+  idle(options: RunSettings & { readonly pool?: number }): boolean;
 }[] = [
   {
     names: ['width', 'layers', 'heads', 'parts', 'vocabulary', 'texts'],
@@ -39,6 +39,11 @@ const idleSettings: readonly {
       aggregation === 'mean' && !before && weights !== 'text' && scores !== 'weigh',
   },
   { names: ['evaluateEvery'], needs: '--evaluation', idle: ({ evaluation }) => evaluation === undefined },
+  {
+    names: ['minRound', 'anonymousShare'],
+    needs: '--pool, which makes the run public',
+    idle: ({ pool }) => !pool,
+  },
   { names: ['texts'], needs: '--vocabulary', idle: ({ vocabulary }) => vocabulary === undefined },
   { names: ['decayRounds'], needs: '--schedule wsd', idle: ({ schedule }) => schedule !== 'wsd' },
 ];

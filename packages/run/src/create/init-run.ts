@@ -1,7 +1,7 @@
 import type { FoundedRun } from '../govern/found.ts';
 import type { ChosenModel } from './choose-model.ts';
+import { combine } from './combine.ts';
 import { refuseIdleSettings } from './idle-settings.ts';
-import { withPublicTerms } from './public-run.ts';
 import type { Request } from './request.ts';
 import { resolveModelOptions, trainingUse } from './resolve-model.ts';
 import { withDefaults } from './settings.ts';
@@ -11,7 +11,7 @@ export interface InitializedRun extends FoundedRun, Pick<ChosenModel, 'tied' | '
 
 /** `murmur init`: creates a run without a task's recipe, and reads no training data. */
 export async function initRun(given: Request): Promise<InitializedRun> {
-  const request = withPublicTerms(given);
+  const request = combine(given);
   const resolved = await resolveModelOptions(request, trainingUse(request), request);
   const known = resolved.model === undefined ? resolved : await knownOf(resolved.model, resolved);
   refuseIdleSettings(request, withDefaults(known));

@@ -13,6 +13,7 @@ export function firstRendezvous(request: Request, task: TrainingPlan['task']): r
   const isLaterPart = part && (model === undefined ? part.from === undefined : isLink(model));
   return consentedNodes({
     ...request,
+    hasNewSites: Boolean(request.sites),
     bootstrap: isLaterPart ? modelRendezvous(request) : [defaultRendezvous],
   });
 }

@@ -5,10 +5,10 @@
 
 import { peerIdOf, type RunConfig, second } from '@murmuration/base';
 import { modelNameOf } from '@murmuration/checkpoints';
+import { combine } from '../create/combine.ts';
 import { foundOptions, foundWith } from '../create/found-options.ts';
 import { refuseIdleSettings } from '../create/idle-settings.ts';
 import { roleIn } from '../create/machine-check.ts';
-import { withPublicTerms } from '../create/public-run.ts';
 import type { Request } from '../create/request.ts';
 import { flagOf, type NamedWeights, withDefaults } from '../create/settings.ts';
 import { badOption } from '../errors.ts';
@@ -17,7 +17,7 @@ import { rememberBaseModel } from './base-model.ts';
 import { balancedWeights } from './recipes/balanced-weights.ts';
 import { maskedRecipe } from './recipes/masked.ts';
 import type { PlanFacts } from './recipes/plan-facts.ts';
-import { checkSitesModel, checkSitesRequest, withSharedPrivacy } from './recipes/sites.ts';
+import { checkSitesModel, checkSitesRequest } from './recipes/sites.ts';
 import { termsOf } from './recipes/terms.ts';
 import { type TaskName, taskNameOf, tasks } from './tasks/tasks.ts';
 
@@ -64,7 +64,7 @@ function withShortestRounds(facts: PlanFacts, { pools, rounds }: RunConfig): Pla
 }
 
 export async function planNewRun(given: Request, workspace: string): Promise<NewRun> {
-  const request = withSharedPrivacy(withPublicTerms(given));
+  const request = combine(given);
   const task = taskNameOf(request);
   checkBeforeDownload(request, task);
   checkSitesRequest(request);

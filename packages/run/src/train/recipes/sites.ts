@@ -12,25 +12,10 @@ import { peerOf } from '../../operate/peer-of.ts';
 
 const refusal = (reason: string): Error => badOption(`Cannot use secure aggregation: ${reason}`);
 
-/** With sites, the founder's guarantee is asked of all. */
-export const withSharedPrivacy = (request: Request): Request =>
-  request.sites && request.privacy ? { askPrivacy: { asked: request.privacy }, ...request } : request;
-
 /** Throws `RunError` `bad-option`, `PeerError` `bad-sites`. */
 export function checkSitesRequest(request: Request): void {
-  const { sites, directory, trainer = null, data = [], role = 'guest', minPeers, scores = 'none' } = request;
+  const { sites, directory, trainer = null, data = [], role = 'guest', minPeers } = request;
   if (!sites) return;
-  if (request.part || request.parts)
-    throw refusal('it does not support models with parts. Train a model without parts, or omit --sites.');
-  if (request.askPrivacy?.asked === null)
-    throw refusal(
-      'either all sites train with differential privacy, or none. Name a guarantee, as in --ask-privacy epsilon=8, or omit that option.',
-    );
-  if (scores !== 'none') throw refusal("scores publish measurements on one site's data. Omit --scores.");
-  if (request.strangers || request.quorum === 'byzantine')
-    throw refusal(
-      'a site can falsify a sum unnoticed, so it does not suit untrusted peers. Omit --strangers and --quorum byzantine, or --sites.',
-    );
   if (minPeers !== undefined && minPeers !== sites.length)
     throw refusal(`the run waits for all ${sites.length} sites, not for ${minPeers}. Omit --min-peers.`);
   checkOwnSites(

@@ -1,7 +1,6 @@
 import { isPrivateRun } from '../../create/private-data.ts';
 import type { Request } from '../../create/request.ts';
 import type { Recipe } from '../../create/settings.ts';
-import { badOption } from '../../errors.ts';
 
 /** The end of a run with early stopping, which no run of friends comes near. */
 const roundsMax = 1_000_000;
@@ -22,11 +21,6 @@ const overlapSteps = 0;
 export function termsOf(request: Request): Recipe {
   const { strangers, quorum, sites, minPeers = sites?.length, rounds } = request;
   const isTrusted = !strangers && quorum !== 'byzantine';
-  if (minPeers && !isTrusted)
-    throw badOption(
-      'Cannot use --min-peers with --strangers or --quorum byzantine: such a run counts only its members. Name the ' +
-        'peers that must be there with --founder, or omit --min-peers.',
-    );
   const isPrivate = isPrivateRun(request);
   const earlyStopping = isTrusted && !isPrivate && rounds === undefined;
   return {
