@@ -1,0 +1,82 @@
+/** The child's side: messages in, calls of the engine, messages out. It ends as soon as its parent is gone. */
+import { writeSync } from 'node:fs';
+import { getPriority, setPriority } from 'node:os';
+import { EngineError, toErrorMessage } from '@murmuration/base';
+import { createSchedule, whenDoubled } from '@murmuration/training';
+import { checkpointPollMs } from '../defaults.ts';
+import { withDeltaBytes } from '../process/delta-files.ts';
+import type { ChildInit, Request, Response } from '../process/messages.ts';
+import type { ServedEngine } from './child-engine.ts';
+import { createChildEngine } from './create-child-engine.ts';
+
+const nicenessMax = 19;
+
+export function serveParent(process: NodeJS.Process): void {
+  const schedule = createSchedule();
+  let engine: ServedEngine | undefined;
+
+  const send = (response: Response, sent = (): void => undefined): void => {
+    if (process.connected) process.send?.(response, sent);
+  };
+
+  /** Vectors on a device that failed are lost: the parent may start again from the checkpoint. */
+  function endWithDevice(error: unknown): void {
+    if (!(error instanceof EngineError) || error.code !== 'device-failed') return;
+    writeSync(process.stderr.fd, `${error.message}\n`);
+    process.exit(1);
+  }
+
+  function saveIfDue(): void {
+    if (!engine?.isCheckpointDue()) return;
+    schedule.serve(
+      () => engine?.saveIfDue(),
+      () => engine?.prepare('saveIfDue')?.catch(endWithDevice),
+    );
+  }
+
+  async function start(init: ChildInit): Promise<void> {
+    try {
+      setPriority(Math.min(nicenessMax, getPriority() + init.niceness));
+      const tell = whenDoubled((trouble) => send({ kind: 'trouble', trouble }));
+      engine = await createChildEngine(
+        { ...init, onDeviceCall: (timeoutMs) => send({ kind: 'device-call', timeoutMs }) },
+        schedule,
+        (progress) => send({ kind: 'progress', progress }),
+        tell,
+        (progress) => send({ kind: 'reading', progress }),
+        undefined,
+        send,
+      );
+      setInterval(saveIfDue, checkpointPollMs).unref();
+      send({ kind: 'ready' });
+    } catch (error) {
+      send({ kind: 'failed', error: toErrorMessage(error) });
+    }
+  }
+
+  async function answer({ id, call, parameters }: Extract<Request, { kind: 'call' }>): Promise<void> {
+    const sent = call === 'close' ? (): void => process.exit(0) : undefined;
+    try {
+      const serve = engine?.[call].bind(engine) as ((...given: readonly unknown[]) => unknown) | undefined;
+      const value = serve?.(...parameters.map(withDeltaBytes));
+      const unflushed = engine?.takeUnflushed();
+      send({ kind: 'value', id, value: await value, unflushed }, sent);
+    } catch (error) {
+      endWithDevice(error);
+      send({ kind: 'error', id, error: toErrorMessage(error) }, sent);
+    }
+  }
+
+  process.on('disconnect', () => process.exit(0));
+  // Ctrl-C, a terminal that closes, or a job scheduler reaches the whole group; the parent decides when its engine ends.
+  for (const signal of ['SIGINT', 'SIGHUP', 'SIGTERM'] as const) process.on(signal, () => undefined);
+  process.on('message', (request: Request) => {
+    if (request.kind === 'init') void start(request.init);
+    else if (request.kind === 'flushed') engine?.flushed(request.path);
+    else
+      schedule.serve(
+        () => void answer(request),
+        () => engine?.prepare(request.call)?.catch(endWithDevice),
+      );
+  });
+}

@@ -1,0 +1,117 @@
+/** Child processes. An engine runs its production code on both sides of the channel. */
+import childProcess from 'node:child_process';
+import { EventEmitter } from 'node:events';
+import fs from 'node:fs';
+import os from 'node:os';
+import { basename } from 'node:path';
+import { PassThrough } from 'node:stream';
+import { deserialize, serialize } from 'node:v8';
+import { serveParent } from '../../packages/engine/src/child/serve-parent.ts';
+import { runtime } from '../../packages/training/src/runtime/load-runtime.ts';
+import type { Process } from './process.ts';
+import { systemError } from './socket.ts';
+import type { SystemCalls } from './system-calls.ts';
+
+/** It receives what it would find in `process`. */
+export type Program = (process: NodeJS.Process) => void;
+
+const sender =
+  (from: Process, to: Process, receiver: EventEmitter) =>
+  (message: unknown, onSent?: () => void): void => {
+    const bytes = serialize(message);
+    to.deliver(1, () => receiver.emit('message', deserialize(bytes)));
+    if (onSent) from.after(0, onSent);
+  };
+
+function startChild(parent: Process, name: string, program: Program | undefined, env?: object): EventEmitter {
+  if (!program) throw new Error(`The program ${name} is not simulated.`);
+  const child = parent.machine.spawn();
+  const [inside, outside] = [new EventEmitter(), new EventEmitter()];
+  const kill = (end: number | string): void => child.kill(end);
+  Object.assign(child.env, env);
+  Object.assign(inside, {
+    connected: true,
+    env: child.env,
+    send: sender(child, parent, outside),
+    exit: kill,
+  });
+  parent.resources.set(child, () => child.kill());
+  child.resources.set(parent, () =>
+    parent.deliver(1, () => {
+      const end = typeof child.end === 'number' ? [child.end, null] : [null, child.end];
+      for (const event of ['exit', 'close']) outside.emit(event, ...end);
+    }),
+  );
+  child.deliver(0, () => program(inside as NodeJS.Process));
+  parent.deliver(0, () => outside.emit('spawn'));
+  const [stdout, stderr] = [new PassThrough(), new PassThrough()];
+  return Object.assign(outside, {
+    pid: child.pid,
+    connected: true,
+    send: sender(parent, child, inside),
+    kill,
+    stdout,
+    stderr,
+  });
+}
+
+/** `gradientMs` is the only cost of computing: the time of one micro-batch. */
+export function simulateChildren(
+  calls: SystemCalls,
+  programs: Readonly<Record<string, Program>>,
+  gradientMs: number,
+): void {
+  calls.replace(
+    childProcess,
+    'fork',
+    (caller) => (path) => startChild(caller, path, basename(path) === 'child.ts' ? serveParent : undefined),
+  );
+  calls.replace(
+    childProcess,
+    'spawn',
+    (caller) => (name, _, options) => startChild(caller, name, programs[name], options?.env),
+  );
+  calls.replace(runtime().InferenceSession, 'create', (caller, real) => async (...inputs) => {
+    const session = await real(...inputs);
+    const run = session.run.bind(session);
+    const delayMs = session.outputNames.includes('engine.noTensor') ? gradientMs : 1;
+    session.run = (...feeds: unknown[]) =>
+      new Promise<void>((resolve) => caller.after(delayMs, resolve)).then(() => run(...feeds));
+    // It may have been released already.
+    caller.resources.set(session, () => session.release().catch(() => undefined));
+    return session;
+  });
+  calls.replaceValue(process, 'pid', ({ pid }) => pid);
+  calls.replaceValue(process, 'env', ({ env }) => env);
+  calls.replace(process, 'kill', ({ machine }) => (pid, signal) => {
+    const target = machine.processes.get(Math.abs(pid));
+    if (!target) throw systemError('ESRCH');
+    if (signal !== 0) target.kill(signal);
+    return true;
+  });
+  calls.replace(
+    process,
+    'once',
+    (_, real) => (event, listener) => (event === 'exit' ? process : real(event, listener)),
+  );
+  calls.replace(
+    fs,
+    'readdirSync',
+    (_, real) => (path, options) => (/^\/(proc|sys)\b/.test(path) ? [] : real(path, options)),
+  );
+  calls.replace(os, 'setPriority', () => () => undefined);
+  calls.replace(
+    os,
+    'tmpdir',
+    ({ env }) =>
+      () =>
+        env.TMPDIR,
+  );
+  calls.replace(
+    os,
+    'homedir',
+    ({ machine }) =>
+      () =>
+        machine.home,
+  );
+}

@@ -1,0 +1,66 @@
+import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks';
+import type { Machine } from './machine.ts';
+
+const running = new AsyncLocalStorage<Process>();
+
+/** The simulated process whose code is running, if any. */
+export const currentProcess = (): Process | undefined => running.getStore();
+
+/** Code runs only in events of a process. So a killed one stops where it is, and no `finally` of it runs. */
+export class Process {
+  readonly machine: Machine;
+  readonly pid: number;
+  readonly env: NodeJS.ProcessEnv;
+  /** What the system closes at its end: files, databases, sockets, children. */
+  readonly resources = new Map<unknown, () => void>();
+  /** An exit code or a signal. */
+  end: number | string | undefined;
+
+  constructor(machine: Machine, pid: number) {
+    this.machine = machine;
+    this.pid = pid;
+    this.env = { ...machine.env };
+  }
+
+  /** An event from outside. It waits while the machine sleeps. */
+  deliver(delayMs: number, work: () => void): void {
+    const { world } = this.machine;
+    const attempt = (): void => {
+      if (this.end !== undefined) return;
+      try {
+        if (this.machine.isAsleep) this.machine.onWake(attempt);
+        else running.run(this, work);
+      } catch (error) {
+        world.fail(error);
+      }
+    };
+    world.timeline.after(delayMs, attempt);
+  }
+
+  /** A timer in the caller's asynchronous context. It stands still while the machine sleeps. */
+  after(delayMs: number, work: () => void): void {
+    const dueMs = this.machine.uptimeMs + delayMs;
+    const context = new AsyncResource('timer');
+    const attempt = (): void => {
+      const leftMs = dueMs - this.machine.uptimeMs;
+      if (leftMs > 0) this.deliver(leftMs, attempt);
+      else context.runInAsyncScope(work);
+    };
+    this.deliver(delayMs, attempt);
+  }
+
+  /** Never settles if the process is killed first. */
+  run<Result>(work: () => Result | Promise<Result>): Promise<Result> {
+    return new Promise((resolve) => this.deliver(0, () => resolve((async () => work())())));
+  }
+
+  kill(end: number | string = 'SIGKILL'): void {
+    if (this.end !== undefined) return;
+    this.end = end;
+    this.machine.processes.delete(this.pid);
+    running.run(this, () => {
+      for (const close of this.resources.values()) close();
+    });
+    this.resources.clear();
+  }
+}

@@ -1,0 +1,33 @@
+/** Virtual time: events in the order of their times, and then of their creation. */
+
+const { setImmediate: realTurn } = globalThis;
+/** Node drains the microtasks between two immediates, so one turn of its loop can serve many events. */
+const eventsPerTurn = 64;
+
+export class Timeline {
+  nowMs = 0;
+  /** The next one is last. */
+  readonly #events: { readonly atMs: number; run(): void }[] = [];
+
+  after(delayMs: number, run: () => void): void {
+    const atMs = this.nowMs + delayMs;
+    this.#events.splice(this.#events.findLastIndex((event) => event.atMs > atMs) + 1, 0, { atMs, run });
+  }
+
+  /** An event begins when all promises of the one before have settled. */
+  runUntil(isDone: () => boolean): Promise<void> {
+    return new Promise((resolve) => {
+      const step = (): void => {
+        const event = isDone() ? undefined : this.#events.pop();
+        if (!event) {
+          resolve();
+          return;
+        }
+        this.nowMs = event.atMs;
+        realTurn(step);
+        event.run();
+      };
+      for (let count = 0; count < eventsPerTurn; count++) realTurn(step);
+    });
+  }
+}
