@@ -105,7 +105,7 @@ const rules: Readonly<Record<string, Rule>> = {
   },
   session: { layer: 9, doors: pure },
   writer: { layer: 10, doors: [] },
-  peer: { layer: 10, doors: ['node:os', 'node:perf_hooks'] },
+  peer: { layer: 10, doors: ['node:async_hooks', 'node:os', 'node:perf_hooks'] },
   endpoint: { layer: 11, doors: ['node:http', 'node:crypto'] },
   run: { layer: 11, doors: ['node:fs', 'node:os', 'node:v8', '@multiformats/'] },
   simulator: { layer: 10, doors: pure },

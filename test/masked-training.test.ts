@@ -1,4 +1,5 @@
 /** Real engines and masks. The test carries the statements, and the ledger stays at genesis. */
+
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -7,6 +8,7 @@ import { parseGuarantee } from '@murmuration/privacy';
 import { StepSums, stepExtras } from '@murmuration/secure';
 import { openStore, verifySignature } from '@murmuration/store';
 import { startEngineHere } from '../packages/engine/test/setting.ts';
+import { systemClock } from '../packages/peer/src/clock.ts';
 import { MaskedTraining } from '../packages/peer/src/sums/masked-training.ts';
 import { genesis, settingOf } from './run-setting.ts';
 import { temporaryFolder } from './temporary-folder.ts';
@@ -44,6 +46,7 @@ async function startSites(t, { guarantee = undefined, withholds = (_bytes) => fa
     const [gradients, applied] = [[], []];
     const { beginSummedSteps, siteGradient, encode } = engine;
     const training = new MaskedTraining(setting.run, state, {
+      clock: systemClock,
       sums,
       store,
       signal: t.signal,

@@ -465,7 +465,14 @@ interface Parts {
 }
 
 /** Starts a node. `NetworkError` `bad-seed` | `bad-address` | `bad-certificate` | `port-in-use`; nothing is left running then. */
-export async function createNetwork(init: NetworkInit, components: NetworkComponents): Promise<Network> {
+export function createNetwork(init: NetworkInit, components: NetworkComponents): Promise<Network> {
+  return createRunNetwork(init, components);
+}
+
+export async function createRunNetwork(
+  init: PoolNetworkInit,
+  components: NetworkComponents,
+): Promise<PoolNetwork & FeedNetwork> {
   const limits: NetworkLimits = { ...defaultLimits, ...init.limits };
   digestOfCid(init.runId);
   for (const address of [...init.listen, ...(init.announce ?? []), ...init.bootstrap]) parseAddress(address);
@@ -509,7 +516,7 @@ export async function createNetwork(init: NetworkInit, components: NetworkCompon
     topic: topicOf(init.runId),
     limits,
     meter,
-    isExcluded: (init as PoolNetworkInit).isExcluded,
+    isExcluded: init.isExcluded,
     gater: {
       denyDialMultiaddr: surroundings.denyDialMultiaddr,
       denyDialPeer: (peer) => isRefused(peer) || network?.crowd.wants(peer.toString()) === false,

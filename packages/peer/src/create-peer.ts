@@ -20,10 +20,10 @@ import {
   savedConfig,
   trainsWith,
 } from './peer-config.ts';
+import { checkHostData } from './pool/check-pool.ts';
 import { currentPorts } from './ports.ts';
 import { ProtectedData } from './privacy/protected-data.ts';
 import { settleRetention } from './pruning/retention.ts';
-import { checkHostData } from './running/check-pool.ts';
 import { RunningPeer } from './running-peer.ts';
 import { loggedCalls } from './session/logged.ts';
 import { checkOwnSites } from './sums/check-sites.ts';
@@ -67,6 +67,7 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
   });
   const store = loggedCalls(opened, 'peer:store', /^(put|forget|reset|adopt|renew)/);
   const save = (change: Partial<PeerConfigInput>): void => saveConfig(store, change);
+  let peer: RunningPeer | undefined;
   try {
     checkOwnSites(config, store.identity.peer);
     const { privacyNewCohort: newCohort, privacySpent: spent } = init;
@@ -78,10 +79,11 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
     settleRetention(store, retention);
     if (config.archive) save({ archive: true });
     const link = usableLink(store, runId, init);
-    const peer = new RunningPeer({
+    peer = new RunningPeer({
       ports: currentPorts(),
       runId: store.lineage?.()[0]?.runId ?? runId,
       wantedRunId: link.amended ?? linkedRun(store) ?? store.runId ?? runId,
+      linkedRun: () => linkedRun(store),
       config,
       newCohort,
       serves: init.serves ?? config.alwaysOn ?? false,
@@ -117,7 +119,8 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
     if (init.config.bootstrap) save({ bootstrap: init.config.bootstrap });
     return peer;
   } catch (error) {
-    store.close();
+    if (peer) await peer.stop().catch(() => undefined);
+    else store.close();
     throw error;
   }
 }

@@ -26,8 +26,6 @@ export const saveStatusEveryMs: number = 5 * second;
 export const metPeersMax = 512;
 /** Addresses change rarely; a crash loses at most this much of what was learned. */
 export const saveAddressesEveryMs: number = 30 * second;
-/** How often it is looked whether the owner has changed the allowlist. */
-export const admissionEveryMs: number = 1 * second;
 /**
  * Connected peers that are told at once what founders have said; they tell others, and every new connection hears it.
  */

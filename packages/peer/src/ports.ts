@@ -1,12 +1,20 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { createEngine } from '@murmuration/engine';
-import { createNetwork } from '@murmuration/network';
+import type { NetworkComponents } from '@murmuration/network';
+import {
+  createRunNetwork,
+  type FeedNetwork,
+  type PoolNetwork,
+  type PoolNetworkInit,
+} from '@murmuration/network/internal';
 import { type Clock, systemClock } from './clock.ts';
+
+export type RunNetwork = PoolNetwork & FeedNetwork;
 
 /** What a peer needs of the world, beside its data directory. */
 export interface Ports {
   readonly clock: Clock;
-  readonly createNetwork: typeof createNetwork;
+  createNetwork(init: PoolNetworkInit, components: NetworkComponents): Promise<RunNetwork>;
   readonly createEngine: typeof createEngine;
 }
 
@@ -16,10 +24,10 @@ const given = new AsyncLocalStorage<Partial<Ports>>();
 export const withPorts = <Result>(ports: Partial<Ports>, work: () => Result): Result =>
   given.run(ports, work);
 
-/** Read once, where a peer is created. From there on the ports are passed as arguments. */
+/** Read by the public functions, such as `createPeer`. From there on the ports are passed as arguments. */
 export const currentPorts = (): Ports => ({
   clock: systemClock,
-  createNetwork,
+  createNetwork: createRunNetwork,
   createEngine,
   ...given.getStore(),
 });

@@ -7,8 +7,8 @@ import { openStore, type Store } from '@murmuration/store';
 import { invitationSetting } from '../src/connecting/stored-invitation.ts';
 import { defaultPools } from '../src/founding/pool-settings.ts';
 import { parsePeerConfig } from '../src/index.ts';
+import { checkHost } from '../src/pool/check-pool.ts';
 import { checkEntry } from '../src/running/check-entry.ts';
-import { checkHost } from '../src/running/check-pool.ts';
 import { createTinyRun } from './tiny-run.ts';
 
 test('defaultPools gives GPT-2 rounds of five minutes', () => {

@@ -18,6 +18,7 @@ import {
   whyUnamendable,
 } from '@murmuration/protocol/internal';
 import type { Store } from '@murmuration/store';
+import { sleep, systemClock } from '../clock.ts';
 import type { OwnAmendment } from '../commands/commands.ts';
 import { amendmentEveryMs, approvalMs, holdLeaseMs, lastRoundWaitMs, oldNetworkMs } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
@@ -26,7 +27,6 @@ import { type PeerConfig, trainsWith } from '../peer-config.ts';
 import { whyForbidden } from '../policy/check-policy.ts';
 import { isVolunteer } from '../pool/pool-role.ts';
 import type { Session } from '../session/session.ts';
-import { sleep } from '../sleep.ts';
 import { needsConsent } from './consent.ts';
 import { surveyHead } from './head-survey.ts';
 import { hasSecret, linkedRun, nextTowards } from './linked-run.ts';
@@ -131,7 +131,7 @@ export class Amendments {
       if (current.successions.complete.length === 0 && !linkedRun(store)) break;
       while (store.runId === runId) {
         this.#report(await this.#move(current));
-        if (store.runId === runId) await sleep(amendmentEveryMs, signal);
+        if (store.runId === runId) await sleep(systemClock, amendmentEveryMs, signal);
       }
     }
   }
@@ -149,7 +149,7 @@ export class Amendments {
         this.#report(approved && { needs: 'signatures', successors: signed ? [signed.successor] : [] });
       else if ((store.lastHeight() ?? 0) >= ended.height || waitedMs >= lastRoundWaitMs) return;
       else waitedMs += amendmentEveryMs;
-      await sleep(amendmentEveryMs, signal);
+      await sleep(systemClock, amendmentEveryMs, signal);
     }
   }
 

@@ -4,9 +4,9 @@ import type { NetworkComponents } from '@murmuration/network';
 import type { PoolNetwork } from '@murmuration/network/internal';
 import { type Succession, Successions, successionIn } from '@murmuration/protocol/internal';
 import { type Store, verifySignature } from '@murmuration/store';
+import { sleep, systemClock } from '../clock.ts';
 import { successionExchangeMs } from '../defaults.ts';
 import { storedSuccessions, successionsSetting } from '../ledger/stored-successions.ts';
-import { sleep } from '../sleep.ts';
 import type { NamedRun } from './own-amendment.ts';
 
 export class SuccessionNotices {
@@ -60,7 +60,10 @@ export class SuccessionNotices {
   async exchange(peers: readonly PeerId[] = this.#audience): Promise<void> {
     const done = new AbortController();
     const exchanges = peers.map((peer) => this.#network()?.exchangeNotices(peer));
-    await Promise.race([Promise.allSettled(exchanges), sleep(successionExchangeMs, done.signal)]);
+    await Promise.race([
+      Promise.allSettled(exchanges),
+      sleep(systemClock, successionExchangeMs, done.signal),
+    ]);
     done.abort();
   }
 }

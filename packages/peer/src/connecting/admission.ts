@@ -3,15 +3,18 @@
  * owner's list, if there is one. What changes while the peer runs counts at once, and what the founders say is passed
  * on.
  */
+
 import type { PeerId, RunConfig } from '@murmuration/base';
 import type { Network, NetworkComponents } from '@murmuration/network';
 import type { PoolNetwork } from '@murmuration/network/internal';
 import { type Exclusions, ProtocolError, parseExclusion } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
-import { admissionEveryMs, noticeTargetsMax } from '../defaults.ts';
+import { noticeTargetsMax } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
+import type { PeerScope, ProcessAttachment } from '../running/attachment.ts';
 import { AllowList } from './allow-list.ts';
+import { withinRun } from './other-runs.ts';
 import { excludedPeers, loadExclusions, saveExclusions } from './stored-exclusions.ts';
 
 type AdmissionNetwork = Pick<Network, 'connected' | 'dropRefused' | 'exchangeNotices'> &
@@ -33,7 +36,6 @@ export class Admission {
   #exclusions: Exclusions | undefined;
   #excluded: ReadonlySet<PeerId>;
   #problem: string | undefined;
-  #timer: NodeJS.Timeout | undefined;
 
   /** Throws `PeerError` `bad-settings` for a file that is no list of peer ids. */
   constructor({ allow, store, onEvent }: AdmissionInit) {
@@ -45,15 +47,7 @@ export class Admission {
 
   start(network: AdmissionNetwork): void {
     this.#network = network;
-    const list = this.#allowList;
-    if (!list) return;
-    this.#tellList(list);
-    this.#timer = setInterval(() => this.#refreshList(list), admissionEveryMs);
-  }
-
-  stop(): void {
-    clearInterval(this.#timer);
-    this.#network = undefined;
+    if (this.#allowList) this.#tellList(this.#allowList);
   }
 
   /** The run's settings have come: from now on its founders are heard. */
@@ -76,10 +70,6 @@ export class Admission {
     list: () => this.#exclusions?.statements() ?? [],
     take: (_, notices) => this.take(notices),
   };
-
-  met(peer: PeerId): void {
-    if (this.#exclusions) void this.#tell(peer);
-  }
 
   /** Takes statements from another peer or from the command `exclusions`. Returns whether they are valid. */
   take(notices: readonly Uint8Array[]): boolean {
@@ -124,7 +114,10 @@ export class Admission {
     await this.#network?.exchangeNotices(peer).catch(() => undefined);
   }
 
-  #refreshList(list: AllowList): void {
+  /** Reads the allowlist again if its owner has changed it. */
+  look(): void {
+    const list = this.#allowList;
+    if (!list) return;
     try {
       if (!list.refresh()) return;
       this.#problem = undefined;
@@ -152,3 +145,17 @@ function isExclusion(notice: Uint8Array): boolean {
     throw error;
   }
 }
+
+export const attachAdmission = (admission: Admission, { commands }: PeerScope): ProcessAttachment => ({
+  onNetwork: (network) => admission.start(network),
+  look: () => admission.look(),
+  // Also between two runs, where an excluded peer must still learn of it.
+  notices: { list: admission.notices.list, take: () => true },
+  onRun({ run, runId }) {
+    admission.open(run);
+    return {
+      notices: withinRun({ ...admission.notices, list: () => [] }, runId),
+      look: () => commands.poll({ exclusions: (signed) => admission.take(signed) }),
+    };
+  },
+});

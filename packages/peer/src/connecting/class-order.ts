@@ -2,6 +2,7 @@
  * In a run without class names each peer numbers its own labels, so two peers can train opposite ones. Connected peers
  * compare a hash of their names. The notice is not signed or forwarded: the connection authenticates its sender.
  */
+
 import { decodeCbor, encodeCbor, namesInWords, type PeerId } from '@murmuration/base';
 import type { SamplesReport } from '@murmuration/datasets';
 import type { Network, Notices } from '@murmuration/network';

@@ -1,4 +1,4 @@
-import { everywhere, freePort, type Network, NetworkError } from '@murmuration/network';
+import { everywhere, freePort, NetworkError } from '@murmuration/network';
 import type { Store } from '@murmuration/store';
 import { defaults } from '../defaults.ts';
 import { savedConfig } from '../peer-config.ts';
@@ -20,11 +20,11 @@ export async function listenAddresses(
 }
 
 /** Opens a network where the peer listened the last time; if another program is there, on any free port. */
-export async function openAtUsualPort(
+export async function openAtUsualPort<Opened>(
   listen: readonly string[],
   store: Pick<Store, 'getSetting'>,
-  open: (addresses: readonly string[]) => Promise<Network>,
-): Promise<Network> {
+  open: (addresses: readonly string[]) => Promise<Opened>,
+): Promise<Opened> {
   const usual = await listenAddresses(listen, store);
   return open(usual).catch((error: unknown) => {
     if (!(error instanceof NetworkError) || error.code !== 'port-in-use') throw error;

@@ -16,9 +16,9 @@ import {
 } from '@murmuration/network';
 import { isRendezvousNode } from '@murmuration/network/internal';
 import { lockFolder, openStore, type Store } from '@murmuration/store';
+import { sleep, systemClock } from '../clock.ts';
 import { trialAddressesMax, trialLookMs, trialMaxMs, trialRouterMs, trialSearchMs } from '../defaults.ts';
 import { type PeerConfig, parsePeerConfig, savedConfig } from '../peer-config.ts';
-import { sleep } from '../sleep.ts';
 import { Admission } from './admission.ts';
 import { openAtUsualPort } from './listen-addresses.ts';
 import { rendezvousOf } from './rendezvous.ts';
@@ -157,7 +157,7 @@ async function untilTold(network: Network, told: Told, signal: AbortSignal): Pro
   const startMs = performance.now();
   for (let elapsedMs = 0; elapsedMs < trialMaxMs; elapsedMs = performance.now() - startMs) {
     if (told.isTold() && isComplete(network, told, elapsedMs)) return;
-    await sleep(trialLookMs, signal);
+    await sleep(systemClock, trialLookMs, signal);
   }
 }
 

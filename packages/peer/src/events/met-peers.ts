@@ -15,7 +15,7 @@ export class MetPeers {
   readonly #now: () => number;
   readonly #met = new Map<PeerId, MetPeer>();
 
-  constructor(now: () => number = () => Date.now()) {
+  constructor(now: () => number) {
     this.#now = now;
   }
 

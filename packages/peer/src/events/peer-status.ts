@@ -8,9 +8,9 @@ import type { StartedCopy } from '../connecting/copies.ts';
 import type { PeerLimits, Rest } from '../limits/peer-limits.ts';
 import type { HeldOutStatus } from '../measured-rounds.ts';
 import type { Outcome } from '../outcome.ts';
+import type { ReportedPool } from '../pool/pool-survey.ts';
 import type { PrivacyStatus } from '../privacy/privacy-watch.ts';
 import type { SetStatus } from '../session/evaluation-sets.ts';
-import type { ReportedPool } from './pool-survey.ts';
 import type { RoundWait } from './round-wait.ts';
 
 /** A program that makes a peer's steps. */

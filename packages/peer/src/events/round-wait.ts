@@ -17,13 +17,18 @@ export interface RoundWait {
 }
 
 export class RoundWaitWatch {
+  readonly #now: () => number;
   readonly #heardMs = new Map<PeerId, number>();
   /** The base height of each author's newest delta. */
   readonly #bases = new Map<PeerId, number>();
   #round: { readonly head: number; readonly sinceMs: number } | undefined;
 
+  constructor(now: () => number) {
+    this.#now = now;
+  }
+
   noteMessageOfMember(member: PeerId): void {
-    this.#heardMs.set(member, Date.now());
+    this.#heardMs.set(member, this.#now());
   }
 
   noteDisconnected(peer: PeerId): void {
@@ -43,7 +48,7 @@ export class RoundWaitWatch {
     connected: readonly PeerId[],
     isTrusted: boolean,
   ): RoundWait {
-    const nowMs = Date.now();
+    const nowMs = this.#now();
     if (phase !== 'running' || this.#round?.head !== head.height)
       this.#round = { head: head.height, sinceMs: nowMs };
     for (const [peer, heardMs] of this.#heardMs) if (nowMs - heardMs > relayedMs) this.#heardMs.delete(peer);

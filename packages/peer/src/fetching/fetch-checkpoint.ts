@@ -13,6 +13,7 @@ import {
   readLedgerEntry,
 } from '@murmuration/protocol';
 import { hashBytes, type Store, verifySignature } from '@murmuration/store';
+import { type Clock, sleep } from '../clock.ts';
 import {
   checkpointEntries,
   checkpointPatienceMs,
@@ -24,7 +25,6 @@ import { PeerError } from '../errors.ts';
 import { getJson, putJson } from '../json-settings.ts';
 import { type LedgerNetwork, offeredHeight } from '../ledger/fetch-epochs.ts';
 import { isBounded } from '../pruning/retention.ts';
-import { sleep } from '../sleep.ts';
 import { beginAt, skipAhead } from './skip-ahead.ts';
 
 const pinSetting = 'checkpoint';
@@ -32,6 +32,7 @@ const pinSetting = 'checkpoint';
 interface Components {
   readonly store: Store;
   readonly network: LedgerNetwork;
+  readonly clock: Clock;
   onWait(): void;
 }
 
@@ -118,6 +119,7 @@ async function askAll(
   signal: AbortSignal,
 ): Promise<Uint8Array | undefined> {
   checkName(init.checkpoint);
+  const { clock } = components;
   const { rounds } = init.run;
   // Only a run that founders let go on comes to it: who mistyped a height is not to wait for ever.
   const isBeyond = init.checkpoint.height > rounds;
@@ -132,15 +134,15 @@ async function askAll(
       if (answer && 'isExpired' in answer) isExpired ||= answer.isExpired;
       else if (answer) contradicted.set(peer, answer.contradiction);
     }
-    if (isExpired || contradicted.size > 0 || (isBeyond && peers.length > 0)) sinceMs ??= performance.now();
-    if (sinceMs !== undefined && performance.now() - sinceMs > checkpointPatienceMs) {
+    if (isExpired || contradicted.size > 0 || (isBeyond && peers.length > 0)) sinceMs ??= clock.now();
+    if (sinceMs !== undefined && clock.now() - sinceMs > checkpointPatienceMs) {
       if (isExpired && contradicted.size === 0) return undefined;
       if (contradicted.size === 0)
         throw wrong(init.checkpoint, `no peer has it, and the run was created with ${rounds} rounds`);
       const [[peer, reason] = ['', '']] = contradicted;
       throw wrong(init.checkpoint, `${contradicted.size} of the peers contradict it; ${peer}: ${reason}`);
     }
-    await sleep(checkpointRetryMs, signal);
+    await sleep(clock, checkpointRetryMs, signal);
   }
 }
 

@@ -11,11 +11,12 @@ import { setBytesMax } from '@murmuration/evaluations';
 import { type DownloadProgress, type Network, NetworkError } from '@murmuration/network';
 import { DownloadMeter, type DownloadReport, retryDelayMs } from '@murmuration/session';
 import { diskOf, type Store, StoreError, verifyBlob } from '@murmuration/store';
+import { sleep } from '../clock.ts';
 import { graphBytesMax, runConfigBytesMax, tokenizerBytesMax } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
 import type { RunPart } from '../events/peer-event.ts';
 import { gigabytes } from '../limits/machine-fit.ts';
-import { sleep } from '../sleep.ts';
+import { currentPorts } from '../ports.ts';
 import { importCachedWeights } from './cached-weights.ts';
 
 interface FetchComponents {
@@ -68,10 +69,11 @@ async function download(
   { store, network, onWait, onProgress }: FetchComponents,
   signal: AbortSignal,
 ): Promise<void> {
+  const { clock } = currentPorts();
   const meter = new DownloadMeter();
   let isLong = false;
   const report = (progress: DownloadProgress): void => {
-    const measured = meter.report(progress, performance.now());
+    const measured = meter.report(progress, clock.now());
     // A part that arrives within the first second needs no progress.
     isLong ||= measured?.bytesPerSecond !== undefined && measured.bytes < measured.size;
     if (measured && isLong) onProgress?.({ what: part, ...measured });
@@ -87,7 +89,7 @@ async function download(
         return await file.finish(0);
       } catch (error) {
         if (signal.aborted || !(error instanceof NetworkError)) throw error;
-        await sleep(retryDelayMs(asks), signal);
+        await sleep(clock, retryDelayMs(asks), signal);
       }
   } finally {
     file.close();

@@ -5,7 +5,7 @@ import { type Network, NetworkError } from '@murmuration/network';
 import { type LedgerEntry, ProtocolError } from '@murmuration/protocol';
 import { EpochChain, firstEntryAt, type KnownEpoch } from '@murmuration/protocol/internal';
 import { hashBytes, verifySignature } from '@murmuration/store';
-import { sleep } from '../sleep.ts';
+import { sleep, systemClock } from '../clock.ts';
 import type { NamedRun } from './ledger-base.ts';
 
 export type LedgerNetwork = Pick<Network, 'connected' | 'fetchEntries' | 'fetchState' | 'fetchEpochs'>;
@@ -56,7 +56,7 @@ async function download(
   while (page?.steps.length) {
     for (const step of page.steps) {
       chain.pass(step);
-      await sleep(0, signal);
+      await sleep(systemClock, 0, signal);
     }
     onSteps?.(page.steps, steps);
     steps += page.steps.length;

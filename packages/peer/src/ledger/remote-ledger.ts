@@ -16,10 +16,10 @@ import { createNetwork, type Network, NetworkError } from '@murmuration/network'
 import { baseOf, type LedgerEntry, readLedgerEntry } from '@murmuration/protocol';
 import { retryDelayMs, syncEntriesMax } from '@murmuration/session';
 import { hashBytes } from '@murmuration/store';
+import { sleep, systemClock } from '../clock.ts';
 import { rendezvousOf } from '../connecting/rendezvous.ts';
 import { auditConnectMs, runConfigBytesMax } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
-import { sleep } from '../sleep.ts';
 import { fetchProvenBase, isServed } from './fetch-epochs.ts';
 import type { NamedRun } from './ledger-base.ts';
 import type { LedgerSource } from './ledger-source.ts';
@@ -165,7 +165,7 @@ async function answered(network: Network, runId: Cid, signal: AbortSignal): Prom
     const settings =
       network.connected().length > 0 ? await fetched(network, runId, runConfigBytesMax, signal) : undefined;
     if (settings) return settings;
-    await sleep(retryDelayMs(1), signal);
+    await sleep(systemClock, retryDelayMs(1), signal);
   }
 }
 
@@ -229,6 +229,6 @@ async function nextPage(
         `Cannot download block ${height}: no peer of the run responded within ${connectMs / 1_000} s. Try again.`,
         { code: 'unreachable', height },
       );
-    await sleep(retryDelayMs(asks), signal ?? new AbortController().signal);
+    await sleep(systemClock, retryDelayMs(asks), signal ?? new AbortController().signal);
   }
 }

@@ -1,10 +1,11 @@
 /** What the owner allows the peer, with a look at the clock, the battery, the processor and the disk now and then. */
+
 import { frozenBytes, type RunConfig } from '@murmuration/base';
 import { isOnBattery, othersMs } from '@murmuration/machine';
-import { diskOf, folderBytes, type Store } from '@murmuration/store';
+import { diskOf, folderBytes } from '@murmuration/store';
 import { diskEveryMs, memberHistoryBytesMax } from '../defaults.ts';
-import type { PeerEvent } from '../events/peer-event.ts';
 import { type PeerConfig, trainsWith } from '../peer-config.ts';
+import type { ProcessScope } from '../running/process-scope.ts';
 import { diskRoom } from './disk-room.ts';
 import { MachineUse } from './machine-use.ts';
 import type { LimitsChange, OwnersWish, PeerLimits, Rest } from './peer-limits.ts';
@@ -18,15 +19,8 @@ interface LimitsWatchInit {
   bounds?(): PeerLimits;
 }
 
-interface LimitsWatchComponents {
-  readonly store: Store;
-  /** The engine's process, if there is one; absent while another one begins. */
-  enginePids(): readonly number[] | undefined;
-  /** Bytes of the run's parameters. */
-  stateBytes(): number;
-  /** The run's settings, once they have arrived. */
-  run(): RunConfig | undefined;
-  onEvent(event: PeerEvent): void;
+interface LimitsWatchComponents extends ProcessScope {
+  session(): { readonly enginePids: readonly number[] } | undefined;
   /** Is told after each change of the limits or the rest. */
   onChange(): void;
 }
@@ -44,18 +38,18 @@ export class LimitsWatch {
 
   constructor(init: LimitsWatchInit, components: LimitsWatchComponents) {
     const { config, change, bounds } = init;
-    const { enginePids, onEvent, onChange } = components;
+    const { session, clock, onEvent, onChange } = components;
     this.#init = init;
     this.#components = components;
     this.#blobBytesMax = config.blobBytesMax;
     const use = new MachineUse({
-      pids: () => [process.pid, ...(enginePids() ?? [])],
-      othersMs: (pids) => enginePids() && othersMs(pids),
+      pids: () => [process.pid, ...(session()?.enginePids ?? [])],
+      othersMs: (pids) => session() && othersMs(pids),
     });
     this.#rest = new RestWatch(
       { directory: config.directory, change, trains: trainsWith(config), ...(bounds && { bounds }) },
       {
-        machine: { now: () => new Date(), isOnBattery, isUsed: () => use.isUsed(performance.now()) },
+        machine: { now: () => new Date(clock.wallMs()), isOnBattery, isUsed: () => use.isUsed(clock.now()) },
         onEvent,
         onChange: () => {
           this.#diskMs = Number.NEGATIVE_INFINITY;
@@ -86,10 +80,6 @@ export class LimitsWatch {
     this.#rest.change(change);
   }
 
-  take(wish: OwnersWish): void {
-    this.#rest.take(wish);
-  }
-
   /** Something is wrong, or is well again, that keeps the peer from training. */
   note(rest: Rest, isSo: boolean): void {
     this.#rest.note(rest, isSo);
@@ -97,24 +87,27 @@ export class LimitsWatch {
 
   /** To be called now and then. */
   look(): void {
+    const { clock, commands } = this.#components;
+    commands.poll({ limits: (wish) => this.#rest.take(wish) });
     this.#rest.look();
-    if (performance.now() - this.#diskMs < diskEveryMs) return;
-    this.#diskMs = performance.now();
+    if (clock.now() - this.#diskMs < diskEveryMs) return;
+    this.#diskMs = clock.now();
     this.#lookAtDisk();
   }
 
   #lookAtDisk(): void {
-    const { store, stateBytes, onEvent } = this.#components;
+    const { store, settings, onEvent } = this.#components;
     const { archive, blobBytesMax } = this.#init.config;
     const { freeBytes } = diskOf(store.directory);
-    const run = this.#components.run();
+    const run = settings();
+    const stateBytes = 4 * (run?.initial.parameters ?? 0);
     const sizes = run && { deltaBytes: run.delta.blobBytesMax, pinnedBytes: weightBytesOf(run) };
     const retained = store.retained?.().bytes ?? 0;
     const others = folderBytes(store.directory, ['blobs']) + retained;
     const history = store.historyBytes?.() ?? 0;
     const room = diskRoom(
       { free: freeBytes, blobs: store.blobBytes() - retained, others, history },
-      { diskBytesMax: this.limits.diskBytesMax, blobBytesMax, stateBytes: stateBytes(), ...sizes },
+      { diskBytesMax: this.limits.diskBytesMax, blobBytesMax, stateBytes, ...sizes },
       this.#disk.isFull,
     );
     const mayGoBack = archive || !run || run.founders.includes(store.identity.peer);

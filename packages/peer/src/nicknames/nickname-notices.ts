@@ -2,6 +2,7 @@
  * The nicknames of a run's peers, which travel as notices. Anybody can make keys and sign nicknames, so receiving only
  * changes a bounded table. Saving, events and forwarding wait for the next `look`, and share its budgets.
  */
+
 import { type Cid, type PeerId, problemOfNickname, runDigest } from '@murmuration/base';
 import type { Network, Notices } from '@murmuration/network';
 import {
@@ -12,8 +13,10 @@ import {
   signNickname,
 } from '@murmuration/protocol';
 import { type Store, verifySignature } from '@murmuration/store';
+import type { Admission } from '../connecting/admission.ts';
 import { nicknameBytesPerLook, nicknameChecksPerLook, nicknamesMax } from '../defaults.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
+import type { PeerScope, ProcessAttachment } from '../running/attachment.ts';
 import { loadNicknames, saveNicknames } from './stored-nicknames.ts';
 
 interface NicknameNoticesInit {
@@ -181,4 +184,18 @@ export class NicknameNotices {
       void network?.exchangeNotices(peer).catch(() => undefined);
     }
   }
+}
+
+export function attachNicknames(runId: Cid, admission: Admission, scope: PeerScope): ProcessAttachment {
+  const { config, life, network, view } = scope;
+  const nicknames = new NicknameNotices(
+    { runId, nickname: config.nickname ?? null },
+    {
+      ...scope,
+      participants: () => [...(view()?.members ?? []), ...(view()?.guests ?? []).map(({ peer }) => peer)],
+      isExcluded: (peer) => !admission.hears(peer),
+    },
+  );
+  life.defer(() => network() && nicknames.save());
+  return nicknames;
 }

@@ -5,6 +5,7 @@ import type { Network } from '@murmuration/network';
 import { isRendezvousNode } from '@murmuration/network/internal';
 import { type Catalog, Keeper, type KeeperInit, type KnownKeeper, modelSecretOf } from '@murmuration/parts';
 import { type OpenedBook, openSentBook, openStore, type Store } from '@murmuration/store';
+import { every } from '../clock.ts';
 import { openAtUsualPort } from '../connecting/listen-addresses.ts';
 import {
   knownAddresses,
@@ -59,7 +60,7 @@ export class ModelNode {
   readonly #sent: SentNotes;
   readonly #work = new Set<Promise<unknown>>();
   #network: Network | undefined;
-  #timer: NodeJS.Timeout | undefined;
+  #stopLooking: (() => void) | undefined;
   #saved = '';
 
   private constructor(init: ModelNodeInit) {
@@ -128,7 +129,7 @@ export class ModelNode {
     this.#network = await openAtUsualPort(listen, store, open);
     for (const peer of early) this.keeper.connected(peer);
     await this.#save();
-    this.#timer = setInterval(() => this.#look(), stays ? keeperLookMs : visitorLookMs);
+    this.#stopLooking = every(currentPorts().clock, stays ? keeperLookMs : visitorLookMs, () => this.#look());
   }
 
   #look(): void {
@@ -171,7 +172,7 @@ export class ModelNode {
 
   /** The catalog stays open. */
   async stop(): Promise<void> {
-    clearInterval(this.#timer);
+    this.#stopLooking?.();
     const network = this.#network;
     await network?.stop();
     await Promise.all(this.#work);

@@ -2,27 +2,19 @@
  * The peer of a part is also a keeper in the model's network, where it serves the part's offered state. It learns where that
  * network is from the other peers of the part, by a notice that is neither signed nor forwarded.
  */
+
 import { DigestError, decodeCbor, decodeRunConfig, encodeCbor, type RunConfig } from '@murmuration/base';
-import type { Network, Notices } from '@murmuration/network';
+import type { Notices } from '@murmuration/network';
 import { Catalog } from '@murmuration/parts';
 import { isPartOf } from '@murmuration/protocol';
-import type { Store } from '@murmuration/store';
 import { linkAddresses } from '../connecting/link-addresses.ts';
 import { consentedNodes } from '../connecting/rendezvous.ts';
 import { addressLengthMax, defaults, modelAddressesMax, noticeTargetsMax } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
-import type { PeerEvent } from '../events/peer-event.ts';
 import type { PeerLimits } from '../limits/peer-limits.ts';
-import type { PeerConfig } from '../peer-config.ts';
 import { readPolicy } from '../policy/policy.ts';
+import type { PeerScope, ProcessAttachment, RunAttachment, RunScope } from '../running/attachment.ts';
 import { ModelNode } from './model-node.ts';
-
-interface OwnKeeperComponents {
-  readonly store: Store;
-  network(): Pick<Network, 'connected' | 'exchangeNotices'> | undefined;
-  onEvent(event: PeerEvent): void;
-  onFailure(error: unknown): void;
-}
 
 /** An allowlist or a policy says whom the directory talks to, so there only `murmur part` enters the model's network. */
 export const mayEnterUnasked = ({
@@ -51,24 +43,21 @@ function addressesIn(notice: Uint8Array): readonly string[] {
   }
 }
 
-export class OwnKeeper {
-  readonly #config: PeerConfig;
-  readonly #components: OwnKeeperComponents;
+/** A part cannot be amended, so its run is the only one of the process. */
+export class OwnKeeper implements ProcessAttachment {
+  readonly #peer: PeerScope;
   readonly #heard = new Set<string>();
-  #limits: PeerLimits = {};
-  #opening: Promise<void> | undefined;
   #catalog: Catalog | undefined;
   #node: ModelNode | undefined;
 
-  constructor(config: PeerConfig, components: OwnKeeperComponents) {
-    this.#config = config;
-    this.#components = components;
+  constructor(peer: PeerScope) {
+    this.#peer = peer;
   }
 
   /** For the part's network to exchange. */
   readonly notices: Notices = {
     list: () =>
-      this.#catalog
+      this.#catalog && !this.#peer.life.signal.aborted
         ? [encodeCbor({ keepers: linkAddresses(this.#catalog.store, { lan: true }).addresses })]
         : [],
     take: (_, notices) => {
@@ -80,15 +69,14 @@ export class OwnKeeper {
     },
   };
 
-  /** Does nothing unless the run is a part. Throws `PeerError` `bad-run`, `PartsError` and `NetworkError`. */
-  open(run: RunConfig, limits: PeerLimits): Promise<void> {
-    this.#opening = this.#open(run, limits);
-    return this.#opening;
+  onRun({ run, life }: RunScope): RunAttachment {
+    return { beforeFirstSession: () => this.#open(run, life) };
   }
 
-  async #open(run: RunConfig, limits: PeerLimits): Promise<void> {
-    const { store, network, onEvent, onFailure } = this.#components;
-    const { directory, listen, mdns, nickname } = this.#config;
+  /** Does nothing unless the run is a part. Throws `PeerError` `bad-run`, `PartsError` and `NetworkError`. */
+  async #open(run: RunConfig, life: RunScope['life']): Promise<void> {
+    const { config, store, network, limits, onEvent, onFailure } = this.#peer;
+    const { directory, listen, mdns, nickname } = config;
     const settings = run.partOf && (await store.getBlob(run.partOf));
     if (!run.partOf || !settings) return;
     const trunk = { run: decodeRunConfig(settings), runId: run.partOf };
@@ -98,17 +86,13 @@ export class OwnKeeper {
       });
     const catalog = await Catalog.create(directory, trunk);
     this.#catalog = catalog;
-    if (!mayEnterUnasked(this.#config)) return;
+    life.defer(() => catalog.close());
+    if (!mayEnterUnasked(config)) return;
     const keeps = ({ runId }: { readonly runId: string }): boolean => runId === store.runId;
-    const own = {
-      listen: besides(listen),
-      mdns,
-      nickname,
-      rendezvousNodes: consentedNodes(this.#config),
-      limits: (): PeerLimits => this.#limits,
-    };
+    const own = { listen: besides(listen), mdns, nickname, rendezvousNodes: consentedNodes(config), limits };
     this.#node = await ModelNode.start({ ...own, directory, catalog, keeps, stays: true, onFailure });
-    this.limitRates(limits);
+    life.defer(() => this.#node?.stop());
+    this.onLimits(limits());
     this.#node.network.dialKnown?.([...this.#heard]);
     onEvent({ kind: 'keeping', trunk: trunk.runId, addresses: this.#node.network.addresses() });
     for (const peer of network()?.connected().slice(0, noticeTargetsMax) ?? [])
@@ -117,16 +101,7 @@ export class OwnKeeper {
         .catch(() => undefined);
   }
 
-  limitRates(limits: PeerLimits): void {
-    this.#limits = limits;
+  onLimits(limits: PeerLimits): void {
     this.#node?.network.limitRates(limits);
-  }
-
-  async stop(): Promise<void> {
-    await this.#opening?.catch(() => undefined);
-    const [node, catalog] = [this.#node, this.#catalog];
-    [this.#node, this.#catalog] = [undefined, undefined];
-    await node?.stop();
-    catalog?.close();
   }
 }

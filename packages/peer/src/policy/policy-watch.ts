@@ -1,8 +1,10 @@
 /** Keeps a running peer to its folder's policy, which may change at any time, and notes each change in the book. */
+
 import type { Cid, RunConfig } from '@murmuration/base';
 import type { Store } from '@murmuration/store';
 import { fromString } from 'uint8arrays/from-string';
 import { toString as textOf } from 'uint8arrays/to-string';
+import type { PeerEvent } from '../events/peer-event.ts';
 import type { LimitsChange, PeerLimits } from '../limits/peer-limits.ts';
 import type { PeerConfig } from '../peer-config.ts';
 import { checkLimits, checkPeer, checkRun } from './check-policy.ts';
@@ -17,6 +19,8 @@ export interface PolicyWatchInit {
   readonly config: PeerConfig;
   /** What the owner wants to change of the limits at this start. */
   readonly limits: LimitsChange | undefined;
+  /** The later run that the owner's link names. */
+  linkedRun(): Cid | undefined;
 }
 
 export class PolicyWatch {
@@ -42,9 +46,9 @@ export class PolicyWatch {
     return this.#policy ? limitsOfPolicy(this.#policy.values) : {};
   }
 
-  /** The folder has followed an amendment. */
-  moved(runId: Cid): void {
-    this.#init = { ...this.#init, runId };
+  handle(event: PeerEvent): void {
+    if (event.kind !== 'amended') return;
+    this.#init = { ...this.#init, runId: this.#init.linkedRun() ?? event.runId };
     this.#run = undefined;
   }
 

@@ -1,64 +1,91 @@
 /** Connects the network to the current run's pools. It outlives sessions, runs and networks. */
+
 import type { PeerId, RunConfig } from '@murmuration/base';
 import type { PoolNetwork } from '@murmuration/network/internal';
-import type { Store } from '@murmuration/store';
 import { excludedPeers } from '../connecting/stored-exclusions.ts';
-import { volunteerNoticesMs } from '../defaults.ts';
-import type { PeerConfig } from '../peer-config.ts';
+import { newcomerLingerMs, volunteerNoticesMs } from '../defaults.ts';
+import type { PeerEvent } from '../events/peer-event.ts';
+import type { PeerStatus } from '../events/peer-status.ts';
+import type { PeerScope, ProcessAttachment } from '../running/attachment.ts';
+import type { Session } from '../session/session.ts';
+import { checkHost } from './check-pool.ts';
 import { isVolunteer } from './pool-role.ts';
+import { PoolSurvey } from './pool-survey.ts';
 
-interface Hosting {
-  servePool(from: PeerId, request: Uint8Array): Promise<Uint8Array | undefined>;
-  hasPlace(peer: PeerId): boolean;
-}
-
-interface PoolLinkComponents {
-  readonly store: Store;
-  session(): Hosting | undefined;
-}
-
-export class PoolLink {
-  readonly #config: PeerConfig;
-  readonly #components: PoolLinkComponents;
-  #network: PoolNetwork | undefined;
+export class PoolLink implements ProcessAttachment {
+  readonly #peer: PeerScope;
+  readonly #survey = new PoolSurvey();
+  /** As the last session had it. */
+  #pool: Session['pool'];
   #run: RunConfig | undefined;
   #isVolunteer = false;
-  #askedMs = performance.now();
+  #askedMs: number;
 
-  constructor(config: PeerConfig, components: PoolLinkComponents) {
-    this.#config = config;
-    this.#components = components;
+  constructor(peer: PeerScope) {
+    this.#peer = peer;
+    this.#askedMs = peer.clock.now();
   }
 
-  attach(network: PoolNetwork): void {
-    this.#network = network;
+  onNetwork(network: PoolNetwork): void {
     network.servePool(async (from, request) => {
-      const session = this.#components.session();
+      const session = this.#peer.session();
       if (!session) throw new Error('no session is open');
       // Its connection stays open until it has received the notice.
-      if (excludedPeers(this.#components.store).includes(from)) throw new Error(`${from} is excluded`);
+      if (excludedPeers(this.#peer.store).includes(from)) throw new Error(`${from} is excluded`);
       return session.servePool(from, request);
     });
-    if (this.#run) this.open(this.#run);
+    if (this.#run) this.onSettings(this.#run);
   }
 
-  /** The settings of the store's run decide whether this peer joins gossip. */
-  open(run: RunConfig): void {
-    const { store, session } = this.#components;
+  /** They decide whether this peer joins gossip. */
+  onSettings(run: RunConfig): void {
+    const { store, config, network, session } = this.#peer;
     const hasPlace = (peer: PeerId): boolean => session()?.hasPlace(peer) ?? false;
     this.#run = run;
-    this.#isVolunteer = isVolunteer(run, store, this.#config);
-    this.#network?.takePart(
+    this.#isVolunteer = isVolunteer(run, store, config);
+    network()?.takePart(
       run.pools && { isVolunteer: this.#isVolunteer, roundMs: run.pools.roundMs, hasPlace },
     );
   }
 
-  /** Notices spread among the run's peers, so a volunteer asks for them. */
+  checkRun(run: RunConfig): void {
+    if (this.#peer.config.pool) checkHost(run, this.#peer.store, this.#peer.config);
+  }
+
+  handle({ kind }: PeerEvent): void {
+    if (kind === 'volunteer') this.#peer.saveStatus('soon');
+  }
+
+  lingerMs(): number {
+    return this.#peer.network()?.volunteers().length ? newcomerLingerMs : 0;
+  }
+
+  status(): Partial<PeerStatus> | undefined {
+    const { store, config, session, settings } = this.#peer;
+    const roundMs = settings()?.pools?.roundMs;
+    if (roundMs === undefined) return undefined;
+    this.#pool = session()?.pool ?? this.#pool;
+    if (this.#pool && 'volunteer' in this.#pool) {
+      const isWaiting = this.#pool.volunteer.state !== 'placed';
+      return { pools: { roundMs, hosts: [] }, ...this.#pool, ...(isWaiting && { tokensPerSecond: 0 }) };
+    }
+    const [own, offered] = [this.#pool?.host, config.pool];
+    const hosts = [...(own ? [{ host: store.identity.peer, ...own }] : []), ...this.#survey.pools].filter(
+      ({ places, mergedDeltas }) => places + mergedDeltas > 0,
+    );
+    return { pools: { roundMs, hosts }, ...(own && offered ? { pool: { ...own, offered } } : {}) };
+  }
+
+  /** Notices spread among the run's peers, so a volunteer asks for them. The others ask the members about their pools. */
   look(): void {
-    const everyMs = Math.max(volunteerNoticesMs, this.#run?.pools?.roundMs ?? 0);
-    if (!this.#isVolunteer || performance.now() - this.#askedMs < everyMs) return;
-    this.#askedMs = performance.now();
-    const [peer] = this.#network?.connected() ?? [];
-    if (peer) void this.#network?.exchangeNotices(peer).catch(() => undefined);
+    const [network, nowMs] = [this.#peer.network(), this.#peer.clock.now()];
+    if (!network || !this.#run?.pools) return;
+    const others = this.#peer.view()?.members.filter((member) => member !== network.peer);
+    if (!this.#isVolunteer && others) void this.#survey.look(others, network, nowMs);
+    if (!this.#isVolunteer || nowMs - this.#askedMs < Math.max(volunteerNoticesMs, this.#run.pools.roundMs))
+      return;
+    this.#askedMs = nowMs;
+    const [peer] = network.connected();
+    if (peer) void network.exchangeNotices(peer).catch(() => undefined);
   }
 }

@@ -1,6 +1,7 @@
 /** A real peer's side of a pool: its key, store, network and engine. */
+
 import type { PoolEngine } from '@murmuration/engine/internal';
-import type { Network } from '@murmuration/network';
+import type { PoolNetwork } from '@murmuration/network/internal';
 import {
   type HostPorts,
   Register,
@@ -14,7 +15,7 @@ import { VolunteerScores, type VolunteerScoresComponents } from './volunteer-sco
 
 export interface PoolComponents extends Partial<Pick<HostPorts, 'rates'>> {
   readonly store: Store;
-  readonly network: Network;
+  readonly network: PoolNetwork;
   onEvent(event: PeerEvent): void;
 }
 

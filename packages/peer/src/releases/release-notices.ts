@@ -1,10 +1,13 @@
 /** What founders say of releases while a peer runs: kept, told to others, and to the owner once the ledger agrees. */
+
 import type { RunConfig } from '@murmuration/base';
 import type { Network, NetworkComponents } from '@murmuration/network';
 import { ProtocolError, parseRelease, type ReleasedState, type ReleasedStates } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
+import { withinRun } from '../connecting/other-runs.ts';
 import { noticeTargetsMax } from '../defaults.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
+import type { PeerScope, ProcessAttachment } from '../running/attachment.ts';
 import { isInLedger, loadReleases, saveReleases } from './stored-releases.ts';
 
 interface ReleaseNoticesComponents {
@@ -26,34 +29,26 @@ function isRelease(notice: Uint8Array): boolean {
 
 export class ReleaseNotices {
   readonly #components: ReleaseNoticesComponents;
-  /** Absent until the run's founders are known, and in runs that evaluate nothing. */
-  #releases: ReleasedStates | undefined;
-  #run: RunConfig | undefined;
+  readonly #releases: ReleasedStates;
+  readonly #run: RunConfig;
   /** Heights of which the owner knows. */
   readonly #told = new Set<number>();
 
-  constructor(components: ReleaseNoticesComponents) {
+  constructor(run: RunConfig, components: ReleaseNoticesComponents) {
     this.#components = components;
-  }
-
-  /** The run's settings have come. */
-  open(run: RunConfig): void {
-    if (!run.evaluation) return;
-    const { store } = this.#components;
     this.#run = run;
-    this.#releases = loadReleases(store, run);
+    this.#releases = loadReleases(components.store, run);
     for (const { height } of this.#news()) this.#told.add(height);
   }
 
   /** For the network to exchange. */
   readonly notices: NonNullable<NetworkComponents['notices']> = {
-    list: () => this.#releases?.statements() ?? [],
+    list: () => this.#releases.statements(),
     take: (_, notices) => this.take(notices),
   };
 
   /** Called now and then: the ledger may have come to what founders signed. */
   look(): void {
-    if (!this.#releases) return;
     for (const { height, signers } of this.#news()) {
       this.#told.add(height);
       this.#components.onEvent({
@@ -70,7 +65,7 @@ export class ReleaseNotices {
     for (const round of this.#told) {
       if (valid.some(({ height }) => height === round)) continue;
       this.#told.delete(round);
-      const by = (this.#run as RunConfig).founders.filter(
+      const by = this.#run.founders.filter(
         (founder) => releases.lastOf(founder, round)?.state === 'withdrawn',
       );
       // Of old releases nothing is known any more.
@@ -80,17 +75,15 @@ export class ReleaseNotices {
 
   #news(): readonly ReleasedState[] {
     const { store } = this.#components;
-    const run = this.#run as RunConfig;
-    const released = this.#releases?.list() ?? [];
+    const released = this.#releases.list();
     return released.filter(
-      (state) => state.isValid && !this.#told.has(state.height) && isInLedger(store, run, state),
+      (state) => state.isValid && !this.#told.has(state.height) && isInLedger(store, this.#run, state),
     );
   }
 
   /** Takes statements from another peer or from the command `releases`. Returns whether they are valid. */
   take(notices: readonly Uint8Array[]): boolean {
     const releases = this.#releases;
-    if (!releases) return true;
     let isNew = false;
     try {
       for (const notice of notices.filter(isRelease)) isNew = releases.take(notice) || isNew;
@@ -113,3 +106,17 @@ export class ReleaseNotices {
         .catch(() => undefined);
   }
 }
+
+export const attachReleases = (peer: PeerScope): ProcessAttachment => ({
+  onRun({ run, runId }) {
+    if (!run.evaluation) return undefined;
+    const releases = new ReleaseNotices(run, peer);
+    return {
+      notices: withinRun(releases.notices, runId),
+      look() {
+        peer.commands.poll({ releases: (signed) => releases.take(signed) });
+        releases.look();
+      },
+    };
+  },
+});

@@ -1,55 +1,41 @@
-import { type PeerId, type RunConfig, unitOf } from '@murmuration/base';
-import type { PoolNetwork } from '@murmuration/network/internal';
-import type { Store } from '@murmuration/store';
+import { unitOf } from '@murmuration/base';
 import { toString as textOf } from 'uint8arrays/to-string';
 import type { Copies } from '../connecting/copies.ts';
 import { saveStatusEveryMs } from '../defaults.ts';
-import type { MetPeers } from '../events/met-peers.ts';
+import { MetPeers } from '../events/met-peers.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
 import type { PeerStatus } from '../events/peer-status.ts';
-import { PoolSurvey } from '../events/pool-survey.ts';
-import type { RoundWaitWatch } from '../events/round-wait.ts';
+import { RoundWaitWatch } from '../events/round-wait.ts';
 import { lastStatus, saveStatus } from '../events/saved-status.ts';
 import type { LimitsWatch } from '../limits/limits-watch.ts';
-import { type PeerConfig, trainsWith } from '../peer-config.ts';
+import { trainsWith } from '../peer-config.ts';
 import { retentionStatus } from '../pruning/retention.ts';
-import type { LoopDelay } from '../session/loop-delay.ts';
+import { type LoopDelay, measureLoopDelay } from '../session/loop-delay.ts';
 import type { Session } from '../session/session.ts';
-import type { Sessions } from '../session/sessions.ts';
+import type { PeerScope } from './attachment.ts';
 
-interface StatusComponents {
-  readonly store: Pick<
-    Store,
-    'identity' | 'blobBytes' | 'retention' | 'bounds' | 'getSetting' | 'putSetting'
-  >;
-  readonly sessions: Pick<Sessions, 'current' | 'engineMemory'>;
-  readonly limits: Pick<LimitsWatch, 'limits' | 'rest' | 'blobBytesMax'>;
+interface StatusComponents extends PeerScope {
+  readonly history: { readonly engineBytes?: number };
+  readonly rest: Pick<LimitsWatch, 'rest' | 'blobBytesMax'>;
   readonly copies: Pick<Copies, 'newest'>;
-  readonly met: Pick<MetPeers, 'list'>;
-  readonly wait: Pick<RoundWaitWatch, 'look'>;
-  readonly loopDelay: Pick<LoopDelay, 'p99Ms'>;
-  network():
-    | Pick<PoolNetwork, 'askPool' | 'connected' | 'neighbours' | 'surroundings' | 'traffic'>
-    | undefined;
-  run(): RunConfig | undefined;
-  amendment?(): PeerStatus['amendment'];
-  secure?(): PeerStatus['secure'];
-  onEvent(event: PeerEvent): void;
 }
 
 /** Builds a peer's status, emits it, and saves it for other processes. */
 export class StatusReporter {
-  readonly #config: PeerConfig;
+  readonly wait: RoundWaitWatch;
+  readonly loopDelay: LoopDelay = measureLoopDelay();
   readonly #components: StatusComponents;
+  readonly #met: MetPeers;
   #view: Session['view'] | undefined;
-  readonly #survey = new PoolSurvey();
-  #pool: Session['pool'];
   #contributors = 0;
   #savedMs = Number.NEGATIVE_INFINITY;
 
-  constructor(config: PeerConfig, components: StatusComponents) {
-    this.#config = config;
+  constructor(components: StatusComponents) {
+    const { clock, life } = components;
     this.#components = components;
+    this.#met = new MetPeers(() => clock.wallMs());
+    this.wait = new RoundWaitWatch(() => clock.wallMs());
+    life.defer(this.loopDelay.stop);
   }
 
   /** As of the last status. */
@@ -59,45 +45,32 @@ export class StatusReporter {
 
   handle(event: PeerEvent): void {
     // Before the delta leaves: `murmur status` shows its cost also after a crash.
-    if (event.kind === 'contributed' && this.#config.privacy) this.tell(true);
-    if (event.kind === 'final-metrics' || event.kind === 'isolated') this.tell(true);
-    if (event.kind === 'amendment-pending') this.tell(true);
-    if (event.kind === 'amended' || event.kind === 'volunteer') this.saveAtNextTick();
+    if (event.kind === 'contributed' && this.#components.config.privacy) this.save('now');
+    if (event.kind === 'final-metrics' || event.kind === 'isolated') this.save('now');
+    if (event.kind === 'converged' || event.kind === 'ended') this.save('soon');
     if (event.kind === 'certified') this.#contributors = event.authors.length;
-    if (event.kind === 'converged' || event.kind === 'ended' || event.kind === 'summed')
-      this.saveAtNextTick();
+    if (event.kind === 'connected' || event.kind === 'disconnected') this.#met.note(event.peer, event.kind);
+    if (event.kind === 'disconnected') this.wait.noteDisconnected(event.peer);
   }
 
-  saveAtNextTick(): void {
-    this.#savedMs = Number.NEGATIVE_INFINITY;
+  save(when: 'now' | 'soon'): void {
+    if (when === 'now') this.#tell(true);
+    else this.#savedMs = Number.NEGATIVE_INFINITY;
   }
 
   tick(): PeerStatus {
-    const isDue = performance.now() - this.#savedMs > saveStatusEveryMs;
-    if (isDue) this.#savedMs = performance.now();
-    const status = this.tell(isDue);
-    const network = this.#components.network();
-    const others = this.#view?.members.filter((member) => member !== status.peer);
-    if (status.pools && !status.volunteer && others && network) void this.#survey.look(others, network);
-    return status;
-  }
-
-  #readPools(host: PeerId, roundMs: number): Pick<PeerStatus, 'pools' | 'pool' | 'volunteer'> {
-    this.#pool = this.#components.sessions.current?.pool ?? this.#pool;
-    if (this.#pool && 'volunteer' in this.#pool) return { pools: { roundMs, hosts: [] }, ...this.#pool };
-    const [own, offered] = [this.#pool?.host, this.#config.pool];
-    const hosts = [...(own ? [{ host, ...own }] : []), ...this.#survey.pools].filter(
-      ({ places, mergedDeltas }) => places + mergedDeltas > 0,
-    );
-    return { pools: { roundMs, hosts }, ...(own && offered ? { pool: { ...own, offered } } : {}) };
+    const nowMs = this.#components.clock.now();
+    const isDue = nowMs - this.#savedMs > saveStatusEveryMs;
+    if (isDue) this.#savedMs = nowMs;
+    return this.#tell(isDue);
   }
 
   read(): PeerStatus {
-    const { store, sessions, limits, copies, wait, loopDelay } = this.#components;
+    const { store, config, history, rest, limits, copies, attachments } = this.#components;
     const { peer } = store.identity;
-    const session = sessions.current;
+    const session = this.#components.session();
     const network = this.#components.network();
-    const run = this.#components.run();
+    const run = this.#components.settings();
     // While an engine starts again, the run is what it was.
     this.#view = session?.view ?? this.#view;
     const view = this.#view;
@@ -106,16 +79,11 @@ export class StatusReporter {
     const members = view?.members ?? [];
     const trusted = run?.trusted;
     const converged = session?.hasConverged ?? false;
-    const crowd = run?.pools && this.#readPools(peer, run.pools.roundMs);
-    const lacksPlace = crowd?.volunteer && crowd.volunteer.state !== 'placed';
-    const secure = this.#components.secure?.();
-    const amendment = this.#components.amendment?.();
-    return {
+    const status: PeerStatus = {
       peer,
-      ...(amendment && { amendment }),
       run: run?.name ?? '',
-      role: view?.role ?? this.#config.role,
-      trains: trainsWith(this.#config),
+      role: view?.role ?? config.role,
+      trains: trainsWith(config),
       phase: session?.view.phase ?? 'starting',
       ...(trusted && {
         trusted: {
@@ -126,8 +94,6 @@ export class StatusReporter {
           ...(view?.peersMissing && { peersMissing: view.peersMissing }),
         },
       }),
-      ...(secure && { secure }),
-      ...crowd,
       epoch: view?.epoch ?? 0,
       view: view?.view ?? 0,
       round: view?.final.height ?? 0,
@@ -139,11 +105,10 @@ export class StatusReporter {
       votes: view?.voters.includes(peer) ?? false,
       membersConnected: members.filter((member) => member === peer || connected.includes(member)).length,
       connected: connected.length,
-      wait: view && wait.look(view, connected, trusted !== undefined),
+      wait: view && this.wait.look(view, connected, trusted !== undefined),
       step: progress?.step ?? 0,
       loss: progress?.loss,
-      tokensPerSecond:
-        view?.phase === 'ended' || converged || lacksPlace ? 0 : (progress?.tokensPerSecond ?? 0),
+      tokensPerSecond: view?.phase === 'ended' || converged ? 0 : (progress?.tokensPerSecond ?? 0),
       heldOut: session?.measured.status,
       sets: session?.measured.setStatuses ?? [],
       ...(session?.outcome && { outcome: session.outcome }),
@@ -153,22 +118,23 @@ export class StatusReporter {
       trainer: session?.trainer,
       blobs: {
         bytes: store.blobBytes(),
-        bytesMax: limits.blobBytesMax,
+        bytesMax: rest.blobBytesMax,
       },
       retention: retentionStatus(store),
       surroundings: network?.surroundings() ?? { tried: [] },
       traffic: network?.traffic() ?? { sent: 0, received: 0, byProtocol: {} },
-      loopDelayP99Ms: loopDelay.p99Ms(),
-      memory: { peer: process.memoryUsage.rss(), engine: sessions.engineMemory },
+      loopDelayP99Ms: this.loopDelay.p99Ms(),
+      memory: { peer: process.memoryUsage.rss(), engine: history.engineBytes ?? 0 },
       stepParts: session?.stepParts,
       privacy: session?.privacy,
-      limits: limits.limits,
-      rests: limits.rest,
+      limits: limits(),
+      rests: rest.rest,
       copy: copies.newest,
     };
+    return Object.assign(status, ...attachments().map((each) => each.status?.()));
   }
 
-  tell(isSaved: boolean): PeerStatus {
+  #tell(isSaved: boolean): PeerStatus {
     const peersMissing = this.#view?.peersMissing;
     const status = this.read();
     this.#components.onEvent({ kind: 'status', status });
@@ -177,15 +143,15 @@ export class StatusReporter {
   }
 
   #save(status: PeerStatus): void {
-    const { store, met, network } = this.#components;
+    const { store, config, network } = this.#components;
     // Until the budget is open, what was spent is as it was.
-    const privacy = status.privacy ?? (this.#config.privacy ? lastStatus(store)?.status.privacy : undefined);
+    const privacy = status.privacy ?? (config.privacy ? lastStatus(store)?.status.privacy : undefined);
     saveStatus(
       store,
       { ...status, privacy },
       {
         roster: this.#view?.members ?? lastStatus(store)?.roster,
-        met: met.list(network()?.neighbours() ?? []),
+        met: this.#met.list(network()?.neighbours() ?? []),
       },
     );
   }

@@ -89,9 +89,8 @@ export class SentNotes {
     this.#counted = byProtocol;
   }
 
-  /** The last traffic of a network: the next one counts from zero. */
-  endTraffic(traffic: Traffic): void {
-    this.noteTraffic(traffic);
+  /** A new network counts from zero. */
+  restartTraffic(): void {
     this.#counted = {};
   }
 

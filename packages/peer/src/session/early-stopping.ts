@@ -208,7 +208,7 @@ export function earlyStoppingOf(
     run,
     config,
     dataRevision,
-  }: { readonly run: RunConfig; readonly config: PeerConfig; readonly dataRevision?: string | undefined },
+  }: { readonly run: RunConfig; readonly config: PeerConfig; readonly dataRevision: string | undefined },
   { documents, samples }: Pick<EngineState, 'documents' | 'samples'>,
   store: Pick<Store, 'getSetting' | 'putSetting'>,
 ): EarlyStopping | undefined {

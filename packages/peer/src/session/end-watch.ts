@@ -2,6 +2,7 @@
  * What a session does about the run's end: measures whether the common model still gets better, says where a founder
  * wants the end, and lets the engine rest once the run is over or has converged.
  */
+
 import type { ComputeSettings, PeerId, RunConfig, SampleSettings, TextSettings } from '@murmuration/base';
 import type { EncodedDelta } from '@murmuration/engine';
 import {
@@ -12,6 +13,7 @@ import {
   type ReplicaView,
 } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
+import type { Clock } from '../clock.ts';
 import { engineRestMs } from '../defaults.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
 import { type PeerConfig, trainsWith } from '../peer-config.ts';
@@ -33,6 +35,7 @@ interface EndWatchInit {
 
 interface EndWatchComponents {
   readonly store: Store;
+  readonly clock: Clock;
   readonly resting: RestingEngine;
   /** Of a peer that trains in a run with early stopping. */
   readonly stopping?: EarlyStopping | undefined;
@@ -75,7 +78,7 @@ export class EndWatch {
       onEvent,
     });
     if (init.run.fineTuning && trainsWith(init.config))
-      this.#outcome = new OutcomeWatch({ engine: resting.engine, store });
+      this.#outcome = new OutcomeWatch({ engine: resting.engine, store, clock: components.clock });
   }
 
   /** What was measured last, on held-out data and on evaluation sets. */

@@ -2,6 +2,7 @@
 import type { PeerId } from '@murmuration/base';
 import type { ReplicaView } from '@murmuration/protocol';
 import { type Store, StoreError } from '@murmuration/store';
+import { type Clock, sleep } from '../clock.ts';
 import { indexSliceMs, returnRoundsMax, skipAskEveryMs, skipStalledMs } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
@@ -10,11 +11,11 @@ import type { LedgerNetwork } from '../ledger/fetch-epochs.ts';
 import type { NamedRun } from '../ledger/ledger-base.ts';
 import { LedgerIndexer } from '../ledger/ledger-indexer.ts';
 import { pruneLedger } from '../pruning/prune-ledger.ts';
-import { sleep } from '../sleep.ts';
 
 interface LedgerWatchComponents {
   readonly store: Store;
   readonly network: LedgerNetwork;
+  readonly clock: Clock;
   readonly signal: AbortSignal;
   view(): ReplicaView;
   onEvent(event: PeerEvent): void;
@@ -53,22 +54,22 @@ export class LedgerWatch {
   }
 
   async #index(): Promise<void> {
-    const { store, signal } = this.#components;
+    const { store, clock, signal } = this.#components;
     this.#indexer ??= new LedgerIndexer(store, this.#named);
     const indexer = this.#indexer;
-    let sinceMs = performance.now();
+    let sinceMs = clock.now();
     while (indexer.advance() || pruneLedger(store, this.#named)) {
-      if (performance.now() - sinceMs < indexSliceMs) continue;
-      await sleep(indexSliceMs, signal);
-      sinceMs = performance.now();
+      if (clock.now() - sinceMs < indexSliceMs) continue;
+      await sleep(clock, indexSliceMs, signal);
+      sinceMs = clock.now();
     }
   }
 
   /** A ledger that stands still may lack entries that all neighbors have pruned. */
   async #skip(): Promise<void> {
-    const { network, view, fail, onEvent } = this.#components;
+    const { network, clock, view, fail, onEvent } = this.#components;
     const { known, behind, final, opens } = view();
-    const nowMs = performance.now();
+    const nowMs = clock.now();
     if (known !== this.#progress.height) this.#progress = { height: known, timeMs: nowMs };
     if (behind <= returnRoundsMax && nowMs - this.#progress.timeMs < skipStalledMs) return;
     for (const [peer, timeMs] of this.#askedMs)

@@ -1,10 +1,13 @@
 /** Measures a fine-tuning run's outcome: `kept` now and then, and whatever the final model lacks. Failures stop nothing. */
+
 import type { Engine } from '@murmuration/engine';
 import type { Store } from '@murmuration/store';
+import type { Clock } from '../clock.ts';
 import { keptEveryMs } from '../defaults.ts';
 import { type Outcome, outcomeOf, putOutcome } from '../outcome.ts';
 
 interface OutcomeWatchComponents {
+  readonly clock: Clock;
   readonly engine: Pick<Engine, 'evaluate' | 'evaluateKept'>;
   readonly store: Pick<Store, 'metrics' | 'putMetric'>;
 }
@@ -12,11 +15,12 @@ interface OutcomeWatchComponents {
 export class OutcomeWatch {
   readonly #components: OutcomeWatchComponents;
   #status: Outcome | undefined;
-  #keptMs = performance.now();
+  #keptMs: number;
   #finalRound = 0;
 
   constructor(components: OutcomeWatchComponents) {
     this.#components = components;
+    this.#keptMs = components.clock.now();
     this.#status = outcomeOf(components.store);
   }
 
@@ -26,7 +30,7 @@ export class OutcomeWatch {
 
   /** The engine stands at this round until the promise resolves. */
   async settled(round: number): Promise<void> {
-    if (performance.now() - this.#keptMs >= keptEveryMs) await this.#measureKept(round);
+    if (this.#components.clock.now() - this.#keptMs >= keptEveryMs) await this.#measureKept(round);
     this.#status = outcomeOf(this.#components.store);
   }
 
@@ -47,6 +51,6 @@ export class OutcomeWatch {
   async #measureKept(round: number): Promise<void> {
     const { engine, store } = this.#components;
     putOutcome(store, 'kept', round, await engine.evaluateKept().catch(() => undefined));
-    this.#keptMs = performance.now();
+    this.#keptMs = this.#components.clock.now();
   }
 }

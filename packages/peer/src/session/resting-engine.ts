@@ -1,4 +1,5 @@
 import type { Engine } from '@murmuration/engine';
+import type { Clock } from '../clock.ts';
 
 /** An engine that can rest: without a process it takes no memory, and whoever calls it begins another one. */
 export interface RestingEngine {
@@ -13,13 +14,17 @@ type Call = keyof Engine;
 const answersAtRest: Partial<Record<Call, unknown>> = { memory: 0, pause: undefined, close: undefined };
 
 /** `begin` makes another engine that stands where the first one was closed. */
-export function createRestingEngine(first: Engine, begin: () => Promise<Engine>): RestingEngine {
+export function createRestingEngine(
+  clock: Clock,
+  first: Engine,
+  begin: () => Promise<Engine>,
+): RestingEngine {
   /** Set once all calls that waited for it have been passed on, so that they keep their order. */
   let awake: Engine | undefined = first;
   let begun: Promise<Engine> | undefined = Promise.resolve(first);
   let resting = Promise.resolve();
   let calls = 0;
-  let calledMs = performance.now();
+  let calledMs = clock.now();
 
   function wake(): Promise<Engine> {
     const next = resting.then(begin);
@@ -33,7 +38,7 @@ export function createRestingEngine(first: Engine, begin: () => Promise<Engine>)
   async function call(name: Call, given: readonly unknown[]): Promise<unknown> {
     if (!begun && name in answersAtRest) return resting.then(() => answersAtRest[name]);
     begun ??= wake();
-    if (name !== 'memory') calledMs = performance.now();
+    if (name !== 'memory') calledMs = clock.now();
     calls += 1;
     try {
       const engine = awake ?? (await begun);
@@ -49,7 +54,7 @@ export function createRestingEngine(first: Engine, begin: () => Promise<Engine>)
         name === 'pid' ? (awake?.pid ?? 0) : (...given: readonly unknown[]) => call(name as Call, given),
     }),
     async restAfter(idleMs) {
-      if (!awake || calls > 0 || performance.now() - calledMs < idleMs) return resting;
+      if (!awake || calls > 0 || clock.now() - calledMs < idleMs) return resting;
       const ending = awake;
       awake = undefined;
       begun = undefined;

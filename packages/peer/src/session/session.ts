@@ -13,14 +13,13 @@ import {
   second,
   tokenizerFileOf,
 } from '@murmuration/base';
-import type { EncodedDelta, Engine, EngineError, EngineInit, EngineState } from '@murmuration/engine';
+import type { EncodedDelta, EngineError, EngineInit, EngineState } from '@murmuration/engine';
 import type { PoolEngine, SiteEngine } from '@murmuration/engine/internal';
 import type { Verdict } from '@murmuration/network';
 import {
   type Contribution,
   createReplica,
   type Effect,
-  genesisBlockId,
   type Replica,
   type ReplicaView,
   type Report,
@@ -31,7 +30,7 @@ import { type Hooks, RoundLoop } from '@murmuration/session';
 import type { PoolSummary, VolunteerStatus } from '@murmuration/session/internal';
 import { hashBytes, verifySignature } from '@murmuration/store';
 import type { DeviceChoice, StepParts, TrainProgress } from '@murmuration/training';
-import { refuseTrainerWithoutClip } from '../check-trainer.ts';
+import type { Clock } from '../clock.ts';
 import { behindMin } from '../defaults.ts';
 import { engineInitOf } from '../engine-init.ts';
 import { PeerError } from '../errors.ts';
@@ -40,7 +39,6 @@ import type { TrainerStatus } from '../events/peer-status.ts';
 import { restartOf } from '../ledger/ledger-base.ts';
 import { type PeerConfig, trainsWith } from '../peer-config.ts';
 import { hostPortsOf, type PoolComponents, volunteerPortsOf } from '../pool/pool-ports.ts';
-import type { Ports } from '../ports.ts';
 import { inheritedStepsIn } from '../privacy/inherited-steps.ts';
 import { PrivacyWatch } from '../privacy/privacy-watch.ts';
 import { MaskedTraining, type MaskedTrainingComponents } from '../sums/masked-training.ts';
@@ -52,16 +50,17 @@ import { EndWatch } from './end-watch.ts';
 import type { EngineMemory } from './engine-memory.ts';
 import { checkSets } from './evaluation-sets.ts';
 import { LedgerWatch } from './ledger-watch.ts';
-import { ignored, loggedCalls, loggedReplica } from './logged.ts';
+import { ignored, loggedReplica } from './logged.ts';
 import { storageOf, transportOf } from './node-ports.ts';
+import { type OpenEngineComponents, openEngine } from './open-engine.ts';
 import { createRestingEngine, type RestingEngine } from './resting-engine.ts';
 import { putRoundMetrics, RoundTiming } from './round-metrics.ts';
 import type { WantedEnd } from './run-end.ts';
 import { RunEvaluation } from './run-evaluation.ts';
 import { TestimonyNotes } from './testimony-notes.ts';
+import type { CheckedData } from './training-data.ts';
 
 export interface SessionInit {
-  readonly ports: Ports;
   readonly run: RunConfig;
   readonly runId: Cid;
   readonly graph: Uint8Array;
@@ -73,13 +72,14 @@ export interface SessionInit {
   readonly measures: boolean;
   /** Whether the owner has just named the evaluation sets: those that cannot be measured are an error. */
   readonly hasNewSets?: boolean;
-  /** Changes whenever a data file does. */
-  readonly dataRevision?: string | undefined;
+  /** In place of `config.data`. Without them the session only follows and votes. */
+  readonly data: CheckedData | undefined;
   /** What the engine may hold of the memory, and how many ways to make a step have taken more. */
   readonly memory?: EngineMemory | undefined;
 }
 
-export interface SessionComponents extends PoolComponents {
+export interface SessionComponents extends PoolComponents, OpenEngineComponents {
+  readonly clock: Clock;
   /** The newest format that a connected peer knows; without it all are taken to know ours. */
   formatOf?(peer: PeerId): number | undefined;
   /** Whether the owner has the peer train nothing now. */
@@ -90,28 +90,16 @@ export interface SessionComponents extends PoolComponents {
   onBackoff?(pauseMs: number | undefined): void;
   /** A delta was announced, by this peer or another. */
   onContribution?(contribution: Contribution): void;
-  /** Called when an engine has read the data; throws if they must not be used. */
-  checkData?(): Promise<void>;
-  /** At a site of secure aggregation: gets the digest of each engine's rows, and throws if they must not be used. */
-  readonly checkRows?: ((digest: string) => Promise<void>) | undefined;
   /** In a run with sites. */
   readonly masking?: Pick<MaskedTrainingComponents, 'sums' | 'approveAnswer'> | undefined;
   /** Ends the engine's start, which may take hours. */
   readonly signal: AbortSignal;
-  /** Resolves when nobody else uses the engine's checkpoint. */
-  whenFree?(): Promise<void>;
   /** The session cannot go on; it has stopped its engine. */
   onFailure(error: unknown): void;
 }
 
-/** Nobody may take a promise for kept that the engine does not keep. */
-function checkKept(config: PeerConfig, { privacy }: EngineState): void {
-  if (config.privacy && trainsWith(config) && !privacy)
-    throw new PeerError(
-      'Cannot keep the privacy guarantee: the engine does not train with differential privacy.',
-      { code: 'privacy-not-kept' },
-    );
-}
+/** What features add to a session. */
+export type SessionExtension = Pick<SessionComponents, 'masking' | 'checkEngine'>;
 
 function replicaRoleOf({ run, role, config, isVolunteer }: SessionInit): Role {
   if (isVolunteer) return 'observer';
@@ -141,19 +129,17 @@ export class Session {
   #progress: TrainProgress | undefined;
 
   /** Starts the engine, opens its checkpoint and brings the replica to where the store left it. */
-  static async open(init: SessionInit, components: SessionComponents): Promise<Session> {
-    const { runId, config } = init;
+  static async open(given: SessionInit, components: SessionComponents): Promise<Session> {
+    const config = { ...given.config, data: given.data?.paths ?? [] };
+    const init = { ...given, config };
     let session: Session | undefined;
     let early: unknown;
     const fail = (error: unknown): void => {
       if (session) session.#loop.fail(error);
       else early = error;
     };
-    const begin = async (): Promise<Engine> =>
-      loggedCalls(await init.ports.createEngine(engineInit).catch(refuseTrainerWithoutClip), 'peer:engine');
     const engineInit: EngineInit = {
       ...engineInitOf(init, components.store, config),
-      dataRevision: init.dataRevision,
       memoryMaxBytes: init.memory?.bytesMax,
       waysPassed: init.memory?.waysPassed,
       signal: components.signal,
@@ -167,27 +153,10 @@ export class Session {
       onSaving: (progress) => components.onEvent({ kind: 'saving', ...progress }),
       onExit: fail,
     };
-    async function checkData(engine: Engine): Promise<void> {
-      if (!trainsWith(config)) return;
-      await components.checkData?.();
-      if (init.run.sites) await components.checkRows?.(await (engine as SiteEngine).rowsDigest());
-    }
-    const first = await begin();
-    const resting = createRestingEngine(first, async () => {
-      const next = await begin();
-      await next.open(genesisBlockId(runId));
-      await checkData(next).catch(async (error: unknown) => {
-        await next.close();
-        throw error;
-      });
-      return next;
-    });
-    const { engine } = resting;
+    const begin = (): ReturnType<typeof openEngine> => openEngine(engineInit, init.data, components);
+    const { engine, state } = await begin();
+    const resting = createRestingEngine(components.clock, engine, async () => (await begin()).engine);
     try {
-      await components.whenFree?.();
-      const state = await engine.open(genesisBlockId(runId));
-      checkKept(config, state);
-      await checkData(engine);
       if (early) throw early;
       if (init.hasNewSets) await checkSets(engine, config);
       session = new Session(init, components, resting, state);
@@ -206,15 +175,17 @@ export class Session {
     resting: RestingEngine,
     state: EngineState,
   ) {
+    const { store, network, clock } = components;
     const engine = resting.engine as SiteEngine;
     this.#init = init;
     this.#components = components;
     this.#engine = engine;
-    const stopping = earlyStoppingOf(init, state, components.store);
+    const stopping = earlyStoppingOf({ ...init, dataRevision: init.data?.revision }, state, store);
     this.#end = new EndWatch(
       { config: init.config, run: init.run, measures: init.measures, samples: init.run.data },
       {
-        store: components.store,
+        store,
+        clock,
         resting,
         stopping,
         view: () => this.#replica.view,
@@ -240,7 +211,6 @@ export class Session {
     this.#device = state.device;
     this.#stepParts = state.stepParts;
     this.#trainerStatus = state.trainer === undefined ? undefined : { name: state.trainer };
-    const { store, network } = components;
     this.#privacy = new PrivacyWatch(init.run, state, inheritedStepsIn(store));
     this.#testimony = new TestimonyNotes(init.run, state);
     this.#scores = new DeltaScores(
@@ -251,6 +221,7 @@ export class Session {
       onEvent: (event) => components.onEvent(event),
       store,
       network,
+      clock,
       signal: this.#abort.signal,
       view: () => this.#replica.view,
       fail: (error) => this.#loop.fail(error),
@@ -266,7 +237,7 @@ export class Session {
         self: store.identity.peer,
         role: replicaRoleOf(init),
         alwaysOn: isAlwaysOn(init.run, store.identity.peer, init.config),
-        wallMs: Date.now(),
+        wallMs: clock.wallMs(),
         ...(base && { base }),
       },
       {
@@ -280,6 +251,7 @@ export class Session {
     if (components.masking && this.#trains)
       this.#masked = new MaskedTraining(init.run, state, {
         ...components.masking,
+        clock,
         engine,
         store,
         signal: this.#abort.signal,
@@ -309,7 +281,7 @@ export class Session {
         trainer: this.#masked ?? engine,
         storage: storageOf(store),
         transport: transportOf(network),
-        clock: init.ports.clock,
+        clock,
         pool: init.isVolunteer
           ? volunteerPortsOf(components, resting.engine as PoolEngine)
           : hostPortsOf(
@@ -518,10 +490,12 @@ export class Session {
     this.#loop.post({ kind, peer });
   }
 
+  /** Resolves when the engine has saved and ended, also if that began earlier. */
   async stop(): Promise<void> {
-    if (this.#abort.signal.aborted) return;
-    this.#abort.abort();
-    this.#loop.stop();
+    if (!this.#abort.signal.aborted) {
+      this.#abort.abort();
+      this.#loop.stop();
+    }
     await this.#engine.close().catch(() => undefined);
   }
 

@@ -1,11 +1,11 @@
 /**
- * The sessions of a peer, one after another. The next one opens when an engine has died, when the replica lacks some of
+ * The sessions of a run, one after another. The next one opens when an engine has died, when the replica lacks some of
  * its votes, when the data files change, and when the owner changes what the engine may hold of the memory.
  */
-import type { Cid, FactError, PeerId, RunConfig } from '@murmuration/base';
-import type { Network } from '@murmuration/network';
+
+import type { FactError, PeerId } from '@murmuration/base';
 import type { Contribution } from '@murmuration/protocol';
-import type { Store } from '@murmuration/store';
+import { sleep } from '../clock.ts';
 import type { OtherReleases } from '../connecting/other-releases.ts';
 import { invitationSetting, invitedRoleIn } from '../connecting/stored-invitation.ts';
 import {
@@ -17,76 +17,62 @@ import {
   renewVoteKeyMs,
   waysToStepMax,
 } from '../defaults.ts';
-import type { PeerEvent } from '../events/peer-event.ts';
-import { inheritedPaths } from '../inherited-data.ts';
 import type { LimitsWatch } from '../limits/limits-watch.ts';
-import type { PeerConfig } from '../peer-config.ts';
 import { isVolunteer } from '../pool/pool-role.ts';
-import type { Ports } from '../ports.ts';
-import { sleep } from '../sleep.ts';
+import type { PeerScope, RunScope } from '../running/attachment.ts';
+import type { StatusReporter } from '../running/status-reporter.ts';
 import { type EngineMemory, engineMemory, lessMemory } from './engine-memory.ts';
 import { InterimSession } from './interim-session.ts';
 import type { WantedEnd } from './run-end.ts';
+import type { SessionExtension } from './session.ts';
 import { Session, type SessionComponents, type SessionInit } from './session.ts';
-import { TrainingData } from './training-data.ts';
+import type { TrainingData } from './training-data.ts';
 
-/** What all sessions have in common. */
-export interface SessionsInit {
-  readonly ports: Ports;
-  readonly config: PeerConfig;
-  /** Whether the owner names evaluation sets at this start. */
-  readonly hasNewSets: boolean;
-  /** Called whenever the data are read; throws if they must not be trained on. */
-  checkData(): Promise<void>;
+/** What a session leaves to all later ones of the process. */
+export interface SessionHistory {
+  /** Whether the owner has named evaluation sets at this start that no engine has read yet. */
+  hasNewSets: boolean;
+  isLeaving?: boolean;
+  restarts: number;
+  /** Of the vote key. */
+  renewals: number;
+  memory?: EngineMemory | undefined;
+  /** What the engine held when it was last asked. */
+  engineBytes?: number;
 }
 
-export interface SessionsComponents {
-  readonly store: Store;
-  readonly limits: LimitsWatch;
+export interface SessionsComponents extends PeerScope {
+  readonly rest: Pick<LimitsWatch, 'rest' | 'note'>;
+  readonly data: TrainingData;
+  readonly history: SessionHistory;
   readonly releases: OtherReleases;
-  readonly onEvent: (event: PeerEvent) => void;
-  readonly onOpen: () => void;
-  readonly onContribution?: SessionComponents['onContribution'];
-  masking?(): SessionComponents['masking'];
-  readonly checkRows?: SessionComponents['checkRows'];
-  /** What no other session would mend. */
-  readonly onFailure: (error: unknown) => void;
-}
-
-/** The run, once it is known. */
-export interface SessionsRun {
-  readonly run: RunConfig;
-  readonly runId: Cid;
-  /** The peer stops, or the run was amended. */
-  readonly signal: AbortSignal;
-  readonly graph: Uint8Array;
-  readonly network: Network;
+  readonly status: Pick<StatusReporter, 'wait' | 'loopDelay'>;
 }
 
 export class Sessions {
-  readonly #init: SessionsInit;
+  readonly #run: RunScope;
   readonly #components: SessionsComponents;
-  #run: SessionsRun | undefined;
+  readonly #extension: SessionExtension;
   #current: Session | undefined;
-  #data: TrainingData | undefined;
+  #wantedEnd: WantedEnd | undefined;
   /** A session that is saving its checkpoint, to make way for the next. */
   #closing: Promise<void> | undefined;
   #opening: Promise<void> | undefined;
   #reloads = 0;
-  #memory: EngineMemory | undefined;
-  #engineMemory = 0;
   #engineMemoryMs = Number.NEGATIVE_INFINITY;
-  #restarts = 0;
-  #renewals = 0;
-  #hasNewSets: boolean;
   #isOpening = false;
-  #isStale = false;
-  #leaving = false;
+  /** Whether the run has ended here, and no session uses the store. */
+  isClosed = false;
 
-  constructor(init: SessionsInit, components: SessionsComponents) {
-    this.#init = init;
+  constructor(run: RunScope, components: SessionsComponents, extension: SessionExtension) {
+    this.#run = run;
     this.#components = components;
-    this.#hasNewSets = init.hasNewSets;
+    this.#extension = extension;
+    run.life.defer(async () => {
+      await Promise.allSettled([this.#opening, this.#closing]);
+      await this.#current?.stop();
+      this.isClosed = true;
+    });
   }
 
   /** Absent while there is none. */
@@ -94,152 +80,110 @@ export class Sessions {
     return this.#current;
   }
 
-  /** What the engine held when it was last asked, in bytes. */
-  get engineMemory(): number {
-    return this.#engineMemory;
-  }
-
   /** Whether one session is making way for the next, or soon will. */
   get isReloading(): boolean {
-    return this.#reloads > 0 || (this.#data?.isChanging ?? false);
+    return this.#reloads > 0 || this.#components.data.isChanging;
   }
 
-  /** Opens the first one. */
-  async open(run: SessionsRun): Promise<void> {
-    const { config, checkData } = this.#init;
-    this.#run = run;
-    const isInherited = inheritedPaths(this.#components.store, config).some((path) =>
-      config.data.includes(path),
-    );
-    this.#data ??= new TrainingData(
-      { paths: config.data, isInherited, addsNoise: Boolean(config.privacy), run: run.run, check: checkData },
-      { ...this.#components, signal: () => (this.#run ?? run).signal },
-    );
-    await this.#openNext(run);
-  }
-
-  async stop(): Promise<void> {
-    await this.#closing;
-    await this.#current?.stop();
-  }
-
-  /** After the signal: resolves when no session uses the store, so that another run can be opened. */
-  async close(): Promise<void> {
-    await this.#opening?.catch(() => undefined);
-    this.#closing = this.stop();
-    await this.#closing;
-    this.#current = undefined;
-    this.#run = undefined;
-  }
-
-  leave(): void {
-    this.#leaving = true;
-    this.#current?.leave();
+  /** Opens the next one. */
+  async open(): Promise<void> {
+    this.#opening = this.#open();
+    await this.#opening.catch((error: unknown) => this.#recover(error));
   }
 
   /** Called now and then. */
-  async look(wantedEnd: WantedEnd | undefined): Promise<void> {
-    this.#current?.look(wantedEnd);
+  async look(): Promise<void> {
+    const { clock, commands, history, releases } = this.#components;
+    this.#wantedEnd = commands.read('ending') ?? this.#wantedEnd;
+    if (this.#current) releases.runNeeds(this.#current.view.format);
+    this.#current?.look(this.#wantedEnd);
     await this.#keepToMemory();
     await this.#followData();
-    if (performance.now() - this.#engineMemoryMs < engineMemoryEveryMs) return;
-    this.#engineMemoryMs = performance.now();
-    this.#engineMemory = (await this.#current?.engineMemory().catch(() => 0)) ?? 0;
+    if (clock.now() - this.#engineMemoryMs < engineMemoryEveryMs) return;
+    this.#engineMemoryMs = clock.now();
+    history.engineBytes = (await this.#current?.engineMemory().catch(() => 0)) ?? 0;
   }
 
   /** Another engine, once the owner has changed what it may hold of the memory. */
   async #keepToMemory(): Promise<void> {
-    const session = this.#current;
-    const { limits } = this.#components;
-    if (this.#isOpening || !session || !this.#run || !this.#memory) return;
-    if (this.#memory.owners === limits.limits.memoryBytesMax) return;
-    limits.note({ reason: 'memory' }, false);
-    await this.#replace(session, this.#run);
+    const { history, limits, rest } = this.#components;
+    if (this.#isOpening || !this.#current || history.memory?.owners === limits().memoryBytesMax) return;
+    rest.note({ reason: 'memory' }, false);
+    await this.#replace(this.#current);
   }
 
   /** Another engine, once the data files have changed. */
   async #followData(): Promise<void> {
+    const { data } = this.#components;
     if (this.#isOpening || !this.#current) return;
-    if (await this.#data?.look()) this.#isStale = true;
-    // A session that opened during the scan may have read the files before they changed.
-    if (!this.#isStale || this.#isOpening || !this.#current || !this.#run) return;
-    this.#isStale = false;
+    await data.look();
+    if (!data.isStale || this.#isOpening || !this.#current) return;
     const hadConverged = this.#current.hasConverged;
-    await this.#replace(this.#current, this.#run);
+    await this.#replace(this.#current);
     const session = this.#current as Session | undefined;
     if (hadConverged && session?.isImproving)
       this.#components.onEvent({ kind: 'resumed', round: session.view.head.height });
   }
 
-  async #replace(session: Session, run: SessionsRun): Promise<void> {
+  async #replace(session: Session): Promise<void> {
     this.#current = undefined;
     this.#reloads += 1;
     try {
       this.#closing = session.stop();
       await this.#closing;
-      await this.#openNext(run);
+      await this.open();
     } finally {
       this.#reloads -= 1;
     }
   }
 
-  async #openNext(run: SessionsRun): Promise<void> {
-    this.#opening = this.#open(run);
-    await this.#opening.catch((error: unknown) => this.#recover(error, run));
-  }
-
-  async #open(sessionsRun: SessionsRun): Promise<void> {
-    const { run, runId, graph, network, signal } = sessionsRun;
-    const { config } = this.#init;
-    const { store, limits, releases, onEvent, onOpen, onFailure } = this.#components;
+  async #open(): Promise<void> {
+    const { run, runId, graph, network, life } = this.#run;
+    const { config, store, clock, data, history, limits, rest, releases, status, onEvent } = this.#components;
+    const { signal } = life;
     signal.throwIfAborted();
     if (store.isRestored) this.#renewVoteKey('restored');
-    const openedMs = performance.now();
-    const data = this.#data as TrainingData;
-    await data.prepare();
+    const openedMs = clock.now();
+    const checked = await data.prepare();
     this.#isOpening = true;
-    this.#memory = engineMemory(limits.limits, this.#memory);
-    const readsData = this.#memory.needs === undefined && data.isUsable;
-    const own = readsData ? config : { ...config, data: [] };
+    history.memory = engineMemory(limits(), history.memory);
+    const readsData = history.memory.needs === undefined && checked !== undefined;
     const volunteers = isVolunteer(run, store, config);
     const isForHosts = run.pools && invitedRoleIn(store) === 'guest';
     const init: SessionInit = {
-      ports: this.#init.ports,
       run,
       runId,
       graph,
       // A device that ended the engine twice is not tried a third time.
-      config: this.#restarts > 1 ? { ...own, device: 'cpu' } : own,
+      config: history.restarts > 1 ? { ...config, device: 'cpu' } : config,
       role: run.founders.includes(store.identity.peer) ? 'member' : config.role,
       isVolunteer: volunteers,
       invitation: volunteers || !isForHosts ? store.getSetting(invitationSetting) : undefined,
       // What it costs must not be what ends the engine again.
-      measures: this.#restarts === 0 && readsData,
-      hasNewSets: this.#hasNewSets && this.#restarts === 0 && readsData,
+      measures: history.restarts === 0 && readsData,
+      hasNewSets: history.hasNewSets && history.restarts === 0 && readsData,
       // What it takes to follow the run is less, and nobody has a choice.
-      memory: readsData ? this.#memory : undefined,
-      dataRevision: data.revision,
+      memory: readsData ? history.memory : undefined,
+      data: readsData ? checked : undefined,
     };
     const components = {
-      store,
+      ...this.#components,
       network,
       signal,
       formatOf: (peer: PeerId) => releases.formatOf(peer),
-      onContribution: (contribution: Contribution) => this.#components.onContribution?.(contribution),
-      rates: () => limits.limits,
-      rests: () => limits.rest !== undefined,
+      onContribution: (contribution: Contribution) => status.wait.noteContribution(contribution),
+      rates: limits,
+      rests: () => rest.rest !== undefined,
       onBackoff: (pauseMs?: number) =>
-        limits.note({ reason: 'deltas-expire', until: Date.now() + (pauseMs ?? 0) }, pauseMs !== undefined),
-      onBudgetSpent: () => limits.note({ reason: 'budget-spent' }, true),
+        rest.note({ reason: 'deltas-expire', until: clock.wallMs() + (pauseMs ?? 0) }, pauseMs !== undefined),
+      onBudgetSpent: () => rest.note({ reason: 'budget-spent' }, true),
     };
     // A new round loop begins without a pause.
     components.onBackoff();
     const interim = new InterimSession(() => this.#openInterim(init, components));
     const session = await Session.open(init, {
       ...components,
-      masking: this.#components.masking?.(),
-      checkRows: this.#components.checkRows,
-      checkData: () => data.checkOpened(),
+      ...this.#extension,
       whenFree: () => interim.stop(),
       onEvent: (event) => {
         if (event.kind === 'reading') interim.note(event);
@@ -247,8 +191,8 @@ export class Sessions {
         if (event.kind === 'documents') data.noteLeft(event.left);
       },
       onFailure: (error) => {
-        if (performance.now() - openedMs > engineSteadyMs) this.#restarts = 0;
-        this.#recover(error, sessionsRun).catch((cause: unknown) => signal.aborted || onFailure(cause));
+        if (clock.now() - openedMs > engineSteadyMs) history.restarts = 0;
+        this.#recover(error).catch(life.fail);
       },
     }).finally(async () => {
       await interim.stop();
@@ -256,20 +200,18 @@ export class Sessions {
     });
     if (signal.aborted) await session.stop();
     else this.#current = session;
-    if (!session.hasFailed) data.noteOpened(performance.now() - openedMs);
-    this.#hasNewSets = false;
-    if (this.#leaving) session.leave();
-    onOpen();
+    if (!session.hasFailed) data.noteOpened(clock.now() - openedMs);
+    history.hasNewSets = false;
+    if (history.isLeaving) session.leave();
+    status.loopDelay.reset();
+    for (const each of this.#components.attachments()) each.onSession?.();
   }
 
   /** Follows and votes while text is read. If it fails, the peer is silent until the next session. */
-  async #openInterim(
-    init: SessionInit,
-    components: Omit<SessionComponents, 'onEvent' | 'onFailure'>,
-  ): Promise<Session> {
-    const { onEvent } = this.#components;
+  async #openInterim(init: SessionInit, components: SessionComponents): Promise<Session> {
+    const { history, onEvent } = this.#components;
     const session = await Session.open(
-      { ...init, config: { ...init.config, data: [] }, measures: false, hasNewSets: false },
+      { ...init, data: undefined, measures: false, hasNewSets: false },
       {
         ...components,
         onEvent: (event) => onEvent(event.kind === 'opened' ? { ...event, isReading: true } : event),
@@ -279,14 +221,14 @@ export class Sessions {
       },
     );
     if (!session.hasFailed) this.#current = session;
-    if (this.#leaving) session.leave();
+    if (history.isLeaving) session.leave();
     return session;
   }
 
   #renewVoteKey(reason: 'restored' | 'forgotten'): void {
-    const { store, onEvent } = this.#components;
+    const { store, history, onEvent } = this.#components;
     store.renewVoteKey();
-    this.#renewals += 1;
+    history.renewals += 1;
     onEvent({ kind: 'vote-key-renewed', reason });
   }
 
@@ -294,32 +236,33 @@ export class Sessions {
    * An engine that died is started again from the store, and so is a replica that lacks some of its votes, with a new
    * vote key. Any other failure, or too many, ends the peer, unless changed data explain it.
    */
-  async #recover(error: unknown, run: SessionsRun): Promise<void> {
-    const { signal } = run;
+  async #recover(error: unknown): Promise<void> {
+    const { signal } = this.#run.life;
     signal.throwIfAborted();
     this.#current = undefined;
-    const { limits, onEvent } = this.#components;
+    const { clock, data, history, rest, onEvent } = this.#components;
     const { code, message } = error as Error & { readonly code?: string };
-    if (code === 'skipped-ahead') return this.#openNext(run);
+    if (code === 'skipped-ahead') return this.open();
     if (code === 'forgotten') {
-      const waitMs = renewVoteKeyMs * (renewVoteKeyGrowth ** this.#renewals - 1);
-      await sleep(Math.min(renewVoteKeyMaxMs, waitMs), signal);
+      const waitMs = renewVoteKeyMs * (renewVoteKeyGrowth ** history.renewals - 1);
+      await sleep(clock, Math.min(renewVoteKeyMaxMs, waitMs), signal);
       this.#renewVoteKey('forgotten');
     } else {
-      const less = this.#memory && lessMemory(error as FactError<string>, this.#memory, this.#engineMemory);
-      this.#memory = less ?? this.#memory;
+      const less =
+        history.memory && lessMemory(error as FactError<string>, history.memory, history.engineBytes ?? 0);
+      history.memory = less ?? history.memory;
       if (less?.needs === undefined) {
         // There are only so many ways to take less.
-        if (!less || less.waysPassed > waysToStepMax) this.#restarts += 1;
-        if (code !== 'engine-died' || this.#restarts > engineRestartsMax) {
-          if (!(await this.#data?.excuses(error))) throw error;
-          this.#restarts = 0;
-          return this.#openNext(run);
+        if (!less || less.waysPassed > waysToStepMax) history.restarts += 1;
+        if (code !== 'engine-died' || history.restarts > engineRestartsMax) {
+          if (!(await data.excuses(error))) throw error;
+          history.restarts = 0;
+          return this.open();
         }
         onEvent({ kind: 'engine-restarted', reason: message });
-        await sleep(1_000 * Math.max(1, this.#restarts), signal);
-      } else limits.note({ reason: 'memory', needs: less.needs }, true);
+        await sleep(clock, 1_000 * Math.max(1, history.restarts), signal);
+      } else rest.note({ reason: 'memory', needs: less.needs }, true);
     }
-    await this.#openNext(run);
+    await this.open();
   }
 }

@@ -2,33 +2,33 @@
  * The state of a peer's data files, through all sessions and amendments of a process: whether they have changed, and can
  * be trained on. Their protection is checked before an engine reads them, after it has, and when a privacy ledger changes.
  */
+
 import { basename, join } from 'node:path';
-import { EngineError, type RunConfig } from '@murmuration/base';
+import { EngineError } from '@murmuration/base';
 import { dataRevision, eraseRemoved, type LeftFile, passedOverReason } from '@murmuration/datasets';
-import { lockFolder, type Store, StoreError } from '@murmuration/store';
+import { lockFolder, StoreError } from '@murmuration/store';
 import { PeerError } from '../errors.ts';
-import type { PeerEvent } from '../events/peer-event.ts';
+import { inheritedPaths } from '../inherited-data.ts';
 import type { LimitsWatch } from '../limits/limits-watch.ts';
+import { trainsWith } from '../peer-config.ts';
 import { ledgerOf, protectionRevision } from '../privacy/protected-data.ts';
+import type { ProcessScope } from '../running/process-scope.ts';
 import { DataWatch } from './data-watch.ts';
 
-export interface TrainingDataInit {
-  readonly paths: readonly string[];
-  /** Whether the peer used them before an upgrade: if all their files are skipped, it still votes. */
-  readonly isInherited?: boolean;
-  readonly addsNoise: boolean;
-  /** No amendment changes the kind of data, or the sites. */
-  readonly run: Pick<RunConfig, 'data' | 'sites'>;
-  /** Repeats what a start checks of the data, and throws if they must not be trained on. */
-  check(): Promise<void>;
+const checked: unique symbol = Symbol('checked');
+
+/** A revision of the data files that may be trained on. Only `TrainingData.prepare` can make one. */
+export interface CheckedData {
+  readonly [checked]: true;
+  readonly paths: string[];
+  readonly revision: string;
+  readonly isTrainedOn: boolean;
+  /** When an engine has read the files, which may take hours, and before it uses them. Throws if it must not. */
+  checkAgain(): Promise<void>;
 }
 
-export interface TrainingDataComponents {
-  readonly store: Store;
-  readonly limits: Pick<LimitsWatch, 'note'>;
-  /** That of the current run. */
-  signal(): AbortSignal;
-  readonly onEvent: (event: PeerEvent) => void;
+interface TrainingDataComponents extends ProcessScope {
+  readonly rest: Pick<LimitsWatch, 'note'>;
 }
 
 /** Errors that show only when a sample is drawn, long after the files were opened. */
@@ -44,33 +44,36 @@ async function eraseInBaseline(folder: string): Promise<void> {
 }
 
 export class TrainingData {
-  readonly #init: TrainingDataInit;
+  readonly #check: () => Promise<void>;
   readonly #components: TrainingDataComponents;
   readonly #watch: DataWatch;
   /** `first`: the files of the start are being opened. `changed`: others are. `reloaded`: others are open. */
   #state: 'first' | 'loaded' | 'changed' | 'reloaded' | 'unusable' = 'first';
+  /** Whether the next session is due. One that opened during a scan may have read the files before they changed. */
+  isStale = false;
   #left = new Set<string>();
   /** The revision of the privacy ledgers at the last check of an open engine. */
   #protection: string | undefined;
 
-  constructor(init: TrainingDataInit, components: TrainingDataComponents) {
-    const { store, signal } = components;
-    const withSiblings = init.run.data.kind === 'arrays';
-    this.#init = init;
+  /** `check` repeats what a start checks of the data, and throws if they must not be trained on. */
+  constructor(check: () => Promise<void>, components: TrainingDataComponents) {
+    const { store, config, clock, life, settings } = components;
+    this.#check = check;
     this.#components = components;
     this.#watch = new DataWatch({
       scan: () =>
-        dataRevision(init.paths, {
+        dataRevision(config.data, {
           ignored: [store.directory, ledgerOf(store)],
-          withSiblings,
-          signal: signal(),
+          withSiblings: settings()?.data.kind === 'arrays',
+          signal: life.signal,
         }),
-      now: () => performance.now(),
+      now: () => clock.now(),
     });
   }
 
-  get revision(): string {
-    return this.#watch.revision;
+  /** The sums of secure aggregation must all be of the same rows. */
+  get #isFrozen(): boolean {
+    return this.#components.settings()?.sites !== undefined;
   }
 
   get isChanging(): boolean {
@@ -82,40 +85,51 @@ export class TrainingData {
     return this.#state !== 'unusable';
   }
 
-  /** To be called now and then; true when the next session is due. */
-  async look(): Promise<boolean> {
+  /** To be called now and then. */
+  async look(): Promise<void> {
+    if (await this.#hasChanged()) this.isStale = true;
+  }
+
+  async #hasChanged(): Promise<boolean> {
     try {
       if (
         this.isUsable &&
         this.#protection !== undefined &&
         this.#protection !== (await protectionRevision(this.#components.store))
       )
-        await this.checkOpened();
+        await this.#checkOpened();
     } catch (error) {
       if (!(await this.excuses(error))) throw error;
       return true;
     }
-    // The sums of secure aggregation must all be of the same rows.
-    if (this.#init.run.sites || !(await this.#watch.look())) return false;
+    if (this.#isFrozen || !(await this.#watch.look())) return false;
     this.#noteChange();
     return true;
   }
 
-  /** Before each session, while no engine runs. */
-  async prepare(): Promise<void> {
-    const { directory } = this.#components.store;
+  /** Before each session, while no engine runs. Returns nothing while the data are unusable. */
+  async prepare(): Promise<CheckedData | undefined> {
+    const { store, config } = this.#components;
+    this.isStale = false;
     if (this.#state === 'first' || this.#state === 'changed') await this.#watch.accept();
-    else if (this.isUsable && !this.#init.run.sites && (await this.#watch.accept())) this.#noteChange();
-    await eraseRemoved(join(directory, 'engine', 'texts'));
-    await eraseInBaseline(join(directory, 'alone'));
-    if (this.isUsable) await this.#init.check();
+    else if (this.isUsable && !this.#isFrozen && (await this.#watch.accept())) this.#noteChange();
+    await eraseRemoved(join(store.directory, 'engine', 'texts'));
+    await eraseInBaseline(join(store.directory, 'alone'));
+    if (!this.isUsable) return undefined;
+    await this.#check();
+    return {
+      [checked]: true,
+      paths: config.data,
+      revision: this.#watch.revision,
+      isTrainedOn: trainsWith(config),
+      checkAgain: () => this.#checkOpened(),
+    };
   }
 
-  /** When an engine has read the files, which may take hours, and before it uses them. Throws as `check`. */
-  async checkOpened(): Promise<void> {
-    if (this.#init.addsNoise) return;
+  async #checkOpened(): Promise<void> {
+    if (this.#components.config.privacy) return;
     this.#protection = await protectionRevision(this.#components.store);
-    await this.#init.check();
+    await this.#check();
   }
 
   /** Text files that cannot be read are skipped, and the others are trained on. */
@@ -132,15 +146,18 @@ export class TrainingData {
     if (this.#state !== 'changed') return;
     this.#state = 'reloaded';
     this.#watch.noteLoad(tookMs);
-    this.#components.limits.note({ reason: 'data' }, false);
+    this.#components.rest.note({ reason: 'data' }, false);
   }
 
   /** Whether a change of the files or their protection, or an upgrade, explains the error that would end the peer. Then the next session can open. */
   async excuses(error: unknown): Promise<boolean> {
-    if (this.#init.run.sites || this.#components.signal().aborted) return false;
+    const { store, config, life } = this.#components;
+    if (this.#isFrozen || life.signal.aborted) return false;
     if (error instanceof PeerError && error.code === 'data-protected') return this.#pause(error);
     const isOfEngine = error instanceof EngineError;
-    const isOfUpgrade = this.#init.isInherited && isOfEngine && Number(error.facts.skippedFiles) > 0;
+    // If all files that the peer used before an upgrade are skipped, it still votes.
+    const isInherited = inheritedPaths(store, config).some((path) => config.data.includes(path));
+    const isOfUpgrade = isInherited && isOfEngine && Number(error.facts.skippedFiles) > 0;
     if ((this.#state === 'first' && !isOfUpgrade) || !this.isUsable) return false;
     // Arrays and images are read in place, so the engine may meet a change before the watch does.
     if (isOfEngine && this.#state !== 'changed' && (await this.#watch.accept())) {
@@ -153,10 +170,10 @@ export class TrainingData {
   }
 
   #pause({ message }: Error): true {
-    const { limits, onEvent } = this.#components;
+    const { rest, onEvent } = this.#components;
     this.#state = 'unusable';
     onEvent({ kind: 'data-unusable', reason: message });
-    limits.note({ reason: 'data' }, true);
+    rest.note({ reason: 'data' }, true);
     return true;
   }
 

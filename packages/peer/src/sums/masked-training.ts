@@ -13,6 +13,7 @@ import type { ReplicaView } from '@murmuration/protocol';
 import { decodeStep, encodeStep, SecureError, type StepSums } from '@murmuration/secure';
 import type { Store } from '@murmuration/store';
 import type { SiteGradient, SiteTrainer } from '@murmuration/training';
+import type { Clock } from '../clock.ts';
 import { engineBehindMs, roundAttemptsMax } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
@@ -22,6 +23,7 @@ export interface MaskedTrainingComponents {
   readonly sums: StepSums;
   readonly engine: SiteTrainer & Pick<Engine, 'encode'>;
   readonly store: Pick<Store, 'getSetting' | 'putSetting'>;
+  readonly clock: Clock;
   readonly signal: AbortSignal;
   view(): ReplicaView;
   rests(): boolean;
@@ -153,12 +155,12 @@ export class MaskedTraining implements LocalTrainer {
   }
 
   async #trainChain(hasEnded: () => boolean): Promise<void> {
-    const { sums, engine, store, view, approveAnswer, isImproving, onGradient } = this.#components;
+    const { sums, engine, store, clock, view, approveAnswer, isImproving, onGradient } = this.#components;
     const range = { sites: sums.sites.length, bound: this.#run.inner.clipNorm };
     await approveAnswer();
     while ((await engine.beginSummedSteps(view().head.block)) !== view().head.block) {
       if (hasEnded()) return;
-      await new Promise((resolve) => setTimeout(resolve, engineBehindMs));
+      await new Promise<void>((resolve) => clock.at(clock.now() + engineBehindMs, resolve));
     }
     const { head, schedule } = view();
     const hasMoved = (): boolean => hasEnded() || view().head.block !== head.block;

@@ -1,14 +1,13 @@
-import type { Network } from '@murmuration/network';
 import type { FeedNetwork } from '@murmuration/network/internal';
 import { SecureError, type StepSums } from '@murmuration/secure';
 
 /** Carries the statements of masked training between peers, until the network stops. */
 export function exchangeSteps(
   steps: StepSums,
-  network: Network,
+  network: FeedNetwork,
   onError: (error: unknown) => void,
 ): Promise<void> {
-  return (network as FeedNetwork).carryFeeds({
+  return network.carryFeeds({
     sites: steps.sites,
     bytesMax: steps.bytesMax,
     statementsOf: (site) => steps.statementsOf(site),

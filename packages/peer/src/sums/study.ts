@@ -31,7 +31,7 @@ interface StudyInit {
   readonly sites: readonly PeerId[];
 }
 
-interface StudyComponents extends Pick<SumExchangeComponents, 'network' | 'signal'> {
+interface StudyComponents extends Pick<SumExchangeComponents, 'clock' | 'network' | 'signal'> {
   readonly store: Pick<Store, 'identity' | 'entries' | 'getSetting' | 'putSetting'>;
   /** Absent at a peer without data, which only relays. */
   readonly rows: Pick<FrozenRows, 'approveAnswer'> | undefined;
@@ -67,7 +67,7 @@ export class Study {
   }
 
   private constructor(init: StudyInit, components: StudyComponents, transcripts: readonly Uint8Array[]) {
-    const { store, rows, network, signal } = components;
+    const { store, rows } = components;
     this.#init = init;
     this.#components = components;
     this.#sums = new SecureSums(
@@ -77,9 +77,8 @@ export class Study {
     for (const transcript of transcripts) this.#sums.takeTranscript(transcript);
     this.#stored = transcripts.length;
     this.exchange = new SumExchange(store.identity.peer, {
+      ...components,
       sums: this.#sums,
-      network,
-      signal,
       onTaken: () => this.#advance(),
       onError: (error) => this.#fail(error),
     });
@@ -88,7 +87,7 @@ export class Study {
   get status(): NonNullable<PeerStatus['secure']> {
     const { sums, missing } = this.#sums;
     const turn = this.#turn;
-    const isOverdue = turn?.query && performance.now() - turn.sinceMs > siteMissingMs;
+    const isOverdue = turn?.query && this.#components.clock.now() - turn.sinceMs > siteMissingMs;
     return {
       sites: this.#init.sites.length,
       sums: sums.length,
@@ -107,9 +106,10 @@ export class Study {
   #missingInTraining(): readonly PeerId[] {
     const { steps, session } = this.#components;
     const change = steps.changed();
-    if (this.#awaited?.change !== change) this.#awaited = { change, sinceMs: performance.now() };
+    if (this.#awaited?.change !== change) this.#awaited = { change, sinceMs: this.#components.clock.now() };
     const isOverdue =
-      performance.now() - this.#awaited.sinceMs > (steps.absent.length > 0 ? siteMissingMs : siteSlowMs);
+      this.#components.clock.now() - this.#awaited.sinceMs >
+      (steps.absent.length > 0 ? siteMissingMs : siteSlowMs);
     return isOverdue && session()?.finalRound === undefined ? steps.missing : [];
   }
 
@@ -140,7 +140,7 @@ export class Study {
       tensors: readLedgerEntry(entry.bytes, this.#init.runId).tensors,
     };
     const query = this.#init.data && nextQuery(this.#init.data, sums, final);
-    this.#turn = { step: sums.length, round: final?.round, query, sinceMs: performance.now() };
+    this.#turn = { step: sums.length, round: final?.round, query, sinceMs: this.#components.clock.now() };
     return this.#turn;
   }
 

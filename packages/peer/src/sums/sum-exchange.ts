@@ -2,6 +2,7 @@
  * Copies statements and transcripts between neighbors. After each change a peer exchanges inventories with all of them, as
  * notices, and both sides pull what they lack, as blobs. An inventory is only a hint: it is not signed, kept or forwarded.
  */
+
 import { type Cid, decodeCbor, encodeCbor, type PeerId, parseCid } from '@murmuration/base';
 import type { Network, Notices } from '@murmuration/network';
 import {
@@ -14,6 +15,7 @@ import {
 } from '@murmuration/secure';
 import { equals } from 'uint8arrays/equals';
 import * as z from 'zod';
+import type { Clock } from '../clock.ts';
 import { badInventoryMs, inventoryBytesMax } from '../defaults.ts';
 import { SumBlobs } from './sum-blobs.ts';
 
@@ -53,6 +55,7 @@ interface Offer {
 }
 
 export interface SumExchangeComponents {
+  readonly clock: Clock;
   readonly sums: SecureSums;
   readonly network: Pick<Network, 'connected' | 'exchangeNotices' | 'fetchBlob'>;
   readonly signal: AbortSignal;
@@ -92,7 +95,7 @@ export class SumExchange implements Notices {
     neighbor.sums = inventory.transcripts.length;
     // A pull may fail, and inventories may overtake each other.
     neighbor.isDue ||= offers.length > 0 || neighbor.sums < this.#components.sums.sums.length;
-    if (performance.now() >= neighbor.ignoredUntilMs)
+    if (this.#components.clock.now() >= neighbor.ignoredUntilMs)
       for (const offer of offers) this.#pull(from, neighbor, offer).catch(this.#components.onError);
     return true;
   }
@@ -179,7 +182,7 @@ export class SumExchange implements Notices {
     } catch (error) {
       if (!(error instanceof SecureError && error.code === 'bad-message')) throw error;
     } finally {
-      if (isNew()) neighbor.ignoredUntilMs = performance.now() + badInventoryMs;
+      if (isNew()) neighbor.ignoredUntilMs = this.#components.clock.now() + badInventoryMs;
       onTaken();
     }
   }

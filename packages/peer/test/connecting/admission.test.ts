@@ -41,10 +41,7 @@ function admissionOf(t: TestContext, name: string) {
   const deeds: string[] = [];
   const events: PeerEvent[] = [];
   const admission = new Admission({ allow: null, store, onEvent: (event) => events.push(event) });
-  t.after(() => {
-    admission.stop();
-    store.close();
-  });
+  t.after(() => store.close());
   admission.start({
     connected: () => [friend, guest],
     dropRefused: () => deeds.push('drop'),

@@ -8,7 +8,7 @@ const viewAt = (height: number) =>
   ({ head: { block: 'block' as Cid, height }, members: [hub, ada], phase: 'running' }) as const;
 
 test("RoundWaitWatch counts the round's deltas, and those of guests in a trusted run only", () => {
-  const watch = new RoundWaitWatch();
+  const watch = new RoundWaitWatch(() => Date.now());
   watch.noteContribution({ author: ada, baseHeight: 2 });
   watch.noteContribution({ author: guest, baseHeight: 3 });
   watch.noteContribution({ author: guest, baseHeight: 2 });
@@ -19,7 +19,7 @@ test("RoundWaitWatch counts the round's deltas, and those of guests in a trusted
 
 test('RoundWaitWatch lists a member that is not connected while its messages arrive', (t) => {
   t.mock.timers.enable({ apis: ['Date'] });
-  const watch = new RoundWaitWatch();
+  const watch = new RoundWaitWatch(() => Date.now());
   watch.noteMessageOfMember(hub);
   watch.noteMessageOfMember(ada);
   watch.look(viewAt(3), [hub], true);

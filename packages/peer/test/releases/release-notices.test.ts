@@ -40,7 +40,7 @@ test('ReleaseNotices keep what founders say, pass it on, and show nothing that t
     );
   const told: string[] = [];
   const events: PeerEvent[] = [];
-  const notices = new ReleaseNotices({
+  const notices = new ReleaseNotices(run, {
     store,
     network: () => ({
       connected: () => [identity.peer],
@@ -49,9 +49,7 @@ test('ReleaseNotices keep what founders say, pass it on, and show nothing that t
     onEvent: (event) => events.push(event),
   });
   const other = signExclusion({ ...founder, peer: identity.peer, state: 'excluded', number: 1 }, sign);
-  assert.equal(notices.notices.take(identity.peer, [release(10)]), true, 'the run is not known yet');
   assert.deepEqual(notices.notices.list(), []);
-  notices.open(run);
   assert.equal(notices.notices.take(identity.peer, [release(10), other, Uint8Array.of(1)]), true);
   assert.deepEqual([notices.notices.list(), told.length], [[release(10)], 1]);
   const forged = release(20);

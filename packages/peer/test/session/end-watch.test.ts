@@ -7,6 +7,7 @@ import type { PeerId } from '@murmuration/base';
 import type { Engine } from '@murmuration/engine';
 import type { ReplicaEvent, ReplicaView } from '@murmuration/protocol';
 import { openStore } from '@murmuration/store';
+import { systemClock } from '../../src/clock.ts';
 import { readCommand } from '../../src/commands/commands.ts';
 import { type PeerEvent, parsePeerConfig, writeWantedEnd } from '../../src/index.ts';
 import { putOutcome } from '../../src/outcome.ts';
@@ -33,7 +34,10 @@ test('EndWatch says nothing of another end while no quorum would understand it',
     { config, run: { quorum: 'crash' }, measures: false },
     {
       store,
-      resting: createRestingEngine({} as Engine, () => Promise.reject(new Error('nobody calls it'))),
+      clock: systemClock,
+      resting: createRestingEngine(systemClock, {} as Engine, () =>
+        Promise.reject(new Error('nobody calls it')),
+      ),
       view: () => ({ phase: 'running', voters, end, endings: [] }) as unknown as ReplicaView,
       post: (event) => posted.push(event),
       formatOf: (peer) => formats.get(peer),
@@ -73,7 +77,8 @@ test('EndWatch tells of convergence again when a late delta has made one more ro
     { config: parsePeerConfig({ directory }), run: { quorum: 'crash' }, measures: false },
     {
       store,
-      resting: createRestingEngine(engine, async () => engine),
+      clock: systemClock,
+      resting: createRestingEngine(systemClock, engine, async () => engine),
       view: () => view as unknown as ReplicaView,
       post: () => undefined,
       formatOf: () => undefined,
@@ -96,7 +101,7 @@ test('createRestingEngine begins another process for the next call, and keeps th
       close: async () => void calls.push(`${name} close`),
     }) as unknown as Engine;
   let begun = 0;
-  const { engine, restAfter } = createRestingEngine(engineOf('first'), async () => {
+  const { engine, restAfter } = createRestingEngine(systemClock, engineOf('first'), async () => {
     await new Promise(setImmediate);
     return engineOf(`engine ${++begun}`);
   });
@@ -158,7 +163,8 @@ for (const [kind, quizzed, expected] of [
         },
         {
           store,
-          resting: createRestingEngine(engine, async () => engine),
+          clock: systemClock,
+          resting: createRestingEngine(systemClock, engine, async () => engine),
           view: () => view,
           onEvent: (event) => calls.push(event.kind),
         },

@@ -7,6 +7,7 @@ import { SecureSums, valuesMax } from '@murmuration/secure';
 import { openStore, verifySignature } from '@murmuration/store';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';
 import { until } from '../../../../test/until.ts';
+import { systemClock } from '../../src/clock.ts';
 import { SumExchange } from '../../src/sums/sum-exchange.ts';
 
 test('SumExchange carries the longest vectors through a hub, beside a neighbor that offers garbage', async (t) => {
@@ -36,6 +37,7 @@ test('SumExchange carries the longest vectors through a hub, beside a neighbor t
     );
     t.after(() => network.stop());
     const exchange = new SumExchange(self.peer, {
+      clock: systemClock,
       sums,
       network,
       signal: t.signal,

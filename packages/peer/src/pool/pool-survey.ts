@@ -20,7 +20,7 @@ export class PoolSurvey {
   async look(
     members: readonly PeerId[],
     network: Pick<PoolNetwork, 'askPool'>,
-    nowMs: number = performance.now(),
+    nowMs: number,
   ): Promise<void> {
     if (nowMs - this.#askedMs < poolSurveyMs) return;
     this.#askedMs = nowMs;

@@ -4,7 +4,7 @@ import type { RunConfig } from '@murmuration/base';
 import type { Store } from '@murmuration/store';
 import { PeerError } from '../errors.ts';
 import { type PeerConfig, trainsWith } from '../peer-config.ts';
-import { isVolunteer } from '../pool/pool-role.ts';
+import { isVolunteer } from './pool-role.ts';
 
 const refusal = (reason: string): PeerError =>
   new PeerError(`Cannot host a pool: ${reason}`, { code: 'bad-settings' });

@@ -15,17 +15,12 @@ function isOfRun(notice: Uint8Array, runId: Cid): boolean {
   }
 }
 
-/** Takes only the statements of the run that the peer has entered, and none between two runs. */
-export const withinRun = (notices: Notices, entered: () => Cid | undefined): Notices => ({
+/** Takes only the statements of this run. */
+export const withinRun = (notices: Notices, runId: Cid): Notices => ({
   list: () => notices.list(),
-  take(from, received) {
-    const runId = entered();
-    return (
-      !runId ||
-      notices.take(
-        from,
-        received.filter((notice) => isOfRun(notice, runId)),
-      )
-    );
-  },
+  take: (from, received) =>
+    notices.take(
+      from,
+      received.filter((notice) => isOfRun(notice, runId)),
+    ),
 });

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { encodeCbor, type PeerId } from '@murmuration/base';
-import { poolSurveyMs } from '../../src/defaults.ts';
-import { PoolSurvey } from '../../src/events/pool-survey.ts';
+import { poolSurveyMs } from '../src/defaults.ts';
+import { PoolSurvey } from '../src/pool/pool-survey.ts';
 
 test("PoolSurvey asks now and then, and keeps only a silent host's merged work", async () => {
   const [survey, host] = [new PoolSurvey(), 'host' as PeerId];

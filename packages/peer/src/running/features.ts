@@ -1,0 +1,43 @@
+import { attachAmendments } from '../amendment/attach-amendments.ts';
+import { type Admission, attachAdmission } from '../connecting/admission.ts';
+import { ClassOrderCheck } from '../connecting/class-order.ts';
+import { hasContributed } from '../ledger/has-contributed.ts';
+import { attachNicknames } from '../nicknames/nickname-notices.ts';
+import { OwnKeeper } from '../parts/own-keeper.ts';
+import { trainsWith } from '../peer-config.ts';
+import { PoolLink } from '../pool/pool-link.ts';
+import { hasHadPrivacy } from '../privacy/protected-data.ts';
+import { attachReleases } from '../releases/release-notices.ts';
+import { attachSums } from '../sums/attach-sums.ts';
+import type { FrozenRowsInit } from '../sums/frozen-rows.ts';
+import type { PeerScope, ProcessAttachment } from './attachment.ts';
+
+/** In the order of their notices: an exchange that is too large drops the last ones. */
+export const attachFeatures = (
+  init: FrozenRowsInit,
+  peer: PeerScope,
+  admission: Admission,
+): readonly ProcessAttachment[] => [
+  attachAmendments(peer),
+  attachAdmission(admission, peer),
+  attachSums(init, peer),
+  attachReleases(peer),
+  attachClassOrder(peer),
+  new OwnKeeper(peer),
+  attachNicknames(init.runId, admission, peer),
+  new PoolLink(peer),
+];
+
+function attachClassOrder(peer: PeerScope): ProcessAttachment {
+  const { config, store, settings } = peer;
+  const [self, heightAtStart] = [store.identity.peer, store.lastHeight() ?? 0];
+  return new ClassOrderCheck(
+    { self, sends: trainsWith(config) && !config.privacy && !config.sites && !hasHadPrivacy(store) },
+    {
+      ...peer,
+      // An observer's labels train nothing.
+      founders: () => (trainsWith(config) ? (settings()?.founders ?? []) : []),
+      hasContributed: () => hasContributed(store, self, heightAtStart),
+    },
+  );
+}

@@ -1,0 +1,41 @@
+import type { Engine, EngineInit, EngineState } from '@murmuration/engine';
+import type { SiteEngine } from '@murmuration/engine/internal';
+import { genesisBlockId } from '@murmuration/protocol';
+import { refuseTrainerWithoutClip } from '../check-trainer.ts';
+import { PeerError } from '../errors.ts';
+import type { Ports } from '../ports.ts';
+import { loggedCalls } from './logged.ts';
+import type { CheckedData } from './training-data.ts';
+
+export interface OpenEngineComponents extends Pick<Ports, 'createEngine'> {
+  /** Resolves when nobody else uses the engine's checkpoint. */
+  whenFree?(): Promise<void>;
+  /** Throws if what an engine has read must not be used. */
+  checkEngine?(engine: SiteEngine): Promise<void>;
+}
+
+/** The one way to an engine of a running peer. Without checked data it only follows the run. */
+export async function openEngine(
+  init: Omit<EngineInit, 'data' | 'dataRevision'>,
+  data: CheckedData | undefined,
+  { createEngine, whenFree, checkEngine }: OpenEngineComponents,
+): Promise<{ readonly engine: Engine; readonly state: EngineState }> {
+  const created = createEngine({ ...init, data: data?.paths ?? [], dataRevision: data?.revision });
+  const engine = loggedCalls(await created.catch(refuseTrainerWithoutClip), 'peer:engine');
+  try {
+    await whenFree?.();
+    const state = await engine.open(genesisBlockId(init.runId));
+    if (!data?.isTrainedOn) return { engine, state };
+    if (init.privacy && !state.privacy)
+      throw new PeerError(
+        'Cannot keep the privacy guarantee: the engine does not train with differential privacy.',
+        { code: 'privacy-not-kept' },
+      );
+    await data.checkAgain();
+    await checkEngine?.(engine as SiteEngine);
+    return { engine, state };
+  } catch (error) {
+    await engine.close().catch(() => undefined);
+    throw error;
+  }
+}
