@@ -10,7 +10,7 @@ export function peerInWords({ kind, peer, run, round }: Omit<BackupFacts, 'link'
 
 const onlyMemberNote = `- This peer is the run's only member. Start it while other peers of the run are connected, so that it downloads the
   rounds after the backup. Otherwise it resumes from the backup, and peers with later rounds must join again with a
-  new data directory.`;
+  new data directory. Volunteers of a pool do not serve rounds to their host.`;
 
 /** What somebody must know who has made a folder of a backup. */
 export function restoredInWords(directory: string, facts: Restored): string {
