@@ -40,6 +40,11 @@ export function volunteerParts(volunteer: Volunteer, roundMs?: number): readonly
         `your turn in about ${roundMs ? formatDuration(volunteer.rounds * roundMs) : counted(volunteer.rounds, 'round')}`,
       ];
     case 'placed':
+      if (volunteer.isForked)
+        return [
+          `not training: the rounds of ${shortName(volunteer.host)} do not continue this peer's ledger`,
+          'if the host was restored from a backup, join again with a new --store',
+        ];
       return [
         `in the pool of ${shortName(volunteer.host)}`,
         volunteer.isInvited ? 'invited' : 'without an invitation: capped weight',

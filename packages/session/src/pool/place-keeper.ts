@@ -51,6 +51,8 @@ export class PlaceKeeper {
   /** When a block last came, or another member had none either. */
   #upToDateMs = 0;
   #turn = 0;
+  /** Answers in a row whose entries the replica did not take. */
+  #rejected = 0;
   /** A host that answered and then became unreachable: it may have kept the place or position. */
   #former: PeerId | undefined;
   /** Of the newest offer; canceled on leaving its host. */
@@ -189,7 +191,11 @@ export class PlaceKeeper {
   ): Task<Reason | undefined> {
     const { clock, pool, view } = this.#components;
     pool.useSources({ host, neighbors });
-    this.#set({ state: 'placed', host, isInvited }, { host, height, dueMs: clock.now() + dueMs });
+    const isForked = this.#rejected > missedPollsMax;
+    this.#set(
+      { state: 'placed', host, isInvited, ...(isForked && { isForked }) },
+      { host, height, dueMs: clock.now() + dueMs },
+    );
     // The next poll would return at once.
     if (height > view().known && !(yield* this.#follow(host)))
       yield* sleep(
@@ -231,6 +237,7 @@ export class PlaceKeeper {
     post({ kind: 'synced', from, entries });
     yield clock.nextTurn();
     if (view().known > known) this.#upToDateMs = clock.now();
+    this.#rejected = view().known > known ? 0 : this.#rejected + 1;
     return view().known > known;
   }
 

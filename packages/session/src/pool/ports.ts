@@ -80,7 +80,13 @@ export type VolunteerState =
   /** No member takes this volunteer, or it rests: it follows the ledger without training. */
   | { readonly state: 'no-host' | 'resting' }
   | { readonly state: 'queued'; readonly host: PeerId; readonly position: number; readonly rounds: number }
-  | { readonly state: 'placed'; readonly host: PeerId; readonly isInvited: boolean };
+  | {
+      readonly state: 'placed';
+      readonly host: PeerId;
+      readonly isInvited: boolean;
+      /** The host keeps serving rounds that do not continue this peer's ledger. */
+      readonly isForked?: true;
+    };
 
 /** The totals are those of its receipts from all hosts. */
 export type VolunteerStatus = VolunteerState & Pick<PoolSummary, 'mergedDeltas' | 'mergedTokens'>;
