@@ -49,4 +49,21 @@ export const loopMutants: readonly Mutant[] = [
       ),
     ],
   },
+  {
+    name: 'rounds continue while founders sign',
+    breaks: 'G4',
+    plan: 'amend-rivals',
+    replacements: [
+      replacing(
+        'session/src/amendment/round-hold.ts',
+        'RoundHold',
+        (original) =>
+          class extends original {
+            override get isHeld(): boolean {
+              return false;
+            }
+          },
+      ),
+    ],
+  },
 ];

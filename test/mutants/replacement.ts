@@ -32,6 +32,7 @@ interface Modules {
   'protocol/src/state.ts': typeof import('../../packages/protocol/src/state.ts');
   'protocol/src/statements/certificate.ts': typeof import('../../packages/protocol/src/statements/certificate.ts');
   'protocol/src/statements/evidence.ts': typeof import('../../packages/protocol/src/statements/evidence.ts');
+  'session/src/amendment/round-hold.ts': typeof import('../../packages/session/src/amendment/round-hold.ts');
   'session/src/engine-lane.ts': typeof import('../../packages/session/src/engine-lane.ts');
   'parameters/src/pool/weights.ts': typeof import('../../packages/parameters/src/pool/weights.ts');
   'session/src/pool/accounts.ts': typeof import('../../packages/session/src/pool/accounts.ts');

@@ -50,6 +50,7 @@ export const seeds: Readonly<Record<string, number>> = {
   'a roll-back keeps the newest parameters': 0,
   'the round loop reorders calls to the engine': 0,
   'the round loop publishes before it persists': 0,
+  'rounds continue while founders sign': 1,
   'a poll moves a volunteer to the end of the queue': 0,
   'a host shows the position as the wait': 0,
   'a queued volunteer trains': 0,

@@ -1,12 +1,11 @@
 /** For our other packages only: any release may change these. */
 
 export { rendezvousHosts } from '@murmuration/network/internal';
-export type { RegisteredVolunteer } from '@murmuration/session/internal';
+export { holdLeaseMs, matchingSuccessor, type RegisteredVolunteer } from '@murmuration/session/internal';
 export { lastSurvey } from './amendment/head-survey.ts';
 export {
   alreadySigned,
   forkAt,
-  matchingSuccessor,
   noteAmendment,
   ownAmendment,
   signSuccession,
@@ -15,7 +14,6 @@ export {
 } from './amendment/own-amendment.ts';
 export { type Clock, systemClock } from './clock.ts';
 export { consentedNodes, rendezvousOf } from './connecting/rendezvous.ts';
-export { holdLeaseMs } from './defaults.ts';
 export { afterHold, shortestRoundSeconds } from './founding/pool-settings.ts';
 export { applyStored } from './history/apply-stored.ts';
 export { chosenRound } from './history/chosen-round.ts';

@@ -3,10 +3,10 @@ import type { Cid, PeerId } from '@murmuration/base';
 import { genesisHeightOf } from '@murmuration/base/internal';
 import type { Network } from '@murmuration/network';
 import { type ReplicaView, readLedgerEntry } from '@murmuration/protocol';
+import { type NamedRun, successionExchangeMs } from '@murmuration/session/internal';
 import type { Store } from '@murmuration/store';
-import { successionExchangeMs } from '../defaults.ts';
+import type { Clock } from '../clock.ts';
 import { getJson, putJson } from '../json-settings.ts';
-import type { NamedRun } from './own-amendment.ts';
 
 const setting = 'head-survey';
 
@@ -22,9 +22,10 @@ export interface HeadSurvey {
 
 interface SurveyComponents {
   readonly store: Store;
-  readonly network: Pick<Network, 'fetchEntries'>;
+  readonly clock: Clock;
   readonly signal: AbortSignal;
-  view(): Pick<ReplicaView, 'known' | 'behind' | 'recovery'> | undefined;
+  network(): Pick<Network, 'fetchEntries'> | undefined;
+  session(): { readonly view: Pick<ReplicaView, 'known' | 'behind' | 'recovery'> } | undefined;
 }
 
 export function lastSurvey(store: Store, request: string): HeadSurvey | undefined {
@@ -46,20 +47,23 @@ export async function surveyHead(
   { run, runId }: NamedRun,
   request: string,
   peers: readonly PeerId[],
-  { store, network, signal, view }: SurveyComponents,
+  { store, clock, signal, network, session }: SurveyComponents,
 ): Promise<void> {
   const [self, height] = [store.identity.peer, store.lastHeight() ?? 0];
   const isGenesis = height === genesisHeightOf(run);
+  const late = new AbortController();
+  const clearTimer = clock.at(clock.now() + successionExchangeMs, () => late.abort());
   async function isLevel(peer: PeerId): Promise<boolean> {
-    const options = { countMax: 2, signal: AbortSignal.timeout(successionExchangeMs) };
-    const entries = await network.fetchEntries(peer, isGenesis ? height + 1 : height, options);
-    const count = entries.filter(({ bytes }) => isOfRun(bytes, runId)).length;
+    const options = { countMax: 2, signal: late.signal };
+    const entries = await network()?.fetchEntries(peer, isGenesis ? height + 1 : height, options);
+    const count = entries?.filter(({ bytes }) => isOfRun(bytes, runId)).length;
     // A peer that is far ahead may have pruned these entries.
-    return isGenesis ? count === 0 && !view()?.behind : count === 1;
+    return isGenesis ? count === 0 && !session()?.view.behind : count === 1;
   }
   const answers = await Promise.all(peers.map((peer) => isLevel(peer).catch(() => false)));
+  clearTimer();
   signal.throwIfAborted();
-  const { known = 0, recovery } = view() ?? {};
+  const { known = 0, recovery } = session()?.view ?? {};
   const level =
     Math.max(known, recovery?.final.height ?? 0) > height
       ? []

@@ -3,13 +3,12 @@ import { type Cid, encodeRunConfig, type RunConfig, runIdOf } from '@murmuration
 import { flushFolderSync, removeTree } from '@murmuration/files';
 import { removeMatching } from '@murmuration/files/internal';
 import { encodeState, genesisState } from '@murmuration/protocol/internal';
+import type { Successor } from '@murmuration/session/internal';
 import { importBlob, type Store, verifyBlob } from '@murmuration/store';
 import { invitationSetting, invitedRoleIn } from '../connecting/stored-invitation.ts';
 import type { PeerError } from '../errors.ts';
 import { pruneEarlierRuns } from '../pruning/prune-ledger.ts';
 import { stagedFolder, stagedPath, stageRound } from './own-amendment.ts';
-
-export type Successor = RunConfig & Required<Pick<RunConfig, 'follows'>>;
 
 /** Settings and commands that are about one run's ledger. */
 const lapsed = [

@@ -10,28 +10,27 @@ import {
   type Succession,
   signedBy,
   successionTo,
-  successorOf,
 } from '@murmuration/protocol/internal';
+import { approvalMs, type NamedRun, type OwnAmendment } from '@murmuration/session/internal';
 import { hashBytes, type Store } from '@murmuration/store';
-import { type OwnAmendment, readCommand, writeCommand } from '../commands/commands.ts';
-import { approvalMs } from '../defaults.ts';
+import type { Clock } from '../clock.ts';
+import { readCommand, writeCommand } from '../commands/commands.ts';
 import { PeerError } from '../errors.ts';
 import { writeRound } from '../history/write-round.ts';
 import { startBefore } from '../ledger/ledger-base.ts';
+import { currentPorts } from '../ports.ts';
 
-export interface NamedRun {
-  readonly run: RunConfig;
-  readonly runId: Cid;
-}
-
-function ofRun(stored: OwnAmendment | undefined, run: Cid): OwnAmendment {
+function ofRun(stored: OwnAmendment | undefined, run: Cid, clock: Clock): OwnAmendment {
   if (stored?.run !== run) return { run };
   const { approved: _, approvedMs = 0, ...unapproved } = stored;
-  return stored.signed || Date.now() - approvedMs < approvalMs ? stored : unapproved;
+  return stored.signed || clock.wallMs() - approvedMs < approvalMs ? stored : unapproved;
 }
 
-export const ownAmendment = (directory: string, run: Cid): OwnAmendment =>
-  ofRun(readCommand(directory, 'amendment'), run);
+export const ownAmendment = (
+  directory: string,
+  run: Cid,
+  clock: Clock = currentPorts().clock,
+): OwnAmendment => ofRun(readCommand(directory, 'amendment'), run, clock);
 
 export const alreadySigned = ({ successor }: Succession): PeerError =>
   new PeerError(
@@ -41,12 +40,16 @@ export const alreadySigned = ({ successor }: Succession): PeerError =>
   );
 
 /** R603: Durable when it returns. Throws `PeerError` `bad-amendment` rather than replace what a signature rests on. */
-export function noteAmendment(directory: string, change: OwnAmendment): void {
+export function noteAmendment(
+  directory: string,
+  change: OwnAmendment,
+  clock: Clock = currentPorts().clock,
+): void {
   writeCommand(directory, 'amendment', (stored) => {
-    const own = ofRun(stored, change.run);
+    const own = ofRun(stored, change.run, clock);
     const isSame = own.signed && change.signed && isSameSuccession(own.signed, change.signed);
     if (own.signed && change.approved && !isSame) throw alreadySigned(own.signed);
-    return { ...own, ...change, ...(change.approved && { approvedMs: Date.now() }) };
+    return { ...own, ...change, ...(change.approved && { approvedMs: clock.wallMs() }) };
   });
   flushFolderSync(directory);
 }
@@ -61,20 +64,6 @@ export function forkAt(store: Store, run: NamedRun, height: number): Fork | unde
   for (const entry of store.everyEntry(walk.tip.block.height + 1))
     if (entry.height > height || walk.take(entry.bytes).fault) break;
   return walk.tip.block.height === height ? walk.tip : undefined;
-}
-
-/** The settings that a succession names, if this ledger gives them for the amendment. */
-export function matchingSuccessor(
-  store: Store,
-  run: NamedRun,
-  amendment: Amendment,
-  succession: Succession,
-): RunConfig | undefined {
-  const fork = succession.height < amendment.since ? undefined : forkAt(store, run, succession.height);
-  const successor = fork && successorOf(run, amendment, fork);
-  return successor && isSameSuccession(succession, successionTo(run.runId, successor))
-    ? successor
-    : undefined;
 }
 
 export const stagedFolder = 'amended';
@@ -94,6 +83,7 @@ export function signSuccession(
   approved: Amendment,
   successor: RunConfig,
   spares: readonly SigningKey[] = [],
+  clock: Clock = currentPorts().clock,
 ): void {
   if (encodeRunConfig(successor).length > blobChunkBytes)
     throw new PeerError(
@@ -101,5 +91,5 @@ export function signSuccession(
       { code: 'bad-amendment' },
     );
   const signed = signedBy('succession', successionTo(approved.run, successor), [store.identity, ...spares]);
-  noteAmendment(store.directory, { run: approved.run, approved, signed, successor });
+  noteAmendment(store.directory, { run: approved.run, approved, signed, successor }, clock);
 }

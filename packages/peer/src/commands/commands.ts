@@ -7,9 +7,9 @@
  */
 
 import { join } from 'node:path';
-import { type Cid, decodeCbor, describeIssues, encodeCbor, type RunConfig } from '@murmuration/base';
+import { decodeCbor, describeIssues, encodeCbor } from '@murmuration/base';
 import { type ChangingText, changingText, writeWholeFile } from '@murmuration/files';
-import type { Amendment, Succession } from '@murmuration/protocol/internal';
+import type { OwnAmendment } from '@murmuration/session/internal';
 import { withLock } from '@murmuration/store';
 import { fromString } from 'uint8arrays/from-string';
 import { toString as textOf } from 'uint8arrays/to-string';
@@ -18,19 +18,6 @@ import { jsonCommandBytesMax, signedFileBytesMax } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
 import type { OwnersWish, PeerLimits } from '../limits/peer-limits.ts';
 import type { WantedEnd } from '../session/run-end.ts';
-
-/** What the owner has done about amendments of one run. */
-export interface OwnAmendment {
-  readonly run: Cid;
-  readonly approved?: Amendment;
-  readonly approvedMs?: number;
-  readonly signed?: Succession;
-  /** The settings that `signed` names. */
-  readonly successor?: RunConfig;
-  readonly accepted?: Cid;
-  /** `murmur amend` is about to sign. */
-  readonly hold?: { readonly request: string; readonly renewedMs: number };
-}
 
 /** The value of each command. */
 export interface Commands {

@@ -7,6 +7,7 @@ import { type Cid, encodeCbor, type PeerId, type RunConfig, runIdOf } from '@mur
 import { removeFile } from '@murmuration/files';
 import {
   alreadySigned,
+  forkAt,
   matchingSuccessor,
   noteAmendment,
   ownAmendment,
@@ -127,7 +128,7 @@ async function approve(
   const isSigned =
     hasQuorum(draft, run) ||
     storedSuccessions(store).some((each) =>
-      matchingSuccessor(store, { run, runId: draft.run }, approved, each),
+      matchingSuccessor((...at) => forkAt(store, ...at), { run, runId: draft.run }, approved, each),
     );
   if (!isComplete || isSigned) {
     noteAmendment(store.directory, { run: approved.run, approved });

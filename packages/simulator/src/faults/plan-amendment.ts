@@ -1,18 +1,12 @@
 /** The operators' part of an amendment, and what the checker demands of the successor's start. */
-import { type RunConfig, runDigest, runIdOf } from '@murmuration/base';
+import { encodeCbor, type RunConfig, runDigest, runIdOf } from '@murmuration/base';
 import { genesisHeightOf, skippedRoundsOf } from '@murmuration/base/internal';
 import { deltaLimits } from '@murmuration/delta';
 import { genesisBlockId } from '@murmuration/protocol';
-import {
-  type Amendment,
-  type Fork,
-  genesisState,
-  successionTo,
-  successorOf,
-} from '@murmuration/protocol/internal';
-import { forkAt, signIfApproved } from '../peers/follow-amendments.ts';
+import { type Amendment, type Fork, genesisState, successorOf } from '@murmuration/protocol/internal';
 import type { SimPeer } from '../peers/peer.ts';
 import { type Setting, settingOf } from '../peers/setting.ts';
+import { forkAt, sign } from '../ports/amendments.ts';
 import { nameParameters } from '../run.ts';
 import type { Fault } from '../scenarios/scenario.ts';
 import { createDeltaReader } from '../training/delta-reader.ts';
@@ -22,6 +16,8 @@ type AmendmentFault = Extract<Fault, { kind: 'amendment' }>;
 
 /** Operators wait until their peers are in one run, which has the round to go back to. */
 const askAgainMs = 100;
+/** R607: In place of the survey of heads, the proposer signs so long after it has asked for a hold. */
+const heldMs = 1_500;
 
 function successorSetting(before: Setting, run: RunConfig): Setting {
   const runId = runIdOf(run);
@@ -82,7 +78,9 @@ export function planAmendment(fault: AmendmentFault, first: Setting, peers: read
     const areFree = signers.every(({ movedTo, disk }) => movedTo === proposer.movedTo && !disk.approved);
     const last = areFree && forkAt(proposer, setting, proposer.disk.ledger.length);
     const kept = last && fault.back ? forkAt(proposer, setting, fault.back) : last;
-    if (!last || !kept) {
+    const { disk, clock } = proposer;
+    if (kept) disk.amendment ??= { hold: { request: '', renewedMs: clock.now } };
+    if (!last || !kept || clock.now < (disk.amendment?.hold?.renewedMs ?? 0) + heldMs) {
       first.world.after(askAgainMs, attempt);
       return;
     }
@@ -90,8 +88,14 @@ export function planAmendment(fault: AmendmentFault, first: Setting, peers: read
     const successor = successorSetting(setting, successorOf(setting, amendment, last));
     checkStart(setting.run, successor, last, kept);
     first.chain?.successors.set(successor.runId, successor);
-    for (const { disk } of signers) disk.approved = { amendment, isSigned: false };
-    signIfApproved(proposer, setting, successionTo(setting.runId, successor.run));
+    for (const signer of signers) {
+      signer.disk.approved = { amendment, isSigned: false };
+      const isFounder = setting.run.founders.includes(signer.id);
+      if (signer === proposer || !isFounder) sign(signer, setting, successor.run);
+      // Production code would not send a succession that it holds to be forged.
+      for (const { life } of isFounder ? [] : peers)
+        life?.amendments?.notices.take(signer.id, [encodeCbor(signer.disk.amendment?.signed)]);
+    }
   };
   first.world.after(fault.atMs, attempt);
 }

@@ -15,6 +15,7 @@ import {
 } from '@murmuration/protocol';
 import { isOfOtherRun } from '@murmuration/protocol/internal';
 import {
+  Cancellation,
   Deferred,
   type Hooks,
   type Pending,
@@ -22,15 +23,16 @@ import {
   RoundLoop,
   type Transport,
 } from '@murmuration/session';
+import { AmendmentFollower, Runner, type Task } from '@murmuration/session/internal';
 import { rethrow } from '../errors.ts';
 import { EffectWatch } from '../judge/effect-watch.ts';
 import type { QueueWatch } from '../judge/queue-watch.ts';
+import { createAmendmentPorts } from '../ports/amendments.ts';
 import { createClockPort } from '../ports/clock.ts';
 import { SimulatedEngine } from '../ports/engine.ts';
 import { createStorage } from '../ports/storage.ts';
 import { createTransport } from '../ports/transport.ts';
 import { lastRoundOf } from '../scenarios/scenario.ts';
-import { followAmendments } from './follow-amendments.ts';
 import type { Life, SimEffect, SimPeer } from './peer.ts';
 import type { Setting } from './setting.ts';
 
@@ -60,6 +62,14 @@ function replicaOf(peer: SimPeer, setting: Setting): Replica {
   return mutant?.replica?.(replica) ?? replica;
 }
 
+/** A move ends the life, and its tasks with it. */
+function* follow(amendments: AmendmentFollower): Task {
+  const never = new Cancellation();
+  yield* amendments.arrival(never);
+  yield* amendments.end(never);
+  yield* amendments.arrival(never);
+}
+
 export class RunningLife implements Life {
   readonly peer: SimPeer;
   readonly setting: Setting;
@@ -67,6 +77,7 @@ export class RunningLife implements Life {
   readonly engine: SimulatedEngine;
   readonly watch: EffectWatch;
   readonly connected: Set<PeerId> = new Set();
+  readonly amendments: AmendmentFollower | undefined;
   readonly #transport: Transport;
   readonly #loop: RoundLoop;
   #queue: QueueWatch | undefined;
@@ -80,6 +91,7 @@ export class RunningLife implements Life {
     this.watch = new EffectWatch(peer, setting, replica);
     this.engine = new SimulatedEngine(this, setting);
     this.#transport = createTransport(this, setting, this.watch);
+    this.amendments = setting.chain && new AmendmentFollower(createAmendmentPorts(this, setting));
     const { disk, invitation } = peer;
     this.#loop = new RoundLoop(
       {
@@ -113,7 +125,7 @@ export class RunningLife implements Life {
     this.#loop.start().then(() => {
       if (this.#state === 'dead') return;
       this.#state = 'running';
-      if (this.setting.chain) followAmendments(this, this.setting);
+      if (this.amendments) new Runner(rethrow).spawn(follow(this.amendments));
       this.#queue = this.#loop.host && this.setting.pools?.listen(this, this.#loop.host);
       if (wantedEnd) this.handle(wantedEnd);
       for (const { everyMs, act } of liar?.habits ?? []) this.#repeat(everyMs, act);
@@ -132,6 +144,7 @@ export class RunningLife implements Life {
       return;
     }
     if (event.kind === 'connected') this.connected.add(event.peer);
+    if (event.kind === 'connected') this.amendments?.known.exchange([event.peer]);
     if (event.kind === 'disconnected') this.connected.delete(event.peer);
     const { chain, runDigest } = this.setting;
     if (event.kind !== 'message') this.#loop.post(event);

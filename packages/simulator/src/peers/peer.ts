@@ -5,6 +5,7 @@
 import type { Cid, PeerId, Random } from '@murmuration/base';
 import type { Effect, LedgerEntry, Replica, ReplicaEvent, Role, Verdict } from '@murmuration/protocol';
 import type { Pending } from '@murmuration/session';
+import type { AmendmentFollower } from '@murmuration/session/internal';
 import type { Disk } from '../ports/disk.ts';
 import type { Fault, Traits } from '../scenarios/scenario.ts';
 import type { Clock } from '../time/clock.ts';
@@ -61,6 +62,8 @@ export interface Life {
   readonly peer: SimPeer;
   readonly replica: Replica;
   readonly engine: { readonly trainer: Trainer; readonly tokensAtRisk: number };
+  /** In a scenario with amendments. */
+  readonly amendments?: AmendmentFollower | undefined;
   readonly connected: ReadonlySet<PeerId>;
   start(): void;
   end(): void;

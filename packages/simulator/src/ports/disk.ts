@@ -4,6 +4,7 @@ import type { Cid } from '@murmuration/base';
 import type { EncodedDelta } from '@murmuration/parameters';
 import type { BlockId, DurableRecord, LedgerEntry } from '@murmuration/protocol';
 import type { Amendment, Succession } from '@murmuration/protocol/internal';
+import type { OwnAmendment } from '@murmuration/session/internal';
 import type { Checkpoint } from '../training/trained.ts';
 
 export interface Snapshot {
@@ -26,6 +27,7 @@ export interface Disk {
   successions?: readonly Succession[];
   /** What its operator has approved in this run, and whether it has signed a succession for that. */
   approved?: { readonly amendment: Amendment; readonly isSigned: boolean };
+  amendment?: Omit<OwnAmendment, 'run' | 'approved'>;
   /** A host's totals, or a volunteer's receipts. */
   pool?: Uint8Array;
   /** Of the trainer; often older than the ledger. */

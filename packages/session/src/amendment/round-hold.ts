@@ -3,10 +3,10 @@
  * nobody passes on, so the connection authenticates it.
  */
 import { encodeCbor, hour, type PeerId } from '@murmuration/base';
-import type { NetworkComponents } from '@murmuration/network';
+import type { Notices } from '@murmuration/network';
 import { equals } from 'uint8arrays/equals';
-import { holdLeaseMs, holdPerHourMaxMs } from '../defaults.ts';
-import type { NamedRun } from './own-amendment.ts';
+import { holdLeaseMs, holdPerHourMaxMs } from './defaults.ts';
+import type { NamedRun } from './ports.ts';
 
 export class RoundHold {
   readonly #now: () => number;
@@ -18,7 +18,7 @@ export class RoundHold {
   /** Whether this peer requests a hold of the others. */
   requests = false;
 
-  constructor(now: () => number = () => performance.now()) {
+  constructor(now: () => number) {
     this.#now = now;
   }
 
@@ -28,7 +28,7 @@ export class RoundHold {
     this.requests = false;
   }
 
-  readonly notices: NonNullable<NetworkComponents['notices']> = {
+  readonly notices: Notices = {
     list: () => (this.#run && this.requests ? [this.#run.request] : []),
     take: (from, notices) => {
       const run = this.#run;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { encodeCbor, hour, second } from '@murmuration/base';
+import { holdLeaseMs, holdPerHourMaxMs } from '../../src/amendment/defaults.ts';
 import { RoundHold } from '../../src/amendment/round-hold.ts';
-import { holdLeaseMs, holdPerHourMaxMs } from '../../src/defaults.ts';
 
 const request = [encodeCbor({ amending: 'run' })];
 
