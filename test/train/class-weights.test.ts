@@ -6,7 +6,7 @@ import { classesOf, prepareTraining } from '@murmuration/autodiff';
 import { createRandom, type SettingsOf } from '@murmuration/base';
 import { tableMlp } from '@murmuration/onnx';
 import { textModel } from '@murmuration/peer';
-import { parseClassWeights } from '../../packages/cli/src/commands/init-options.ts';
+import { parseClassWeights } from '../../packages/cli/src/commands/setting-parsers.ts';
 import { withNamedWeights } from '../../packages/run/src/create/class-weights.ts';
 import { balancedWeights } from '../../packages/run/src/train/recipes/balanced-weights.ts';
 import { bytesOf, npyFile } from '../npy-files.ts';

@@ -14,7 +14,14 @@ export { adapterDeltas, adapterOptimizer, adapterOptions, optimizers } from './c
 export { type InitializedRun, initRun } from './create/init-run.ts';
 export { isSetting } from './create/request.ts';
 export { resolveModelOptions } from './create/resolve-model.ts';
-export { classWeightRange, type NamedWeights, type RunSettings, settingDefaults } from './create/settings.ts';
+export {
+  classWeightRange,
+  type Setting,
+  type SettingName,
+  settingGroups,
+  settingTable,
+} from './create/setting-table.ts';
+export { flagOf, type NamedWeights, type RunSettings } from './create/settings.ts';
 export { knownOf, type TrainingOptions, trainingRequest } from './create/training-request.ts';
 export { outcomeWarnings } from './monitor/outcome-warnings.ts';
 export { startPeer } from './train/open-training.ts';

@@ -5,14 +5,15 @@ import {
   amend,
   type SignedAmendment,
 } from '@murmuration/run';
+import { type Setting, type SettingName, settingTable } from '@murmuration/run/internal';
 import { processUsing } from '@murmuration/store';
 import { type Command, Option } from 'commander';
 import { printError } from '../print-error.ts';
 import { confirm } from '../terminal/confirm.ts';
 import { commandLine } from '../words/command-line.ts';
 import { consequencesOf, reviewInWords } from '../words/review-in-words.ts';
-import { collect, decimalNumber, wholeNumber, withJson, withStore } from './options.ts';
-import { withPoolSettings } from './strangers-options.ts';
+import { collect, wholeNumber, withJson, withStore } from './options.ts';
+import { settingOption } from './setting-options.ts';
 
 interface AmendCommandOptions extends Omit<AmendOptions, 'directory' | 'statement' | 'spares' | 'confirm'> {
   readonly store: string;
@@ -68,6 +69,18 @@ async function amendOrAccept(
   else tellSigned(done, store, isRunning);
 }
 
+const unlikeInit: Readonly<Record<string, object>> = {
+  founder: { description: 'add a founder; repeatable' },
+  rounds: { flags: '--rounds <round>', description: 'last round of the run and of its schedule' },
+  grace: { description: 'how long a round waits for a straggler' },
+  weights: { description: "what a peer's weight follows" },
+  bits: {
+    description: 'bits per sent value: 1, 2, 4 or 8',
+    argChoices: undefined,
+    parseArg: wholeNumber(1, 8),
+  },
+};
+
 export function addAmend(program: Command): void {
   const command = program
     .command('amend')
@@ -82,24 +95,13 @@ export function addAmend(program: Command): void {
       collect,
     )
     .option('--new-secret', 'replace the secret, so that earlier links stop working')
-    .option('--founder <peer id>', 'add a founder; repeatable', collect)
-    .option('--learning-rate <value>', 'peak learning rate', decimalNumber(1e-9, 10))
-    .addOption(
-      new Option('--schedule <name>', 'learning-rate schedule').choices(['constant', 'cosine', 'wsd']),
-    )
-    .option('--decay-rounds <count>', 'length of the decay of wsd', wholeNumber(1, 2 ** 31))
-    .option('--rounds <round>', 'last round of the run and of its schedule', wholeNumber(1, 2 ** 31))
-    .option('--weight-decay <value>', 'decoupled weight decay', decimalNumber(0, 10))
-    .option('--steps <count>', 'inner steps per peer and round', wholeNumber(1, 100_000))
-    .option('--accumulate <count>', 'micro-batches per step', wholeNumber(1, 1_024))
-    .option('--k <count>', 'values sent per chunk of 4,096', wholeNumber(1, 1_024))
-    .option('--bits <count>', 'bits per sent value: 1, 2, 4 or 8', wholeNumber(1, 8))
-    .option('--grace <seconds>', 'how long a round waits for a straggler', decimalNumber(0, 86_400))
-    .addOption(
-      new Option('--weights <basis>', "what a peer's weight follows").choices(['equal', 'text', 'samples']),
-    )
     .option('--spare <file>', 'complete the quorum with this spare key; repeatable', collect);
-  const foundersOptions = withPoolSettings(command).options.map((option) => option.attributeName());
+  for (const [name, { amendable }] of Object.entries<Setting>(settingTable))
+    if (amendable)
+      command.addOption(
+        Object.assign(settingOption(name as SettingName).default(undefined), unlikeInit[name]),
+      );
+  const foundersOptions = command.options.map((option) => option.attributeName());
   withJson(withStore(command))
     .addOption(
       new Option('--accept', "as any peer's owner: consent to the founders' amendment").conflicts(

@@ -10,8 +10,8 @@ import { printable } from '../terminal/text-width.ts';
 import { counted, formatBytes, formatCount } from '../words/format.ts';
 import { unitsInWords } from '../words/units-in-words.ts';
 import { downloadModels } from './download-models.ts';
-import { classNames } from './init-options.ts';
 import { type DataOptions, dataSettingsIn, guaranteeOf, withDataOptions, withJson } from './options.ts';
+import { classNames } from './setting-parsers.ts';
 
 interface ShowOptions extends DataOptions {
   readonly json: boolean;

@@ -12,7 +12,8 @@ import { commandLine } from '../words/command-line.ts';
 import { formatBytes } from '../words/format.ts';
 import { rulesInWords } from '../words/rules-in-words.ts';
 import { classesInWords } from '../words/samples-in-words.ts';
-import { typedSettings, withInitOptions } from './init-options.ts';
+import { wholeNumber, withJson, withStore } from './options.ts';
+import { initOptions, typedSettings } from './setting-options.ts';
 import { tieText } from './training-options.ts';
 
 interface InitOptions extends Pick<RunSettings, 'name' | 'closed' | 'address'> {
@@ -24,7 +25,15 @@ interface InitOptions extends Pick<RunSettings, 'name' | 'closed' | 'address'> {
 const adapterDefaultsText = `--learning-rate ${adapterOptions.learningRate}, --steps ${adapterOptions.steps}, --k ${adapterOptions.k}`;
 
 export function addInit(program: Command): void {
-  withInitOptions(program.command('init'))
+  const command = withStore(program.command('init'));
+  for (const option of initOptions()) command.addOption(option);
+  withJson(command)
+    .optionsGroup('Public runs:')
+    .option(
+      '--pool <places>',
+      'create a public run, and host this many volunteers; implies --strangers',
+      wholeNumber(1, 1_024),
+    )
     .description(
       'Create a run: write its settings to a new data directory and print its link. Without --model, ' +
         'the run trains a transformer from scratch. For fine-tuning with automatic settings, use `murmur ' +
@@ -51,7 +60,7 @@ With --train lora the defaults are ${adapterDefaultsText}.
 For a Hugging Face or GGUF model, LoRA also uses --batch 1 --accumulate 8 to
 save memory, unless you pass either.
 
-The settings determine the run id. To change a setting, create a new run.`,
+The settings determine the run id. \`murmur amend\` changes some of them later.`,
     )
     .action(init);
 }

@@ -1,10 +1,6 @@
-import { type Command, Option } from 'commander';
-import {
-  decimalNumber,
-  savedOptionsNote,
-  withAdvancedPeerOptions,
-  withCommonPeerOptions,
-} from '../commands/options.ts';
+import type { Command } from 'commander';
+import { savedOptionsNote, withAdvancedPeerOptions, withCommonPeerOptions } from '../commands/options.ts';
+import { settingOption } from '../commands/setting-options.ts';
 import { withPatience } from '../commands/start.ts';
 import { addRunOptions, runGroup } from './run-options.ts';
 
@@ -82,32 +78,8 @@ work here.
 
 ${savedOptionsNote}`,
     );
-  command.addOption(
-    new Option(
-      '--label <column>',
-      'column to predict: trains a classifier or a regression on a table',
-    ).helpGroup(runGroup),
-  );
-  command.addOption(
-    new Option(
-      '--schema <file>',
-      'columns of the table: a TOML or JSON schema, or an example table that all peers may know (default: inferred from --data)',
-    ).helpGroup(runGroup),
-  );
-  command.addOption(
-    new Option(
-      '--duration <column>',
-      'time to the event in --label, or to censoring: trains a survival model',
-    ).helpGroup(runGroup),
-  );
-  command.addOption(
-    new Option(
-      '--horizon <time>',
-      'report the risk by this time, in the unit of --duration (default: about its mean)',
-    )
-      .argParser(decimalNumber(1e-6, 1e12))
-      .helpGroup(runGroup),
-  );
+  for (const name of ['label', 'schema', 'duration', 'horizon'] as const)
+    command.addOption(settingOption(name).helpGroup(runGroup));
   addRunOptions(command, { listed, without: ofOtherModels });
   command.options.find(({ long }) => long === '--weights')?.choices(['samples', 'equal', 'text']);
   withPatience(withAdvancedPeerOptions(command)).action(async (model: string | undefined) => {

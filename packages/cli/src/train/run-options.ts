@@ -1,7 +1,7 @@
 /** The options of `init` for a command that founds a run and starts its peer. */
 import { Command, Option } from 'commander';
-import { withInitOptions } from '../commands/init-options.ts';
-import { decimalNumber, wholeNumber, withPeerOptions } from '../commands/options.ts';
+import { withPeerOptions } from '../commands/options.ts';
+import { initOptions, settingOption } from '../commands/setting-options.ts';
 
 export const runGroup = 'Settings of a new run (default: chosen from model and data):';
 
@@ -20,21 +20,11 @@ export function addRunOptions(command: Command, { listed, without }: RunOptionsI
       'print the plan and exit without creating a run; the model is downloaded',
     ).helpGroup(runGroup),
   );
-  const minPeers = new Option(
-    '--min-peers <count>',
-    'start training once this many peers with data are online, this one included unless it is an --observer (default: 1)',
-  ).argParser(wholeNumber(1, 256));
-  command.addOption(minPeers.helpGroup(runGroup));
-  const replay = new Option(
-    '--replay <weight>',
-    "weight of the KL loss that keeps a language model's abilities; lower it for a new voice or language everywhere; 0 also turns study material off",
-  ).argParser(decimalNumber(0, 100));
-  command.addOption(replay.helpGroup(runGroup));
+  for (const name of ['minPeers', 'replay'] as const)
+    command.addOption(settingOption(name).helpGroup(runGroup));
   const peer = withPeerOptions(new Command());
   const taken = new Set([...peer.options.map((option) => option.attributeName()), ...without]);
-  const options = withInitOptions(new Command()).options.filter(
-    (option) => !taken.has(option.attributeName()),
-  );
+  const options = initOptions().filter((option) => !taken.has(option.attributeName()));
   for (const option of options) {
     const description = listed[option.attributeName()];
     option.helpGroup(runGroup).hideHelp(!description);

@@ -1,10 +1,10 @@
 /** `murmur train` and `murmur part found`: from flags to a request. */
 import { planTraining, type TrainRequest, train } from '@murmuration/run';
 import type { Command } from 'commander';
-import { typedSettings } from '../commands/init-options.ts';
 import type { PeerOptions } from '../commands/options.ts';
 import { peerRequestOf } from '../commands/peer-request.ts';
 import { runPeer } from '../commands/run-peer.ts';
+import { typedSettings } from '../commands/setting-options.ts';
 import { withPreparation } from '../terminal/preparation-view.ts';
 import { advise } from '../words/advice.ts';
 import { printPlan } from './print-plan.ts';

@@ -1,77 +1,57 @@
 /** The settings that founders can change, named as the flags of `murmur amend`. */
 
-import { formatFor, parseRunConfig, type RunConfig, second } from '@murmuration/base';
+import { formatFor, parseRunConfig, type RunConfig } from '@murmuration/base';
 import { skippedRoundsOf } from '@murmuration/base/internal';
 import { deltaBytesMax, statisticsCount } from '@murmuration/delta';
 import { afterHold } from '@murmuration/peer/internal';
 import { foundersNeeded } from '@murmuration/protocol';
 import { scheduleOf } from '../create/found-options.ts';
-import { poolSettingIn, poolsOf } from '../create/public-run.ts';
-import { flagOf, type RunSettings } from '../create/settings.ts';
+import { type Setting, type SettingName, settingTable } from '../create/setting-table.ts';
+import { flagOf, type RunSettings, withStored } from '../create/settings.ts';
 import { badOption } from '../errors.ts';
 
-export const amendableSettings = [
-  'learningRate',
-  'schedule',
-  'decayRounds',
-  'weightDecay',
-  'rounds',
-  'steps',
-  'accumulate',
-  'k',
-  'bits',
-  'grace',
-  'weights',
-  'minRound',
-  'anonymousShare',
-  'founder',
-] as const;
+type Amendable = {
+  [Name in SettingName]: (typeof settingTable)[Name] extends { amendable: true } ? Name : never;
+}[SettingName];
 
 /** `founder` adds founders. */
-export type AmendedSettings = Partial<Pick<RunSettings, (typeof amendableSettings)[number]>>;
+export type AmendedSettings = Partial<Pick<RunSettings, Amendable>>;
+
+function checkWish({ pools }: RunConfig, wish: AmendedSettings): void {
+  for (const name of Object.keys(wish)) {
+    const setting: Setting | undefined = settingTable[name as SettingName];
+    if (!setting?.amendable)
+      throw badOption(`An amendment cannot change ${flagOf(name)}. Create a new run from \`murmur export\`.`);
+    if (!pools && setting.stored?.[0].startsWith('pools.'))
+      throw badOption(`Cannot change ${flagOf(name)}: this run has no pools. Omit it.`);
+  }
+  if (settingTable.bits.schema.safeParse(wish.bits).error)
+    throw badOption(`--bits must be 1, 2, 4 or 8, got ${wish.bits}.`);
+}
 
 function innerOf({ inner, ...run }: RunConfig, wish: AmendedSettings): RunConfig['inner'] {
-  const { learningRate, weightDecay, accumulate } = { ...inner, ...wish };
-  const rounds = (wish.rounds ?? run.rounds) - skippedRoundsOf(run);
+  const rounds = run.rounds - skippedRoundsOf(run);
   const kind = wish.schedule ?? (wish.decayRounds === undefined ? undefined : 'wsd');
+  return { ...inner, ...(kind && { schedule: scheduleOf({ ...wish, schedule: kind, rounds }) }) };
+}
+
+function deltaOf(before: RunConfig, { delta, initial }: RunConfig): RunConfig['delta'] {
+  const { k, kMin, moments, statistics } = delta;
   return {
-    ...inner,
-    learningRate,
-    weightDecay,
-    accumulate,
-    ...(kind && { schedule: scheduleOf({ ...wish, schedule: kind, rounds }) }),
+    ...delta,
+    kMin: kMin === before.delta.k ? k : Math.min(kMin, k),
+    blobBytesMax: deltaBytesMax(initial.parameters, delta, moments?.values ?? 0, statisticsCount(statistics)),
   };
 }
 
-function deltaOf({ delta, initial }: RunConfig, wish: AmendedSettings): RunConfig['delta'] {
-  const { k, bits } = { ...delta, ...wish };
-  if (![1, 2, 4, 8].includes(bits)) throw badOption(`--bits must be 1, 2, 4 or 8, got ${bits}.`);
-  const blobBytesMax = deltaBytesMax(
-    initial.parameters,
-    { k, bits },
-    delta.moments?.values ?? 0,
-    statisticsCount(delta.statistics),
-  );
-  return { ...delta, k, kMin: delta.kMin === delta.k ? k : Math.min(delta.kMin, k), bits, blobBytesMax };
-}
-
-function roundOf({ round }: RunConfig, { steps = round.steps, grace }: AmendedSettings): RunConfig['round'] {
-  if (grace === undefined) return { ...round, steps };
-  const graceMs = Math.round(grace * second);
-  return { ...round, steps, graceMs, durationMaxMs: Math.max(round.durationMaxMs, graceMs) };
-}
-
-function withPools(
-  { pools: before }: RunConfig,
-  wish: AmendedSettings,
-  round: RunConfig['round'],
-): Pick<RunConfig, 'round' | 'pools'> {
-  const idle = !before && poolSettingIn(wish);
-  if (idle) throw badOption(`Cannot change ${flagOf(idle)}: this run has no pools. Omit it.`);
-  if (!before) return { round };
-  const pools = { ...before, ...poolsOf(wish) };
-  const waitMs = Math.max(round.graceMs, round.durationMaxMs - before.roundMs);
-  return { pools, round: { ...round, durationMaxMs: afterHold(waitMs, pools.roundMs) } };
+function roundOf(
+  before: RunConfig,
+  { round, pools }: RunConfig,
+  { grace }: AmendedSettings,
+): RunConfig['round'] {
+  if (grace === undefined && !pools) return round;
+  const waitMs = Math.max(round.graceMs, round.durationMaxMs - (before.pools?.roundMs ?? 0));
+  return { ...round, durationMaxMs: afterHold(waitMs, pools?.roundMs) };
 }
 
 function foundersOf(
@@ -92,9 +72,9 @@ export function amendedSettings(
   wish: AmendedSettings,
   without: readonly string[],
 ): RunConfig {
-  const { follows: _, spares = [], ...kept } = run;
-  const { weights: before = 'equal', ...aggregation } = run.aggregation;
-  const { weights = before, rounds = run.rounds } = wish;
+  checkWish(run, wish);
+  const changed = withStored(run, wish);
+  const { follows: _, spares = [], ...kept } = changed;
   const left = spares.filter((spare) => !without.includes(spare));
   const signers = foundersOf(run, wish, without);
   // Of fewer keys, a quorum is all of them.
@@ -104,11 +84,9 @@ export function amendedSettings(
     ...kept,
     ...signers,
     ...(hasSpares && { spares: left }),
-    rounds,
-    inner: innerOf(run, wish),
-    ...withPools(run, wish, roundOf(run, wish)),
-    delta: deltaOf(run, wish),
-    aggregation: { ...aggregation, ...(weights !== 'equal' && { weights }) },
+    inner: innerOf(changed, wish),
+    round: roundOf(run, changed, wish),
+    delta: deltaOf(run, changed),
   };
   return parseRunConfig({ ...settings, protocol: formatFor(settings) });
 }

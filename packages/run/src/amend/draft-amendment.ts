@@ -16,9 +16,8 @@ import { openersOf } from '@murmuration/protocol';
 import { type Amendment, isAuthentic, parseAmendment, type RollBack } from '@murmuration/protocol/internal';
 import { type Store, verifySignature } from '@murmuration/store';
 import { fromString } from 'uint8arrays/from-string';
-import { flagOf } from '../create/settings.ts';
 import { badOption } from '../errors.ts';
-import { type AmendedSettings, amendableSettings, amendedSettings } from './amended-settings.ts';
+import { type AmendedSettings, amendedSettings } from './amended-settings.ts';
 
 export interface AmendmentWish extends AmendedSettings {
   /** Rolls the model back to this round. */
@@ -55,11 +54,6 @@ function participantIn(store: Store, run: RunConfig, name: string): PeerId {
 
 export async function newAmendment(store: Store, run: RunConfig, wish: AmendmentWish): Promise<Amendment> {
   const { fromRound, without: named = [], newSecret, ...chosen } = wish;
-  const unknown = Object.keys(chosen).find((key) => !(amendableSettings as readonly string[]).includes(key));
-  if (unknown)
-    throw badOption(
-      `An amendment cannot change ${flagOf(unknown)}. Create a new run from \`murmur export\`.`,
-    );
   const without = named.map((name) => participantIn(store, run, name));
   for (const peer of chosen.founder ?? []) publicKeyOf(peer);
   if ([...run.founders, ...(chosen.founder ?? [])].every((peer) => without.includes(peer as PeerId)))

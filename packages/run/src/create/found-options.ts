@@ -1,6 +1,6 @@
 /** From settings that are named as flags to a call of `found`. */
 
-import { publicKeyOf, type RunConfigInput, runDefaults, second, sizesOfRun } from '@murmuration/base';
+import { publicKeyOf, type RunConfig, runDefaults, sizesOfRun } from '@murmuration/base';
 import { type RunModel, sizesOfModel } from '@murmuration/peer';
 import type { Trunk } from '@murmuration/protocol';
 import { type FoundedRun, type FoundOptions, found } from '../govern/found.ts';
@@ -10,9 +10,8 @@ import { withNamedWeights } from './class-weights.ts';
 import { adapterDeltas, adapterOptimizer, type InnerSettings, optimizers, pooledBeta1 } from './defaults.ts';
 import { checkMachine } from './machine-check.ts';
 import { beginStep } from './progress.ts';
-import { poolsOf } from './public-run.ts';
 import type { Request } from './request.ts';
-import { type Recipe, type RunSettings, withDefaults } from './settings.ts';
+import { type Recipe, type RunSettings, withDefaults, withStored } from './settings.ts';
 
 export function scheduleOf(
   options: Pick<RunSettings, 'schedule' | 'rounds' | 'decayRounds'>,
@@ -32,29 +31,6 @@ export function scheduleOf(
   }
 }
 
-function membershipOf({ voters, ...chosen }: RunSettings): Partial<RunConfigInput['membership']> {
-  return {
-    votersMax: voters,
-    ...(chosen.earnedAfter === undefined ? {} : { earnedAfter: chosen.earnedAfter }),
-    ...(chosen.silentAfter === undefined ? {} : { silentAfter: chosen.silentAfter }),
-    ...(chosen.stall === undefined ? {} : { stallMs: Math.round(chosen.stall * second) }),
-  };
-}
-
-const defenceOf = ({
-  before,
-  liars,
-  weights,
-  scores,
-}: RunSettings): Pick<FoundOptions, 'defence' | 'scores'> => ({
-  defence: {
-    ...(before && { before: [...before] }),
-    ...(liars !== undefined && { liars }),
-    ...(weights !== 'equal' && { weights }),
-  },
-  ...(scores !== 'none' && { scores: { weigh: scores === 'weigh' } }),
-});
-
 function innerOf(
   options: RunSettings & Recipe & Pick<Request, 'pool'>,
   isOpenEnded: boolean,
@@ -67,15 +43,13 @@ function innerOf(
   const optimizer = { ...optimizers, adamw }[options.optimizer];
   return {
     optimizer: options.pool && optimizer.kind === 'adamw' ? { ...optimizer, beta1: pooledBeta1 } : optimizer,
-    learningRate: options.learningRate,
-    weightDecay: options.weightDecay,
     ...(options.decaySamples && { decaySamples: options.decaySamples }),
-    clipNorm: options.clip,
     schedule: isOpenEnded ? openEnded : scheduleOf(options),
-    accumulate: options.accumulate,
     ...(warmupRounds !== undefined && { warmupRounds }),
   };
 }
+
+type Stored = Pick<RunConfig, 'name' | 'round' | 'delta' | 'aggregation' | 'inner' | 'pools'>;
 
 /** Writes nothing. Throws `RunError` for a model that this machine cannot hold, and for bad class weights or evaluation sets. */
 export async function foundOptions(
@@ -88,38 +62,29 @@ export async function foundOptions(
   for (const founder of options.founder ?? []) publicKeyOf(founder);
   const sets = options.evaluation && (await setsToFoundWith(options.evaluation));
   await checkMachine(sizes, options);
+  // `found` takes the groups `round` and `delta` flat.
+  const { round, delta, aggregation, inner, pools = {}, ...stored } = withStored({} as Stored, options);
+  const { rule, ...defence } = aggregation;
   return {
+    ...stored,
+    ...round,
+    ...delta,
+    aggregation: rule,
+    defence,
     directory: options.directory,
     ...(trunk && { trunk }),
-    name: options.name,
     ...(options.founder && { coFounders: options.founder }),
     ...(options.address && { addresses: options.address }),
     closed: options.closed,
     ...(options.trusted && { trusted: options.trusted }),
-    ...(options.pool ? { pool: options.pool, pools: poolsOf(options) } : {}),
+    ...(options.pool ? { pool: options.pool, pools } : {}),
     ...(options.sites && { sites: options.sites }),
     ...(options.fineTuning && { fineTuning: options.fineTuning }),
-    ...(options.askPrivacy && { privacy: options.askPrivacy }),
     ...(sets && { evaluation: { every: options.evaluateEvery, sets } }),
-    quorum: options.quorum,
-    rounds: options.rounds,
-    steps: options.steps,
-    overlapSteps: options.overlap,
-    batch: options.batch,
-    inner: innerOf(options, options.trusted?.earlyStopping === true && !chosen.schedule),
+    inner: { ...inner, ...innerOf(options, options.trusted?.earlyStopping === true && !chosen.schedule) },
     model: options.classWeights ? await withNamedWeights(model, options.classWeights) : model,
-    aggregation: options.aggregation,
-    ...defenceOf(options),
-    k: options.k,
-    ...(options.kMin === undefined ? {} : { kMin: options.kMin }),
-    bits: options.bits,
     ...(options.train?.kind === 'lora' && adapterDeltas),
     ...options.delta,
-    ...(options.fragments === undefined ? {} : { fragments: options.fragments }),
-    ...(options.shift === undefined ? {} : { shift: { gain: options.shift, decay: 2 * options.shift } }),
-    graceMs: Math.round(options.grace * second),
-    viewTimeoutMs: Math.round(options.viewTimeout * second),
-    membership: membershipOf(options),
   };
 }
 

@@ -4,21 +4,10 @@ import type { PeerComponents, PeerConfigInput, PeerInit } from '@murmuration/pee
 import * as z from 'zod';
 import { badOption } from '../errors.ts';
 import type { Following } from './progress.ts';
-import { type Defined, settingsSchema } from './settings.ts';
+import { settingTable } from './setting-table.ts';
+import { type Defined, schemaOfTable } from './settings.ts';
 
-const requestSchema = settingsSchema.extend({
-  /** The column of a table to predict. */
-  label: z.string().optional(),
-  /** The column with the time to the event or to censoring. It makes a survival model, whose event column is `label`. */
-  duration: z.string().optional(),
-  /** The time by which a survival model's risk is reported, in the duration's unit. */
-  horizon: z.number().positive().optional(),
-  /** A declared schema, or an example table that all peers may know. */
-  schema: z.string().optional(),
-  /** Weight of the loss that keeps a language model's abilities. 0 trains on the data alone, without study material. */
-  replay: z.number().min(0).max(100).optional(),
-  /** Training starts once so many peers with data are online. */
-  minPeers: z.int().min(1).optional(),
+const requestSchema = schemaOfTable(settingTable).extend({
   /** Trains the part `name`, as `murmur part found` does. `model` is then a new trunk, or the link of a model with parts. */
   part: z.strictObject({ size: z.number().min(1).optional(), from: z.string().optional() }).optional(),
 });

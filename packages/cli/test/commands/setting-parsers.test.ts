@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { collectSets } from '../../src/commands/evaluation-options.ts';
+import { collectSets } from '../../src/commands/setting-parsers.ts';
 
 test('collectSets takes a set with or without a limit, and no other word behind the colon', () => {
   const sets = ['manners:95%', 'texts/novel.txt:2.5', 'C:\\novel.txt', 'fluency'];
