@@ -5,12 +5,22 @@ import { changesInWords } from './amendment-in-words.ts';
 const lossInWords = ({ from, to }: NonNullable<AmendmentPlan['lost']>): string =>
   from === to ? `1 certified round, ${to}` : `${to - from + 1} certified rounds, ${from} to ${to}`;
 
+function budgetInWords({ budgetEnd, changes }: AmendmentPlan): string {
+  const hasNewLots = changes.some(({ setting }) => setting === 'inner.accumulate');
+  return (
+    `privacy budgets end at about round ${budgetEnd}, before the run does${hasNewLots ? ', unless the new lot size recalibrates their noise' : ''}. ` +
+    'Private peers then stop training. To finish the run, choose fewer --steps or --rounds.'
+  );
+}
+
 export const reviewInWords = (review: AmendmentPlan): string =>
   [
     `Amendment after round ${review.round - 1}:`,
     ...changesInWords(review),
     `discards ${review.lost ? lossInWords(review.lost) : "none of this peer's rounds"}`,
     ...(review.outdated ? ['applies the rules of this version; peers before 0.7.0 must update'] : []),
+    ...(review.budgetEnd ? [`Warning: ${budgetInWords(review)}`] : []),
+    ...(review.warning ? [`Warning: ${review.warning}`] : []),
   ].join('\n  ');
 
 function consentInWords(changes: AmendmentPlan['changes']): string | false {

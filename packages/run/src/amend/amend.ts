@@ -36,6 +36,7 @@ import { noteSuccessor, openSpare } from '../govern/spare-key.ts';
 import { linkOf } from '../join/current-link.ts';
 import { formatRunWord } from '../join/link-word.ts';
 import { runOf } from '../run-of.ts';
+import { unmetWish } from './amended-inner.ts';
 import { type AmendmentWish, newAmendment, readAmendment } from './draft-amendment.ts';
 import { type Head, isRunning, newestFork, withHeldHead } from './held-head.ts';
 import { reviewOf } from './review.ts';
@@ -96,7 +97,7 @@ async function approve(
   store: Store,
   run: RunConfig,
   draft: Amendment,
-  { spares: files = [], confirm }: AmendOptions,
+  { spares: files = [], confirm, ...wish }: AmendOptions,
 ): Promise<SignedAmendment> {
   const spares = files.map(openSpare);
   const stranger = spares.find(({ peer }) => !run.spares?.includes(peer));
@@ -110,8 +111,10 @@ async function approve(
   const isComplete = hasQuorum(approved, run);
   if (spares.length > 0 && !isComplete)
     throw badOption('Spare keys sign last. Omit --spare until they complete the quorum.');
+  const warning = unmetWish(draft.settings, wish);
   const review = async (head: Head): Promise<AmendmentPlan> => ({
     ...reviewOf(store, run, successorAt(run, approved, head), head.block.height),
+    ...(warning && { warning }),
     ...(head.unconfirmed.length > 0 && { unconfirmed: head.unconfirmed }),
   });
   // Only a roll-back's review depends on the newest round, and a stopped peer is refused before it.

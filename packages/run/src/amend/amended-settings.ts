@@ -1,14 +1,13 @@
 /** The settings that founders can change, named as the flags of `murmur amend`. */
 
 import { formatFor, parseRunConfig, type RunConfig } from '@murmuration/base';
-import { skippedRoundsOf } from '@murmuration/base/internal';
 import { deltaBytesMax, statisticsCount } from '@murmuration/delta';
 import { afterHold } from '@murmuration/peer/internal';
 import { foundersNeeded } from '@murmuration/protocol';
-import { scheduleOf } from '../create/found-options.ts';
 import { type Setting, type SettingName, settingTable } from '../create/setting-table.ts';
 import { flagOf, type RunSettings, withStored } from '../create/settings.ts';
 import { badOption } from '../errors.ts';
+import { innerOf, type RunProgress } from './amended-inner.ts';
 
 type Amendable = {
   [Name in SettingName]: (typeof settingTable)[Name] extends { amendable: true } ? Name : never;
@@ -27,12 +26,6 @@ function checkWish({ pools }: RunConfig, wish: AmendedSettings): void {
   }
   if (settingTable.bits.schema.safeParse(wish.bits).error)
     throw badOption(`--bits must be 1, 2, 4 or 8, got ${wish.bits}.`);
-}
-
-function innerOf({ inner, ...run }: RunConfig, wish: AmendedSettings): RunConfig['inner'] {
-  const rounds = run.rounds - skippedRoundsOf(run);
-  const kind = wish.schedule ?? (wish.decayRounds === undefined ? undefined : 'wsd');
-  return { ...inner, ...(kind && { schedule: scheduleOf({ ...wish, schedule: kind, rounds }) }) };
 }
 
 function deltaOf(before: RunConfig, { delta, initial }: RunConfig): RunConfig['delta'] {
@@ -71,6 +64,7 @@ export function amendedSettings(
   run: RunConfig,
   wish: AmendedSettings,
   without: readonly string[],
+  progress: RunProgress = {},
 ): RunConfig {
   checkWish(run, wish);
   const changed = withStored(run, wish);
@@ -84,7 +78,7 @@ export function amendedSettings(
     ...kept,
     ...signers,
     ...(hasSpares && { spares: left }),
-    inner: innerOf(changed, wish),
+    inner: innerOf(changed, wish, progress),
     round: roundOf(run, changed, wish),
     delta: deltaOf(run, changed),
   };

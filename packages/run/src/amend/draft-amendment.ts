@@ -58,11 +58,14 @@ export async function newAmendment(store: Store, run: RunConfig, wish: Amendment
   for (const peer of chosen.founder ?? []) publicKeyOf(peer);
   if ([...run.founders, ...(chosen.founder ?? [])].every((peer) => without.includes(peer as PeerId)))
     throw badOption('Cannot remove all founders. Name a new one with --founder.');
-  const settings = amendedSettings(run, chosen, without);
+  const height = store.lastHeight() ?? 0;
+  const counts = chosen.weights && forkAt(store, { run, runId: store.runId as Cid }, height)?.state.samples;
+  const samples = counts?.reduce((sum, { count }) => sum + count, 0);
+  const settings = amendedSettings(run, chosen, without, { height, samples });
   const excluded = new Set([...loadExclusions(store, run).peers(), ...without]);
   return {
     run: store.runId as Cid,
-    since: store.lastHeight() ?? 0,
+    since: height,
     settings,
     rounds: chosen.rounds ?? null,
     excluded: [...excluded].filter((peer) => !settings.founders.includes(peer)),

@@ -1,7 +1,18 @@
 import type { RunConfig } from '@murmuration/base';
-import { lastStatus } from '@murmuration/peer';
+import { lastStatus, savedConfig } from '@murmuration/peer';
 import type { Store } from '@murmuration/store';
 import { type AmendmentPlan, planOf } from '../audit/amendment-plan.ts';
+
+/** A budget's noise was calibrated to the planned steps, and stays. Another peer's rest is known only by that plan. */
+function budgetEndOf(store: Store, run: RunConfig, successor: RunConfig, round: number): number | undefined {
+  const own = lastStatus(store)?.status.privacy;
+  if (!own && !run.privacy && !savedConfig(store).privacy) return undefined;
+  const planned = Math.max(0, run.rounds - round + 1);
+  const endAfter = (rounds: number): number =>
+    round + Math.ceil((rounds * run.round.steps) / successor.round.steps);
+  const end = endAfter(own?.roundsLeft ?? planned);
+  return Math.max(end, endAfter(planned)) < successor.rounds ? end : undefined;
+}
 
 /** `height`: of this peer's newest round. */
 export function reviewOf(store: Store, run: RunConfig, successor: RunConfig, height: number): AmendmentPlan {
@@ -10,8 +21,10 @@ export function reviewOf(store: Store, run: RunConfig, successor: RunConfig, hei
   const outdated = (lastStatus(store)?.met ?? []).flatMap(({ peer, version }) =>
     version && /^0\.[0-6]\./.test(version) ? [{ peer, version }] : [],
   );
+  const budgetEnd = budgetEndOf(store, run, successor, plan.round);
   return {
     ...plan,
+    ...(budgetEnd && { budgetEnd }),
     ...(from <= height && { lost: { from, to: height } }),
     ...(run.protocol < successor.protocol && { outdated }),
   };

@@ -17,6 +17,10 @@ export interface AmendmentPlan {
   readonly unconfirmed?: readonly PeerId[];
   /** Present if peers before 0.7.0 can be in the run, which cannot follow: those that were last connected. */
   readonly outdated?: readonly { readonly peer: PeerId; readonly version: string }[];
+  /** About the round in which privacy budgets are spent, if the amendment adds steps that they do not cover. */
+  readonly budgetEnd?: number;
+  /** What was asked for, and is not in `changes`. */
+  readonly warning?: string;
 }
 
 export const planOf = (run: RunConfig, successor: RunConfig): AmendmentPlan => ({

@@ -1,0 +1,27 @@
+/** A run with early stopping has no last round to decay to: its `rounds` are only a limit. */
+import { runDefaults } from '@murmuration/base';
+import type { InnerSettings } from './defaults.ts';
+import type { Recipe, RunSettings } from './settings.ts';
+
+type Schedule = InnerSettings['schedule'];
+
+/** The end of a run with early stopping, which no run of friends comes near. */
+export const roundsMax = 1_000_000;
+
+/** Of a run with a last round. */
+export function scheduleOf({
+  schedule: kind,
+  rounds,
+  decayRounds,
+}: Pick<RunSettings, 'schedule' | 'rounds' | 'decayRounds'>): Schedule {
+  const { floor } = runDefaults.inner.schedule;
+  if (kind === 'wsd') return { kind, floor, decayRounds: decayRounds ?? Math.max(1, Math.round(rounds / 5)) };
+  return kind === 'cosine' ? { kind, floor } : { kind };
+}
+
+/** With early stopping, any decay is the recipe's. */
+export const openScheduleOf = ({ schedule, openEnded }: Recipe): Schedule =>
+  schedule === 'constant' || !openEnded ? { kind: 'constant' } : openEnded;
+
+export const needsLastRound = (kind: string, instead: string): string =>
+  `--schedule ${kind} needs a last round, and this run stops early, so its schedule is ${instead}. Add --rounds.`;
