@@ -62,6 +62,50 @@ test('train plans no study material for private data, too much text, dialogues, 
     assert.deepEqual(await planOf(more), [undefined, true]);
 });
 
+async function planWithNotices(more: object) {
+  let notices = '';
+  const onProgress = ({ message = '' }) => {
+    notices += message;
+  };
+  const { run } = await planTraining({ ...request, ...more, onProgress });
+  return { ...run, notices };
+}
+
+test('a run without early stopping is as long as its data need, and names its end', async (t) => {
+  await prepare(t);
+  for (const more of [{ pool: 4 }, { strangers: true }]) {
+    const { rounds, notices } = await planWithNotices(more);
+    assert.equal(rounds, 60);
+    assert.match(notices, /ends after 60 rounds/);
+  }
+  assert.partialDeepStrictEqual(await planWithNotices({ pool: 4, rounds: 900 }), {
+    rounds: 900,
+    notices: '',
+  });
+  const privacy = { epsilon: 8, delta: 1e-6, unit: 'document' };
+  assert.match((await planWithNotices({ pool: 4, privacy })).notices, /after 100 rounds.*privacy budget/);
+});
+
+test('a coordinator is asked for an example, and gets the recipe for documents with one', async (t) => {
+  await prepare(t);
+  assert.match((await planWithNotices({ role: 'observer', data: undefined })).notices, /public example/);
+  const { batch, inner, round, notices } = await planWithNotices({});
+  assert.partialDeepStrictEqual(await planWithNotices({ role: 'observer' }), {
+    batch,
+    inner,
+    round,
+    notices,
+  });
+});
+
+test('a named schedule decays within a run that stops early, also where the recipe has none', async (t) => {
+  await prepare(t);
+  for (const schedule of ['cosine', 'wsd']) {
+    const { inner, notices } = await planWithNotices({ replay: 0, schedule });
+    assert.deepEqual([inner.schedule.floorRound, /Add --rounds/.test(notices)], [24, schedule === 'wsd']);
+  }
+});
+
 const writeFact = (file: string, answer: string) =>
   writeFileSync(
     file,

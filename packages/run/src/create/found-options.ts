@@ -1,6 +1,6 @@
 /** From settings that are named as flags to a call of `found`. */
 
-import { publicKeyOf, type RunConfig, runDefaults, sizesOfRun } from '@murmuration/base';
+import { publicKeyOf, type RunConfig, sizesOfRun } from '@murmuration/base';
 import { type RunModel, sizesOfModel } from '@murmuration/peer';
 import type { Trunk } from '@murmuration/protocol';
 import { type FoundedRun, type FoundOptions, found } from '../govern/found.ts';
@@ -11,40 +11,17 @@ import { adapterDeltas, adapterOptimizer, type InnerSettings, optimizers, pooled
 import { checkMachine } from './machine-check.ts';
 import { beginStep } from './progress.ts';
 import type { Request } from './request.ts';
+import { openScheduleOf, scheduleOf } from './schedule.ts';
 import { type Recipe, type RunSettings, withDefaults, withStored } from './settings.ts';
 
-export function scheduleOf(
-  options: Pick<RunSettings, 'schedule' | 'rounds' | 'decayRounds'>,
-): InnerSettings['schedule'] {
-  const { floor } = runDefaults.inner.schedule;
-  switch (options.schedule) {
-    case 'constant':
-      return { kind: 'constant' };
-    case 'cosine':
-      return { kind: 'cosine', floor };
-    case 'wsd':
-      return {
-        kind: 'wsd',
-        floor,
-        decayRounds: options.decayRounds ?? Math.max(1, Math.round(options.rounds / 5)),
-      };
-  }
-}
-
-function innerOf(
-  options: RunSettings & Recipe & Pick<Request, 'pool'>,
-  isOpenEnded: boolean,
-): Partial<InnerSettings> {
-  const {
-    adamw = options.train?.kind === 'lora' ? adapterOptimizer : optimizers.adamw,
-    warmupRounds,
-    openEnded = { kind: 'constant' },
-  } = options;
+function innerOf(options: RunSettings & Recipe & Pick<Request, 'pool'>): Partial<InnerSettings> {
+  const { adamw = options.train?.kind === 'lora' ? adapterOptimizer : optimizers.adamw, warmupRounds } =
+    options;
   const optimizer = { ...optimizers, adamw }[options.optimizer];
   return {
     optimizer: options.pool && optimizer.kind === 'adamw' ? { ...optimizer, beta1: pooledBeta1 } : optimizer,
     ...(options.decaySamples && { decaySamples: options.decaySamples }),
-    schedule: isOpenEnded ? openEnded : scheduleOf(options),
+    schedule: options.trusted?.earlyStopping ? openScheduleOf(options) : scheduleOf(options),
     ...(warmupRounds !== undefined && { warmupRounds }),
   };
 }
@@ -81,7 +58,7 @@ export async function foundOptions(
     ...(options.sites && { sites: options.sites }),
     ...(options.fineTuning && { fineTuning: options.fineTuning }),
     ...(sets && { evaluation: { every: options.evaluateEvery, sets } }),
-    inner: { ...inner, ...innerOf(options, options.trusted?.earlyStopping === true && !chosen.schedule) },
+    inner: { ...inner, ...innerOf(options) },
     model: options.classWeights ? await withNamedWeights(model, options.classWeights) : model,
     ...(options.train?.kind === 'lora' && adapterDeltas),
     ...options.delta,

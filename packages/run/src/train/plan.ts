@@ -9,11 +9,13 @@ import { combine } from '../create/combine.ts';
 import { foundOptions, foundWith } from '../create/found-options.ts';
 import { refuseIdleSettings } from '../create/idle-settings.ts';
 import { roleIn } from '../create/machine-check.ts';
+import { notify } from '../create/progress.ts';
 import type { Request } from '../create/request.ts';
 import { flagOf, type NamedWeights, withDefaults } from '../create/settings.ts';
 import { badOption } from '../errors.ts';
 import { checkedDraft } from '../govern/found.ts';
 import { rememberBaseModel } from './base-model.ts';
+import { planWarnings } from './plan-warnings.ts';
 import { balancedWeights } from './recipes/balanced-weights.ts';
 import { maskedRecipe } from './recipes/masked.ts';
 import type { PlanFacts } from './recipes/plan-facts.ts';
@@ -89,6 +91,7 @@ export async function planNewRun(given: Request, workspace: string): Promise<New
     ...weights,
   };
   refuseIdleSettings(request, withDefaults(chosen));
+  for (const warning of planWarnings(task, request, chosen)) notify(request, `Warning: ${warning}`);
   const options = await foundOptions(chosen, model, trunk);
   request.signal?.throwIfAborted();
   const planOf = (run: RunConfig): TrainingPlan => ({

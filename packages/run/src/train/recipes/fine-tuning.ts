@@ -11,6 +11,7 @@ import { nameFlag } from '../../create/choose-model.ts';
 import { settledDataPaths } from '../../create/data-paths.ts';
 import { roleIn } from '../../create/machine-check.ts';
 import { isPrivateRun, whyPrivate } from '../../create/private-data.ts';
+import { notify } from '../../create/progress.ts';
 import type { Request } from '../../create/request.ts';
 import { type Recipe, withDefaults } from '../../create/settings.ts';
 import { badOption } from '../../errors.ts';
@@ -100,7 +101,22 @@ export async function fineTuningRecipe(
   });
   const { roundsMin, epochs } = hasPassages ? passages : study ? studiedConversations : usualLength;
   const usualRounds = Math.max(roundsMin, Math.ceil(epochs * plan.roundsPerEpoch));
-  const { trusted, rounds } = withDefaults({ ...termsOf(request), ...request });
+  const { trusted, rounds: roundsMax } = withDefaults(termsOf(request));
+  // Without early stopping, the default length would be thousands of epochs of a small text.
+  const learnedBy = Math.max(passages.roundsMin, Math.ceil(passages.epochs * plan.roundsPerEpoch));
+  const isShortened = !trusted && followsData && !isPrivateRun(request) && learnedBy < roundsMax;
+  const { rounds = isShortened ? learnedBy : roundsMax } = request;
+  if (isShortened && !request.rounds)
+    notify(
+      request,
+      `Note: the run ends after ${rounds} rounds, which suffice for your data. Pass --rounds to leave time for other peers.`,
+    );
+  if (!paths && expectsChats)
+    notify(
+      request,
+      "Note: without --data, the settings suit long plain text. For documents or conversations, add --data with a public example of one peer's size; an observer does not train on it.",
+    );
+  const decays = hasPassages || request.schedule !== undefined;
   const { train, frozenBits } = plan.settings;
   return {
     recipe: {
@@ -109,7 +125,8 @@ export async function fineTuningRecipe(
       adamw,
       delta: errorFeedback,
       warmupRounds,
-      ...(hasPassages && { openEnded: { kind: 'cosine', floor: passages.floor, floorRound: usualRounds } }),
+      rounds,
+      ...(decays && { openEnded: { kind: 'cosine', floor: passages.floor, floorRound: usualRounds } }),
       ...(replays && { fineTuning: { replay } }),
     },
     facts: {

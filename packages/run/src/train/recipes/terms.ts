@@ -1,9 +1,7 @@
 import { isPrivateRun } from '../../create/private-data.ts';
 import type { Request } from '../../create/request.ts';
+import { roundsMax } from '../../create/schedule.ts';
 import type { Recipe } from '../../create/settings.ts';
-
-/** The end of a run with early stopping, which no run of friends comes near. */
-const roundsMax = 1_000_000;
 
 /** The length of a run with differential privacy: noise is calibrated to it, and it must not depend on the data. */
 const privateRounds = 100;
