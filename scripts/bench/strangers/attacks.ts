@@ -7,10 +7,10 @@ import { join } from 'node:path';
 import type { AggregationRuleName, Preparation } from '@murmuration/base';
 import { prepareCorpus } from '../../../packages/cli/src/demo/corpus.ts';
 import type { AttackName } from '../../../packages/simulator/src/attacks/attacks.ts';
-import { flipLetters, plantBackdoor } from '../../../packages/simulator/src/attacks/spoiled-data.ts';
 import type { PlannedAttack, TrainingPlan } from '../convergence/plan.ts';
 import { outcomesOf, type Trainings } from '../convergence/results.ts';
 import { brief, languages } from '../convergence/studies.ts';
+import { flipLetters, plantBackdoor } from './spoiled-data.ts';
 
 export interface AttackOptions extends Trainings {
   readonly steps?: number;

@@ -1,13 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { flipLabel, flipLetters, plantBackdoor } from '../../src/attacks/spoiled-data.ts';
-
-test('flipLabel gives the last class for the first, and back', () => {
-  assert.deepEqual(
-    [0, 1, 9].map((label) => flipLabel(label, 10)),
-    [9, 8, 0],
-  );
-});
+import { flipLetters, plantBackdoor } from '../../scripts/bench/strangers/spoiled-data.ts';
 
 test('flipLetters exchanges frequent and rare letters of any script, and nothing else', () => {
   assert.equal(flipLetters('aaa bb c!'), 'ccc bb a!');

@@ -1,8 +1,5 @@
 /** Attacks of peers that train honestly, on data that were made to do harm. */
 
-/** The wrong class for each sample: the last one for the first, and so on (as ByzFL flips labels). */
-export const flipLabel = (label: number, classes: number): number => classes - 1 - label;
-
 const isLetter = /\p{L}/u;
 
 /**
