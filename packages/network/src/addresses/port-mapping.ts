@@ -1,13 +1,11 @@
 /// <reference path="./nat-api.d.ts" />
 /**
  * Asks the router of a home to forward our port: by NAT-PMP, else by UPnP. A mapping lives two hours and is renewed,
- * because routers forget them when they restart.
+ * because routers forget them when they restart. The libraries are slow to load, and only peers behind a router need them.
  */
 import { networkInterfaces } from 'node:os';
 import { isPrivateIp } from '@libp2p/utils';
 import NatPmp from '@silentbot1/nat-api/lib/pmp/index.js';
-import NatUpnp from '@silentbot1/nat-api/lib/upnp/index.js';
-import { gateway4async } from 'default-gateway';
 import { mappingSeconds, pmpMs, upnpMs } from '../defaults.ts';
 import { limited } from '../limited.ts';
 import { routerName } from './router-name.ts';
@@ -36,6 +34,7 @@ const mapped = (host: string, port: number, how: string): PortMapping =>
     : { reason: `the router is behind another NAT: its external address is ${host}` };
 
 async function byPmp(port: number, signal: AbortSignal): Promise<PortMapping> {
+  const { gateway4async } = await import('default-gateway');
   const { gateway } = await gateway4async();
   const client = new NatPmp(gateway);
   try {
@@ -59,6 +58,7 @@ async function byPmp(port: number, signal: AbortSignal): Promise<PortMapping> {
 }
 
 async function byUpnp(port: number, signal: AbortSignal): Promise<PortMapping> {
+  const { default: NatUpnp } = await import('@silentbot1/nat-api/lib/upnp/index.js');
   const client = new NatUpnp({ permanentFallback: true });
   let router: string | undefined;
   try {

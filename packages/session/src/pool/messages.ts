@@ -1,7 +1,7 @@
 /** The requests to a host and its replies, as dag-cbor. Unknown keys are skipped, so later versions can add some. */
 import { decodeCbor } from '@murmuration/base';
 import { cidSchema as cid, peerIdSchema as peer } from '@murmuration/base/internal';
-import { z } from 'zod';
+import * as z from 'zod';
 import { poolMembersMax, poolMessageBytesMax, poolNeighborsMax } from './defaults.ts';
 
 const whole = z.int().min(0);
