@@ -1,5 +1,6 @@
 """`outside.py READER`: the loss of the export in the working directory, by other libraries."""
 
+import gc
 import json
 import pathlib
 import sys
@@ -86,4 +87,6 @@ def images():
         yield odds[classes.index(path.parent.name)] / odds.sum()
 
 
+gc.disable()  # Collections would take a third of the time: during the imports, and at the exit.
 print(-numpy.log(list(globals()[sys.argv[1]]())).mean())
+gc.freeze()

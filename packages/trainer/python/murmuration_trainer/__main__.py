@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import os
 import sys
 
@@ -16,6 +17,7 @@ def main() -> None:
     options = parse_options()
     # Threads that spin while they wait make steps on a busy processor five times as long.
     os.environ.setdefault("OMP_WAIT_POLICY", "PASSIVE")
+    gc.disable()  # Until `start` has loaded PyTorch: collections would take a quarter of that time.
     try:
         from .start import start
 

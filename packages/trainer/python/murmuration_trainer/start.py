@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import os
 from contextlib import nullcontext
 from datetime import timedelta
@@ -40,6 +41,8 @@ def start(options: Options) -> None:
         # Imported here, so that a package which another node lacks is reported to the peer.
         from .serve import serve
 
+        gc.freeze()
+        gc.enable()
         serve(ranks.share(received), ranks.share(options), ranks, connection)
         failures.finish()
         ranks.close()
