@@ -4,11 +4,9 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { fileURLToPath } from 'node:url';
 import { openStore } from '@murmuration/store';
+import { murmur } from '../packages/cli/test/murmur-process.ts';
 import { until } from './until.ts';
-
-const murmur = fileURLToPath(new URL('../packages/cli/bin/murmur.js', import.meta.url));
 
 interface Exit {
   readonly code: number | null;

@@ -2,17 +2,21 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { murmur } from '../packages/cli/test/murmur-process.ts';
 import type { Friend } from '../scripts/bench/friends/friend.ts';
 import { equalRoots, packetsWhenOff, reconnect, throughObserver } from '../scripts/bench/homes/connecting.ts';
 import { idleRun, linkOf, onText, secondsUntil, Trial } from '../scripts/bench/homes/trial.ts';
 import { shell, whyNoHomes } from './harness/homes/homes.ts';
 import { writeTinyChatModel } from './tiny-chat-model.ts';
 
-const murmur = [process.execPath, join(import.meta.dirname, '../packages/cli/bin/murmur.js')];
 const skip = whyNoHomes();
 
 const inHomes = (name: string, play: (trial: Trial) => Promise<unknown>) =>
-  test(name, { skip, timeout: 300_000 }, async () => void (await new Trial(murmur).run(play)));
+  test(
+    name,
+    { skip, timeout: 300_000 },
+    async () => void (await new Trial([process.execPath, murmur]).run(play)),
+  );
 
 async function says(peer: Friend, pattern: RegExp) {
   await secondsUntil(() => pattern.test(peer.outputSoFar), 90);

@@ -5,10 +5,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { fileURLToPath } from 'node:url';
+import { murmur as command } from '../packages/cli/test/murmur-process.ts';
 import { fetchHubModel } from '../scripts/fetch-hub-model.ts';
 
-const command = fileURLToPath(new URL('../packages/cli/bin/murmur.js', import.meta.url));
 const murmur = (...args: string[]): string =>
   execFileSync(process.execPath, [command, ...args], { encoding: 'utf8' });
 

@@ -87,6 +87,7 @@ describe('two peers train a model from a file', () => {
     ): { process: PeerProcess; ended: Promise<void> } => {
       const ended = Promise.withResolvers<void>();
       const process = new PeerProcess({
+        murmur,
         language: peer,
         directory: store(peer),
         command: [...command, ...options(peer)],

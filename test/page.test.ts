@@ -49,6 +49,7 @@ describe('the page in a browser', { skip: browserFile === undefined && 'no Chrom
       ...['--no-mdns', '--threads', '1', '--nickname', nicknames[name] ?? ''],
     ];
     const peer = new PeerProcess({
+      murmur: entryFile,
       language: name,
       directory: storeOf(name),
       command: ['start', ...options],

@@ -66,6 +66,7 @@ describe('three peers as processes on loopback', () => {
     ]);
   const create = (name: Name, command: string[]): PeerProcess => {
     const peer = new PeerProcess({
+      murmur,
       language: name,
       directory: join(directory, name),
       command,

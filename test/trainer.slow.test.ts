@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { PeerProcess } from '../packages/cli/src/demo/peer-process.ts';
+import { murmur } from '../packages/cli/test/murmur-process.ts';
 import { createRun, freshNonce, type PeerEvent, storeRun, textModel } from '../packages/peer/src/index.ts';
 import { formatRunLink } from '../packages/run/src/index.ts';
 import { openStore } from '../packages/store/src/index.ts';
@@ -79,6 +80,7 @@ test('two laptops and a peer that trains by torchrun agree on every round, thoug
   ];
   const start = async (name: Name, command: string, ...more: string[]): Promise<string> => {
     const peer = new PeerProcess({
+      murmur,
       language: name,
       directory: join(directory, name),
       command: [command, ...more, ...optionsOf(name)],

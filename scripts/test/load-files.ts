@@ -10,6 +10,7 @@ import { pathToFileURL } from 'node:url';
 import '../own-state.ts';
 
 const environment = { ...process.env };
+process.execArgv.push(`--import=${new URL('bundled-children.ts', import.meta.url)}`);
 
 /** Of this process and, on Linux, of its descendants that have ended. */
 function cpuSeconds(): number {

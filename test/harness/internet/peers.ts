@@ -10,6 +10,7 @@ import { type PeerEvent, type PeerStatus, textModel } from '@murmuration/peer';
 import { formatRunLink } from '@murmuration/run';
 import { foundRun } from '../../../packages/cli/src/demo/found-run.ts';
 import { PeerProcess } from '../../../packages/cli/src/demo/peer-process.ts';
+import { murmur } from '../../../packages/cli/test/murmur-process.ts';
 import type { Internet } from './internet.ts';
 
 export interface PeersInit {
@@ -211,6 +212,7 @@ export class Peers {
     const directory = join(this.#init.directory, host);
     writeFileSync(`${directory}.txt`, textOf(host));
     const process = new PeerProcess({
+      murmur,
       language: host,
       directory,
       command: [],

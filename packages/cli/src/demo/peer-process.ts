@@ -17,6 +17,8 @@ export interface PeerProcessInit {
   readonly command: readonly string[];
   /** A command that runs another, such as one that enters a network namespace; its process becomes the peer's. */
   readonly launcher?: readonly string[];
+  /** The file that Node starts, if not that of this build. */
+  readonly murmur?: string;
   onEvent(event: PeerEvent): void;
   /** The process ended without having been told to. */
   onCrash(error: CliError): void;
@@ -67,7 +69,7 @@ export class PeerProcess {
     return new Promise((resolve, reject) => {
       const child = launch({
         launcher: this.#init.launcher,
-        args: [entryFile, ...command, '--on-battery', '--json', '--while-stdin-open'],
+        args: [this.#init.murmur ?? entryFile, ...command, '--on-battery', '--json', '--while-stdin-open'],
         onLine: (line) => {
           const event = parseEvent(line);
           if (!event) return;
