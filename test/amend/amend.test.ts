@@ -10,7 +10,7 @@ import { openStore } from '@murmuration/store';
 import { moveStore } from '../../packages/peer/src/amendment/move.ts';
 import { pruneEarlierRuns } from '../../packages/peer/src/pruning/prune-ledger.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
-import { slowTest } from '../thorough.ts';
+import { slowVirtualTest } from '../world/virtual-test.ts';
 import { amendableRun, confirm, inStore } from './amended-run.ts';
 
 const timeout = 240_000;
@@ -42,38 +42,33 @@ test('R606: peers follow a new learning rate with their credit, and download no 
   );
 });
 
-slowTest(
-  'a roll-back has the exact parameters, and a new secret ends the old link',
-  { timeout },
-  async (t) => {
-    const { run, start } = await amendableRun(t, { trusted });
-    const secret = new Uint8Array(32).fill(7);
-    const founder = await start(0, { secret });
-    const oldLink = { ...founder.link, secret };
-    const friend = await start(1, oldLink);
-    await friend.contributes();
-    await friend.reaches(5);
-    const third = await inStore(founder.directory, (store) =>
-      readLedgerEntry(store.entries(3, 1)[0].bytes, run.runId),
-    );
+slowVirtualTest('a roll-back has the exact parameters, and a new secret ends the old link', async (t) => {
+  const { run, start } = await amendableRun(t, { trusted });
+  const secret = new Uint8Array(32).fill(7);
+  const founder = await start(0, { secret });
+  const oldLink = { ...founder.link, secret };
+  const friend = await start(1, oldLink);
+  await friend.contributes();
+  await friend.reaches(5);
+  const third = await inStore(founder.directory, (store) =>
+    readLedgerEntry(store.entries(3, 1)[0].bytes, run.runId),
+  );
 
-    const signed = await founder.amend({ fromRound: 3, newSecret: true });
-    await Promise.all([founder.follows(signed), friend.needs('link')]);
-    assert.equal((await settingsOf(founder.directory)).follows.tensors, third.tensors);
-    assert.equal(friend.peer.status().connected, 0);
+  const signed = await founder.amend({ fromRound: 3, newSecret: true });
+  await Promise.all([founder.follows(signed), friend.needs('link')]);
+  assert.equal((await settingsOf(founder.directory)).follows.tensors, third.tensors);
+  assert.equal(friend.peer.status().connected, 0);
 
-    await friend.peer.stop();
-    const invited = await start(1, parseRunLink(signed.successor.link));
-    await invited.follows(signed);
-    await invited.peer.stop();
-    // As a service does, whose command has the first link.
-    await (await start(1, oldLink)).contributes();
-  },
-);
+  await friend.peer.stop();
+  const invited = await start(1, parseRunLink(signed.successor.link));
+  await invited.follows(signed);
+  await invited.peer.stop();
+  // As a service does, whose command has the first link.
+  await (await start(1, oldLink)).contributes();
+});
 
-slowTest(
+slowVirtualTest(
   'a peer that missed three amendments, and a newcomer with either link, reach the newest run',
-  { timeout },
   async (t) => {
     const { start } = await amendableRun(t, { trusted });
     const founder = await start(0);
@@ -104,32 +99,28 @@ slowTest(
   },
 );
 
-slowTest(
-  'R603: two founders train on while they sign, and lose none of those rounds',
-  { timeout },
-  async (t) => {
-    const { start } = await amendableRun(t, { founders: 2 });
-    const first = await start(0);
-    const second = await start(1, first.link);
-    await first.reaches(1);
-    const proposed = await first.amend({ weightDecay: 0, newSecret: true });
-    assert.equal(proposed.successor, undefined);
-    await second.reaches(proposed.round + 3);
-    const signed = await second.amend({ statement: proposed.statement });
-    assert.ok(signed.round > proposed.round + 3);
-    await assert.rejects(second.amend({ steps: 5 }), /already signed/);
-    assert.equal(signed.successor.link, undefined);
-    await Promise.all([first.follows(signed), second.follows(signed)]);
-    await assert.rejects(
-      first.amend({ without: [first.peer.id], newSecret: true }),
-      /would know the new secret/,
-    );
-    await first.peer.stop();
-    await assert.rejects(first.amend({ steps: 3 }), /later rounds would be lost/);
-  },
-);
+slowVirtualTest('R603: two founders train on while they sign, and lose none of those rounds', async (t) => {
+  const { start } = await amendableRun(t, { founders: 2 });
+  const first = await start(0);
+  const second = await start(1, first.link);
+  await first.reaches(1);
+  const proposed = await first.amend({ weightDecay: 0, newSecret: true });
+  assert.equal(proposed.successor, undefined);
+  await second.reaches(proposed.round + 3);
+  const signed = await second.amend({ statement: proposed.statement });
+  assert.ok(signed.round > proposed.round + 3);
+  await assert.rejects(second.amend({ steps: 5 }), /already signed/);
+  assert.equal(signed.successor.link, undefined);
+  await Promise.all([first.follows(signed), second.follows(signed)]);
+  await assert.rejects(
+    first.amend({ without: [first.peer.id], newSecret: true }),
+    /would know the new secret/,
+  );
+  await first.peer.stop();
+  await assert.rejects(first.amend({ steps: 3 }), /later rounds would be lost/);
+});
 
-slowTest("R605: a peer waits for its policy and its owner's consent", { timeout }, async (t) => {
+slowVirtualTest("R605: a peer waits for its policy and its owner's consent", async (t) => {
   const { run, start } = await amendableRun(t, { trusted });
   const founder = await start(0);
   const site = await start(1, founder.link);
@@ -146,45 +137,34 @@ slowTest("R605: a peer waits for its policy and its owner's consent", { timeout 
   await site.follows(signed);
 });
 
-slowTest(
-  'R606: a move that is interrupted at any write ends in the same successor',
-  { timeout },
-  async (t) => {
-    const { run, start } = await amendableRun(t, { trusted, snapshotEvery: 2 });
-    const founder = await start(0);
-    await founder.reaches(5);
-    await founder.peer.stop();
-    const signed = await founder.amend({ fromRound: 3 });
-    const [before, { successor }] = [
-      await settingsOf(founder.directory),
-      ownAmendment(founder.directory, run.runId),
-    ];
-    for (const [index, write] of [
-      'putBlob',
-      'adoptSnapshot',
-      'forgetRounds',
-      'moveTo',
-      'putState',
-    ].entries()) {
-      cpSync(founder.directory, run.store(1 + index), { recursive: true });
-      const store = openStore({ directory: run.store(1 + index) });
-      await assert.rejects(
-        moveStore({ ...store, [write]: () => assert.fail('crash') }, before, successor, false),
-        /crash/,
-      );
-      assert.equal(store.runId, run.runId);
-      store.close();
-      const restarted = await start(1 + index);
-      await restarted.follows(signed);
-      await restarted.peer.stop();
-      assert.deepEqual(await settingsOf(restarted.directory), successor);
-    }
-  },
-);
+slowVirtualTest('R606: a move that is interrupted at any write ends in the same successor', async (t) => {
+  const { run, start } = await amendableRun(t, { trusted, snapshotEvery: 2 });
+  const founder = await start(0);
+  await founder.reaches(5);
+  await founder.peer.stop();
+  const signed = await founder.amend({ fromRound: 3 });
+  const [before, { successor }] = [
+    await settingsOf(founder.directory),
+    ownAmendment(founder.directory, run.runId),
+  ];
+  for (const [index, write] of ['putBlob', 'adoptSnapshot', 'forgetRounds', 'moveTo', 'putState'].entries()) {
+    cpSync(founder.directory, run.store(1 + index), { recursive: true });
+    const store = openStore({ directory: run.store(1 + index) });
+    await assert.rejects(
+      moveStore({ ...store, [write]: () => assert.fail('crash') }, before, successor, false),
+      /crash/,
+    );
+    assert.equal(store.runId, run.runId);
+    store.close();
+    const restarted = await start(1 + index);
+    await restarted.follows(signed);
+    await restarted.peer.stop();
+    assert.deepEqual(await settingsOf(restarted.directory), successor);
+  }
+});
 
-slowTest(
+slowVirtualTest(
   'a founder and a spare key replace a lost founder, and the spare signs with nobody else',
-  { timeout },
   async (t) => {
     const file = join(temporaryFolder(t), 'spare.key');
     const { start } = await amendableRun(t, { founders: 2, spares: [spareIn(file).peer] });

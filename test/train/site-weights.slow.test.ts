@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { evaluate, join, train } from '@murmuration/run';
 import { runMurmur } from '../../packages/cli/test/murmur-process.ts';
+import { virtualTest } from '../world/virtual-test.ts';
 import { enterFolder, peerOptions } from './local-peer.ts';
 
 /** The ward does not predict the outcome. */
@@ -57,7 +58,7 @@ for (const [name, options] of cases)
     );
   });
 
-test('train predicts the risk of a rare outcome with privacy', async (t) => {
+virtualTest('train predicts the risk of a rare outcome with privacy', async (t) => {
   enterFolder(t);
   writeFileSync(
     'schema.json',
@@ -76,7 +77,7 @@ test('train predicts the risk of a rare outcome with privacy', async (t) => {
   assert.ok(Math.abs(risk - 0.05) < 0.015, `expected a risk of 0.05, got ${risk}`);
 });
 
-test('train predicts the pooled risk where a small site has most of the deaths', async (t) => {
+virtualTest('train predicts the pooled risk where a small site has most of the deaths', async (t) => {
   enterFolder(t);
   writeFileSync('schema.json', JSON.stringify(schema));
   const large = await train({

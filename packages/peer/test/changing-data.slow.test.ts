@@ -10,14 +10,14 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
+import type { TestContext } from 'node:test';
 import { noteProtected } from '@murmuration/budget';
 import { classifier, writeSamples } from '../../../test/tiny-classifier.ts';
+import { virtualTest } from '../../../test/world/virtual-test.ts';
 import type { PeerEvent } from '../src/index.ts';
 import { privacyLedger } from '../src/privacy/ledger-folder.ts';
 import { createStage, type StagedPeer } from './stage.ts';
 
-const bounded = { timeout: 300_000 };
 const phrase = 'Zebulon withdrew';
 const guarantee = { epsilon: 8, delta: 1e-6, unit: 'document' };
 
@@ -58,7 +58,7 @@ async function after({ events, until }: StagedPeer, change: () => void, ...kinds
 const filesIn = (events: readonly PeerEvent[]): number[] =>
   events.flatMap((event) => (event.kind === 'documents' ? [event.files] : []));
 
-test('a peer follows its files, also through a time without usable ones', bounded, async (t) => {
+virtualTest('a peer follows its files, also through a time without usable ones', async (t) => {
   const { run, start, data } = await setUp(t);
   const peer = await start({ data: [data], niceness: 0 });
   await after(peer, () => undefined, 'certified');
@@ -84,7 +84,7 @@ test('a peer follows its files, also through a time without usable ones', bounde
   assert.ok(!kinds.includes('vote-key-renewed') && !kinds.includes('engine-restarted'));
 });
 
-test('a reload refuses a copy of protected data, as a start does', bounded, async (t) => {
+virtualTest('a reload refuses a copy of protected data, as a start does', async (t) => {
   const { run, start, data } = await setUp(t);
   const secret = join(run.directory, 'secret.jsonl');
   writeFileSync(
@@ -102,9 +102,8 @@ test('a reload refuses a copy of protected data, as a start does', bounded, asyn
   assert.deepEqual(filesIn(events), []);
 });
 
-test(
+virtualTest(
   'a private peer continues its budget, and erases what was removed while it was stopped',
-  bounded,
   async (t) => {
     const { run, start, data } = await setUp(t);
     const peer = await start({ data: [data], niceness: 0, privacy: guarantee });
@@ -128,9 +127,8 @@ test(
   },
 );
 
-test(
+virtualTest(
   'arrays that are cut off while they are trained on pause the peer, and new ones resume a converged run',
-  bounded,
   async (t) => {
     const model = { graph: classifier(), data: { kind: 'arrays' } } as const;
     const { run, start } = await createStage(t, {

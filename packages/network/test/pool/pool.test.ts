@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { hour, KiB, type PeerId } from '@murmuration/base';
-import { slowTest } from '../../../../test/thorough.ts';
+import { slowVirtualTest } from '../../../../test/world/virtual-test.ts';
 import { offencesMax, poolRequestsPerSecond } from '../../src/defaults.ts';
 import { ByteRate } from '../../src/node/byte-rate.ts';
 import { surplusOf } from '../../src/pool/connection-room.ts';
@@ -186,7 +186,7 @@ test('ByteRate serves spare turns last, and in order', async () => {
   assert.deepEqual(order, ['member', 'first', 'second']);
 });
 
-slowTest(
+slowVirtualTest(
   'a volunteer closes an idle connection, keeps a long poll, and dials the member again',
   async (t) => {
     const founder = await startHost(t, 1);
