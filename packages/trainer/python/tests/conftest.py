@@ -21,6 +21,7 @@ def peer(tmp_path: Path) -> Iterator[Peer]:
 def twelve_steps(tmp_path_factory: pytest.TempPathFactory) -> Floats:
     """What they lead to in one process."""
     peer = Peer(tmp_path_factory.mktemp("one"))
+    peer.forks = False
     peer.start()
     peer.train(steps=12)
     peer.close()

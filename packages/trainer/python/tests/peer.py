@@ -18,6 +18,7 @@ import torch
 from numpy.typing import NDArray
 
 from . import tiny_text
+from .forked_rank import ForkedRank
 
 MODEL = Path(tiny_text.__file__)
 PACKAGE = Path(__file__).parent.parent
@@ -27,6 +28,7 @@ PATIENCE_SECONDS = 600
 
 Message = dict[str, Any]
 Floats = NDArray[np.float32]
+Program = subprocess.Popen[str] | ForkedRank
 
 
 def tensors_of(shapes: Mapping[str, Sequence[int]], **named: Mapping[str, object]) -> list[Message]:
@@ -51,6 +53,9 @@ class Machine:
 
 class Peer:
     """Starts a trainer and gives it orders."""
+
+    forks = True
+    """Otherwise each rank is a new Python, as it always is under `torchrun`."""
 
     def __init__(self, folder: Path, **changes: Any) -> None:
         self.folder = folder
@@ -98,13 +103,14 @@ class Peer:
         self._server.listen()
         self._server.settimeout(PATIENCE_SECONDS)
         self._orders = 0
-        self.others: list[subprocess.Popen[str]] = []
+        self.others: list[Program] = []
 
     def start(self, *options: str, processes: int = 1, model: Path | str = MODEL) -> Message:
         """Starts the program, and gives its first words."""
         torchrun = ["torch.distributed.run", "--standalone", f"--nproc-per-node={processes}", "-m"]
-        command = [sys.executable, "-m", *(torchrun if processes > 1 else []), "murmuration_trainer"]
-        self.program = self._run([*command, f"--model={model}", *options], {})
+        self.program = self._run(
+            [f"--model={model}", *options], {}, launcher=torchrun if processes > 1 else ()
+        )
         return self._greet()
 
     def start_machines(
@@ -116,10 +122,7 @@ class Peer:
         ranks = [(machine, local) for machine in machines for local in range(machine.ranks)]
         self.program, *self.others = (
             self._run(
-                [
-                    *(sys.executable, "-m", "murmuration_trainer"),
-                    *((f"--model={model}", *options) if rank == 0 else ()),
-                ],
+                (f"--model={model}", *options) if rank == 0 else (),
                 {
                     **address,
                     "RANK": str(rank),
@@ -139,8 +142,12 @@ class Peer:
         self.run = {**message, **{name: self.run[name] for name in ("directory", "trained")}}
 
     def _run(
-        self, command: Sequence[str], variables: Mapping[str, str], folder: Path | None = None
-    ) -> subprocess.Popen[str]:
+        self,
+        options: Sequence[str],
+        variables: Mapping[str, str],
+        folder: Path | None = None,
+        launcher: Sequence[str] = (),
+    ) -> Program:
         environment = {
             **os.environ,
             "MURMURATION_TRAINER": str(self.folder / "socket"),
@@ -148,6 +155,9 @@ class Peer:
             "OMP_NUM_THREADS": "1",
             **variables,
         }
+        if self.forks and not launcher:
+            return ForkedRank(options, environment, folder)
+        command = [sys.executable, "-m", *launcher, "murmuration_trainer", *options]
         return subprocess.Popen(command, env=environment, cwd=folder, stderr=subprocess.PIPE, text=True)
 
     def _greet(self) -> Message:
@@ -218,5 +228,5 @@ class Peer:
         """Ends the program in peace; gives what it wrote to its error stream."""
         self.say({"kind": "close"})
         _, errors = self.program.communicate(timeout=PATIENCE_SECONDS)
-        assert self.program.returncode == 0, errors
+        assert self.program.poll() == 0, errors
         return errors

@@ -32,6 +32,7 @@ def peaks_of(folder: Path, layers: int, machines: Sequence[Machine]) -> np.ndarr
     """The largest peak of any rank: when the trainer is ready, and after two orders and a saved optimizer."""
     folder.mkdir()
     peer = Peer(folder)
+    peer.forks = False
     shapes = deep_text.shapes(layers)
     length = sum(rows * columns for rows, columns in shapes.values())
     values = (np.random.default_rng(1).random(length, np.float32) - 0.5) / 10

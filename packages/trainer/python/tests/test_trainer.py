@@ -15,6 +15,7 @@ from .peer import CONTEXT, PACKAGE, PATIENCE_SECONDS, Floats, Peer
 
 
 def test_it_learns_and_does_what_orders_say(peer: Peer) -> None:
+    peer.forks = False
     ready = peer.start()
     assert {**ready, "name": ""} == {
         "kind": "ready",
@@ -149,6 +150,7 @@ def _gradient(parameter: Tensor) -> Floats:
 
 @pytest.mark.slow
 def test_it_ends_when_the_peer_is_gone(peer: Peer) -> None:
+    peer.forks = False
     peer.start()
     peer.order(steps=100_000)
     peer.hear()

@@ -1,0 +1,57 @@
+"""Ranks as forks of a process that has imported PyTorch, which is most of a start."""
+
+import multiprocessing
+import os
+import runpy
+import sys
+import tempfile
+from collections.abc import Mapping, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from multiprocessing.connection import Connection
+from pathlib import Path
+
+import torch
+
+_forks = multiprocessing.get_context("forkserver")
+_forks.set_forkserver_preload(["torch._dynamo", "torch.distributed.fsdp"])
+
+
+def _main(options: Sequence[str], environment: Mapping[str, str], folder: Path, errors: Connection) -> None:
+    os.dup2(errors.fileno(), sys.stderr.fileno())
+    os.chdir(folder)
+    os.environ.update(environment)
+    tempfile.tempdir = None
+    torch.set_num_threads(int(environment["OMP_NUM_THREADS"]))
+    sys.path[:0] = [str(folder), *environment["PYTHONPATH"].split(os.pathsep)]
+    sys.argv[1:] = options
+    runpy.run_module("murmuration_trainer", run_name="__main__")
+
+
+class ForkedRank:
+    """Like the `Popen` of `python -m murmuration_trainer OPTIONS`. It imports the trainer by itself."""
+
+    def __init__(self, options: Sequence[str], environment: Mapping[str, str], folder: Path | None) -> None:
+        reader, writer = _forks.Pipe(duplex=False)
+        with reader, writer:
+            arguments = (options, environment, folder or Path.cwd(), writer)
+            self._process = _forks.Process(target=_main, args=arguments, daemon=True)
+            self._process.start()
+            self.stderr = os.fdopen(os.dup(reader.fileno()))
+        self.pid = self._process.pid
+        self.kill = self._process.kill
+
+    def poll(self) -> int | None:
+        return self._process.exitcode
+
+    def wait(self, timeout: float | None = None) -> int:
+        self._process.join(timeout)
+        if (code := self.poll()) is None:
+            self.kill()
+            raise TimeoutError(f"The rank has not exited after {timeout} seconds.")
+        return code
+
+    def communicate(self, timeout: float) -> tuple[None, str]:
+        with ThreadPoolExecutor() as threads:
+            errors = threads.submit(self.stderr.read)
+            self.wait(timeout)
+            return None, errors.result()
