@@ -4,6 +4,7 @@ import { cpSync, globSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFil
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { after, before, describe, type TestContext, test } from 'node:test';
+import { createUserWithPackage } from './installed/installation.ts';
 import { copyRepository } from './installed/repository.ts';
 import { commandsIn, createUser, type User } from './installed/user.ts';
 import { assertLockedVersions } from './installed/versions.ts';
@@ -34,12 +35,11 @@ async function assertWorks(user: User, murmur: string, folder?: string): Promise
 }
 
 describe('the install commands', { skip }, () => {
-  const packed = join(repository, tarball);
+  let packed: string;
   before(async () => {
     await writeTinyChatModel(model, 'The mill is old.');
     copyRepository(repository);
-    const packer = await createUser(join(scratch, 'packer'), { npm_config_prefer_offline: 'true' });
-    await packer.type('npm pack', repository);
+    packed = (await createUserWithPackage(scratch)).tarball;
   });
 
   for (const [npm, scripts] of Object.entries(policies))
