@@ -36,6 +36,7 @@ import { amendableRun, inStore } from './amend/amended-run.ts';
 import { slowTest } from './thorough.ts';
 import { enterFolder, peerOptions } from './train/local-peer.ts';
 import { writeSiteTable } from './train/site-tables.ts';
+import { slowVirtualTest } from './world/virtual-test.ts';
 
 /** Fields by their kinds. */
 type Fields = Map<string, Set<string>>;
@@ -225,7 +226,7 @@ test('every field that peers send each other is listed; the book has each delta 
   assert.ok(fields.get('notice')?.has('notices.nickname'));
 });
 
-slowTest('an amendment sends only listed fields, and never its secret', async (t) => {
+slowVirtualTest('an amendment sends only listed fields, and never its secret', async (t) => {
   const { start } = await amendableRun(t, { trusted: { earlyStopping: false } });
   const founder = await start(0);
   const friend = await start(1, founder.link);
@@ -245,7 +246,7 @@ slowTest('an amendment sends only listed fields, and never its secret', async (t
   assert.ok(fields.get('notice')?.has('notices.successor') && fields.get('settings')?.has('follows.state'));
 });
 
-slowTest('a pool sends only listed fields, and the book has each delta of a volunteer', async (t) => {
+slowVirtualTest('a pool sends only listed fields, and the book has each delta of a volunteer', async (t) => {
   const { start } = await amendableRun(t, { pools: { roundMs: 500 } });
   const host = await start(0, {}, { pool: 1 });
   const placed = await start(1, host.link);

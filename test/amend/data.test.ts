@@ -14,6 +14,7 @@ import { slowTest } from '../thorough.ts';
 import { writeTinyChatModel } from '../tiny-chat-model.ts';
 import { enterFolder, peerOptions } from '../train/local-peer.ts';
 import { until } from '../until.ts';
+import { virtualTest } from '../world/virtual-test.ts';
 import { amendableRun, confirm } from './amended-run.ts';
 
 const bounded = { timeout: 300_000 };
@@ -37,7 +38,7 @@ function reader(peer: Peer, events: readonly PeerEvent[]) {
   };
 }
 
-test('a founder whose data became unusable stays paused through an amendment', bounded, async (t) => {
+virtualTest('a founder whose data became unusable stays paused through an amendment', async (t) => {
   enterFolder(t);
   const chats = (sentences: number): string =>
     lines(40, (at) => ({

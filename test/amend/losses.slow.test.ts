@@ -7,6 +7,7 @@ import { acceptAmendment, currentLink, formatRunWord, settingsOf } from '@murmur
 import { exitOf, startMurmur } from '../../packages/cli/test/murmur-process.ts';
 import { newAmendment } from '../../packages/run/src/amend/draft-amendment.ts';
 import { until } from '../until.ts';
+import { virtualTest } from '../world/virtual-test.ts';
 import { amendableRun, confirm, inStore } from './amended-run.ts';
 
 const timeout = 240_000;
@@ -38,53 +39,55 @@ async function laptopAndServer(t) {
   return { start, laptop, server };
 }
 
-test('R607: a founder that is behind cannot sign, and a peer asks before it discards a round', {
-  timeout,
-}, async (t) => {
-  const { start, laptop, server } = await laptopAndServer(t);
-  await laptop.peer.stop();
-  const height = await heightOf(laptop);
-  await server.reaches(height + 2);
-  await server.peer.stop();
-  const alone = await start(0);
-  await assert.rejects(
-    alone.amend({ learningRate: 0.001 }),
-    new RegExp(`not confirmed .* ${server.peer.id}`),
-  );
-  await alone.peer.stop();
-  let review: object;
-  const decline = async (shown) => {
-    review = shown;
-    return false;
-  };
-  await assert.rejects(alone.amend({ fromRound: height - 1, confirm: decline }), { code: 'not-confirmed' });
-  assert.deepEqual([review.lost, review.unconfirmed], [{ from: height, to: height }, [server.peer.id]]);
+virtualTest(
+  'R607: a founder that is behind cannot sign, and a peer asks before it discards a round',
+  async (t) => {
+    const { start, laptop, server } = await laptopAndServer(t);
+    await laptop.peer.stop();
+    const height = await heightOf(laptop);
+    await server.reaches(height + 2);
+    await server.peer.stop();
+    const alone = await start(0);
+    await assert.rejects(
+      alone.amend({ learningRate: 0.001 }),
+      new RegExp(`not confirmed .* ${server.peer.id}`),
+    );
+    await alone.peer.stop();
+    let review: object;
+    const decline = async (shown) => {
+      review = shown;
+      return false;
+    };
+    await assert.rejects(alone.amend({ fromRound: height - 1, confirm: decline }), { code: 'not-confirmed' });
+    assert.deepEqual([review.lost, review.unconfirmed], [{ from: height, to: height }, [server.peer.id]]);
 
-  await signUnconfirmed(alone, height, { steps: 3 });
-  const ahead = await start(1, (await start(0)).link);
-  await ahead.needs('consent');
-  const to = await heightOf(ahead);
-  assert.deepEqual((await acceptAmendment({ ...ahead, confirm })).lost, { from: height + 1, to });
-  await ahead.follows({ round: height + 1 });
-});
+    await signUnconfirmed(alone, height, { steps: 3 });
+    const ahead = await start(1, (await start(0)).link);
+    await ahead.needs('consent');
+    const to = await heightOf(ahead);
+    assert.deepEqual((await acceptAmendment({ ...ahead, confirm })).lost, { from: height + 1, to });
+    await ahead.follows({ round: height + 1 });
+  },
+);
 
-test('R607: a voter resumes after a refused review, and certifies nothing after the signature', {
-  timeout,
-}, async (t) => {
-  const { laptop, server } = await laptopAndServer(t);
-  await assert.rejects(laptop.amend({ fromRound: 1, confirm: async () => false }), { code: 'not-confirmed' });
-  await server.reaches((await heightOf(server)) + 2);
-  const signed = await laptop.amend({ learningRate: 0.001 });
-  await Promise.all([laptop.follows(signed), server.follows(signed)]);
-  assert.deepEqual(
-    [signed.lost, signed.outdated, lastBeforeMove(server)],
-    [undefined, undefined, signed.round - 1],
-  );
-});
+virtualTest(
+  'R607: a voter resumes after a refused review, and certifies nothing after the signature',
+  async (t) => {
+    const { laptop, server } = await laptopAndServer(t);
+    await assert.rejects(laptop.amend({ fromRound: 1, confirm: async () => false }), {
+      code: 'not-confirmed',
+    });
+    await server.reaches((await heightOf(server)) + 2);
+    const signed = await laptop.amend({ learningRate: 0.001 });
+    await Promise.all([laptop.follows(signed), server.follows(signed)]);
+    assert.deepEqual(
+      [signed.lost, signed.outdated, lastBeforeMove(server)],
+      [undefined, undefined, signed.round - 1],
+    );
+  },
+);
 
-test("R607: the last founder signs only while the other signers' peers are online", {
-  timeout,
-}, async (t) => {
+virtualTest("R607: the last founder signs only while the other signers' peers are online", async (t) => {
   const { start } = await amendableRun(t, { founders: 3, quorum: 'crash' });
   const first = await start(0);
   const second = await start(1, first.link);
@@ -125,7 +128,7 @@ test('a public dashboard follows unasked, also where it loses rounds', { timeout
   await shows(/"amendments":/);
 });
 
-test('a sole voter amends its stopped run', { timeout }, async (t) => {
+virtualTest('a sole voter amends its stopped run', async (t) => {
   const { start } = await amendableRun(t);
   const founder = await start(0);
   await founder.reaches(1);

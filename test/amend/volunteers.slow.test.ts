@@ -8,12 +8,13 @@ import { murmur } from '../../packages/cli/test/murmur-process.ts';
 import { hostPortsOf } from '../../packages/peer/src/pool/pool-ports.ts';
 import { Register } from '../../packages/session/src/pool/register.ts';
 import { until } from '../until.ts';
+import { virtualTest } from '../world/virtual-test.ts';
 import { amendableRun } from './amended-run.ts';
 
 const pools = { roundMs: 500 };
 const isPlaced = (events) => events.some(({ state }) => state === 'placed');
 
-test('volunteers get amendments and exclusions, though no member counts them as peers', async (t) => {
+virtualTest('volunteers get amendments and exclusions, though no member counts them as peers', async (t) => {
   const { start } = await amendableRun(t, { pools });
   const host = await start(0, {}, { pool: 2 });
   const [first, second] = [await start(1, host.link), await start(2, host.link)];
@@ -31,7 +32,7 @@ test('volunteers get amendments and exclusions, though no member counts them as 
   assert.ok(host.events.every(({ kind }) => kind !== 'connected'));
 });
 
-test('a host outlasts its placed and queued volunteers, which get the last block', async (t) => {
+virtualTest('a host outlasts its placed and queued volunteers, which get the last block', async (t) => {
   const { start } = await amendableRun(t, { pools, rounds: 20 });
   const host = await start(0, {}, { pool: 1 });
   const volunteers = [await start(1, host.link), await start(2, host.link)];
@@ -47,7 +48,7 @@ test('a host outlasts its placed and queued volunteers, which get the last block
   assert.equal(stopped.at(-1), host.peer.id);
 });
 
-test('an invitation and credit outlast amendments', async (t) => {
+virtualTest('an invitation and credit outlast amendments', async (t) => {
   const { start } = await amendableRun(t, { pools });
   const host = await start(0, {}, { pool: 1 });
   const anonymous = await start(1, host.link);
@@ -65,7 +66,7 @@ test('an invitation and credit outlast amendments', async (t) => {
   await until('its credit grows', () => invited.peer.status().volunteer?.mergedDeltas > mergedDeltas);
 });
 
-test('a roll-back excludes a volunteer that its host lists, and any other whole id', async (t) => {
+virtualTest('a roll-back excludes a volunteer that its host lists, and any other whole id', async (t) => {
   const { run, start } = await amendableRun(t, { pools });
   const host = await start(0, {}, { pool: 2 });
   const { peer } = await start(1, host.link);

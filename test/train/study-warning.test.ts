@@ -7,6 +7,7 @@ import { createPeerLog } from '../../packages/cli/src/terminal/peer-log.ts';
 import { planRows } from '../../packages/cli/src/train/plan-rows.ts';
 import { writeTinyChatModel } from '../tiny-chat-model.ts';
 import { until } from '../until.ts';
+import { virtualTest } from '../world/virtual-test.ts';
 import { enterFolder, peerOptions } from './local-peer.ts';
 
 const sentence = 'Grandmother hides spare keys beneath yellow flowerpots .';
@@ -33,7 +34,7 @@ test('the plan warns that the model quotes study material, and only if there is 
     assert.doesNotMatch((await linesOf(more)).join('\n'), warning);
 });
 
-test('a peer that joins warns before it trains, and again when its files change', async (t) => {
+virtualTest('a peer that joins warns before it trains, and again when its files change', async (t) => {
   await prepare(t);
   const done = new AbortController();
   const options = { ...peerOptions, signal: done.signal };

@@ -3,8 +3,6 @@ import { promisify } from 'node:util';
 import { probeBytes, readBytes } from '../../defaults.ts';
 import { LeftOut } from '../../errors.ts';
 
-const readAsync = promisify(read);
-
 /** An open file, as long as it was when it was opened: what is written to its end afterwards is not read. */
 export class DiskFile {
   readonly size: number;
@@ -42,7 +40,7 @@ export class DiskFile {
   async #read(start: number, end: number): Promise<Buffer> {
     const bytes = Buffer.allocUnsafeSlow(end - start);
     for (let at = 0; at < bytes.length; ) {
-      const { bytesRead } = await readAsync(this.#file, bytes, at, bytes.length - at, start + at);
+      const { bytesRead } = await promisify(read)(this.#file, bytes, at, bytes.length - at, start + at);
       if (bytesRead === 0) throw new LeftOut('truncated while it was read');
       at += bytesRead;
     }
