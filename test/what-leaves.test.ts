@@ -36,7 +36,7 @@ import { amendableRun, inStore } from './amend/amended-run.ts';
 import { slowTest } from './thorough.ts';
 import { enterFolder, peerOptions } from './train/local-peer.ts';
 import { writeSiteTable } from './train/site-tables.ts';
-import { slowVirtualTest } from './world/virtual-test.ts';
+import { slowVirtualTest } from './virtual-test.ts';
 
 /** Fields by their kinds. */
 type Fields = Map<string, Set<string>>;

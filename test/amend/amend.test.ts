@@ -10,7 +10,7 @@ import { openStore } from '@murmuration/store';
 import { moveStore } from '../../packages/peer/src/amendment/move.ts';
 import { pruneEarlierRuns } from '../../packages/peer/src/pruning/prune-ledger.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
-import { slowVirtualTest } from '../world/virtual-test.ts';
+import { slowVirtualTest } from '../virtual-test.ts';
 import { amendableRun, confirm, inStore } from './amended-run.ts';
 
 const timeout = 240_000;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { acceptAmendment, invite, parseRunLink, stallIn } from '@murmuration/run';
 import { stallInWords } from '../../packages/cli/src/words/stall-in-words.ts';
 import { until } from '../until.ts';
-import { virtualTest } from '../world/virtual-test.ts';
+import { virtualTest } from '../virtual-test.ts';
 import { amendableRun, confirm } from './amended-run.ts';
 
 const moves = (peer, { round }) =>

@@ -14,7 +14,7 @@ import { slowTest } from '../thorough.ts';
 import { writeTinyChatModel } from '../tiny-chat-model.ts';
 import { enterFolder, peerOptions } from '../train/local-peer.ts';
 import { until } from '../until.ts';
-import { virtualTest } from '../world/virtual-test.ts';
+import { virtualTest } from '../virtual-test.ts';
 import { amendableRun, confirm } from './amended-run.ts';
 
 const bounded = { timeout: 300_000 };

@@ -7,7 +7,7 @@ import { acceptAmendment, currentLink, formatRunWord, settingsOf } from '@murmur
 import { exitOf, startMurmur } from '../../packages/cli/test/murmur-process.ts';
 import { newAmendment } from '../../packages/run/src/amend/draft-amendment.ts';
 import { until } from '../until.ts';
-import { virtualTest } from '../world/virtual-test.ts';
+import { virtualTest } from '../virtual-test.ts';
 import { amendableRun, confirm, inStore } from './amended-run.ts';
 
 const timeout = 240_000;

@@ -8,7 +8,7 @@ import { murmur } from '../../packages/cli/test/murmur-process.ts';
 import { hostPortsOf } from '../../packages/peer/src/pool/pool-ports.ts';
 import { Register } from '../../packages/session/src/pool/register.ts';
 import { until } from '../until.ts';
-import { virtualTest } from '../world/virtual-test.ts';
+import { virtualTest } from '../virtual-test.ts';
 import { amendableRun } from './amended-run.ts';
 
 const pools = { roundMs: 500 };

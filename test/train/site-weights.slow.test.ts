@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { evaluate, join, train } from '@murmuration/run';
 import { runMurmur } from '../../packages/cli/test/murmur-process.ts';
-import { virtualTest } from '../world/virtual-test.ts';
+import { virtualTest } from '../virtual-test.ts';
 import { enterFolder, peerOptions } from './local-peer.ts';
 
 /** The ward does not predict the outcome. */

@@ -7,7 +7,7 @@ import { createPeerLog } from '../../packages/cli/src/terminal/peer-log.ts';
 import { planRows } from '../../packages/cli/src/train/plan-rows.ts';
 import { writeTinyChatModel } from '../tiny-chat-model.ts';
 import { until } from '../until.ts';
-import { virtualTest } from '../world/virtual-test.ts';
+import { virtualTest } from '../virtual-test.ts';
 import { enterFolder, peerOptions } from './local-peer.ts';
 
 const sentence = 'Grandmother hides spare keys beneath yellow flowerpots .';

@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { noteProtected } from '@murmuration/budget';
 import { classifier, writeSamples } from '../../../test/tiny-classifier.ts';
-import { virtualTest } from '../../../test/world/virtual-test.ts';
+import { virtualTest } from '../../../test/virtual-test.ts';
 import type { PeerEvent } from '../src/index.ts';
 import { privacyLedger } from '../src/privacy/ledger-folder.ts';
 import { createStage, type StagedPeer } from './stage.ts';

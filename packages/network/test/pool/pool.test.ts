@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { hour, KiB, type PeerId } from '@murmuration/base';
-import { slowVirtualTest } from '../../../../test/world/virtual-test.ts';
+import { slowVirtualTest } from '../../../../test/virtual-test.ts';
 import { offencesMax, poolRequestsPerSecond } from '../../src/defaults.ts';
 import { ByteRate } from '../../src/node/byte-rate.ts';
 import { surplusOf } from '../../src/pool/connection-room.ts';
