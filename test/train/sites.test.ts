@@ -2,7 +2,9 @@ import assert from 'node:assert/strict';
 import { copyFileSync, existsSync, writeFileSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
 import { parseRunConfig } from '@murmuration/base';
+import { noteProtected } from '@murmuration/budget';
 import { defaultRendezvous } from '@murmuration/network/internal';
+import { privacyLedger, whyBudgetProtects } from '@murmuration/peer';
 import { readSites, saveConfig } from '@murmuration/peer/internal';
 import { evaluateAllSites, join, peerOf, planTraining, train } from '@murmuration/run';
 import { openStore } from '@murmuration/store';
@@ -95,6 +97,8 @@ test('a peer with data joins only with the list of the run, and with data that m
     writeFileSync('b/policy.toml', 'ways = ["train"]');
     await refused({ directory: 'b' }, 'forbidden', /"sums"/);
     await refused({ privacy }, 'bad-sites', /--sites and --privacy.*--privacy none/);
+    assert.equal(whyBudgetProtects(site.data), undefined);
+    noteProtected(privacyLedger(), site.data, privacy);
     await refused({}, 'data-protected', /without noise/);
   } finally {
     await peer.stop();

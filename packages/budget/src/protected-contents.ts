@@ -15,7 +15,7 @@ import { keepSketch, nameOf, readSketch, type Sketch, versionsIn } from './sketc
 
 /** The files and folders that change when a ledger protects more data. */
 export const protectionFiles = (ledger: string): readonly string[] =>
-  ['protected.jsonl', 'sketches'].map((name) => join(ledger, name));
+  ['protected.jsonl', 'sketches', 'pending'].map((name) => join(ledger, name));
 
 /** All methods throw `BudgetError` `disk`. */
 export class ProtectedContents {

@@ -9,6 +9,7 @@ import { namesOf, overlapWith } from './data-paths.ts';
 import { diskError } from './errors.ts';
 import { findCopy, fingerprintsOf } from './fingerprints.ts';
 import { JsonLines } from './json-lines.ts';
+import { withPending } from './pending-protection.ts';
 import { fileSharing, phraseSampleOf, phrasesIn } from './phrase-sample.ts';
 
 export interface ProtectedPath {
@@ -51,7 +52,9 @@ export function noteProtected(ledger: string, data: readonly string[], guarantee
  * there are several. Throws `BudgetError` `disk`.
  */
 export function protectedPathIn(ledger: string, data: readonly string[]): ProtectedPath | undefined {
-  return findByBytes(ledger, data, () => true);
+  return withPending(ledger)
+    .map((each) => findByBytes(each, data, () => true))
+    .findLast(Boolean);
 }
 
 /** The same, where `countsPhrases` decides whether common phrases show that a file is a copy of a path. */

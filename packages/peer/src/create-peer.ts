@@ -68,6 +68,7 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
   const store = loggedCalls(opened, 'peer:store', /^(put|forget|reset|adopt|renew)/);
   const save = (change: Partial<PeerConfigInput>): void => saveConfig(store, change);
   let peer: RunningPeer | undefined;
+  let withdraw: (() => void) | undefined;
   try {
     checkOwnSites(config, store.identity.peer);
     const { privacyNewCohort: newCohort, privacySpent: spent } = init;
@@ -75,6 +76,7 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
       { config, waives: init.config.privacy === null, newCohort, spent, onEvent: components.onEvent },
       store,
     );
+    withdraw = () => protectedData.withdraw();
     await protectedData.check();
     settleRetention(store, retention);
     if (config.archive) save({ archive: true });
@@ -113,12 +115,15 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
         protectedData.remember();
       },
     });
+    peer.on((event) => event.kind === 'opened' && !event.isReading && protectedData.confirm());
+    peer.finished.catch(withdraw);
     if (components.onEvent) peer.on((event) => components.onEvent?.(event));
     await peer.start();
     // Whoever joins while nobody answers is still to find the run after a restart.
     if (init.config.bootstrap) save({ bootstrap: init.config.bootstrap });
     return peer;
   } catch (error) {
+    withdraw?.();
     if (peer) await peer.stop().catch(() => undefined);
     else store.close();
     throw error;

@@ -1,7 +1,7 @@
 /** Recognizes protected data by their path, their bytes, or their decoded contents in any format. */
 import type { DataSettings } from '@murmuration/base';
 import type { ProtectedPath } from '@murmuration/budget';
-import { ProtectedContents } from '@murmuration/budget/internal';
+import { ProtectedContents, withPending } from '@murmuration/budget/internal';
 import { type Sketch, sketchData } from '@murmuration/datasets';
 
 async function originalOf(sketch: Sketch, contents: ProtectedContents): Promise<ProtectedPath | undefined> {
@@ -21,7 +21,7 @@ export async function findProtected(
   settings?: DataSettings,
 ): Promise<ProtectedPath | undefined> {
   let sketch: Sketch | undefined;
-  for (const ledger of ledgers) {
+  for (const ledger of [...ledgers].flatMap(withPending)) {
     const contents = new ProtectedContents(ledger);
     if (contents.paths.length === 0 || data.length === 0) continue;
     const same = contents.findByBytes(data);
@@ -38,13 +38,15 @@ export async function noteContents(
   ledger: string,
   data: readonly string[],
   settings?: DataSettings,
-): Promise<void> {
+  keptIn: string = ledger,
+): Promise<Sketch['stored']> {
   const sketch = await sketchData(data, settings);
   const contents = new ProtectedContents(ledger);
-  contents.keep(data, sketch.stored);
+  new ProtectedContents(keptIn).keep(data, sketch.stored);
   // A budget compares marks by itself.
   const originals = contents.originals((known) =>
     known instanceof BigUint64Array ? undefined : sketch.fileSharing(known),
   );
   for (const { path } of originals) contents.shareBudget(path, data);
+  return sketch.stored;
 }

@@ -18,8 +18,14 @@ import {
   registerPeer,
   unregisterPeer,
 } from '@murmuration/budget';
-import { protectionFiles } from '@murmuration/budget/internal';
-import { dataRevision } from '@murmuration/datasets';
+import {
+  type PendingProtection,
+  ProtectedContents,
+  pendingProtection,
+  protectionFiles,
+} from '@murmuration/budget/internal';
+import { dataRevision, type Sketch } from '@murmuration/datasets';
+import { removeTree } from '@murmuration/files';
 import type { Guarantee } from '@murmuration/privacy';
 import { openStore, type Store } from '@murmuration/store';
 import { PeerError } from '../errors.ts';
@@ -103,6 +109,8 @@ export class ProtectedData {
   readonly #init: ProtectedDataInit;
   readonly #store: Store;
   readonly #own: string;
+  #pending: PendingProtection | undefined;
+  #sketch: Sketch['stored'] = {};
 
   /** Throws `PeerError` `spending-unknown`, `bad-settings`, `BudgetError` `disk`. */
   constructor(init: ProtectedDataInit, store: Store) {
@@ -131,7 +139,13 @@ export class ProtectedData {
     const { config, waives } = this.#init;
     if (trainsWith(config) && config.privacy) {
       this.#noteProtected(config.privacy);
-      return await noteContents(ledgerOf(this.#store), config.data, dataSettingsOf(config));
+      this.#sketch = await noteContents(
+        ledgerOf(this.#store),
+        config.data,
+        dataSettingsOf(config),
+        this.#pending?.folder,
+      );
+      return;
     }
     if (trainsWith(config) && !waives) await this.#expectUnprotected();
     if (process.env.MURMUR_PRIVACY_LEDGER && rememberedIn(this.#store).registration === undefined)
@@ -139,8 +153,27 @@ export class ProtectedData {
   }
 
   #noteProtected(guarantee: Guarantee): void {
-    for (const folder of [this.#own, ledgerOf(this.#store)])
+    for (const folder of [this.#own, this.#pending?.folder ?? ledgerOf(this.#store)])
       noteProtected(folder, this.#init.config.data, guarantee);
+  }
+
+  /** An engine has accepted the data, and has not trained yet. If this throws, they stay protected as pending. */
+  confirm(): void {
+    const [pending, { privacy, data }] = [this.#pending, this.#init.config];
+    if (!pending || !privacy) return;
+    this.#pending = undefined;
+    this.#noteProtected(privacy);
+    new ProtectedContents(ledgerOf(this.#store)).keep(data, this.#sketch);
+    removeTree(pending.folder);
+  }
+
+  /** The start has failed. It has no effect after `confirm`. */
+  withdraw(): void {
+    try {
+      this.#pending?.withdraw();
+    } catch {
+      // The data stay protected, and the owner sees why the start has failed.
+    }
   }
 
   /** Called when the settings of this start are stored. */
@@ -180,7 +213,6 @@ export class ProtectedData {
         );
     }
     const ledger = ledgerOf(this.#store);
-    this.#noteProtected(guarantee);
     const { peer } = this.#store.identity;
     if (isMarkedRestored(own) && isLedgerOf(ledger, { peer, own, registration })) clearRestored(own);
     const isUnknown = isMarkedRestored(own) && spent === undefined;
@@ -196,6 +228,12 @@ export class ProtectedData {
           `with --privacy, ${guarantee.epsilon} if you do not know.`,
         { code: 'spending-unknown', path: ledger },
       );
+    this.#pending = pendingProtection(ledger, own, [
+      resolve(own),
+      config.data.map((path) => resolve(path)),
+      guarantee,
+    ]);
+    this.#noteProtected(guarantee);
     declare(own, { newCohort, spent });
     const usual = usualLedger();
     if (ledger !== (before ?? usual)) unregisterPeer(before ?? usual, peer);
